@@ -148,6 +148,38 @@ spec:
                     - Invited
                   maxLength: 10
                   description: "Whether the object comes from a user, from discovery, or from an invitation that was made or accepted at an archive. Immutable. Absent: `Authored`."
+                protocol:
+                  type: string
+                  enum:
+                    - asfp
+                    - memento
+                    - cdx
+                  maxLength: 7
+                  description: "`memento` or `cdx` for an archive that runs other software, such as pywb or the Wayback Machine. It receives the addresses that readers look up. It is never trusted, and no SyncPolicy selects it. Absent: `asfp`."
+                url:
+                  type: string
+                  maxLength: 2048
+                  minLength: 1
+                  description: "For `memento`, the base to which `timemap/link/` is appended. For `cdx`, the CDX server. Absent: Required with `memento` and `cdx`."
+                  x-kubernetes-validations:
+                    - rule: self.matches('^https?://[^/?#@ ]+(/[^?# ]*)?$')
+                      message: url must be an http or https URL without user, query, fragment or space
+                      reason: FieldValueInvalid
+                replayURL:
+                  type: string
+                  maxLength: 2048
+                  minLength: 1
+                  description: "For `memento` and `cdx`: the base to which `TIMESTAMPid_/URL` is appended. OutbackCDX needs it. Absent: Taken from the TimeMap, or derived from `url`."
+                  x-kubernetes-validations:
+                    - rule: self.matches('^https?://[^/?#@ ]+(/[^?# ]*)?$')
+                      message: replayURL must be an http or https URL without user, query, fragment or space
+                      reason: FieldValueInvalid
+                requestsPerMinute:
+                  type: integer
+                  format: int32
+                  minimum: 1
+                  maximum: 60000
+                  description: "For `memento` and `cdx`: the limit for requests to its index, from each ArchiveNode. Absent: The limit that a well-known service has published, or else a default."
                 invitedBy:
                   type: object
                   required:
@@ -371,7 +403,7 @@ spec:
                   message: "nodeSelector is for authored peers: remove it, or write an authored peer with this nodeID"
                   fieldPath: .nodeSelector
                   reason: FieldValueForbidden
-                - rule: "has(self.nodeID) || has(self.nodeRef) || (has(self.admission) ? self.admission != 'Approved' : (has(self.origin) && self.origin == 'Discovered')) || has(self.invitationRef)"
+                - rule: "has(self.nodeID) || has(self.nodeRef) || (has(self.admission) ? self.admission != 'Approved' : (has(self.origin) && self.origin == 'Discovered')) || has(self.invitationRef) || (has(self.protocol) && self.protocol != 'asfp')"
                   message: "an approved peer needs an identity: set nodeID, nodeRef or invitationRef, or set admission to Pending to learn the id from its address"
                   fieldPath: .nodeID
                   reason: FieldValueRequired
@@ -386,6 +418,26 @@ spec:
                 - rule: "!has(self.invitedBy) || (has(self.origin) && self.origin == 'Invited' && has(self.nodeID) && !has(self.nodeSelector))"
                   message: "invitedBy needs origin Invited and a nodeID, and excludes nodeSelector: for other ArchiveNodes, write an authored peer with this nodeID"
                   fieldPath: .invitedBy
+                  reason: FieldValueForbidden
+                - rule: "!has(self.protocol) || self.protocol == 'asfp' || has(self.url)"
+                  message: "the protocols memento and cdx need an address: set url"
+                  fieldPath: .url
+                  reason: FieldValueRequired
+                - rule: "!has(self.url) || (has(self.protocol) && self.protocol != 'asfp')"
+                  message: "url needs the protocol memento or cdx: set that, or remove url"
+                  fieldPath: .protocol
+                  reason: FieldValueRequired
+                - rule: "!has(self.replayURL) || (has(self.protocol) && self.protocol != 'asfp')"
+                  message: "replayURL needs the protocol memento or cdx: set that, or remove replayURL"
+                  fieldPath: .protocol
+                  reason: FieldValueRequired
+                - rule: "!has(self.requestsPerMinute) || (has(self.protocol) && self.protocol != 'asfp')"
+                  message: "requestsPerMinute needs the protocol memento or cdx: set that, or remove requestsPerMinute"
+                  fieldPath: .protocol
+                  reason: FieldValueRequired
+                - rule: "!has(self.protocol) || self.protocol == 'asfp' || ((has(self.origin) ? self.origin : 'Authored') == 'Authored' && !(has(self.nodeID) || has(self.nodeRef) || has(self.invitationRef) || has(self.endpoints) || has(self.trust) || has(self.weight) || has(self.roles)))"
+                  message: "an archive that speaks memento or cdx is never trusted as a node: set url, and remove nodeID, nodeRef, invitationRef, endpoints, trust, weight, roles and origin"
+                  fieldPath: .protocol
                   reason: FieldValueForbidden
             status:
               type: object
@@ -419,7 +471,7 @@ spec:
                 route:
                   type: string
                   maxLength: 16
-                  description: "How the first connected node reaches it: `Direct`, `Tunnel`, `Reverse` or `Relay`."
+                  description: "How the first connected node reaches it: `Direct`, `Tunnel`, `Reverse`, `Relay`, `Memento` or `CDX`."
                 invitation:
                   type: object
                   required:

@@ -53,7 +53,8 @@ export const FEDERATION_PEER_CONDITIONS = {
     },
   },
   Ready: {
-    meaning: "Accepted, Trusted and Reachable on every matched node. A Memento or CDX archive is never Trusted, and need not be.",
+    meaning:
+      "Accepted, Trusted and Reachable on every matched node. A Memento or CDX archive is never Trusted, and need not be.",
     reasons: {
       Pending: READY_PENDING,
       Ready: "Nothing to do.",

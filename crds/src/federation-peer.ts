@@ -111,34 +111,27 @@ const SPEC_RULES: readonly CelRule[] = [
   }),
   cel({
     id: "other-archive-needs-url",
-    rule: `!${isOther} || has(self.url)`,
+    rule: "!has(self.protocol) || self.protocol == 'asfp' || has(self.url)",
     message: "the protocols memento and cdx need an address: set url",
     fieldPath: ".url",
     reason: "FieldValueRequired",
   }),
-  cel({
-    id: "url-needs-other-protocol",
-    rule: `${isOther} || !(has(self.url) || has(self.replayURL) || has(self.requestsPerMinute))`,
-    message: "url, replayURL and requestsPerMinute need the protocol memento or cdx: set it, or use endpoints",
-    fieldPath: ".protocol",
-    reason: "FieldValueRequired",
-  }),
+  ...Object.entries({ url: "url", "replay-url": "replayURL", pace: "requestsPerMinute" }).map(([id, field]) =>
+    cel({
+      id: `${id}-needs-other-protocol`,
+      rule: `!has(self.${field}) || ${isOther}`,
+      message: `${field} needs the protocol memento or cdx: set that, or remove ${field}`,
+      fieldPath: ".protocol",
+      reason: "FieldValueRequired",
+    }),
+  ),
   cel({
     id: "other-archive-is-no-node",
-    rule: `!${isOther} || (${originOf("self")} == 'Authored' && !(has(self.nodeID) || has(self.nodeRef) || has(self.invitationRef) || has(self.endpoints) || has(self.trust) || has(self.weight) || has(self.roles)))`,
+    rule: `!has(self.protocol) || self.protocol == 'asfp' || (${originOf("self")} == 'Authored' && !(has(self.nodeID) || has(self.nodeRef) || has(self.invitationRef) || has(self.endpoints) || has(self.trust) || has(self.weight) || has(self.roles)))`,
     message:
       "an archive that speaks memento or cdx is never trusted as a node: set url, and remove nodeID, nodeRef, invitationRef, endpoints, trust, weight, roles and origin",
     fieldPath: ".protocol",
     reason: "FieldValueForbidden",
-  }),
-];
-
-const ROOT_RULES: readonly CelRule[] = [
-  cel({
-    id: "other-archive-name",
-    rule: "!has(self.spec) || !has(self.spec.protocol) || self.spec.protocol == 'asfp' || self.metadata.name.size() <= 63",
-    message: "metadata.name must have at most 63 characters with memento and cdx, because it is the id in the archive",
-    reason: "FieldValueInvalid",
   }),
 ];
 
@@ -390,7 +383,10 @@ export const FederationPeerStatusSchema = object(
           "`spec.displayName`, else the name that the archive's administrators gave it, else the one that it announces, else the name of an authored object.",
       }),
       route: string(
-        { description: "How the first connected node reaches it: `Direct`, `Tunnel`, `Reverse`, `Relay`, `Memento` or `CDX`." },
+        {
+          description:
+            "How the first connected node reaches it: `Direct`, `Tunnel`, `Reverse`, `Relay`, `Memento` or `CDX`.",
+        },
         { maxLength: 16 },
       ),
       invitation: object(
@@ -455,7 +451,6 @@ export const FederationPeerDefinition = {
   description: "A remote archive: its identity, its endpoints, and whether it is admitted.",
   spec: FederationPeerSpecSchema,
   status: FederationPeerStatusSchema,
-  rootRules: ROOT_RULES,
   columns: [
     { name: "Peer", type: "string", jsonPath: ".status.displayName" },
     { name: "Origin", type: "string", jsonPath: ".spec.origin" },

@@ -16,7 +16,12 @@ import { gzipEach, httpResponse, warcRecord } from "../testkit/warc-builder.ts";
 import { PYTHON_PINS, pythonEnv } from "./python-env.ts";
 import { startPywb } from "./pywb-server.ts";
 
-function capture(address: string, year: number, body: string, { status = 200, type = "text/html", location = "" } = {}) {
+function capture(
+  address: string,
+  year: number,
+  body: string,
+  { status = 200, type = "text/html", location = "" } = {},
+) {
   const headers = { "Content-Type": type, ...(location !== "" && { Location: location }) };
   const block = httpResponse({ status, headers, body });
   return warcRecord({ uri: `http://${address}`, date: `${year}-01-02T03:04:05Z`, block });
@@ -120,7 +125,7 @@ describe.skipIf(python === undefined)("pywb as another archive", () => {
     expect(await json("peer", "list")).toEqual([]);
     const pace = ["--requests-per-minute", "60000"];
     const added = await run("peer", "add", `${base}/cdx`, "--protocol", "cdx", "--name", "Index", ...pace);
-    expect(added).toMatchObject({ exitCode: 0, stderr: expect.stringContaining("are now sent to Index") });
+    expect(added).toMatchObject({ exitCode: 0, stderr: expect.stringContaining("are now sent to Index") as string });
     await run("peer", "add", `${base}/timemap/link/`, "--protocol", "memento", "--name", "Maps", ...pace);
     await run("peer", "add", base, "--protocol", "memento");
     expect(await json("peer", "list")).toMatchObject([
@@ -146,7 +151,10 @@ describe.skipIf(python === undefined)("pywb as another archive", () => {
     await expect(copy("town.example", "Index", "page", "--to", "2014-13")).rejects.toThrow("there is no month 13");
 
     await run("peer", "add", `http://127.0.0.1:${await freePort()}/`, "--protocol", "memento", "--name", "Down");
-    expect(await run("peer", "check", "Down")).toMatchObject({ exitCode: 1, stdout: expect.stringContaining("does not respond") });
+    expect(await run("peer", "check", "Down")).toMatchObject({
+      exitCode: 1,
+      stdout: expect.stringContaining("does not respond") as string,
+    });
     await run("peer", "set", "Down", "--suspend", "true");
     await expect(copy("town.example", "Down", "page")).rejects.toThrow("is switched on");
     expect((await run("peer", "remove", "Down")).stdout).toBe("peer 127.0.0.1-3 removed\n");
@@ -245,12 +253,16 @@ describe.skipIf(python === undefined)("pywb as another archive", () => {
     const fields = { archive: "127.0.0.1", url: "town.example", collection: "form", to: "2010", max_size: "1Mi" };
     expect(await user.send("/archive-copies", "/archive-copies", { ...fields, max_size: "much" })).toBe(400);
     expect(await user.send("/archive-copies", "/archive-copies", fields)).toBe(303);
-    await here.until("the capture", async () => (await capturesOf("form")).includes("20100102030405 http://town.example/"));
+    await here.until("the capture", async () =>
+      (await capturesOf("form")).includes("20100102030405 http://town.example/"),
+    );
 
     const page = "/other-archives";
     expect(await user.send(page, `${page}/action`, { key: "127.0.0.1", do: "suspend" })).toBe(303);
     expect(await user.send("/archive-copies", "/archive-copies", fields)).toBe(400);
-    expect(await user.send(page, page, { protocol: "cdx", url: `${base}/cdx`, name: "<b>Again", replayUrl: "" })).toBe(303);
+    expect(await user.send(page, page, { protocol: "cdx", url: `${base}/cdx`, name: "<b>Again", replayUrl: "" })).toBe(
+      303,
+    );
     const { text } = await user.get(page);
     expect(text).toContain("&lt;b&gt;Again");
     expect(text).not.toContain("Suspended");

@@ -14,6 +14,16 @@ function fpeer(accepts: readonly CelCase[], refuses: readonly CelCase[]): RuleCa
   return { kind: "FederationPeer", accepts, refuses };
 }
 
+function onlyForOthers(field: object): RuleCases {
+  return fpeer(
+    [{ why: "cdx", spec: { ...MEMENTO, protocol: "cdx", ...field } }],
+    [
+      { why: "no protocol", spec: peer(field) },
+      { why: "asfp", spec: peer({ protocol: "asfp", ...field }) },
+    ],
+  );
+}
+
 export const FEDERATION_PEER_CASES: Readonly<Record<string, RuleCases>> = {
   "peer-id-or-ref": fpeer(
     [
@@ -104,14 +114,13 @@ export const FEDERATION_PEER_CASES: Readonly<Record<string, RuleCases>> = {
       { why: "by reference", spec: { ...INVITED, nodeRef: ref("a") } },
     ],
   ),
-  "other-archive-needs-url": fpeer([{ why: "with it", spec: MEMENTO }], [{ why: "without", spec: { protocol: "cdx" } }]),
-  "url-needs-other-protocol": fpeer(
-    [{ why: "cdx", spec: { ...MEMENTO, protocol: "cdx", replayURL: MEMENTO.url, requestsPerMinute: 30 } }],
-    [
-      { why: "no protocol", spec: peer({ url: MEMENTO.url }) },
-      { why: "asfp", spec: peer({ protocol: "asfp", requestsPerMinute: 30 }) },
-    ],
+  "other-archive-needs-url": fpeer(
+    [{ why: "with it", spec: MEMENTO }],
+    [{ why: "without", spec: { protocol: "cdx" } }],
   ),
+  "url-needs-other-protocol": onlyForOthers({ url: MEMENTO.url }),
+  "replay-url-needs-other-protocol": onlyForOthers({ replayURL: MEMENTO.url }),
+  "pace-needs-other-protocol": onlyForOthers({ requestsPerMinute: 30 }),
   "other-archive-is-no-node": fpeer(
     [{ why: "for one node", spec: { ...MEMENTO, nodeName: "library", displayName: "Old archive", suspend: true } }],
     [
@@ -120,13 +129,6 @@ export const FEDERATION_PEER_CASES: Readonly<Record<string, RuleCases>> = {
       { why: "roles", spec: { ...MEMENTO, roles: ["store"] } },
       { why: "discovered", spec: { ...MEMENTO, origin: "Discovered" } },
     ],
-  ),
-  "other-archive-name": fpeer(
-    [
-      { why: "63 characters", name: "m".repeat(63), spec: MEMENTO },
-      { why: "a node", name: "n".repeat(64), spec: peer({}) },
-    ],
-    [{ why: "as long as a node id", name: ID, spec: MEMENTO }],
   ),
   "other-archive-url-form": texts("FederationPeer", (url) => ({ ...MEMENTO, url }), BASES),
   "other-archive-replay-url-form": texts("FederationPeer", (replayURL) => ({ ...MEMENTO, replayURL }), BASES),

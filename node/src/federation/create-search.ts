@@ -43,14 +43,7 @@ import { StatisticsCache } from "./search/statistics-cache.ts";
 export interface SearchParts {
   readonly services: Pick<
     ArchiveServices,
-    | "search"
-    | "leaf"
-    | "withdrawals"
-    | "withdrawnPages"
-    | "collectionList"
-    | "captures"
-    | "captureLists"
-    | "holdings"
+    "search" | "leaf" | "withdrawals" | "withdrawnPages" | "collectionList" | "captures" | "captureLists" | "holdings"
   >;
   readonly collections: () => readonly CollectionConfig[];
   /** Without those of users, if the operator forbids them. */

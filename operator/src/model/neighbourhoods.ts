@@ -253,9 +253,11 @@ function index(change: Change<KubeObject>, { peers, otherArchives }: Known): voi
   const object = change.object as KubeObject & FederationPeer;
   const { name, deletionTimestamp } = object.metadata;
   const isGone = change.type === "deleted" || deletionTimestamp !== undefined;
-  if (!isGone && isOtherArchive(object)) otherArchives.set(name, object);
+  const isStatusOnly = change.type === "updated" && !affectsOthers(change);
+  const isOther = !isGone && (isStatusOnly ? otherArchives.has(name) : isOtherArchive(object));
+  if (isOther) otherArchives.set(name, object as OtherArchivePeer);
   else otherArchives.delete(name);
-  if (isGone || otherArchives.has(name)) peers.remove(name);
+  if (isGone || isOther) peers.remove(name);
   else peers.put(object);
 }
 

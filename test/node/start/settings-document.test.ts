@@ -189,7 +189,7 @@ test("the document of an earlier archive with this volume does not count, and th
 
 test("the primary tests the operator's CDX archives by itself, and reports what it found", async () => {
   const line = `com,example)/ 20200101000000 {"url": "http://example.com/", "status": "200"}\n`;
-  await using server = await startWebsite({ "/cdx": (_request, response) => void response.end(line) });
+  await using server = await startWebsite(() => (_request, response) => void response.end(line));
   const good = { id: "good", protocol: "cdx", url: new URL("/cdx", server.url).href };
   const down = { id: "down", protocol: "cdx", url: `http://127.0.0.1:${await freePort()}/cdx` };
   const document = documentOf(2, { otherArchives: [good, down] }, { uid: "second" });
@@ -200,7 +200,12 @@ test("the primary tests the operator's CDX archives by itself, and reports what 
   );
   expect(otherArchives).toEqual([
     { id: "good", digest: documentDigest(good), state: "reachable" },
-    { id: "down", digest: documentDigest(down), state: "failing", problem: expect.stringContaining("does not respond") },
+    {
+      id: "down",
+      digest: documentDigest(down),
+      state: "failing",
+      problem: expect.stringContaining("does not respond") as string,
+    },
   ]);
   const removal = await runCommandInProcess("peer", "remove", "good", "--data", primary.place.dataDir);
   expect(removal.stderr).toContain("managed externally");

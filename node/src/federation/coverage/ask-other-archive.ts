@@ -54,7 +54,10 @@ async function askAll(deps: OtherAskingDeps, question: Question, answers: Answer
     const archive = deps.otherArchives.get(id);
     if (archive === undefined) throw new CoverageError("ARCHIVE_UNKNOWN", { id });
     try {
-      answers.set(at, await summarise(archive, site, (found) => deps.withheld(found, signal, question.audience), signal));
+      answers.set(
+        at,
+        await summarise(archive, site, (found) => deps.withheld(found, signal, question.audience), signal),
+      );
       failures = 0;
     } catch (error) {
       failures += 1;

@@ -52,7 +52,13 @@ export function pagesIn(response: unknown, key: string): IndexedPages | undefine
     isGet: method === ABSENT || method === "GET",
   }));
   if (!rows.every(({ timestamp }) => /^\d{14}$/.test(timestamp))) return undefined;
-  return { captures: pagesAmong(rows.filter(({ isGet }) => isGet), key), more: rows.length >= MAX_ROWS };
+  return {
+    captures: pagesAmong(
+      rows.filter(({ isGet }) => isGet),
+      key,
+    ),
+    more: rows.length >= MAX_ROWS,
+  };
 }
 
 /** The successful captures of the pages of a site. @param rows - in the order of the index */
@@ -61,7 +67,8 @@ export function pagesAmong(
   key: string,
 ): readonly IndexedCapture[] {
   const successes = rows.filter(
-    ({ urlkey, mime, status = 200 }) => isSuccess(mime === REVISIT ? "revisit" : "response", status) && isOfSite(key, urlkey),
+    ({ urlkey, mime, status = 200 }) =>
+      isSuccess(mime === REVISIT ? "revisit" : "response", status) && isOfSite(key, urlkey),
   );
   return [...Map.groupBy(successes, ({ urlkey }) => urlkey)].flatMap(([urlkey, versions]) => {
     const first = versions.find(({ mime }) => mime !== REVISIT);

@@ -128,7 +128,10 @@ export class CoverageChecks implements CoverageService {
       otherPeers: known.length - peers.length,
       question: { sites, collections: readable, audience: audienceOf(caller) ?? "public" },
       answers: [own, ...ofPeers.map(({ answers }) => answers), ...others],
-      sizeBytes: sites.reduce((sum, { site }) => sum + 2 * site.length + 100 + 13 * (asked.length + others.length + 1), 0),
+      sizeBytes: sites.reduce(
+        (sum, { site }) => sum + 2 * site.length + 100 + 13 * (asked.length + others.length + 1),
+        0,
+      ),
       isRestrictedMore: this.#watchRestrictions(collections()),
       stopped: new AbortController(),
       expiry: setTimeout(() => this.#expire(check), KEPT.ms).unref(),
@@ -152,7 +155,10 @@ export class CoverageChecks implements CoverageService {
   #answersOf(id: string, { sites }: SiteList): Answers {
     const address = this.#deps.otherArchives.get(id)?.address;
     if (address === undefined) throw new CoverageError("ARCHIVE_UNKNOWN", { id });
-    return new Answers({ nodeId: id, name: address.name, trust: "untrusted", protocol: address.protocol }, sites.length);
+    return new Answers(
+      { nodeId: id, name: address.name, trust: "untrusted", protocol: address.protocol },
+      sites.length,
+    );
   }
 
   /** The time of a check that still runs begins again when it ends. */

@@ -18,5 +18,12 @@ export function createEditors(parts: PeerEditorParts): FederationEditors {
   const policies = new PolicyEditor({ ...parts, settings: parts.services.settings });
   const relay = new RelayEditor(parts.services.settings);
   const otherArchives = new OtherArchiveEditor(parts.services.settings, parts.federation);
-  return { otherArchives, settings: parts.federation, names: parts.names, peers: new PeerEditor(parts), policies, relay };
+  return {
+    otherArchives,
+    settings: parts.federation,
+    names: parts.names,
+    peers: new PeerEditor(parts),
+    policies,
+    relay,
+  };
 }

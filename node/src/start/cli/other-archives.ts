@@ -32,7 +32,13 @@ interface OtherCheck {
 type Options = Readonly<Record<string, string | readonly string[] | undefined>>;
 
 const ONLY_ASFP = "is not for archives that speak Memento or CDX";
-const STATES = { reachable: "alive", paused: "suspect", failing: "dead", unknown: "unknown", suspended: "unknown" } as const;
+const STATES = {
+  reachable: "alive",
+  paused: "suspect",
+  failing: "dead",
+  unknown: "unknown",
+  suspended: "unknown",
+} as const;
 const SUSPENDED = "it is suspended: nothing is sent to it";
 
 export function isOtherArchive({ url, protocol }: Input<"peer add">): boolean {
@@ -79,7 +85,9 @@ export async function peerPublic({ json }: Input<"peer public">): Promise<number
     URL: ({ url }) => url,
   });
   process.stdout.write(json ? `${JSON.stringify(PUBLIC_ARCHIVES)}\n` : table);
-  process.stderr.write("archive-node peer add ID switches one on. The addresses that readers look up are then sent there.\n");
+  process.stderr.write(
+    "archive-node peer add ID switches one on. The addresses that readers look up are then sent there.\n",
+  );
   return EXIT_CODES.ok;
 }
 
@@ -143,5 +151,7 @@ function activeIds({ others }: AllPeers): readonly string[] {
 }
 
 function fieldsOf(options: Readonly<Record<string, string | undefined>>): Record<string, string> {
-  return Object.fromEntries(Object.entries(options).flatMap(([name, text]) => (text === undefined ? [] : [[name, text]])));
+  return Object.fromEntries(
+    Object.entries(options).flatMap(([name, text]) => (text === undefined ? [] : [[name, text]])),
+  );
 }

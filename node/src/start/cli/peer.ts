@@ -7,7 +7,15 @@ import type { PeerRow } from "../../federation/settings/peer-rows.ts";
 import { StartError } from "../../platform/config/errors.ts";
 import { commandOn, dataFolderOf } from "./data-folder.ts";
 import type { Input } from "./declarations/all-commands.ts";
-import { addOtherArchive, findOtherArchive, isOtherArchive, type OtherArchivePeer, otherArchivePeers, refuseOptions, setOtherArchive } from "./other-archives.ts";
+import {
+  addOtherArchive,
+  findOtherArchive,
+  isOtherArchive,
+  type OtherArchivePeer,
+  otherArchivePeers,
+  refuseOptions,
+  setOtherArchive,
+} from "./other-archives.ts";
 import { allPeers, peerOperand } from "./peer-operands.ts";
 import { tableOf } from "./table.ts";
 
@@ -61,7 +69,7 @@ const changePeer =
   async ({ data, peer }: Input<"peer remove">): Promise<number> => {
     const dataDir = dataFolderOf(data);
     const all = await allPeers(dataDir);
- const other = findOtherArchive(peer, all);
+    const other = findOtherArchive(peer, all);
     if (other !== undefined) return changeOtherArchive(dataDir, name, other);
     const { nodeId, suffix } = await peerOperand(dataDir, peer, all);
     await commandOn(dataDir, name, { nodeId });
@@ -95,7 +103,7 @@ export async function peerApprove(input: Input<"peer approve">): Promise<number>
 export async function peerSet({ data, peer, ...options }: Input<"peer set">): Promise<number> {
   const dataDir = dataFolderOf(data);
   const all = await allPeers(dataDir);
- const other = findOtherArchive(peer, all);
+  const other = findOtherArchive(peer, all);
   if (other !== undefined) return setOtherArchive(dataDir, other, options);
   const { replayUrl, requestsPerMinute } = options;
   refuseOptions({ replayUrl, requestsPerMinute }, "is only for archives that speak Memento or CDX");

@@ -49,7 +49,12 @@ import {
   type InvitationResults,
 } from "./invitation-commands.ts";
 import { MIRROR_COMMANDS, MIRROR_SCHEMAS, type MirrorContext, type MirrorResults } from "./mirror-commands.ts";
-import { OTHER_ARCHIVE_COMMANDS, OTHER_ARCHIVE_SCHEMAS, type OtherArchiveContext, type OtherArchiveResults } from "./other-archive-commands.ts";
+import {
+  OTHER_ARCHIVE_COMMANDS,
+  OTHER_ARCHIVE_SCHEMAS,
+  type OtherArchiveContext,
+  type OtherArchiveResults,
+} from "./other-archive-commands.ts";
 import { QUALITY_COMMANDS, QUALITY_SCHEMAS, type QualityContext, type QualityResults } from "./quality-commands.ts";
 import type { FreedRow } from "./reports.ts";
 import { SOURCE_COMMANDS, SOURCE_SCHEMAS, type SourceContext, type SourceResults } from "./source-commands.ts";

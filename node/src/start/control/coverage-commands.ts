@@ -15,7 +15,11 @@ const OfCheck = Type.Object({
 });
 
 export const COVERAGE_SCHEMAS = {
-  "coverage-start": Type.Object({ list: Type.String(), scope: Type.Enum([...CHECK_SCOPES]), archives: Type.Optional(Type.Array(Type.String())) }),
+  "coverage-start": Type.Object({
+    list: Type.String(),
+    scope: Type.Enum([...CHECK_SCOPES]),
+    archives: Type.Optional(Type.Array(Type.String())),
+  }),
   "coverage-status": OfCheck,
   "coverage-sites": Type.Object({
     ...OfCheck.properties,

@@ -63,7 +63,11 @@ const PROBLEM_CODES: { readonly [Kind in keyof Codes]: Readonly<Record<Codes[Kin
     COLLECTION_READ_ONLY: "collection-read-only",
   },
   ArchiveCopyError: {
- COPY_INVALID: "bad-request", COPY_UNKNOWN: "not-found", COPIES_BUSY: "overloaded", COPY_FAILED: "internal" },
+    COPY_INVALID: "bad-request",
+    COPY_UNKNOWN: "not-found",
+    COPIES_BUSY: "overloaded",
+    COPY_FAILED: "internal",
+  },
   CampaignError: {
     CAMPAIGN_UNKNOWN: "not-found",
     CAMPAIGN_NOT_OFFERED: "not-found",

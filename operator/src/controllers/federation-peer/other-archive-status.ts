@@ -33,6 +33,7 @@ interface Finding {
   readonly message: string;
 }
 
+const FIELDS: Readonly<Record<string, string>> = { "/id": "metadata.name", "/replayUrl": "spec.replayURL" };
 const ROUTES = { memento: "Memento", cdx: "CDX" } as const;
 
 export function otherArchiveStatus(view: OtherArchiveView, now: Date): FederationPeerStatus {
@@ -68,8 +69,9 @@ function isUnpolled({ node, pods }: AtNode): boolean {
 
 function acceptedOf(peer: OtherArchivePeer): PeerVerdict {
   const found = entryProblem("otherArchives", otherArchiveEntry(peer));
-  if (found === undefined) return { type: "Accepted", status: "True", reason: "Accepted", message: "the spec is valid" };
-  const message = `${found.path === "/replayUrl" ? "spec.replayURL" : "spec.url"}: ${found.problem}`;
+  if (found === undefined)
+    return { type: "Accepted", status: "True", reason: "Accepted", message: "the spec is valid" };
+  const message = `${FIELDS[found.path] ?? "spec.url"}: ${found.problem}`;
   return { type: "Accepted", status: "False", reason: "InvalidSpec", message };
 }
 

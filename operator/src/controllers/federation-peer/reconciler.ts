@@ -34,16 +34,23 @@ export function createFederationPeerReconciler(deps: FederationPeerReconcilerDep
     const peer = deps.peers.get(key);
     const view = peer === undefined ? undefined : deps.view(peer);
     const invitation = await deps.invitation(key, view && peer, signal);
-    if (peer !== undefined && isOtherArchive(peer)) {
-      const other = deps.otherArchiveView(peer);
-      return other ? requeueAfter(await deps.writeStatus(peer, otherArchiveStatus(other, deps.now()), signal)) : DONE;
-    }
+    if (peer !== undefined && isOtherArchive(peer)) return reportOtherArchive(deps, peer, signal);
     if (peer === undefined || view === undefined) return DONE;
     const now = deps.now();
     const notImplemented = notImplementedFields("FederationPeer", peer.spec);
     const deferredMs = await deps.writeStatus(peer, peerStatus({ ...view, invitation, notImplemented, now }), signal);
     return requeueAfter(deferredMs ?? untilExpiry(peer, now));
   };
+}
+
+async function reportOtherArchive(
+  deps: FederationPeerReconcilerDeps,
+  peer: OtherArchivePeer,
+  signal: AbortSignal,
+): ReturnType<Reconciler> {
+  const view = deps.otherArchiveView(peer);
+  if (view === undefined) return DONE;
+  return requeueAfter(await deps.writeStatus(peer, otherArchiveStatus(view, deps.now()), signal));
 }
 
 /** Milliseconds until trust in the peer expires, which fires no event; undefined if it never expires or already has. */

@@ -46,13 +46,15 @@ const POLICY_OPTIONS = {
 
 export const PEER_COMMANDS = {
   "peer add": {
-    description: "Trusts an archive and connects to it. `URL` is `none` if it has no incoming port. With `--protocol memento` or `cdx`, or with an id from `peer public` as `URL`, it adds an archive that runs other software. That one is never trusted, and receives the addresses that readers look up.",
+    description:
+      "Trusts an archive and connects to it. `URL` is `none` if it has no incoming port. With `--protocol memento` or `cdx`, or with an id from `peer public` as `URL`, it adds an archive that runs other software. That one is never trusted, and receives the addresses that readers look up.",
     operands: ["URL"],
     options: {
       ...DATA,
       "--node-id ID": "Its node id. If omitted, the command prints the id claimed at that address and exits with 1.",
       ...PEER_OPTIONS,
-      "--protocol NAME": "`asfp` (default); `memento`: `timemap/link/` is appended to `URL`; `cdx`: `URL` is a CDX server.",
+      "--protocol NAME":
+        "`asfp` (default); `memento`: `timemap/link/` is appended to `URL`; `cdx`: `URL` is a CDX server.",
       ...OTHER_ARCHIVE_OPTIONS,
     },
   },

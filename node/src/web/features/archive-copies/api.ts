@@ -47,10 +47,14 @@ export const archiveCopyRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asyn
   );
 
   const summary = "The copies into the caller's collections, and the archives from which it can copy";
-  app.get(PATH, { config, schema: { summary, security, response: { 200: Listing, ...ProblemReplies } } }, async (request) => ({
-    copies: [...copiesOf(options, callerOf(request)).all()],
-    archives: otherArchives.all().map(({ address: { id, name, protocol } }) => ({ id, name, protocol })),
-  }));
+  app.get(
+    PATH,
+    { config, schema: { summary, security, response: { 200: Listing, ...ProblemReplies } } },
+    async (request) => ({
+      copies: [...copiesOf(options, callerOf(request)).all()],
+      archives: otherArchives.all().map(({ address: { id, name, protocol } }) => ({ id, name, protocol })),
+    }),
+  );
 
   app.get(`${PATH}/:id`, { config, schema: { ...OfCopy, summary: "The progress of a copy" } }, async (request) =>
     copiesOf(options, callerOf(request)).get(request.params.id),

@@ -43,9 +43,9 @@ export function copiesPage(page: CopiesPage, language: Language): string {
   const t = TEXTS[language];
   const entries = page.copies.map((copy) => entryOf(copy, page.formToken, language));
   const isRunning = page.refusal === undefined && page.copies.some(isCopyActive);
-  const list = html`<section><h2>${t.copies}</h2>${live(entryList(entries, t.none), isRunning)}</section>`;
+  const list = html`<section id="copies"><h2>${t.copies}</h2>${live(entryList(entries, t.none), isRunning)}</section>`;
   const start = html`<section><h2>${t.start}</h2>${form(page, language)}</section>`;
-  const isFormFirst = entries.length === 0 || page.typed["url"] !== undefined;
+  const isFormFirst = !isRunning || page.typed["url"] !== undefined;
   const main = html`<h1>${t.card.title}</h1>${refusal(page.refusal, language)}<p>${t.introduction}</p>
 ${isFormFirst ? [start, list] : [list, start]}`;
   return pageOf({ language, title: t.card.title, main, query: "" });
@@ -61,15 +61,25 @@ function form({ archives, collections, mayAddArchives, typed, formToken }: Copie
   if (archives.length === 0) {
     return html`<p class="empty">${t.noArchives} ${mayAddArchives ? html`<a href="/other-archives">${t.addArchive}</a>` : t.askAdministrator}</p>`;
   }
-  const values = { max_captures: COPY_LIMITS.captures.default, max_size: sizeText(COPY_LIMITS.bytes.default), ...typed };
+  const values = {
+    max_captures: COPY_LIMITS.captures.default,
+    max_size: sizeText(COPY_LIMITS.bytes.default),
+    ...typed,
+  };
   const select = (name: keyof typeof t.fields, options: readonly (readonly [string, string])[]) =>
     selectField({ name, label: t.fields[name] }, options, values);
   const input = (name: keyof typeof t.fields, attributes: Html, hint?: string) =>
     inputField({ name, label: t.fields[name], hint, attributes }, values);
   return html`<form class="fields" method="post" action="${PATHS.list}">${formTokenField(formToken)}
 ${input("url", html`required inputmode="url" maxlength="2048" placeholder="https://example.org/"`, t.hints.url)}
-${select("archive", archives.map(({ id, name }) => [id, name]))}
-${select("collection", collections.map((name) => [name, name]))}
+${select(
+  "archive",
+  archives.map(({ id, name }) => [id, name]),
+)}
+${select(
+  "collection",
+  collections.map((name) => [name, name]),
+)}
 ${select("scope", Object.entries(t.scopes))}${select("versions", Object.entries(t.versions))}
 ${input("from", html`maxlength="100"`)}${input("to", html`maxlength="100"`, t.hints.period)}
 ${input("max_captures", html`required type="number" min="1" max="${COPY_LIMITS.captures.maximum}"`, t.hints.captures)}
@@ -85,12 +95,16 @@ function entryOf(copy: ArchiveCopy, formToken: string, language: Language): List
   const counts = COUNTS.filter((name) => copy[name] > 0).map((name) => `${t.counts[name]}: ${number(copy[name])}`);
   const period = (from ?? to) === undefined ? [] : [`${writtenDate(from ?? "…")} – ${writtenDate(to ?? "…")}`];
   const cancel = entryActions(PATHS.cancel, copy.id, formToken, entryButton("cancel", t.cancel, url));
-  const view = copy.stored + copy.held > 0 ? html`<p><a href="${calendarPath(collection, url)}">${t.view}</a></p>` : undefined;
+  const view =
+    copy.stored + copy.held > 0 ? html`<p><a href="${calendarPath(collection, url)}">${t.view}</a></p>` : undefined;
   return {
     title: url,
     state: isEmpty ? { text: t.nothing, level: "attention" } : { text: t.states[state], level: LEVELS[state] },
     facts: [
-      [t.route(copy.archive_name, html`<a href="${collectionPath(collection)}">${collection}</a>`), dateTime(copy.started_at)],
+      [
+        t.route(copy.archive_name, html`<a href="${collectionPath(collection)}">${collection}</a>`),
+        dateTime(copy.started_at),
+      ],
       [t.scopes[copy.scope], t.versions[copy.versions], ...period],
       [`${t.counts.stored}: ${number(copy.stored)}`, ...counts, size(copy.bytes)],
     ],

@@ -39,7 +39,7 @@ export const archiveCopyPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = 
     const { max_size = "", ...fields } = request.body;
     try {
       await copiesOf(options, callerOf(request)).begin({ ...fields, max_bytes: bytesOf(max_size) });
-      return await reply.redirect(PATHS.list, 303);
+      return await reply.redirect(`${PATHS.list}#copies`, 303);
     } catch (error) {
       if (!(error instanceof ArchiveCopyError)) throw error;
       return show(reply.code(400), request.body, error);
@@ -48,7 +48,7 @@ export const archiveCopyPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = 
 
   app.post(PATHS.cancel, formRoute(COPYING, { body: OfCopy }), async (request, reply) => {
     await copiesOf(options, callerOf(request)).cancel(request.body.key);
-    return reply.redirect(PATHS.list, 303);
+    return reply.redirect(`${PATHS.list}#copies`, 303);
   });
 };
 

@@ -43,7 +43,8 @@ export const de: typeof en = {
     failed: "Fehlgeschlagen",
   },
   nothing: "Nichts kopiert",
-  limited: "Starten Sie sie mit höheren Grenzen neu, oder kopieren Sie weniger. Aufnahmen werden nicht doppelt gespeichert.",
+  limited:
+    "Starten Sie sie mit höheren Grenzen neu, oder kopieren Sie weniger. Aufnahmen werden nicht doppelt gespeichert.",
   counts: {
     stored: "Gespeichert",
     received: "Empfangen",

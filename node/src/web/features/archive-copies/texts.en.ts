@@ -1,7 +1,10 @@
 import { type Html, html } from "../../ui/html.ts";
 
 export const en = {
-  card: { title: "Copy from another archive", text: "Add a page or a site from the Wayback Machine, pywb or another archive" },
+  card: {
+    title: "Copy from another archive",
+    text: "Add a page or a site from the Wayback Machine, pywb or another archive",
+  },
   introduction:
     "The captures keep their original dates, and record where they came from. What this archive excludes or has withdrawn is not copied.",
   start: "Start a copy",

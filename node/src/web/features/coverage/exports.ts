@@ -13,7 +13,9 @@ const ArchiveSchema = Type.Object({
   name: Type.String(),
   trust: Type.Enum(["self", "trusted", "untrusted"]),
   protocol: Type.Optional(
-    Type.Enum([...OTHER_PROTOCOLS], { description: "Of an archive that does not speak ASFP; `node_id` is then its id" }),
+    Type.Enum([...OTHER_PROTOCOLS], {
+      description: "Of an archive that does not speak ASFP; `node_id` is then its id",
+    }),
   ),
   state: Type.Enum([...ARCHIVE_STATES], {
     description:

@@ -34,7 +34,12 @@ export const coveragePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asy
   addMultipartForms(app);
 
   app.get(COVERAGE_PATHS.form, pageRoute({ ...CHECKING, card: { texts: COVERAGE_TEXTS } }), async (request, reply) =>
-    sendPage(reply, (language) => listPage({ formToken: request.formToken, sites: "", scope: "trusted", offered: offered(), archives: [] }, language)),
+    sendPage(reply, (language) =>
+      listPage(
+        { formToken: request.formToken, sites: "", scope: "trusted", offered: offered(), archives: [] },
+        language,
+      ),
+    ),
   );
 
   const listRoute = { ...formRoute({ ...CHECKING, isCheckedFirst: true }, { body: List }), bodyLimit: FORM_BYTES };

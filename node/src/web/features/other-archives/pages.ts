@@ -26,7 +26,13 @@ export interface OtherArchivesPage {
 }
 
 const PROTOCOLS = { memento: "Memento", cdx: "CDX" } as const;
-const LEVELS = { reachable: "good", unknown: "waiting", suspended: "waiting", paused: "waiting", failing: "attention" } as const;
+const LEVELS = {
+  reachable: "good",
+  unknown: "waiting",
+  suspended: "waiting",
+  paused: "waiting",
+  failing: "attention",
+} as const;
 
 export function otherArchivesPage(page: OtherArchivesPage, language: Language): string {
   const t = TEXTS[language];

@@ -15,7 +15,13 @@ import { type OtherArchivesPage, otherArchivesPage, PATHS, TEXTS } from "./pages
 
 const Text = Type.String({ maxLength: 4096 });
 const Optional = Type.Optional(Text);
-const Added = Type.Object({ url: Text, protocol: Optional, name: Optional, replayUrl: Optional, requestsPerMinute: Optional });
+const Added = Type.Object({
+  url: Text,
+  protocol: Optional,
+  name: Optional,
+  replayUrl: Optional,
+  requestsPerMinute: Optional,
+});
 const Action = Type.Object({ key: Text, do: Type.Enum(["add", "check", "suspend", "resume", "remove"]) });
 
 export const otherArchivePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
