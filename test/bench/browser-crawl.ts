@@ -12,7 +12,11 @@ import { table } from "./table.ts";
 
 const PAGES = Number(process.env["BENCH_CRAWL_BROWSER_PAGES"] ?? 60);
 const CHOSEN = process.env["BENCH_CRAWL_SITES"]?.split(",");
-const SITES = { articles: () => articleSite(PAGES), bare: () => bareSite(PAGES, 1) };
+const SITES = {
+  articles: () => articleSite(PAGES),
+  scrolled: () => articleSite(PAGES, true),
+  bare: () => bareSite(PAGES, 1),
+};
 /** After the event `load`, a page still gets its data and is drawn. */
 const DRAWING_MS = 500;
 
@@ -21,8 +25,10 @@ export async function run(): Promise<void> {
   for (const [name, start] of Object.entries(SITES)) {
     if (CHOSEN?.includes(name) === false) continue;
     await using site = await start();
-    const aloneMs = await byChromium(site);
+    const beforeMs = await byChromium(site);
     const { cpuMs, nodeMs, wallMs } = await byNode(site, true);
+    // Processor time rises with the load of the machine, which may change meanwhile.
+    const aloneMs = (beforeMs + (await byChromium(site))) / 2;
     const perPage = [aloneMs, cpuMs, nodeMs].map((ms) => Math.round(ms / PAGES));
     rows.push([name, PAGES, ...perPage, cpuMs / aloneMs, (PAGES / wallMs) * 60_000]);
   }

@@ -27,8 +27,10 @@ export function bareSite(count: number, scripted: number): Promise<Website> {
 /**
  * Articles of three screens, with 15 resources. All share a style sheet, four scripts of 100 KB and six pictures, which
  * may be cached. Each has three pictures of its own, and data that a script loads.
+ *
+ * @param watchesScrolling - as the scripts of most large sites do
  */
-export function articleSite(count: number): Promise<Website> {
+export function articleSite(count: number, watchesScrolling = false): Promise<Website> {
   const paths = pagePaths(count);
   const file =
     (type: string, body: string | Buffer): SiteHandler =>
@@ -56,13 +58,14 @@ export function articleSite(count: number): Promise<Website> {
       return `<img src="${prefix}-${at}.png">`;
     });
   const header = `<link rel="stylesheet" href="/site.css">${scripts}<nav>${linksTo(paths)}</nav>${pictures("/logo", PICTURES.shared)}`;
+  const watch = watchesScrolling ? `; addEventListener("scroll", () => (document.body.dataset.top = scrollY))` : "";
   for (const path of paths) {
     pages[`${path}.json`] = file("application/json", JSON.stringify(`${path} ${TEXT}`));
     const sections = repeated(
       12,
       (at) => `<section class="c${at}"><h2>${path} ${at}</h2><p>${TEXT.slice(1_000)}</section>`,
     );
-    const load = `fetch(location.pathname + ".json").then((one) => one.json()).then((text) => document.body.append(text))`;
+    const load = `fetch(location.pathname + ".json").then((one) => one.json()).then((text) => document.body.append(text))${watch}`;
     pages[path] =
       `<!doctype html><title>${path}</title>${header}${pictures(path, PICTURES.own)}${sections}<script>${load}</script>`;
   }

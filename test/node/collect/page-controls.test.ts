@@ -138,6 +138,8 @@ const PAGES: Readonly<Record<string, string | SiteHandler>> = {
   "/second": SECOND,
   "/own-names": OWN_NAMES,
   "/forging": FORGING,
+  "/polled": `<div style="height: 3000px"></div><script>const timer = setInterval(() => pageYOffset > 1000 && (clearInterval(timer), fetch("/got/polled")), 50)</script>`,
+  "/deferred": `<div style="height: 9000px"></div><div style="content-visibility: auto"><p style="background: url(/got/deferred)">Far</div>`,
   "/prompts": PROMPTS,
   "/unsafe": UNSAFE,
   "/observed": OBSERVED,
@@ -236,6 +238,15 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
     expect(paths(resources)).toEqual(expect.arrayContaining(["/print.png", "/print-2.png", "/unused.png"]));
     expect(got()).toContain("after-work");
   });
+
+  test.for(["polled", "deferred"])(
+    "a page without listeners is scrolled for what is %s",
+    { timeout: TEST_MS },
+    async (name) => {
+      await open(`/${name}`);
+      expect(got()).toContain(name);
+    },
+  );
 
   test("a page may use the names of built-in classes", { timeout: TEST_MS }, async () => {
     const { text, links } = await open("/own-names");

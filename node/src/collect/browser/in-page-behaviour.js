@@ -39,10 +39,25 @@ function readerActions({ all, awaited, findRoots, keepText, state }) {
     }
   };
 
-  /** Also those in closed tabs and menus, which scrolling would not reach. */
+  /** Also those in closed tabs and menus, which scrolling would not reach. @returns whether there are any */
   const loadLazyElements = () => {
-    for (const element of all("img[loading=lazy], iframe[loading=lazy]")) element.setAttribute("loading", "eager");
+    const lazy = all(":is(img, iframe)[loading=lazy]");
+    for (const element of lazy) element.setAttribute("loading", "eager");
+    return lazy.length > 0;
   };
+
+  /** Scrolling costs as much processor time as loading, and changes nothing if neither scripts nor styles can notice it. */
+  const noticesScrolling = () =>
+    state.knowsPosition ||
+    awaited.size > 0 ||
+    window.onscroll !== null ||
+    document.onscroll !== null ||
+    all("*").some(
+      (element) =>
+        element.onscroll ||
+        element.matches("iframe, frame, embed, object, [loading=lazy]") ||
+        (!element.checkVisibility({ contentVisibilityAuto: true }) && element.checkVisibility()),
+    );
 
   const AXES = /** @type {const} */ ([
     { side: "top", at: "scrollTop", whole: "scrollHeight", visible: "clientHeight", overflow: "overflowY" },
@@ -221,9 +236,9 @@ function readerActions({ all, awaited, findRoots, keepText, state }) {
       findRoots();
       if (chooseClosers(overlays())) return { height: height(), hasScrolled: false, hasButton: true };
       playMedia();
-      loadLazyElements();
+      const hasLazyElements = loadLazyElements();
       const { changes } = state;
-      const hasScrolled = await scrollAll(endMs);
+      const hasScrolled = (noticesScrolling() && (await scrollAll(endMs))) || hasLazyElements;
       if (state.changes > changes) playMedia();
       // Some overlays appear only once a reader scrolls.
       const hasButton = (hasScrolled && chooseClosers(overlays())) || chooseMore();

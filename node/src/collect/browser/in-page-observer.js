@@ -25,7 +25,7 @@ function pageObserver() {
   /** @type {Record<"links" | "opened" | "resources" | "lines", Set<string>>} */
   const seen = { links: new Set(), opened: new Set(), resources: new Set(), lines: new Set() };
   const readSheets = new WeakSet();
-  const state = { changes: 0, removals: 0, lineChars: 0, isExploring: false };
+  const state = { changes: 0, removals: 0, lineChars: 0, isExploring: false, knowsPosition: false };
 
   /** @param {Set<string>} set @param {string | null} link */
   const add = (set, link) => {
@@ -141,6 +141,25 @@ function pageObserver() {
     call();
     if (awaited.size < MAX_ITEMS) awaited.add(element);
   });
+  performance.setResourceTimingBufferSize(MAX_ITEMS);
+  wrap(EventTarget.prototype, "addEventListener", (call, [type]) => {
+    state.knowsPosition ||= type === "scroll" || type === "scrollend";
+    call();
+  });
+  // Old pages ask for the position at intervals.
+  for (const [owner, names] of /** @type {[object, string[]][]} */ ([
+    [window, ["scrollY", "pageYOffset", "scrollX", "pageXOffset"]],
+    [Element.prototype, ["scrollTop", "scrollLeft", "getBoundingClientRect", "getClientRects"]],
+  ])) {
+    for (const name of names) {
+      const property = Object.getOwnPropertyDescriptor(owner, name) ?? {};
+      wrap(property, "get" in property ? "get" : "value", (call) => {
+        state.knowsPosition = true;
+        return call();
+      });
+      Object.defineProperty(owner, name, property);
+    }
+  }
   wrap(window, "open", (call, [url]) => {
     if (url) add(seen.opened, String(url));
     return state.isExploring ? null : call();
@@ -240,6 +259,7 @@ function pageObserver() {
         title: document.title.slice(0, MAX_TITLE_CHARS),
         text: text(),
         hasPasswordField: all("input[type=password]").some((field) => field.checkVisibility()),
+        used: performance.getEntriesByType("resource").map(({ name }) => name),
         ...references(),
       };
     },

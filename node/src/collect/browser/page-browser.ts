@@ -19,7 +19,7 @@ import { emptyTab, evaluateIn, openTab } from "./tab.ts";
 import { TriedControls } from "./tried-controls.ts";
 
 /** What a reader sees of a page, and what it refers to. */
-export interface RenderedPage extends ShownPage {
+export interface RenderedPage extends Omit<ShownPage, "used"> {
   readonly loaded: readonly LoadedResource[];
 }
 
@@ -114,10 +114,10 @@ export class PageBrowser {
     recorder.offer(fetched);
     recorder.takeLoaded();
     try {
-      const shown = await this.#visit(running, fetched.url, options, signal);
+      const { used, ...shown } = await this.#visit(running, fetched.url, options, signal);
       recorder.check();
       this.#lingering = setTimeout(() => this.#endPage(running), TIMES_MS.lingering).unref();
-      return { ...shown, loaded: recorder.takeLoaded() };
+      return { ...shown, loaded: recorder.takeLoaded(used) };
     } catch (error) {
       // Closing the browser also clears any hang or crash. The next page gets a new one.
       await this.close();
@@ -213,7 +213,6 @@ export class PageBrowser {
     const { cookies = [], origins = [] } = this.#parts.login ?? {};
     const options = { storageState: { cookies: [], origins } };
     const open = await openContext({ handler, nowMs, pod, signal, options, hasCache, ...podWait });
-    open.context.on("response", (one) => recorder.noteSeen(one.url(), one.status(), one.headers()["content-type"]));
     // One rejected cookie must not affect the others.
     await Promise.allSettled(cookies.map((cookie) => open.context.addCookies([cookie])));
     await open.context.addInitScript(`void ${OBSERVER}`);

@@ -16,6 +16,8 @@ export interface PageReading extends References {
   readonly text: string;
   /** Whether a password field is visible. */
   readonly hasPasswordField: boolean;
+  /** The resources that it has loaded, including those from the browser's cache. */
+  readonly used: readonly string[];
 }
 
 /** Pages full of advertisements have more. */
@@ -49,15 +51,16 @@ export function isOwnFrame(frame: Frame, page: Frame): boolean {
 export async function readPage(page: Frame): Promise<PageReading> {
   const main = (await read(page)) ?? (await read(page));
   if (main === undefined) throw new Error("the page could not be read");
-  let { text } = main;
+  let { text, used } = main;
   let references: References = main;
   for (const frame of framesOf(page).slice(1)) {
     const found = await read(frame);
     if (found === undefined) continue;
     references = joined(references, found);
+    used = [...new Set([...used, frame.url(), ...found.used])].slice(0, MAX_REFERENCES);
     if (found.text !== "" && isOwnFrame(frame, page)) text = `${text}\n${found.text}`.slice(0, MAX_TEXT_CHARS);
   }
-  return { ...main, ...references, text };
+  return { ...main, ...references, text, used };
 }
 
 async function read(frame: Frame): Promise<PageReading | undefined> {
@@ -67,6 +70,7 @@ async function read(frame: Frame): Promise<PageReading | undefined> {
     ...referencesIn(found),
     title: textIn(found?.title, MAX_TITLE_CHARS),
     text: textIn(found?.text, MAX_TEXT_CHARS),
+    used: urlsIn(found?.used),
     hasPasswordField: found?.hasPasswordField === true,
   };
 }
@@ -77,12 +81,13 @@ export type Reported = Partial<Record<keyof PageReading, unknown>> | null;
 const textIn = (value: unknown, maxChars: number): string =>
   typeof value === "string" ? value.slice(0, maxChars) : "";
 
+const urlsIn = (list: unknown): readonly string[] =>
+  (Array.isArray(list) ? list.slice(0, MAX_REFERENCES) : []).flatMap(
+    (link: unknown) => URL.parse(textIn(link, MAX_URL_CHARS))?.href.slice(0, MAX_URL_CHARS) ?? [],
+  );
+
 export function referencesIn(reported: Reported | undefined): References {
-  const urls = (list: unknown) =>
-    (Array.isArray(list) ? list.slice(0, MAX_REFERENCES) : []).flatMap(
-      (link: unknown) => URL.parse(textIn(link, MAX_URL_CHARS))?.href.slice(0, MAX_URL_CHARS) ?? [],
-    );
-  return { links: urls(reported?.links), opened: urls(reported?.opened), resources: urls(reported?.resources) };
+  return { links: urlsIn(reported?.links), opened: urlsIn(reported?.opened), resources: urlsIn(reported?.resources) };
 }
 
 export function joined(...parts: readonly Partial<References>[]): References {

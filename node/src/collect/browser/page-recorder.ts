@@ -1,10 +1,8 @@
 /**
  * Proxies a browser's requests to the web and records requests and responses. Each chunk is forwarded as it arrives,
- * and buffered in a file until it is written as a record.
+ * and kept until it is written as a record.
  */
-import { randomUUID } from "node:crypto";
-import { createReadStream } from "node:fs";
-import { rm } from "node:fs/promises";
+import { hash, randomUUID } from "node:crypto";
 import type { ServerResponse } from "node:http";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
@@ -19,6 +17,7 @@ import { type FetchedPage, headOf, receive, requestBytes, storedHeaders } from "
 import type { Budget, PageFetcher } from "../crawl/fetch/page-fetcher.ts";
 import type { HeadersFor } from "../crawl/fetch/request-headers.ts";
 import type { KnownPayload } from "../crawl/frontier/targets.ts";
+import { discardBody, streamOf } from "../crawl/warc/held-body.ts";
 import { sha1Field } from "../crawl/warc/warc-writer.ts";
 import { renewalsIn } from "./control-cookies.ts";
 import { HostWaits, LONGEST_HOLD_MS, MAX_TRIES } from "./host-waits.ts";
@@ -75,6 +74,7 @@ const PASSWORD_PROMPT = /^www-authenticate:(?:.*,)? *(?:basic|digest|ntlm|negoti
 const PROXY_LOGIN_REQUIRED = 407;
 const FORBIDDEN = 403;
 const POLL_MS = 50;
+const MAX_CACHED = 50_000;
 /** Total length of the URLs in a page's resource list. Some pages keep loading for as long as they are open. */
 const MAX_LOADED_CHARS = 4 * 1024 ** 2;
 /** Maximum number of responses that continue after the browser has abandoned them, as it does with videos. */
@@ -93,10 +93,10 @@ export class PageRecorder {
   /** Pages that were fetched already, by URL: the browser gets them once. */
   readonly #fetched = new Map<string, FetchedPage>();
   readonly #waits: HostWaits;
-  readonly #seen = new Map<string, LoadedResource>();
+  /** Of the responses that the browser may have cached, by the digest of their URL. */
+  readonly #mimes = new Map<string, string>();
   #loaded: LoadedResource[] = [];
   #loadedChars = 0;
-  #pageUrl = "";
   #lastMs = 0;
   #failure: StorageError | undefined;
 
@@ -110,24 +110,21 @@ export class PageRecorder {
     // An earlier one that was not requested has lost its file.
     this.#fetched.clear();
     this.#fetched.set(page.url, page);
-    this.#pageUrl = page.url;
   }
 
-  /** Notes a response that the browser got, perhaps from its cache. */
-  noteSeen(url: string, status: number, contentType: string | undefined): void {
-    if (status !== OK || !url.startsWith("http") || this.#seen.has(url) || this.#loadedChars >= MAX_LOADED_CHARS)
-      return;
-    this.#loadedChars += url.length;
-    this.#seen.set(url, { url, method: "GET", status, mime: mimeOf(contentType), payload: undefined });
-  }
-
-  /** What was loaded since the last call. */
-  takeLoaded(): readonly LoadedResource[] {
-    for (const { url } of this.#loaded) this.#seen.delete(url);
-    this.#seen.delete(this.#pageUrl);
-    const loaded = [...this.#loaded, ...this.#seen.values()];
+  /**
+   * What was loaded since the last call.
+   *
+   * @param used - URLs that the page got, perhaps from the browser's cache
+   */
+  takeLoaded(used: readonly string[] = []): readonly LoadedResource[] {
+    const listed = new Set(this.#loaded.map(({ url }) => url));
+    const cached = used.flatMap((url) => {
+      const mime = listed.has(url) ? undefined : this.#mimes.get(hash("sha1", url, "base64"));
+      return mime === undefined ? [] : { url, method: "GET", status: OK, mime, payload: undefined };
+    });
+    const loaded = [...this.#loaded, ...cached];
     this.#loaded = [];
-    this.#seen.clear();
     this.#loadedChars = 0;
     return loaded;
   }
@@ -138,8 +135,9 @@ export class PageRecorder {
     for (;;) {
       const nowMs = this.#parts.nowMs();
       const isBusy = [...this.#running.values()].some((sinceMs) => nowMs - sinceMs < LONG_MS);
-      if (nowMs >= endMs || (!isBusy && nowMs - this.#lastMs >= forMs)) return;
-      await delay(POLL_MS, undefined, { signal });
+      const leftMs = Math.min(endMs - nowMs, isBusy ? Math.max(POLL_MS, forMs) : this.#lastMs + forMs - nowMs);
+      if (leftMs <= 0) return;
+      await delay(leftMs, undefined, { signal });
     }
   }
 
@@ -181,7 +179,7 @@ export class PageRecorder {
       const headers = known.headers.filter(([name]) => !known.isCut || name.toLowerCase() !== "content-length");
       // The next visit is to get the capture of that visit.
       writeHead(response, known.status, [...headers, ["cache-control", "no-store"]]);
-      await pipeline(createReadStream(known.body.path), response);
+      await pipeline(streamOf(known.body), response);
       return;
     }
     if (!METHODS.has(method)) throw new Error(`${method} is not supported`);
@@ -227,10 +225,10 @@ export class PageRecorder {
     const head = headOf(upstream, storedHeaders(responseHeaders, requestHeaders));
     const path = join(folder, `${randomUUID()}.body`);
     using allowed = budget();
+    const received = await receive(untilAborted(upstream.body, signal), path, head, allowed.take, (chunk) =>
+      forwardChunk(chunk, response),
+    );
     try {
-      const received = await receive(untilAborted(upstream.body, signal), path, head, allowed.take, (chunk) =>
-        forwardChunk(chunk, response),
-      );
       const { earlyEnd } = received;
       const isCut = received.isCut || signal.aborted;
       // The browser gets what has arrived, and then sees the connection end too.
@@ -246,7 +244,7 @@ export class PageRecorder {
         head,
         headers: responseHeaders,
         transport: upstream.transport,
-        body: { path, size: received.size },
+        body: received.body,
         isCut,
         earlyEnd,
         payloadSha1: received.payloadSha1,
@@ -254,11 +252,11 @@ export class PageRecorder {
         [Symbol.asyncDispose]: async () => {},
       });
       const mime = mimeOf(fieldOf(responseHeaders, "content-type"));
-      const isWhole = method === "GET" && upstream.status !== PARTIAL_CONTENT && !isCut && received.size > 0;
+      const isWhole = method === "GET" && upstream.status !== PARTIAL_CONTENT && !isCut && received.body.size > 0;
       const payload = isWhole ? { digest: sha1Field(received.payloadSha1), date: date.toISOString() } : undefined;
       this.#addLoaded({ url, method, status: upstream.status, mime, payload, gap: gapOf(upstream, received) });
     } finally {
-      await rm(path, { force: true });
+      await discardBody(received.body);
     }
   }
 
@@ -311,6 +309,8 @@ export class PageRecorder {
   }
 
   #addLoaded(resource: LoadedResource): void {
+    if (this.#mimes.size >= MAX_CACHED) this.#mimes.delete(this.#mimes.keys().next().value ?? "");
+    if (resource.status === OK) this.#mimes.set(hash("sha1", resource.url, "base64"), resource.mime.slice(0, 100));
     if (this.#loadedChars >= MAX_LOADED_CHARS) return;
     this.#loadedChars += resource.url.length;
     this.#loaded.push(resource);

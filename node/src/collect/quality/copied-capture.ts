@@ -35,7 +35,7 @@ export async function copyCapture(
   const path = join(folder, `${randomUUID()}.body`);
   const remove = () => rm(path, { force: true });
   try {
-    const { size, isCut, payloadSha1, blockSha1 } = await receive(buffersOf(held.body), path, head, allowance);
+    const { body, isCut, payloadSha1, blockSha1 } = await receive(buffersOf(held.body), path, head, allowance);
     const record: NewRecord = {
       type: "response",
       url,
@@ -47,7 +47,7 @@ export async function copyCapture(
         "WARC-Source-URI": source ?? `asfp://${heldBy}${replayPath("memento", timestamp, url)}`,
         "WARC-Creation-Date": copiedAt.toISOString(),
       },
-      block: { head, body: { path, size }, sha1: blockSha1 },
+      block: { head, body, sha1: blockSha1 },
     };
     return { record, isCut, [Symbol.asyncDispose]: remove };
   } catch (error) {

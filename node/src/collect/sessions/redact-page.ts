@@ -2,12 +2,12 @@
  * Removes secrets from a response fetched with a saved session: sites also put session ids and tokens into their pages.
  */
 import { createHash, randomUUID } from "node:crypto";
-import { createReadStream } from "node:fs";
 import { open, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { decodeContent } from "../../archive/warc/payload.ts";
 import { fieldOf } from "../../contract/header-field.ts";
 import type { FetchedPage } from "../crawl/fetch/fetched-page.ts";
+import { streamOf } from "../crawl/warc/held-body.ts";
 import { BODY } from "../crawl/warc/warc-writer.ts";
 import type { SecretMasker } from "./secret-masker.ts";
 
@@ -79,7 +79,7 @@ async function withoutSecrets(page: FetchedPage, secrets: SecretMasker, folder: 
 /** The body, as far as it can be decoded. */
 async function* decoded({ status, headers, body }: FetchedPage): AsyncGenerator<Buffer, void> {
   const http = { startLine: "", status, method: undefined, headers, length: 0 };
-  const stream = createReadStream(body.path);
+  const stream = streamOf(body);
   try {
     const chunks = decodeContent({ http, body: stream, length: undefined }, body.size * MAX_COMPRESSION_RATIO);
     for await (const chunk of chunks) yield Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length);

@@ -1,10 +1,10 @@
-/** Fetches one URL into a file, with the digests that its records state. */
+/** Fetches one URL, with the digests that its records state. */
 import { createHash, randomUUID } from "node:crypto";
-import { open, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { HeaderField } from "../../../archive/warc/record.ts";
 import type { EarlyEnd, ResponseHead } from "../../../platform/outgoing/sites/exchange.ts";
 import type { SiteClient, Transport } from "../../../platform/outgoing/sites/site-client.ts";
+import { discardBody, type HeldBody, holdBody } from "../warc/held-body.ts";
 import { BODY } from "../warc/warc-writer.ts";
 import type { RequestHeaders } from "./request-headers.ts";
 
@@ -42,7 +42,7 @@ export interface FetchedPage extends AsyncDisposable {
   readonly headers: readonly HeaderField[];
   readonly transport?: Transport;
   /** The body, without transfer coding. Removed with the page. */
-  readonly body: { readonly path: string; readonly size: number };
+  readonly body: HeldBody;
   /** True if the body was truncated. */
   readonly isCut: boolean;
   /** Present if the site truncated it, rather than a limit of the crawl. */
@@ -74,11 +74,10 @@ export async function fetchPage(
   const headers = response.fields;
   const head = headOf(response, storedHeaders(headers, requestHeaders));
   const path = join(folder, `${randomUUID()}${BODY}`);
-  const remove = () => rm(path, { force: true });
   try {
     const received = await receive(response.body, path, head, allowance);
     const { status, transport } = response;
-    const body = { path, size: received.size };
+    const { body } = received;
     const stored = {
       connection: "keep-alive",
       ...requestHeaders.stored,
@@ -98,17 +97,17 @@ export async function fetchPage(
       earlyEnd: received.earlyEnd,
       payloadSha1: received.payloadSha1,
       blockSha1: received.blockSha1,
-      [Symbol.asyncDispose]: remove,
+      [Symbol.asyncDispose]: () => discardBody(body),
     };
   } catch (error) {
     failed.abort();
-    await remove();
     throw error;
   }
 }
 
 /**
  * @param body - returns why it ended early, if it did
+ * @param path - for a body that is too large for memory
  * @param pass - called with each chunk and awaited before the next
  */
 export async function receive(
@@ -120,25 +119,25 @@ export async function receive(
 ) {
   const payload = createHash("sha1");
   const block = createHash("sha1").update(head);
-  let size = 0;
   let isCut = false;
   let earlyEnd = undefined as EarlyEnd | undefined;
   const chunks = async function* () {
     earlyEnd = (yield* body) as EarlyEnd | undefined;
   };
-  await using file = await open(path, "wx");
-  for await (const chunk of chunks()) {
-    const wanted = chunk.subarray(0, await allowance(chunk.length));
-    payload.update(wanted);
-    block.update(wanted);
-    await file.appendFile(wanted);
-    await pass?.(wanted);
-    size += wanted.length;
-    isCut = wanted.length < chunk.length;
-    if (isCut) break;
-  }
+  const allowed = async function* () {
+    for await (const chunk of chunks()) {
+      const wanted = chunk.subarray(0, await allowance(chunk.length));
+      payload.update(wanted);
+      block.update(wanted);
+      yield wanted;
+      await pass?.(wanted);
+      isCut = wanted.length < chunk.length;
+      if (isCut) break;
+    }
+  };
+  const held = await holdBody(allowed(), path);
   isCut ||= earlyEnd !== undefined;
-  return { size, isCut, earlyEnd, payloadSha1: payload.digest(), blockSha1: block.digest() };
+  return { body: held, isCut, earlyEnd, payloadSha1: payload.digest(), blockSha1: block.digest() };
 }
 
 /** The response headers that are archived. */

@@ -1,5 +1,5 @@
 /** Extracts the links and redirects of a fetched page. */
-import { createReadStream } from "node:fs";
+
 import { decodeContent } from "../../../archive/warc/payload.ts";
 import { fieldOf } from "../../../contract/header-field.ts";
 import { routeOf } from "../../../contract/page-route.ts";
@@ -12,6 +12,7 @@ import { type Omission, omitted, unread } from "../report/omissions.ts";
 import { fingerprintOf } from "../report/page-fingerprint.ts";
 import { type PageProblem, pageProblem } from "../report/page-problems.ts";
 import { crawlableUrl } from "../scope/scope.ts";
+import { streamOf } from "../warc/held-body.ts";
 import { LinkSet, MAX_LINKS } from "./link-set.ts";
 import { type ClientRedirect, type HtmlPage, promptRefreshLink, readHtml } from "./links.ts";
 import {
@@ -414,7 +415,7 @@ async function* decodedParts(page: FetchedPage, maxBytes: number): AsyncGenerato
 /** @throws if the rest is damaged or exceeds the limit */
 async function* contentOf(page: FetchedPage, maxBytes: number): AsyncGenerator<Uint8Array, void> {
   const http = { startLine: "", status: page.status, method: undefined, headers: page.headers, length: 0 };
-  const body = createReadStream(page.body.path);
+  const body = streamOf(page.body);
   try {
     yield* decodeContent({ http, body, length: undefined }, maxBytes);
   } finally {

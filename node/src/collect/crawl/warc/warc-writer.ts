@@ -4,12 +4,13 @@
  */
 import { createHash, randomUUID } from "node:crypto";
 import { createReadStream, createWriteStream } from "node:fs";
-import { open as openFile, readdir, readFile, rename, rm, stat } from "node:fs/promises";
+import { open as openFile, readdir, rename, rm, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { createGzip, gzipSync } from "node:zlib";
 import { toBase32 } from "../../../archive/warc/digest.ts";
+import { bytesOf, type HeldBody, streamOf } from "./held-body.ts";
 
 const OPEN = ".open";
 /** Extension of temporary body files, which an earlier process may have left. */
@@ -20,10 +21,10 @@ const REJECTED = `${EXTENSION}.rejected`;
 const SMALL_BYTES = 256 * 1024;
 const END_OF_RECORD = Buffer.from("\r\n\r\n");
 
-/** The block of a record: bytes in memory, then those of a file. */
+/** The block of a record: a head, then a body. */
 export interface Block {
   readonly head: Buffer;
-  readonly body?: { readonly path: string; readonly size: number };
+  readonly body?: HeldBody;
   /** SHA-1 of the whole block. */
   readonly sha1: Buffer;
   /** Nearly all of it is compressed already, so compressing it again would only take time. */
@@ -122,7 +123,7 @@ export class WarcWriter {
     const members: Buffer[] = [];
     for (const record of records) {
       const { head, body } = record.block;
-      const content = body === undefined ? [] : [await readFile(body.path)];
+      const content = body === undefined ? [] : [await bytesOf(body)];
       members.push(gzipSync(Buffer.concat([headerOf(record), head, ...content, END_OF_RECORD]), gzipOptions(record)));
     }
     const bytes = Buffer.concat(members);
@@ -238,6 +239,6 @@ async function* recordBytes(record: NewRecord) {
   const { block } = record;
   yield headerOf(record);
   yield block.head;
-  if (block.body !== undefined) yield* createReadStream(block.body.path) as AsyncIterable<Buffer>;
+  if (block.body !== undefined) yield* streamOf(block.body) as AsyncIterable<Buffer>;
   yield END_OF_RECORD;
 }
