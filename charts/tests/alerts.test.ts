@@ -102,6 +102,7 @@ const CASES: Readonly<Record<string, Case>> = {
   ArchiveCopyingStopped: trouble("CopyingStopped", 31),
   ArchiveMirrorAwaitsConsent: trouble("ConsentPending", 61),
   ArchiveSourceFails: over(`archivestream_source_up{source="crawler",${POD}}`, "0x200", "1x200", 121),
+  ArchiveSourceFilesUnavailable: trouble("SourcesAvailable", 16),
   ArchiveCrawlsFailed: trouble("CrawlsFailed", 16),
   ArchiveOperatorHotLoop: over(controller("archivestream_hotloop_total", "archive-node"), "0 0 1 2 3 4", "0x10", 5),
   // One failure in five minutes: alone, and among many successful reconciles.

@@ -189,6 +189,14 @@
     summary: The source {{ $labels.source }} of {{ $labels.pod }} cannot be read
     description: >-
       Its new files are not imported. The condition Available of the ArchiveNode says why.
+- alert: ArchiveSourceFilesUnavailable
+  expr: max by (node) (archivestream_node_trouble{type="SourcesAvailable"}) > 0
+  for: 15m
+  labels: { severity: warning }
+  annotations:
+    summary: ArchiveNode {{ $labels.node }} cannot serve files that stay in place at a source
+    description: >-
+      The condition SourcesAvailable says whether the location is unreachable, or files were changed or removed there.
 - alert: ArchiveCrawlsFailed
   expr: max by (node) (archivestream_node_trouble{type="CrawlsFailed"}) > 0
   for: 15m

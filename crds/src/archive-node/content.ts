@@ -168,6 +168,12 @@ export const ingest = mapList(
           message: "an item of ingest with wasapi cannot have inPlace: remove inPlace, so that the files are copied",
           reason: "FieldValueInvalid",
         }),
+        cel({
+          id: "ingest-copy-in-place",
+          rule: "!has(self.copy) || !self.copy || (has(self.inPlace) && self.inPlace)",
+          message: "an item of ingest without inPlace copies its files anyway: remove copy, or set inPlace",
+          reason: "FieldValueInvalid",
+        }),
       ],
     },
     {
@@ -182,6 +188,11 @@ export const ingest = mapList(
           description:
             "Index the files and serve them from the source, without copying them. The archive never writes or deletes there. URLs must support ranges. Pods of releases without this feature do not get the source.",
           absent: "The files are copied into the archive's storage.",
+        }),
+        copy: boolean({
+          description:
+            "With `inPlace`: also copy the files into the archive's storage, in the background. Each is served from the source until its copy is verified. The condition SourcesLoaded reports the progress.",
+          absent: "The files of a source with `inPlace` are not copied.",
         }),
         s3: object({ description: "A bucket." }, bucketFields("the files")),
         azure: azureContainer,

@@ -59,7 +59,10 @@ function countedBackups(docs: Docs) {
     archive: nodeID({ description: "Node id of the archive that made it." }),
     files: count({ description: "Number of files in it." }),
   };
-  return atomicList(docs, object({ description: "One backup." }, { required }), { maxItems: 64 });
+  const optional = {
+    leftAtSources: count({ description: "Further files that it does not contain, because they stay in place at a source." }),
+  };
+  return atomicList(docs, object({ description: "One backup." }, { required, optional }), { maxItems: 64 });
 }
 
 /** Members of `status.backup`. */

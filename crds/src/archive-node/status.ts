@@ -19,6 +19,7 @@ import { transferProgress } from "../schema/transfer-progress.ts";
 import { collectionCopies } from "./copies.ts";
 import { crawlResults } from "./crawl-results.ts";
 import { backupResults, primary } from "./recovery.ts";
+import { sourceStatus } from "./source-status.ts";
 
 const CONDITION_TYPES = Object.keys(ARCHIVE_NODE_CONDITIONS) as ArchiveNodeConditionType[];
 const release = (description: string) => string({ description }, { maxLength: 64 });
@@ -173,6 +174,7 @@ export const ArchiveNodeStatusSchema = object(
       collectionsOmitted: count({ description: "Collections that are not in `collections`." }),
       transfer: transferProgress("The transfers of all its policies and mirrors."),
       crawls: crawlResults,
+      sources: sourceStatus,
       storage,
       backup,
       primary,

@@ -300,6 +300,10 @@ export const backup = object(
         backupName({ description: "Name of a backup." }),
         { maxItems: 64 },
       ),
+      includeInPlace: boolean({
+        description: "Also back up the files that stay at sources with `inPlace`.",
+        absent: "Backups list these files and their withdrawals, but do not contain them.",
+      }),
       retention: object(
         { description: "Which backups are kept, besides the newest.", absent: "All of them." },
         {

@@ -310,6 +310,31 @@ export const ARCHIVE_NODE_CONDITIONS = {
       Pending: READY_PENDING,
     },
   },
+  SourcesAvailable: {
+    meaning:
+      "The files of all sources with `inPlace` can be read. Present only with such a source. Does not gate Ready: everything else is served.",
+    reasons: {
+      Available: "Nothing to do.",
+      Pending: READY_PENDING,
+      Unreachable:
+        "A location cannot be read, so requests for its captures fail with 503. No file counts as lost. Fix the volume, the server or the credentials; the source is checked again.",
+      FilesChanged:
+        "Indexed files have other content now, and their former captures are not served. Put the originals back, or withdraw them. The archive's page `/sources` names them.",
+      FilesMissing:
+        "Indexed files are no longer at their source. Put them back, or withdraw them. The archive's page `/sources` names them.",
+    },
+  },
+  SourcesLoaded: {
+    meaning:
+      "The captures of all files that were found at sources with `inPlace` are indexed, and those of sources with `copy` are copied. Present only with such a source. Does not gate Ready.",
+    reasons: {
+      Loaded: "Nothing to do. The full text may still be being indexed.",
+      Pending: READY_PENDING,
+      Loading: "Wait. The message has the progress; the files that are done are served already.",
+      Copying: "Wait, and keep the source. The message has the progress.",
+      CopyFailed: "Fix the problem that the message names, such as a full volume. The copy continues where it stopped.",
+    },
+  },
   CopiesSufficient: {
     meaning:
       "Present while a number of copies is set for a collection that the archive owns: every file has `minCopies` verified copies. Does not gate Ready.",

@@ -191,6 +191,10 @@ export const ARCHIVE_NODE_CASES: Readonly<Record<string, RuleCases>> = {
     ],
     [{ why: "WASAPI", spec: ingestOf({ inPlace: true, wasapi: { url: "https://a.example/webdata" } }) }],
   ),
+  "ingest-copy-in-place": node(
+    [{ why: "in place", spec: ingestOf({ inPlace: true, copy: true, volume: { claimName: "warcs" } }) }],
+    [{ why: "not in place", spec: ingestOf({ copy: true, volume: { claimName: "warcs" } }) }],
+  ),
   "crawl-one-step": node(
     [
       { why: "a click", spec: crawlStep({ click: "#more" }) },

@@ -6,6 +6,7 @@ import Type, { type Static } from "typebox";
 import { BACKUP_REPORT, RestoreReportSchema } from "./backup-requests.ts";
 import { BrowserDemandSchema } from "./browser-pods.ts";
 import { NodeIdSchema } from "./documents.ts";
+import { MAX_REPORTED_SOURCES, SourceReportSchema } from "./in-place-status.ts";
 import { AdminOpenSearchSchema } from "./opensearch.ts";
 import { RoleReportSchema } from "./primary-assignment.ts";
 
@@ -161,6 +162,8 @@ export const AdminStatusSchema = Type.Object({
   ),
   /** Absent while it is unknown, on read replicas, and on older nodes. */
   failedCrawls: Type.Optional(AdminFailedCrawlsSchema),
+  /** Sources whose files stay in place; absent if there are none. Their numbers change at most twice a minute. */
+  sources: Type.Optional(Type.Array(SourceReportSchema, { maxItems: MAX_REPORTED_SOURCES })),
   /** Role of the process in its archive; absent without `primary` in the configuration, and on older nodes. */
   member: Type.Optional(Type.Union([Type.Literal("primary"), Type.Literal("replica")])),
   /**

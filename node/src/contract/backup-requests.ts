@@ -35,11 +35,15 @@ const CountedBackupSchema = Type.Object({
   /** Node id of the archive that made it. */
   archive: Sha256Hex,
   files: Count,
+  /** Further files that it does not contain, because they stay in place at a source. Absent if there are none. */
+  leftAtSources: Type.Optional(Count),
 });
 export type CountedBackup = Static<typeof CountedBackupSchema>;
 
 /** Members of the backup status. */
 export const BACKUP_REPORT = {
+  /** Of the last backup. */
+  leftAtSources: CountedBackupSchema.properties.leftAtSources,
   /** Why the bucket cannot be used. It is checked at start, and when its settings change. */
   problem: Type.Optional(Message),
   /**
@@ -82,6 +86,8 @@ export const RestoreReportSchema = Type.Object({
   withdrawn: Count,
   /** Damaged or absent in the bucket, of a missing or less restricted collection, or withdrawn only in the backup. */
   failed: Count,
+  /** Not in the backup, because they stayed in place. Their sources add them again. */
+  leftAtSources: Type.Optional(Count),
   message: Type.Optional(Message),
 });
 export type RestoreReport = Static<typeof RestoreReportSchema>;

@@ -221,6 +221,12 @@ export const NodeConfigSchema = Type.Object({
             "x-absent": "no limit",
           }),
         ),
+        includeInPlace: Type.Optional(
+          Type.Boolean({
+            description: "Also back up the files that stay at sources with `inPlace`.",
+            "x-absent": "backups list these files and their withdrawals, but do not contain them",
+          }),
+        ),
       },
       { description: "Backups into a bucket.", "x-absent": "no backups" },
     ),

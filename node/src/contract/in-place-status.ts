@@ -29,3 +29,14 @@ export const InPlaceStatusSchema = Type.Object(
   { description: "The files of a source with `inPlace`" },
 );
 export type InPlaceStatus = Readonly<Static<typeof InPlaceStatusSchema>>;
+
+export const MAX_REPORTED_SOURCES = 64;
+
+/** For the operator. */
+export const SourceReportSchema = Type.Object({
+  name: Type.String({ maxLength: 63 }),
+  /** False until the first check of this process has found files to read, or has ended. */
+  isKnown: Type.Boolean(),
+  ...InPlaceStatusSchema.properties,
+});
+export type SourceReport = Static<typeof SourceReportSchema>;

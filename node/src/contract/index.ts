@@ -23,6 +23,7 @@ export * from "./federation-reports.ts";
 export * from "./federation-url.ts";
 export * from "./file-name.ts";
 export * from "./hash-input.ts";
+export * from "./in-place-status.ts";
 export * from "./invitation.ts";
 export * from "./key-export.ts";
 export * from "./mirror-status.ts";

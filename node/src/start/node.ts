@@ -77,6 +77,7 @@ import { createWatchedExports, ownsMirroredCollections } from "./create-identity
 import { createPublishing } from "./create-publishing.ts";
 import { cdxWithHolders, dividedCollections } from "./divided-collections.ts";
 import { adminListener, admission, probeListener, readerListeners } from "./listeners.ts";
+import { sourceReports } from "./source-reports.ts";
 import { nodeStatus } from "./node-status.ts";
 import { Notifications } from "./notifications/notifications.ts";
 import { crawlsReport } from "./operator-settings/crawls-report.ts";
@@ -399,6 +400,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
   // The listeners.
   const reportOtherArchives = createOtherArchivesReport(services.settings, otherArchives, state.draining);
   const ofMember = memberStatus(loaded, identity);
+  const reportSources = sourceReports({ settings: services.settings, sources: sources.service, monotonicMs: () => performance.now() });
   const status = () =>
     nodeStatus(loaded, identity, state, {
       ...buckets.status(),
@@ -412,6 +414,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
       keepsCopies: keepsCopies(copyMap.summaries()),
       isMirrored: ownsMirroredCollections(services.collectionList, recordStore),
       ...sync.damaged.status,
+      ...reportSources(),
       ...(loaded.member === undefined ? {} : { member: loaded.member }),
       ...(primaryRecovery.left === undefined ? {} : { takingBack: primaryRecovery.left }),
     });

@@ -24,7 +24,7 @@ export function transferStatus(transfers: readonly TransferProgress[]): Pick<Arc
 }
 
 /** In the units of the column `Age`. */
-function durationText(seconds: number): string {
+export function durationText(seconds: number): string {
   if (seconds < 120) return `${seconds}s`;
   if (seconds < 7_200) return `${Math.round(seconds / 60)}m`;
   return seconds < 172_800 ? `${Math.round(seconds / 3_600)}h` : `${Math.round(seconds / 86_400)}d`;

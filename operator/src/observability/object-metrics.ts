@@ -118,6 +118,7 @@ const UNHEALTHY_STATUSES: Readonly<Partial<Record<string, readonly string[]>>> =
   RedisHealthy: ["False"],
   OpenSearchHealthy: ["False"],
   ReplicasSynced: ["False"],
+  SourcesAvailable: ["False"],
   CrawlsFailed: ["True"],
   ConsentPending: ["True"],
   CopyingStopped: ["True"],

@@ -31,7 +31,7 @@ import { type BackupOrigin, writeSummary } from "./summary.ts";
 export interface BackupParts extends Inspected {
   /** Those of other owners than users, which are not in the journal. */
   readonly collections: readonly CollectionConfig[];
-  readonly stored: Pick<StoredFiles, "read" | "sizeOf">;
+  readonly stored: Pick<StoredFiles, "read" | "sizeOf" | "sourceOf">;
   /** RFC 3339, whole seconds. */
   readonly at: string;
   /** Names of the backups to supersede even if the archive does not continue them. */
@@ -43,10 +43,15 @@ export interface BackupParts extends Inspected {
   readonly mayDeleteOld: () => boolean;
 }
 
-interface MadeBackup {
-  readonly name: string;
+interface Omissions {
   /** Hashes of stored files that are not in the backup because they are damaged. */
   readonly damaged: readonly string[];
+  /** Number of files that are not in it because they stay at a source: by the settings, or it was unreachable. */
+  readonly leftAtSources: number;
+}
+
+interface MadeBackup extends Omissions {
+  readonly name: string;
 }
 
 interface Sending extends BackupParts {
@@ -78,12 +83,12 @@ export async function backUp(parts: BackupParts, signal: AbortSignal): Promise<M
     uncontinued: uncontinued.map((backup) => ({ archive: backup.archive, at: backup.at })),
     ...(lastUnchecked === undefined ? {} : { lastUnchecked }),
   };
-  const damaged = await sendArchive({ ...parts, at, bucket, end, origin }, signal);
+  const omissions = await sendArchive({ ...parts, at, bucket, end, origin }, signal);
   if (parts.mayDeleteOld()) {
     await removeOldBackups({ bucket, archive, keep: place, at, nowMs: Date.parse(parts.at) }, signal);
   }
   onFindings(await findingsOf({ reader: await readBackups(bucket, signal), uncontinued, lastUnchecked }, archive));
-  return { name: at, damaged };
+  return { name: at, ...omissions };
 }
 
 /** For the backups of earlier versions, so that their files are counted only once. */
@@ -102,7 +107,7 @@ export function nameOf(at: string, newest: string | undefined): string {
   return wholeSeconds(new Date(Date.parse(newest) + 1_000));
 }
 
-async function sendArchive(parts: Sending, signal: AbortSignal): Promise<readonly string[]> {
+async function sendArchive(parts: Sending, signal: AbortSignal): Promise<Omissions> {
   const { bucket, journal, at, end, origin } = parts;
   const archive = parts.own.nodeId;
   const missing = await heldFiles(journalUpTo(journal, end));
@@ -113,33 +118,38 @@ async function sendArchive(parts: Sending, signal: AbortSignal): Promise<readonl
     if (missing.get(hash) === sizeBytes) missing.delete(hash);
   }
   const damaged: string[] = [];
+  let leftAtSources = 0;
   await copyConcurrently(missing, async ([hash, size]) => {
-    if (!(await send(parts, { hash, size }, signal))) damaged.push(hash);
+    const outcome = await send(parts, { hash, size }, signal);
+    if (outcome === "damaged") damaged.push(hash);
+    if (outcome === "left") leftAtSources += 1;
   });
   const first = await firstFileAt(journalUpTo(journal, end));
-  const summary = { files: held - damaged.length, ...(first === undefined ? {} : { firstFileAt: first }), origin };
+  const summary = { files: held - damaged.length - leftAtSources, ...(leftAtSources > 0 && { leftAtSources }), ...(first === undefined ? {} : { firstFileAt: first }), origin };
   await writeSummary(bucket, { archive, at }, summary, signal);
   // A node that lost its volume has no files. If its backup included the settings made since, earlier versions
   // would restore it instead of the backup before.
   const lines = (await namesFiles(journalUpTo(journal, end))) ? journalOfBackup(journal, end) : journalUpTo(journal, 0);
   await bucket.write(journalKey(archive, at), inParts(lines, PART_BYTES), signal);
-  return damaged;
+  return { damaged, leftAtSources };
 }
 
-/** @returns false if the archive holds the file but it is damaged */
 async function send(
-  { bucket, own, stored, sent }: Sending,
+  { bucket, own, stored, sent, place }: Sending,
   { hash, size }: { readonly hash: string; readonly size: number },
   signal: AbortSignal,
-): Promise<boolean> {
+): Promise<"done" | "damaged" | "left"> {
+  if (place.includeInPlace !== true && (await stored.sourceOf(hash)) !== undefined) return "left";
   try {
     await sendFile(bucket, { key: fileKey(own.nodeId, hash), hash, size }, await stored.read(hash), signal);
     sent(size);
-    return true;
+    return "done";
   } catch (error) {
+    // An outage of one source must not keep all other files and the withdrawals out of the backup.
+    if (error instanceof StorageError && error.code === "SOURCE_UNAVAILABLE") return "left";
     const isOfTheFile = error instanceof BucketError && error.code === "NOT_THE_FILE";
     if (!(isOfTheFile || (error instanceof StorageError && error.code !== "BUCKET_FAILED"))) throw error;
     // Withdrawn in the meantime, or a journal line whose file was lost in a crash.
-    return (await stored.sizeOf(hash, signal)) === undefined;
+    return (await stored.sizeOf(hash, signal)) === undefined ? "done" : "damaged";
   }
 }

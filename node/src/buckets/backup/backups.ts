@@ -273,14 +273,14 @@ function openRequest(requests: RequestSource, { requested }: AdminBackup): strin
   return requested?.state === "Succeeded" && requested.request === request ? undefined : request;
 }
 
-interface Outcome extends Pick<AdminBackup, "message"> {
+interface Outcome extends Pick<AdminBackup, "message" | "leftAtSources"> {
   readonly result: "Succeeded" | "Failed";
   /** Name of the backup that was made. */
   readonly name?: string;
 }
 
 function reportAfter(
-  { message: _former, ...before }: AdminBackup,
+  { message: _former, leftAtSources: _left, ...before }: AdminBackup,
   { begun, request }: { readonly begun: string; readonly request: string | undefined },
   { name, ...outcome }: Outcome,
 ): AdminBackup {
@@ -304,9 +304,11 @@ async function attempt(
     const { backUp } = await import("./back-up.ts");
     const mayDeleteOld = () => !isRestoring();
     const collections = collectionList.declared();
-    const { name, damaged } = await backUp({ ...run, collections, stored, mayDeleteOld }, signal);
-    const made = { result: "Succeeded", name } as const;
-    logger.info({ damaged: damaged.length }, "the archive is backed up");
+    const { name, damaged, leftAtSources } = await backUp({ ...run, collections, stored, mayDeleteOld }, signal);
+    const made = { result: "Succeeded", name, ...(leftAtSources > 0 && { leftAtSources }) } as const;
+    logger.info({ damaged: damaged.length, leftAtSources }, "the archive is backed up");
+    if (damaged.length === 0 && leftAtSources > 0 && run.place.includeInPlace === true)
+      return { ...made, message: `${leftAtSources} files are not in the backup, because their source could not be read` };
     if (damaged.length === 0) return made;
     const message = `${damaged.length} files of the archive are damaged or missing and not in the backup, such as ${damaged[0]}: upload them again, or copy them from a peer`;
     return { ...made, message };

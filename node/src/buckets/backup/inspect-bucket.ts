@@ -116,7 +116,8 @@ async function counted(reader: BackupReader, backups: readonly StoredBackup[]): 
   const rows: CountedBackup[] = [];
   // One at a time, because a backup without a summary is counted in memory.
   for (const backup of backups.toReversed()) {
-    rows.push({ backup: backup.at, archive: backup.archive, files: (await reader.summary(backup)).files });
+    const { files, leftAtSources } = await reader.summary(backup);
+    rows.push({ backup: backup.at, archive: backup.archive, files, ...(leftAtSources ? { leftAtSources } : {}) });
   }
   return rows;
 }

@@ -114,5 +114,5 @@ async function removeHeld(
 
 function messageOf(count: number, example: string, file: string): string {
   const which = `the restored backup lacks ${count} files, such as ${example}`;
-  return `${which}: upload them again, or copy them from a peer; if they are lost, delete ${file} and restart`;
+  return `${which}: upload them again, or copy them from a peer; files that stayed in place return when their source has been read; if they are lost, delete ${file} and restart`;
 }

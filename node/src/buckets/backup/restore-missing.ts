@@ -59,14 +59,17 @@ export async function restoreMissing(parts: RestoreMissingParts, signal: AbortSi
   const selected = await selectBackup(reader, { own, named, at, ifPresent }, bucket.name);
   if (selected === undefined) return { missing: 0, added: 0, withdrawn: 0, failed: 0 };
   const { backup } = selected;
-  const { missing, withdrawn, refusals, kept } = await prepare(parts, reader, selected, signal);
-  const objects = await objectsOf(bucket, backup, missing, signal);
+  const { missing: lacking, withdrawn, refusals, kept } = await prepare(parts, reader, selected, signal);
+  const objects = await objectsOf(bucket, backup, lacking, signal);
+  const hasLeftFiles = (await reader.summary(backup)).leftAtSources !== undefined;
+  const missing = lacking.filter(({ hash, origin }) => !hasLeftFiles || objects.has(hash) || origin?.kind !== "source");
   let progress: RestoreProgress = {
     backup: backup.at,
     missing: missing.length,
     added: 0,
     withdrawn,
     ...keptFiles(kept),
+    ...(missing.length < lacking.length && { leftAtSources: lacking.length - missing.length }),
   };
   parts.onProgress(progress);
   await copyConcurrently(missing, async (entry) => {

@@ -71,13 +71,13 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
   await blobs.prepare();
   const missing = await heldFiles(createReadStream(draft));
   for await (const { hash, size } of blobs.list()) if (missing.get(hash) === size) missing.delete(hash);
-  await blobs.checkRoom([...missing.values()].reduce((sum, size) => sum + size, 0));
   const folder = filesFolder(backup.archive);
   const objects = new Map<string, StoredObject>();
   for await (const object of bucket.list(folder, signal)) {
     const hash = object.key.slice(folder.length);
     if (missing.delete(hash)) objects.set(hash, object);
   }
+  await blobs.checkRoom([...objects.values()].reduce((sum, { sizeBytes }) => sum + sizeBytes, 0));
   await copyConcurrently(objects, ([hash, object]) => fetchFile({ bucket, blobs, hash, object }, signal));
   await blobs.stop();
   await recordMissingFiles(dataDir, [...missing.keys()]);

@@ -28,6 +28,8 @@ export type BackupOrigin = Static<typeof OriginSchema>;
 
 const SummarySchema = Type.Object({
   files: Type.Integer({ minimum: 0 }),
+  /** Further files of its journal that it does not contain, because they stay in place at a source. */
+  leftAtSources: Type.Optional(Type.Integer({ minimum: 0 })),
   /** When the archive received its first file, RFC 3339. */
   firstFileAt: Type.Optional(Type.String()),
   /** Absent if an earlier version made the backup. */

@@ -94,7 +94,9 @@ export const SOURCES: EntryKind<SourceConfig> = {
   problemOf: locationProblem,
 };
 
-function locationProblem({ from, inPlace }: SourceConfig): FieldProblem | undefined {
+function locationProblem({ from, inPlace, copy }: SourceConfig): FieldProblem | undefined {
+  if (copy === true && inPlace !== true)
+    return { path: "/copy", problem: "a source without inPlace copies its files anyway: remove copy" };
   if (inPlace === true && "wasapi" in from)
     return { path: "/inPlace", problem: "files of a WASAPI service cannot stay in place: remove inPlace" };
   if ("urls" in from) return urlListProblem("/from/urls", from.urls);

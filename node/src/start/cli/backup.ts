@@ -20,11 +20,12 @@ export async function backup(
   { stdout, stderr, signal }: CommandIo,
 ): Promise<number> {
   for (const name of supersede) checkBackupName("--supersede", name);
-  const { result, begun, message, uncontinued } = await runBackup(dataFolderOf(data), supersede, signal);
+  const { result, begun, message, uncontinued, leftAtSources } = await runBackup(dataFolderOf(data), supersede, signal);
   const problems = [message, uncontinuedMessage(uncontinued)].filter((problem) => problem !== undefined);
   for (const problem of problems) await print(stderr, `archive-node: ${problem}\n`);
   if (result !== "Succeeded") return EXIT_CODES.damaged;
   await print(stdout, `backed up at ${begun}\n`);
+  if (leftAtSources !== undefined) await print(stdout, `not included: ${leftText(leftAtSources)}\n`);
   return problems.length === 0 ? EXIT_CODES.ok : EXIT_CODES.damaged;
 }
 
@@ -44,7 +45,7 @@ export async function backups({ data, json }: Input<"backups">, { stdout }: Comm
     BACKUP: (row) => row.backup,
     ARCHIVE: (row) => row.archive,
     FILES: (row) => String(row.files),
-    NOTE: (row) => [row.isDefault && "default", row.isUncontinued && "not continued"].filter(Boolean).join(", "),
+    NOTE: (row) => [row.isDefault && "default", row.isUncontinued && "not continued", row.leftAtSources && `without ${leftText(row.leftAtSources)}`].filter(Boolean).join(", "),
   });
   await print(stdout, json ? `${JSON.stringify(rows)}\n` : table);
   return EXIT_CODES.ok;
@@ -62,13 +63,17 @@ export async function restore(input: Input<"restore">, io: CommandIo): Promise<n
   const named = selection.backup === undefined ? {} : { backup: selection.backup };
   const options = { ...named, ...(archive && { archive }), ...source, ifPresent };
   requireRunning(await callRunningNode(dataDir, "restore-start", options));
-  const { state, backup: name, added, withdrawn, failed, message } = await waitForRestore(dataDir, io);
+  const { state, backup: name, added, withdrawn, failed, message, leftAtSources } = await waitForRestore(dataDir, io);
   if (message !== undefined) await print(io.stderr, `archive-node: ${message}\n`);
   if (state === "Failed") return EXIT_CODES.damaged;
   const counts = `${added} files added, ${withdrawn} withdrawn, ${failed} failed`;
   await print(io.stdout, name === undefined ? "this archive has no backup\n" : `restored ${name}: ${counts}\n`);
+  if (leftAtSources !== undefined)
+    await print(io.stdout, `not in the backup: ${leftText(leftAtSources)}; they return when it has been read\n`);
   return state === "Succeeded" ? EXIT_CODES.ok : EXIT_CODES.damaged;
 }
+
+const leftText = (files: number): string => `${files} files that stay in place at a source`;
 
 function checkBackupName(option: string, name: string): void {
   if (new RegExp(BACKUP_NAME_PATTERN).test(name)) return;

@@ -99,11 +99,12 @@ function objectStoreOf({ spec }: EffectiveNode): Pick<NodeConfig, "objectStore">
 }
 
 export function backupPolicyOf(spec: EffectiveNode["spec"]): BackupPolicy {
-  const { schedule, retention: { copies, age } = {} } = spec.backup ?? {};
+  const { schedule, includeInPlace, retention: { copies, age } = {} } = spec.backup ?? {};
   return {
     ...(schedule === undefined ? {} : { schedule: scheduleForNode(schedule) }),
     ...(copies === undefined ? {} : { copies }),
     ...(age === undefined ? {} : { ageSeconds: Math.ceil(durationMs(age) / 1_000) }),
+    ...(includeInPlace === true && { includeInPlace }),
   };
 }
 

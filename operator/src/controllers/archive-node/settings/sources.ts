@@ -8,10 +8,10 @@ type SourceSpec = NonNullable<EffectiveNode["spec"]["ingest"]>[number];
 
 /** @returns undefined for a kind of source that only a newer API has */
 export function sourceOf(source: SourceSpec, firstCollection: string, paths: EntryPaths): SourceConfig | undefined {
-  const { name, collection = firstCollection, schedule, inPlace } = source;
+  const { name, collection = firstCollection, schedule, inPlace, copy } = source;
   const from = placeOf(source, paths);
   const timing = schedule === undefined ? {} : { schedule: scheduleForNode(schedule) };
-  return from && { name, collection, ...timing, from, ...(inPlace === true && { inPlace }) };
+  return from && { name, collection, ...timing, from, ...(inPlace === true && { inPlace }), ...(copy === true && { copy }) };
 }
 
 function placeOf(

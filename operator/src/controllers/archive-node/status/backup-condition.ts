@@ -84,7 +84,7 @@ function lossMessage({ backup, archive, files }: NonNullable<BackupReport["uncon
   return `the archive lacks files or withdrawals of its backup ${backup} (${files} files), which new backups do not supersede: ${remedy}`;
 }
 
-function fromLastRun({ result, message, problem, uncontinued: [lost] = [] }: BackupReport): Decision {
+function fromLastRun({ result, message, problem, leftAtSources, uncontinued: [lost] = [] }: BackupReport): Decision {
   if (problem !== undefined && result !== "Failed") {
     return verdict("BackupHealthy", "False", "BucketUnavailable", `backups will fail: ${problem}`);
   }
@@ -108,7 +108,8 @@ function fromLastRun({ result, message, problem, uncontinued: [lost] = [] }: Bac
     );
   }
   if (message !== undefined) return verdict("BackupHealthy", "False", "Incomplete", message);
-  return verdict("BackupHealthy", "True", "Succeeded", "the last backup succeeded");
+  const note = leftAtSources ? `; it does not contain ${leftAtSources} files that stay in place at their sources (see spec.backup.includeInPlace)` : "";
+  return verdict("BackupHealthy", "True", "Succeeded", `the last backup succeeded${note}`);
 }
 
 export function backupStatus(input: BackupInput, stored: ArchiveNodeStatus): Pick<ArchiveNodeStatus, "backup"> {

@@ -24,6 +24,7 @@ import { crawlsCondition } from "./crawls-condition.ts";
 import { exportCondition } from "./identity-export-condition.ts";
 import type { Peering } from "./peering.ts";
 import { replicasCondition } from "./replicas-condition.ts";
+import { sourceConditions } from "./sources.ts";
 import { damageCondition, shrinkMessage, storageCondition } from "./storage-conditions.ts";
 import { configCondition, restrictionsWarning, type SyncInput, trustCondition } from "./sync-conditions.ts";
 import { type Decision, storedOrPending, verdict } from "./verdict.ts";
@@ -69,6 +70,7 @@ export function decideConditions(input: ConditionInput, before: readonly Conditi
     ...openSearchConditions(input),
     backupCondition(input),
     damageCondition(input, before),
+    ...sourceConditions(input, before),
     crawlsCondition(input, before),
     exportCondition(input, before),
     ...(input.copies?.conditions ?? []),

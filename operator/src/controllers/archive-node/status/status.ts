@@ -22,6 +22,7 @@ import { hasMtls } from "../resources/ports.ts";
 import { missingPods } from "./available-condition.ts";
 import { backupGate, backupStatus } from "./backup-condition.ts";
 import { type ConditionInput, decideConditions } from "./conditions.ts";
+import { sourcesStatus } from "./sources.ts";
 import { smallestCapacity } from "./storage-conditions.ts";
 import { pendingEntries, type SyncInput, trustCondition } from "./sync-conditions.ts";
 import { type Decision, verdict } from "./verdict.ts";
@@ -59,6 +60,7 @@ export function archiveNodeStatus(object: ArchiveNode, input: ConditionInput): A
     collectionsOmitted: _b,
     transfer: _c,
     crawls: _d,
+    sources: _e,
     ...kept
   } = stored;
   return {
@@ -89,6 +91,7 @@ export function archiveNodeStatus(object: ArchiveNode, input: ConditionInput): A
     ...input.peering?.policies,
     ...input.copies?.status,
     ...input.crawls,
+    ...sourcesStatus(input, stored),
     storage: storageStatus(input),
     ...backupStatus(input, stored),
     ...primaryStatus(input, stored.primary, input.now),

@@ -18,6 +18,7 @@ const ANNOUNCED: readonly ArchiveNodeConditionType[] = [
   "ObjectStoreHealthy",
   "BackupHealthy",
   "FilesDamaged",
+  "SourcesAvailable",
   "CrawlsFailed",
   "IdentityNotExported",
   "CopiesSufficient",
@@ -40,6 +41,9 @@ const BAD_WHEN_TRUE: ReadonlySet<string> = new Set([
   "DiscoveryLimited",
 ]);
 
+/** Announced when they become False, even at once, and when they recover. */
+const ONLY_PROBLEMS: ReadonlySet<string> = new Set(["CopiesSufficient", "SourcesAvailable"]);
+
 /** Intermediate steps, which the first `Ready` implies. */
 const STEPS: ReadonlySet<string> = new Set(["StorageReady", "CertificateValid", "ObjectStoreHealthy", "RedisHealthy"]);
 
@@ -48,8 +52,8 @@ export function transitionNotes(before: ArchiveNodeStatus | undefined, after: Ar
   // No pod has reported its version yet.
   const isFirstRollout = before?.version?.current === undefined;
   const isQuiet = (was: Condition | undefined, is: Condition) =>
-    (was === undefined && is.status === "False" && is.type !== "CopiesSufficient") ||
-    (is.type === "CopiesSufficient" && is.status === "True" && was?.status !== "False") ||
+    (was === undefined && is.status === "False" && !ONLY_PROBLEMS.has(is.type)) ||
+    (ONLY_PROBLEMS.has(is.type) && is.status === "True" && was?.status !== "False") ||
     // The condition of that name has its own Event.
     (was?.status === "True" && is.reason === "CrawlsFailed") ||
     (isFirstRollout && isStep(was, is)) ||
