@@ -235,7 +235,7 @@ export const ingest = mapList(
       },
     },
   ),
-  { maxItems: 16 },
+  { maxItems: 64 },
 );
 
 export const crawl = mapList(

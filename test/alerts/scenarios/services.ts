@@ -45,6 +45,28 @@ export const SERVICE_FAULTS: Scenarios = {
     await alert.resolves();
   },
 
+  ArchiveSourceFilesUnavailable: async ({ alert, place, newBucket }) => {
+    await using bucket = await newBucket();
+    await bucket.put("old.warc.gz", sampleFile({ name: "old", pages: 1 }).bytes);
+    await place.secretFrom("source", bucket.secrets.reading);
+    const s3 = { endpoint: bucket.endpoint, bucket: bucket.name, credentialsRef: { name: "source" } };
+    await place.archive("alpha", { ingest: [{ name: "old", s3, inPlace: true }] });
+    const untilAvailable = (status: "True" | "False") =>
+      place.eventually("the next check of the source", async () => {
+        await place.pod("alpha-0").skip(MINUTE_MS);
+        return (await place.condition("alpha", "SourcesAvailable"))?.status === status;
+      });
+    await untilAvailable("True");
+    await place.becomes("alpha", "SourcesLoaded", "True");
+    await alert.isSilent();
+    await place.secretFrom("source", bucket.secrets.wrong);
+    await untilAvailable("False");
+    await alert.fires({ node: `${place.namespace}/alpha` });
+    await place.secretFrom("source", bucket.secrets.reading);
+    await untilAvailable("True");
+    await alert.resolves();
+  },
+
   ArchiveSourceFails: async ({ alert, place, newBucket }) => {
     await using bucket = await newBucket();
     const file = sampleFile({ name: "crawled", pages: 1 });

@@ -62,4 +62,11 @@ export interface WithdrawnBlob {
   readonly withdrawnAt: string;
   /** False if the wait for the indexer ended early. Searches find the text until the indexer removes it. */
   readonly isTextOut: boolean;
+  /** The source that still has the bytes of a file that stayed in place. Absent when the withdrawal is repeated. */
+  readonly remainsAt?: string;
+}
+
+/** For the audit log. */
+export function remainsNote({ remainsAt }: WithdrawnBlob): string {
+  return remainsAt === undefined ? "" : ` (its bytes remain at source ${remainsAt})`;
 }

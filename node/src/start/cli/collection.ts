@@ -77,6 +77,12 @@ export async function collectionSet(input: Input<"collection set">): Promise<num
   return printed(`collection ${name} changed\n`);
 }
 
+export async function collectionCopy({ data, name, stop }: Input<"collection copy">): Promise<number> {
+  const sources = (await commandOn(dataFolderOf(data), "collection-copy", { name, copy: !stop })).join(", ");
+  if (stop) return printed(`the remaining files of ${name} stay in place at ${sources}\n`);
+  return printed(`copying the files of ${name} from ${sources}; keep them until archive-node source list shows none left\n`);
+}
+
 export async function collectionRestore({ data, url, nodeId: typed }: Input<"collection restore">): Promise<number> {
   const dataDir = dataFolderOf(data);
   const nodeId = typed === undefined ? undefined : parseHash(typed);

@@ -99,6 +99,7 @@ const LOADERS: { readonly [N in Name]: () => Promise<Command<Input<N>>> } = {
   "collection list": async () => (await import("./collection.ts")).collectionList,
   "collection add": async () => (await import("./collection.ts")).collectionAdd,
   "collection set": async () => (await import("./collection.ts")).collectionSet,
+  "collection copy": async () => (await import("./collection.ts")).collectionCopy,
   "collection restore": async () => (await import("./collection.ts")).collectionRestore,
   "collection restores": async () => (await import("./collection.ts")).collectionRestores,
   "collection end-restore": async () => (await import("./collection.ts")).collectionEndRestore,

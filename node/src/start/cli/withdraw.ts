@@ -15,8 +15,10 @@ const DEFAULT_COLLECTION = "default";
 
 export async function withdraw({ data, ...file }: Input<"withdraw">): Promise<number> {
   const { hash, collection } = fileOf(file.hash, file.collection);
-  const { isTextOut, stillIn } = await commandOn(dataFolderOf(data), "withdraw", { collection, hash });
+  const { isTextOut, stillIn, remainsAt } = await commandOn(dataFolderOf(data), "withdraw", { collection, hash });
   process.stdout.write(`${hash} withdrawn from collection ${collection}\n`);
+  if (remainsAt !== undefined)
+    process.stdout.write(`its bytes remain at source ${remainsAt}: if they must be erased, delete the file there\n`);
   warnOfOthers("still holds this file", stillIn);
   if (isTextOut) return EXIT_CODES.ok;
   process.stderr.write(

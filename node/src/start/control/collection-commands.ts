@@ -42,6 +42,7 @@ export const COLLECTION_SCHEMAS = {
     ...IndexingSchema.properties,
   }),
   "collection-set": Type.Object({ name: Name, fields: CustodyFieldsSchema, ...IndexingSchema.properties }),
+  "collection-copy": Type.Object({ name: Name, copy: Type.Boolean() }),
   "collection-restore": Type.Object({ address: Type.String({ maxLength: 2048 }), nodeId: Type.Optional(Sha256Hex) }),
   "collection-restores": Type.Object({}),
   "collection-end-restore": Type.Object({ name: Name }),
@@ -51,6 +52,8 @@ export interface CollectionResults {
   readonly "collection-list": readonly Entry<CollectionConfig>[];
   readonly "collection-add": null;
   readonly "collection-set": null;
+  /** The sources that were changed. */
+  readonly "collection-copy": readonly string[];
   /** The collections that the mirrors keep. */
   readonly "collection-restore": readonly string[];
   readonly "collection-restores": readonly RestoreStatus[];
@@ -106,6 +109,24 @@ export const COLLECTION_COMMANDS: { readonly [C in keyof CollectionResults]: Run
     const subject = `${name}: ${custodyText(custody)}${switched}`;
     await changes.record("", { action: "change-collection", collection: name, subject });
     return null;
+  },
+  "collection-copy": async ({ ownCollections }, { name, copy }) => {
+    const { settings, changes } = ownCollections();
+    if (settings.get("collections", name) === undefined) throw new ControlError("COLLECTION_UNKNOWN", { collection: name });
+    const sources = settings.entries("sources").filter(({ value }) => value.collection === name && value.inPlace === true);
+    const changing = sources.filter(({ value }) => (value.copy === true) !== copy);
+    const declared = changing.find(({ owner }) => owner !== "user");
+    if (sources.length === 0) throw new ControlError("BAD_COLLECTION_CHANGE", { problem: `"${name}" has no source whose files stay in place` });
+    if (declared !== undefined) {
+      const where = declared.owner === "operator" ? "spec.ingest of the ArchiveNode" : "the configuration file";
+      throw new ControlError("BAD_COLLECTION_CHANGE", { problem: `source ${declared.key} is managed in ${where}: set copy: ${copy} there` });
+    }
+    for (const { key, value } of changing) {
+      await settings.save("sources", { ...value, copy }, "");
+      const subject = `${key}: ${copy ? "in place until copied" : "in place"}`;
+      await changes.record("", { action: "save-source", collection: name, subject });
+    }
+    return sources.map(({ key }) => key);
   },
   "collection-restore": async ({ ownCollections }, mirror, signal) =>
     ownCollections().recovery.restoreFrom(mirror, "", signal),

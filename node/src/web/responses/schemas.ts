@@ -79,6 +79,9 @@ export const BlobInfoSchema = Type.Object({
   reason: Type.Optional(Type.String({ description: "The fault, or why the text could not be indexed completely" })),
   receivedAt: Type.String({ description: "When the file was received" }),
   origin: FileOriginSchema,
+  inPlaceAt: Type.Optional(
+    Type.String({ description: "The source from which the file is read; absent if the archive has its own copy" }),
+  ),
 });
 
 const ProblemSchema = Type.Object(

@@ -55,7 +55,7 @@ function latest<R extends Result>(request: string, stored: R | undefined, report
 }
 
 /** Exact counts would cause a status write on every poll, for hours. */
-function progressOf({ message: _message, ...report }: RestoreReport): NonNullable<BackupStatus["restore"]> {
+function progressOf({ message: _message, leftAtSources: _left, ...report }: RestoreReport): NonNullable<BackupStatus["restore"]> {
   if (report.state !== "Running") return report;
   const { failed: _failed, withdrawn: _withdrawn, added, missing, ...rest } = report;
   const step = Math.max(1, Math.ceil(missing / 10));
@@ -68,9 +68,11 @@ export function backupRestoredCondition(input: RequestsInput, stored: BackupStat
   if (restore === undefined) return undefined;
   const { request, state, backup = "", added = 0, missing = 0, withdrawn = 0, failed = 0 } = restore;
   const reported = primaryResponse(input.node, input.observed)?.status.restore;
+  const left = reported?.request === request ? reported.leftAtSources : undefined;
+  const note = left === undefined ? "" : `; ${left} files that stayed in place return when their source has been read`;
   const cause = reported?.request === request ? reported.message : undefined;
   const result = (status: "True" | "False", text: string) =>
-    verdict("BackupRestored", status, state, `request ${request}: ${text}`);
+    verdict("BackupRestored", status, state, `request ${request}: ${text}${note}`);
   if (state === "Pending") return verdict("BackupRestored", "Unknown", state, `request ${request}: not started yet`);
   if (state === "Running") return result("False", `${added} of ${missing} files added`);
   if (state === "Succeeded")

@@ -35,6 +35,12 @@ export const COLLECTION_COMMANDS = {
       ...FULL_TEXT,
     },
   },
+  "collection copy": {
+    description:
+      "Copies the files of a collection that stay in place at its sources into the archive's own storage, in the background. They are served meanwhile. `source list` shows what remains. Needs a running node.",
+    operands: ["NAME"],
+    options: { ...DATA, "--stop": "Leave the remaining files, and new ones, in place. Copies that exist are kept." },
+  },
   "collection restore": {
     description:
       "Rebuilds this archive's collections from their mirrors. `URL` is the address of one of them, which becomes a trusted peer. Import the identity key first. Needs a running node.",

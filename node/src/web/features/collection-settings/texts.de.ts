@@ -111,6 +111,7 @@ export const de: typeof en = {
       "Crawls, Quellen und Richtlinien, die sie befüllen, halten an und melden einen Fehler.",
       "Partnerarchive behalten ihre Kopien. Dieses Archiv zeigt sie nicht mehr und kopiert sie nicht zurück.",
       "Sicherungen enthalten die Dateien, bis sie ablaufen.",
+      "In einer Quelle belassene Dateien werden dort nicht gelöscht.",
     ],
     confirm: (name) => `Geben Sie zur Bestätigung „${name}“ ein`,
     mistyped: "Der Name stimmt nicht überein. Es wurde nichts gelöscht.",

@@ -110,6 +110,7 @@ export const en = {
       "Crawls, sources and policies that fill it stop and report an error.",
       "Peers keep their copies. This archive no longer shows them, and does not copy them back.",
       "Backups keep the files until the backups expire.",
+      "Files that stay in place at a source are not erased there.",
     ],
     confirm: (name: string) => `To confirm, type “${name}”`,
     mistyped: "The name does not match. Nothing was deleted.",

@@ -139,6 +139,6 @@ function fileRow(page: CollectionPage, file: ListedFile, language: Language): Ht
     isManageable ? html`<a href="/withdraw?collection=${name}&amp;hash=${hash}">${t.withdraw}</a>` : undefined,
   ];
   return html`<tr><td class="url"><a href="/api/v1/collections/${name}/warcs/${hash}/content" download title="SHA-256 ${hash}">${filename ?? `${hash.slice(0, 16)}…`}</a>${tagList(name, file.tags, language)}</td>
-<td>${date(file.receivedAt)}<br><span class="facts">${originText(file.origin, peerName, language)}</span></td><td>${number(file.captures)}</td><td class="nowrap">${size(file.size)}</td>
+<td>${date(file.receivedAt)}<br><span class="facts">${file.inPlaceAt === undefined ? originText(file.origin, peerName, language) : t.origins.inPlace(file.inPlaceAt)}</span></td><td>${number(file.captures)}</td><td class="nowrap">${size(file.size)}</td>
 <td class="${state}">${joined(status)}</td>${isWritable ? html`<td class="nowrap">${joined(actions)}</td>` : undefined}</tr>`;
 }

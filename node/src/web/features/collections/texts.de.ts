@@ -33,6 +33,7 @@ export const de: typeof en = {
     crawl: (id) => `Crawl ${id}`,
     fetched: "Nachgeladene Ressourcen",
     source: (name) => `Quelle ${name}`,
+    inPlace: (name) => `Liegt in der Quelle ${name}`,
     peer: {
       policy: (peer) => `Kopiert von ${peer}`,
       mirror: (peer) => `Gespiegelt von ${peer}`,

@@ -32,6 +32,7 @@ export const en = {
     crawl: (id: string) => `Crawl ${id}`,
     fetched: "Fetched missing resources",
     source: (name: string) => `Source ${name}`,
+    inPlace: (name: string) => `Stays in place at source ${name}`,
     peer: {
       policy: (peer: string) => `Copied from ${peer}`,
       mirror: (peer: string) => `Mirrored from ${peer}`,

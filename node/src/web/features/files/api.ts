@@ -189,7 +189,8 @@ const withdrawRoute: FastifyPluginAsyncTypebox<WarcRoutesOptions> = async (app, 
           "With status 204, its captures, its text and, unless another collection holds it, its bytes are " +
           "deleted. The archive remembers the withdrawal: sync from peers does not restore the file, and an " +
           "upload does only with `again`. The request is idempotent. The header `Archive-Still-In` lists the " +
-          "other collections that the caller may read and that hold the file.",
+          "other collections that the caller may read and that hold the file. The bytes of a file that stays in " +
+          "place are not deleted: the header `Archive-Remains-At` names its source.",
         security: [{ token: [] }],
         params: BlobParams,
         response: {
@@ -209,9 +210,10 @@ const withdrawRoute: FastifyPluginAsyncTypebox<WarcRoutesOptions> = async (app, 
         options.withdrawals.withdraw(name, hash, requestSignal(request)),
       );
       if (withdrawn === undefined) throw unknownBlob(name);
-      const change = { action: "withdraw", collection: name, subject: hash } as const;
+      const change = { action: "withdraw", collection: name, subject: `${hash}${remainsNote(withdrawn)}` } as const;
       await options.changes.record(authorOf(options.callerOf(request)), change);
       if (stillIn.length > 0) reply.header("archive-still-in", stillIn.join(", "));
+      if (withdrawn.remainsAt !== undefined) reply.header("archive-remains-at", withdrawn.remainsAt);
       if (withdrawn.isTextOut) return reply.code(204).send(null);
       const detail = "searches may find its text until the indexer has removed it: repeat the request to wait for that";
       return reply.code(202).send({ hash, withdrawnAt: withdrawn.withdrawnAt, detail });

@@ -8,6 +8,14 @@ export type SourceType = (typeof SOURCE_TYPES)[number];
 
 const SCHEDULES: TypedValues = { hourly: "0 * * * *", daily: "0 3 * * *", weekly: "0 3 * * 0" };
 
+/** The choices of where the files are kept, besides the default of importing them. */
+const STORAGES = { inPlace: { inPlace: true }, copy: { inPlace: true, copy: true } } as const;
+
+export function storageOf({ inPlace, copy }: SourceConfig): keyof typeof STORAGES | "" {
+  if (inPlace !== true) return "";
+  return copy === true ? "copy" : "inPlace";
+}
+
 export function typeOf({ from }: SourceConfig): SourceType {
   return SOURCE_TYPES.find((type) => type in from) ?? "urls";
 }
@@ -19,6 +27,7 @@ export function sourceOf(type: SourceType, values: TypedValues): SourceConfig {
     name: name.trim(),
     collection,
     schedule: schedule === "custom" ? (cron ?? "").trim() : new Map(Object.entries(SCHEDULES)).get(schedule),
+    ...new Map(Object.entries(STORAGES)).get(values["storage"] ?? ""),
     from: locationOf(type, values),
   }) as SourceConfig;
 }
@@ -41,7 +50,7 @@ function locationOf(type: SourceType, values: TypedValues): object {
 export function valuesOf(source: SourceConfig, allowance: Allowance): TypedValues {
   const { name, collection, schedule: cron, from } = source;
   const preset = cron === undefined ? "" : Object.keys(SCHEDULES).find((key) => SCHEDULES[key] === cron);
-  const common = { name, collection, ...(preset === undefined ? { schedule: "custom", cron } : { schedule: preset }) };
+  const common = { name, collection, storage: storageOf(source), ...(preset === undefined ? { schedule: "custom", cron } : { schedule: preset }) };
   if ("urls" in from) return { ...common, urls: from.urls.join("\n") };
   if (!("folder" in from)) return { ...common, ...from, service: (from as TypedValues)[typeOf(source)] };
   const isRoot = (root: string) => `${from.folder}/`.startsWith(root.replace(/\/?$/, "/"));

@@ -21,6 +21,7 @@ import { LIVE_SCRIPT, pageOf } from "../../ui/layout.ts";
 import type { TypedValues } from "../../ui/typed-values.ts";
 import { inputField, linesField, selectField } from "../crawls/forms.ts";
 import { SOURCE_TYPES, type SourceType, typeOf } from "./forms.ts";
+import { inPlaceAdvice, inPlaceFacts, inPlaceState } from "./in-place-items.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
 
@@ -69,7 +70,26 @@ ${hasFolders ? undefined : html`<p class="facts">${t.noFolders}</p>`}${LIVE_SCRI
   return pageOf({ language, title: t.card.title, main, query: "" });
 }
 
-function listed({ key, value, owner, status }: ListedSource, formToken: string, language: Language): ListedEntry {
+function listed(source: ListedSource, formToken: string, language: Language): ListedEntry {
+  const entry = listedCheck(source, formToken, language);
+  const inPlace = source.status?.inPlace;
+  if (inPlace === undefined) return entry;
+  const state = inPlaceState(inPlace, language) ?? entry.state;
+  const copyProblem = inPlace.copy?.problem;
+  return {
+    ...entry,
+    state,
+    isRunning: entry.isRunning === true || state?.level === "waiting",
+    facts: entry.facts.toSpliced(1, 0, ...inPlaceFacts(inPlace, language)),
+    problems: [
+      ...(entry.problems ?? []),
+      ...(copyProblem === undefined ? [] : [inEnglish(copyProblem)]),
+      ...inPlaceAdvice(inPlace, language),
+    ],
+  };
+}
+
+function listedCheck({ key, value, owner, status }: ListedSource, formToken: string, language: Language): ListedEntry {
   const t = TEXTS[language];
   const { edit, remove } = ENTRY_TEXTS[language];
   const { state = "checking", checkedMs, nextCheckMs, importedFiles, problems = [] } = status ?? {};
@@ -84,7 +104,7 @@ function listed({ key, value, owner, status }: ListedSource, formToken: string, 
     facts: [
       [t.types[typeOf(value)], urlText(locationText(value)), t.into(value.collection)],
       [
-        importedFiles === undefined ? undefined : t.imported(importedFiles),
+        importedFiles === undefined || value.inPlace === true ? undefined : t.imported(importedFiles),
         checkedMs === undefined ? t.unchecked : t.checked(time(checkedMs)),
         nextCheckMs === undefined ? undefined : t.next(time(nextCheckMs)),
       ],
@@ -106,6 +126,7 @@ export function sourcePage(form: SourceForm, language: Language): string {
 <form class="fields" method="post" action="/source?type=${type}">${formTokenField(form.formToken)}${name}
 ${locationFields(form, language)}
 ${selectField({ name: "collection", label: t.collection }, choices(form.collections, values["collection"]), values)}
+${type === "wasapi" ? undefined : selectField({ name: "storage", label: t.storage, hint: t.storageHint }, Object.entries(t.storages), values)}
 ${selectField({ name: "schedule", label: t.schedule }, Object.entries(t.schedules), values)}
 ${inputField({ name: "cron", label: t.cron, hint: t.cronHint, attributes: html`maxlength="128"` }, values)}
 <button>${common.save}</button></form>

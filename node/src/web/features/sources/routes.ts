@@ -11,10 +11,11 @@ import { formRoute, pageRoute } from "../../requests/page-routes.ts";
 import { sendPage } from "../../responses/send-page.ts";
 import { shownOwner } from "../../ui/entries.ts";
 import type { FeatureOptions } from "../options.ts";
-import { SOURCE_TYPES, sourceOf, typeOf, valuesOf } from "./forms.ts";
+import { SOURCE_TYPES, sourceOf, storageOf, typeOf, valuesOf } from "./forms.ts";
 import { type SourceForm, sourcePage, sourcesPage, TEXTS } from "./pages.ts";
 
 const Action = Type.Object({ key: Type.String(), do: Type.Enum(["check", "remove"]) });
+const STORAGE_NOTES = { "": "", inPlace: ", in place", copy: ", in place until copied" };
 const querystring = Type.Object({
   name: Type.Optional(Type.String()),
   type: Type.Enum(SOURCE_TYPES, { default: "urls" }),
@@ -32,7 +33,7 @@ export const sourcePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async
     changes.record(author, {
       action,
       collection: source.collection,
-      subject: `${source.name}: ${locationText(source)}`,
+      subject: `${source.name}: ${locationText(source)}${STORAGE_NOTES[storageOf(source)]}`,
     });
   const save = async (source: SourceConfig, isNew: boolean, author: string): Promise<void> => {
     if (isNew) checkNewEntry(settings, "sources", source.name);

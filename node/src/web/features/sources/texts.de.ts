@@ -6,7 +6,7 @@ const { count } = FORMATS.de;
 
 export const de: typeof en = {
   card: { title: "Quellen", text: "Dateien aus Ordnern, URLs, Buckets und WASAPI-Diensten importieren" },
-  introduction: "Das Archiv prüft jede Quelle regelmäßig und importiert ihre neuen WARC-, ARC- und WACZ-Dateien.",
+  introduction: "Das Archiv prüft jede Quelle regelmäßig und importiert ihre neuen WARC-, ARC- und WACZ-Dateien oder liest sie dort, wo sie liegen.",
   empty: "Noch keine Quellen.",
   checking: (sources) => (sources === 0 ? "" : `${count(sources, "Quelle wird", "Quellen werden")} geprüft.`),
   add: "Quelle hinzufügen",
@@ -28,6 +28,30 @@ export const de: typeof en = {
   newSource: (type) => `Neue Quelle: ${type}`,
   editSource: (name) => `Quelle ${name}`,
   collection: "Sammlung",
+  storage: "Dateien",
+  storages: {
+    "": "Ins Archiv importieren",
+    inPlace: "In der Quelle belassen",
+    copy: "In der Quelle lesen und dabei kopieren",
+  },
+  storageHint:
+    "Dateien in der Quelle belegen keinen Platz im Archiv, sind aber nur verfügbar, solange die Quelle lesbar ist. Das Archiv ändert und löscht sie nie.",
+  inPlace: {
+    states: { unreachable: "Nicht erreichbar", loading: "Wird indexiert", copying: "Wird kopiert", copyFailed: "Kopie unvollständig" },
+    served: (files, size) => `${count(files, "Datei", "Dateien")} (${size}) in der Quelle belassen`,
+    progress: "Fortschritt der Indexierung",
+    indexed: (done, total) => `Indexierte Dateien: ${done} von ${total}`,
+    share: (done, total) => `${done} von ${total}`,
+    left: (time) => `noch etwa ${time}`,
+    timeUnknown: "Restzeit unbekannt",
+    toCopy: (files, size) => `${count(files, "Datei", "Dateien")} (${size}) noch zu kopieren`,
+    copied: "Keine Datei hängt von der Quelle ab: Das Archiv hat eigene Kopien.",
+    changed: (files) => `${count(files, "Datei", "Dateien")} verändert`,
+    missing: (files) => count(files, "Datei fehlt", "Dateien fehlen"),
+    growing: (files) => `${count(files, "Datei wird", "Dateien werden")} noch geschrieben`,
+    outage: "Ihre Aufnahmen sind erst wieder verfügbar, wenn sie lesbar ist. Keine Datei gilt als verloren.",
+    lost: "Die Aufnahmen veränderter und fehlender Dateien sind nicht verfügbar. Stellen Sie die Originale wieder her oder ziehen Sie die Dateien in ihrer Sammlung zurück.",
+  },
   schedule: "Prüfen",
   schedules: {
     "": "Alle fünf Minuten",

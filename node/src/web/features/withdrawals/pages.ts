@@ -32,7 +32,8 @@ export function withdrawPage(
   const { hash, filename = `${hash.slice(0, 16)}…`, captures, size } = file;
   const main = html`<h1>${t.file.heading(urlText(filename))}</h1>
 ${origin.kind === "unknown" ? undefined : html`<p class="facts">${originText(origin, peerName, language)}</p>`}
-<p>${t.file.effect(t.captures(captures), FORMATS[language].size(size), viewLink(collection, language))}</p>
+<p>${t.file.effect(t.captures(captures), FORMATS[language].size(size), viewLink(collection, language))} ${file.inPlaceAt === undefined ? t.file.deleted : undefined} ${t.file.copies}</p>
+${file.inPlaceAt === undefined ? undefined : html`<p class="notice">${t.file.remains(file.inPlaceAt)}</p>`}
 ${othersNotice(t.file.stillIn, stillIn, language)}
 <form class="fields" method="post" action="/withdraw">${formTokenField(formToken)}
 <input type="hidden" name="collection" value="${collection}"><input type="hidden" name="hash" value="${hash}">

@@ -6,7 +6,7 @@ import { type AccessPolicy, originFor, requireRole } from "../../../archive/acce
 import type { BlobQueries } from "../../../archive/archive.ts";
 import { authorOf, hasRole } from "../../../archive/caller.ts";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
-import type { WithdrawalService } from "../../../archive/services/withdrawal-service.ts";
+import { remainsNote, type WithdrawalService } from "../../../archive/services/withdrawal-service.ts";
 import type { CallerOf } from "../../requests/authenticate.ts";
 import { withoutIdleLimit } from "../../requests/idle-limit.ts";
 import { formRoute, pageRoute } from "../../requests/page-routes.ts";
@@ -69,7 +69,7 @@ export const withdrawPageRoutes: FastifyPluginAsyncTypebox<WithdrawPagesOptions>
       const file = await services.blobs.blob(collection, hash, signal);
       const withdrawn = await withoutIdleLimit(request, () => services.withdrawals.withdraw(collection, hash, signal));
       if (withdrawn === undefined) throw new HttpProblem("blob-unknown", `${collection} does not have this file`);
-      const subject = `${file?.filename ?? hash}: ${reason}${ask === undefined ? "" : PEERS_ASKED}`;
+      const subject = `${file?.filename ?? hash}: ${reason}${remainsNote(withdrawn)}${ask === undefined ? "" : PEERS_ASKED}`;
       await changes.record(authorOf(caller), { action: "withdraw", collection, subject });
       if (ask !== undefined) await withdrawalRequests.sent.send({ file: hash, reason }, authorOf(caller));
       return reply.redirect(`/${collection}/`, 303);

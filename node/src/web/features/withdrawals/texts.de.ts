@@ -15,7 +15,11 @@ export const de: typeof en = {
     title: "Datei zurückziehen",
     heading: (file) => html`${file} zurückziehen`,
     effect: (captures, size, collection) =>
-      html`Die Datei (${captures}, ${size}) verschwindet aus Listen, Suchergebnissen und der Wiedergabe von ${collection}. Sie wird gelöscht, sofern keine andere Sammlung sie enthält. Kopien in anderen Archiven bleiben bestehen.`,
+      html`Die Datei (${captures}, ${size}) verschwindet aus Listen, Suchergebnissen und der Wiedergabe von ${collection}.`,
+    deleted: "Sie wird gelöscht, sofern keine andere Sammlung sie enthält.",
+    copies: "Kopien in anderen Archiven bleiben bestehen.",
+    remains: (source) =>
+      `Ihr Inhalt bleibt in der Quelle ${source}, in der das Archiv nie etwas löscht. Sie wird nicht erneut indexiert. Muss sie vernichtet werden, löschen Sie sie dort.`,
     stillIn: (collections) =>
       html`Die Datei bleibt in anderen Sammlungen, bis Sie sie auch dort zurückziehen: ${collections}`,
     reasonHint: "Wird im Änderungsprotokoll festgehalten.",

@@ -14,7 +14,11 @@ export const en = {
     title: "Withdraw a file",
     heading: (file: Html) => html`Withdraw ${file}`,
     effect: (captures: string, size: string, collection: Html) =>
-      html`This removes the file (${captures}, ${size}) from lists, search results and replay in ${collection}. The file is deleted unless another collection contains it. Copies in other archives are not affected.`,
+      html`This removes the file (${captures}, ${size}) from lists, search results and replay in ${collection}.`,
+    deleted: "The file is deleted unless another collection contains it.",
+    copies: "Copies in other archives are not affected.",
+    remains: (source: string) =>
+      `Its bytes remain at the source ${source}, where the archive never deletes anything. It will not be indexed again. If it must be erased, delete it there.`,
     stillIn: (collections: Html) =>
       html`The file stays in other collections until you withdraw it there too: ${collections}`,
     reasonHint: "Recorded in the audit log.",
