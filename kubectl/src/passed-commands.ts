@@ -1,8 +1,8 @@
-/** `kubectl archive copies`, `mirror`, `collection`, `campaign`, `check`, `copy` and `coverage`: commands of the node, whose arguments are passed on unchanged. Pure. */
+/** `kubectl archive copies`, `mirror`, `collection`, `source`, `campaign`, `check`, `copy` and `coverage`: commands of the node, whose arguments are passed on unchanged. Pure. */
 import { parseArgs } from "node:util";
 import { UserError } from "./cluster.ts";
 
-const PASSED = ["copies", "mirror", "collection", "campaign", "check", "copy", "coverage"];
+const PASSED = ["copies", "mirror", "collection", "source", "campaign", "check", "copy", "coverage"];
 const TEXT = { type: "string" } as const;
 export const CLUSTER_OPTIONS = { namespace: { ...TEXT, short: "n" }, context: TEXT, kubeconfig: TEXT } as const;
 
@@ -34,7 +34,7 @@ export function passedCommand(args: readonly string[]): PassedCommand | undefine
     if (/^-./.test(input)) throw new UserError("expected: kubectl archive coverage ARCHIVE FILE, and then the options");
     return { archive, clusterOptions, args: [command, "-", ...options], input };
   }
-  const isListing = rest.length === 0 && ["mirror", "campaign", "copy"].includes(command);
+  const isListing = rest.length === 0 && ["mirror", "source", "campaign", "copy"].includes(command);
   return { archive, clusterOptions, ...withSeedsAsInput([command, ...(isListing ? ["list"] : rest)]) };
 }
 

@@ -17,12 +17,12 @@ interface StartOptions {
   readonly killed?: AbortSignal;
 }
 
-export async function membersWithBucket(count: number) {
+export async function membersWithBucket(count: number, settings: Partial<NodeConfig> = {}) {
   const cleanUp = new AsyncDisposableStack();
   const s3 = cleanUp.use(await s3Bucket());
   const place = { endpoint: s3.endpoint, bucket: s3.name, prefix: "library/", credentials: s3.secrets.all };
   const bucket = cleanUp.use(await openBucket(place, FULL_ACCESS));
-  const { places, configFile } = cleanUp.use(await archiveMembers(count));
+  const { places, configFile } = cleanUp.use(await archiveMembers(count, settings));
   const config = JSON.parse(await readFile(configFile, "utf8")) as NodeConfig;
   const urls = [config.primary?.url, ...(config.primary?.replicas ?? [])];
 

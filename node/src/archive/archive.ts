@@ -75,6 +75,8 @@ export type BlobState = "captured" | "searchable" | "failed";
 /** A file's catalog entry and the state of its full-text indexing. */
 export interface BlobInfo extends Omit<CatalogBlob, "sequence" | "collection" | "createdSeconds"> {
   readonly state: BlobState;
+  /** The source at which the file stays; absent if the archive has its own copy. Only `BlobQueries` set it. */
+  readonly inPlaceAt?: string;
   /** Human-readable reason why it `failed`, or why a `captured` file does not become searchable; absent otherwise. */
   readonly reason: string | undefined;
   /** Set while the stored bytes are missing or damaged. The state is then `failed`. */

@@ -5,8 +5,13 @@ export const MEMBER_PATHS = {
    * within `wait`. 410: the caller's journal is not a prefix of this one.
    */
   journal: "/api/v1/members/journal",
-  /** GET `/HASH`: a file that any collection holds. 404: none does. */
+  /**
+   * GET `/HASH`: a file that any collection holds. 404: none does. With `?places=true` and {@link MEMBER_PROOF_HEADER}, a file that stays
+   * at a source is answered with its places, as JSON.
+   */
   files: "/api/v1/members/files",
+  /** POST `{hashes}`, with {@link MEMBER_PROOF_HEADER}: the `places` of those that stay at a source, and those that were `copied`. */
+  places: "/api/v1/members/places",
   /**
    * POST: 200 with the newest {@link IndexSnapshot}. 202: one is being created; `message` says what delays it. 204: the archive is empty.
    * 404 or 405: the primary has no object store. `?unusable=ID` reports a snapshot that is missing or damaged in the bucket.
@@ -49,7 +54,7 @@ export interface IndexSnapshot {
   readonly catalog: SnapshotPart;
   /** Absent when the primary has no full-text index on its volume. */
   readonly fullText?: SnapshotPart | undefined;
-  /** One line of JSON for each file in the catalog: its `hash` and its offload mark. */
+  /** One line of JSON for each file in the catalog: its `hash` and its offload mark, or its `places` at a source. */
   readonly marks: SnapshotPart;
 }
 

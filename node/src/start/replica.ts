@@ -4,6 +4,7 @@
  */
 
 import { verifyAll } from "../archive/integrity/verify-all.ts";
+import { followPlaces } from "../archive/replica/follow-places.ts";
 import { Follower } from "../archive/replica/follower.ts";
 import { createReplicaMetrics } from "../archive/replica/metrics.ts";
 import { createPrimary } from "../archive/replica/primary.ts";
@@ -171,6 +172,7 @@ export async function createReplica(loaded: LoadedConfig, primaryUrl: string, lo
       ...rejoin.components,
       follower,
       createMemberRepair({ members: [following.primary], stored: services.stored, blobs: archive.blobs, logger }),
+      followPlaces({ ...services, ...following, blobs: archive.blobs, isCurrent: () => follower.behind === 0 }),
       ...(reader?.beforeListeners ?? []),
       ...(openId === undefined ? [] : [openId]),
       // The listeners start once the replica has caught up with the primary.

@@ -205,7 +205,7 @@ async function replicaRoutes(app: FastifyInstance, options: PublicAppOptions): P
   const { services, state, primaryOnly, isMemberProof } = options;
   requireProofWithMirrors(app, services.collectionList, options);
   const onUnknownPosition = primaryOnly?.checkReplicas;
-  await app.register(memberRoutes, { ...services, draining: state.draining, onUnknownPosition });
+  await app.register(memberRoutes, { ...services, draining: state.draining, onUnknownPosition, isMemberProof });
   await app.register(snapshotRoutes, { snapshots: primaryOnly?.snapshots });
   await app.register(commandRoutes, { handleCommand: primaryOnly?.handleCommand, isMemberProof });
   await app.register(returnedEditRoutes, { edits: services.edits });

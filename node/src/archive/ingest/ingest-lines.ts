@@ -4,19 +4,24 @@
  * written before its file.
  */
 
+import { messageOf } from "../../contract/coded-error.ts";
 import { copyConcurrently } from "../bucket/copy-concurrently.ts";
 import type { JournalLines } from "../catalog/calls.ts";
 import { type JournalEntry, type JournalLine, parseLine } from "../catalog/journal.ts";
 import { supersededLines } from "../catalog/superseded-lines.ts";
+import { adoptPlaces, asUnread, type SharedPlace } from "../locations/in-place/shared-places.ts";
 import type { BlobStore } from "../storage/blob-store.ts";
 import { IngestError } from "./errors.ts";
 import { type RecoveryDeps, recover } from "./recovery.ts";
 
-/** The bytes of a file; `undefined` when the primary no longer holds it, because a later line withdraws it. */
-export type FetchFile = (hash: string, signal: AbortSignal) => Promise<AsyncIterable<Uint8Array> | undefined>;
+/** The bytes of a file, or where they are if it stays at a source. */
+export type FileContent = AsyncIterable<Uint8Array> | { readonly places: readonly SharedPlace[] };
+
+/** `undefined` when the primary no longer holds the file, because a later line withdraws it. */
+export type FetchFile = (hash: string, signal: AbortSignal) => Promise<FileContent | undefined>;
 
 export interface IngestLinesDeps extends RecoveryDeps {
-  readonly blobs: Pick<BlobStore, "checkRoom" | "receive" | "markUnsettled">;
+  readonly blobs: Pick<BlobStore, "checkRoom" | "receive" | "markUnsettled" | "locations">;
   readonly follow: (lines: JournalLines) => Promise<void>;
 }
 
@@ -64,17 +69,41 @@ export async function ingestMissing(
 
 async function receive(
   { blobs }: IngestLinesDeps,
-  { hash, size }: JournalEntry,
+  { hash, size, origin }: JournalEntry,
   fetch: FetchFile,
   signal: AbortSignal,
 ): Promise<void> {
-  await blobs.checkRoom(size);
+  const lackOfRoom = await blobs.checkRoom(size).then(() => undefined, (error: Error) => error);
+  // A file that stays at a source needs no room. The transfer of any other is cancelled.
+  if (lackOfRoom !== undefined && origin?.kind !== "source") throw lackOfRoom;
   const body = await fetch(hash, signal);
   if (body === undefined) return;
+  if ("places" in body) return usePlaces(blobs, hash, body.places);
+  if (lackOfRoom !== undefined) {
+    await discardContent(body);
+    throw lackOfRoom;
+  }
   const received = await blobs.receive(body, signal);
   if (received.hash === hash) return received.keep();
   await received.discard({ named: false });
   throw new IngestError("DIGEST_MISMATCH", { expected: hash, actual: received.hash });
+}
+
+/** Ends a transfer. */
+async function discardContent(body: AsyncIterable<Uint8Array>): Promise<void> {
+  for await (const _chunk of body) break;
+}
+
+/** @throws if this member cannot read the file there. That is no `StorageError`, so the file is skipped and retried. */
+async function usePlaces({ locations }: IngestLinesDeps["blobs"], hash: string, places: readonly SharedPlace[]): Promise<void> {
+  adoptPlaces(locations.inPlace, hash, asUnread(places));
+  try {
+    await using source = await locations.open(hash);
+    await source.read(0, 1);
+  } catch (cause) {
+    adoptPlaces(locations.inPlace, hash, []);
+    throw new Error(`${messageOf(cause)}; each member must be able to read the source, at the same path`, { cause });
+  }
 }
 
 function linesOf({ start, lines }: JournalLines): readonly JournalLine[] {

@@ -177,7 +177,7 @@ export class Follower implements Component {
     }
   }
 
-  async #fetch(hash: string, signal: AbortSignal): Promise<AsyncIterable<Uint8Array> | undefined> {
+  async #fetch(hash: string, signal: AbortSignal): ReturnType<Primary["file"]> {
     const tries = this.#attempts.get(hash) ?? 0;
     if (tries >= MAX_ATTEMPTS) return undefined;
     this.#attempts.set(hash, tries + 1);
@@ -213,7 +213,7 @@ export class Follower implements Component {
     const [first] = missing;
     this.#noteMissing(
       first &&
-        `the primary could not serve ${missing.length} files to this read replica, such as ${first.hash}: upload them again`,
+        `the primary could not serve ${missing.length} files to this read replica, such as ${first.hash}: upload them again, or let the replica read the source at which they stay`,
     );
   }
 

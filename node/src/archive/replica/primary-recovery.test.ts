@@ -63,7 +63,7 @@ async function primary(replicas: Readonly<Record<string, Replica>>, { bytes = 0,
   const held = new Set<string>();
   const receive = async (hash: string, fetch: FetchFile) => {
     const body = held.has(hash) ? undefined : await fetch(hash, signal);
-    if (body === undefined) return;
+    if (body === undefined || "places" in body) return;
     if ((await text(body)) !== "good") throw new Error("these are other bytes");
     held.add(hash);
   };

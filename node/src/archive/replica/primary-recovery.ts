@@ -268,7 +268,7 @@ export class PrimaryRecovery implements Component {
     source: ReplicaSource,
     hash: string,
     signal: AbortSignal,
-  ): Promise<AsyncIterable<Uint8Array> | undefined> {
+  ): ReturnType<Primary["file"]> {
     const replicas = [source, ...this.#responding.filter((replica) => replica !== source)];
     const tries = this.#attempts.get(hash) ?? 0;
     if (tries >= Math.max(MAX_ATTEMPTS, replicas.length)) return undefined;

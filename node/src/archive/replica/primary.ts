@@ -1,5 +1,7 @@
 /** Fetches the journal and files from the archive's primary. */
 
+import { Readable } from "node:stream";
+import { json } from "node:stream/consumers";
 import {
   type IndexSnapshot,
   JOURNAL_END_HEADER,
@@ -11,6 +13,8 @@ import {
 import { PeerError } from "../../platform/outgoing/errors.ts";
 import type { MemberConnection, MemberResponse } from "../../platform/outgoing/member-connection.ts";
 import type { JournalPage, JournalPosition } from "../archive.ts";
+import type { FileContent } from "../ingest/ingest-lines.ts";
+import type { SharedPlace } from "../locations/in-place/shared-places.ts";
 
 interface RequestedPosition extends JournalPosition {
   /** After a promotion, a position that the primary lacks is expected, and no sign that it lost files. */
@@ -27,7 +31,19 @@ export interface Primary {
    */
   page(after: RequestedPosition, waits: boolean, signal: AbortSignal): Promise<JournalPage | undefined>;
   /** @returns `undefined` when no collection holds the file any more @throws as `page` */
-  file(hash: string, signal: AbortSignal): Promise<AsyncIterable<Uint8Array> | undefined>;
+  file(hash: string, signal: AbortSignal): Promise<FileContent | undefined>;
+}
+
+interface PlacesResponse {
+  /** By hash. */
+  readonly places: Readonly<Record<string, readonly SharedPlace[]>>;
+  /** The files of which the primary has its own copy. */
+  readonly copied: readonly string[];
+}
+
+export interface PlaceSource {
+  /** @throws {PeerError} */
+  places(hashes: readonly string[], signal: AbortSignal): Promise<PlacesResponse>;
 }
 
 export interface SnapshotSource {
@@ -38,7 +54,7 @@ export interface SnapshotSource {
 export function createPrimary(
   connection: Pick<MemberConnection, "request">,
   credentials: MemberCredentials,
-): Primary & SnapshotSource {
+): Primary & SnapshotSource & PlaceSource {
   const ask = async (path: string, signal: AbortSignal, method = "GET"): Promise<MemberResponse> => {
     return connection.request({ method, path, headers: await credentials() }, signal);
   };
@@ -57,11 +73,21 @@ export function createPrimary(
       return { lines, end: Number(response.headers[JOURNAL_END_HEADER]) };
     },
     file: async (hash, signal) => {
-      const response = await ask(`${MEMBER_PATHS.files}/${hash}`, signal);
+      const response = await ask(`${MEMBER_PATHS.files}/${hash}?places=true`, signal);
+      const isPlaces = response.status === 200 && String(response.headers["content-type"]).startsWith("application/json");
+      if (isPlaces) return (await json(response.body)) as FileContent;
       if (response.status === 200) return response.body;
       await response.body.dump();
       if (response.status === 404) return undefined;
       throw refusal(response.status, `file ${hash}`);
+    },
+    places: async (hashes, signal) => {
+      const headers = { ...(await credentials()), "content-type": "application/json" };
+      const sent = Readable.from([Buffer.from(JSON.stringify({ hashes }))], { objectMode: false });
+      const { status, body } = await connection.request({ method: "POST", path: MEMBER_PATHS.places, headers, body: sent }, signal);
+      if (status === 200) return (await json(body)) as PlacesResponse;
+      await body.dump();
+      throw refusal(status, "the places of files");
     },
     snapshot: async (unusable, signal) => {
       const query = unusable === undefined ? "" : `?unusable=${encodeURIComponent(unusable)}`;

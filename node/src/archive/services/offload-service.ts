@@ -25,6 +25,8 @@ export interface OffloadService {
     limit: number,
     signal: AbortSignal,
   ): Promise<readonly { readonly sequence: number; readonly hash: string }[]>;
+  /** Files that stayed in place when they were committed, and that the archive may have copied since. */
+  readonly copied: { readonly next: (limit: number) => readonly string[]; readonly settle: (hash: string) => void };
   /** The location of an offloaded file; `undefined` if the file is on the volume. */
   markOf(hash: string): Promise<OffloadMark | undefined>;
   /**

@@ -14,7 +14,7 @@ export interface BucketCopiesDeps {
   readonly bucket: Pick<Bucket, "find" | "write" | "read" | "readPart" | "delete">;
   /** Key prefix, followed by the hash. */
   readonly folder: string;
-  readonly stored: Pick<StoredFiles, "read">;
+  readonly stored: Pick<StoredFiles, "read" | "sourceOf">;
   readonly sent: (bytes: number) => void;
   readonly logger: Logger;
 }
@@ -34,9 +34,10 @@ export class BucketCopies {
     return `${this.#deps.folder}${hash}`;
   }
 
-  /** @returns the object; `undefined` when the file was withdrawn meanwhile, or is damaged on the volume */
+  /** @returns the object; `undefined` when the file was withdrawn meanwhile, is damaged on the volume, or stays in place at a source */
   async ensure({ hash, size }: ArchiveFile, signal: AbortSignal): Promise<StoredObject | undefined> {
     const { bucket, stored, sent } = this.#deps;
+    if ((await stored.sourceOf(hash)) !== undefined) return undefined;
     const key = this.keyOf(hash);
     const there = await bucket.find(key, signal);
     if (there?.sizeBytes === size) return there;
@@ -58,6 +59,7 @@ export class BucketCopies {
   async checked(file: ArchiveFile, signal: AbortSignal): Promise<OffloadMark | undefined> {
     const { bucket, stored, logger } = this.#deps;
     const { hash, size } = file;
+    if ((await stored.sourceOf(hash)) !== undefined) return undefined;
     const local = await this.#unlessAtFault(hash, async () => fingerprint(await stored.read(hash), size, signal));
     const isSound = local?.sha256 === hash;
     for (const isLast of [false, true]) {

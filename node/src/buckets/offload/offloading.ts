@@ -134,10 +134,11 @@ async function createPass(place: ObjectStoreConfig, parts: PartsWithSink): Promi
     await writeDurably(file, JSON.stringify(remembered));
   };
   // Loaded lazily: most nodes have no bucket.
-  const [{ findLost }, { followCommits }, { evictFiles: makeRoom }] = await Promise.all([
+  const [{ findLost }, { followCommits }, { evictFiles: makeRoom }, { sendCopied }] = await Promise.all([
     import("./find-lost.ts"),
     import("./follow-commits.ts"),
     import("./evict-files.ts"),
+    import("./send-copied.ts"),
   ]);
   return async (signal) => {
     await using opened = await openCopies(place, parts, remembered.folder);
@@ -147,7 +148,7 @@ async function createPass(place: ObjectStoreConfig, parts: PartsWithSink): Promi
     const { sent, deleted } = remembered;
     const progress = await followCommits({ ...services, copies, remember, isTimeUp }, remembered, signal);
     if (progress.sent === sent && progress.deleted === deleted) await copies.probe(signal);
-    const isMore = isTimeUp() || isMoreLost;
+    const isMore = (await sendCopied({ ...services, copies, isTimeUp }, signal)) || isTimeUp() || isMoreLost;
     const lacking = (await volumeSpace(config.dataDir, place)).bytesToEvict;
     const deps = { ...services, copies, freed: sink.freed, isTimeUp: clock() };
     return (lacking > 0 && (await makeRoom(deps, lacking, signal))) || isMore;

@@ -10,12 +10,13 @@ import { Scheduler } from "../../platform/scheduling/scheduler.ts";
 import type { SavedSecrets } from "../sessions/saved-secrets.ts";
 import { type CheckParts, checkSource, type Findings } from "./check-source.ts";
 import { credentialsVersion } from "./credentials.ts";
+import { type CopyParts, SourceCopy } from "./in-place/copy-files.ts";
 import { type InPlaceParts, InPlaceSource } from "./in-place/in-place-source.ts";
 import { listText, withoutSecrets } from "./problem-texts.ts";
 import { withOriginalQueries } from "./saved-queries.ts";
 import type { SourceStatus } from "./source-service.ts";
 
-export interface SourcesParts extends CheckParts, Pick<InPlaceParts, "inPlace" | "stored"> {
+export interface SourcesParts extends CheckParts, Pick<InPlaceParts, "inPlace">, Pick<CopyParts, "stored"> {
   readonly settings: Pick<SettingsView, "list" | "entries" | "get" | "onChange">;
   readonly secrets: Pick<SavedSecrets, "get">;
 }
@@ -32,6 +33,7 @@ export class FollowedSource {
   readonly #parts: SourcesParts;
   readonly #scheduler: Scheduler;
   readonly #inPlace: InPlaceSource | undefined;
+  readonly #copy: SourceCopy | undefined;
   /** Keys of the files that failed in earlier checks. */
   readonly #failed = new Set<string>();
   #subscriptions: readonly (() => void)[] = [];
@@ -46,6 +48,7 @@ export class FollowedSource {
     this.#entry = entry;
     this.#parts = parts;
     this.#inPlace = entry.value.inPlace === true ? new InPlaceSource(entry.value, parts) : undefined;
+    this.#copy = entry.value.copy === true ? new SourceCopy(entry.key, parts) : undefined;
     this.#scheduler = new Scheduler({
       schedule: { cron: entry.value.schedule, intervalMs: EVERY_MS },
       countsFromEnd: true,
@@ -63,7 +66,7 @@ export class FollowedSource {
     const inPlace = this.#inPlace?.status;
     return {
       ...this.#result,
-      ...(inPlace && { inPlace }),
+      ...(inPlace && { inPlace: { ...inPlace, ...(this.#copy && { copy: this.#copy.status(inPlace) }) } }),
       state: isChecking ? "checking" : this.#result.state,
       nextCheckMs: isChecking || this.#result.state === "waiting" ? undefined : nextMs,
       importedFiles: inPlace?.files ?? this.#findings?.imported?.storedCount ?? this.#importedBefore,
@@ -88,6 +91,7 @@ export class FollowedSource {
     ];
     this.#scheduler.runNow();
     this.#scheduler.start();
+    this.#copy?.start();
   }
 
   checkNow(): void {
@@ -97,7 +101,7 @@ export class FollowedSource {
 
   async stop(): Promise<void> {
     for (const unsubscribe of this.#subscriptions) unsubscribe();
-    await this.#scheduler.stop();
+    await Promise.all([this.#scheduler.stop(), this.#copy?.stop()]);
     await this.#credentialsWatch?.stop();
   }
 

@@ -10,6 +10,7 @@ import type { FileIntegrity } from "../../archive/integrity/file-integrity.ts";
 import type { StoredFiles } from "../../archive/services/stored-files.ts";
 import type { BlobStore } from "../../archive/storage/blob-store.ts";
 import { StorageError } from "../../archive/storage/errors.ts";
+import type { FileEvents } from "../../archive/storage/file-events.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { FullText } from "./full-text.ts";
 import { catalogFilesOf } from "./integrity.ts";
@@ -22,6 +23,7 @@ export interface FileEngines {
   readonly epochs: FeedEpochs;
   readonly fullText: FullText;
   readonly volume: VolumeWatch;
+  readonly fileEvents: FileEvents;
 }
 
 export function blobContents({ index, integrity }: FileEngines): BlobContents {
@@ -34,13 +36,13 @@ export function blobContents({ index, integrity }: FileEngines): BlobContents {
   };
 }
 
-export function storedFiles({ index, blobs, ingest, integrity, volume }: FileEngines): StoredFiles {
+export function storedFiles({ index, blobs, ingest, integrity, volume, fileEvents }: FileEngines): StoredFiles {
   const sizeOf = async (hash: string, signal?: AbortSignal) => (await index.read("filesOf", [hash], signal))[0]?.size;
   return {
     damaged: integrity.damaged,
     all: (signal) => catalogFilesOf(index, signal),
     isLocal: async (hash) => (await blobs.locations.stateOf(hash))?.location.isLocal === true,
-    sourceOf: async (hash) => (await blobs.locations.stateOf(hash))?.source,
+    sourceOf: (hash) => sourceOf({ blobs }, hash),
     check: (hash, signal, isComplete) => unlessAborted(integrity.check(hash, isComplete), signal),
     onVerified: (listener) => integrity.onVerified(listener),
     listLocal: () => blobs.listLocal(),
@@ -52,7 +54,7 @@ export function storedFiles({ index, blobs, ingest, integrity, volume }: FileEng
     },
     sizeOf,
     pathOf: (hash) => blobs.pathOf(hash),
-    repair: (file) => volume.watch(() => ingest.repair(file)),
+    repair: (file) => volume.watch(() => ingest.repair(file)).finally(() => fileEvents.notify()),
   };
 }
 
@@ -68,6 +70,16 @@ export function infoOf({ fullText, integrity }: FileEngines, blob: CatalogBlob):
     return { ...info, state: "captured", reason: `not all pages are searchable: ${setAside}` };
   const isSearchable = sequence <= fullText.searchableUpTo() && !fullText.isSkipped(blob);
   return { ...info, state: isSearchable ? "searchable" : "captured" };
+}
+
+/** See `StoredFiles.sourceOf`. It does not look at the volume in an archive that never had such a source. */
+export async function sourceOf({ blobs: { locations } }: Pick<FileEngines, "blobs">, hash: string): Promise<string | undefined> {
+  return locations.inPlace.exists ? (await locations.stateOf(hash))?.source : undefined;
+}
+
+export async function locatedInfoOf(engines: FileEngines, blob: CatalogBlob): Promise<BlobInfo> {
+  const inPlaceAt = await sourceOf(engines, blob.hash);
+  return { ...infoOf(engines, blob), ...(inPlaceAt && { inPlaceAt }) };
 }
 
 const HASHES_PER_CALL = 1_000;

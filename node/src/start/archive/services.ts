@@ -26,6 +26,7 @@ import { previewHidden } from "../../archive/withdrawals/hidden-preview.ts";
 import { type OtherCollections, otherCollections } from "../../archive/withdrawals/other-collections.ts";
 import type { WithdrawalCounts } from "../../archive/withdrawals/withdrawal-counts.ts";
 import type { WithdrawnPages } from "../../archive/withdrawals/withdrawn-pages.ts";
+import { forgetReleased, releasedHashes } from "../../archive/locations/in-place/shared-places.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { PackageSigner } from "../../protocol/package-signature.ts";
 import { createPackageService } from "../../replay/wacz/wacz-export.ts";
@@ -38,6 +39,8 @@ import {
   type FileEngines,
   heldFileQueries,
   infoOf,
+  locatedInfoOf,
+  sourceOf,
   storedFiles,
 } from "./file-services.ts";
 import type { FullText } from "./full-text.ts";
@@ -130,10 +133,11 @@ function withdrawalService(engines: Engines, others: OtherCollections): Withdraw
       index.read("keyWithdrawnAt", { collections, urlkey: surt(url) }, signal),
     withdraw: (collection, hash, signal, options) =>
       guardWrite(engines, async () => {
+        const remainsAt = await sourceOf(engines, hash);
         const withdrawn = await ingest.withdraw({ collection, hash }, options);
         if (withdrawn === undefined) return undefined;
         const { sequence, withdrawnAt } = withdrawn;
-        return { withdrawnAt, isTextOut: await isTextOut(fullText, sequence, signal) };
+        return { withdrawnAt, isTextOut: await isTextOut(fullText, sequence, signal), ...(remainsAt && { remainsAt }) };
       }),
     countsIn: engines.withdrawalCounts.of,
     stillHeldIn: others.holding,
@@ -202,6 +206,10 @@ function offloadService({ index, blobs, ingest, volume, lost, fullText }: Engine
     filesAfter: (sequence, limit, signal) => index.read("blobsAfter", { sequence, limit }, signal),
     withdrawnAfter: (sequence, limit, signal) => index.read("withdrawnAfter", { sequence, limit }, signal),
     markOf: (hash) => blobs.markOf(hash),
+    copied: {
+      next: (limit) => releasedHashes(blobs.locations.inPlace, limit),
+      settle: (hash) => forgetReleased(blobs.locations.inPlace, hash),
+    },
     offload: (hash, mark) => volume.watch(() => ingest.offload(hash, mark)),
   };
 }
@@ -246,7 +254,7 @@ function blobQueries(engines: Engines): BlobQueries {
     },
     blob: async (collection, hash, signal) => {
       const blob = await index.read("blob", { collection, hash }, signal);
-      return blob === undefined ? undefined : infoOf(engines, blob);
+      return blob === undefined ? undefined : locatedInfoOf(engines, blob);
     },
     blobs: async (collection, { limit, after }, signal) => {
       const sequenceOf = async (place: string) =>
@@ -256,7 +264,7 @@ function blobQueries(engines: Engines): BlobQueries {
       const found = await index.read("blobs", { collection, before, limit: limit + 1 }, signal);
       const page = found.slice(0, limit);
       return {
-        blobs: page.map((blob) => infoOf(engines, blob)),
+        blobs: await Promise.all(page.map((blob) => locatedInfoOf(engines, blob))),
         next: found.length > limit ? page.at(-1)?.hash : undefined,
       };
     },

@@ -43,13 +43,14 @@ export async function sourceList({ data, json }: Input<"source list">): Promise<
 export async function sourceShow({ data, name, wait, json }: Input<"source show">): Promise<number> {
   const show = () => commandOn(dataFolderOf(data), "source-show", { name });
   let source = await show();
-  for (let waitedMs = POLL_MS; wait && source.state === "checking"; waitedMs += POLL_MS) {
-    if (waitedMs % PROGRESS_MS === 0 && source.inPlace) process.stderr.write(`${progressOf(source.inPlace)}\n`);
+  for (let waitedMs = POLL_MS; wait && isBusy(source); waitedMs += POLL_MS) {
+    if (waitedMs % PROGRESS_MS === 0 && source.inPlace) process.stderr.write(`${(source.state === "checking" ? progressOf : copyProgressOf)(source.inPlace)}\n`);
     await delay(POLL_MS);
     source = await show();
   }
   printed(`${json ? JSON.stringify(source) : linesOf(source).map(printable).join("\n")}\n`);
-  return wait && (source.state === "failed" || source.state === "waiting") ? EXIT_CODES.damaged : EXIT_CODES.ok;
+  const hasFailed = source.state === "failed" || source.state === "waiting" || source.inPlace?.copy?.problem !== undefined;
+  return wait && hasFailed ? EXIT_CODES.damaged : EXIT_CODES.ok;
 }
 
 export async function sourceCheck({ data, name, wait }: Input<"source check">): Promise<number> {
@@ -85,6 +86,7 @@ function linesOf({ collection, location, managedBy, state, inPlace, importedFile
       : [
           `in place:    ${inPlace.files} files, ${inPlace.bytes} bytes`,
           ...(inPlace.pendingFiles === 0 ? [] : [`loading:     ${progressOf(inPlace)}`]),
+          ...(inPlace.copy === undefined ? [] : [`copying:     ${copyProgressOf(inPlace)}`]),
           `not served:  ${inPlace.growingFiles} growing, ${inPlace.changedFiles} changed, ${inPlace.missingFiles} missing`,
         ];
   return [
@@ -101,6 +103,16 @@ function progressOf({ files, bytes, pendingFiles, pendingBytes, remainingSeconds
   const percent = Math.floor((100 * bytes) / Math.max(1, bytes + pendingBytes));
   const left = remainingSeconds === undefined ? "" : `, about ${durationOf(remainingSeconds)} left`;
   return `${files} of ${files + pendingFiles} files, ${percent} %${left}`;
+}
+
+function copyProgressOf({ files, copy }: InPlaceStatus): string {
+  const time = copy?.remainingSeconds === undefined ? "" : `, about ${durationOf(copy.remainingSeconds)}`;
+  return `${files} files left${time}${copy?.problem === undefined ? "" : `; ${copy.problem}`}`;
+}
+
+function isBusy({ state, inPlace }: SourceView): boolean {
+  const isCopying = inPlace?.copy !== undefined && inPlace.copy.problem === undefined && inPlace.files > 0;
+  return state === "checking" || (isCopying && state !== "failed");
 }
 
 function durationOf(seconds: number): string {

@@ -45,6 +45,10 @@ const MIGRATIONS = [
    CREATE TRIGGER file_removed AFTER DELETE ON files BEGIN ${count("old", "-")} END;
    CREATE TRIGGER file_changed AFTER UPDATE OF state, absence ON files
      BEGIN ${count("old", "-")} ${count("new", "+")} END`,
+  // An archive with a bucket sends these files there if it has copied them.
+  `CREATE TABLE released (hash BLOB PRIMARY KEY) WITHOUT ROWID;
+   CREATE TRIGGER place_removed AFTER DELETE ON places
+     BEGIN INSERT INTO released VALUES (old.hash) ON CONFLICT DO NOTHING; END`,
 ];
 
 /** SQL for the path of a row of `files`. */

@@ -128,7 +128,8 @@ export class FileCache implements Component {
   async #fetchFromPrimary(file: ArchiveFile, signal: AbortSignal): Promise<void> {
     const { primary } = this.#parts;
     await this.#store(file, async function* () {
-      yield* (await primary.file(file.hash, signal)) ?? [];
+      const content = await primary.file(file.hash, signal);
+      if (content !== undefined && !("places" in content)) yield* content;
     });
   }
 

@@ -12,6 +12,8 @@ import { createGunzip } from "node:zlib";
 import { READ_ONLY } from "../../../archive/bucket/access.ts";
 import { BucketError } from "../../../archive/bucket/errors.ts";
 import { openBucket } from "../../../archive/bucket/open-bucket.ts";
+import { InPlaceFiles } from "../../../archive/locations/in-place/in-place-files.ts";
+import { adoptPlaces } from "../../../archive/locations/in-place/shared-places.ts";
 import { createMark } from "../../../archive/locations/offload-mark.ts";
 import type { SnapshotSource } from "../../../archive/replica/primary.ts";
 import { listBlobs, sizeOf } from "../../../archive/storage/blob-listing.ts";
@@ -87,8 +89,8 @@ async function isEmpty(dataDir: string): Promise<boolean> {
 const marksFile = (dataDir: string): string => `${dataFiles(dataDir).restoringSnapshot}.marks`;
 
 async function removeIndexes(dataDir: string): Promise<void> {
-  const { journal, catalog, fullText, blobs, replica } = dataFiles(dataDir);
-  const databases = [catalog, fullText].flatMap((file) => [file, `${file}-wal`, `${file}-shm`]);
+  const { journal, catalog, fullText, blobs, replica, inPlace } = dataFiles(dataDir);
+  const databases = [catalog, fullText, inPlace].flatMap((file) => [file, `${file}-wal`, `${file}-shm`]);
   for (const path of [...databases, journal, blobs, replica, marksFile(dataDir)]) {
     await rm(path, { force: true, recursive: true });
   }
@@ -121,7 +123,7 @@ async function install({ dataDir, objectStore }: RestoreSnapshotParts, snapshot:
   await download(snapshot.catalog, files.catalog);
   if (snapshot.fullText !== undefined) await download(snapshot.fullText, files.fullText);
   await download(snapshot.marks, marksFile(dataDir));
-  await createMarks(marksFile(dataDir), files.blobs, signal);
+  await createMarks(marksFile(dataDir), files, signal);
   await rm(marksFile(dataDir));
   await removeMarker(dataDir);
 }
@@ -131,9 +133,10 @@ async function* decompressed(open: () => AsyncIterable<Uint8Array>): AsyncGenera
   yield* open();
 }
 
-async function createMarks(list: string, blobs: string, signal: AbortSignal): Promise<void> {
+async function createMarks(list: string, { blobs, inPlace }: ReturnType<typeof dataFiles>, signal: AbortSignal): Promise<void> {
+  await using placed = new InPlaceFiles(inPlace);
   const folders = new Set<string>();
-  let batch: MarkLine[] = [];
+  let batch: Exclude<MarkLine, { readonly places: unknown }>[] = [];
   const flush = async (): Promise<void> => {
     const results = await Promise.allSettled(batch.map(({ hash, ...mark }) => createMark(blobPath(blobs, hash), mark)));
     for (const result of results) if (result.status === "rejected") throw result.reason;
@@ -143,6 +146,10 @@ async function createMarks(list: string, blobs: string, signal: AbortSignal): Pr
     signal.throwIfAborted();
     const line = JSON.parse(text) as MarkLine;
     if (!isSha256Hex(line.hash)) throw new OffloadError("WRONG_CONTENT", { name: "the offload marks" });
+    if ("places" in line) {
+      adoptPlaces(placed, line.hash, line.places);
+      continue;
+    }
     for (let folder = blobPath(blobs, line.hash); folder !== blobs; ) {
       folder = dirname(folder);
       folders.add(folder);

@@ -25,7 +25,7 @@ import { snapshotsIn, writeSnapshot } from "./write-snapshot.ts";
 export interface IndexSnapshotsParts {
   readonly config: NodeConfig;
   readonly objectStore: ObjectStoreConfig;
-  readonly services: Pick<ArchiveServices, "stored" | "offloads" | "intake" | "holdings" | "withdrawals">;
+  readonly services: Pick<ArchiveServices, "stored" | "inPlace" | "offloads" | "intake" | "holdings" | "withdrawals">;
   readonly identity: () => Identity;
   readonly logger: Logger;
 }

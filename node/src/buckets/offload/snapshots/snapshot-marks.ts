@@ -3,20 +3,20 @@ import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { Bucket } from "../../../archive/bucket/bucket.ts";
 import { copyConcurrently } from "../../../archive/bucket/copy-concurrently.ts";
 import { BucketError } from "../../../archive/bucket/errors.ts";
+import { placesToShare, type SharedPlace } from "../../../archive/locations/in-place/shared-places.ts";
 import type { OffloadMark } from "../../../archive/locations/offload-mark.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
 import { readIfExists, writeDurably } from "../../../platform/files/durable-file.ts";
 import { type ArchiveFile, VerifiedObjects } from "../verified-objects.ts";
 
-export interface MarkLine extends OffloadMark {
-  readonly hash: string;
-}
+/** A file that stays at a source has its places instead of a mark. */
+export type MarkLine = { readonly hash: string } & (OffloadMark | { readonly places: readonly SharedPlace[] });
 
 interface MarksDeps {
   readonly dataDir: string;
   readonly bucket: Pick<Bucket, "find" | "read">;
   readonly folder: string;
-  readonly services: Pick<ArchiveServices, "stored" | "offloads">;
+  readonly services: Pick<ArchiveServices, "stored" | "offloads" | "inPlace">;
 }
 
 /**
@@ -45,7 +45,10 @@ export async function* markLines(
   };
   for await (const page of pages) {
     const lines: MarkLine[] = [];
-    await copyConcurrently(page, async (one) => void lines.push({ hash: one.hash, ...(await markOf(one)) }));
+    await copyConcurrently(page, async (one) => {
+      const places = placesToShare(services.inPlace, one.hash);
+      lines.push({ hash: one.hash, ...(places.length > 0 ? { places } : await markOf(one)) });
+    });
     yield Buffer.from(lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
   }
   await writeDurably(file, JSON.stringify([...verified]));

@@ -27,7 +27,7 @@ export interface WriteSnapshotDeps {
   readonly bucket: Pick<Bucket, "find" | "read" | "write">;
   /** The bucket folder of the archive files. */
   readonly folder: string;
-  readonly services: Pick<ArchiveServices, "stored" | "offloads" | "intake">;
+  readonly services: Pick<ArchiveServices, "stored" | "inPlace" | "offloads" | "intake">;
   /** Waits, for a limited time, until the files up to this sequence were sent to the bucket. */
   readonly untilSent: (sequence: number, signal: AbortSignal) => Promise<void>;
 }

@@ -3,6 +3,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { StoredFiles } from "../../../archive/archive.ts";
 import { READ_BYTES } from "../../../archive/warc/byte-source.ts";
+import { StorageError } from "../../../archive/storage/errors.ts";
 import { DAY_MS } from "../../../contract/time-units.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 
@@ -56,7 +57,9 @@ async function pass({ stored, logger }: ScrubDeps, { bytesPerSecond }: ScrubPace
       await stored.check(hash, signal);
       if (await stored.isLocal(hash)) bytes = size;
     } catch (error) {
-      if (!signal.aborted) logger.error({ err: error, hash }, "a stored file cannot be checked");
+      // The source reports its own outage.
+      const isOutage = error instanceof StorageError && error.code === "SOURCE_UNAVAILABLE";
+      if (!signal.aborted && !isOutage) logger.error({ err: error, hash }, "a stored file cannot be checked");
     }
     await delay((bytes / bytesPerSecond) * 1_000, undefined, { signal, ref: false });
   }

@@ -29,7 +29,7 @@ export interface CopyKeepingParts {
   readonly archive: {
     readonly holdings: Pick<HoldingQueries, "sample" | "heldOf" | "holders" | "withdrawnOf">;
     readonly contents: BlobContents;
-    readonly stored: Pick<StoredFiles, "check">;
+    readonly stored: Pick<StoredFiles, "check" | "sourceOf">;
     readonly withdrawals: Pick<WithdrawalService, "withdraw">;
     readonly edits: Pick<ArchiveServices["edits"], "get" | "write">;
   };
@@ -117,6 +117,8 @@ export class CopyKeeping {
     const minCopies = maxCopies ?? this.#parts.minCopiesOf(collection);
     const held = (await archive.holdings.holders(hash, signal)).find((one) => one.collection === collection);
     if (held === undefined) return undefined;
+    const source = await archive.stored.sourceOf(hash);
+    if (source !== undefined) throw new CopyError("IN_PLACE", { hash, source });
     const sources = this.#parts.sourcesOf(collection);
     if (sources && (await store.call("originalsAmong", { collection, hashes: [hash] })).length > 0) {
       throw new CopyError("HAS_ORIGINALS", { hash });

@@ -15,6 +15,7 @@ export interface CopyErrorDetails {
   /** The file was ingested here while the peers were being asked. */
   readonly SENT_HERE: { readonly hash: string };
   /** Revisit records of a mirror need the file. */
+  readonly IN_PLACE: { readonly hash: string; readonly source: string };
   readonly HAS_ORIGINALS: { readonly hash: string };
   /** Another operation is already freeing the file. */
   readonly BEING_FREED: { readonly hash: string };
@@ -26,6 +27,7 @@ const MESSAGES: { readonly [C in keyof CopyErrorDetails]: (details: CopyErrorDet
   TOO_FEW_COPIES: ({ hash, needed, found, reasons }) =>
     `${needed} trusted peers have to keep ${hash} before this copy is freed, and ${found} do${reasons.length === 0 ? "" : ` (${reasons.join("; ")})`}: let them copy it first`,
   SENT_HERE: ({ hash }) => `${hash} was ingested by this archive, so policies do not remove it`,
+  IN_PLACE: ({ hash, source }) => `${hash} stays in place at source ${source}, so freeing it would gain no space`,
   HAS_ORIGINALS: ({ hash }) => `revisit records in other files of this mirror refer to ${hash}, so it is kept`,
   BEING_FREED: ({ hash }) => `${hash} is already being freed: wait for that to finish`,
 };

@@ -37,7 +37,7 @@ export const COLLECTION_COMMANDS = {
   },
   "collection copy": {
     description:
-      "Copies the files of a collection that stay in place at its sources into the archive's own storage, in the background. They are served meanwhile. `source list` shows what remains. Needs a running node.",
+      "Copies the files of a collection that stay in place at its sources into the archive's own storage, in the background. They are served meanwhile. `source show` has the progress. Needs a running node.",
     operands: ["NAME"],
     options: { ...DATA, "--stop": "Leave the remaining files, and new ones, in place. Copies that exist are kept." },
   },

@@ -4,6 +4,7 @@ import { expect, test, vi } from "vitest";
 import { tempDir } from "../../../../../test/testkit/temp-dir.ts";
 import { journalPosition } from "../../../archive/catalog/journal-page.ts";
 import { commonLength } from "../../../archive/promotion/hand-over.ts";
+import { InPlaceFiles } from "../../../archive/locations/in-place/in-place-files.ts";
 import { createPrimary } from "../../../archive/replica/primary.ts";
 import { createLogger } from "../../../platform/observability/logging.ts";
 import { createRegistry } from "../../../platform/observability/registry.ts";
@@ -24,6 +25,7 @@ test("a position that the primary lacks is reported, unless the member is compar
     journal: { page: async () => undefined },
     holdings: { nextChange: async () => {} },
     stored: { read: unused, sizeOf: unused },
+    inPlace: new InPlaceFiles(""),
     draining: signal,
     onUnknownPosition,
   });

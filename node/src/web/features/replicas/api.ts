@@ -3,6 +3,8 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import type { HoldingQueries, JournalService, StoredFiles } from "../../../archive/archive.ts";
+import type { InPlaceFiles } from "../../../archive/locations/in-place/in-place-files.ts";
+import { placesToShare } from "../../../archive/locations/in-place/shared-places.ts";
 import { JOURNAL_END_HEADER, JOURNAL_WAIT_SECONDS, MEMBER_PATHS } from "../../../contract/member-api.ts";
 import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { ADMINISTRATION } from "../../requests/declarations.ts";
@@ -10,8 +12,10 @@ import { requestSignal } from "../../requests/request-signal.ts";
 import { HttpProblem } from "../../responses/problem.ts";
 import { Hash } from "../../responses/schemas.ts";
 import { sendBytes } from "../../responses/stream-reply.ts";
+import { isFromMember, type MemberCheck } from "./member-check.ts";
 
-export interface MemberRoutesOptions {
+export interface MemberRoutesOptions extends MemberCheck {
+  readonly inPlace: Pick<InPlaceFiles, "exists" | "database">;
   readonly journal: Pick<JournalService, "page">;
   readonly holdings: Pick<HoldingQueries, "nextChange">;
   readonly stored: Pick<StoredFiles, "read" | "sizeOf">;
@@ -67,14 +71,34 @@ export const memberRoutes: FastifyPluginAsyncTypebox<MemberRoutesOptions> = asyn
     `${MEMBER_PATHS.files}/:hash`,
     {
       config: { ...MEMBERS, runsOn: "any" },
-      schema: { ...HIDDEN, params: Type.Object({ hash: Hash }) },
+      schema: { ...HIDDEN, params: Type.Object({ hash: Hash }), querystring: Type.Object({ places: Type.Boolean({ default: false }) }) },
     },
     async (request, reply) => {
       const { hash } = request.params;
       const size = await stored.sizeOf(hash, requestSignal(request));
       if (size === undefined) throw new HttpProblem("blob-unknown", "no collection holds this file");
+      // A place may have a signed URL, which the access token does not reveal.
+      const places = request.query.places && isFromMember(request, options) ? placesToShare(options.inPlace, hash) : [];
+      if (places.length > 0) return reply.send({ places });
       reply.headers({ "content-type": "application/octet-stream", "content-length": String(size) });
       return sendBytes(reply, await stored.read(hash));
+    },
+  );
+
+  app.post(
+    MEMBER_PATHS.places,
+    {
+      config: { ...MEMBERS, runsOn: "any" },
+      schema: { ...HIDDEN, body: Type.Object({ hashes: Type.Array(Hash, { maxItems: 1_000 }) }) },
+    },
+    async (request) => {
+      if (!isFromMember(request, options)) throw new HttpProblem("auth-required", "only members of this archive may call this");
+      const places = request.body.hashes.map((hash) => [hash, placesToShare(options.inPlace, hash)] as const);
+      const copied: string[] = [];
+      for (const [hash] of places.filter(([, known]) => known.length === 0)) {
+        if ((await stored.sizeOf(hash, requestSignal(request))) !== undefined) copied.push(hash);
+      }
+      return { places: Object.fromEntries(places.filter(([, known]) => known.length > 0)), copied };
     },
   );
 };

@@ -51,12 +51,12 @@ function loadProgress(status: InPlaceStatus, language: Language): readonly Part[
   ];
 }
 
-function holdings({ files, bytes, copy, changedFiles, missingFiles }: InPlaceStatus, language: Language): readonly Part[] {
+function holdings({ files, bytes, copy, changedFiles, missingFiles, unreachable }: InPlaceStatus, language: Language): readonly Part[] {
   const t = TEXTS[language];
   const size = FORMATS[language].size(bytes);
   if (copy === undefined) return [t.served(files, size)];
   if (files > 0) return [t.toCopy(files, size), timeLeft(copy.remainingSeconds, language)];
-  return changedFiles + missingFiles > 0 ? [] : [t.copied];
+  return changedFiles + missingFiles > 0 || unreachable !== undefined ? [] : [t.copied];
 }
 
 function timeLeft(seconds: number | undefined, language: Language): string {
