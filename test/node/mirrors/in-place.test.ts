@@ -22,16 +22,16 @@ let folder: Awaited<ReturnType<typeof sourceFolder>>;
 
 const command = (...args: string[]) => runCommandInProcess(...args, "--data", owner.place.dataDir);
 const checked = () => command("source", "check", "old", "--wait");
-const infoOf = async ({ sha256 }: SampleFile) => (await owner.api.get(`/api/v1/collections/web/warcs/${sha256}`)).json;
-const replayed = async ({ urls }: SampleFile) => (await owner.api.get(`/web/2026id_/${urls[0]}`)).status;
+const infoOf = async ({ sha256 }: SampleFile) => (await owner.api.get(`/api/v1/collections/city/warcs/${sha256}`)).json;
+const replayed = async ({ urls }: SampleFile) => (await owner.api.get(`/city/2026id_/${urls[0]}`)).status;
 
 beforeAll(async () => {
   folder = cleanUp.use(await sourceFolder(...ALL));
   ({ owner, partner } = await MirrorArchive.startAll(cleanUp, "owner", "partner"));
   await owner.configure({ allowInBrowser: { folders: [folder.path] } });
-  await command("collection", "add", "web");
+  await command("collection", "add", "city");
   const user = await owner.user();
-  const fields = { new: "true", name: "old", collection: "web", root: folder.path, storage: "inPlace" };
+  const fields = { new: "true", name: "old", collection: "city", root: folder.path, storage: "inPlace" };
   await owner.until("the source", async () => (await user.send("/source", "/source?type=folder", fields)) === 303);
   await checked();
 });
@@ -40,30 +40,30 @@ afterAll(() => cleanUp.disposeAsync());
 test("a partner mirrors them, and both copies count as verified", async () => {
   const user = await owner.user();
   expect((await user.get("/sources")).text).toMatch(/5 files \(.+\) served in place/);
-  expect((await user.get("/web/")).text).toContain("Stays in place at source old");
+  expect((await user.get("/city/")).text).toContain("Stays in place at source old");
   expect(await infoOf(kept)).toMatchObject({ inPlaceAt: "old" });
-  await partner.addMirror("web", owner);
+  await partner.addMirror("city", owner);
   for (const file of ALL) await partner.until(`a copy of ${file.word}`, () => partner.stores(file));
   await owner.until("two copies of each", async () => {
-    expect(await owner.place.ask("copies-list", {})).toContainEqual(expect.objectContaining({ collection: "web", files: 5, fewestCopies: 2 }));
+    expect(await owner.place.ask("copies-list", {})).toContainEqual(expect.objectContaining({ collection: "city", files: 5, fewestCopies: 2 }));
     return true;
   });
   expect(await Promise.all(ALL.map((file) => owner.stores(file)))).not.toContain(true);
   expect((await command("verify")).exitCode).toBe(0);
-  expect((await command("free", kept.sha256, "--collection", "web")).stderr).toContain("stays in place at source old");
+  expect((await command("free", kept.sha256, "--collection", "city")).stderr).toContain("stays in place at source old");
 });
 
 test("a withdrawal hides the file for good, and says that its bytes remain", async () => {
   const before = await folder.fingerprint();
-  const page = await (await owner.user()).get(`/withdraw?collection=web&hash=${secret.sha256}`);
+  const page = await (await owner.user()).get(`/withdraw?collection=city&hash=${secret.sha256}`);
   expect(page.text).toContain("Its bytes remain at the source old");
   expect(page.text).not.toContain("The file is deleted");
-  expect((await command("withdraw", secret.sha256, "--collection", "web")).stdout).toContain("remain at source old");
+  expect((await command("withdraw", secret.sha256, "--collection", "city")).stdout).toContain("remain at source old");
   expect(await folder.fingerprint()).toEqual(before);
   // As a new file, so that it is read again.
   await folder.put(secret);
   await checked();
-  expect([await replayed(secret), await owner.api.search(secret.word, "web")]).toEqual([404, []]);
+  expect([await replayed(secret), await owner.api.search(secret.word, "city")]).toEqual([404, []]);
 });
 
 test("a file that vanishes is repaired from the mirror into the archive's own storage", async () => {
@@ -91,7 +91,7 @@ test("a rebuild reads them at the source, and a copy resumes while they are serv
   expect([await replayed(kept), await replayed(secret)]).toEqual([200, 404]);
 
   expect((await command("collection", "copy", "default")).stderr).toContain("has no source whose files stay in place");
-  expect((await command("collection", "copy", "web")).exitCode).toBe(0);
+  expect((await command("collection", "copy", "city")).exitCode).toBe(0);
   const statuses = new Set<number>();
   await owner.until("the copies", async () => {
     for (const file of [kept, resumed]) statuses.add(await replayed(file));
@@ -101,7 +101,7 @@ test("a rebuild reads them at the source, and a copy resumes while they are serv
   expect(await command("source", "show", "old", "--wait")).toMatchObject({ exitCode: 0, stdout: expect.stringContaining("0 files left") as string });
   expect((await (await owner.user()).get("/sources")).text).toContain("No file depends on the source");
   expect([await owner.stores(secret), await folder.fingerprint()]).toEqual([false, before]);
-  await command("collection", "copy", "web", "--stop");
+  await command("collection", "copy", "city", "--stop");
 });
 
 test("deleting the collection deletes the copies, and nothing at the source", async () => {
@@ -111,7 +111,7 @@ test("deleting the collection deletes the copies, and nothing at the source", as
   expect(await infoOf(late)).toMatchObject({ inPlaceAt: "old" });
   const before = await folder.fingerprint();
   const user = await owner.user();
-  expect(await user.send("/collection/delete?name=web", "/collection/delete", { name: "web", confirm: "web" })).toBe(303);
+  expect(await user.send("/collection/delete?name=city", "/collection/delete", { name: "city", confirm: "city" })).toBe(303);
   await owner.until("the deletion", async () => {
     const { inPlace } = await owner.place.ask("source-show", { name: "old" });
     return inPlace?.files === 0 && !(await owner.stores(kept));

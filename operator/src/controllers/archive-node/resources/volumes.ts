@@ -78,7 +78,7 @@ export function podVolumes(node: Pick<EffectiveNode, "name" | "spec" | "entriesI
     ...(hasDocument ? [] : [...notificationVolumes(spec), ...seedVolumes(spec)]),
     ...openSearchVolume(spec),
     ...webIdentityVolume(spec),
-    ...allowedVolumes(spec),
+    ...allowedVolumes(spec, hasDocument ? ingestClaims(spec) : []),
     volumeAt({ name: "temporary", mountPath: MOUNTS.temporary }, { emptyDir: {} }),
   ];
 }
@@ -124,9 +124,12 @@ function redisVolume({ coordination }: Spec): readonly PodVolume[] {
 }
 
 /** Sorted and without repetitions, so that only another set of claims restarts the pods. */
-function claimVolumes({ ingest = [] }: Spec): readonly PodVolume[] {
-  const claims = [...new Set(ingest.flatMap(({ volume }) => volume?.claimName ?? []))].sort();
-  return claims.map((claimName, index) =>
+function ingestClaims({ ingest = [] }: Spec): readonly string[] {
+  return [...new Set(ingest.flatMap(({ volume }) => volume?.claimName ?? []))].sort();
+}
+
+function claimVolumes(spec: Spec): readonly PodVolume[] {
+  return ingestClaims(spec).map((claimName, index) =>
     readOnly(`claim-${index}`, `${MOUNTS.volumes}/${claimName}`, {
       persistentVolumeClaim: { claimName, readOnly: true },
     }),
@@ -168,9 +171,10 @@ function openSearchVolume(spec: Spec): readonly PodVolume[] {
   return sources.length === 0 ? [] : [readOnly("opensearch", MOUNTS.openSearch, projected(sources))];
 }
 
-function allowedVolumes(spec: Spec): readonly PodVolume[] {
+/** @param mounted - claims that are volumes already. A pod that lists a claim twice may never start. */
+function allowedVolumes(spec: Spec, mounted: readonly string[]): readonly PodVolume[] {
   const claims = allowedClaims(spec).map(({ name, folder }, index) =>
-    readOnly(`allowed-volume-${index}`, folder, { persistentVolumeClaim: { claimName: name, readOnly: true } }),
+    readOnly(mounted.includes(name) ? `claim-${mounted.indexOf(name)}` : `allowed-volume-${index}`, folder, { persistentVolumeClaim: { claimName: name, readOnly: true } }),
   );
   const secrets = allowedSecrets(spec).flatMap(({ name, folder }, index) =>
     userSecret(`allowed-credentials-${index}`, folder, { name }, SOURCE_KEYS),

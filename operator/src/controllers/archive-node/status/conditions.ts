@@ -47,6 +47,7 @@ export interface ConditionInput extends SyncInput {
   readonly promotion?: PromotionStep | undefined;
   /** The value currently stored in the status. */
   readonly storedBackup?: ArchiveNodeStatus["backup"] | undefined;
+  readonly storedSources?: ArchiveNodeStatus["sources"];
   readonly now: Date;
 }
 

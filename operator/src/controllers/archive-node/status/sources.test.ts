@@ -56,3 +56,11 @@ test("an outage and its end are Events, a healthy source is none", () => {
   expect(transitionNotes(none, away)).toMatchObject([{ type: "Warning" }]);
   expect(transitionNotes(away, well)).toMatchObject([{ type: "Normal" }]);
 });
+
+test("a new source, or a new request to copy, is not loaded before the primary has reported it", () => {
+  const status = statusOf(reporting({}));
+  const old = { name: "old", inPlace: true, volume: { claimName: "warcs" } };
+  const loaded = (...ingest: readonly (typeof old & { readonly copy?: boolean })[]) =>
+    condition(statusOf({ status, spec: { ingest }, ...reporting({}) }), "SourcesLoaded")?.status;
+  expect([loaded(old), loaded(old, { ...old, name: "new" }), loaded({ ...old, copy: true })]).toEqual(["True", "Unknown", "Unknown"]);
+});

@@ -11,6 +11,7 @@ import { type Decision, storedOrPending, verdict } from "./verdict.ts";
 interface SourcesInput {
   readonly node: EffectiveNode;
   readonly observed: ObservedState;
+  readonly storedSources?: ArchiveNodeStatus["sources"];
 }
 
 const TYPES = ["SourcesAvailable", "SourcesLoaded"] as const;
@@ -47,21 +48,33 @@ function sourceStatus(report: SourceReport): NonNullable<ArchiveNodeStatus["sour
 
 export function sourceConditions(input: SourcesInput, before: readonly Condition[]): readonly Decision[] {
   const reports = reportsOf(input);
-  if (reports === undefined)
-    return TYPES.filter((type) => before.some((one) => one.type === type)).map((type) => storedOrPending(type, WAITING));
-  if (reports.length === 0) return [];
-  const known = reports.filter(({ isKnown }) => isKnown);
+  const known = reports?.filter(({ isKnown }) => isKnown) ?? [];
   const [unavailable, unloaded] = [whyUnavailable(known), whyUnloaded(known)];
-  if (known.length < reports.length)
-    return [unavailable ?? storedOrPending("SourcesAvailable", WAITING), unloaded ?? storedOrPending("SourcesLoaded", WAITING)];
-  return [
-    unavailable ?? verdict("SourcesAvailable", "True", "Available", "the files of all sources can be read"),
-    // Files that arrived at a location that cannot be read are unknown.
-    unloaded ??
-      (unavailable?.reason === "Unreachable"
-        ? verdict("SourcesLoaded", "Unknown", "Pending", "see the SourcesAvailable condition")
-        : verdict("SourcesLoaded", "True", "Loaded", "all files that were found are indexed, and copied if that was requested")),
-  ];
+  if (hasUnreportedChange(input, reports)) {
+    const pending = (type: (typeof TYPES)[number]) => verdict(type, "Unknown", "Pending", WAITING);
+    return [unavailable ?? pending("SourcesAvailable"), unloaded ?? pending("SourcesLoaded")];
+  }
+  const kept = (type: (typeof TYPES)[number]) => storedOrPending(type, WAITING);
+  if (reports === undefined) return TYPES.filter((type) => before.some((one) => one.type === type)).map(kept);
+  if (reports.length === 0) return [];
+  if (known.length < reports.length) return [unavailable ?? kept("SourcesAvailable"), unloaded ?? kept("SourcesLoaded")];
+  // Files that arrived at a location that cannot be read are unknown.
+  const loaded =
+    unavailable?.reason === "Unreachable"
+      ? verdict("SourcesLoaded", "Unknown", "Pending", "see the SourcesAvailable condition")
+      : verdict("SourcesLoaded", "True", "Loaded", "all files that were found are indexed, and copied if that was requested");
+  return [unavailable ?? verdict("SourcesAvailable", "True", "Available", "the files of all sources can be read"), unloaded ?? loaded];
+}
+
+/** Whether the spec has a source, or requests a copy, that the stored conditions do not cover. */
+function hasUnreportedChange({ node, storedSources = [] }: SourcesInput, reports: readonly SourceReport[] | undefined): boolean {
+  const wanted = node.replicas === 0 ? [] : (node.spec.ingest ?? []).filter(({ inPlace }) => inPlace === true);
+  return wanted.some(({ name, copy = false }) => {
+    const report = reports?.find((one) => one.name === name && one.isKnown);
+    if (report !== undefined) return copy && report.copy === undefined;
+    const files = storedSources.find((one) => one.name === name)?.files;
+    return files === undefined || (copy && files > 0);
+  });
 }
 
 /** @returns a sentence about the sources for which `fact` has a text; undefined if there are none */
