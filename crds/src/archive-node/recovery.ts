@@ -60,7 +60,9 @@ function countedBackups(docs: Docs) {
     files: count({ description: "Number of files in it." }),
   };
   const optional = {
-    leftAtSources: count({ description: "Further files that it does not contain, because they stay in place at a source." }),
+    leftAtSources: count({
+      description: "Further files that it does not contain, because they stay in place at a source.",
+    }),
   };
   return atomicList(docs, object({ description: "One backup." }, { required, optional }), { maxItems: 64 });
 }

@@ -77,7 +77,6 @@ import { createWatchedExports, ownsMirroredCollections } from "./create-identity
 import { createPublishing } from "./create-publishing.ts";
 import { cdxWithHolders, dividedCollections } from "./divided-collections.ts";
 import { adminListener, admission, probeListener, readerListeners } from "./listeners.ts";
-import { sourceReports } from "./source-reports.ts";
 import { nodeStatus } from "./node-status.ts";
 import { Notifications } from "./notifications/notifications.ts";
 import { crawlsReport } from "./operator-settings/crawls-report.ts";
@@ -90,6 +89,7 @@ import { ResponseCache } from "./response-cache.ts";
 import { memberStatus } from "./role.ts";
 import { createLogins, displayAddress, lockComponent, type Node, tokenReporter } from "./running-node.ts";
 import { sessionSealing } from "./session-sealing.ts";
+import { sourceReports } from "./source-reports.ts";
 import { createWithdrawalRequests } from "./withdrawal-requests.ts";
 
 export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Promise<Node> {
@@ -400,7 +400,11 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
   // The listeners.
   const reportOtherArchives = createOtherArchivesReport(services.settings, otherArchives, state.draining);
   const ofMember = memberStatus(loaded, identity);
-  const reportSources = sourceReports({ settings: services.settings, sources: sources.service, monotonicMs: () => performance.now() });
+  const reportSources = sourceReports({
+    settings: services.settings,
+    sources: sources.service,
+    monotonicMs: () => performance.now(),
+  });
   const status = () =>
     nodeStatus(loaded, identity, state, {
       ...buckets.status(),

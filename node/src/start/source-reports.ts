@@ -12,7 +12,15 @@ interface Parts {
 
 /** Each change of a number causes a write to the Kubernetes API. */
 const HOLD_MS = 30_000;
-const NOTHING = { files: 0, bytes: 0, pendingFiles: 0, pendingBytes: 0, growingFiles: 0, changedFiles: 0, missingFiles: 0 };
+const NOTHING = {
+  files: 0,
+  bytes: 0,
+  pendingFiles: 0,
+  pendingBytes: 0,
+  growingFiles: 0,
+  changedFiles: 0,
+  missingFiles: 0,
+};
 
 /** Progress is repeated for a while. Anything that changes a condition is reported at once. */
 export function sourceReports({ settings, sources, monotonicMs }: Parts): () => Pick<AdminStatus, "sources"> {

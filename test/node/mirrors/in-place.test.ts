@@ -45,7 +45,9 @@ test("a partner mirrors them, and both copies count as verified", async () => {
   await partner.addMirror("city", owner);
   for (const file of ALL) await partner.until(`a copy of ${file.word}`, () => partner.stores(file));
   await owner.until("two copies of each", async () => {
-    expect(await owner.place.ask("copies-list", {})).toContainEqual(expect.objectContaining({ collection: "city", files: 5, fewestCopies: 2 }));
+    expect((await owner.place.ask("copies-list", {})).map(({ summary }) => summary)).toContainEqual(
+      expect.objectContaining({ collection: "city", files: 5, fewestCopies: 2 }),
+    );
     return true;
   });
   expect(await Promise.all(ALL.map((file) => owner.stores(file)))).not.toContain(true);
@@ -98,7 +100,10 @@ test("a rebuild reads them at the source, and a copy resumes while they are serv
     return (await Promise.all([large, kept, resumed].map((file) => owner.stores(file)))).every(Boolean);
   });
   expect([...statuses]).toEqual([200]);
-  expect(await command("source", "show", "old", "--wait")).toMatchObject({ exitCode: 0, stdout: expect.stringContaining("0 files left") as string });
+  expect(await command("source", "show", "old", "--wait")).toMatchObject({
+    exitCode: 0,
+    stdout: expect.stringContaining("0 files left") as string,
+  });
   expect((await (await owner.user()).get("/sources")).text).toContain("No file depends on the source");
   expect([await owner.stores(secret), await folder.fingerprint()]).toEqual([false, before]);
   await command("collection", "copy", "city", "--stop");
@@ -111,7 +116,9 @@ test("deleting the collection deletes the copies, and nothing at the source", as
   expect(await infoOf(late)).toMatchObject({ inPlaceAt: "old" });
   const before = await folder.fingerprint();
   const user = await owner.user();
-  expect(await user.send("/collection/delete?name=city", "/collection/delete", { name: "city", confirm: "city" })).toBe(303);
+  expect(await user.send("/collection/delete?name=city", "/collection/delete", { name: "city", confirm: "city" })).toBe(
+    303,
+  );
   await owner.until("the deletion", async () => {
     const { inPlace } = await owner.place.ask("source-show", { name: "old" });
     return inPlace?.files === 0 && !(await owner.stores(kept));

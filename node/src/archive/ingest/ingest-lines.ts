@@ -73,7 +73,10 @@ async function receive(
   fetch: FetchFile,
   signal: AbortSignal,
 ): Promise<void> {
-  const lackOfRoom = await blobs.checkRoom(size).then(() => undefined, (error: Error) => error);
+  const lackOfRoom = await blobs.checkRoom(size).then(
+    () => undefined,
+    (error: Error) => error,
+  );
   // A file that stays at a source needs no room. The transfer of any other is cancelled.
   if (lackOfRoom !== undefined && origin?.kind !== "source") throw lackOfRoom;
   const body = await fetch(hash, signal);
@@ -95,7 +98,11 @@ async function discardContent(body: AsyncIterable<Uint8Array>): Promise<void> {
 }
 
 /** @throws if this member cannot read the file there. That is no `StorageError`, so the file is skipped and retried. */
-async function usePlaces({ locations }: IngestLinesDeps["blobs"], hash: string, places: readonly SharedPlace[]): Promise<void> {
+async function usePlaces(
+  { locations }: IngestLinesDeps["blobs"],
+  hash: string,
+  places: readonly SharedPlace[],
+): Promise<void> {
   adoptPlaces(locations.inPlace, hash, asUnread(places));
   try {
     await using source = await locations.open(hash);

@@ -6,7 +6,13 @@ import type { Component } from "../../platform/lifecycle/component.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { Scheduler } from "../../platform/scheduling/scheduler.ts";
 import type { InPlaceFiles } from "../locations/in-place/in-place-files.ts";
-import { adoptPlaces, asUnread, placedHashes, placesToShare } from "../locations/in-place/shared-places.ts";
+import {
+  adoptPlaces,
+  asUnread,
+  placedHashes,
+  placesToShare,
+  type SharedPlace,
+} from "../locations/in-place/shared-places.ts";
 import type { StoredFiles } from "../services/stored-files.ts";
 import type { BlobStore } from "../storage/blob-store.ts";
 import type { PlaceSource, Primary } from "./primary.ts";
@@ -41,7 +47,10 @@ export function followPlaces(parts: Parts): Component {
       return undefined;
     },
     // The follower reports a primary that cannot be reached.
-    onError: (err) => void parts.logger.debug({ err }, "cannot compare the places of files with the primary"),
+    onError: (err) => {
+      parts.logger.debug({ err }, "cannot compare the places of files with the primary");
+      return undefined;
+    },
   });
   let isWanted = false;
   return {
@@ -61,19 +70,25 @@ export function followPlaces(parts: Parts): Component {
 
 /** @returns how long the primary took, without the transfer of files, milliseconds */
 async function comparePlaces(parts: Parts, signal: AbortSignal): Promise<number> {
-  const { primary, inPlace, isCurrent } = parts;
+  const { primary, inPlace } = parts;
   let tookMs = 0;
-  for (let hashes = placedHashes(inPlace, "", PAGE); hashes.length > 0; hashes = placedHashes(inPlace, hashes.at(-1) ?? "", PAGE)) {
+  for (
+    let hashes = placedHashes(inPlace, "", PAGE);
+    hashes.length > 0;
+    hashes = placedHashes(inPlace, hashes.at(-1) ?? "", PAGE)
+  ) {
     const beganMs = performance.now();
     const { places, copied } = await primary.places(hashes, signal);
-    for (const [hash, known] of Object.entries(places)) {
-      // It may have been withdrawn meanwhile.
-      if (placesToShare(inPlace, hash).length > 0) adoptPlaces(inPlace, hash, isCurrent() ? known : asUnread(known));
-    }
+    for (const [hash, known] of Object.entries(places)) refresh(parts, hash, known);
     tookMs += performance.now() - beganMs;
     for (const hash of copied) await takeCopy(parts, hash, signal);
   }
   return tookMs;
+}
+
+function refresh({ inPlace, isCurrent }: Parts, hash: string, known: readonly SharedPlace[]): void {
+  // It may have been withdrawn meanwhile.
+  if (placesToShare(inPlace, hash).length > 0) adoptPlaces(inPlace, hash, isCurrent() ? known : asUnread(known));
 }
 
 /** The primary has its own copy now, so the source may go away. */

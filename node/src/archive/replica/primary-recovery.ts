@@ -264,11 +264,7 @@ export class PrimaryRecovery implements Component {
    * @param source - tried first, unless it has returned wrong data. @returns `undefined` when none of the replicas has
    * the file
    */
-  async #fetch(
-    source: ReplicaSource,
-    hash: string,
-    signal: AbortSignal,
-  ): ReturnType<Primary["file"]> {
+  async #fetch(source: ReplicaSource, hash: string, signal: AbortSignal): ReturnType<Primary["file"]> {
     const replicas = [source, ...this.#responding.filter((replica) => replica !== source)];
     const tries = this.#attempts.get(hash) ?? 0;
     if (tries >= Math.max(MAX_ATTEMPTS, replicas.length)) return undefined;

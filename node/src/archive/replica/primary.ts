@@ -74,7 +74,8 @@ export function createPrimary(
     },
     file: async (hash, signal) => {
       const response = await ask(`${MEMBER_PATHS.files}/${hash}?places=true`, signal);
-      const isPlaces = response.status === 200 && String(response.headers["content-type"]).startsWith("application/json");
+      const isPlaces =
+        response.status === 200 && String(response.headers["content-type"]).startsWith("application/json");
       if (isPlaces) return (await json(response.body)) as FileContent;
       if (response.status === 200) return response.body;
       await response.body.dump();
@@ -84,7 +85,10 @@ export function createPrimary(
     places: async (hashes, signal) => {
       const headers = { ...(await credentials()), "content-type": "application/json" };
       const sent = Readable.from([Buffer.from(JSON.stringify({ hashes }))], { objectMode: false });
-      const { status, body } = await connection.request({ method: "POST", path: MEMBER_PATHS.places, headers, body: sent }, signal);
+      const { status, body } = await connection.request(
+        { method: "POST", path: MEMBER_PATHS.places, headers, body: sent },
+        signal,
+      );
       if (status === 200) return (await json(body)) as PlacesResponse;
       await body.dump();
       throw refusal(status, "the places of files");

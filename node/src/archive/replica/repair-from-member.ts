@@ -66,7 +66,11 @@ function repairPass(parts: MemberRepairParts): RepairFile {
 
 /** @returns whether the file is intact here now */
 export async function repairFromMember(
-  { stored, blobs, logger }: {
+  {
+    stored,
+    blobs,
+    logger,
+  }: {
     readonly stored: Pick<StoredFiles, "check" | "repair">;
     readonly blobs: MemberRepairParts["blobs"];
     readonly logger: Pick<Logger, "warn">;

@@ -125,7 +125,12 @@ async function sendArchive(parts: Sending, signal: AbortSignal): Promise<Omissio
     if (outcome === "left") leftAtSources += 1;
   });
   const first = await firstFileAt(journalUpTo(journal, end));
-  const summary = { files: held - damaged.length - leftAtSources, ...(leftAtSources > 0 && { leftAtSources }), ...(first === undefined ? {} : { firstFileAt: first }), origin };
+  const summary = {
+    files: held - damaged.length - leftAtSources,
+    ...(leftAtSources > 0 && { leftAtSources }),
+    ...(first === undefined ? {} : { firstFileAt: first }),
+    origin,
+  };
   await writeSummary(bucket, { archive, at }, summary, signal);
   // A node that lost its volume has no files. If its backup included the settings made since, earlier versions
   // would restore it instead of the backup before.
@@ -147,9 +152,13 @@ async function send(
   } catch (error) {
     // An outage of one source must not keep all other files and the withdrawals out of the backup.
     if (error instanceof StorageError && error.code === "SOURCE_UNAVAILABLE") return "left";
-    const isOfTheFile = error instanceof BucketError && error.code === "NOT_THE_FILE";
-    if (!(isOfTheFile || (error instanceof StorageError && error.code !== "BUCKET_FAILED"))) throw error;
+    if (!isOfTheFile(error)) throw error;
     // Withdrawn in the meantime, or a journal line whose file was lost in a crash.
     return (await stored.sizeOf(hash, signal)) === undefined ? "done" : "damaged";
   }
+}
+
+function isOfTheFile(error: unknown): boolean {
+  if (error instanceof BucketError) return error.code === "NOT_THE_FILE";
+  return error instanceof StorageError && error.code !== "BUCKET_FAILED";
 }

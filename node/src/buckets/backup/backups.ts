@@ -308,7 +308,10 @@ async function attempt(
     const made = { result: "Succeeded", name, ...(leftAtSources > 0 && { leftAtSources }) } as const;
     logger.info({ damaged: damaged.length, leftAtSources }, "the archive is backed up");
     if (damaged.length === 0 && leftAtSources > 0 && run.place.includeInPlace === true)
-      return { ...made, message: `${leftAtSources} files are not in the backup, because their source could not be read` };
+      return {
+        ...made,
+        message: `${leftAtSources} files are not in the backup, because their source could not be read`,
+      };
     if (damaged.length === 0) return made;
     const message = `${damaged.length} files of the archive are damaged or missing and not in the backup, such as ${damaged[0]}: upload them again, or copy them from a peer`;
     return { ...made, message };

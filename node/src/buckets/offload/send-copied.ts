@@ -16,7 +16,10 @@ const FILES_PER_STEP = 8;
  * @returns whether there are more, because the time was up
  * @throws what the bucket, the index and the volume throw; the next call resumes there
  */
-export async function sendCopied({ offloads: { copied }, stored, copies, isTimeUp }: SendCopiedDeps, signal: AbortSignal): Promise<boolean> {
+export async function sendCopied(
+  { offloads: { copied }, stored, copies, isTimeUp }: SendCopiedDeps,
+  signal: AbortSignal,
+): Promise<boolean> {
   for (let hashes = copied.next(FILES_PER_STEP); hashes.length > 0; hashes = copied.next(FILES_PER_STEP)) {
     if (isTimeUp()) return true;
     await copyConcurrently(hashes, async (hash) => {

@@ -41,7 +41,11 @@ async function sourcesIn(dataDir: string, intake: object = { take: async () => R
     settings,
     state,
     inPlace: new InPlaceFiles(join(dataDir, "in-place.db")),
-    stored: { check: unasked, repair: unasked, damaged: new DamagedFiles(join(dataDir, "damaged"), Date.now, () => undefined) },
+    stored: {
+      check: unasked,
+      repair: unasked,
+      damaged: new DamagedFiles(join(dataDir, "damaged"), Date.now, () => undefined),
+    },
     secrets: new SavedSecrets(join(dataDir, "secrets.json"), { seal: btoa, unseal: (text) => atob(text) || undefined }),
     intake: {
       checkRoom: async () => undefined,

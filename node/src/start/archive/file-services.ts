@@ -73,7 +73,10 @@ export function infoOf({ fullText, integrity }: FileEngines, blob: CatalogBlob):
 }
 
 /** See `StoredFiles.sourceOf`. It does not look at the volume in an archive that never had such a source. */
-export async function sourceOf({ blobs: { locations } }: Pick<FileEngines, "blobs">, hash: string): Promise<string | undefined> {
+export async function sourceOf(
+  { blobs: { locations } }: Pick<FileEngines, "blobs">,
+  hash: string,
+): Promise<string | undefined> {
   return locations.inPlace.exists ? (await locations.stateOf(hash))?.source : undefined;
 }
 

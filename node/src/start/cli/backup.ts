@@ -45,7 +45,14 @@ export async function backups({ data, json }: Input<"backups">, { stdout }: Comm
     BACKUP: (row) => row.backup,
     ARCHIVE: (row) => row.archive,
     FILES: (row) => String(row.files),
-    NOTE: (row) => [row.isDefault && "default", row.isUncontinued && "not continued", row.leftAtSources && `without ${leftText(row.leftAtSources)}`].filter(Boolean).join(", "),
+    NOTE: (row) =>
+      [
+        row.isDefault && "default",
+        row.isUncontinued && "not continued",
+        row.leftAtSources && `without ${leftText(row.leftAtSources)}`,
+      ]
+        .filter(Boolean)
+        .join(", "),
   });
   await print(stdout, json ? `${JSON.stringify(rows)}\n` : table);
   return EXIT_CODES.ok;

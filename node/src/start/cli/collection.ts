@@ -80,7 +80,9 @@ export async function collectionSet(input: Input<"collection set">): Promise<num
 export async function collectionCopy({ data, name, stop }: Input<"collection copy">): Promise<number> {
   const sources = (await commandOn(dataFolderOf(data), "collection-copy", { name, copy: !stop })).join(", ");
   if (stop) return printed(`the remaining files of ${name} stay in place at ${sources}\n`);
-  return printed(`copying the files of ${name} from ${sources}; keep them until archive-node source show NAME --wait has succeeded\n`);
+  return printed(
+    `copying the files of ${name} from ${sources}; keep them until archive-node source show NAME --wait has succeeded\n`,
+  );
 }
 
 export async function collectionRestore({ data, url, nodeId: typed }: Input<"collection restore">): Promise<number> {

@@ -44,12 +44,14 @@ export async function sourceShow({ data, name, wait, json }: Input<"source show"
   const show = () => commandOn(dataFolderOf(data), "source-show", { name });
   let source = await show();
   for (let waitedMs = POLL_MS; wait && isBusy(source); waitedMs += POLL_MS) {
-    if (waitedMs % PROGRESS_MS === 0 && source.inPlace) process.stderr.write(`${(source.state === "checking" ? progressOf : copyProgressOf)(source.inPlace)}\n`);
+    if (waitedMs % PROGRESS_MS === 0 && source.inPlace)
+      process.stderr.write(`${(source.state === "checking" ? progressOf : copyProgressOf)(source.inPlace)}\n`);
     await delay(POLL_MS);
     source = await show();
   }
   printed(`${json ? JSON.stringify(source) : linesOf(source).map(printable).join("\n")}\n`);
-  const hasFailed = source.state === "failed" || source.state === "waiting" || source.inPlace?.copy?.problem !== undefined;
+  const hasFailed =
+    source.state === "failed" || source.state === "waiting" || source.inPlace?.copy?.problem !== undefined;
   return wait && hasFailed ? EXIT_CODES.damaged : EXIT_CODES.ok;
 }
 

@@ -112,14 +112,20 @@ export const COLLECTION_COMMANDS: { readonly [C in keyof CollectionResults]: Run
   },
   "collection-copy": async ({ ownCollections }, { name, copy }) => {
     const { settings, changes } = ownCollections();
-    if (settings.get("collections", name) === undefined) throw new ControlError("COLLECTION_UNKNOWN", { collection: name });
-    const sources = settings.entries("sources").filter(({ value }) => value.collection === name && value.inPlace === true);
+    if (settings.get("collections", name) === undefined)
+      throw new ControlError("COLLECTION_UNKNOWN", { collection: name });
+    const sources = settings
+      .entries("sources")
+      .filter(({ value }) => value.collection === name && value.inPlace === true);
     const changing = sources.filter(({ value }) => (value.copy === true) !== copy);
     const declared = changing.find(({ owner }) => owner !== "user");
-    if (sources.length === 0) throw new ControlError("BAD_COLLECTION_CHANGE", { problem: `"${name}" has no source whose files stay in place` });
+    if (sources.length === 0)
+      throw new ControlError("BAD_COLLECTION_CHANGE", { problem: `"${name}" has no source whose files stay in place` });
     if (declared !== undefined) {
       const where = declared.owner === "operator" ? "spec.ingest of the ArchiveNode" : "the configuration file";
-      throw new ControlError("BAD_COLLECTION_CHANGE", { problem: `source ${declared.key} is managed in ${where}: set copy: ${copy} there` });
+      throw new ControlError("BAD_COLLECTION_CHANGE", {
+        problem: `source ${declared.key} is managed in ${where}: set copy: ${copy} there`,
+      });
     }
     for (const { key, value } of changing) {
       await settings.save("sources", { ...value, copy }, "");

@@ -55,7 +55,11 @@ function latest<R extends Result>(request: string, stored: R | undefined, report
 }
 
 /** Exact counts would cause a status write on every poll, for hours. */
-function progressOf({ message: _message, leftAtSources: _left, ...report }: RestoreReport): NonNullable<BackupStatus["restore"]> {
+function progressOf({
+  message: _message,
+  leftAtSources: _left,
+  ...report
+}: RestoreReport): NonNullable<BackupStatus["restore"]> {
   if (report.state !== "Running") return report;
   const { failed: _failed, withdrawn: _withdrawn, added, missing, ...rest } = report;
   const step = Math.max(1, Math.ceil(missing / 10));

@@ -133,7 +133,11 @@ async function* decompressed(open: () => AsyncIterable<Uint8Array>): AsyncGenera
   yield* open();
 }
 
-async function createMarks(list: string, { blobs, inPlace }: ReturnType<typeof dataFiles>, signal: AbortSignal): Promise<void> {
+async function createMarks(
+  list: string,
+  { blobs, inPlace }: ReturnType<typeof dataFiles>,
+  signal: AbortSignal,
+): Promise<void> {
   await using placed = new InPlaceFiles(inPlace);
   const folders = new Set<string>();
   let batch: Exclude<MarkLine, { readonly places: unknown }>[] = [];

@@ -57,7 +57,7 @@ export class SourceCopy {
       schedule: { intervalMs: IDLE_MS },
       countsFromEnd: true,
       run: (signal) => this.#run(signal),
-      onError: (error) => void this.#report(messageOf(error)),
+      onError: (error) => this.#report(messageOf(error)),
     });
   }
 
@@ -84,7 +84,8 @@ export class SourceCopy {
     const { inPlace } = this.#parts;
     // Captures come first.
     if (performance.now() < this.#notBeforeMs || inPlace.isLoading(Date.now())) return;
-    if (!inPlace.exists || prepared(inPlace.database, LEFT).get(this.#name) === undefined) return this.#report(undefined);
+    if (!inPlace.exists || prepared(inPlace.database, LEFT).get(this.#name) === undefined)
+      return this.#report(undefined);
     this.#progress = { files: 0, bytes: 0, beganMs: performance.now() };
     try {
       this.#report(await this.#copyAll(this.#progress, signal));
@@ -98,7 +99,9 @@ export class SourceCopy {
   /** @returns why some files were not copied @throws {StorageError} of the volume; the signal's reason */
   async #copyAll(done: { files: number; bytes: number }, signal: AbortSignal): Promise<string | undefined> {
     const { dataDir, intake } = this.#parts;
-    const fetched = await PartFiles.open(join(dataFiles(dataDir).sourceParts, this.#name), (bytes) => intake.checkRoom(bytes));
+    const fetched = await PartFiles.open(join(dataFiles(dataDir).sourceParts, this.#name), (bytes) =>
+      intake.checkRoom(bytes),
+    );
     let problem: string | undefined;
     let failures = 0;
     for (let file = this.#next({ id: 0, hash: "" }); file && failures < MAX_FAILURES; file = this.#next(file)) {
@@ -124,7 +127,12 @@ export class SourceCopy {
     const { stored } = this.#parts;
     const damage = stored.damaged.find(hash);
     if (damage !== undefined) return { text: damage.reason, isOutage: false };
-    const file = { key: hash, filename: hash, sizeBytes: size, open: async (from: number) => ({ stream: Readable.from(this.#read(hash, from)), from }) };
+    const file = {
+      key: hash,
+      filename: hash,
+      sizeBytes: size,
+      open: async (from: number) => ({ stream: Readable.from(this.#read(hash, from)), from }),
+    };
     try {
       const { path, hash: found } = await fetched.fetch(file, signal);
       if (found === hash) await stored.repair({ path, hash });
@@ -143,7 +151,9 @@ export class SourceCopy {
     try {
       for (const location of this.#parts.inPlace.locations) {
         await using source = await location.open(hash);
-        if (source !== undefined) return yield* chunksFrom(source, from);
+        if (source === undefined) continue;
+        yield* chunksFrom(source, from);
+        return;
       }
     } catch (error) {
       const isOfSource = isFileFault(error) || (error instanceof StorageError && error.code === "SOURCE_UNAVAILABLE");

@@ -2,8 +2,8 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 import type { StoredFiles } from "../../../archive/archive.ts";
-import { READ_BYTES } from "../../../archive/warc/byte-source.ts";
 import { StorageError } from "../../../archive/storage/errors.ts";
+import { READ_BYTES } from "../../../archive/warc/byte-source.ts";
 import { DAY_MS } from "../../../contract/time-units.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 

@@ -6,7 +6,11 @@ import Type from "typebox";
 import { originFor } from "../../../archive/access.ts";
 import type { BlobContents, BlobInfo, BlobQueries, PackageService } from "../../../archive/archive.ts";
 import { authorOf, type Caller } from "../../../archive/caller.ts";
-import { type PageWithdrawalService, remainsNote, type WithdrawalService } from "../../../archive/services/withdrawal-service.ts";
+import {
+  type PageWithdrawalService,
+  remainsNote,
+  type WithdrawalService,
+} from "../../../archive/services/withdrawal-service.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import { takeSlot } from "../../limits/caller-slots.ts";
 import { COSTLY } from "../../limits/limit-untrusted.ts";

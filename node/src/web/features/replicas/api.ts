@@ -71,7 +71,11 @@ export const memberRoutes: FastifyPluginAsyncTypebox<MemberRoutesOptions> = asyn
     `${MEMBER_PATHS.files}/:hash`,
     {
       config: { ...MEMBERS, runsOn: "any" },
-      schema: { ...HIDDEN, params: Type.Object({ hash: Hash }), querystring: Type.Object({ places: Type.Boolean({ default: false }) }) },
+      schema: {
+        ...HIDDEN,
+        params: Type.Object({ hash: Hash }),
+        querystring: Type.Object({ places: Type.Boolean({ default: false }) }),
+      },
     },
     async (request, reply) => {
       const { hash } = request.params;
@@ -92,7 +96,8 @@ export const memberRoutes: FastifyPluginAsyncTypebox<MemberRoutesOptions> = asyn
       schema: { ...HIDDEN, body: Type.Object({ hashes: Type.Array(Hash, { maxItems: 1_000 }) }) },
     },
     async (request) => {
-      if (!isFromMember(request, options)) throw new HttpProblem("auth-required", "only members of this archive may call this");
+      if (!isFromMember(request, options))
+        throw new HttpProblem("auth-required", "only members of this archive may call this");
       const places = request.body.hashes.map((hash) => [hash, placesToShare(options.inPlace, hash)] as const);
       const copied: string[] = [];
       for (const [hash] of places.filter(([, known]) => known.length === 0)) {

@@ -50,7 +50,12 @@ function locationOf(type: SourceType, values: TypedValues): object {
 export function valuesOf(source: SourceConfig, allowance: Allowance): TypedValues {
   const { name, collection, schedule: cron, from } = source;
   const preset = cron === undefined ? "" : Object.keys(SCHEDULES).find((key) => SCHEDULES[key] === cron);
-  const common = { name, collection, storage: storageOf(source), ...(preset === undefined ? { schedule: "custom", cron } : { schedule: preset }) };
+  const common = {
+    name,
+    collection,
+    storage: storageOf(source),
+    ...(preset === undefined ? { schedule: "custom", cron } : { schedule: preset }),
+  };
   if ("urls" in from) return { ...common, urls: from.urls.join("\n") };
   if (!("folder" in from)) return { ...common, ...from, service: (from as TypedValues)[typeOf(source)] };
   const isRoot = (root: string) => `${from.folder}/`.startsWith(root.replace(/\/?$/, "/"));

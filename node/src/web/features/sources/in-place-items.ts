@@ -51,7 +51,10 @@ function loadProgress(status: InPlaceStatus, language: Language): readonly Part[
   ];
 }
 
-function holdings({ files, bytes, copy, changedFiles, missingFiles, unreachable }: InPlaceStatus, language: Language): readonly Part[] {
+function holdings(
+  { files, bytes, copy, changedFiles, missingFiles, unreachable }: InPlaceStatus,
+  language: Language,
+): readonly Part[] {
   const t = TEXTS[language];
   const size = FORMATS[language].size(bytes);
   if (copy === undefined) return [t.served(files, size)];

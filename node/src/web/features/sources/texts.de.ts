@@ -6,7 +6,8 @@ const { count } = FORMATS.de;
 
 export const de: typeof en = {
   card: { title: "Quellen", text: "Dateien aus Ordnern, URLs, Buckets und WASAPI-Diensten importieren" },
-  introduction: "Das Archiv prüft jede Quelle regelmäßig und importiert ihre neuen WARC-, ARC- und WACZ-Dateien oder liest sie dort, wo sie liegen.",
+  introduction:
+    "Das Archiv prüft jede Quelle regelmäßig und importiert ihre neuen WARC-, ARC- und WACZ-Dateien oder liest sie dort, wo sie liegen.",
   empty: "Noch keine Quellen.",
   checking: (sources) => (sources === 0 ? "" : `${count(sources, "Quelle wird", "Quellen werden")} geprüft.`),
   add: "Quelle hinzufügen",
@@ -37,7 +38,12 @@ export const de: typeof en = {
   storageHint:
     "Dateien in der Quelle belegen keinen Platz im Archiv, sind aber nur verfügbar, solange die Quelle lesbar ist. Das Archiv ändert und löscht sie nie.",
   inPlace: {
-    states: { unreachable: "Nicht erreichbar", loading: "Wird indexiert", copying: "Wird kopiert", copyFailed: "Kopie unvollständig" },
+    states: {
+      unreachable: "Nicht erreichbar",
+      loading: "Wird indexiert",
+      copying: "Wird kopiert",
+      copyFailed: "Kopie unvollständig",
+    },
     served: (files, size) => `${count(files, "Datei", "Dateien")} (${size}) in der Quelle belassen`,
     progress: "Fortschritt der Indexierung",
     indexed: (done, total) => `Indexierte Dateien: ${done} von ${total}`,

@@ -5,7 +5,8 @@ const { count } = FORMATS.en;
 
 export const en = {
   card: { title: "Sources", text: "Import files from folders, URLs, buckets and WASAPI services" },
-  introduction: "The archive checks each source regularly and imports its new WARC, ARC and WACZ files, or serves them from where they are.",
+  introduction:
+    "The archive checks each source regularly and imports its new WARC, ARC and WACZ files, or serves them from where they are.",
   empty: "No sources yet.",
   checking: (sources: number) => (sources === 0 ? "" : `Checking ${count(sources, "source", "sources")}.`),
   add: "Add a source",

@@ -59,7 +59,10 @@ export function podTemplate(node: EffectiveNode, configDigest: string) {
       },
       ...defined({ initContainers: sidecarContainers(wanted ?? {}), dnsConfig: wanted?.dnsConfig }),
       containers: [container(node, volumes)],
-      volumes: [...new Map(volumes.map(({ volume }) => [volume.name, volume])).values(), ...additionalVolumes(wanted ?? {})],
+      volumes: [
+        ...new Map(volumes.map(({ volume }) => [volume.name, volume])).values(),
+        ...additionalVolumes(wanted ?? {}),
+      ],
       ...placement(node),
       ...(node.pullSecrets.length ? { imagePullSecrets: node.pullSecrets.map((name) => ({ name })) } : {}),
     },

@@ -174,7 +174,9 @@ function openSearchVolume(spec: Spec): readonly PodVolume[] {
 /** @param mounted - claims that are volumes already. A pod that lists a claim twice may never start. */
 function allowedVolumes(spec: Spec, mounted: readonly string[]): readonly PodVolume[] {
   const claims = allowedClaims(spec).map(({ name, folder }, index) =>
-    readOnly(mounted.includes(name) ? `claim-${mounted.indexOf(name)}` : `allowed-volume-${index}`, folder, { persistentVolumeClaim: { claimName: name, readOnly: true } }),
+    readOnly(mounted.includes(name) ? `claim-${mounted.indexOf(name)}` : `allowed-volume-${index}`, folder, {
+      persistentVolumeClaim: { claimName: name, readOnly: true },
+    }),
   );
   const secrets = allowedSecrets(spec).flatMap(({ name, folder }, index) =>
     userSecret(`allowed-credentials-${index}`, folder, { name }, SOURCE_KEYS),

@@ -11,7 +11,9 @@ export function sourceOf(source: SourceSpec, firstCollection: string, paths: Ent
   const { name, collection = firstCollection, schedule, inPlace, copy } = source;
   const from = placeOf(source, paths);
   const timing = schedule === undefined ? {} : { schedule: scheduleForNode(schedule) };
-  return from && { name, collection, ...timing, from, ...(inPlace === true && { inPlace }), ...(copy === true && { copy }) };
+  return (
+    from && { name, collection, ...timing, from, ...(inPlace === true && { inPlace }), ...(copy === true && { copy }) }
+  );
 }
 
 function placeOf(

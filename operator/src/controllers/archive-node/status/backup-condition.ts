@@ -108,7 +108,9 @@ function fromLastRun({ result, message, problem, leftAtSources, uncontinued: [lo
     );
   }
   if (message !== undefined) return verdict("BackupHealthy", "False", "Incomplete", message);
-  const note = leftAtSources ? `; it does not contain ${leftAtSources} files that stay in place at their sources (see spec.backup.includeInPlace)` : "";
+  const note = leftAtSources
+    ? `; it does not contain ${leftAtSources} files that stay in place at their sources (see spec.backup.includeInPlace)`
+    : "";
   return verdict("BackupHealthy", "True", "Succeeded", `the last backup succeeded${note}`);
 }
 

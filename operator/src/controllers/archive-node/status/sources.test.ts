@@ -62,5 +62,9 @@ test("a new source, or a new request to copy, is not loaded before the primary h
   const old = { name: "old", inPlace: true, volume: { claimName: "warcs" } };
   const loaded = (...ingest: readonly (typeof old & { readonly copy?: boolean })[]) =>
     condition(statusOf({ status, spec: { ingest }, ...reporting({}) }), "SourcesLoaded")?.status;
-  expect([loaded(old), loaded(old, { ...old, name: "new" }), loaded({ ...old, copy: true })]).toEqual(["True", "Unknown", "Unknown"]);
+  expect([loaded(old), loaded(old, { ...old, name: "new" }), loaded({ ...old, copy: true })]).toEqual([
+    "True",
+    "Unknown",
+    "Unknown",
+  ]);
 });

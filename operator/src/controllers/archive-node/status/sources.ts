@@ -27,7 +27,8 @@ function reportsOf({ node, observed }: SourcesInput): readonly SourceReport[] | 
 
 export function sourcesStatus(input: SourcesInput, stored: ArchiveNodeStatus): Pick<ArchiveNodeStatus, "sources"> {
   const former = (name: string) => stored.sources?.find((source) => source.name === name) ?? { name };
-  const sources = reportsOf(input)?.map((one) => (one.isKnown ? sourceStatus(one) : former(one.name))) ?? stored.sources;
+  const sources =
+    reportsOf(input)?.map((one) => (one.isKnown ? sourceStatus(one) : former(one.name))) ?? stored.sources;
   return sources === undefined || sources.length === 0 ? {} : { sources };
 }
 
@@ -57,17 +58,29 @@ export function sourceConditions(input: SourcesInput, before: readonly Condition
   const kept = (type: (typeof TYPES)[number]) => storedOrPending(type, WAITING);
   if (reports === undefined) return TYPES.filter((type) => before.some((one) => one.type === type)).map(kept);
   if (reports.length === 0) return [];
-  if (known.length < reports.length) return [unavailable ?? kept("SourcesAvailable"), unloaded ?? kept("SourcesLoaded")];
+  if (known.length < reports.length)
+    return [unavailable ?? kept("SourcesAvailable"), unloaded ?? kept("SourcesLoaded")];
   // Files that arrived at a location that cannot be read are unknown.
   const loaded =
     unavailable?.reason === "Unreachable"
       ? verdict("SourcesLoaded", "Unknown", "Pending", "see the SourcesAvailable condition")
-      : verdict("SourcesLoaded", "True", "Loaded", "all files that were found are indexed, and copied if that was requested");
-  return [unavailable ?? verdict("SourcesAvailable", "True", "Available", "the files of all sources can be read"), unloaded ?? loaded];
+      : verdict(
+          "SourcesLoaded",
+          "True",
+          "Loaded",
+          "all files that were found are indexed, and copied if that was requested",
+        );
+  return [
+    unavailable ?? verdict("SourcesAvailable", "True", "Available", "the files of all sources can be read"),
+    unloaded ?? loaded,
+  ];
 }
 
 /** Whether the spec has a source, or requests a copy, that the stored conditions do not cover. */
-function hasUnreportedChange({ node, storedSources = [] }: SourcesInput, reports: readonly SourceReport[] | undefined): boolean {
+function hasUnreportedChange(
+  { node, storedSources = [] }: SourcesInput,
+  reports: readonly SourceReport[] | undefined,
+): boolean {
   const wanted = node.replicas === 0 ? [] : (node.spec.ingest ?? []).filter(({ inPlace }) => inPlace === true);
   return wanted.some(({ name, copy = false }) => {
     const report = reports?.find((one) => one.name === name && one.isKnown);

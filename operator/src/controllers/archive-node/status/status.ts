@@ -125,7 +125,13 @@ function conditionsOf(object: ArchiveNode, input: ConditionInput): ArchiveNodeCo
   const stored = object.status?.conditions ?? [];
   const hasStartedBefore = object.status?.version?.current !== undefined;
   const decided = decideConditions(
-    { ...input, hasStartedBefore, storedBackup: object.status?.backup, storedTrust: object.status?.trust, storedSources: object.status?.sources },
+    {
+      ...input,
+      hasStartedBefore,
+      storedBackup: object.status?.backup,
+      storedTrust: object.status?.trust,
+      storedSources: object.status?.sources,
+    },
     stored,
   );
   const merged = mergeConditions(stored, decided, context);
