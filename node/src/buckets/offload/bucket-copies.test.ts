@@ -27,7 +27,7 @@ function copiesIn(
   return new BucketCopies({
     bucket,
     folder: "own/",
-    stored: { read: async () => read() },
+    stored: { read: async () => read(), sourceOf: async () => undefined },
     sent: () => undefined,
     logger: console,
   } as unknown as BucketCopiesDeps);
