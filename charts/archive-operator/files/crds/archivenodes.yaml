@@ -369,7 +369,7 @@ spec:
                         description: "`false`: the text of its pages is not indexed or searched. Captures are still found by URL. If it is switched on later, the missing text is indexed then. Absent: `true`."
                 ingest:
                   type: array
-                  maxItems: 16
+                  maxItems: 64
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
@@ -404,6 +404,9 @@ spec:
                       inPlace:
                         type: boolean
                         description: "Index the files and serve them from the source, without copying them. The archive never writes or deletes there. URLs must support ranges. Pods of releases without this feature do not get the source. Absent: The files are copied into the archive's storage."
+                      copy:
+                        type: boolean
+                        description: "With `inPlace`: also copy the files into the archive's storage, in the background. Each is served from the source until its copy is verified. The condition SourcesLoaded reports the progress. Absent: The files of a source with `inPlace` are not copied."
                       s3:
                         type: object
                         required:
@@ -559,6 +562,9 @@ spec:
                         reason: FieldValueInvalid
                       - rule: "!has(self.inPlace) || !self.inPlace || !has(self.wasapi)"
                         message: "an item of ingest with wasapi cannot have inPlace: remove inPlace, so that the files are copied"
+                        reason: FieldValueInvalid
+                      - rule: "!has(self.copy) || !self.copy || (has(self.inPlace) && self.inPlace)"
+                        message: "an item of ingest without inPlace copies its files anyway: remove copy, or set inPlace"
                         reason: FieldValueInvalid
                 crawl:
                   type: array
@@ -2366,6 +2372,9 @@ spec:
                         maxLength: 20
                         pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
                         description: Name of a backup.
+                    includeInPlace:
+                      type: boolean
+                      description: "Also back up the files that stay at sources with `inPlace`. Absent: Backups list these files and their withdrawals, but do not contain them."
                     retention:
                       type: object
                       description: "Which backups are kept, besides the newest. Absent: All of them."
@@ -4809,6 +4818,72 @@ spec:
                         pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
                         format: date-time
                         description: When the schedule starts the next run.
+                sources:
+                  type: array
+                  maxItems: 64
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
+                  description: The sources with `inPlace`; at most 64. During a load, the numbers are updated twice a minute.
+                  items:
+                    type: object
+                    required:
+                      - name
+                    description: One source.
+                    properties:
+                      name:
+                        type: string
+                        minLength: 1
+                        maxLength: 63
+                        description: Its name.
+                      files:
+                        type: integer
+                        format: int32
+                        minimum: 0
+                        maximum: 2147483647
+                        description: "Files that are served from the source. With `copy`: that remain to be copied."
+                      bytes:
+                        type: integer
+                        format: int64
+                        minimum: 0
+                        maximum: 9007199254740991
+                        description: Their size.
+                      pendingFiles:
+                        type: integer
+                        format: int32
+                        minimum: 0
+                        maximum: 2147483647
+                        description: Files that were found and are not indexed yet.
+                      pendingBytes:
+                        type: integer
+                        format: int64
+                        minimum: 0
+                        maximum: 9007199254740991
+                        description: Their size.
+                      remainingSeconds:
+                        type: integer
+                        format: int32
+                        minimum: 0
+                        maximum: 2147483647
+                        description: Estimated time until they are indexed.
+                      growingFiles:
+                        type: integer
+                        format: int32
+                        minimum: 0
+                        maximum: 2147483647
+                        description: Files that are still being written. They are indexed afterwards.
+                      changedFiles:
+                        type: integer
+                        format: int32
+                        minimum: 0
+                        maximum: 2147483647
+                        description: Indexed files whose content was replaced. They are not served.
+                      missingFiles:
+                        type: integer
+                        format: int32
+                        minimum: 0
+                        maximum: 2147483647
+                        description: Indexed files that the source no longer has.
                 storage:
                   type: object
                   description: Volumes of the pods.
@@ -4889,6 +4964,12 @@ spec:
                             minimum: 0
                             maximum: 2147483647
                             description: Number of files in it.
+                          leftAtSources:
+                            type: integer
+                            format: int32
+                            minimum: 0
+                            maximum: 2147483647
+                            description: Further files that it does not contain, because they stay in place at a source.
                     uncontinued:
                       type: array
                       maxItems: 64
@@ -4919,6 +5000,12 @@ spec:
                             minimum: 0
                             maximum: 2147483647
                             description: Number of files in it.
+                          leftAtSources:
+                            type: integer
+                            format: int32
+                            minimum: 0
+                            maximum: 2147483647
+                            description: Further files that it does not contain, because they stay in place at a source.
                     requested:
                       type: object
                       required:
@@ -5074,7 +5161,7 @@ spec:
                         type: string
                         minLength: 1
                         maxLength: 316
-                        description: One of Accepted, Ready, Reconciling, Stalled, Available, ReplicasSynced, Promoted, CertificateValid, TrustSynced, ConfigSynced, StorageReady, PeersReachable, ObjectStoreHealthy, RedisHealthy, OpenSearchHealthy, IndexMigrated, BackupHealthy, BackupRestored, FilesDamaged, CopiesSufficient, CopyingStopped, ConsentPending, IdentityNotExported, CrawlsFailed, Restored, DiscoveryLimited, Suspended.
+                        description: One of Accepted, Ready, Reconciling, Stalled, Available, ReplicasSynced, Promoted, CertificateValid, TrustSynced, ConfigSynced, StorageReady, PeersReachable, ObjectStoreHealthy, RedisHealthy, OpenSearchHealthy, IndexMigrated, BackupHealthy, BackupRestored, FilesDamaged, SourcesAvailable, SourcesLoaded, CopiesSufficient, CopyingStopped, ConsentPending, IdentityNotExported, CrawlsFailed, Restored, DiscoveryLimited, Suspended.
                       status:
                         type: string
                         enum:
