@@ -24,6 +24,7 @@ export interface ConfiguredNodeOptions {
   readonly collections?: NodeConfig["collections"];
   readonly crawls?: NodeConfig["crawls"];
   readonly sources?: NodeConfig["sources"];
+  readonly otherArchives?: NodeConfig["otherArchives"];
   readonly objectStore?: NodeConfig["objectStore"];
   readonly backup?: NodeConfig["backup"];
   readonly restoreFrom?: string;
@@ -50,6 +51,7 @@ export async function configuredNode(options: ConfiguredNodeOptions): Promise<Co
     collections: options.collections ?? [{ name: "default", access: "Public", embargoSeconds: 0, exclude: [] }],
     ...(options.crawls === undefined ? {} : { crawls: options.crawls }),
     ...(options.sources === undefined ? {} : { sources: options.sources }),
+    ...(options.otherArchives === undefined ? {} : { otherArchives: options.otherArchives }),
     ...(options.objectStore === undefined ? {} : { objectStore: options.objectStore }),
     ...(options.backup === undefined ? {} : { backup: options.backup }),
     ...(options.restoreFrom === undefined ? {} : { restoreFrom: options.restoreFrom }),

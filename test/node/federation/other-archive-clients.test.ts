@@ -1,0 +1,158 @@
+/** The client against servers that behave as the services document it, and against hostile ones. */
+import { text } from "node:stream/consumers";
+import { gzipSync } from "node:zlib";
+import { describe, expect, test } from "vitest";
+import { timestampOf } from "../../../node/src/contract/timestamp.ts";
+import { ArchivePace } from "../../../node/src/federation/other-archives/archive-pace.ts";
+import { allListed, archiveClient, simulatedArchive } from "../../testkit/other-archives.ts";
+import { type SiteHandler, startWebsite } from "../../testkit/website.ts";
+
+const PAGE = "http://example.org/page?a=1&b=2";
+const EXACT = { url: PAGE, match: "exact" } as const;
+const TIME = "20100101000000";
+const DATE = "Fri, 01 Jan 2010 00:00:00 GMT";
+const soon = () => AbortSignal.timeout(60_000);
+const MANY = Array.from({ length: 10_050 }, (_, at) => ({
+  url: `http://example.org/many/${at % 7}`,
+  timestamp: timestampOf(new Date(Date.UTC(2000, 0, 1 + at))),
+}));
+const HELD = [
+  { url: PAGE, timestamp: TIME },
+  { url: PAGE, timestamp: "20150101000000", status: 429 },
+  { url: "http://example.org/moved", timestamp: TIME, status: 301, location: PAGE },
+];
+const sending =
+  (status: number, headers: Record<string, string> = {}, body: string | Buffer = ""): SiteHandler =>
+  (_request, response) =>
+    void response.writeHead(status, headers).end(body);
+
+describe.each(["wayback", "arquivo", "outback"] as const)("a server like %s", (service) => {
+  test("lists a URL, and a prefix beyond one page", async () => {
+    await using server = await simulatedArchive(service, [...HELD, ...MANY]);
+    await using archive = archiveClient({ protocol: "cdx", url: server.cdxUrl });
+    expect(await allListed(archive, EXACT)).toMatchObject([
+      { url: PAGE, timestamp: TIME, status: 200, mime: "text/html" },
+      { status: 429 },
+    ]);
+    const prefix = { url: "http://example.org/many/", match: "prefix" } as const;
+    const all = await allListed(archive, prefix);
+    expect(all.map(({ timestamp }) => timestamp).sort()).toEqual(MANY.map(({ timestamp }) => timestamp));
+    expect(await allListed(archive, { ...prefix, from: "2001", to: "2001" })).toHaveLength(365);
+    expect(await allListed(archive, { url: "http://example.org/none", match: "exact" })).toEqual([]);
+  });
+
+  test("sends captures as they were recorded", async () => {
+    await using server = await simulatedArchive(service, HELD);
+    const replayUrl = service === "outback" ? `${server.url}/web` : undefined;
+    await using archive = archiveClient({ protocol: "cdx", url: server.cdxUrl, replayUrl });
+    const nearest = await archive.open({ url: PAGE, timestamp: "20110101000000" }, soon());
+    expect(nearest).toMatchObject({ timestamp: TIME, status: 200, source: expect.stringContaining(`${TIME}id_`) });
+    expect(nearest?.headers).toEqual([
+      ["content-type", "text/html"],
+      ["server", "Apache"],
+    ]);
+    expect(nearest && (await text(nearest.body))).toBe(`${PAGE} at ${TIME}`);
+    await using moved = await archive.open({ url: "http://example.org/moved", timestamp: TIME }, soon());
+    expect([moved?.status, moved?.headers.at(-1)]).toEqual([301, ["Location", PAGE]]);
+    await using recordedLimit = await archive.open({ url: PAGE, timestamp: "20150101000000" }, soon());
+    expect([recordedLimit?.status, archive.health().state]).toEqual([429, "reachable"]);
+    expect(await archive.open({ url: "http://example.org/none", timestamp: TIME }, soon())).toBeUndefined();
+  });
+});
+
+test("an index without a replay address says what is missing", async () => {
+  await using server = await simulatedArchive("outback", HELD);
+  await using archive = archiveClient({ protocol: "cdx", url: server.cdxUrl });
+  await expect(archive.open({ url: PAGE, timestamp: TIME }, soon())).rejects.toThrow("set its replay URL");
+});
+
+test("after Retry-After nothing is sent until the time has passed, and then the request is repeated", async () => {
+  await using server = await simulatedArchive("wayback", HELD);
+  await using archive = archiveClient({ protocol: "cdx", url: server.cdxUrl });
+  server.override = sending(503, { "retry-after": "2" });
+  const { state, retryAtMs = 0 } = await archive.check(soon());
+  const arrivals: number[] = [];
+  server.override = (request, response) => {
+    arrivals.push(performance.timeOrigin + performance.now());
+    (arrivals.length === 1 ? sending(429, { "retry-after": "1" }) : server.respond)(request, response);
+  };
+  expect([state, (await allListed(archive, EXACT)).length, arrivals.length]).toEqual(["paused", 2, 2]);
+  expect(Math.min(...arrivals)).toBeGreaterThanOrEqual(retryAtMs - 1);
+  expect(archive.health()).toMatchObject({ state: "reachable", problem: undefined });
+});
+
+test.each([1, 30, 250])("no minute has more than %i look-ups, and readers come first", (perMinute) => {
+  let nowMs = 0;
+  const pace = new ArchivePace(() => nowMs);
+  pace.limitTo(perMinute);
+  const sent: number[] = [];
+  for (; nowMs < 300_000; nowMs += 50) while (pace.take("index", true) === 0) sent.push(nowMs);
+  const busiest = Math.max(...sent.map((from) => sent.filter((at) => at >= from && at < from + 60_000).length));
+  expect(busiest).toBeLessThanOrEqual(perMinute);
+  expect(sent.length).toBeGreaterThanOrEqual(4 * perMinute);
+  nowMs += 600_000;
+  while (pace.take("index", false) === 0);
+  expect(pace.take("index", true) === 0).toBe(perMinute > 1);
+});
+
+test("an archive that keeps failing is left alone, and its status does not show what was asked", async () => {
+  await using server = await simulatedArchive("wayback", HELD);
+  await using archive = archiveClient({ protocol: "cdx", url: server.cdxUrl });
+  server.override = (request) => request.destroy();
+  await expect(allListed(archive, EXACT)).rejects.toMatchObject({ code: "UNREACHABLE" });
+  const health = await archive.check(soon());
+  expect([health.state, server.asked.length]).toEqual(["failing", 3]);
+  expect(health.problem).not.toContain("example.org");
+});
+
+test.each([
+  ["cdx", sending(200, {}, "<html>Welcome</html>"), "not a CDX list"],
+  ["cdx", sending(404, {}, "<html>Not found</html>"), "status 404"],
+  ["cdx", sending(403, {}, "Blocked Site Error"), "refuses"],
+  ["memento", sending(200, {}, "<html>Welcome</html>"), "not a TimeMap"],
+  ["memento", sending(302, { location: "/again" }), "too many redirects"],
+] as const)("a wrong response of a %s archive is a failure, not an empty list (%#)", async (protocol, page, cause) => {
+  await using server = await startWebsite(() => page);
+  await using archive = archiveClient({ protocol, url: server.url });
+  expect(await archive.check(soon())).toMatchObject({ state: "failing", problem: expect.stringContaining(cause) });
+});
+
+test("invalid lines and captures of other URLs are dropped, and endless lists and bodies end", async () => {
+  await using server = await simulatedArchive("wayback", []);
+  await using archive = archiveClient({ protocol: "cdx", url: server.cdxUrl });
+  const line = (timestamp: string, url: string) => `key ${timestamp} ${url} <b> 200 - 1\r\n`;
+  const wrong = [line("20100230000000", PAGE), line(TIME, "javascript:x"), line(TIME, "http://other.example/"), "{\n"];
+  server.override = sending(200, {}, `\uFEFF${line(TIME, PAGE)}${wrong.join("")}`);
+  expect(await allListed(archive, EXACT)).toEqual([{ url: PAGE, timestamp: TIME, status: 200, mime: "", digest: "" }]);
+  server.override = sending(200, {}, `${line(TIME, PAGE)}\nsame-key\n`);
+  await expect(allListed(archive, EXACT)).rejects.toThrow("does not end");
+  server.override = sending(200, { "content-encoding": "gzip" }, gzipSync(Buffer.alloc(65 * 1024 ** 2, "x")));
+  await expect(allListed(archive, EXACT)).rejects.toMatchObject({ code: "TOO_LARGE" });
+  server.override = (_request, response) =>
+    response.writeHead(200, { "memento-datetime": DATE, "content-length": 2 ** 31 }).flushHeaders();
+  await expect(archive.open({ url: PAGE, timestamp: TIME }, soon())).rejects.toMatchObject({ code: "TOO_LARGE" });
+  server.override = sending(200, { "memento-datetime": DATE, link: '<http://other.example/>; rel="original"' });
+  expect(await archive.open({ url: PAGE, timestamp: TIME }, soon())).toBeUndefined();
+});
+
+test("the pages of a TimeMap are read once each, and its addresses do not reach the internal network", async () => {
+  await using internal = await startWebsite(() => sending(200, { "memento-datetime": DATE }, "secret"));
+  const first = `/timemap/link/${PAGE}`;
+  await using server = await startWebsite({
+    [first]: `<${PAGE}>; rel="original",
+      </second>;rel=timemap;type="application/link-format", </json>; rel="timemap"; type="application/json",
+      <${internal.url}/third>; rel="timemap",
+      <${internal.url}/${TIME}/${PAGE}>; datetime="${DATE}"; rel="first memento"`,
+    "/second": `<${first}>; rel="timemap", </20120101000000mp_/${PAGE}>; rel="memento"; datetime="Sun, 01 Jan 2012 00:00:00 GMT"`,
+    [`/20120101000000id_/${PAGE}`]: sending(302, { location: `${internal.url}/redirected` }),
+  });
+  await using archive = archiveClient({ protocol: "memento", url: server.url });
+  const [hostile, redirected, ...rest] = await allListed(archive, EXACT);
+  expect([server.asked, rest]).toEqual([[first, "/second"], []]);
+  await expect(hostile && archive.open(hostile, soon())).rejects.toThrow("only configured hosts");
+  expect(redirected && (await archive.open(redirected, soon()))).toBeUndefined();
+  expect([internal.asked, archive.health().state]).toEqual([[], "reachable"]);
+  await allListed(archive, { url: "http://example.org/../../../admin", match: "exact" });
+  expect(server.asked.at(-1)).toBe("/timemap/link/http://example.org/admin");
+  await expect(allListed(archive, { url: PAGE, match: "prefix" })).rejects.toThrow("protocol cdx");
+});

@@ -1,0 +1,172 @@
+/** What readers of a node get from Memento and CDX archives, and what those archives learn. */
+import { gunzipSync } from "node:zlib";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
+import { freePort } from "../../testkit/free-port.ts";
+import { configuredNode } from "../../testkit/node-config.ts";
+import { type SimulatedArchive, simulatedArchive } from "../../testkit/other-archives.ts";
+import { sendNodeCommand } from "../../testkit/running-node.ts";
+import { tempDir } from "../../testkit/temp-dir.ts";
+import { NodeArchive } from "../../testkit/uploads.ts";
+import { waitUntil } from "../../testkit/wait-until.ts";
+import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
+import { startWebsite, type Website } from "../../testkit/website.ts";
+
+const [THEIRS, OURS] = ["20100101000000", "20200101000000"];
+const NAME = "Town & <Library>";
+const OPEN = { embargoSeconds: 0, exclude: [] };
+const open = new AsyncDisposableStack();
+/** The live site, which has nothing. */
+let site: Website;
+let other: SimulatedArchive;
+let node: ArchiveNodeProcess;
+let own: NodeArchive;
+
+const at = (path: string) => `${site.url}/${path}`;
+const record = (path: string, body: string) =>
+  warcRecord({ uri: at(path), date: "2020-01-01T00:00:00Z", block: httpResponse({ body }) });
+const sentOf = (word: string) => other.asked.filter((path) => path.includes(word));
+
+async function get(path: string, headers: Record<string, string> = {}) {
+  const response = await fetch(node.webUrl + path, { headers, redirect: "manual" });
+  return { status: response.status, headers: response.headers, text: await response.text() };
+}
+
+/** On a busy machine, the first look-up can take longer than readers wait. */
+const answered = (path: string, word = "") =>
+  waitUntil(path, async () => {
+    const response = await get(path, { accept: "text/html" });
+    return response.status === 200 && response.text.includes(word) && response;
+  });
+
+async function startNode(into: AsyncDisposableStack, port: number, config: Partial<NodeConfig>) {
+  const { path: dataDir } = into.use(await tempDir("other-archives"));
+  const { configFile } = into.use(await configuredNode({ ...config, dataDir }));
+  const args = ["--config", configFile, "--web", `127.0.0.1:${port}`];
+  return { ...into.use(await startArchiveNode({ dataDir, args, metrics: true })), webUrl: `http://127.0.0.1:${port}` };
+}
+
+beforeAll(async () => {
+  site = open.use(await startWebsite({}));
+  const paths = "both theirs excluded hidden secret secret.png public.png slow paused".split(" ");
+  other = open.use(
+    await simulatedArchive("wayback", [
+      ...paths.map((path) => ({ url: at(path), timestamp: THEIRS })),
+      { url: at("both"), timestamp: OURS },
+    ]),
+  );
+  node = await startNode(open, await freePort(), {
+    collections: [
+      { name: "default", access: "Public", embargoSeconds: 0, exclude: [at("excluded")] },
+      { name: "closed", access: "Private", ...OPEN },
+    ],
+    otherArchives: [{ id: "town", name: NAME, protocol: "cdx", url: other.cdxUrl, requestsPerMinute: 6_000 }],
+  });
+  own = open.use(new NodeArchive(node));
+  await own.upload(gzipEach([record("both", "ours"), record("public", '<img src="/public.png">')]));
+  await own.upload(gzipEach([record("secret", '<img src="/secret.png">')]), "closed");
+}, 240_000);
+afterAll(() => open.disposeAsync());
+
+test("a URL that only the other archive has is replayed with its name, and asked for once", async () => {
+  const { text, headers } = await answered(`/memento/2012id_/${at("theirs")}`);
+  expect([text, headers.get("asfp-source")]).toEqual([`${at("theirs")} at ${THEIRS}`, "town"]);
+  const count = other.asked.length;
+  expect((await get(`/memento/2012mp_/${at("theirs")}`)).status).toBe(200);
+  expect(other.asked).toHaveLength(count);
+  const framed = await answered(`/memento/${THEIRS}/${at("theirs")}`);
+  expect(framed.text).toContain("Town &amp; &lt;Library&gt;");
+  expect(framed.text).toContain(`/memento--town/${THEIRS}mp_/`);
+  expect((await get(`/default/2012id_/${at("theirs")}`)).status).toBe(404);
+  const metrics = await (await fetch(`${node.metricsUrl}/metrics`)).text();
+  expect(metrics).toMatch(/other_archive_lookups_total\{archive="town",result="cached"/);
+});
+
+test("its captures are listed beside ours, and are shown only where the reader chose them", async () => {
+  expect((await get(`/memento/${THEIRS}id_/${at("both")}`)).text).toBe("ours");
+  expect(sentOf("both")).toEqual([]);
+  const map = await answered(`/timemap/json/${at("both")}`, "archive");
+  const { list } = (JSON.parse(map.text) as { mementos: { list: { uri: string }[] } }).mementos;
+  expect(list).toMatchObject([{ archive: NAME }, { uri: `${node.webUrl}/memento/${OURS}id_/${at("both")}` }]);
+  expect(await (await fetch(list[0]?.uri ?? "")).text()).toBe(`${at("both")} at ${THEIRS}`);
+  const calendar = await answered(`/memento/2010*/${at("both")}`);
+  expect(calendar.text).toContain(`href="/memento--town/${THEIRS}/${at("both")}"`);
+  expect(calendar.text).toContain("<bdi>Town &amp; &lt;Library&gt;</bdi>");
+  expect((await answered(`/memento--town/*/${at("both")}`)).text).toContain("2 captures");
+});
+
+test("excluded and restricted URLs are neither shown nor sent, nor are request bodies", async () => {
+  for (const path of ["excluded", "secret"]) {
+    for (const place of ["memento/2010id_", "memento--town/2010id_", "timemap/link", "memento/*"]) {
+      expect([place, (await get(`/${place}/${at(path)}`)).status]).toEqual([place, 404]);
+    }
+    await own.get(`/timemap/link/${at(path)}`);
+  }
+  await fetch(`${node.webUrl}/memento/2010mp_/${at("form")}`, { method: "POST", body: "password=secret" });
+  expect([...sentOf("excluded"), ...sentOf("secret"), ...sentOf("form")]).toEqual([]);
+});
+
+test("a restricted page leaves the view of all archives, so that its resources are not sent either", async () => {
+  const moved = await own.get(`/memento/${OURS}mp_/${at("secret")}`);
+  expect([moved.status, moved.headers["location"]]).toEqual([307, `/memento_peers/${OURS}mp_/${at("secret")}`]);
+  const [, image = ""] = /<img src="([^"]+)"/.exec((await own.get(String(moved.headers["location"]))).text) ?? [];
+  expect((await get(new URL(image, `${node.webUrl}${moved.headers["location"]}`).pathname)).status).toBe(404);
+  expect((await own.get(`/memento/${OURS}/${at("secret")}`)).text).toContain('data-collection="memento_peers"');
+  expect((await own.get(`/memento/${OURS}mp_/${at("public")}`)).status).toBe(200);
+  expect(sentOf("secret")).toEqual([]);
+});
+
+test("missing resources are copied for public collections only, with their date and source", async () => {
+  for (const [collection, path] of [["closed", "secret"], ["default", "public"]] as const) {
+    const page = { collection, url: at(path), timestamp: OURS };
+    await sendNodeCommand(node.dataDir, "check-fetch", { ...page, isPrivate: true });
+    await waitUntil("the fetch to end", async () => (await sendNodeCommand(node.dataDir, "check-result", page)) ?? false);
+  }
+  expect(sentOf("secret")).toEqual([]);
+  expect((await get(`/default/2020id_/${at("public.png")}`)).text).toBe(`${at("public.png")} at ${THEIRS}`);
+  const { warcs } = (await own.get("/api/v1/collections/default/warcs")).json as { warcs: { hash: string }[] };
+  const file = gunzipSync((await own.content(warcs[0]?.hash ?? "")).body).toString();
+  expect(file).toContain(`WARC-Source-URI: ${other.url}/web/${THEIRS}id_/${at("public.png")}`);
+  expect(file).toContain("WARC-Date: 2010-01-01T00:00:00");
+});
+
+test("pages do not wait for a silent archive, and its late response serves the next reader", async () => {
+  const held: (() => void)[] = [];
+  other.override = (request, response) => held.push(() => other.respond(request, response));
+  expect((await get(`/memento/${OURS}mp_/${at("public")}`)).status).toBe(200);
+  expect((await get(`/memento/${OURS}im_/${at("none.png")}`)).status).toBe(404);
+  const calendar = await get(`/memento/*/${at("public")}`, { accept: "text/html" });
+  expect([calendar.status, calendar.text]).toEqual([200, expect.stringContaining("has not answered yet")]);
+  const missing = await get(`/memento/*/${at("slow")}`, { accept: "text/html" });
+  expect([missing.status, missing.text]).toEqual([404, expect.stringContaining(`/memento--town/*/${at("slow")}`)]);
+  other.override = undefined;
+  for (const respond of held) respond();
+  await answered(`/timemap/link/${at("slow")}`, 'archive="Town & Library"');
+  expect(sentOf("slow")).toHaveLength(1);
+});
+
+test("readers do not reach an archive that has asked for a pause", async () => {
+  other.override = (_request, response) => response.writeHead(429, { "retry-after": "3600" }).end();
+  for (const time of ["2010", "2011"]) {
+    const { status, text } = await get(`/memento--town/${time}id_/${at("paused")}`);
+    expect([status, text]).toEqual([503, expect.stringContaining("takes no more requests")]);
+  }
+  expect(sentOf("paused")).toHaveLength(1);
+});
+
+test("two nodes that list each other do not pass on each other's look-ups", { tags: "full" }, async () => {
+  await using both = new AsyncDisposableStack();
+  const [first, second] = [await freePort(), await freePort()];
+  const listing = (port: number) => ({ id: "node", protocol: "memento", url: `http://127.0.0.1:${port}/memento/` }) as const;
+  const byCdx = { id: "index", protocol: "cdx", url: `http://127.0.0.1:${second}/default/cdx` } as const;
+  const asking = await startNode(both, first, { otherArchives: [listing(second), byCdx] });
+  const asked = await startNode(both, second, { otherArchives: [listing(first)] });
+  await both.use(new NodeArchive(asked)).upload(gzipEach([record("there", "there")]));
+  for (const view of ["memento--node", "memento--index"]) {
+    expect(await (await fetch(`${asking.webUrl}/${view}/2020id_/${at("there")}`)).text()).toBe("there");
+    expect((await fetch(`${asking.webUrl}/${view}/timemap/link/${at("there")}`)).status).toBe(200);
+    expect((await fetch(`${asking.webUrl}/${view}/timemap/link/${at("nowhere")}`)).status).toBe(404);
+  }
+  expect(await (await fetch(`${asked.metricsUrl}/metrics`)).text()).not.toContain("other_archive_requests_total{");
+});
