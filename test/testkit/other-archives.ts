@@ -119,6 +119,8 @@ function sendCapture(rows: readonly Row[], request: IncomingMessage, response: S
       "memento-datetime": new Date(epochSecondsOf(timestamp) * 1_000).toUTCString(),
       link: `<${row.url}>; rel="original", </${base}/timemap/link/${row.url}>; rel="timemap"`,
       "x-archive-orig-server": "Apache",
+      "x-archive-orig-date": "Fri, 01 Jan 2010 00:00:00 GMT",
+      "x-app-server": "wwwb-app52",
       "x-archive-orig-content-length": "1",
       "set-cookie": "archive=1",
       server: "nginx",

@@ -50,6 +50,7 @@ describe.each(["wayback", "arquivo", "outback"] as const)("a server like %s", (s
     expect(nearest?.headers).toEqual([
       ["content-type", "text/html"],
       ["server", "Apache"],
+      ["date", DATE],
     ]);
     expect(nearest && (await text(nearest.body))).toBe(`${PAGE} at ${TIME}`);
     await using moved = await archive.open({ url: "http://example.org/moved", timestamp: TIME }, soon());

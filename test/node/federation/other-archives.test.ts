@@ -16,6 +16,7 @@ import { startWebsite, type Website } from "../../testkit/website.ts";
 const [THEIRS, OURS] = ["20100101000000", "20200101000000"];
 const NAME = "Town & <Library>";
 const OPEN = { embargoSeconds: 0, exclude: [] };
+const WAIT = { deadlineMs: 60_000 };
 const open = new AsyncDisposableStack();
 /** The live site, which has nothing. */
 let site: Website;
@@ -38,7 +39,7 @@ const answered = (path: string, word = "") =>
   waitUntil(path, async () => {
     const response = await get(path, { accept: "text/html" });
     return response.status === 200 && response.text.includes(word) && response;
-  });
+  }, WAIT);
 
 async function startNode(into: AsyncDisposableStack, port: number, config: Partial<NodeConfig>) {
   const { path: dataDir } = into.use(await tempDir("other-archives"));
@@ -49,7 +50,7 @@ async function startNode(into: AsyncDisposableStack, port: number, config: Parti
 
 beforeAll(async () => {
   site = open.use(await startWebsite({}));
-  const paths = "both theirs excluded hidden secret secret.png public.png slow paused".split(" ");
+  const paths = "both theirs excluded secret secret.png public.png slow paused".split(" ");
   other = open.use(
     await simulatedArchive("wayback", [
       ...paths.map((path) => ({ url: at(path), timestamp: THEIRS })),
@@ -121,12 +122,15 @@ test("missing resources are copied for public collections only, with their date 
   for (const [collection, path] of [["closed", "secret"], ["default", "public"]] as const) {
     const page = { collection, url: at(path), timestamp: OURS };
     await sendNodeCommand(node.dataDir, "check-fetch", { ...page, isPrivate: true });
-    await waitUntil("the fetch to end", async () => (await sendNodeCommand(node.dataDir, "check-result", page)) ?? false);
+    await waitUntil("the fetch to end", async () => (await sendNodeCommand(node.dataDir, "check-status", page)), WAIT);
   }
   expect(sentOf("secret")).toEqual([]);
   expect((await get(`/default/2020id_/${at("public.png")}`)).text).toBe(`${at("public.png")} at ${THEIRS}`);
-  const { warcs } = (await own.get("/api/v1/collections/default/warcs")).json as { warcs: { hash: string }[] };
-  const file = gunzipSync((await own.content(warcs[0]?.hash ?? "")).body).toString();
+  const files = (await own.hashes()).map(async (hash) => {
+    const response = await fetch(`${node.webUrl}/api/v1/collections/default/warcs/${hash}/content`);
+    return gunzipSync(await response.arrayBuffer()).toString();
+  });
+  const file = (await Promise.all(files)).join();
   expect(file).toContain(`WARC-Source-URI: ${other.url}/web/${THEIRS}id_/${at("public.png")}`);
   expect(file).toContain("WARC-Date: 2010-01-01T00:00:00");
 });

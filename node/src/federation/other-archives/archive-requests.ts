@@ -47,6 +47,8 @@ export interface IndexResponse extends Pick<ArchiveResponse, "status" | "url"> {
 }
 
 const HEADERS = { "user-agent": "ArchiveStream/1.0 (web archive)", [FORWARDED_LOOKUP_HEADER]: "1" };
+/** pywb removes the `Content-Encoding` of a capture unless it is accepted, even if it cannot decode the body. */
+const CODINGS = { index: "gzip", capture: "gzip, deflate, br, zstd" };
 const CONCURRENT = { all: 6, background: 2 };
 const READER_WAIT_MS = 15_000;
 /** For a whole list, or the start of a capture. */
@@ -157,7 +159,7 @@ export class ArchiveRequests {
     const count = (outcome: string): void => this.#metrics.requests.inc({ archive: this.#id, kind, outcome });
     try {
       signal.throwIfAborted();
-      const headers = { ...HEADERS, accept: "*/*", "accept-encoding": kind === "index" ? "gzip" : "identity" };
+      const headers = { ...HEADERS, accept: "*/*", "accept-encoding": CODINGS[kind] };
       const received = await this.#web.request("GET", url, headers, ended.signal);
       // Readers get errors from the iteration.
       received.body.on("error", () => undefined);

@@ -2,6 +2,8 @@
 import type { RawCapture } from "../../archive/archive.ts";
 import { headerText } from "../../archive/warc/headers.ts";
 import { fieldOf } from "../../contract/header-field.ts";
+import { DAY_SECONDS } from "../../contract/time-units.ts";
+import { epochSecondsOf } from "../../contract/timestamp.ts";
 import { asciiLocation } from "../../platform/outgoing/web-client.ts";
 import type { ArchiveResponse } from "./archive-requests.ts";
 import { isWebUrl, sameKeyAs, timestampOfDate } from "./capture-fields.ts";
@@ -17,7 +19,7 @@ const OF_BODY = /^content-(?:type|encoding|range)$/i;
 /** Archives that add the prefix to other recorded headers leave these as they are. */
 const UNPREFIXED = /^content-(?:language|disposition)$/i;
 const OF_TRANSFER = /^(?:content-length|transfer-encoding|connection|keep-alive|trailer|upgrade|location|status)$/i;
-/** Added by the archive itself. Its cookies are not those of the site. */
+/** Added by the archive itself, or not to be told from those that it adds. */
 const OF_ARCHIVE =
   /^(?:memento-datetime|link|content-location|content-security-policy|preference-applied|set-cookie|x-archive-.*|asfp-.*)$/i;
 
@@ -32,7 +34,7 @@ export function recordedIn(
   // Archives also respond with captures of similar URLs, and of the targets of redirects.
   if (timestamp === undefined || !isWebUrl(url) || !sameKeyAs(wantedUrl)(url)) return undefined;
   const length = Number(fieldOf(fields, "content-length") ?? Number.NaN);
-  const headers = [...recordedFields(fields), ...locationOf(response)];
+  const headers = [...recordedFields(fields, timestamp), ...locationOf(response)];
   return {
     url,
     timestamp,
@@ -48,16 +50,21 @@ function originalOf({ fields, url }: Replayed): string | undefined {
   return original === undefined ? archivedUrlIn(url) : URL.parse(asciiLocation(original))?.href;
 }
 
-function recordedFields(fields: readonly Field[]): readonly Field[] {
+function recordedFields(fields: readonly Field[], timestamp: string): readonly Field[] {
   const prefixed = fields
     .filter(([name]) => PREFIX.test(name))
     .map(([name, value]): Field => [name.replace(PREFIX, ""), value])
     .filter(([name]) => !OF_BODY.test(name) && !OF_TRANSFER.test(name));
-  const isRecorded = (name: string): boolean =>
-    prefixed.length > 0
-      ? OF_BODY.test(name) || (UNPREFIXED.test(name) && fieldOf(prefixed, name.toLowerCase()) === undefined)
-      : !OF_TRANSFER.test(name) && !OF_ARCHIVE.test(name);
-  return [...fields.filter(([name]) => isRecorded(name)), ...prefixed];
+  // The Wayback Machine adds the prefix to all recorded headers, pywb only to some, and not to this one.
+  const areAllPrefixed = fieldOf(prefixed, "date") !== undefined;
+  const isRecorded = ([name, value]: Field): boolean => {
+    if (OF_BODY.test(name)) return true;
+    if (OF_TRANSFER.test(name) || OF_ARCHIVE.test(name) || fieldOf(prefixed, name.toLowerCase()) !== undefined) return false;
+    if (areAllPrefixed) return UNPREFIXED.test(name);
+    // The archive's server adds today's date if none was recorded.
+    return !/^date$/i.test(name) || Math.abs(Date.parse(value) / 1_000 - epochSecondsOf(timestamp)) < DAY_SECONDS;
+  };
+  return [...fields.filter(isRecorded), ...prefixed];
 }
 
 /** Most archives rewrite the target of a redirect even for an unchanged capture. */
