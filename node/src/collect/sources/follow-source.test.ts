@@ -59,6 +59,7 @@ async function sourcesIn(dataDir: string, intake: object = { take: async () => R
     metrics: {
       countFile: (_source, outcome) => void outcomes.push(outcome),
       polled: (_source, isRead) => void looks.push(isRead),
+      watchInPlace: () => undefined,
       remove: () => undefined,
     },
     logger: createLogger("error", "test"),

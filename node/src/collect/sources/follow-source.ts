@@ -132,7 +132,9 @@ export class FollowedSource {
     const credentials = folder === undefined ? undefined : { folder, version: await credentialsVersion(folder) };
     const failure = await this.#import(signal);
     if (failure !== undefined && credentials !== undefined) this.#checkWhenChanged(credentials);
-    return this.#inPlace?.againInMs;
+    if (this.#inPlace === undefined) return undefined;
+    this.#scheduler.reschedule({ cron: source.schedule, intervalMs: Math.max(EVERY_MS, this.#inPlace.minPauseMs) });
+    return this.#inPlace.againInMs;
   }
 
   /** A file that a reader misses may have been moved. */

@@ -46,6 +46,7 @@ export function createSources(parts: Parts): Component & { readonly service: Sou
     if (signal.aborted) return;
     const source = new FollowedSource(entry, parts);
     running.set(entry.key, source);
+    parts.metrics.watchInPlace(entry.key, () => running.get(entry.key)?.status.inPlace);
     source.start();
     await once(signal, "abort");
     running.delete(entry.key);

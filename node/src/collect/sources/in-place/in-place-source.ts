@@ -28,6 +28,8 @@ export interface InPlaceParts extends Omit<LoadParts, "lanes"> {
 const LOAD_MS = 5 * 60_000;
 /** Multiples of the time that a thorough listing takes: until the next is due, and until a reader can cause one. */
 const PAUSE_FACTORS = { routine: 500, forReader: 10 };
+/** The pause between two checks of a large source, as a multiple of the time that its last listing took. */
+const CHECK_PAUSE_FACTOR = 50;
 const MIN_READER_PAUSE_MS = 2_000;
 const UNREACHABLE_PAUSE_MS = 30_000;
 
@@ -43,6 +45,7 @@ export class InPlaceSource {
   #unreachable: string | undefined;
   /** When the last thorough listing ended, epoch milliseconds, and how long it took. */
   #thorough = { endedMs: 0, tookMs: 0 };
+  #lastListingMs = 0;
   /** When the next listing must look at every file, epoch milliseconds. */
   #doubtedMs = 0;
 
@@ -68,6 +71,11 @@ export class InPlaceSource {
     };
   }
 
+  /** Keeps the cost of checks low where each has to list all files, as in a bucket. */
+  get minPauseMs(): number {
+    return this.#isSmall ? 0 : this.#lastListingMs * CHECK_PAUSE_FACTOR;
+  }
+
   /** When to check again if that is before the schedule, milliseconds from now. */
   get againInMs(): number | undefined {
     if (this.#doubtedMs !== Number.POSITIVE_INFINITY && this.#unreachable === undefined)
@@ -76,7 +84,7 @@ export class InPlaceSource {
     // Requests with wrong credentials could lock an account.
     if (this.#unreachable !== undefined && !("folder" in this.#config.from)) return undefined;
     const isUnsettled = growingFiles + pendingFiles > 0 || this.#unreachable !== undefined;
-    return isUnsettled ? Math.max(SETTLED_MS, this.#readerPauseMs) : undefined;
+    return isUnsettled ? Math.max(SETTLED_MS, this.minPauseMs) : undefined;
   }
 
   /** Makes the next listing look at every file. */
@@ -133,6 +141,7 @@ export class InPlaceSource {
       const differences = await this.#list(await siteOf(this.#config, allowance), isThorough, signal);
       const { unreachable: part } = differences;
       this.#unreachable = part && withoutSecrets(`${part.skipped} cannot be read (${part.reason})`);
+      this.#lastListingMs = Date.now() - beganMs;
       if (isThorough) this.#thorough = { endedMs: Date.now(), tookMs: Date.now() - beganMs };
       return differences;
     } catch (error) {
@@ -143,7 +152,7 @@ export class InPlaceSource {
     }
   }
 
-  /** Looking at this many files costs less than starting the thread. */
+  /** Looking at each of this many files takes a fraction of a second. */
   get #isSmall(): boolean {
     return Object.values(this.#known.totals).reduce((sum, { files }) => sum + files, 0) < 10_000;
   }
