@@ -49,6 +49,8 @@ const HELP = `kubectl archive COMMAND [-n NAMESPACE] [--context CONTEXT] [--kube
   mirror ARCHIVE COMMAND...          any other command of archive-node mirror, such as offers PEER
   collection ARCHIVE restore ADDRESS rebuilds its collections from the mirrors at this address
   source ARCHIVE [show NAME]         its sources, with the progress of a load and the files that have problems
+  import ARCHIVE pywb CLAIM[/DIR]    prints the collections and sources that serve a pywb installation
+                                     from a claim of spec.allowInBrowser; options as for archive-node
   identity export ARCHIVE FILE       writes its identity key to a new file, encrypted with a passphrase;
                                      --passphrase-file FILE: reads it there instead of asking
   identity import ARCHIVE FILE       creates the Secret from which a new ArchiveNode takes this identity

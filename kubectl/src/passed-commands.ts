@@ -1,8 +1,8 @@
-/** `kubectl archive copies`, `mirror`, `collection`, `source`, `campaign`, `check`, `copy` and `coverage`: commands of the node, whose arguments are passed on unchanged. Pure. */
+/** `kubectl archive copies`, `mirror`, `collection`, `source`, `campaign`, `check`, `copy`, `coverage` and `import`: commands of the node, whose arguments are passed on unchanged. Pure. */
 import { parseArgs } from "node:util";
 import { UserError } from "./cluster.ts";
 
-const PASSED = ["copies", "mirror", "collection", "source", "campaign", "check", "copy", "coverage"];
+const PASSED = ["copies", "mirror", "collection", "source", "campaign", "check", "copy", "coverage", "import"];
 const TEXT = { type: "string" } as const;
 export const CLUSTER_OPTIONS = { namespace: { ...TEXT, short: "n" }, context: TEXT, kubeconfig: TEXT } as const;
 
@@ -29,6 +29,7 @@ export function passedCommand(args: readonly string[]): PassedCommand | undefine
   if (rest.some((arg) => /^--output(=|$)/.test(arg)))
     throw new UserError("--output would write a file in the pod; redirect the output instead: > FILE");
   const clusterOptions = own.map(({ name, value = "" }) => `--${name}=${value}`);
+  if (command === "import") return { archive, clusterOptions, args: importArguments(archive, rest) };
   if (command === "coverage") {
     const [input = "--", ...options] = rest;
     if (/^-./.test(input)) throw new UserError("expected: kubectl archive coverage ARCHIVE FILE, and then the options");
@@ -36,6 +37,18 @@ export function passedCommand(args: readonly string[]): PassedCommand | undefine
   }
   const isListing = rest.length === 0 && ["mirror", "source", "campaign", "copy"].includes(command);
   return { archive, clusterOptions, ...withSeedsAsInput([command, ...(isListing ? ["list"] : rest)]) };
+}
+
+/** Where the operator mounts the claims of `spec.allowInBrowser`. */
+const CLAIMS = "/etc/archive-node/allowed/volumes";
+
+/** The pod reads the installation, so that the import sees exactly the files that the archive can read. */
+function importArguments(
+  archive: string,
+  [system = "", place = "-", ...options]: readonly string[],
+): readonly string[] {
+  if (place.startsWith("-")) throw new UserError("expected: kubectl archive import ARCHIVE pywb CLAIM[/FOLDER]");
+  return ["import", system, `${CLAIMS}/${place}`, "--archive-node", archive, "--claims-in", CLAIMS, ...options];
 }
 
 /** The file of `--seeds` is on this machine, not in the pod. */

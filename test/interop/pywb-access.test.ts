@@ -1,138 +1,230 @@
-/** pywb's access rules, rewritten as the manual describes, show the same captures as pywb does. */
+/** Imported access rules show the same captures as pywb does, and never more, whatever is wrong with them. */
 import { execFile } from "node:child_process";
-import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { expect, onTestFinished, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { surt } from "../../node/src/archive/captures/surt.ts";
 import { isVisible, scopeOf } from "../../node/src/archive/catalog/access.ts";
+import { parseAccessFile } from "../../node/src/collect/pywb/access-file.ts";
+import { translateAccess } from "../../node/src/collect/pywb/access-rules.ts";
+import { releasedRules } from "../../node/src/contract/collection-rules.ts";
+import type { CollectionConfig } from "../../node/src/contract/settings/collections.ts";
 import { timestampOf } from "../../node/src/contract/timestamp.ts";
-import { rulesProblem } from "../../node/src/contract/visibility-rule.ts";
+import { randomFrom, testSeed } from "../testkit/seeded-random.ts";
+import { tempDir } from "../testkit/temp-dir.ts";
 import { PYTHON_PINS, pythonEnv } from "./python-env.ts";
 
 const FIXTURES = process.env["ARCHIVE_FIXTURES"] ?? join(import.meta.dirname, "../../../shared/fixtures");
-const THEIR_FILES = join(FIXTURES, "pywb", "access");
+const THEIR_FOLDER = join(FIXTURES, "pywb", "access");
 const DAY_MS = 86_400_000;
 
-const OWN_FILE = `org,library)/staff/open### - {"access": "allow"}
-org,library)/staff - {"access": "block"}
-org,library)/staff - {"access": "allow", "user": "curator"}
-org,library)/press - {"access": "allow_ignore_embargo"}
-org,library)/old - {"access": "allow", "before": "20140126"}
-org,library)/new - {"access": "exclude", "after": "20140126"}
-org,library)/blog - {"access": "allow", "older": {"years": 1}}
-org,library)/ - {"access": "allow"}
-net,forum, - {"access": "exclude", "newer": {"years": 1, "months": 6}}
-net, - {"access": "allow"}
-`;
-
+/** A capture for which pywb fails is not shown. */
 const PEER = `
-import json, sys
+import contextlib, io, json, sys
 from pywb.utils.canonicalize import canonicalize
 from pywb.warcserver.access_checker import AccessChecker
+def shown(checker, row, user):
+    try:
+        return any(one["access"] == "allow" for one in checker.wrap_iter([row], user))
+    except Exception:
+        return False
 answers = []
-for case in json.load(open(sys.argv[1])):
-    embargo = {"newer": {"days": case["embargoDays"]}} if case["embargoDays"] else None
-    checker = AccessChecker(case["file"], case["fallback"], embargo)
-    rows = [dict(capture, urlkey=canonicalize(capture["url"])) for capture in case["captures"]]
-    answers.append([f"{row['url']} {row['timestamp']}" for row in checker.wrap_iter(rows, None) if row["access"] == "allow"])
+with contextlib.redirect_stdout(io.StringIO()):
+    for case in json.load(open(sys.argv[1])):
+        checker = AccessChecker(case["paths"], case["defaultAccess"], case.get("embargo"))
+        rows = [dict(capture, urlkey=canonicalize(capture["url"])) for capture in case["captures"]]
+        answers.append([f"{row['url']} {row['timestamp']}" for row in rows if shown(checker, row, case.get("user"))])
 json.dump(answers, sys.stdout)
 `;
 
-type Age = Readonly<Record<string, number>>;
-interface TheirRule {
-  readonly key: string;
-  readonly access: string;
-  readonly user?: string;
-  readonly before?: string;
-  readonly after?: string;
-  readonly newer?: Age;
-  readonly older?: Age;
+interface Case {
+  readonly files: readonly string[];
+  readonly defaultAccess: string;
+  readonly embargo?: object | undefined;
+  readonly user?: string | undefined;
+  readonly captures: readonly { readonly url: string; readonly timestamp: string }[];
 }
 
-function theirRules(text: string): readonly TheirRule[] {
-  return [...text.matchAll(/^(\S+) - (.+)$/gm)].map(
-    ([, key, json = ""]) => ({ key, ...JSON.parse(json) }) as TheirRule,
-  );
+const ago = (days: number) => timestampOf(new Date(Date.now() - days * DAY_MS));
+/** Both sides of each date in the rules. */
+const TIMES = ["20140125120000", "20140126235958", "20140126235959", "20140127000000", "20140128120000"].concat(
+  ["20141231235959", "20150101000000"],
+  [10, 100, 450, 700].map(ago),
+);
+const EMBARGOES = [
+  undefined,
+  { newer: { days: 30 } },
+  { newer: { years: 12 } },
+  { older: { years: 1, months: 6 } },
+  { before: "20140126" },
+  { after: 2014, access: "block" },
+];
+const CONDITIONS = [{ before: "20140126" }, { after: "20140126" }, { before: "2014" }, { newer: { years: 1 } }].concat([
+  { older: { months: 2, weeks: 1 } },
+] as never);
+const KEYS = [
+  ...["com,", "com,example", "com,example,", "com,example)", "com,example)/", "com,example)/###"],
+  ...["/a", "/a###", "/a/", "/a/b", "/a/b###", "/ab", "/a?", "/a?x=1", "/a?x=1###", "/a*b"].map(
+    (path) => `com,example)${path}`,
+  ),
+  ...["com,example,sub)/", "com,example:8080)/", "org,", "org,library)/staff", "org,library)/%c3%a4", "dns:"],
+];
+const URLS = [
+  ...["", "a", "a/", "a/b", "a/bc", "ab", "a?x=1", "a?y=2&x=1", "A/B/c", "a*bc"].map(
+    (path) => `https://www.example.com/${path}`,
+  ),
+  ...["sub.example.com/a", "example.com:8080/a", "examples.com/", "other.community/", "zoo.net/"].map(
+    (url) => `http://${url}`,
+  ),
+  ...["http://library.org/staff/x", "http://library.org/ä", "dns:example.com"],
+];
+
+function translated({ files, defaultAccess, embargo, user }: Case): CollectionConfig {
+  const parsed = files.map((text, at) => parseAccessFile(`${at}.aclj`, Buffer.from(text)));
+  const result = translateAccess({ files: parsed, defaultAccess, embargo }, user);
+  if ("unreadable" in result) throw new Error(result.unreadable.text);
+  const visibilityRules = [...result.visibilityRules];
+  return { name: "web", access: "Public", embargoSeconds: result.embargoDays * 86_400, exclude: [], visibilityRules };
 }
 
-function urlOf(key: string): string {
-  const [host = "", path = "/"] = key.replace("###", "").replace(/^\*,/, "org,").split(")");
-  return `http://${host.replace(/,$/, ",any").split(",").reverse().join(".")}${path}`;
-}
-
-function periodOf({ before, after, newer, older }: TheirRule): string {
-  const age = (units: Age) => Object.entries(units).map(([unit, count]) => `${count}${unit}`);
-  if (before !== undefined) return ` to=${before}`;
-  // `after` excludes its day. None of these dates ends a month.
-  if (after !== undefined) return ` from=${Number(after) + 1}`;
-  if (newer !== undefined) return ` newer=${age(newer).join("")}`;
-  return older === undefined ? "" : ` older=${age(older).join("")}`;
-}
-
-function ourRules(rule: TheirRule, fallback: string): readonly string[] {
-  const { key, access, user } = rule;
-  if (user !== undefined) return [];
-  const address = key.endsWith("###") ? `${urlOf(key)} exact` : key.replace(/^\*,$/, "*");
-  const period = periodOf(rule);
-  const lifts = access === "allow_ignore_embargo" ? " ignore-embargo" : "";
-  const own = `${access.startsWith("allow") ? "allow" : "exclude"} ${address}${period}${lifts}`;
-  // Outside the period, pywb applies the default access rather than the next shorter rule.
-  return period === "" ? [own] : [own, `${fallback} ${address}`];
-}
-
-function capturesFor(rules: readonly TheirRule[]) {
-  const ago = [10, 100, 450, 700].map((days) => timestampOf(new Date(Date.now() - days * DAY_MS)));
-  const times = ["20140125120000", "20140126120000", "20140127120000", "20140128120000", ...ago];
-  const near = rules.map(({ key }) => urlOf(key)).flatMap((url) => [url, `${url}x`, `${url}/below`]);
-  const urls = new Set([...near, "http://elsewhere.test/", "http://sub.example.com/"]);
-  return [...urls].flatMap((url) => times.map((timestamp) => ({ url, timestamp })));
+function shownBy(collection: CollectionConfig, { captures }: Case): readonly string[] {
+  const scope = scopeOf(collection, new Date());
+  const shown = captures.filter(({ url, timestamp }) => isVisible(scope, { urlkey: surt(url), timestamp }));
+  return shown.map(({ url, timestamp }) => `${url} ${timestamp}`);
 }
 
 const peer = await pythonEnv(PYTHON_PINS.pywb).catch(() => undefined);
 
-test.skipIf(peer === undefined)(
-  "own rules, and pywb's samples if present, decide as in pywb (needs PyPI)",
-  async () => {
-    const folder = await mkdtemp(join(tmpdir(), "pywb-access-"));
-    onTestFinished(() => rm(folder, { recursive: true, force: true }));
-    const texts = new Map([["own.aclj", OWN_FILE]]);
-    for (const name of await readdir(THEIR_FILES).catch(() => [])) {
-      texts.set(name, await readFile(join(THEIR_FILES, name), "utf8"));
-    }
-    const cases = [];
-    for (const [name, text] of texts) {
-      const [file, rules] = [join(folder, name), theirRules(text)];
-      // pywb misses rules that are not sorted in reverse, as one of its samples is not.
-      await writeFile(file, `${text.trim().split("\n").sort().reverse().join("\n")}\n`);
-      for (const fallback of ["allow", "exclude"]) {
-        cases.push(
-          ...[0, 30].map((embargoDays) => ({ file, rules, fallback, embargoDays, captures: capturesFor(rules) })),
-        );
-      }
-    }
-    await writeFile(join(folder, "cases.json"), JSON.stringify(cases));
-    const { stdout } = await promisify(execFile)(peer?.python ?? "", ["-c", PEER, join(folder, "cases.json")]);
-    const theirs = JSON.parse(stdout) as readonly string[][];
+async function shownByPywb(cases: readonly Case[]): Promise<readonly (readonly string[])[]> {
+  await using folder = await tempDir("pywb-access");
+  const written = [];
+  for (const [index, one] of cases.entries()) {
+    const paths = one.files.map((_text, at) => join(folder.path, `${index}-${at}.aclj`));
+    for (const [at, path] of paths.entries()) await writeFile(path, one.files[at] ?? "");
+    written.push({ ...one, paths });
+  }
+  const file = join(folder.path, "cases.json");
+  await writeFile(file, JSON.stringify(written));
+  const { stdout } = await promisify(execFile)(peer?.python ?? "", ["-c", PEER, file], { maxBuffer: 2 ** 28 });
+  return JSON.parse(stdout) as string[][];
+}
 
-    for (const [at, { file, rules, fallback, embargoDays, captures }] of cases.entries()) {
-      const visibilityRules = [`${fallback} *`, ...rules.flatMap((rule) => ourRules(rule, fallback))];
-      expect(rulesProblem(visibilityRules)).toBeUndefined();
-      const embargoSeconds = (embargoDays * DAY_MS) / 1_000;
-      const scope = scopeOf(
-        { name: "web", access: "Public", embargoSeconds, exclude: [], visibilityRules },
-        new Date(),
+/** @param isExact - otherwise the import may hide more */
+async function compare(cases: readonly Case[], isExact: boolean): Promise<void> {
+  const theirs = await shownByPywb(cases);
+  let shown = 0;
+  for (const [at, one] of cases.entries()) {
+    const collection = translated(one);
+    const where = JSON.stringify({ ...one, captures: undefined, collection }, null, 1);
+    const ours = shownBy(collection, one);
+    const notIn =
+      (others: readonly string[] = []) =>
+      (capture: string) =>
+        !others.includes(capture);
+    expect(ours.filter(notIn(theirs[at])), `shown only here: ${where}`).toEqual([]);
+    expect(shownBy(releasedRules(collection), one).filter(notIn(ours)), `shown by earlier releases: ${where}`).toEqual(
+      [],
+    );
+    if (isExact) expect(theirs[at]?.filter(notIn(ours)), `shown only by pywb: ${where}`).toEqual([]);
+    shown += ours.length;
+  }
+  const all = cases.flatMap(({ captures }) => captures).length;
+  expect(shown / all).toBeGreaterThan(0.1);
+  expect(shown / all).toBeLessThan(0.9);
+}
+
+const capturesOf = (urls: readonly string[]) => urls.flatMap((url) => TIMES.map((timestamp) => ({ url, timestamp })));
+const sorted = (lines: readonly string[]) => lines.toSorted().reverse();
+const fileOf = (lines: readonly string[]) => `${lines.join("\n")}\n`;
+
+function generator(seed: number) {
+  const random = randomFrom(seed);
+  const pick = <T>(list: readonly T[]): T => list[Math.floor(random() * list.length)] as T;
+  const line = (key: string, user?: string) => {
+    const access = pick(["allow", "allow", "allow_ignore_embargo", "block", "exclude"]);
+    return `${key} - ${JSON.stringify({ access, user, ...(random() < 0.3 && pick(CONDITIONS)) })}`;
+  };
+  const lines = () =>
+    KEYS.flatMap((key) => [...(random() < 0.3 ? [line(key)] : []), ...(random() < 0.05 ? [line(key, "staff")] : [])]);
+  const caseOf = (files: readonly string[]): Case => ({
+    files,
+    defaultAccess: pick(["allow", "block", "exclude"]),
+    embargo: pick(EMBARGOES),
+    captures: capturesOf(URLS),
+  });
+  return { random, pick, line, lines, caseOf };
+}
+
+function urlsNear(text: string): readonly string[] {
+  return [...text.matchAll(/^([a-z,]+)(?:\)(\S*))? /gm)].flatMap(([, host = "", path = "/"]) => {
+    const url = `http://${host.replace(/,$/, ",any").split(",").reverse().join(".")}${path.replace("###", "")}`;
+    return [url, `${url}x`, `${url}/below`];
+  });
+}
+
+const samples = await readdir(THEIR_FOLDER).catch(() => []);
+const COUNT = Number(process.env["ARCHIVE_TEST_CASES"] ?? 60);
+
+describe.skipIf(peer === undefined)("imported rules and pywb (needs PyPI)", () => {
+  test.skipIf(samples.length === 0)("pywb's samples decide alike, also for its users", async () => {
+    const texts = await Promise.all(samples.map((name) => readFile(join(THEIR_FOLDER, name), "utf8")));
+    const cases = texts.flatMap((text, index) => {
+      const captures = capturesOf([...new Set([...urlsNear(text), "http://elsewhere.test/"])]);
+      const users = [undefined, ...new Set([...text.matchAll(/"user": "(\w+)"/g)].map(([, user]) => user))];
+      return users.flatMap((user, at) =>
+        ["allow", "block"].flatMap((defaultAccess) =>
+          [undefined, EMBARGOES[1 + ((index + at) % 5)]].map((embargo) => ({
+            files: [text],
+            defaultAccess,
+            embargo,
+            user,
+            captures,
+          })),
+        ),
       );
-      const shown = captures.filter(({ url, timestamp }) => isVisible(scope, { urlkey: surt(url), timestamp }));
-      const where = `${file}, default ${fallback}, embargo ${embargoDays}`;
-      expect
-        .soft(
-          shown.map(({ url, timestamp }) => `${url} ${timestamp}`),
-          where,
-        )
-        .toEqual(theirs[at]);
-    }
-    expect(theirs.flat().length).toBeGreaterThan(100);
-  },
-);
+    });
+    await compare(cases, true);
+  });
+
+  test("generated rules in two files decide alike", async () => {
+    const { random, lines, caseOf } = generator(testSeed());
+    const cases = Array.from({ length: COUNT }, () => {
+      const { true: one = [], false: other = [] } = Object.groupBy(lines(), () => String(random() < 0.5));
+      return { ...caseOf([fileOf(sorted(one)), fileOf(sorted(other))]), user: random() < 0.2 ? "staff" : undefined };
+    });
+    await compare(cases, true);
+  });
+
+  test("damaged, repeated, unsorted and misspelt rules never show more", async () => {
+    const { random, pick, line, lines, caseOf } = generator(testSeed());
+    const odd = [
+      "*,",
+      "*,",
+      "*",
+      "com",
+      "com,example,www)/",
+      "com,example)/A",
+      "example.com/a",
+      "http://example.com/",
+      ...KEYS.slice(0, 9),
+    ];
+    const damages = [
+      (text: string) => text.slice(0, -1),
+      (text: string) => text.replace(/"allow|"block/, '"alow'),
+      (text: string) => text.replace("}", ',"before":2014}'),
+      (text: string) => text.replace(/}$/, ',"newer":{"year":1}}'),
+      (text: string) => text.replace(" - ", " "),
+      (text: string) => ` ${text}`,
+    ];
+    const cases = Array.from({ length: COUNT }, () => {
+      const all = sorted([...lines(), line(pick(odd)), line(pick(odd))]).map((text) =>
+        random() < 0.1 ? pick(damages)(text) : text,
+      );
+      if (random() < 0.5)
+        all.splice(Math.floor(random() * all.length), 0, ...all.splice(Math.floor(random() * all.length), 1));
+      return caseOf([pick([fileOf(all), fileOf(all).replaceAll("\n", "\r\n"), `\ufeff${fileOf(all)}`])]);
+    });
+    await compare(cases, false);
+  });
+});

@@ -84,7 +84,7 @@ export const exclude = atomicList(
 export const visibilityRules = atomicList(
   {
     description:
-      "Allow lists, exceptions and periods. A rule is `allow` or `exclude`, an address as in `exclude` or `*`, and options: `exact`, `from=2014`, `to=2015-06`, `newer=30d`, `older=10y`, `ignore-embargo`. The rule with the longest address decides. Pods of releases without these rules hide at least as much.",
+      "Allow lists, exceptions and periods. A rule is `allow` or `exclude`, an address as in `exclude` or `*`, and options: `exact`, `literal`, `from=2014`, `to=2015-06`, `newer=30d`, `older=10y`, `ignore-embargo`. The rule with the longest address decides. Pods of releases without these rules hide at least as much.",
     absent: "None.",
   },
   string(
@@ -92,6 +92,30 @@ export const visibilityRules = atomicList(
     { maxLength: 2200, pattern: "^(allow|exclude) +[^ ]" },
   ),
   { maxItems: 1000 },
+);
+
+const aliases = atomicList(
+  {
+    description:
+      "Paths that the collection had in other software. Links below them are redirected. A path that several collections have leads to all archives.",
+    absent: "None.",
+  },
+  string(
+    { description: "Such as `/Old_Name`, or `/` for links without a collection." },
+    { maxLength: 255, pattern: "^(/|(/[^/?#]+)+)$" },
+  ),
+  { maxItems: 32 },
+);
+
+const collectionDescription = object(
+  { description: "Applies until a description is saved in the browser.", absent: "None." },
+  {
+    optional: {
+      title: string({ description: "Shown instead of the name.", absent: "The name." }, { maxLength: 200 }),
+      text: string({ description: "What the collection holds.", absent: "None." }, { maxLength: 10_000 }),
+      silent: boolean({ description: "Report hidden pages to readers as not archived.", absent: "`false`." }),
+    },
+  },
 );
 
 export const collections = mapList(
@@ -135,6 +159,8 @@ export const collections = mapList(
             "`false`: the text of its pages is not indexed or searched. Captures are still found by URL. If it is switched on later, the missing text is indexed then.",
           absent: "`true`.",
         }),
+        aliases,
+        description: collectionDescription,
       },
     },
   ),

@@ -3,7 +3,15 @@ import Type, { type Static } from "typebox";
 import Value from "typebox/value";
 import { type Custody, custodyOf, isAsNarrow, narrowerCustody, readableCustody } from "./custody.ts";
 import { type IndexingSetting, indexingOf } from "./indexing.ts";
-import { EVERY_ADDRESS, parseRule, RULE_LIMITS, restrictionIn, rulesProblem, wordsOf } from "./visibility-rule.ts";
+import {
+  EVERY_ADDRESS,
+  exclusionFor,
+  parseRule,
+  RULE_LIMITS,
+  restrictionIn,
+  rulesProblem,
+  wordsOf,
+} from "./visibility-rule.ts";
 
 export const MAX_NETWORKS = 64;
 export const MAX_EXCLUSIONS = 1_000;
@@ -137,8 +145,8 @@ export function releasedRules<C extends CollectionRules>(collection: C): Omit<C,
   const { visibilityRules = [], ...released } = collection;
   const exclude = new Set(collection.exclude);
   for (const text of visibilityRules) {
-    const [, address] = wordsOf(restrictionIn(text) ?? "");
-    if (address !== undefined) exclude.add(address);
+    const rule = parseRule(restrictionIn(text) ?? "");
+    if (!("cause" in rule)) exclude.add(exclusionFor(rule));
   }
   if (exclude.size === collection.exclude.length && visibilityRules.length === 0) return released;
   if (!exclude.has(EVERY_ADDRESS) && exclude.size <= MAX_EXCLUSIONS) return { ...released, exclude: [...exclude] };

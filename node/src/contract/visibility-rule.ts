@@ -12,6 +12,8 @@ export interface VisibilityRule {
   readonly address: string;
   /** Only this URL, not those that begin with it. */
   readonly isExact: boolean;
+  /** The address is the beginning of a sort key, and is compared character by character. */
+  readonly isLiteral?: boolean;
   readonly ignoresEmbargo: boolean;
   /** Capture times, 4 to 14 digits, both inclusive. */
   readonly from?: string | undefined;
@@ -32,7 +34,7 @@ export interface RuleProblem {
 export const EVERY_ADDRESS = "*";
 export const RULE_LIMITS = { rules: 1_000, withPeriod: 200, bytes: 2_048 } as const;
 
-const OPTION = /^(?:(exact|ignore-embargo)|(from|to|newer|older)=(.+))$/;
+const OPTION = /^(?:(exact|literal|ignore-embargo)|(from|to|newer|older)=(.+))$/;
 const MAX_AGE_MS = 1_000 * 366 * 24 * 3_600_000;
 
 export function parseRule(text: string): VisibilityRule | RuleProblem {
@@ -45,19 +47,43 @@ export function parseRule(text: string): VisibilityRule | RuleProblem {
       return refusal(
         "option",
         word,
-        "use each of exact, from=, to=, newer=, older= and, to allow, ignore-embargo once",
+        "use each of exact, literal, from=, to=, newer=, older= and, to allow, ignore-embargo once",
       );
     }
     options.set(name, value);
   }
   const isExact = options.has("exact");
-  if (!isAddress(address, isExact)) {
-    const forms = isExact ? "the URL of one page" : "*, a URL or URL prefix, a host, *.example.org or a SURT prefix";
-    return refusal("address", address, `write ${forms}`);
-  }
+  const isLiteral = options.has("literal");
+  const forms = expectedForms(address, isExact, isLiteral);
+  if (forms !== undefined) return refusal("address", address, `write ${forms}`);
   const period = periodOf(options);
   if ("cause" in period) return period;
-  return { action, address, isExact, ignoresEmbargo: options.has("ignore-embargo"), ...period };
+  return { action, address, isExact, isLiteral, ignoresEmbargo: options.has("ignore-embargo"), ...period };
+}
+
+/** @returns `undefined` if the address is valid */
+function expectedForms(address: string, isExact: boolean, isLiteral: boolean): string | undefined {
+  if (isLiteral) return isKeyPrefix(address) ? undefined : "the beginning of a SURT in lower case: org,example)/a/";
+  if (isAddress(address, isExact)) return undefined;
+  return isExact ? "the URL of one page" : "*, a URL or URL prefix, a host, *.example.org or a SURT prefix";
+}
+
+/** Whether the sort key of a URL can begin with this. A rule for anything else would silently have no effect. */
+export function isKeyPrefix(text: string): boolean {
+  if (text.length > RULE_LIMITS.bytes || !/^[!"$-~]+$/.test(text)) return false;
+  if (/^(?:dns|filedesc|warcinfo):/.test(text)) return true;
+  if (/[A-Z]/.test(text)) return false;
+  // Keys have no `www` in front of a host, and no dots in it.
+  const isOfHost = /^[a-z0-9_-][a-z0-9_,%-]*(?::\d*)?(?:\)(?:\/.*)?)?$/.test(text) && !/^[^)]*,www\d*[:)]/.test(text);
+  return isOfHost || /^(?!https?:)[a-z][a-z0-9+-]*:(?!\d|\/\/)/.test(text);
+}
+
+/** An entry of `exclude` that hides at least the address of a valid rule, or `EVERY_ADDRESS`. */
+export function exclusionFor({ address, isLiteral }: VisibilityRule): string {
+  if (isLiteral !== true) return address;
+  // An exclusion is normalised, which could turn a part of a query or of an escape into another prefix.
+  const wider = address.replace(/[?%*;].*|\/\.[^/]*$/, "");
+  return /^[^:]*[,)]/.test(wider) && exclusionProblem(wider) === undefined ? wider : EVERY_ADDRESS;
 }
 
 /** Whether the rule applies only to the captures of some times. */

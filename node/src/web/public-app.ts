@@ -54,6 +54,7 @@ import type { CallerOf } from "./requests/authenticate.ts";
 import { addClientCertificates, type ClientCertificates } from "./requests/client-certificates.ts";
 import { PUBLIC } from "./requests/declarations.ts";
 import { enforceRoles } from "./requests/enforce-roles.ts";
+import { redirectForeignLinks } from "./requests/foreign-links.ts";
 import type { BodyLimits } from "./requests/paced-body.ts";
 import { addPrimaryForwarding, type IsDividedMirror, type PrimaryForwarding } from "./requests/primary-forwarding.ts";
 import { addSignedRequests, type SignedRequests } from "./requests/signed-requests.ts";
@@ -154,6 +155,7 @@ export async function createArchiveApp(options: PublicAppOptions): Promise<Fasti
   if (options.primary !== undefined) addPrimaryForwarding(app, options.primary, options.isDividedMirror);
   if (options.certificates !== undefined) addClientCertificates(app, options.certificates);
   if (options.signed !== undefined) addSignedRequests(app, options.signed);
+  redirectForeignLinks(app, options);
   await addApiRoutes(app, options);
   let description: Promise<object> | undefined;
   app.get("/api/v1/openapi.json", { config: PUBLIC, schema: { hide: true } as object }, (request) => {
@@ -222,6 +224,7 @@ export async function createReplayApp(
   const refuseOtherMethods = watchMethods(app);
   addCors(app);
   keepResponsesPrivate(app, options.logins, options.access);
+  redirectForeignLinks(app, options);
   if (options.primary !== undefined) addPrimaryForwarding(app, options.primary, options.isDividedMirror);
   await limitUntrusted(app, options.callerOf, options.untrusted);
   const captures = captureOptions(options);

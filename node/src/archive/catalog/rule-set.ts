@@ -157,15 +157,19 @@ function decidingClause(clauses: readonly Clause[], time: number): Clause | unde
 }
 
 function clausesOf(text: string, rule: VisibilityRule, hourMs: number): readonly Clause[] {
-  const { action, address, isExact } = rule;
+  const { action, address, isExact, isLiteral = false } = rule;
   const period = periodOf(rule, hourMs);
   const tie = (isExact ? 4 : 0) + (hasPeriod(rule) ? 2 : 0) + (action === "exclude" ? 1 : 0);
-  const prefixes = address === EVERY_ADDRESS ? [""] : excludedPrefixes(address);
-  return prefixes.flatMap((prefix) => {
-    const below = action === "allow" ? allowedKeys(address, prefix) : [keysBeginning(prefix)];
+  return prefixesOf(rule).flatMap((prefix) => {
+    const below = action === "allow" && !isLiteral ? allowedKeys(address, prefix) : [keysBeginning(prefix)];
     const ranges = isExact ? keysOfPage(prefix) : below;
     return ranges.map((keys) => ({ ...keys, ...period, text, rule, rank: prefix.length * 8 + tie }));
   });
+}
+
+function prefixesOf({ address, isLiteral }: VisibilityRule): readonly string[] {
+  if (isLiteral === true) return [address];
+  return address === EVERY_ADDRESS ? [""] : excludedPrefixes(address);
 }
 
 /** An `exclude` rule covers what it means at any time of the hour, an `allow` rule what it means throughout. */

@@ -121,7 +121,9 @@ export class CollectionList {
 
   descriptionOf(name: string): CollectionDescription {
     const value = this.#descriptions.get(name)?.value;
-    return isDescription(value) ? value : NO_DESCRIPTION;
+    if (isDescription(value)) return value;
+    const { title = "", text = "", silent } = this.#settings.get("collections", name)?.value.description ?? {};
+    return { ...NO_DESCRIPTION, title, text, ...(silent === true && { isSilent: true }) };
   }
 
   /** The restriction that readers are shown when a URL has no visible captures. */

@@ -31,11 +31,34 @@ export const RESERVED_COLLECTION_NAMES = [
   "console",
 ] as const;
 
+export const MAX_ALIASES = 32;
+/** `/`, or segments without characters that end a path. */
+export const ALIAS = { pattern: "^(/|(/[^/?#]+)+)$", maxLength: 255 };
+
 export const CollectionConfigSchema = Type.Object({
   name: Type.String({ ...NAME, description: "Name of the collection, as it appears in paths." }),
   ...CollectionRulesSchema.properties,
   ...CustodySchema.properties,
   ...IndexingSchema.properties,
+  aliases: Type.Optional(
+    Type.Array(Type.String(ALIAS), {
+      maxItems: MAX_ALIASES,
+      description:
+        "Paths that the collection had in other software, such as `/Old_Name`, or `/` for links without a " +
+        "collection. Links below them are redirected. A path that several collections have leads to all archives.",
+      "x-absent": "none",
+    }),
+  ),
+  description: Type.Optional(
+    Type.Object(
+      {
+        title: Type.Optional(Type.String({ maxLength: 200, description: "Shown instead of the name." })),
+        text: Type.Optional(Type.String({ maxLength: 10_000, description: "What the collection holds." })),
+        silent: Type.Optional(Type.Boolean({ description: "Report hidden pages to readers as not archived." })),
+      },
+      { description: "Applies until a description is saved in the browser.", "x-absent": "none" },
+    ),
+  ),
 });
 
 /** What the owner of a mirrored collection has decided, as far as it is in force here. */
@@ -108,7 +131,9 @@ function withCustodyOf(valid: CollectionConfig | undefined, written: Members): C
   const { copies: _copies, ...lists } = readableCustody(written);
   const mirror = written["mirror"] as MirrorOrigin | undefined;
   const custody = narrowerCustody(custodyOf(valid ?? {}), lists);
-  return { ...rules, ...custody, ...indexingOf(valid ?? written), ...(mirror && { mirror }) };
+  const { aliases, description } = valid ?? {};
+  const shown = { ...(aliases && { aliases }), ...(description && { description }) };
+  return { ...rules, ...shown, ...custody, ...indexingOf(valid ?? written), ...(mirror && { mirror }) };
 }
 
 const isReserved = (name: string): boolean => (RESERVED_COLLECTION_NAMES as readonly string[]).includes(name);

@@ -4,6 +4,8 @@ import { Addressing, BucketCredentials, BucketName, Region, ServiceUrl } from ".
 import type { EntryKind, FieldProblem } from "./entry-kind.ts";
 import { NAME, PATH, SCHEDULE, urlListProblem, urlProblem } from "./fields.ts";
 
+export const MAX_SOURCES = 16;
+
 /** A location from which the node imports archive files automatically. */
 export const SourceConfigSchema = Type.Object({
   name: Type.String({ ...NAME, description: "Name of the source." }),

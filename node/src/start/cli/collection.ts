@@ -23,6 +23,13 @@ const RESTORE_COLUMNS: Readonly<Record<string, (status: RestoreStatus) => string
   PROBLEM: ({ problem = "" }) => problem,
 };
 
+/** @throws {StartError} `BAD_USAGE` */
+export function accessLevelOf(typed: string): (typeof ACCESS_LEVELS)[number] {
+  const access = ACCESS_LEVELS.find((level) => level.toLowerCase() === typed.toLowerCase());
+  if (access !== undefined) return access;
+  throw new StartError("BAD_USAGE", { reason: `--access: expected one of ${ACCESS_LEVELS.join(", ")}` });
+}
+
 export async function collectionList({ data, json }: Input<"collection list">): Promise<number> {
   const dataDir = dataFolderOf(data);
   const entries = await commandOn(dataDir, "collection-list", {});
@@ -48,10 +55,7 @@ export async function collectionAdd({
   access: typed = "Public",
   fullText,
 }: Input<"collection add">): Promise<number> {
-  const access = ACCESS_LEVELS.find((level) => level.toLowerCase() === typed.toLowerCase());
-  if (access === undefined) {
-    throw new StartError("BAD_USAGE", { reason: `--access: expected one of ${ACCESS_LEVELS.join(", ")}` });
-  }
+  const access = accessLevelOf(typed);
   await commandOn(dataFolderOf(data), "collection-add", { name, access, ...indexingIn(fullText) });
   return printed(`collection ${name} created (${access})\n`);
 }

@@ -103,6 +103,7 @@ const LOADERS: { readonly [N in Name]: () => Promise<Command<Input<N>>> } = {
   "collection restore": async () => (await import("./collection.ts")).collectionRestore,
   "collection restores": async () => (await import("./collection.ts")).collectionRestores,
   "collection end-restore": async () => (await import("./collection.ts")).collectionEndRestore,
+  "import pywb": async () => interruptible((await import("./import-pywb.ts")).importPywb),
   "relay on": async () => (await import("./relay.ts")).relayOn,
   "relay off": async () => (await import("./relay.ts")).relayOff,
   "relay status": async () => (await import("./relay.ts")).relayStatus,

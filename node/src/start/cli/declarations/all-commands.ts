@@ -10,6 +10,7 @@ import { CRAWL_COMMANDS } from "./crawl-commands.ts";
 import type { InputOf } from "./declaration.ts";
 import { FILE_COMMANDS } from "./file-commands.ts";
 import { IDENTITY_COMMANDS } from "./identity-commands.ts";
+import { IMPORT_COMMANDS } from "./import-commands.ts";
 import { INVITATION_COMMANDS } from "./invitation-commands.ts";
 import { MIRROR_COMMANDS } from "./mirror-commands.ts";
 import { PEER_COMMANDS } from "./peer-commands.ts";
@@ -33,6 +34,7 @@ export const COMMANDS = {
   ...MIRROR_COMMANDS,
   ...SOURCE_COMMANDS,
   ...COLLECTION_COMMANDS,
+  ...IMPORT_COMMANDS,
   ...COPY_COMMANDS,
   ...RELAY_COMMANDS,
   ...TOKEN_COMMANDS,

@@ -5,7 +5,7 @@
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import { type AccessPolicy, holdersFor } from "../../../archive/access.ts";
+import type { AccessPolicy } from "../../../archive/access.ts";
 import type { CdxService } from "../../../archive/services/cdx-service.ts";
 import type { SharedCaptureService } from "../../../archive/services/raw-capture-service.ts";
 import { COSTLY } from "../../limits/limit-untrusted.ts";
@@ -48,10 +48,13 @@ export const cdxRoutes: FastifyPluginAsyncTypebox<CdxRoutesOptions> = async (app
       },
     },
     async (request, reply) => {
-      const { name } = options.access.readable(options.callerOf(request), request.params.collection);
-      whileAllowed(request, { access: options.access, callerOf: options.callerOf, collections: [name] });
+      // Peers are not asked for the view of all collections.
+      const view = {
+        ...options.access.view(options.callerOf(request), request.params.collection),
+        audience: undefined,
+      };
+      whileAllowed(request, { access: options.access, callerOf: options.callerOf, collections: view.collections });
       const signal = deadlineSignal(request, options.deadlineMs);
-      const view = { name, collections: [name], audience: undefined, ...holdersFor(options.callerOf(request)) };
       return sendCdx(
         request,
         reply,

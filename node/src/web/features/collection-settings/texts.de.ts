@@ -51,7 +51,7 @@ export const de: typeof en = {
     exclude: "Ausgeschlossene URLs, eine pro Zeile",
     excludeHint: "Eine URL oder ihr Anfang, ein Host (example.org) oder ein Host mit Subdomains (*.example.org)",
     rules: "Sichtbarkeitsregeln, eine pro Zeile",
-    rulesHint: html`Für Positivlisten, Ausnahmen und Zeiträume: <code>exclude *</code>, <code>allow example.org/press</code>, <code>exclude example.org from=2014 to=2015-06</code>. Weitere Optionen: <code>exact</code>, <code>newer=30d</code>, <code>older=10y</code>, <code>ignore-embargo</code>. Die Regel mit der längsten Adresse entscheidet.`,
+    rulesHint: html`Für Positivlisten, Ausnahmen und Zeiträume: <code>exclude *</code>, <code>allow example.org/press</code>, <code>exclude example.org from=2014 to=2015-06</code>. Weitere Optionen: <code>exact</code>, <code>literal</code>, <code>newer=30d</code>, <code>older=10y</code>, <code>ignore-embargo</code>. Die Regel mit der längsten Adresse entscheidet.`,
     preview: "Vorschau der ausgeblendeten Aufnahmen",
     create: "Sammlung anlegen",
     save: "Zugriff speichern",

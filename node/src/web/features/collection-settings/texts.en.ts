@@ -50,7 +50,7 @@ export const en = {
     exclude: "Excluded URLs, one per line",
     excludeHint: "A URL or URL prefix, a host (example.org), or a host with its subdomains (*.example.org)",
     rules: "Visibility rules, one per line",
-    rulesHint: html`For allow lists, exceptions and periods: <code>exclude *</code>, <code>allow example.org/press</code>, <code>exclude example.org from=2014 to=2015-06</code>. Further options: <code>exact</code>, <code>newer=30d</code>, <code>older=10y</code>, <code>ignore-embargo</code>. The rule with the longest address decides.`,
+    rulesHint: html`For allow lists, exceptions and periods: <code>exclude *</code>, <code>allow example.org/press</code>, <code>exclude example.org from=2014 to=2015-06</code>. Further options: <code>exact</code>, <code>literal</code>, <code>newer=30d</code>, <code>older=10y</code>, <code>ignore-embargo</code>. The rule with the longest address decides.`,
     preview: "Preview hidden captures",
     create: "Create collection",
     save: "Save access settings",

@@ -21,6 +21,8 @@ export function collectionOf(collection: Collection, peerIds: PeerIds): Collecti
     ...given("holders", nodeIdsOf(collection.holders, peerIds)),
     ...given("copies", collection.copies),
     ...(collection.fullText === false && { fullText: false }),
+    ...given("aliases", collection.aliases && [...collection.aliases]),
+    ...given("description", collection.description),
   };
 }
 

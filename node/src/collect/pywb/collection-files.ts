@@ -1,0 +1,147 @@
+/**
+ * Finds the archive files of a pywb collection, and compares them with its indexes. pywb serves only what its indexes
+ * name, and this archive every file of a folder.
+ */
+import { createReadStream } from "node:fs";
+import { readdir, stat } from "node:fs/promises";
+import { basename, join } from "node:path";
+import { createInterface } from "node:readline";
+import { pipeline, type Readable } from "node:stream";
+import { createGunzip } from "node:zlib";
+import { isArchiveFile } from "../sources/source-file.ts";
+import { codeOf, filesAt, type Installation, isMissing } from "./installation.ts";
+import type { Note } from "./notes.ts";
+import { isLocal, type PywbCollection } from "./settings.ts";
+
+export interface CollectionFiles {
+  readonly folders: readonly { readonly path: string; readonly files: number; readonly bytes: number }[];
+  /** Of the indexed files that no folder has. */
+  readonly urls: readonly string[];
+  /** Files in the folders that pywb is not known to serve. */
+  readonly unindexed: readonly string[];
+  readonly notes: readonly Note[];
+}
+
+interface Listed {
+  readonly path: string;
+  readonly bytes: number;
+}
+
+const INDEX_FILE = /\.cdxj?(?:\.gz)?$|-\d+\.gz$/;
+const JSON_FILENAME = /"filename": ?("(?:[^"\\]|\\.)*")/;
+const WEB_URL = /^https?:\/\/[^/@{]+\/[^{*]*$/;
+
+export async function filesOf(
+  installation: Installation,
+  collection: PywbCollection,
+  signal: AbortSignal,
+): Promise<CollectionFiles> {
+  const notes: Note[] = collection.indexPaths.filter((path) => !isLocal(path)).map(remoteIndexNote);
+  const folders: { path: string; listed: readonly Listed[] }[] = [];
+  for (const path of new Set(collection.archivePaths.filter(isLocal).map((one) => installation.pathOf(one)))) {
+    try {
+      folders.push({ path, listed: await archiveFilesIn(path, signal, notes) });
+    } catch (error) {
+      signal.throwIfAborted();
+      notes.push({ where: installation.nameOf(path), text: folderProblem(codeOf(error)) });
+    }
+  }
+  const remote = collection.archivePaths.filter((path) => !isLocal(path));
+  const base = remote.find((path) => WEB_URL.test(path));
+  notes.push(...remote.filter((path) => path !== base).map(remoteFilesNote));
+  const local = folders.flatMap(({ path, listed }) => listed.map((file) => ({ folder: path, ...file })));
+  const unindexed = new Map(Map.groupBy(local, ({ path }) => basename(path)));
+  const present = new Set(unindexed.keys());
+  const elsewhere: string[] = [];
+  for await (const name of indexedNames(installation, collection, notes, signal)) {
+    unindexed.delete(basename(name));
+    if (!present.has(basename(name))) elsewhere.push(name);
+    // The indexes of a large collection take hours to read.
+    if (unindexed.size === 0 && base === undefined) break;
+  }
+  return {
+    folders: folders.map(({ path, listed }) => ({
+      path,
+      files: listed.length,
+      bytes: listed.reduce((sum, { bytes }) => sum + bytes, 0),
+    })),
+    urls:
+      base === undefined
+        ? []
+        : elsewhere.sort().map((name) => base + name.split("/").map(encodeURIComponent).join("/")),
+    unindexed: [...unindexed.values()].flat().map(({ path }) => installation.nameOf(path)),
+    notes,
+  };
+}
+
+async function archiveFilesIn(folder: string, signal: AbortSignal, notes: Note[]): Promise<readonly Listed[]> {
+  const entries = await readdir(folder, { withFileTypes: true });
+  const links = entries.filter((entry) => entry.isSymbolicLink()).length;
+  const text = `symbolic links are not followed (${links}); add a source for the folder to which they lead`;
+  if (links > 0) notes.push({ where: folder, text });
+  const lists: (readonly Listed[])[] = [];
+  for (const entry of entries) {
+    signal.throwIfAborted();
+    const path = join(folder, entry.name);
+    if (entry.isDirectory() && entry.name !== "lost+found") lists.push(await archiveFilesIn(path, signal, notes));
+    else if (entry.isFile() && isArchiveFile(entry.name)) lists.push([{ path, bytes: (await stat(path)).size }]);
+  }
+  return lists.flat();
+}
+
+/** Each name once. */
+async function* indexedNames(
+  installation: Installation,
+  { indexPaths }: PywbCollection,
+  notes: Note[],
+  signal: AbortSignal,
+): AsyncGenerator<string, void> {
+  const seen = new Set<string>();
+  for (const path of indexPaths.filter(isLocal).map((one) => installation.pathOf(one.replace(/^zipnum\+/, "")))) {
+    try {
+      // The blocks of a compressed index lie beside its summary.
+      const place = /\.(?:idx|summary)$/.test(path) ? join(path, "..") : path;
+      for (const file of (await isMissing(place)) ? [] : await filesAt(place, INDEX_FILE))
+        yield* namesIn(file, seen, signal);
+    } catch (error) {
+      signal.throwIfAborted();
+      notes.push({ where: installation.nameOf(path), text: `the index cannot be read: ${codeOf(error)}` });
+    }
+  }
+}
+
+async function* namesIn(file: string, seen: Set<string>, signal: AbortSignal): AsyncGenerator<string, void> {
+  const bytes = createReadStream(file, { signal, highWaterMark: 1024 ** 2 });
+  const input: Readable = file.endsWith(".gz") ? pipeline(bytes, createGunzip(), () => undefined) : bytes;
+  try {
+    for await (const line of createInterface({ input })) {
+      const quoted = JSON_FILENAME.exec(line)?.[1];
+      const name = quoted === undefined ? line.slice(line.lastIndexOf(" ") + 1) : (JSON.parse(quoted) as string);
+      if (seen.has(name) || !isArchiveFile(name)) continue;
+      seen.add(name);
+      yield name;
+    }
+  } finally {
+    bytes.destroy();
+  }
+}
+
+function folderProblem(code: string): string {
+  if (code === "ENOTDIR") return "a list of paths is not taken over; add a source for each folder that it names";
+  return code === "ENOENT" ? "the folder does not exist" : `the folder cannot be read: ${code}`;
+}
+
+/** Without a password, which would end up in logs. */
+const shown = (url: string): string => url.replace(/\/\/[^/@]*@/, "//");
+
+function remoteIndexNote(index: string): Note {
+  if (!index.includes("://"))
+    return { where: index, text: "the live web is not served; archive pages with archive-node crawl" };
+  const [, protocol = "cdx", url] = /^(?:(memento|cdx)\+)?(https?:\/\/[^\s?{]+)/.exec(shown(index)) ?? [];
+  const advice = `to show the captures of that archive, run archive-node peer add ${url} --protocol ${protocol}`;
+  return { where: shown(index), text: `a remote index is not read${url === undefined ? "" : `; ${advice}`}` };
+}
+
+function remoteFilesNote(path: string): Note {
+  return { where: shown(path), text: "this location is not taken over; add a source with inPlace for it" };
+}

@@ -1,0 +1,163 @@
+/**
+ * `archive-node import pywb`: prints the plan, and writes it as declared entries. A node applies the collections and
+ * sources of one file or ArchiveNode in one step, so no file is served before its rules.
+ */
+import { chmod, chown, readdir, realpath, stat } from "node:fs/promises";
+import { join, resolve } from "node:path";
+import { archiveNodeManifest, type Claim, ConfigDocument } from "../../collect/pywb/entries.ts";
+import { codeOf, Installation } from "../../collect/pywb/installation.ts";
+import { isValidName } from "../../collect/pywb/names.ts";
+import { type Plan, type PlanOptions, planImport } from "../../collect/pywb/plan.ts";
+import { isRestricted } from "../../contract/collection-rules.ts";
+import { EXIT_CODES } from "../../contract/exit-codes.ts";
+import { parseHash } from "../../contract/hash-input.ts";
+import { StartError } from "../../platform/config/errors.ts";
+import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
+import { callRunningNode } from "../control/control-client.ts";
+import { accessLevelOf } from "./collection.ts";
+import { type CommandIo, print } from "./command-io.ts";
+import type { Input } from "./declarations/all-commands.ts";
+import { planText } from "./import-plan.ts";
+
+type ImportInput = Input<"import pywb">;
+type Existing = PlanOptions["existing"][number] & {
+  /** The import would replace restrictions that it has not made. */
+  readonly isProtected: boolean;
+};
+
+const badUsage = (reason: string, cause?: unknown) => new StartError("BAD_USAGE", { reason }, { cause });
+
+export async function importPywb(input: ImportInput, { stdout, stderr, signal }: CommandIo): Promise<number> {
+  const { config: file, archiveNode } = input;
+  checkCombination(input);
+  const installation = await openInstallation(input);
+  const document = file === undefined ? undefined : await readDocument(file);
+  const existing = await existingCollections(input, document);
+  const plan = await planImport(installation, planOptions(input, existing), signal);
+  await print(archiveNode === undefined ? stdout : stderr, planText(plan));
+  checkPlan(plan, existing, input.dir);
+  if (archiveNode !== undefined) await print(stdout, archiveNodeManifest(plan, archiveNode, await claimsOf(input)));
+  else if (file === undefined || document === undefined) {
+    await print(stdout, "Nothing was changed. To apply this, add --config FILE.\n");
+  } else {
+    document.apply(plan, custodiansOf(input, plan));
+    await print(stdout, `${await save(file, document)}${leftOver(plan, document, input)}`);
+  }
+  return plan.collections.some(({ closedBecause }) => closedBecause.length > 0) ? EXIT_CODES.damaged : EXIT_CODES.ok;
+}
+
+function checkCombination({ config, archiveNode, custodian }: ImportInput): void {
+  if (config !== undefined && archiveNode !== undefined) throw badUsage("give either --config or --archive-node");
+  if (config === undefined && custodian.length > 0) throw badUsage("--custodian needs --config");
+}
+
+async function openInstallation({ dir, pywbPath, pywbConfig, claimsIn }: ImportInput): Promise<Installation> {
+  const folder = resolve(dir);
+  await readdir(folder).catch((error: unknown) => {
+    const advice =
+      claimsIn === undefined ? "" : "; list the claim in spec.allowInBrowser.claimNames of the ArchiveNode";
+    throw badUsage(`${folder} cannot be read: ${codeOf(error)}${advice}`, error);
+  });
+  const { env: environment } = process;
+  const configFile = pywbConfig ?? environment["PYWB_CONFIG_FILE"];
+  return Installation.open({ folder, pywbPath: pywbPath && resolve(pywbPath), configFile, environment });
+}
+
+async function readDocument(file: string): Promise<ConfigDocument> {
+  const text = await readIfExists(file).catch((cause: unknown) => {
+    throw new StartError("BAD_CONFIG", { file, reason: `cannot be read: ${codeOf(cause)}` }, { cause });
+  });
+  return new ConfigDocument(file, text);
+}
+
+/** Those of the file, and those of the running archive. */
+async function existingCollections(
+  { data }: ImportInput,
+  document: ConfigDocument | undefined,
+): Promise<readonly Existing[]> {
+  const imported = document?.importedNames();
+  const written = (document?.list("collections") ?? []).map(({ name, access, aliases }) => ({
+    name: String(name),
+    access: accessLevelOf(typeof access === "string" ? access : "Private"),
+    ...(Array.isArray(aliases) && { aliases: aliases.map(String) }),
+    isProtected: imported?.has(name) !== true,
+  }));
+  if (data === undefined) return written;
+  const running = await callRunningNode(resolve(data), "collection-list", {});
+  if (running === undefined) throw badUsage(`no node runs on ${data}; start it, or leave out --data for a new archive`);
+  const others = running.result.filter(({ key }) => !written.some(({ name }) => name === key));
+  return [
+    ...written,
+    // The API server itself refuses to replace the fields of another manager.
+    ...others.map(({ value, owner }) => ({
+      ...value,
+      isProtected: owner !== "operator" && (isRestricted(value) || owner === "peer"),
+    })),
+  ];
+}
+
+function planOptions(input: ImportInput, existing: readonly Existing[]): PlanOptions {
+  const renamed = new Map(pairsOf("--rename OLD=NEW", input.rename));
+  const invalid = [...renamed.values()].find((name, at, all) => !isValidName(name) || all.indexOf(name) !== at);
+  if (invalid !== undefined) {
+    throw badUsage(`--rename: ${invalid} is reserved or used twice, or has other characters than a-z, 0-9, - and _`);
+  }
+  const access = input.access === undefined ? undefined : accessLevelOf(input.access);
+  return { access, hasAllFiles: input.allFiles, users: input.user, only: input.collection, renamed, existing };
+}
+
+function checkPlan({ collections }: Plan, existing: readonly Existing[], folder: string): void {
+  if (collections.length === 0)
+    throw badUsage(`${folder} has no collections of pywb; name the folder in which pywb runs`);
+  const taken = collections.find(({ name }) => existing.some((one) => one.isProtected && one.name === name));
+  if (taken === undefined) return;
+  throw badUsage(`the archive has another collection named ${taken.name}; add --rename ${taken.pywbName}=NEW`);
+}
+
+function pairsOf(option: string, typed: readonly string[]): readonly (readonly [string, string])[] {
+  return typed.map((pair) => {
+    const [, name, value] = /^([^=]+)=(.+)$/s.exec(pair) ?? [];
+    if (name === undefined || value === undefined) throw badUsage(`expected ${option}`);
+    return [name, value];
+  });
+}
+
+async function claimsOf({ claim, claimsIn }: ImportInput): Promise<readonly Claim[]> {
+  const mounted =
+    claimsIn === undefined ? [] : (await readdir(claimsIn)).map((name) => [name, join(claimsIn, name)] as const);
+  return [...mounted, ...pairsOf("--claim NAME=FOLDER", claim)].map(([name, folder]) => ({
+    name,
+    folder: resolve(folder),
+  }));
+}
+
+function custodiansOf({ custodian }: ImportInput, { collections }: Plan): ReadonlyMap<string, readonly string[]> {
+  const custodians = new Map<string, readonly string[]>();
+  for (const [name, typed] of pairsOf("--custodian NAME=NODE_ID", custodian)) {
+    const nodeId = parseHash(typed);
+    if (nodeId === undefined) throw badUsage("--custodian: a node id has 64 characters of 0-9 and a-f");
+    if (!collections.some((one) => one.name === name))
+      throw badUsage(`--custodian: no imported collection is named ${name}`);
+    custodians.set(name, [...(custodians.get(name) ?? []), nodeId]);
+  }
+  return custodians;
+}
+
+/** Replaces the file in one step. A node that runs as another user can still read it. @returns what was done */
+async function save(file: string, document: ConfigDocument): Promise<string> {
+  if ((await readIfExists(file)) === document.toString()) return `${file} is up to date.\n`;
+  const path = await realpath(file).catch(() => resolve(file));
+  const before = await stat(path).catch(() => undefined);
+  await writeDurably(path, document.toString()).catch((cause: unknown) => {
+    throw new StartError("BAD_CONFIG", { file, reason: `cannot be written: ${codeOf(cause)}` }, { cause });
+  });
+  await chmod(path, before?.mode ?? 0o644);
+  if (before !== undefined && process.getuid?.() === 0) await chown(path, before.uid, before.gid);
+  return `Wrote ${file}. A node that runs with --config ${file} applies it within seconds.\n`;
+}
+
+function leftOver({ collections }: Plan, document: ConfigDocument, { collection: only }: ImportInput): string {
+  const names = [...document.importedNames()].filter((name) => !collections.some((one) => one.name === name));
+  if (only.length > 0 || names.length === 0) return "";
+  return `Imported earlier, and still served under their last rules: ${names.join(", ")}. Remove them if pywb no longer has them.\n`;
+}

@@ -1,0 +1,58 @@
+/** Redirects links that were made for pywb: to a former path of a collection, or in a form that only pywb has. */
+import type { FastifyInstance, FastifyRequest } from "fastify";
+import type { AccessPolicy } from "../../archive/access.ts";
+import { ALL_ARCHIVES } from "../../contract/replay-path.ts";
+import type { CollectionConfig } from "../../contract/settings/collections.ts";
+import { sendRedirect } from "../responses/send-redirect.ts";
+import type { CallerOf } from "./authenticate.ts";
+import { ownPathOf } from "./pywb-paths.ts";
+
+interface LinkOptions {
+  readonly access: Pick<AccessPolicy, "has" | "waybackName" | "allReadable">;
+  readonly callerOf: CallerOf;
+}
+
+const FIRST_SEGMENT = /^\/([^/?]+)\/(.*)$/s;
+/** Such as `/favicon.ico`, which looks like the name of a host. */
+const FILE_OF_SITE = /^\/[^/?]*\.(?:ico|txt|xml|png|json|js|html)(?:\?|$)/;
+
+/** The redirects are temporary, because a former path can be given to another collection. */
+export function redirectForeignLinks(app: FastifyInstance, options: LinkOptions): void {
+  app.addHook("onRequest", async (request, reply) => {
+    if (request.method !== "GET" && request.method !== "HEAD") return undefined;
+    // No alias hides one of the archive's own paths.
+    if (request.routeOptions.url?.startsWith("/:collection") === false) return undefined;
+    const target = targetOf(request, options);
+    return target === undefined ? undefined : sendRedirect(reply, target);
+  });
+}
+
+function targetOf(request: FastifyRequest, { access, callerOf }: LinkOptions): string | undefined {
+  const path = request.originalUrl;
+  const [, name = "", rest = ""] = FIRST_SEGMENT.exec(path) ?? [];
+  const own = ownPathOf(rest);
+  const isOfAll = name === ALL_ARCHIVES || name === access.waybackName;
+  if (own === rest && (isOfAll || access.has(name))) return undefined;
+  // A collection that the caller may not read is treated like none, so that no response confirms its name.
+  const readable = access.allReadable(callerOf(request));
+  if (!isOfAll && !readable.some((collection) => collection.name === name)) return aliasTarget(path, readable);
+  return own === undefined ? undefined : `/${name}/${own}`;
+}
+
+function aliasTarget(path: string, collections: readonly CollectionConfig[]): string | undefined {
+  const aliases = new Set(collections.flatMap((collection) => collection.aliases ?? []));
+  for (const alias of [...aliases].sort((one, other) => other.length - one.length)) {
+    const own = belowAlias(path, alias);
+    if (own === undefined) continue;
+    const [only, ...others] = collections.filter((collection) => collection.aliases?.includes(alias));
+    return `/${others.length === 0 ? only?.name : ALL_ARCHIVES}/${own}`;
+  }
+  return undefined;
+}
+
+function belowAlias(path: string, alias: string): string | undefined {
+  if (alias === "/") return FILE_OF_SITE.test(path) ? undefined : ownPathOf(path.slice(1));
+  const start = encodeURI(alias.toWellFormed());
+  if (path === start || path === `${start}/`) return "";
+  return path.startsWith(`${start}/`) ? ownPathOf(path.slice(start.length + 1)) : undefined;
+}

@@ -1,0 +1,51 @@
+/** Converts the paths that pywb accepts below a collection to those of this archive. Pure. */
+
+/** Later than any capture. */
+const LATEST = "29991231235959";
+/** `2014mp_/`, `id_/` or `20140126200624123/`. */
+const REPLAY = /^(\d*)([a-z]+_)?\/+(.+)$/s;
+/** A list of captures: `*`, `2014*`, `2010-2015` or `2010*2015`. */
+const LIST = /^(\d*)[*-](\d*)\/(.+)$/s;
+/** What pywb's search form sends. */
+const FORM = /^\*\/?\?(.*)$/s;
+const SERVICE = /^(?:cdx(?:\?|$)|timemap\/(?:link|json|cdxj)\/|timegate\/)/;
+const WITH_SCHEME = /^https?:\//i;
+const WITHOUT_SCHEME = /^(?:[a-z0-9-]+\.)+[a-z][a-z0-9-]+(?::\d+)?(?:[/?]|$)/i;
+const ENCODED = /^https?%3A(?:%2F|\/)/i;
+/** Modifiers that only pywb has, by the one that has the same effect here. */
+const MODIFIERS: Readonly<Record<string, string>> = { esm_: "js_", wkrf_: "wkr_", bn_: "mp_", ir_: "id_", tf_: "" };
+
+/**
+ * @param rest - what follows the collection and its slash, with the query
+ * @returns the same if this archive accepts it; `undefined` if it is no link to captures
+ */
+export function ownPathOf(rest: string): string | undefined {
+  if (SERVICE.test(rest)) return rest;
+  const form = FORM.exec(rest)?.[1];
+  if (form !== undefined) return listOfForm(new URLSearchParams(form));
+  const [, from, to, listed] = LIST.exec(rest) ?? [];
+  if (listed !== undefined) return `${to === "" ? from?.slice(0, 14) : ""}*/${decoded(listed)}`;
+  const [, digits = "", modifier = "", url] = REPLAY.exec(rest) ?? [];
+  if (url === undefined || digits + modifier === "") return latestOf(decoded(rest));
+  return `${digits.slice(0, 14) || LATEST}${MODIFIERS[modifier] ?? modifier}/${decoded(url)}`;
+}
+
+/** A URL with a scheme is a TimeGate. */
+function latestOf(url: string): string | undefined {
+  if (WITH_SCHEME.test(url)) return url;
+  return WITHOUT_SCHEME.test(url) ? `http://${url}` : undefined;
+}
+
+function listOfForm(fields: URLSearchParams): string | undefined {
+  const url = fields.get("url")?.trim().toWellFormed() ?? "";
+  if (url === "") return undefined;
+  const isPrefix = (fields.get("matchType") ?? "exact") !== "exact" && !url.endsWith("*");
+  return `*/${escaped(url)}${isPrefix ? "*" : ""}`;
+}
+
+/** Some programs encode the whole URL. */
+function decoded(url: string): string {
+  return ENCODED.test(url) ? url.replace(/%(?:3A|2F|3F|3D|26)/gi, decodeURIComponent) : url;
+}
+
+const escaped = (url: string): string => url.replace(/[^!-~]+/g, encodeURIComponent);
