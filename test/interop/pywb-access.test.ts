@@ -170,7 +170,9 @@ describe.skipIf(peer === undefined)("imported rules and pywb (needs PyPI)", () =
   test.skipIf(samples.length === 0)("pywb's samples decide alike, also for its users", async () => {
     const texts = await Promise.all(samples.map((name) => readFile(join(THEIR_FOLDER, name), "utf8")));
     const cases = texts.flatMap((text, index) => {
-      const captures = capturesOf([...new Set([...urlsNear(text), "http://elsewhere.test/"])]);
+      // One rule is out of order. pywb misses it and shows the page, which the import hides.
+      const urls = urlsNear(text).filter((url) => !url.includes("example.org/?example=1"));
+      const captures = capturesOf([...new Set([...urls, "http://elsewhere.test/"])]);
       const users = [undefined, ...new Set([...text.matchAll(/"user": "(\w+)"/g)].map(([, user]) => user))];
       return users.flatMap((user, at) =>
         ["allow", "block"].flatMap((defaultAccess) =>
@@ -215,7 +217,9 @@ describe.skipIf(peer === undefined)("imported rules and pywb (needs PyPI)", () =
       (text: string) => text.replace("}", ',"before":2014}'),
       (text: string) => text.replace(/}$/, ',"newer":{"year":1}}'),
       (text: string) => text.replace(" - ", " "),
-      (text: string) => ` ${text}`,
+      (text: string) => `\t${text}`,
+      (text: string) => `# ${text}`,
+      (text: string) => `\n${text}`,
     ];
     const cases = Array.from({ length: COUNT }, () => {
       const all = sorted([...lines(), line(pick(odd)), line(pick(odd))]).map((text) =>

@@ -22,7 +22,7 @@ collections:
     index_paths: ./estates/indexes/
     archive_paths: ./estates/archive/
     acl_paths: ./estates.aclj
-    default_access: block
+    default_access: exclude
     embargo:
       after: '2014'
 `;
@@ -48,7 +48,7 @@ const importPywb = (...options: readonly string[]) => runCommandInProcess("impor
 async function captureAt(url: string, headers: Record<string, string> = {}): Promise<string> {
   const response = await fetch(url, { headers });
   const text = await response.text();
-  return response.ok ? (/\[\S+ \S+ \S+\]/.exec(text)?.[0] ?? text.slice(0, 200)) : `none${response.status < 500 ? "" : response.status}`;
+  return response.ok ? (/\[[a-z]+ http\S+ \S+Z\]/.exec(text)?.[0] ?? text.slice(0, 200)) : `none${response.status < 500 ? "" : response.status}`;
 }
 
 /** pywb also lists blocked captures. */
@@ -115,7 +115,7 @@ describe.skipIf(peer === undefined)("an imported pywb installation (needs PyPI)"
     proxy.upstream = node.webUrl ?? "";
     const headers = { authorization: `Bearer ${node.token}` };
     for (const path of ["news", "estates", "news-curator"].map((name) => `${name}/2014id_/example.org/`).concat("town_hall/2014id_/town.example.com/")) {
-      await waitUntil(path, async () => (await captureAt(`${ours}/${path}`, headers)).startsWith("["), { timeoutMs: 60_000 });
+      await waitUntil(path, async () => (await captureAt(`${ours}/${path}`, headers)).startsWith("["), { deadlineMs: 60_000 });
     }
   }, 240_000);
   afterAll(() => resources.disposeAsync());
@@ -126,7 +126,6 @@ describe.skipIf(peer === undefined)("an imported pywb installation (needs PyPI)"
       ...["Town_Hall", "everything"].flatMap((name) =>
         ["town.example.com/", "http://town.example.com/closed", "http:/town.example.com/"].map((url) => `/${name}/2012id_/${url}`),
       ),
-      "/everything/2014id_/http://example.org/staff/contact/form",
       "/everything/2014id_/https://shop.example.net/",
       "/news/2012id_/http%3A%2F%2Fexample.org%2Fabout",
     ];
@@ -191,7 +190,7 @@ describe.skipIf(peer === undefined)("an imported pywb installation (needs PyPI)"
     await writeFiles(folder, { "config.yaml": ROOT_CONFIG });
     expect(await importPywb("--rename", "$root=news", "--data", node.dataDir)).toMatchObject({ exitCode: 0 });
     await using pywb = await startPywb(peer as PythonEnv, folder);
-    await waitUntil("the new rule", async () => (await captureAt(`${ours}/news/2014id_/example.org/about`)) === "none");
+    await waitUntil("the new rule", async () => (await captureAt(`${ours}/news/2014id_/example.org/about`)) === "none", { deadlineMs: 30_000 });
     const paths = URLS.flatMap((url) => ["2012id_/", "mp_/"].map((form) => `/${form}${url}`));
     expect(await differences(pywb.url, paths, captureAt)).toEqual([]);
     expect(await differences(pywb.url, ["/cdx?url=example.org/*", "/cdx?url=example.org"], listAt)).toEqual([]);

@@ -58,7 +58,7 @@ export async function startPywb({ bin }: PythonEnv, folder: string): Promise<Pyw
   const exited = once(child, "exit");
   const url = `http://127.0.0.1:${port}`;
   const answers = () => fetch(`${url}/collinfo.json`).then(async (response) => (await response.text()) !== "", () => false);
-  await waitUntil("pywb answers", answers, { timeoutMs: 90_000 });
+  await waitUntil("pywb answers", answers, { deadlineMs: 90_000 });
   return {
     url,
     [Symbol.asyncDispose]: async () => {

@@ -160,6 +160,14 @@ export const collections = mapList(
           absent: "`true`.",
         }),
         aliases,
+        shortTimestamps: enumOf(
+          {
+            description:
+              "Whether a link with `2014` in place of a timestamp shows the capture nearest to the start of that year, or to its end, as in pywb.",
+            absent: "`Start`.",
+          },
+          ["Start", "End"],
+        ),
         description: collectionDescription,
       },
     },

@@ -23,14 +23,19 @@ const ACCESS = ["allow", "allow_ignore_embargo", "block", "exclude"] as const;
 const LINE = /^\S+ \S+ (\{.*)$/s;
 /** pywb reads a shorter file from its beginning, and bisects a longer one. */
 const BISECTED_BYTES = 16_384;
+const UNSORTED = "the file is not sorted in reverse, or has comments";
 
+/** @throws {SyntaxError} */
 export function parseAccessFile(name: string, bytes: Uint8Array): readonly PywbRule[] {
   const rules = decodeSavedText(bytes)
     .split(/\r\n|\r|\n/)
-    .flatMap((line, at) => (/^\s*(?:#|$)/.test(line) ? [] : ruleOf(`${name}:${at + 1}`, line.trimEnd())));
+    .flatMap((line, at) => (line.trim() === "" ? [] : ruleOf(`${name}:${at + 1}`, line.trimEnd())));
+  const indented = rules.find(({ line }) => line.startsWith(" "));
+  if (indented) throw new SyntaxError(`${indented.where} begins with a space, so pywb applies it to every URL`);
   const misplaced = misplacedOf(rules, bytes.length >= BISECTED_BYTES);
-  return rules.map((rule, at) => {
-    const doubt = encodingDoubt(bytes, at) ?? (misplaced.has(rule) ? "the file is not sorted in reverse" : undefined);
+  return rules.flatMap((rule, at) => {
+    if (rule.key.startsWith("#")) return [];
+    const doubt = encodingDoubt(bytes, at) ?? (misplaced.has(rule) ? UNSORTED : undefined);
     return doubt === undefined ? rule : { ...rule, doubt };
   });
 }
@@ -44,15 +49,16 @@ function encodingDoubt(bytes: Uint8Array, index: number): string | undefined {
 /** A search stops at the first key that matches or is too small, so it can miss a line after a smaller key. */
 function misplacedOf(rules: readonly PywbRule[], isBisected: boolean): ReadonlySet<PywbRule> {
   const misplaced = new Set<PywbRule>();
+  const keyOf = ({ line }: PywbRule) => line.split(" ", 1)[0] ?? "";
   let smallest: string | undefined;
   for (const rule of rules) {
-    if (smallest !== undefined && rule.key > smallest) misplaced.add(rule);
-    else smallest = rule.key;
+    if (smallest !== undefined && keyOf(rule) > smallest) misplaced.add(rule);
+    else smallest = keyOf(rule);
   }
   let greatest = "";
   for (const rule of isBisected ? rules.toReversed() : []) {
-    if (rule.key < greatest) misplaced.add(rule);
-    else greatest = rule.key;
+    if (keyOf(rule) < greatest) misplaced.add(rule);
+    else greatest = keyOf(rule);
   }
   return misplaced;
 }

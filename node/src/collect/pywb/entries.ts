@@ -29,6 +29,7 @@ function collectionEntry(collection: PlannedCollection): Members {
     ...(embargoDays > 0 && { embargo: `${embargoDays * 24}h` }),
     ...(visibilityRules.length > 0 && { visibilityRules }),
     ...(aliases.length > 0 && { aliases }),
+    shortTimestamps: "End",
     ...(Object.keys(description).length > 0 && { description }),
   };
 }

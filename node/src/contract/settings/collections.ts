@@ -49,6 +49,14 @@ export const CollectionConfigSchema = Type.Object({
       "x-absent": "none",
     }),
   ),
+  shortTimestamps: Type.Optional(
+    Type.Union([Type.Literal("Start"), Type.Literal("End")], {
+      description:
+        "Whether a link with `2014` in place of a timestamp shows the capture nearest to the start of that year, or " +
+        "to its end, as in pywb.",
+      "x-absent": "`Start`",
+    }),
+  ),
   description: Type.Optional(
     Type.Object(
       {
@@ -131,8 +139,8 @@ function withCustodyOf(valid: CollectionConfig | undefined, written: Members): C
   const { copies: _copies, ...lists } = readableCustody(written);
   const mirror = written["mirror"] as MirrorOrigin | undefined;
   const custody = narrowerCustody(custodyOf(valid ?? {}), lists);
-  const { aliases, description } = valid ?? {};
-  const shown = { ...(aliases && { aliases }), ...(description && { description }) };
+  const { aliases, shortTimestamps, description } = valid ?? {};
+  const shown = { ...(aliases && { aliases }), ...(shortTimestamps && { shortTimestamps }), ...(description && { description }) };
   return { ...rules, ...shown, ...custody, ...indexingOf(valid ?? written), ...(mirror && { mirror }) };
 }
 

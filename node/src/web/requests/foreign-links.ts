@@ -30,29 +30,29 @@ export function redirectForeignLinks(app: FastifyInstance, options: LinkOptions)
 function targetOf(request: FastifyRequest, { access, callerOf }: LinkOptions): string | undefined {
   const path = request.originalUrl;
   const [, name = "", rest = ""] = FIRST_SEGMENT.exec(path) ?? [];
-  const own = ownPathOf(rest);
   const isOfAll = name === ALL_ARCHIVES || name === access.waybackName;
-  if (own === rest && (isOfAll || access.has(name))) return undefined;
+  if ((isOfAll || access.has(name)) && ownPathOf(rest, true) === rest) return undefined;
   // A collection that the caller may not read is treated like none, so that no response confirms its name.
   const readable = access.allReadable(callerOf(request));
-  if (!isOfAll && !readable.some((collection) => collection.name === name)) return aliasTarget(path, readable);
-  return own === undefined ? undefined : `/${name}/${own}`;
+  const collection = readable.find((one) => one.name === name);
+  if (!isOfAll && collection === undefined) return aliasTarget(path, readable);
+  const own = ownPathOf(rest, collection?.shortTimestamps === "End");
+  return own === undefined || own === rest ? undefined : `/${name}/${own}`;
 }
 
 function aliasTarget(path: string, collections: readonly CollectionConfig[]): string | undefined {
   const aliases = new Set(collections.flatMap((collection) => collection.aliases ?? []));
   for (const alias of [...aliases].sort((one, other) => other.length - one.length)) {
-    const own = belowAlias(path, alias);
-    if (own === undefined) continue;
-    const [only, ...others] = collections.filter((collection) => collection.aliases?.includes(alias));
-    return `/${others.length === 0 ? only?.name : ALL_ARCHIVES}/${own}`;
+    const [first, ...others] = collections.filter((collection) => collection.aliases?.includes(alias));
+    const own = belowAlias(path, alias, first?.shortTimestamps === "End");
+    if (own !== undefined) return `/${others.length === 0 ? first?.name : ALL_ARCHIVES}/${own}`;
   }
   return undefined;
 }
 
-function belowAlias(path: string, alias: string): string | undefined {
-  if (alias === "/") return FILE_OF_SITE.test(path) ? undefined : ownPathOf(path.slice(1));
+function belowAlias(path: string, alias: string, meansEnd: boolean): string | undefined {
+  if (alias === "/") return FILE_OF_SITE.test(path) ? undefined : ownPathOf(path.slice(1), meansEnd);
   const start = encodeURI(alias.toWellFormed());
   if (path === start || path === `${start}/`) return "";
-  return path.startsWith(`${start}/`) ? ownPathOf(path.slice(start.length + 1)) : undefined;
+  return path.startsWith(`${start}/`) ? ownPathOf(path.slice(start.length + 1), meansEnd) : undefined;
 }

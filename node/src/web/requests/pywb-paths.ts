@@ -1,7 +1,7 @@
 /** Converts the paths that pywb accepts below a collection to those of this archive. Pure. */
 
-/** Later than any capture. */
-const LATEST = "29991231235959";
+import { timestampOf } from "../../contract/timestamp.ts";
+
 /** `2014mp_/`, `id_/` or `20140126200624123/`. */
 const REPLAY = /^(\d*)([a-z]+_)?\/+(.+)$/s;
 /** A list of captures: `*`, `2014*`, `2010-2015` or `2010*2015`. */
@@ -17,9 +17,10 @@ const MODIFIERS: Readonly<Record<string, string>> = { esm_: "js_", wkrf_: "wkr_"
 
 /**
  * @param rest - what follows the collection and its slash, with the query
+ * @param meansEnd - whether an incomplete timestamp stands for the end of its period
  * @returns the same if this archive accepts it; `undefined` if it is no link to captures
  */
-export function ownPathOf(rest: string): string | undefined {
+export function ownPathOf(rest: string, meansEnd: boolean): string | undefined {
   if (SERVICE.test(rest)) return rest;
   const form = FORM.exec(rest)?.[1];
   if (form !== undefined) return listOfForm(new URLSearchParams(form));
@@ -27,7 +28,16 @@ export function ownPathOf(rest: string): string | undefined {
   if (listed !== undefined) return `${to === "" ? from?.slice(0, 14) : ""}*/${decoded(listed)}`;
   const [, digits = "", modifier = "", url] = REPLAY.exec(rest) ?? [];
   if (url === undefined || digits + modifier === "") return latestOf(decoded(rest));
-  return `${digits.slice(0, 14) || LATEST}${MODIFIERS[modifier] ?? modifier}/${decoded(url)}`;
+  return `${meansEnd || digits === "" ? endOf(digits) : digits.slice(0, 14)}${MODIFIERS[modifier] ?? modifier}/${decoded(url)}`;
+}
+
+/** The last second of a period, as pywb completes it. Without digits, it is later than any capture. */
+function endOf(digits: string): string {
+  if (digits.length >= 14) return digits.slice(0, 14);
+  const fields = (digits + "299912".slice(digits.length)).match(/^\d{4}|\d\d/g) ?? [];
+  const [year = 0, month = 0, day, hour = 23, minute = 59] = fields.map(Number);
+  const end = timestampOf(new Date(Date.UTC(year, day === undefined ? month : month - 1, day ?? 0, hour, minute, 59)));
+  return end.startsWith(fields.join("")) ? end : digits;
 }
 
 /** A URL with a scheme is a TimeGate. */

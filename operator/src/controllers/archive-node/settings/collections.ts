@@ -22,6 +22,7 @@ export function collectionOf(collection: Collection, peerIds: PeerIds): Collecti
     ...given("copies", collection.copies),
     ...(collection.fullText === false && { fullText: false }),
     ...given("aliases", collection.aliases && [...collection.aliases]),
+    ...given("shortTimestamps", collection.shortTimestamps),
     ...given("description", collection.description),
   };
 }
