@@ -57,7 +57,11 @@ export async function startPywb({ bin }: PythonEnv, folder: string): Promise<Pyw
   const child = spawn(join(bin, "wayback"), args, { cwd: folder, stdio: "ignore", timeout: 600_000 });
   const exited = once(child, "exit");
   const url = `http://127.0.0.1:${port}`;
-  const answers = () => fetch(`${url}/collinfo.json`).then(async (response) => (await response.text()) !== "", () => false);
+  const answers = () =>
+    fetch(`${url}/collinfo.json`).then(
+      async (response) => (await response.text()) !== "",
+      () => false,
+    );
   await waitUntil("pywb answers", answers, { deadlineMs: 90_000 });
   return {
     url,

@@ -21,7 +21,7 @@ import { PeerSettingSchema } from "./settings/peers.ts";
 import { PolicySettingSchema } from "./settings/policies.ts";
 import { RelaySchema } from "./settings/relay.ts";
 import { RoleRuleSchema } from "./settings/roles.ts";
-import { MAX_SOURCES, SourceConfigSchema } from "./settings/sources.ts";
+import { MAX_DECLARED_SOURCES, SourceConfigSchema } from "./settings/sources.ts";
 
 const HOST_PORT = { pattern: "^.+:\\d{1,5}$", maxLength: 260 };
 
@@ -142,7 +142,7 @@ export const NodeConfigSchema = Type.Object({
   }),
   sources: Type.Optional(
     Type.Array(SourceConfigSchema, {
-      maxItems: MAX_SOURCES,
+      maxItems: MAX_DECLARED_SOURCES,
       description: "Locations from which the node imports archive files automatically.",
       "x-absent": "none",
     }),

@@ -52,7 +52,9 @@ export function translateAccess(access: PywbAccess, user?: string): TranslatedAc
   const fallback = fallbackOf(access.defaultAccess, notes);
   const all = access.files.flat();
   const byKey = rulesByKey(access.files, user);
-  const outcomes = [...byKey.values()].map(([first, ...others]) => outcomeOf([withDoubt(first, all), ...others], fallback, notes));
+  const outcomes = [...byKey.values()].map(([first, ...others]) =>
+    outcomeOf([withDoubt(first, all), ...others], fallback, notes),
+  );
   const every = outcomes.find(({ key }) => key === EVERY_KEY);
   const base = baseOutcome(fallback, every, all, notes);
   const sorted = [

@@ -3,11 +3,11 @@
  * name, and this archive every file of a folder.
  */
 import { createReadStream } from "node:fs";
-import { readdir, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { createInterface } from "node:readline";
 import { pipeline, type Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
+import { listFolder } from "../sources/in-place/list-folder.ts";
 import { isArchiveFile } from "../sources/source-file.ts";
 import { codeOf, filesAt, type Installation, isMissing } from "./installation.ts";
 import type { Note } from "./notes.ts";
@@ -40,17 +40,18 @@ export async function filesOf(
   const folders: { path: string; listed: readonly Listed[] }[] = [];
   for (const path of new Set(collection.archivePaths.filter(isLocal).map((one) => installation.pathOf(one)))) {
     try {
-      folders.push({ path, listed: await archiveFilesIn(path, signal, notes) });
+      folders.push({ path, listed: archiveFilesIn(path, notes) });
     } catch (error) {
-      signal.throwIfAborted();
       notes.push({ where: installation.nameOf(path), text: folderProblem(codeOf(error)) });
     }
   }
   const remote = collection.archivePaths.filter((path) => !isLocal(path));
   const base = remote.find((path) => WEB_URL.test(path));
   notes.push(...remote.filter((path) => path !== base).map(remoteFilesNote));
-  const local = folders.flatMap(({ path, listed }) => listed.map((file) => ({ folder: path, ...file })));
-  const unindexed = new Map(Map.groupBy(local, ({ path }) => basename(path)));
+  const unindexed = Map.groupBy(
+    folders.flatMap(({ listed }) => listed),
+    ({ path }) => basename(path),
+  );
   const present = new Set(unindexed.keys());
   const elsewhere: string[] = [];
   for await (const name of indexedNames(installation, collection, notes, signal)) {
@@ -74,19 +75,16 @@ export async function filesOf(
   };
 }
 
-async function archiveFilesIn(folder: string, signal: AbortSignal, notes: Note[]): Promise<readonly Listed[]> {
-  const entries = await readdir(folder, { withFileTypes: true });
-  const links = entries.filter((entry) => entry.isSymbolicLink()).length;
-  const text = `symbolic links are not followed (${links}); add a source for the folder to which they lead`;
-  if (links > 0) notes.push({ where: folder, text });
-  const lists: (readonly Listed[])[] = [];
-  for (const entry of entries) {
-    signal.throwIfAborted();
-    const path = join(folder, entry.name);
-    if (entry.isDirectory() && entry.name !== "lost+found") lists.push(await archiveFilesIn(path, signal, notes));
-    else if (entry.isFile() && isArchiveFile(entry.name)) lists.push([{ path, bytes: (await stat(path)).size }]);
+/** Exactly those that a source would serve. */
+function archiveFilesIn(root: string, notes: Note[]): readonly Listed[] {
+  const listing = { root, isConfined: false, isThorough: true, nowMs: Date.now, before: new Map(), after: new Map() };
+  const files: Listed[] = [];
+  for (const entry of listFolder(listing)) {
+    if ("skipped" in entry) notes.push({ where: join(root, entry.skipped), text: entry.reason });
+    else if ("name" in entry && isArchiveFile(entry.name))
+      files.push({ path: join(root, entry.folder, entry.name), bytes: entry.size });
   }
-  return lists.flat();
+  return files;
 }
 
 /** Each name once. */

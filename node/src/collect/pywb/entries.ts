@@ -3,7 +3,7 @@ import { relative } from "node:path";
 import { Document, isMap, isSeq, parseDocument, stringify, type YAMLSeq } from "yaml";
 import { membersOf } from "../../contract/settings/accept-entries.ts";
 import type { Members } from "../../contract/settings/entry-kind.ts";
-import { MAX_SOURCES } from "../../contract/settings/sources.ts";
+import { MAX_DECLARED_SOURCES } from "../../contract/settings/sources.ts";
 import { StartError } from "../../platform/config/errors.ts";
 import { isInside } from "../sources/folder-source.ts";
 import { SOURCE_PREFIX, sourceName } from "./names.ts";
@@ -64,8 +64,8 @@ export function archiveNodeManifest(plan: Plan, name: string, claims: readonly C
 }
 
 function checkSourceCount(count: number): void {
-  if (count <= MAX_SOURCES) return;
-  const reason = `the collections need ${count} sources, but an archive has at most ${MAX_SOURCES}; choose some with --collection`;
+  if (count <= MAX_DECLARED_SOURCES) return;
+  const reason = `the collections need ${count} sources, but an archive has at most ${MAX_DECLARED_SOURCES}; choose some with --collection`;
   throw new StartError("BAD_USAGE", { reason });
 }
 

@@ -140,7 +140,11 @@ function withCustodyOf(valid: CollectionConfig | undefined, written: Members): C
   const mirror = written["mirror"] as MirrorOrigin | undefined;
   const custody = narrowerCustody(custodyOf(valid ?? {}), lists);
   const { aliases, shortTimestamps, description } = valid ?? {};
-  const shown = { ...(aliases && { aliases }), ...(shortTimestamps && { shortTimestamps }), ...(description && { description }) };
+  const shown = {
+    ...(aliases && { aliases }),
+    ...(shortTimestamps && { shortTimestamps }),
+    ...(description && { description }),
+  };
   return { ...rules, ...shown, ...custody, ...indexingOf(valid ?? written), ...(mirror && { mirror }) };
 }
 

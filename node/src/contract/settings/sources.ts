@@ -4,7 +4,8 @@ import { Addressing, BucketCredentials, BucketName, Region, ServiceUrl } from ".
 import type { EntryKind, FieldProblem } from "./entry-kind.ts";
 import { NAME, PATH, SCHEDULE, urlListProblem, urlProblem } from "./fields.ts";
 
-export const MAX_SOURCES = 16;
+/** Of a configuration file or an ArchiveNode. */
+export const MAX_DECLARED_SOURCES = 64;
 
 /** A location from which the node imports archive files automatically. */
 export const SourceConfigSchema = Type.Object({

@@ -1,0 +1,203 @@
+/** What `archive-node import pywb` writes for installations that are unusual or broken. `test/interop` compares with pywb. */
+import { mkdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { gzipSync } from "node:zlib";
+import { expect, onTestFinished, test } from "vitest";
+import { parse } from "yaml";
+import { readConfigFile } from "../../../node/src/platform/config/config-file.ts";
+import { runCommandInProcess } from "../../testkit/node-command.ts";
+import { writeFiles } from "../../testkit/pywb-installation.ts";
+import { tempDir } from "../../testkit/temp-dir.ts";
+
+type Files = Readonly<Record<string, string | Uint8Array>>;
+
+const indexLine = (name: string) =>
+  `org,example)/ 20140101000000 {"url": "http://example.org/", "filename": "${name}"}\n`;
+const rule = (key: string, access: string) => `${key} - {"access": "${access}"}\n`;
+const collectionIn = (folder: string): Files => ({
+  [`${folder}/archive/a.warc.gz`]: "the import reads no archive files",
+  [`${folder}/indexes/index.cdxj`]: indexLine("a.warc.gz"),
+});
+const NEWS = collectionIn("collections/news");
+const DECLARED = "collections:\n  own:\n    index_paths: own/indexes\n    archive_paths: own/archive/\n";
+const CLOSED = { access: "Private", visibilityRules: ["exclude *"] };
+
+async function installation(files: Files) {
+  const work = await tempDir("pywb-import");
+  onTestFinished(() => work.remove());
+  const [folder, file] = [join(work.path, "pywb"), join(work.path, "archive.yaml")];
+  await writeFiles(folder, files);
+  const run = (...options: readonly string[]) => runCommandInProcess("import", "pywb", folder, ...options);
+  const imported = async (...options: readonly string[]) => {
+    const result = await run("--config", file, ...options);
+    const { config, invalidEntry, unknown } = await readConfigFile(file, "/data");
+    expect({ invalidEntry, unknown }).toEqual({ invalidEntry: undefined, unknown: [] });
+    return { ...result, collections: config?.collections ?? [], sources: config?.sources ?? [] };
+  };
+  return { folder, file, run, imported };
+}
+
+test.each<[string, Files]>([
+  ["the access rules cannot be read: ENOENT", { "config.yaml": `${DECLARED}    acl_paths: gone.aclj\n` }],
+  ["write a path or a list", { "config.yaml": `${DECLARED}    acl_paths: { a: b }\n` }],
+  ["embargo: write before or after", { "config.yaml": `${DECLARED}    embargo: { before: 2020-12-26 }\n` }],
+  ["embargo: write before or after", { "config.yaml": `${DECLARED}    embargo: { newer: { year: 1 } }\n` }],
+  [
+    "begins with a space",
+    { "config.yaml": `${DECLARED}    acl_paths: a.aclj\n`, "a.aclj": ` ${rule("org,", "block")}` },
+  ],
+  [
+    "at most 1000 rules",
+    {
+      "config.yaml": `${DECLARED}    acl_paths: a.aclj\n`,
+      "a.aclj": Array.from({ length: 1_001 }, (_, at) => rule(`org,site${9_999 - at})/`, "block")).join(""),
+    },
+  ],
+  [
+    "different access rules",
+    {
+      "config.yaml": `collections:\n  own:\n    sequence:\n      - { index: own/indexes, archive_paths: own/archive/ }\n      - { index: own/indexes, archive_paths: own/archive/, embargo: { before: '2020' } }\n`,
+    },
+  ],
+])("a collection shows nothing when its restrictions are unknown: %s", async (cause, files) => {
+  const { imported } = await installation({ ...collectionIn("own"), ...files });
+  expect(await imported()).toMatchObject({
+    exitCode: 1,
+    stdout: expect.stringContaining(cause),
+    collections: [CLOSED],
+  });
+});
+
+test("a folder of rules that is a dangling link closes the collection, and only --access opens it again", async () => {
+  const { folder, imported } = await installation(NEWS);
+  await symlink(join(folder, "not-mounted"), join(folder, "collections/news/acl"));
+  expect((await imported()).collections).toMatchObject([CLOSED]);
+  await rm(join(folder, "collections/news/acl"));
+  expect(await imported()).toMatchObject({ exitCode: 0, collections: [{ access: "Private" }] });
+  const [opened] = (await imported("--access", "public")).collections;
+  expect([opened?.access, opened?.visibilityRules]).toEqual(["Public", undefined]);
+});
+
+test("rules that change nothing do not count towards the limit", async () => {
+  const redundant = Array.from({ length: 2_000 }, (_, at) => rule(`org,site)/${9_999 - at}`, "block"));
+  const { imported } = await installation({
+    ...NEWS,
+    "collections/news/acl/a.aclj": redundant.join("") + rule("org,site)/", "block"),
+  });
+  expect((await imported()).collections).toMatchObject([{ access: "Public", visibilityRules: ["exclude org,site)/"] }]);
+});
+
+test("rules in UTF-16, which pywb cannot read, only hide", async () => {
+  const text = Buffer.from(`\ufeff${rule("org,a)/open", "allow")}${rule("org,a)/", "block")}`, "utf16le");
+  const { imported } = await installation({ ...NEWS, "collections/news/acl/a.aclj": text });
+  expect(await imported()).toMatchObject({
+    stdout: expect.stringContaining("UTF-16"),
+    collections: [{ visibilityRules: ["exclude org,a)/"] }],
+  });
+});
+
+test("files that pywb has not indexed stay private, also behind a link", async () => {
+  const { folder, imported } = await installation({ ...NEWS, "dark/b.warc.gz": "b" });
+  await symlink(join(folder, "dark"), join(folder, "collections/news/archive/more"));
+  expect(await imported()).toMatchObject({
+    exitCode: 1,
+    stdout: expect.stringContaining("more/b.warc.gz"),
+    collections: [{ access: "Private" }],
+  });
+  expect(await imported("--all-files", "--access", "Public")).toMatchObject({
+    exitCode: 0,
+    collections: [{ access: "Public" }],
+  });
+  await writeFiles(folder, {
+    "collections/news/indexes/part.cdx.gz": gzipSync("org,a)/ 2014 http://a.org/ - 200 - - - 1 0 b.warc.gz\n"),
+  });
+  expect(await imported()).toMatchObject({ exitCode: 0, collections: [{ access: "Public" }] });
+});
+
+test("a collection keeps its name when pywb gets another that could have it", async () => {
+  const { folder, imported } = await installation({
+    ...collectionIn("collections/News"),
+    ...collectionIn("collections/api"),
+  });
+  expect((await imported()).collections).toMatchObject([
+    { name: "news", aliases: ["/News"] },
+    { name: expect.stringMatching(/^api-/) },
+  ]);
+  await writeFiles(folder, NEWS);
+  const { sources } = await imported();
+  expect(sources.filter(({ collection }) => collection === "news")).toMatchObject([
+    { from: { folder: join(folder, "collections/News/archive") } },
+  ]);
+  expect(new Set(sources.map(({ collection }) => collection)).size).toBe(3);
+});
+
+test("a further import keeps the user's settings and comments, and writes nothing if nothing changed", async () => {
+  const { file, folder, run, imported } = await installation(NEWS);
+  await writeFile(file, "# mine\nlogLevel: warn\ncollections:\n  - { name: own, access: Private }\n");
+  await imported("--custodian", `news=${"a".repeat(64)}`);
+  await writeFile(
+    file,
+    (await readFile(file, "utf8")).replace("- name: news\n", "- name: news\n    exclude: [example.net]\n"),
+  );
+  await writeFiles(folder, { "collections/news/acl/a.aclj": rule("org,", "block") });
+  expect((await imported()).collections).toMatchObject([
+    { name: "own", access: "Private" },
+    { name: "news", exclude: ["example.net"], custodians: ["a".repeat(64)], visibilityRules: ["exclude org,"] },
+  ]);
+  expect(await readFile(file, "utf8")).toContain("# mine\nlogLevel: warn\n");
+  expect((await run("--config", file)).stdout).toContain("is up to date");
+});
+
+test("another collection of the same name is not replaced", async () => {
+  const { file, run, imported } = await installation(NEWS);
+  const own = "collections:\n  - { name: news, access: Public, embargo: 1y }\n";
+  await writeFile(file, own);
+  expect(await run("--config", file)).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringContaining("--rename news=NEW"),
+  });
+  expect(await readFile(file, "utf8")).toBe(own);
+  expect((await imported("--rename", "news=papers")).sources).toMatchObject([{ collection: "papers" }]);
+});
+
+test("remote files become URLs, and remote indexes are reported without their passwords", async () => {
+  const { imported } = await installation({
+    ...NEWS,
+    "collections/news/indexes/more.cdxj": indexLine("far away.warc.gz"),
+    "config.yaml": `locales: [de]\narchive_paths: [archive, "https://store.example.org/{coll}/"]\ncollections:\n  ia: memento+https://me:secret@archive.example.org/web/\n`,
+  });
+  const { stdout, sources, collections } = await imported();
+  expect(sources[1]).toMatchObject({
+    inPlace: true,
+    from: { urls: ["https://store.example.org/news/far%20away.warc.gz"] },
+  });
+  expect(collections).toMatchObject([{ name: "news", aliases: ["/de/news"] }]);
+  expect(stdout).toContain("peer add https://archive.example.org/web/ --protocol memento");
+  expect(stdout).not.toContain("secret");
+});
+
+test("a manifest names the claim, with the paths of pywb's container", async () => {
+  const config = `collections:\n  "no":\n    index_paths: /webarchive/own/indexes\n    archive_paths: /webarchive/own/archive/\n    embargo: { newer: { days: 30 } }\n`;
+  const { folder, run } = await installation({ ...collectionIn("own"), "config.yaml": config });
+  const { stdout, stderr } = await run(
+    "--archive-node",
+    "library",
+    "--claims-in",
+    join(folder, ".."),
+    "--pywb-path",
+    "/webarchive",
+  );
+  expect(stderr).toContain("Collection no: Public");
+  expect(parse(stdout, { version: "1.1" }).spec).toMatchObject({
+    collections: [{ name: "no", embargo: "720h" }],
+    ingest: [{ collection: "no", inPlace: true, volume: { claimName: "pywb", path: "own/archive" } }],
+  });
+});
+
+test("a folder without collections, and settings that are not YAML, are refused", async () => {
+  const { folder, run } = await installation({ "config.yaml": "collections: [" });
+  expect(await run()).toMatchObject({ exitCode: 2, stderr: expect.stringContaining("config.yaml") });
+  await rm(join(folder, "config.yaml"));
+  await mkdir(join(folder, "collections"));
+  expect(await run()).toMatchObject({ exitCode: 2, stderr: expect.stringContaining("has no collections") });
+});
