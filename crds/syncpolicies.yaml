@@ -286,7 +286,7 @@ spec:
                           type: array
                           maxItems: 1000
                           x-kubernetes-list-type: atomic
-                          description: "Allow lists, exceptions and periods. A rule is `allow` or `exclude`, an address as in `exclude` or `*`, and options: `exact`, `from=2014`, `to=2015-06`, `newer=30d`, `older=10y`, `ignore-embargo`. The rule with the longest address decides. Pods of releases without these rules hide at least as much. Absent: None."
+                          description: "Allow lists, exceptions and periods. A rule is `allow` or `exclude`, an address as in `exclude` or `*`, and options: `exact`, `literal`, `from=2014`, `to=2015-06`, `newer=30d`, `older=10y`, `ignore-embargo`. The rule with the longest address decides. Pods of releases without these rules hide at least as much. Absent: None."
                           items:
                             type: string
                             maxLength: 2200

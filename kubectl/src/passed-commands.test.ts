@@ -33,3 +33,11 @@ test.each(["--seeds list.csv", "--seeds=list.csv"])("the file of %s is sent as s
 test("a report is not written into the pod", () => {
   expect(() => passedCommand("copies library report news --output a.html".split(" "))).toThrow("redirect");
 });
+
+test("an import reads a claim where the pod has it, and prints a part of the same archive", () => {
+  const claims = "/etc/archive-node/allowed/volumes";
+  expect(passedCommand(["import", "library", "pywb", "old/wayback", "--all-files"])?.args.join(" ")).toBe(
+    `import pywb ${claims}/old/wayback --archive-node library --claims-in ${claims} --all-files`,
+  );
+  expect(() => passedCommand(["import", "library", "pywb"])).toThrow("CLAIM");
+});

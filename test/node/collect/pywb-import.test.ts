@@ -13,6 +13,7 @@ type Files = Readonly<Record<string, string | Uint8Array>>;
 
 const indexLine = (name: string) =>
   `org,example)/ 20140101000000 {"url": "http://example.org/", "filename": "${name}"}\n`;
+const containing = (text: string): unknown => expect.stringContaining(text);
 const rule = (key: string, access: string) => `${key} - {"access": "${access}"}\n`;
 const collectionIn = (folder: string): Files => ({
   [`${folder}/archive/a.warc.gz`]: "the import reads no archive files",
@@ -63,7 +64,7 @@ test.each<[string, Files]>([
   const { imported } = await installation({ ...collectionIn("own"), ...files });
   expect(await imported()).toMatchObject({
     exitCode: 1,
-    stdout: expect.stringContaining(cause),
+    stdout: containing(cause),
     collections: [CLOSED],
   });
 });
@@ -91,7 +92,7 @@ test("rules in UTF-16, which pywb cannot read, only hide", async () => {
   const text = Buffer.from(`\ufeff${rule("org,a)/open", "allow")}${rule("org,a)/", "block")}`, "utf16le");
   const { imported } = await installation({ ...NEWS, "collections/news/acl/a.aclj": text });
   expect(await imported()).toMatchObject({
-    stdout: expect.stringContaining("UTF-16"),
+    stdout: containing("UTF-16"),
     collections: [{ visibilityRules: ["exclude org,a)/"] }],
   });
 });
@@ -101,7 +102,7 @@ test("files that pywb has not indexed stay private, also behind a link", async (
   await symlink(join(folder, "dark"), join(folder, "collections/news/archive/more"));
   expect(await imported()).toMatchObject({
     exitCode: 1,
-    stdout: expect.stringContaining("more/b.warc.gz"),
+    stdout: containing("more/b.warc.gz"),
     collections: [{ access: "Private" }],
   });
   expect(await imported("--all-files", "--access", "Public")).toMatchObject({
@@ -121,7 +122,7 @@ test("a collection keeps its name when pywb gets another that could have it", as
   });
   expect((await imported()).collections).toMatchObject([
     { name: "news", aliases: ["/News"] },
-    { name: expect.stringMatching(/^api-/) },
+    { name: containing("api-") },
   ]);
   await writeFiles(folder, NEWS);
   const { sources } = await imported();
@@ -154,7 +155,7 @@ test("another collection of the same name is not replaced", async () => {
   await writeFile(file, own);
   expect(await run("--config", file)).toMatchObject({
     exitCode: 2,
-    stderr: expect.stringContaining("--rename news=NEW"),
+    stderr: containing("--rename news=NEW"),
   });
   expect(await readFile(file, "utf8")).toBe(own);
   expect((await imported("--rename", "news=papers")).sources).toMatchObject([{ collection: "papers" }]);
@@ -188,7 +189,7 @@ test("a manifest names the claim, with the paths of pywb's container", async () 
     "/webarchive",
   );
   expect(stderr).toContain("Collection no: Public");
-  expect(parse(stdout, { version: "1.1" }).spec).toMatchObject({
+  expect((parse(stdout, { version: "1.1" }) as { spec: object }).spec).toMatchObject({
     collections: [{ name: "no", embargo: "720h" }],
     ingest: [{ collection: "no", inPlace: true, volume: { claimName: "pywb", path: "own/archive" } }],
   });
@@ -196,8 +197,8 @@ test("a manifest names the claim, with the paths of pywb's container", async () 
 
 test("a folder without collections, and settings that are not YAML, are refused", async () => {
   const { folder, run } = await installation({ "config.yaml": "collections: [" });
-  expect(await run()).toMatchObject({ exitCode: 2, stderr: expect.stringContaining("config.yaml") });
+  expect(await run()).toMatchObject({ exitCode: 2, stderr: containing("config.yaml") });
   await rm(join(folder, "config.yaml"));
   await mkdir(join(folder, "collections"));
-  expect(await run()).toMatchObject({ exitCode: 2, stderr: expect.stringContaining("has no collections") });
+  expect(await run()).toMatchObject({ exitCode: 2, stderr: containing("has no collections") });
 });

@@ -4,7 +4,6 @@
  */
 import { createReadStream } from "node:fs";
 import { basename, join } from "node:path";
-import { createInterface } from "node:readline";
 import { pipeline, type Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
 import { listFolder } from "../sources/in-place/list-folder.ts";
@@ -109,19 +108,28 @@ async function* indexedNames(
 }
 
 async function* namesIn(file: string, seen: Set<string>, signal: AbortSignal): AsyncGenerator<string, void> {
-  const bytes = createReadStream(file, { signal, highWaterMark: 1024 ** 2 });
-  const input: Readable = file.endsWith(".gz") ? pipeline(bytes, createGunzip(), () => undefined) : bytes;
-  try {
-    for await (const line of createInterface({ input })) {
+  for await (const lines of linesOf(file, signal)) {
+    for (const line of lines) {
       const quoted = JSON_FILENAME.exec(line)?.[1];
-      const name = quoted === undefined ? line.slice(line.lastIndexOf(" ") + 1) : (JSON.parse(quoted) as string);
+      const name = quoted === undefined ? line.slice(line.lastIndexOf(" ") + 1).trim() : (JSON.parse(quoted) as string);
       if (seen.has(name) || !isArchiveFile(name)) continue;
       seen.add(name);
       yield name;
     }
-  } finally {
-    bytes.destroy();
   }
+}
+
+async function* linesOf(file: string, signal: AbortSignal): AsyncGenerator<readonly string[], void> {
+  const bytes = createReadStream(file, { signal });
+  // Errors of the pipeline reach the loop through its last stream.
+  const input: Readable = file.endsWith(".gz") ? pipeline(bytes, createGunzip(), () => undefined) : bytes;
+  let rest = "";
+  for await (const text of input.setEncoding("utf8") as AsyncIterable<string>) {
+    const lines = (rest + text).split("\n");
+    rest = lines.pop() ?? "";
+    yield lines;
+  }
+  yield [rest];
 }
 
 function folderProblem(code: string): string {
