@@ -268,7 +268,7 @@ spec:
                         type: array
                         maxItems: 1000
                         x-kubernetes-list-type: atomic
-                        description: "Allow lists, exceptions and periods. A rule is `allow` or `exclude`, an address as in `exclude` or `*`, and options: `exact`, `from=2014`, `to=2015-06`, `newer=30d`, `older=10y`, `ignore-embargo`. The rule with the longest address decides. Pods of releases without these rules hide at least as much. Absent: None."
+                        description: "Allow lists, exceptions and periods. A rule is `allow` or `exclude`, an address as in `exclude` or `*`, and options: `exact`, `literal`, `from=2014`, `to=2015-06`, `newer=30d`, `older=10y`, `ignore-embargo`. The rule with the longest address decides. Pods of releases without these rules hide at least as much. Absent: None."
                         items:
                           type: string
                           maxLength: 2200
@@ -367,6 +367,38 @@ spec:
                       fullText:
                         type: boolean
                         description: "`false`: the text of its pages is not indexed or searched. Captures are still found by URL. If it is switched on later, the missing text is indexed then. Absent: `true`."
+                      aliases:
+                        type: array
+                        maxItems: 32
+                        x-kubernetes-list-type: atomic
+                        description: "Paths that the collection had in other software. Links below them are redirected. A path that several collections have leads to all archives. Absent: None."
+                        items:
+                          type: string
+                          maxLength: 255
+                          pattern: ^(/|(/[^/?#]+)+)$
+                          description: Such as `/Old_Name`, or `/` for links without a collection.
+                      shortTimestamps:
+                        type: string
+                        enum:
+                          - Start
+                          - End
+                        maxLength: 5
+                        description: "Whether a link with `2014` in place of a timestamp shows the capture nearest to the start of that year, or to its end, as in pywb. Absent: `Start`."
+                      description:
+                        type: object
+                        description: "Applies until a description is saved in the browser. Absent: None."
+                        properties:
+                          title:
+                            type: string
+                            maxLength: 200
+                            description: "Shown instead of the name. Absent: The name."
+                          text:
+                            type: string
+                            maxLength: 10000
+                            description: "What the collection holds. Absent: None."
+                          silent:
+                            type: boolean
+                            description: "Report hidden pages to readers as not archived. Absent: `false`."
                 ingest:
                   type: array
                   maxItems: 64
