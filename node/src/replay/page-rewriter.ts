@@ -3,7 +3,6 @@
  * archive. Large pages are rewritten in a worker thread. Anything beyond the size limit is sent without rewriting.
  */
 
-import { isTruncated } from "../archive/captures/capture-choice.ts";
 import { appendRequest } from "../archive/captures/post-append.ts";
 import type { PageRequest } from "../archive/services/page-service.ts";
 import { WarcError } from "../archive/warc/errors.ts";
@@ -12,6 +11,7 @@ import { prepend } from "../archive/warc/peek.ts";
 import { fieldOf } from "../contract/header-field.ts";
 import type { Purpose } from "../contract/replay-path.ts";
 import type { SiteView } from "../contract/site-host.ts";
+import { isTruncated } from "../contract/truncation.ts";
 import { unlessAborted } from "../platform/lifecycle/unless-aborted.ts";
 import { Semaphore } from "../platform/limits/semaphore.ts";
 import { ThreadError } from "../platform/threads/errors.ts";

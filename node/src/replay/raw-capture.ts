@@ -4,7 +4,6 @@
  * a complete one.
  */
 
-import { isTruncated, TRUNCATED_FIELD } from "../archive/captures/capture-choice.ts";
 import { recordTimestamp } from "../archive/captures/record-date.ts";
 import { surt } from "../archive/captures/surt.ts";
 import type { AccessScope } from "../archive/catalog/access.ts";
@@ -15,6 +14,7 @@ import { openPayload } from "../archive/warc/payload.ts";
 import type { ArchiveRecord, HttpHead } from "../archive/warc/record.ts";
 import { readRecordAt } from "../archive/warc/record-reader.ts";
 import { fieldOf } from "../contract/header-field.ts";
+import { isTruncated, TRUNCATED_FIELD } from "../contract/truncation.ts";
 import { ReplayError } from "./errors.ts";
 import { alternativesTo, bestCapture, nearest, type Wanted, type WantedUrl } from "./nearest.ts";
 

@@ -1,5 +1,4 @@
 /** When a capture is a better answer than the nearest one with the same key, in this archive or at a peer. Pure. */
-import { fieldOf } from "../../contract/header-field.ts";
 import { epochSecondsOf } from "../../contract/timestamp.ts";
 
 /**
@@ -19,15 +18,6 @@ const RETRY_SECONDS = 24 * 3_600;
 
 /** A whole page within this time of a partial or truncated one is shown instead of it. */
 export const NEIGHBOURHOOD_SECONDS = 30 * 24 * 3_600;
-/**
- * The field of a record whose body ends early. An opened capture has it among its headers, so that it reaches peers and
- * their caches too.
- */
-export const TRUNCATED_FIELD = "WARC-Truncated";
-
-export function isTruncated({ headers }: { readonly headers: readonly (readonly [string, string])[] }): boolean {
-  return fieldOf(headers, "warc-truncated") !== undefined;
-}
 
 /**
  * How far from a truncated capture a complete one may be to take its place. Part of a script or image is of no use, so

@@ -18,7 +18,7 @@ function archive(outcome: object) {
   const received = { ...FILE, keep: step("keep"), settle: step("settle"), discard: step("discard") };
   const index = { read: async () => undefined };
   const deps = {
-    blobs: { claim: () => received },
+    blobs: { claim: () => received, locations: { inPlace: { release: () => {} } } },
     index: { ...index, commit: async () => ({ sequence: steps.push("commit") }) },
     parser: { parse: async () => outcome },
     metrics: { outcome: () => {}, indexed: () => {}, stored: () => {} },

@@ -4,9 +4,9 @@ import { rm } from "node:fs/promises";
 import { STATUS_CODES } from "node:http";
 import { join } from "node:path";
 import type { RawCapture } from "../../archive/archive.ts";
-import { isTruncated, TRUNCATED_FIELD } from "../../archive/captures/capture-choice.ts";
 import { replayPath } from "../../contract/replay-path.ts";
 import { epochSecondsOf } from "../../contract/timestamp.ts";
+import { isTruncated, TRUNCATED_FIELD } from "../../contract/truncation.ts";
 import { type Allowance, headOf, receive } from "../crawl/fetch/fetched-page.ts";
 import { type NewRecord, sha1Field } from "../crawl/warc/warc-writer.ts";
 

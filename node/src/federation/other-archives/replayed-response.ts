@@ -59,7 +59,8 @@ function recordedFields(fields: readonly Field[], timestamp: string): readonly F
   const areAllPrefixed = fieldOf(prefixed, "date") !== undefined;
   const isRecorded = ([name, value]: Field): boolean => {
     if (OF_BODY.test(name)) return true;
-    if (OF_TRANSFER.test(name) || OF_ARCHIVE.test(name) || fieldOf(prefixed, name.toLowerCase()) !== undefined) return false;
+    if (OF_TRANSFER.test(name) || OF_ARCHIVE.test(name) || fieldOf(prefixed, name.toLowerCase()) !== undefined)
+      return false;
     if (areAllPrefixed) return UNPREFIXED.test(name);
     // The archive's server adds today's date if none was recorded.
     return !/^date$/i.test(name) || Math.abs(Date.parse(value) / 1_000 - epochSecondsOf(timestamp)) < DAY_SECONDS;

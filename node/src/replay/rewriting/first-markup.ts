@@ -25,8 +25,13 @@ ${sourceOf([PATCHES])}${partsOf("tokens script addresses requests database code"
 ${partsOf("styles markup elements late place editors frames windows memory")}${sourceOf([FLASH])}})(JSON.parse(settings.dataset.page));
 `);
 
+interface PatchSettings {
+  readonly flash: FlashSettings;
+  readonly [forOtherParts: string]: unknown;
+}
+
 /** The same as {@link inPageScript}, for scripts that patch the browser. They can play Flash movies. */
-export function patchingScript(files: readonly URL[]): (settings: { readonly flash: FlashSettings }) => string {
+export function patchingScript(files: readonly URL[]): (settings: PatchSettings) => string {
   return inPageScript([PATCHES, ...files, FLASH]);
 }
 

@@ -14,8 +14,8 @@ import {
   rulesOf,
   stricterRules,
 } from "../../../contract/collection-rules.ts";
-import { indexingOf } from "../../../contract/indexing.ts";
 import { narrowerCustody } from "../../../contract/custody.ts";
+import { indexingOf } from "../../../contract/indexing.ts";
 import { COLLECTIONS, type CollectionConfig } from "../../../contract/settings/collections.ts";
 import type { CollectionChange } from "../../../protocol/collection-feed.ts";
 import { type CollectionRecord, recordCustody, recordDescription } from "../../../protocol/collection-record.ts";

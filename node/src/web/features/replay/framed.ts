@@ -1,12 +1,12 @@
 /** Shows an archived page in a frame, with a toolbar that describes it. */
 import type { FastifyReply, FastifyRequest } from "fastify";
 import { hasRole } from "../../../archive/caller.ts";
-import { isTruncated } from "../../../archive/captures/capture-choice.ts";
 import type { CdxService } from "../../../archive/services/cdx-service.ts";
 import type { RawCapture } from "../../../archive/services/raw-capture-service.ts";
 import type { View } from "../../../archive/services/view.ts";
 import { PEER_ARCHIVES } from "../../../contract/replay-path.ts";
 import { policySource } from "../../../contract/site-host.ts";
+import { isTruncated } from "../../../contract/truncation.ts";
 import { findInView } from "../../responses/find-requested-capture.ts";
 import { reportHolders } from "../../responses/holder-coverage.ts";
 import { allCaptures } from "../../responses/listed-captures.ts";
