@@ -45,6 +45,9 @@ export async function inPlaceNode(settings: Pick<NodeConfig, "allowInBrowser" | 
     get archive() {
       return running.archive;
     },
+    get pid() {
+      return running.process.pid;
+    },
     configFile,
     status,
     checked,

@@ -45,9 +45,16 @@ type Parts = readonly [
   zone: string | undefined,
 ];
 
+/** A request and its response have the same date, and both the report and the capture need it. */
+let latest: { readonly date: string; readonly timestamp: string | undefined } = { date: "", timestamp: undefined };
+
 /** @returns `undefined` for an invalid date, such as month 44. Missing parts default to their earliest value */
 export function recordTimestamp(date: string): string | undefined {
-  const written = date.trim();
+  if (date !== latest.date) latest = { date, timestamp: timestampOf(date.trim()) };
+  return latest.timestamp;
+}
+
+function timestampOf(written: string): string | undefined {
   const parts = partsOf(written) ?? partsOf(normalized(written));
   if (parts === undefined) return undefined;
   const [year = "", month = "01", day = "01", hour = "00", minute = "00", second = "00", zone] = parts;
