@@ -302,7 +302,7 @@ it.each(samples)("%s is accepted as it is", async (name) => {
 });
 
 it.each(manifestsOfTheManual())("what the manual shows at $place is accepted", async ({ kind, spec }) => {
-  const isComplete = ["nodeRef", "invitationRef", "mirror", "collection"].some((field) => field in spec);
+  const isComplete = ["nodeRef", "invitationRef", "url", "mirror", "collection"].some((field) => field in spec);
   const { status, body, warnings } = await create(
     kind,
     `manual-${crypto.randomUUID().slice(0, 8)}`,

@@ -15,13 +15,17 @@ import { type PywbServer, startPywb } from "./pywb-server.ts";
 
 const SITE = "http://a.example";
 const TIME = "20100101000000";
-const PAGE = '<!doctype html><title>t</title><link rel="stylesheet" href="/a.css"><h1>In 2010</h1><a href="/next">next</a>';
+const PAGE =
+  '<!doctype html><title>t</title><link rel="stylesheet" href="/a.css"><h1>In 2010</h1><a href="/next">next</a>';
 const WAIT = { deadlineMs: 60_000 };
 const LONG = Buffer.alloc(3 * 1024 ** 2, "long");
 const record = (path: string, http: HttpSpec, year = 2010) =>
   warcRecord({ uri: SITE + path, date: `${year}-01-01T00:00:00Z`, block: httpResponse(http) });
 const WARC = gzipEach([
-  record("/", { body: PAGE, headers: { "X-Powered-By": "steam", Server: "old", Date: "Fri, 01 Jan 2010 00:00:00 GMT" } }),
+  record("/", {
+    body: PAGE,
+    headers: { "X-Powered-By": "steam", Server: "old", Date: "Fri, 01 Jan 2010 00:00:00 GMT" },
+  }),
   record("/", { body: "<h1>In 2015</h1>" }, 2015),
   record("/a.css", { body: "h1{color:rgb(1,2,3)}", headers: { "Content-Type": "text/css" } }, 2011),
   record("/next", { body: "<h1>Next</h1>" }),
@@ -55,7 +59,8 @@ beforeAll(async () => {
     {
       "collections/town/acl/rules.aclj": 'example,a)/blocked - {"access": "block"}\n',
       "collections/many/indexes/index.cdxj": LINES.join(""),
-      "config.yaml": "collections:\n  zipped:\n    archive_paths: zipped/\n    index:\n      type: zipnum\n      path: zipped/all.idx\n      max_blocks: 1\n",
+      "config.yaml":
+        "collections:\n  zipped:\n    archive_paths: zipped/\n    index:\n      type: zipnum\n      path: zipped/all.idx\n      max_blocks: 1\n",
       ...zipNum("zipped"),
     },
   );
@@ -79,13 +84,21 @@ describe.each(["memento", "cdx"] as const)("through %s", (protocol) => {
     expect((await list("/")).map(({ timestamp }) => timestamp)).toEqual([TIME, "20150101000000"]);
     const page = await read("/");
     expect([page?.timestamp, page?.status, page?.bytes.toString()]).toEqual([TIME, 200, PAGE]);
-    expect(page?.headers.map(([name]) => name.toLowerCase()).sort()).toEqual(["content-type", "date", "server", "x-powered-by"]);
+    expect(page?.headers.map(([name]) => name.toLowerCase()).sort()).toEqual([
+      "content-type",
+      "date",
+      "server",
+      "x-powered-by",
+    ]);
     expect((await read("/next"))?.field("date")).toBeUndefined();
     const moved = await read("/moved");
     expect([moved?.status, moved?.field("location")]).toEqual([301, `${SITE}/next`]);
     expect((await read("/gone"))?.status).toBe(404);
     const packed = await read("/packed?b=%C3%A4&a=1");
-    expect([packed?.field("content-encoding"), packed && gunzipSync(packed.bytes).toString()]).toEqual(["gzip", "packed"]);
+    expect([packed?.field("content-encoding"), packed && gunzipSync(packed.bytes).toString()]).toEqual([
+      "gzip",
+      "packed",
+    ]);
     expect((await read("/long"))?.bytes.equals(LONG)).toBe(true);
     expect([await read("/blocked"), await read("/none"), await read("/next?_=1234567890")]).toEqual([
       undefined,
@@ -113,17 +126,29 @@ test.skipIf(!hasBrowser()).for(REPLAY_MODES)(
     await using browser = await openBrowser();
     const page = await browser.newPage();
     const link = page.locator("tr", { hasText: "Town Library" }).getByRole("link");
-    await waitUntil("the calendar to list it", async () => {
-      await page.goto(`${own.url}/memento/2010*/${SITE}/`);
-      return (await link.count()) === 1;
-    }, WAIT);
-    if (process.env["SHOTS"] && mode === "Rewriting") { await page.setViewportSize({ width: 390, height: 2600 }); await page.emulateMedia({ colorScheme: "dark" }); await page.screenshot({ path: "/tmp/memento-cal.png" }); } // SHOT
+    await waitUntil(
+      "the calendar to list it",
+      async () => {
+        await page.goto(`${own.url}/memento/2010*/${SITE}/`);
+        return (await link.count()) === 1;
+      },
+      WAIT,
+    );
     await link.click();
     const frameWith = (heading: string) =>
-      waitUntil(`the heading ${heading}`, async () => {
-        const counts = page.frames().map((frame) => frame.getByRole("heading", { name: heading }).count().catch(() => 0));
-        return page.frames()[(await Promise.all(counts)).indexOf(1)];
-      }, WAIT);
+      waitUntil(
+        `the heading ${heading}`,
+        async () => {
+          const counts = page.frames().map((frame) =>
+            frame
+              .getByRole("heading", { name: heading })
+              .count()
+              .catch(() => 0),
+          );
+          return page.frames()[(await Promise.all(counts)).indexOf(1)];
+        },
+        WAIT,
+      );
     const frame = await frameWith("In 2010");
     const colour = () => frame.evaluate("getComputedStyle(document.querySelector('h1')).color");
     await waitUntil("the style", async () => (await colour()) === "rgb(1, 2, 3)", WAIT);

@@ -22,7 +22,9 @@ export function archiveClient(address: Omit<ArchiveAddress, "id" | "name">): Oth
 }
 
 export async function allListed(archive: OtherArchive, query: ListQuery): Promise<readonly OtherCapture[]> {
-  return (await Array.fromAsync(archive.list(query, AbortSignal.timeout(120_000)))).flat();
+  const parts: (readonly OtherCapture[])[] = [];
+  for await (const part of archive.list(query, AbortSignal.timeout(120_000))) parts.push(part);
+  return parts.flat();
 }
 
 export interface HeldCapture {
@@ -102,7 +104,9 @@ function sendIndex(service: Service, rows: readonly Row[], query: URLSearchParam
   if (service !== "wayback") response.end(text);
   else {
     const key = last && new URLSearchParams({ key: `${last.key} ${last.timestamp}!` }).toString().slice("key=".length);
-    response.writeHead(200, { "content-encoding": "gzip" }).end(gzipSync(key === undefined ? text : `${text}\n${key}\n`));
+    response
+      .writeHead(200, { "content-encoding": "gzip" })
+      .end(gzipSync(key === undefined ? text : `${text}\n${key}\n`));
   }
 }
 

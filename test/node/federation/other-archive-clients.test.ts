@@ -46,7 +46,8 @@ describe.each(["wayback", "arquivo", "outback"] as const)("a server like %s", (s
     const replayUrl = service === "outback" ? `${server.url}/web` : undefined;
     await using archive = archiveClient({ protocol: "cdx", url: server.cdxUrl, replayUrl });
     const nearest = await archive.open({ url: PAGE, timestamp: "20110101000000" }, soon());
-    expect(nearest).toMatchObject({ timestamp: TIME, status: 200, source: expect.stringContaining(`${TIME}id_`) });
+    expect(nearest).toMatchObject({ timestamp: TIME, status: 200 });
+    expect(nearest?.source).toContain(`${TIME}id_`);
     expect(nearest?.headers).toEqual([
       ["content-type", "text/html"],
       ["server", "Apache"],
@@ -115,7 +116,8 @@ test.each([
 ] as const)("a wrong response of a %s archive is a failure, not an empty list (%#)", async (protocol, page, cause) => {
   await using server = await startWebsite(() => page);
   await using archive = archiveClient({ protocol, url: server.url });
-  expect(await archive.check(soon())).toMatchObject({ state: "failing", problem: expect.stringContaining(cause) });
+  const { state, problem } = await archive.check(soon());
+  expect([state, problem]).toEqual(["failing", expect.stringContaining(cause)]);
 });
 
 test("invalid lines and captures of other URLs are dropped, and endless lists and bodies end", async () => {

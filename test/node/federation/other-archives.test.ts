@@ -36,10 +36,14 @@ async function get(path: string, headers: Record<string, string> = {}) {
 
 /** On a busy machine, the first look-up can take longer than readers wait. */
 const answered = (path: string, word = "") =>
-  waitUntil(path, async () => {
-    const response = await get(path, { accept: "text/html" });
-    return response.status === 200 && response.text.includes(word) && response;
-  }, WAIT);
+  waitUntil(
+    path,
+    async () => {
+      const response = await get(path, { accept: "text/html" });
+      return response.status === 200 && response.text.includes(word) && response;
+    },
+    WAIT,
+  );
 
 async function startNode(into: AsyncDisposableStack, port: number, config: Partial<NodeConfig>) {
   const { path: dataDir } = into.use(await tempDir("other-archives"));
@@ -112,17 +116,20 @@ test("a restricted page leaves the view of all archives, so that its resources a
   const moved = await own.get(`/memento/${OURS}mp_/${at("secret")}`);
   expect([moved.status, moved.headers["location"]]).toEqual([307, `/memento_peers/${OURS}mp_/${at("secret")}`]);
   const [, image = ""] = /<img src="([^"]+)"/.exec((await own.get(String(moved.headers["location"]))).text) ?? [];
-  expect((await get(new URL(image, `${node.webUrl}${moved.headers["location"]}`).pathname)).status).toBe(404);
+  expect((await get(new URL(image, `${node.webUrl}${String(moved.headers["location"])}`).pathname)).status).toBe(404);
   expect((await own.get(`/memento/${OURS}/${at("secret")}`)).text).toContain('data-collection="memento_peers"');
   expect((await own.get(`/memento/${OURS}mp_/${at("public")}`)).status).toBe(200);
   expect(sentOf("secret")).toEqual([]);
 });
 
 test("missing resources are copied for public collections only, with their date and source", async () => {
-  for (const [collection, path] of [["closed", "secret"], ["default", "public"]] as const) {
+  for (const [collection, path] of [
+    ["closed", "secret"],
+    ["default", "public"],
+  ] as const) {
     const page = { collection, url: at(path), timestamp: OURS };
     await sendNodeCommand(node.dataDir, "check-fetch", { ...page, isPrivate: true });
-    await waitUntil("the fetch to end", async () => (await sendNodeCommand(node.dataDir, "check-status", page)), WAIT);
+    await waitUntil("the fetch to end", () => sendNodeCommand(node.dataDir, "check-status", page), WAIT);
   }
   expect(sentOf("secret")).toEqual([]);
   expect((await get(`/default/2020id_/${at("public.png")}`)).text).toBe(`${at("public.png")} at ${THEIRS}`);
@@ -162,7 +169,8 @@ test("readers do not reach an archive that has asked for a pause", async () => {
 test("two nodes that list each other do not pass on each other's look-ups", { tags: "full" }, async () => {
   await using both = new AsyncDisposableStack();
   const [first, second] = [await freePort(), await freePort()];
-  const listing = (port: number) => ({ id: "node", protocol: "memento", url: `http://127.0.0.1:${port}/memento/` }) as const;
+  const listing = (port: number) =>
+    ({ id: "node", protocol: "memento", url: `http://127.0.0.1:${port}/memento/` }) as const;
   const byCdx = { id: "index", protocol: "cdx", url: `http://127.0.0.1:${second}/default/cdx` } as const;
   const asking = await startNode(both, first, { otherArchives: [listing(second), byCdx] });
   const asked = await startNode(both, second, { otherArchives: [listing(first)] });

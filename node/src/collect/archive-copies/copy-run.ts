@@ -5,7 +5,6 @@
  * A checkpoint stores the captures first and the remaining tasks afterwards. After a crash, the tasks since the last one
  * are repeated, and captures that the collection holds are not added again.
  */
-import { createReadStream } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { IntakeService } from "../../archive/archive.ts";
 import { surt } from "../../archive/captures/surt.ts";
@@ -16,6 +15,7 @@ import { OtherArchiveError } from "../../federation/other-archives/errors.ts";
 import type { OtherArchive, OtherArchives, OtherRawCapture } from "../../federation/other-archives/other-archive.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";
 import { HAS_REFERENCES, referencesOf } from "../capture-references.ts";
+import { type HeldBody, streamOf } from "../crawl/warc/held-body.ts";
 import { copyCapture } from "../quality/copied-capture.ts";
 import { CaptureSelection } from "./capture-selection.ts";
 import { CopyFiles } from "./copy-files.ts";
@@ -228,7 +228,7 @@ export class CopyRun {
     this.#status[isHeld ? "held" : "received"] += 1;
     if (!isHeld) this.#status.bytes += body.size;
     this.#seen.add(takenKey(capture));
-    const stored = { url, status, headers, length: body.size, body: fileContent(body.path) };
+    const stored = { url, status, headers, length: body.size, body: contentOf(body) };
     const { pages, embedded, isCut } = await referencesOf(stored, MAX_TEXT_BYTES);
     if (isCut) this.#noteGap(undefined, url, "only the references in its first 2 MiB were followed");
     if (this.#followsLinks() && isOfSite(this.#siteKey, surt(url))) this.#queuePages(pages);
@@ -307,7 +307,7 @@ function candidatesOf(task: Exclude<Task, { kind: "list" }>): readonly CaptureRe
 
 const takenKey = ({ url, timestamp }: CaptureRef): string => `${timestamp} ${url}`;
 
-/** Opens the file only if it is read. */
-async function* fileContent(path: string): AsyncGenerator<Uint8Array, void> {
-  yield* createReadStream(path) as AsyncIterable<Buffer>;
+/** Opens a file only if it is read. */
+async function* contentOf(body: HeldBody): AsyncGenerator<Uint8Array, void> {
+  yield* streamOf(body) as AsyncIterable<Buffer>;
 }
