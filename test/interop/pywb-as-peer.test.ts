@@ -8,7 +8,7 @@ import { timestampOf } from "../../node/src/contract/timestamp.ts";
 import { hasBrowser, openBrowser } from "../testkit/browser.ts";
 import { runCommandInProcess } from "../testkit/node-command.ts";
 import { allListed, archiveClient } from "../testkit/other-archives.ts";
-import { startNodeInMode } from "../testkit/replay-modes.ts";
+import { CAPTURED_AT, startNodeInMode } from "../testkit/replay-modes.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 import { gzipEach, type HttpSpec, httpResponse, warcRecord } from "../testkit/warc-builder.ts";
 import { type PywbServer, startPywb } from "./pywb-server.ts";
@@ -26,7 +26,7 @@ const WARC = gzipEach([
     body: PAGE,
     headers: { "X-Powered-By": "steam", Server: "old", Date: "Fri, 01 Jan 2010 00:00:00 GMT" },
   }),
-  record("/", { body: "<h1>In 2015</h1>" }, 2015),
+  record("/", { body: '<h1>In 2015</h1><a href="/next">next</a>' }, 2015),
   record("/a.css", { body: "h1{color:rgb(1,2,3)}", headers: { "Content-Type": "text/css" } }, 2011),
   record("/next", { body: "<h1>Next</h1>" }),
   record("/moved", { status: 301, body: "", headers: { Location: `${SITE}/next` } }),
@@ -152,8 +152,38 @@ test.skipIf(!hasBrowser()).for(REPLAY_MODES)(
     const frame = await frameWith("In 2010");
     const colour = () => frame.evaluate("getComputedStyle(document.querySelector('h1')).color");
     await waitUntil("the style", async () => (await colour()) === "rgb(1, 2, 3)", WAIT);
-    await page.getByText("Town Library").waitFor();
+    // On a site's host, the toolbar is in a closed shadow root.
+    const session = await page.context().newCDPSession(page);
+    const shown = async () => JSON.stringify(await session.send("Accessibility.getFullAXTree"));
+    await waitUntil("the name in the toolbar", async () => (await shown()).includes("Town Library"), WAIT);
     await frame.getByRole("link", { name: "next", exact: true }).click();
     await frameWith("Next");
+  },
+);
+
+test.skipIf(!hasBrowser()).for(["ReplayHost", "Rewriting"] as const)(
+  "in the mode %s, the toolbar names pywb only while the frame shows its page",
+  { tags: "full", timeout: 300_000 },
+  async (mode) => {
+    await using own = await startNodeInMode(mode);
+    await own.store({ [`${SITE}/start`]: '<a href="/">theirs</a>', [`${SITE}/next`]: "<h1>Ours</h1>" });
+    const add = ["add", urlOf("cdx", "town"), "--protocol", "cdx", "--name", "Town Library"];
+    expect(await runCommandInProcess("peer", ...add, "--data", own.node.dataDir)).toMatchObject({ exitCode: 0 });
+    await using browser = await openBrowser();
+    const page = await browser.newPage();
+    // The first look-up can take longer than readers wait.
+    const start = `${own.url}/memento/${CAPTURED_AT}`;
+    await waitUntil("the look-up", async () => (await page.goto(`${start}/${SITE}/`))?.ok(), WAIT);
+    await page.goto(`${start}/${SITE}/start`);
+    const follow = async (name: string) => {
+      const links = () => page.frames().map((frame) => frame.getByRole("link", { name, exact: true }));
+      const counts = () => Promise.all(links().map((link) => link.count().catch(() => 0)));
+      await (await waitUntil(name, async () => links()[(await counts()).indexOf(1)], WAIT)).click();
+    };
+    await follow("theirs");
+    await page.getByText("Town Library").waitFor();
+    await follow("next");
+    await page.waitForURL(`${start}/${SITE}/next`);
+    expect(await page.getByText("Town Library").count()).toBe(0);
   },
 );

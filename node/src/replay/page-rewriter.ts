@@ -56,6 +56,7 @@ interface RewriteRequest {
   readonly pathPrefix?: string;
   readonly site?: SiteView;
   readonly requested?: BodyToRewrite["requested"];
+  readonly archiveName?: string | undefined;
 }
 
 /** A capture as the archive shows it. */
@@ -132,6 +133,7 @@ export class PageRewriter {
       purpose,
       site,
       requested,
+      archiveName,
       pathPrefix = "",
     }: RewriteRequest & { readonly kind: BodyKind | undefined; readonly bytes: Uint8Array },
     signal: AbortSignal,
@@ -150,6 +152,7 @@ export class PageRewriter {
       cookies,
       place,
       requested,
+      archiveName,
       isTruncated: isTruncated({ headers }),
     };
     const rewritten =

@@ -124,7 +124,13 @@ test("invalid lines and captures of other URLs are dropped, and endless lists an
   await using server = await simulatedArchive("wayback", []);
   await using archive = archiveClient({ protocol: "cdx", url: server.cdxUrl });
   const line = (timestamp: string, url: string) => `key ${timestamp} ${url} <b> 200 - 1\r\n`;
-  const wrong = [line("20100230000000", PAGE), line(TIME, "javascript:x"), line(TIME, "http://other.example/"), "{\n"];
+  const wrong = [
+    line("20100230000000", PAGE),
+    line(TIME, "javascript:x"),
+    line(TIME, "http://other.example/"),
+    line("29990101000000", PAGE),
+    "{\n",
+  ];
   server.override = sending(200, {}, `\uFEFF${line(TIME, PAGE)}${wrong.join("")}`);
   expect(await allListed(archive, EXACT)).toEqual([{ url: PAGE, timestamp: TIME, status: 200, mime: "", digest: "" }]);
   server.override = sending(200, {}, `${line(TIME, PAGE)}\nsame-key\n`);
@@ -136,6 +142,11 @@ test("invalid lines and captures of other URLs are dropped, and endless lists an
   await expect(archive.open({ url: PAGE, timestamp: TIME }, soon())).rejects.toMatchObject({ code: "TOO_LARGE" });
   server.override = sending(200, { "memento-datetime": DATE, link: '<http://other.example/>; rel="original"' });
   expect(await archive.open({ url: PAGE, timestamp: TIME }, soon())).toBeUndefined();
+  server.override = sending(200, { "memento-datetime": "Tue, 01 Jan 2999 00:00:00 GMT" });
+  expect(await archive.open({ url: PAGE, timestamp: TIME }, soon())).toBeUndefined();
+  server.override = sending(200, { "memento-datetime": DATE, "x-archive-orig-": "no name" });
+  await using nameless = await archive.open({ url: PAGE, timestamp: TIME }, soon());
+  expect(nameless?.headers).toEqual([]);
 });
 
 test("the pages of a TimeMap are read once each, and its addresses do not reach the internal network", async () => {

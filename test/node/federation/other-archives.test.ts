@@ -70,7 +70,9 @@ beforeAll(async () => {
   });
   own = open.use(new NodeArchive(node));
   await own.upload(gzipEach([record("both", "ours"), record("public", '<img src="/public.png">')]));
-  await own.upload(gzipEach([record("secret", '<img src="/secret.png">')]), "closed");
+  const redirect = httpResponse({ status: 302, headers: { Location: at("secret.png") }, body: "" });
+  const moved = warcRecord({ uri: at("secret-moved"), date: "2020-01-01T00:00:00Z", block: redirect });
+  await own.upload(gzipEach([record("secret", '<img src="/secret.png">'), moved]), "closed");
 }, 240_000);
 afterAll(() => open.disposeAsync());
 
@@ -119,6 +121,27 @@ test("a restricted page leaves the view of all archives, so that its resources a
   expect((await get(new URL(image, `${node.webUrl}${String(moved.headers["location"])}`).pathname)).status).toBe(404);
   expect((await own.get(`/memento/${OURS}/${at("secret")}`)).text).toContain('data-collection="memento_peers"');
   expect((await own.get(`/memento/${OURS}mp_/${at("public")}`)).status).toBe(200);
+  expect(sentOf("secret")).toEqual([]);
+});
+
+test("neither the target of a restricted redirect nor a link that is not archived leads to the other archive", async () => {
+  let path: string | undefined = `/memento/${OURS}id_/${at("secret-moved")}`;
+  const statuses: number[] = [];
+  while (path !== undefined) {
+    const { status, headers } = await own.get(path);
+    statuses.push(status);
+    path = headers["location"]?.toString();
+  }
+  expect(statuses).toEqual([307, 302, 404]);
+  const missing = async (place: string) =>
+    (await own.get(`/${place}/${at("secret-link")}`, { accept: "text/html" })).text;
+  for (const stamp of [`${OURS}mp_`, OURS]) {
+    expect(await missing(`closed/${stamp}`)).toContain('href="/memento_peers/');
+    for (const view of ["closed", "memento_peers"])
+      expect(await missing(`${view}/${stamp}`)).not.toContain('"/memento/');
+    expect(await missing(`default/${stamp}`)).toContain('href="/memento/');
+  }
+  expect(await missing(`memento_peers/${OURS}mp_`)).not.toContain("postMessage");
   expect(sentOf("secret")).toEqual([]);
 });
 

@@ -32,6 +32,8 @@ export interface PageService {
       readonly requested?: { readonly timestamp: string; readonly url: string };
       /** Set for a page on its own host; absent: all URLs are rewritten to paths of the archive. */
       readonly site?: SiteView;
+      /** For the toolbar there: the name of the Memento or CDX archive that sends the page. */
+      readonly archiveName?: string | undefined;
     },
     signal: AbortSignal,
   ): Promise<RawCapture>;

@@ -1,6 +1,7 @@
 /** The client of one archive that does not speak ASFP. */
 import { surt } from "../../archive/captures/surt.ts";
-import { earliestTimestamp, latestTimestamp } from "../../contract/timestamp.ts";
+import { DAY_SECONDS } from "../../contract/time-units.ts";
+import { earliestTimestamp, latestTimestamp, timestampOf } from "../../contract/timestamp.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { ArchiveIndex } from "./archive-index.ts";
 import type { ArchivePace } from "./archive-pace.ts";
@@ -104,7 +105,7 @@ export class ArchiveClient implements OtherArchive {
 
   #captureIn(response: ArchiveResponse, wanted: Wanted, release: () => void): OtherRawCapture | undefined {
     const recorded = recordedIn(response, wanted.url);
-    if (recorded === undefined) {
+    if (recorded === undefined || recorded.timestamp > latestCredible()) {
       discard(response);
       return undefined;
     }
@@ -139,9 +140,15 @@ async function* limited(body: AsyncIterable<Uint8Array>, end: () => void): Async
   }
 }
 
+/** A capture from the future would stay the latest one of its URL. A day allows for clocks and time zones. */
+function latestCredible(): string {
+  return timestampOf(new Date(Date.now() + DAY_SECONDS * 1_000));
+}
+
 /** An archive may list anything, and some ignore the times. */
 function matching({ url, match, from = "0", to = "9999" }: ListQuery): (capture: OtherCapture) => boolean {
-  const [first, last] = [earliestTimestamp(from), latestTimestamp(to)];
+  const first = earliestTimestamp(from);
+  const [last = ""] = [latestTimestamp(to), latestCredible()].sort();
   const prefix = surt(url);
   const isRightUrl = match === "exact" ? sameKeyAs(url) : (other: string) => surt(other).startsWith(prefix);
   return ({ timestamp, url: recorded }) => timestamp >= first && timestamp <= last && isRightUrl(recorded);

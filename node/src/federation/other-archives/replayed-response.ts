@@ -54,7 +54,7 @@ function recordedFields(fields: readonly Field[], timestamp: string): readonly F
   const prefixed = fields
     .filter(([name]) => PREFIX.test(name))
     .map(([name, value]): Field => [name.replace(PREFIX, ""), value])
-    .filter(([name]) => !OF_BODY.test(name) && !OF_TRANSFER.test(name));
+    .filter(([name]) => name !== "" && !OF_BODY.test(name) && !OF_TRANSFER.test(name));
   // The Wayback Machine adds the prefix to all recorded headers, pywb only to some, and not to this one.
   const areAllPrefixed = fieldOf(prefixed, "date") !== undefined;
   const isRecorded = ([name, value]: Field): boolean => {

@@ -31,6 +31,8 @@ export interface BodyToRewrite {
   readonly requested?: Pick<PageLocation, "timestamp" | "url"> | undefined;
   /** Only the start of the body was captured. */
   readonly isTruncated?: boolean;
+  /** Of the Memento or CDX archive that sends the page. */
+  readonly archiveName?: string | undefined;
   /** Set for a page that is shown on its own host. */
   readonly site?: SiteView | undefined;
   /** As recorded in `Set-Cookie`: they are set again on that host. */
@@ -99,7 +101,12 @@ function siteRules(body: BodyToRewrite, site: SiteView, decode: Decode): MarkupR
     ? new SharedHostAddresses(site.space, { ...site, collection: place.collection }, place.url)
     : new SiteAddresses(site.space, { ...place, timestamp: site.timestamp });
   const addresses = bounded(ofSite, body);
-  const first = siteMarkup(place, site, { cookies, isTruncated: body.isTruncated === true, flash: flashOf(body) });
+  const first = siteMarkup(place, site, {
+    cookies,
+    archiveName: body.archiveName,
+    isTruncated: body.isTruncated === true,
+    flash: flashOf(body),
+  });
   return {
     addresses,
     decode,

@@ -15,6 +15,7 @@
  * @property {string[]} cookies
  * @property {Record<string, ToolbarTexts>} texts
  * @property {boolean} isTruncated
+ * @property {string} [archiveName]
  * @property {string} policy
  * @property {{ path: string, hasPlugin: boolean }} flash
  * @property {boolean} [isBlank]

@@ -54,6 +54,7 @@ const showToolbar = () => {
   close.title = texts.hide;
   close.setAttribute("aria-label", texts.hide);
   close.addEventListener("click", () => host.remove());
+  if (page.archiveName && window === top) add(bar, "span", texts.heldBy.split("{archive}").join(page.archiveName));
   if (isOtherUrl) add(bar, "span", texts.otherUrl.split("{url}").join(page.url));
   if (page.isTruncated && window === top) add(bar, "span", texts.truncated);
   // Single-page applications change their URL while they are open.

@@ -32,7 +32,12 @@ const replayHostScript = scriptOf(PARTS);
 export function siteMarkup(
   { collection, timestamp: capturedAt, url }: PageLocation,
   { space, timestamp, origin }: SiteView,
-  more: { readonly cookies: readonly string[]; readonly isTruncated: boolean; readonly flash: FlashSettings },
+  more: {
+    readonly cookies: readonly string[];
+    readonly isTruncated: boolean;
+    readonly archiveName: string | undefined;
+    readonly flash: FlashSettings;
+  },
 ): string {
   // Browsers do not shorten names themselves, so the page gets that of its own site.
   const own = { origin, label: siteLabel({ collection, timestamp, origin }) };

@@ -2,6 +2,7 @@
 export const en = {
   label: "Web archive",
   archived: "Archived {time}",
+  heldBy: "Held by {archive}",
   otherUrl: "Captured as {url}",
   truncated: "Captured only in part",
   missing: "Missing resources",

@@ -1,7 +1,7 @@
 /** The page that is shown in place of one that is not archived. It never redirects to the live web. */
 
 import type { FastifyReply } from "fastify";
-import { ALL_ARCHIVES, archivedPath } from "../../contract/replay-path.ts";
+import { archivedPath, isViewOfArchives, PEER_ARCHIVES } from "../../contract/replay-path.ts";
 import { linkTo } from "../links.ts";
 import { languageOf } from "../requests/language.ts";
 import { Html, html } from "../ui/html.ts";
@@ -18,6 +18,8 @@ export interface MissingPage {
   readonly archive: string;
   /** A holder of the collection did not answer. */
   readonly isIncomplete?: boolean;
+  /** The view in which the reader can look next. */
+  readonly wider: string | undefined;
 }
 
 /** Reports the page's location to the parent frame, as archived pages do. */
@@ -37,10 +39,11 @@ export function sendMissingPage(reply: FastifyReply, missing: Omit<MissingPage, 
 }
 
 export function missingPage(page: MissingPage, language: Language): string {
-  const { collection, timestamp, url, archive, isIncomplete } = page;
+  const { collection, timestamp, url, archive, isIncomplete, wider } = page;
   const t = PROBLEM_TEXTS[language].notArchived;
-  const isEverywhere = collection === ALL_ARCHIVES;
-  const elsewhere = archive + archivedPath(ALL_ARCHIVES, `${timestamp}mp_`, url);
+  const elsewhere = wider && archive + archivedPath(wider, `${timestamp}mp_`, url);
+  // After a restricted redirect, the toolbar is still in the view of all archives, and would look the address up there.
+  const report = collection === PEER_ARCHIVES ? undefined : new Html(`<script>${REPORT_SCRIPT}</script>`);
   return html`<!doctype html>
 <html lang="${language}">
 <meta charset="utf-8">
@@ -50,10 +53,10 @@ export function missingPage(page: MissingPage, language: Language): string {
 <style>body{font:1rem/1.5 system-ui,sans-serif;max-width:42rem;margin:3rem auto;padding:0 1rem;overflow-wrap:anywhere}</style>
 <body data-page="${JSON.stringify({ url, timestamp })}">
 <h1>${t.heading}</h1>
-<p>${isEverywhere ? t.nowhere(html`<b>${url}</b>`) : t.text(html`<b>${url}</b>`, html`<b>${collection}</b>`)}</p>
+<p>${isViewOfArchives(collection) ? t.nowhere(html`<b>${url}</b>`) : t.text(html`<b>${url}</b>`, html`<b>${collection}</b>`)}</p>
 ${isIncomplete ? html`<p>${PROBLEM_TEXTS[language].holdersMissing}</p>` : undefined}
-<p><a href="${archive}${calendarPath(collection, url)}" target="_blank">${t.captures}</a></p>${isEverywhere ? undefined : html`\n<p><a href="${elsewhere}">${t.everywhere}</a></p>`}
-${new Html(`<script>${REPORT_SCRIPT}</script>`)}
+<p><a href="${archive}${calendarPath(collection, url)}" target="_blank">${t.captures}</a></p>${elsewhere && html`\n<p><a href="${elsewhere}">${t.everywhere}</a></p>`}
+${report}
 </html>
 `.text;
 }

@@ -7,12 +7,23 @@ import { ANONYMOUS } from "../../archive/caller.ts";
 import type { CdxService } from "../../archive/services/cdx-service.ts";
 import type { RawCapture, SharedCaptureService } from "../../archive/services/raw-capture-service.ts";
 import type { View } from "../../archive/services/view.ts";
+import { ALL_ARCHIVES, PEER_ARCHIVES } from "../../contract/replay-path.ts";
 import { allCaptures } from "./listed-captures.ts";
 
 interface Services {
   readonly access: AccessPolicy;
   readonly cdx: CdxService;
   readonly captures: Pick<SharedCaptureService, "otherArchives">;
+}
+
+/**
+ * The view that is offered for an address that this one lacks. The address may come from a link in a restricted page.
+ *
+ * @returns `undefined` if there is none
+ */
+export function widerView(view: View, access: Pick<AccessPolicy, "isPublic">): string | undefined {
+  if (view.name === ALL_ARCHIVES || view.name === PEER_ARCHIVES) return undefined;
+  return access.isPublic(view) ? ALL_ARCHIVES : PEER_ARCHIVES;
 }
 
 /** Whether the page must be shown in the view `PEER_ARCHIVES` instead. */

@@ -1,6 +1,5 @@
 /** Error pages, and the notices shown in place of a missing or hidden capture. Pure. */
 import type { ShownArchive } from "../../archive/services/view.ts";
-import { ALL_ARCHIVES } from "../../contract/replay-path.ts";
 import { urlText } from "./elements.ts";
 import { FORMATS } from "./formats.ts";
 import { type Html, html } from "./html.ts";
@@ -59,10 +58,12 @@ export interface NotArchivedPage {
   readonly embargoDays?: number | undefined;
   /** The Memento and CDX archives of the view. Slow ones may not have answered yet. */
   readonly archives?: readonly ShownArchive[];
+  /** The view in which the reader can look next. */
+  readonly wider?: string | undefined;
 }
 
 export function notArchivedPage(
-  { collection, url, elsewhere, embargoDays, isIncomplete, archives = [] }: NotArchivedPage,
+  { collection, url, elsewhere, embargoDays, isIncomplete, archives = [], wider }: NotArchivedPage,
   language: Language,
 ): string {
   const t = PROBLEM_TEXTS[language].notArchived;
@@ -72,7 +73,7 @@ export function notArchivedPage(
     ...archives
       .filter(({ view }) => view !== collection)
       .map(({ name, view }) => html`<a href="${calendarPath(view, url)}">${t.ask(html`<bdi>${name}</bdi>`)}</a>`),
-    collection === ALL_ARCHIVES ? undefined : html`<a href="${calendarPath(ALL_ARCHIVES, url)}">${t.everywhere}</a>`,
+    wider === undefined ? undefined : html`<a href="${calendarPath(wider, url)}">${t.everywhere}</a>`,
     host === "" ? undefined : html`<a href="${calendarPath(collection, `${host}/*`)}">${t.host(host)}</a>`,
     // Other schemes, such as `javascript:`, must not become links.
     /^https?:$/.test(protocol) ? html`<a href="${url}" rel="noreferrer nofollow">${t.live}</a>` : undefined,

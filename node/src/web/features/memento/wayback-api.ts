@@ -13,6 +13,7 @@ import { AVAILABILITY_PATH, originOf } from "../../links.ts";
 import { withScheme } from "../../requests/archived-url.ts";
 import type { CallerOf } from "../../requests/authenticate.ts";
 import { deadlineSignal } from "../../requests/request-signal.ts";
+import { requestedView } from "../../requests/requested-view.ts";
 import { ProblemReplies } from "../../responses/schemas.ts";
 
 export interface WaybackAvailableOptions {
@@ -52,7 +53,7 @@ const Reply = Type.Object({
 });
 
 export const waybackAvailableRoutes: FastifyPluginAsyncTypebox<WaybackAvailableOptions> = async (app, options) => {
-  const { captures, access, callerOf, deadlineMs } = options;
+  const { captures, access, deadlineMs } = options;
   app.get(
     AVAILABILITY_PATH,
     {
@@ -67,7 +68,7 @@ export const waybackAvailableRoutes: FastifyPluginAsyncTypebox<WaybackAvailableO
       const { url, timestamp } = request.query;
       const echoed = { url, ...(timestamp === "" ? {} : { timestamp }) };
       if (url === "") return { ...echoed, archived_snapshots: {} };
-      const view = access.view(callerOf(request), ALL_ARCHIVES);
+      const view = requestedView(request, ALL_ARCHIVES, options);
       const wanted = /^\d{1,14}$/.test(timestamp) ? timestamp : LATEST;
       const found = await captures.nearest(view, wanted, withScheme(url), deadlineSignal(request, deadlineMs));
       if (found === undefined) return { ...echoed, archived_snapshots: {} };

@@ -35,7 +35,7 @@ import { findRequestedCapture, findResponse, sentIn } from "../../responses/find
 import { reportHolders } from "../../responses/holder-coverage.ts";
 import { sendMissingPage } from "../../responses/missing-page.ts";
 import { HttpProblem } from "../../responses/problem.ts";
-import { needsPeerView } from "../../responses/restricted-page.ts";
+import { needsPeerView, widerView } from "../../responses/restricted-page.ts";
 import { CollectionName, ProblemReplies, textReply } from "../../responses/schemas.ts";
 import { sendCaptureBody, whileCaptureAllowed } from "../../responses/send-capture.ts";
 import { needsRefreshPage, sendRedirect } from "../../responses/send-redirect.ts";
@@ -247,8 +247,8 @@ async function sendCapture(
   options.onLookup?.({ method: request.method, url, status: capture?.status });
   const isIncomplete = reportHolders(reply, captures, view);
   if (capture === undefined) {
-    if (use === "page") return sendMissingPage(reply, { collection, timestamp, url, isIncomplete });
-    throw notFound(isIncomplete);
+    if (use !== "page") throw notFound(isIncomplete);
+    return sendMissingPage(reply, { collection, timestamp, url, isIncomplete, wider: widerView(view, access) });
   }
   if (await leavesView(request, capture, { view, purpose }, options)) {
     const path = archivedPath(PEER_ARCHIVES, `${timestamp}${purpose}_`, url);
@@ -269,7 +269,7 @@ async function sendCapture(
   return sendCaptureBody(request, reply, capture, open);
 }
 
-/** Whether a browser would make further requests for a restricted capture. The capture is then disposed of. */
+/** Whether the client would make further requests for a restricted capture. The capture is then disposed of. */
 async function leavesView(
   request: FastifyRequest,
   capture: RawCapture,
@@ -277,7 +277,8 @@ async function leavesView(
   options: CaptureRoutesOptions,
 ): Promise<boolean> {
   const isForProgram = purpose === "id" && request.headers.accept?.includes("text/html") !== true;
-  if (view.otherArchives === undefined || isForProgram) return false;
+  const isRedirect = fieldOf(capture.headers, "location") !== undefined;
+  if (view.otherArchives === undefined || (isForProgram && !isRedirect)) return false;
   await using unused = new AsyncDisposableStack();
   unused.use(capture);
   if (await needsPeerView(view, capture, options, requestSignal(request))) return true;

@@ -6,6 +6,7 @@ import { DAY_SECONDS } from "../../../contract/time-units.ts";
 import { reportHolders } from "../../responses/holder-coverage.ts";
 import { allCaptures } from "../../responses/listed-captures.ts";
 import { HttpProblem } from "../../responses/problem.ts";
+import { widerView } from "../../responses/restricted-page.ts";
 import { sendPage, wantsPage } from "../../responses/send-page.ts";
 import { excludedNotice, notArchivedPage, withdrawnNotice } from "../../ui/problem-page.ts";
 import type { ConsoleRoutesOptions } from "../options.ts";
@@ -38,6 +39,7 @@ export async function sendNotArchived(
     others.map(async ({ name }) => ((await allCaptures(services.cdx, name, query, signal)).length > 0 ? [name] : [])),
   );
   const archives = mementos.otherArchives?.(view) ?? [];
+  const wider = widerView(view, access);
   const shown = { collection: view.name, url, elsewhere: found.flat(), embargoDays, isIncomplete, archives };
-  return sendPage(reply.code(404), (language) => notArchivedPage(shown, language));
+  return sendPage(reply.code(404), (language) => notArchivedPage({ ...shown, wider }, language));
 }

@@ -3,6 +3,8 @@
 (() => {
   const frame = /** @type {HTMLIFrameElement} */ (document.getElementById("archived"));
   const { root } = /** @type {ScriptWith<{ root: string }>} */ (document.currentScript).dataset;
+  /** The view of the frame. It stays the same if a page of another archive is shown in it, unlike that of the toolbar. */
+  let { collection } = /** @type {HTMLElement} */ (document.getElementById("bar")).dataset;
   let shown = location.pathname + location.search;
   let wanted = shown;
   let asking = false;
@@ -30,9 +32,19 @@
   const pathOf = ({ url, timestamp }) => {
     if (typeof url !== "string" || !/^https?:\/\//i.test(url)) return undefined;
     if (typeof timestamp !== "string" || !/^\d{14}$/.test(timestamp)) return undefined;
-    const { collection } = /** @type {HTMLElement} */ (document.getElementById("bar")).dataset;
     const escaped = url.replace(/#.*$/, "").replace(/[\s<>"]|\p{Cc}/gu, encodeURIComponent);
     return `${root}${collection}/${timestamp}/${escaped}`;
+  };
+
+  /** @param {Document} page */
+  const show = (page) => {
+    const bar = page.getElementById("bar");
+    if (bar === null) return;
+    // A restricted page has moved the frame there.
+    if (bar.dataset["collection"] === "memento_peers") collection = "memento_peers";
+    /** @type {HTMLElement} */ (document.getElementById("bar")).replaceWith(bar);
+    document.title = page.title;
+    history.replaceState(null, "", shown + wantedFragment);
   };
 
   const follow = async () => {
@@ -42,12 +54,7 @@
       shown = wanted;
       const answer = await fetch(shown, { headers: { accept: "text/html" } }).catch(() => undefined);
       if (answer?.ok !== true || !isFramed(new URL(answer.url)) || wanted !== shown) continue;
-      const page = new DOMParser().parseFromString(await answer.text(), "text/html");
-      const bar = page.getElementById("bar");
-      if (bar === null) continue;
-      /** @type {HTMLElement} */ (document.getElementById("bar")).replaceWith(bar);
-      document.title = page.title;
-      history.replaceState(null, "", shown + wantedFragment);
+      show(new DOMParser().parseFromString(await answer.text(), "text/html"));
     }
     asking = false;
   };

@@ -25,8 +25,9 @@ import { findRequestedCapture, findResponse, sentIn } from "../../responses/find
 import { fitsHeader } from "../../responses/header-budget.ts";
 import { reportHolders } from "../../responses/holder-coverage.ts";
 import { type LookUpOptions, lookUpMissing } from "../../responses/look-up-missing.ts";
-import { missingPage } from "../../responses/missing-page.ts";
+import { type MissingPage, missingPage } from "../../responses/missing-page.ts";
 import { HttpProblem } from "../../responses/problem.ts";
+import { widerView } from "../../responses/restricted-page.ts";
 import { sendCaptureBody, whileCaptureAllowed } from "../../responses/send-capture.ts";
 import { siteHeaders, siteTarget } from "../../responses/site-headers.ts";
 import { wholeCapture } from "../../responses/whole-capture.ts";
@@ -244,13 +245,15 @@ async function sendPart(
     const recorded = await findResponse(options, view, wanted, signal);
     const found = recorded && wholeCapture(recorded);
     if (found === undefined || !(isPage || isScript)) return found;
-    return pages.browsable(found, { ...shownAs, purpose: isPage ? "mp" : "js" }, signal);
+    const archiveName = options.captures.otherArchives?.(view).find(({ id }) => id === found.heldBy)?.name;
+    return pages.browsable(found, { ...shownAs, archiveName, purpose: isPage ? "mp" : "js" }, signal);
   };
   const capture = await open();
   options.onLookup?.({ method: request.method, url, status: capture?.status });
   reply.header("cache-control", "no-store");
   if (capture === undefined) {
-    return sendMissing(reply, { site, space, url, isPage }, reportHolders(reply, options.captures, view));
+    const missing = { isIncomplete: reportHolders(reply, options.captures, view), wider: widerView(view, access) };
+    return sendMissing(reply, { site, space, url, isPage }, missing);
   }
   await takeCaptureSlots(request, reply, capture, options);
   const target = siteTarget(capture, { site, space, isPage });
@@ -294,7 +297,7 @@ async function sendWithoutWorker(
 function sendMissing(
   reply: FastifyReply,
   { site, space, url, isPage }: ResourceRequest,
-  isIncomplete: boolean,
+  missing: Pick<MissingPage, "isIncomplete" | "wider">,
 ): FastifyReply {
   reply.code(404);
   if (!isPage) return reply.send("");
@@ -303,7 +306,7 @@ function sendMissing(
     .header("x-archive-orig-content-type", "text/html; charset=utf-8")
     .send(
       missingPage(
-        { collection, timestamp, url, archive: archiveUrl(space, ""), isIncomplete },
+        { collection, timestamp, url, archive: archiveUrl(space, ""), ...missing },
         languageOf(reply.request),
       ),
     );
