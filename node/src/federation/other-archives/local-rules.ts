@@ -50,7 +50,8 @@ export async function shown<C extends Pick<OtherCapture, "timestamp">>(
   signal: AbortSignal,
 ): Promise<readonly C[]> {
   const urlkey = surt(url);
-  const listed = captures.map((capture) => ({ capture, urlkey, timestamp: capture.timestamp }));
-  const hidden = await withheld(listed, signal, "public");
-  return listed.flatMap((one) => (hidden.has(one) ? [] : [one.capture]));
+  // Only plain data can be sent to the thread of the index.
+  const keys = captures.map(({ timestamp }) => ({ urlkey, timestamp }));
+  const hidden = new Set([...(await withheld(keys, signal, "public"))].map(({ timestamp }) => timestamp));
+  return captures.filter(({ timestamp }) => !hidden.has(timestamp));
 }
