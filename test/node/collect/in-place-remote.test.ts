@@ -17,6 +17,8 @@ const urlOf = (name: string) => `https://${name}.example/`;
 const warc = (name: string) => gzipEach([pageRecord(urlOf(name))]);
 const large = (name: string) => sampleFile({ name, pages: 8, padding: randomBytes(100_000) });
 
+const numbersOf = (range = "") => range.match(/\d+/g)?.map(Number) ?? [];
+
 const cleanUp = new AsyncDisposableStack();
 let node: InPlaceNode;
 let s3: S3Bucket | undefined;
@@ -36,7 +38,7 @@ beforeAll(async () => {
     const bytes = files.get(url);
     if (isDown || bytes === undefined) return void response.writeHead(isDown ? 502 : 404).end();
     if (url.startsWith("/whole")) return void response.end(bytes);
-    const [start = 0, end = 0] = (headers.range?.match(/\d+/g) ?? []).map(Number);
+    const [start = 0, end = 0] = numbersOf(headers.range);
     if (stalled.has(url) && end > 0) return;
     const part = bytes.subarray(start, end + 1);
     sentBytes.set(url, (sentBytes.get(url) ?? 0) + part.length);

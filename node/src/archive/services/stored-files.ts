@@ -1,5 +1,6 @@
 import type { DamageList } from "../integrity/damaged-files.ts";
 import type { CatalogFile } from "../integrity/file-integrity.ts";
+import type { SharedPlace } from "../locations/in-place/shared-places.ts";
 import type { LocalBlob } from "../storage/blob-store.ts";
 
 /** Gives access to stored files by hash alone, for verifying and repairing them. */
@@ -12,6 +13,8 @@ export interface StoredFiles {
   isLocal(hash: string): Promise<boolean>;
   /** The name of the source from which it is read in place; `undefined` if the archive has its own copy. */
   sourceOf(hash: string): Promise<string | undefined>;
+  /** Where other members of the archive can read it in place; nothing if the archive has its own copy. */
+  placesOf(hash: string): readonly SharedPlace[];
   /** See `FileIntegrity.check`. */
   check(hash: string, signal: AbortSignal, isComplete?: boolean): Promise<boolean>;
   /** See `FileIntegrity.onVerified`. */

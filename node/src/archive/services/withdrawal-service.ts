@@ -65,8 +65,3 @@ export interface WithdrawnBlob {
   /** The source that still has the bytes of a file that stayed in place. Absent when the withdrawal is repeated. */
   readonly remainsAt?: string;
 }
-
-/** For the audit log. */
-export function remainsNote({ remainsAt }: WithdrawnBlob): string {
-  return remainsAt === undefined ? "" : ` (its bytes remain at source ${remainsAt})`;
-}

@@ -1,4 +1,5 @@
 /** Creates the services that read stored files and list them for peers. Missing and damaged files do not count as held. */
+
 import type { BlobContents, BlobInfo, HoldingQueries, Inventory } from "../../archive/archive.ts";
 import type { CatalogBlob } from "../../archive/catalog/blob-row.ts";
 import type { CaptureIndex } from "../../archive/catalog/capture-index.ts";
@@ -7,6 +8,7 @@ import type { CountedTotals } from "../../archive/collections/collection-totals.
 import type { IngestService } from "../../archive/ingest/ingest-service.ts";
 import type { VolumeWatch } from "../../archive/ingest/volume-watch.ts";
 import type { FileIntegrity } from "../../archive/integrity/file-integrity.ts";
+import { placesToShare } from "../../archive/locations/in-place/shared-places.ts";
 import type { StoredFiles } from "../../archive/services/stored-files.ts";
 import type { BlobStore } from "../../archive/storage/blob-store.ts";
 import { StorageError } from "../../archive/storage/errors.ts";
@@ -53,6 +55,7 @@ export function storedFiles({ index, blobs, ingest, integrity, volume, fileEvent
       return integrity.read({ hash, size }, { isReused: false });
     },
     sizeOf,
+    placesOf: (hash) => placesToShare(blobs.locations.inPlace, hash),
     pathOf: (hash) => blobs.pathOf(hash),
     repair: (file) => volume.watch(() => ingest.repair(file)).finally(() => fileEvents.notify()),
   };

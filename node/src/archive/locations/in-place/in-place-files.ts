@@ -126,16 +126,17 @@ export class InPlaceFiles implements AsyncDisposable {
   async #openAny(hash: string, places: readonly KnownPlace[]): Promise<FileSource | undefined> {
     const [best] = places;
     if (best === undefined) return undefined;
-    let failure: unknown;
+    const failures: unknown[] = [];
     for (const place of places.filter(({ isLost }) => !isLost)) {
       try {
         return this.#watched(await this.open(place), place);
       } catch (error) {
-        failure ??= error;
+        failures.push(error);
         this.#report(place);
       }
     }
-    throw failure ?? new StorageError("SOURCE_LOST", { hash, source: best.file.source });
+    if (failures.length > 0) throw failures[0];
+    throw new StorageError("SOURCE_LOST", { hash, source: best.file.source });
   }
 
   /** Over the network, only a read shows that a file has changed. */

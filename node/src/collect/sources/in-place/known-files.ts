@@ -52,7 +52,9 @@ export class KnownFiles {
 
   get totals(): Totals {
     const rows = this.#statement("SELECT kind, files, bytes FROM totals WHERE source = ?").all(this.id);
-    const counted = rows.map(({ kind, files, bytes }) => [kind, { files: Number(files), bytes: Number(bytes) }]);
+    const counted = rows.map(
+      ({ kind, files, bytes }) => [String(kind), { files: Number(files), bytes: Number(bytes) }] as const,
+    );
     const none = {
       growing: NONE,
       pending: NONE,

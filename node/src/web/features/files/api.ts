@@ -6,11 +6,7 @@ import Type from "typebox";
 import { originFor } from "../../../archive/access.ts";
 import type { BlobContents, BlobInfo, BlobQueries, PackageService } from "../../../archive/archive.ts";
 import { authorOf, type Caller } from "../../../archive/caller.ts";
-import {
-  type PageWithdrawalService,
-  remainsNote,
-  type WithdrawalService,
-} from "../../../archive/services/withdrawal-service.ts";
+import type { PageWithdrawalService, WithdrawalService } from "../../../archive/services/withdrawal-service.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import { takeSlot } from "../../limits/caller-slots.ts";
 import { COSTLY } from "../../limits/limit-untrusted.ts";
@@ -34,6 +30,7 @@ import {
 import { sendBlob } from "../../responses/send-blob.ts";
 import { sendHeadOnly, sendStream } from "../../responses/stream-reply.ts";
 import type { UploadRoutesOptions } from "../uploads/api.ts";
+import { remainsNote } from "../withdrawals/remains-note.ts";
 
 export interface WarcRoutesOptions extends Pick<UploadRoutesOptions, "access" | "callerOf" | "isDraining" | "changes"> {
   readonly withdrawals: WithdrawalService;

@@ -3,7 +3,6 @@ import { Readable } from "node:stream";
 import { expect, test, vi } from "vitest";
 import { tempDir } from "../../../../../test/testkit/temp-dir.ts";
 import { journalPosition } from "../../../archive/catalog/journal-page.ts";
-import { InPlaceFiles } from "../../../archive/locations/in-place/in-place-files.ts";
 import { commonLength } from "../../../archive/promotion/hand-over.ts";
 import { createPrimary } from "../../../archive/replica/primary.ts";
 import { createLogger } from "../../../platform/observability/logging.ts";
@@ -24,8 +23,7 @@ test("a position that the primary lacks is reported, unless the member is compar
   await app.register(memberRoutes, {
     journal: { page: async () => undefined },
     holdings: { nextChange: async () => {} },
-    stored: { read: unused, sizeOf: unused },
-    inPlace: new InPlaceFiles(""),
+    stored: { read: unused, sizeOf: unused, placesOf: () => [] },
     draining: signal,
     onUnknownPosition,
   });

@@ -3,8 +3,6 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import type { HoldingQueries, JournalService, StoredFiles } from "../../../archive/archive.ts";
-import type { InPlaceFiles } from "../../../archive/locations/in-place/in-place-files.ts";
-import { placesToShare } from "../../../archive/locations/in-place/shared-places.ts";
 import { JOURNAL_END_HEADER, JOURNAL_WAIT_SECONDS, MEMBER_PATHS } from "../../../contract/member-api.ts";
 import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { ADMINISTRATION } from "../../requests/declarations.ts";
@@ -15,10 +13,9 @@ import { sendBytes } from "../../responses/stream-reply.ts";
 import { isFromMember, type MemberCheck } from "./member-check.ts";
 
 export interface MemberRoutesOptions extends MemberCheck {
-  readonly inPlace: Pick<InPlaceFiles, "exists" | "database">;
   readonly journal: Pick<JournalService, "page">;
   readonly holdings: Pick<HoldingQueries, "nextChange">;
-  readonly stored: Pick<StoredFiles, "read" | "sizeOf">;
+  readonly stored: Pick<StoredFiles, "read" | "sizeOf" | "placesOf">;
   /** Aborts when the node starts draining, which ends long polls. */
   readonly draining: AbortSignal;
   /** Called when a member has journal lines that this one lacks. */
@@ -82,7 +79,7 @@ export const memberRoutes: FastifyPluginAsyncTypebox<MemberRoutesOptions> = asyn
       const size = await stored.sizeOf(hash, requestSignal(request));
       if (size === undefined) throw new HttpProblem("blob-unknown", "no collection holds this file");
       // A place may have a signed URL, which the access token does not reveal.
-      const places = request.query.places && isFromMember(request, options) ? placesToShare(options.inPlace, hash) : [];
+      const places = request.query.places && isFromMember(request, options) ? stored.placesOf(hash) : [];
       if (places.length > 0) return reply.send({ places });
       reply.headers({ "content-type": "application/octet-stream", "content-length": String(size) });
       return sendBytes(reply, await stored.read(hash));
@@ -98,7 +95,7 @@ export const memberRoutes: FastifyPluginAsyncTypebox<MemberRoutesOptions> = asyn
     async (request) => {
       if (!isFromMember(request, options))
         throw new HttpProblem("auth-required", "only members of this archive may call this");
-      const places = request.body.hashes.map((hash) => [hash, placesToShare(options.inPlace, hash)] as const);
+      const places = request.body.hashes.map((hash) => [hash, stored.placesOf(hash)] as const);
       const copied: string[] = [];
       for (const [hash] of places.filter(([, known]) => known.length === 0)) {
         if ((await stored.sizeOf(hash, requestSignal(request))) !== undefined) copied.push(hash);

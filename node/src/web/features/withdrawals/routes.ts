@@ -6,7 +6,7 @@ import { type AccessPolicy, originFor, requireRole } from "../../../archive/acce
 import type { BlobQueries } from "../../../archive/archive.ts";
 import { authorOf, hasRole } from "../../../archive/caller.ts";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
-import { remainsNote, type WithdrawalService } from "../../../archive/services/withdrawal-service.ts";
+import type { WithdrawalService } from "../../../archive/services/withdrawal-service.ts";
 import type { CallerOf } from "../../requests/authenticate.ts";
 import { withoutIdleLimit } from "../../requests/idle-limit.ts";
 import { formRoute, pageRoute } from "../../requests/page-routes.ts";
@@ -17,6 +17,7 @@ import { sendPage } from "../../responses/send-page.ts";
 import type { WithdrawalRequestPagesOptions } from "../withdrawal-requests/routes.ts";
 import { PEERS_ASKED } from "../withdrawn-pages/api.ts";
 import { withdrawPage } from "./pages.ts";
+import { remainsNote } from "./remains-note.ts";
 
 export interface WithdrawPagesOptions extends Pick<WithdrawalRequestPagesOptions, "withdrawalRequests"> {
   readonly access: AccessPolicy;
