@@ -220,6 +220,40 @@ test("an unavailable bucket delays neither withdrawals nor other blobs, and its 
   expect(events.at(-1)).toEqual({ kind: "set-aside", blobs: [] });
 });
 
+test("a source that stays away is waited for once, not for each of its blobs", async () => {
+  await using dir = await tempDir("follow");
+  using database = openWriter(`${dir.path}/fulltext.db`);
+  const blobs = [1, 2, 3, 4].map((sequence) => ({ ...BLOB, sequence, hash: String(sequence) }));
+  let isAway = true;
+  let nowMs = 0;
+  let pauses = 0;
+  const deps: FollowDeps = {
+    source: {
+      ...manyCaptures([], () => {}),
+      blobsAfter: async (sequence, limit) => blobs.filter((blob) => blob.sequence > sequence).slice(0, limit),
+      captures: async function* ({ sequence }) {
+        if (isAway && sequence < 4) throw new StorageError("SOURCE_UNAVAILABLE", { source: "old", reason: "away" });
+        yield listedPage(sequence);
+      },
+    },
+    writer: new IndexWriter(database),
+    post: () => {},
+    nowMs: () => nowMs,
+    ...THREAD,
+    pause: async () => {
+      pauses += 1;
+    },
+  };
+  const never = new AbortController().signal;
+  const documents = () => database.prepare("SELECT DISTINCT blob FROM docs").all();
+  await followBlobs(deps, never);
+  expect([pauses, documents()]).toEqual([3, [{ blob: 4 }]]);
+  isAway = false;
+  nowMs += 15 * 60_000;
+  await retryFailed(deps, never);
+  expect(documents()).toHaveLength(4);
+});
+
 test("a blob withdrawn during indexing leaves nothing, and the next one is read from its start", async () => {
   await using dir = await tempDir("follow");
   const database = openWriter(`${dir.path}/fulltext.db`);

@@ -44,29 +44,34 @@ export interface FollowDeps extends BlobDeps {
 /** Indexes until no blob is left. Returns early when aborted; what was read until then is committed. */
 export async function followBlobs(deps: FollowDeps, signal: AbortSignal): Promise<void> {
   const pace = new CommitSchedule(deps.nowMs);
+  const away = new Set<string | undefined>();
   while (!signal.aborted && deps.source.isLoading?.() !== true) {
     const blobs = await deps.source.blobsAfter(deps.writer.cursor.sequence, BLOBS_PER_LISTING);
     if (blobs.length === 0) return;
     // The libraries are loaded before the attempt is counted: a node that is killed meanwhile has not tried the blob.
     if (!blobs.every(({ collection }) => deps.isOff?.(collection))) await import("./index-batch.ts");
-    await indexAll(deps, { blobs, pace }, signal);
+    await indexAll(deps, { blobs, pace, away }, signal);
     commit(deps);
   }
 }
 
-interface WaitingBlobs {
-  readonly blobs: readonly SourceBlob[];
-  readonly pace: CommitSchedule;
+interface Pass extends Pick<Work, "pace"> {
+  /** Sources that were waited for in vain. One may stay away for good, and must not hold up the files behind its own. */
+  readonly away: Set<string | undefined>;
 }
 
-async function indexAll(deps: FollowDeps, { blobs, pace }: WaitingBlobs, signal: AbortSignal): Promise<void> {
+interface WaitingBlobs extends Pass {
+  readonly blobs: readonly SourceBlob[];
+}
+
+async function indexAll(deps: FollowDeps, { blobs, ...pass }: WaitingBlobs, signal: AbortSignal): Promise<void> {
   let commitsEachBlob = false;
   for (const blob of blobs) {
     if (deps.isOff?.(blob.collection)) {
       skip(deps, blob);
       continue;
     }
-    const attempts = await indexNext(deps, { blob, pace }, signal);
+    const attempts = await indexNext(deps, { blob, ...pass }, signal);
     // A thread died in the batch that began here. Committing after each blob lets the next crash identify the blob.
     commitsEachBlob ||= attempts > 1;
     if (commitsEachBlob) commit(deps);
@@ -167,12 +172,13 @@ async function retry(deps: FollowDeps, blob: SourceBlob, signal: AbortSignal): P
     commit(deps);
     if (signal.aborted) return;
     deps.writer.recordFailure(blob.sequence, messageOf(error), retryMarker(deps, error));
-    reportSetAside(deps);
+    // The same long list would be sent for each file of the source.
+    if (unavailableSource(error) === undefined) reportSetAside(deps);
   }
 }
 
 /** @returns how many attempts began at this position */
-async function indexNext(deps: FollowDeps, work: Work, signal: AbortSignal): Promise<number> {
+async function indexNext(deps: FollowDeps, work: Work & Pass, signal: AbortSignal): Promise<number> {
   const attempts = deps.writer.begin();
   if (attempts > maxAttempts(deps)) setAside(deps, work.blob, crashReason(deps, attempts - 1));
   else await indexWithRetries(deps, work, signal);
@@ -180,9 +186,9 @@ async function indexNext(deps: FollowDeps, work: Work, signal: AbortSignal): Pro
   return attempts;
 }
 
-async function indexWithRetries(deps: FollowDeps, work: Work, signal: AbortSignal): Promise<void> {
+async function indexWithRetries(deps: FollowDeps, work: Work & Pass, signal: AbortSignal): Promise<void> {
   const { writer } = deps;
-  const { blob } = work;
+  const { blob, away } = work;
   const { sequence } = writer.cursor;
   let failure: unknown;
   for (let attempt = 1; attempt <= ATTEMPTS; attempt += 1) {
@@ -196,17 +202,24 @@ async function indexWithRetries(deps: FollowDeps, work: Work, signal: AbortSigna
       // A database failure is not the blob's fault. The thread exits, and the next one resumes here.
       if (isDatabaseError(error) && !signal.aborted) throw error;
       commit(deps);
-      await pauseAfter(error, deps);
+      await pauseAfter(error, deps, away);
       // A withdrawn blob's bytes can be deleted while they are being read.
       if (signal.aborted || (await removeWithdrawn(deps, signal)).has(blob.sequence)) return;
       failure = error;
     }
   }
+  away.add(unavailableSource(failure));
   setAside(deps, blob, messageOf(failure), retryMarker(deps, failure));
 }
 
+function unavailableSource(error: unknown): string | undefined {
+  return error instanceof StorageError && error.code === "SOURCE_UNAVAILABLE" ? error.details.source : undefined;
+}
+
 /** Without a pause, a bucket outage would set aside all of its blobs almost at once. */
-async function pauseAfter(error: unknown, { pause }: FollowDeps): Promise<void> {
+async function pauseAfter(error: unknown, { pause }: FollowDeps, away?: Pass["away"]): Promise<void> {
+  const source = unavailableSource(error);
+  if (source !== undefined && away?.has(source) === true) return;
   if (isOutage(error)) await pause();
 }
 
