@@ -13,13 +13,17 @@ import { waitUntil } from "./wait-until.ts";
 
 export type InPlaceNode = Awaited<ReturnType<typeof inPlaceNode>>;
 
-export async function inPlaceNode(settings: Pick<NodeConfig, "allowInBrowser" | "sources">) {
+/** @param launcher - see `ArchiveNodeOptions` */
+export async function inPlaceNode(
+  settings: Pick<NodeConfig, "allowInBrowser" | "sources">,
+  launcher: readonly string[] = [],
+) {
   const data = await tempDir("in-place-data");
   const configured = await configuredNode({ dataDir: data.path });
   const { configFile } = configured;
   await writeFile(configFile, JSON.stringify({ ...JSON.parse(await readFile(configFile, "utf8")), ...settings }));
   const start = async () => {
-    const process = await startArchiveNode({ dataDir: data.path, args: ["--config", configFile] });
+    const process = await startArchiveNode({ dataDir: data.path, args: ["--config", configFile], launcher });
     return { process, archive: new NodeArchive(process) };
   };
   let running = await start();

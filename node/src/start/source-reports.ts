@@ -22,7 +22,7 @@ const NOTHING = {
   missingFiles: 0,
 };
 
-/** Progress is repeated for a while. Anything that changes a condition is reported at once. */
+/** Progress is repeated for a while. The first estimate, and anything that changes a condition, is reported at once. */
 export function sourceReports({ settings, sources, monotonicMs }: Parts): () => Pick<AdminStatus, "sources"> {
   let held = { reports: [] as SourceReport[], states: "", untilMs: 0 };
   const reportOf = (name: string): SourceReport => {
@@ -42,5 +42,5 @@ export function sourceReports({ settings, sources, monotonicMs }: Parts): () => 
 function stateOf(report: SourceReport): readonly unknown[] {
   const { name, isKnown, unreachable, copy, files, pendingFiles, changedFiles, missingFiles } = report;
   const flags = [pendingFiles, changedFiles, missingFiles].map((count) => count > 0);
-  return [name, isKnown, unreachable, copy && [files > 0, copy.problem], flags];
+  return [name, isKnown, unreachable, copy && [files > 0, copy.problem], flags, "remainingSeconds" in report];
 }

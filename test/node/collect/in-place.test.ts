@@ -1,8 +1,11 @@
 /** A node serves the files of a folder from where they are, whatever happens to them there. */
+import { execFileSync } from "node:child_process";
+import { randomBytes } from "node:crypto";
 import { appendFile, chmod, copyFile, mkdir, readdir, rename, rm, symlink, utimes, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type InPlaceNode, inPlaceNode } from "../../testkit/in-place-node.ts";
+import { runsWithoutError } from "../../testkit/no-hard-links.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { sampleFile, sha256Of } from "../../testkit/uploads.ts";
 import { waczFile } from "../../testkit/wacz-builder.ts";
@@ -15,13 +18,16 @@ const urlOf = (name: string) => `https://${name}.example/`;
 const plain = (name: string, text = name) => pageRecord(urlOf(name), `<html><p>${text}</p></html>`);
 const warc = (name: string) => gzipEach([plain(name)]);
 
+const UNSHARE = ["unshare", "--mount"] as const;
+const canMount = runsWithoutError(() => execFileSync(UNSHARE[0], [UNSHARE[1], "nsenter", "-V"], { stdio: "ignore" }));
+
 const cleanUp = new AsyncDisposableStack();
 let root: string;
 let node: InPlaceNode;
 
 beforeAll(async () => {
   root = cleanUp.use(await tempDir("in-place")).path;
-  node = cleanUp.use(await inPlaceNode({ allowInBrowser: { folders: [root] } }));
+  node = cleanUp.use(await inPlaceNode({ allowInBrowser: { folders: [root] } }, canMount ? UNSHARE : []));
 });
 afterAll(() => cleanUp.disposeAsync());
 
@@ -47,6 +53,8 @@ test("WARC, ARC and WACZ files are replayed, searched and downloaded from a read
     "kinds/crawl.wacz": await waczFile({ "archive/a.warc": packed, "archive/b.warc.gz": warc("second") }),
     "kinds/outer.wacz": await waczFile({ "inner.wacz": await waczFile({ "archive/c.warc.gz": warc("nested") }) }),
     "kinds/broken.warc.gz": "no archive",
+    "kinds/._plain.warc": "attributes",
+    "kinds/.snapshot/daily.0/deleted.warc": plain("deleted"),
   });
   await chmod(at("kinds"), 0o555);
   cleanUp.defer(() => chmod(at("kinds"), 0o755));
@@ -94,13 +102,17 @@ test("an unreachable folder and an empty mount point lose nothing", async () => 
     unreachable: expect.stringContaining("disk") as unknown,
   });
   expect([await statusOf("top"), await statusOf("below")]).toEqual([200, 503]);
+  await put({ "mounts/disk/NOT_MOUNTED": "" });
+  await node.check("mounts");
+  expect((await node.check("mounts")).inPlace).toMatchObject({ missingFiles: 0 });
+  await rm(at("mounts/disk/NOT_MOUNTED"));
   await rename(at("unmounted"), at("mounts/disk"));
   expect((await node.check("mounts")).state).toBe("current");
 
   await rename(at("mounts"), at("unmounted"));
   expect(await node.check("mounts")).toMatchObject({
     state: "failed",
-    inPlace: { files: 2, unreachable: expect.any(String) as unknown },
+    inPlace: { files: 2, unreachable: expect.stringContaining("there is no such folder") as unknown },
   });
   await mkdir(at("mounts"));
   expect((await node.check("mounts")).inPlace).toMatchObject({
@@ -112,6 +124,38 @@ test("an unreachable folder and an empty mount point lose nothing", async () => 
   expect([await statusOf("top"), await statusOf("below")]).toEqual([200, 200]);
   expect((await node.check("mounts")).inPlace?.unreachable).toBeUndefined();
   expect(node.log()).not.toContain("a stored file is missing or damaged");
+});
+
+test.skipIf(!canMount)("files that are written into a mount point do not make those of its volume lost", async () => {
+  const inNode = (...command: string[]) => execFileSync("nsenter", ["-t", String(node.pid), "--mount", ...command]);
+  await put({ "first.warc.gz": warc("mounted") });
+  for (const name of ["volume", "point"]) await mkdir(at(name));
+  inNode("mount", "-t", "tmpfs", "tmpfs", at("volume"));
+  inNode("cp", "-p", at("first.warc.gz"), at("volume"));
+  inNode("mount", "--bind", at("volume"), at("point"));
+  await add("point");
+  inNode("umount", "--lazy", at("point"));
+  await put({ "point/stray.warc.gz": warc("stray") });
+  await node.check("point");
+  expect((await node.check("point")).inPlace).toMatchObject({
+    missingFiles: 0,
+    unreachable: expect.stringContaining("no longer a mount point") as unknown,
+  });
+
+  // Once all its files are there, it is an ordinary folder.
+  await rename(at("first.warc.gz"), at("point/first.warc.gz"));
+  await node.check("point");
+  expect(await node.check("point")).toMatchObject({ state: "current", inPlace: { files: 2 } });
+  await rm(at("point/first.warc.gz"));
+  expect((await node.check("point")).inPlace?.missingFiles).toBe(1);
+  await node.archive.withdraw(sha256Of(warc("mounted")));
+});
+
+test("a file that its crawler closes is indexed at the next check", async () => {
+  await put({ "closing/crawl.warc.gz.open": warc("closed") });
+  expect((await add("closing")).inPlace).toMatchObject({ files: 0, growingFiles: 1 });
+  await rename(at("closing/crawl.warc.gz.open"), at("closing/crawl.warc.gz"));
+  expect((await node.check("closing")).inPlace).toMatchObject({ files: 1, growingFiles: 0 });
 });
 
 test("a growing file waits, then replaces its former self, and does not undo a withdrawal", async () => {
@@ -185,6 +229,30 @@ test("changed and missing files are reported and never served as something else"
   expect(await node.check("losses")).toMatchObject({ state: "current", inPlace: { files: 3 } });
   expect(await statusOf("missing")).toBe(200);
   expect(await node.archive.state(sha256Of(warc("missing")))).not.toBe("failed");
+});
+
+test("a changed file does not pass for its former self when it is renamed", async () => {
+  const before = plain("genuine", "original");
+  await put({ "aside/a.warc": before });
+  await add("aside");
+  await put({ "aside/a.warc": plain("genuine", "imposter") });
+  expect((await node.check("aside")).inPlace?.changedFiles).toBe(1);
+  await rename(at("aside/a.warc"), at("aside/suspect.warc"));
+  expect((await node.check("aside")).inPlace).toMatchObject({ files: 1, missingFiles: 1 });
+  expect((await node.archive.content(sha256Of(before))).status).toBe(503);
+});
+
+test("a compressed file that was changed in the middle alone is not downloaded under its hash", async () => {
+  const { bytes, sha256 } = sampleFile({ name: "middle", pages: 3, padding: randomBytes(100_000) });
+  await put({ "middle/a.warc.gz": bytes });
+  await add("middle");
+  await node.archive.searchable(sha256);
+  await put({ "middle/a.warc.gz": Buffer.from(bytes).fill(0, 100_000, 100_100) });
+  const status = await node.archive.content(sha256).then(
+    (response) => response.status,
+    () => "interrupted",
+  );
+  expect([503, "interrupted"]).toContain(status);
 });
 
 test("a rebuild while the folder is away is completed when it is back", async () => {

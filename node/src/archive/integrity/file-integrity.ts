@@ -84,6 +84,7 @@ export class FileIntegrity {
     const isWhole = start === 0 && end === size - 1;
     const state = await this.#usableState(file, isWhole);
     const source = await this.#reporting(hash, state, this.#parts.blobs.open(hash));
+    if (source.version !== undefined && source.version !== state?.version) this.#verified.delete(hash);
     const chunks = (isReused ? reusedChunks : chunksBetween)(source, start, end);
     if (this.#isTrusted(hash, state)) return this.#watched(chunks, hash, state, false);
     const counted = state?.location.isLocal === true ? this.#counted(chunks, file, state, isWhole) : chunks;

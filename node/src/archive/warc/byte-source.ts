@@ -11,7 +11,7 @@ const SENT_BYTES = 1 << 18;
 
 export interface FileSource extends ByteSource, AsyncDisposable {
   readonly path: string;
-  /** Of a file on the volume: its `fileVersion` when it was opened. */
+  /** Of a file on the volume: its `fileVersion` when it was opened. Of a file in place: present if it may have changed. */
   readonly version?: string;
 }
 

@@ -84,6 +84,8 @@ async function guarded(file: SiteFile, path: string, handle: FileHandle): Promis
   };
   return {
     ...source,
+    // Only its ends were compared, so an earlier verification does not apply.
+    ...(version !== file.version && { version }),
     read: (position, length) => explained(file, checked(source.read(position, length))),
     readInto: (position, buffer) => explained(file, checked(source.readInto(position, buffer))),
   };

@@ -17,10 +17,11 @@ export interface Differences {
   readonly hasDoubts: boolean;
 }
 
+type Fate = "forgotten" | "gone" | "changed" | "missing";
+
 /** Changes per transaction. The main thread may be waiting to write. */
 const BATCH = 500;
 const MAX_SKIPPED = 1_000;
-const EMPTY = "it is empty; if its files were deleted, remove the folder too";
 
 const WAITING = "SELECT * FROM files WHERE source = :source AND state IN ('growing', 'pending') AND absence IS NULL";
 const KNOWN = `SELECT id, state = 'growing', absence IS NOT NULL FROM files
@@ -28,7 +29,14 @@ const KNOWN = `SELECT id, state = 'growing', absence IS NOT NULL FROM files
 const ADD = `INSERT INTO files (source, folder, name, size, version, identity, state)
   VALUES (:source, :folder, :name, :size, :version, :identity, :state)
   ON CONFLICT DO UPDATE SET absence = NULL, state = iif(state = 'growing', excluded.state, state) RETURNING id`;
-const MOVED = `SELECT new.id AS new, old.id AS old, new.folder, new.name, new.version FROM (${WAITING}) AS new
+/** A file that was written under its name may have kept its identity, so a later move proves nothing about its content. */
+const OVERWRITTEN = `UPDATE files INDEXED BY absent_files SET identity = NULL
+  WHERE source = :source AND absence IS NOT NULL AND identity IS NOT NULL AND EXISTS (SELECT 1 FROM files AS new
+    WHERE new.source = :source AND new.folder = files.folder AND new.name = files.name AND new.absence IS NULL
+      AND new.identity = files.identity)`;
+const MOVE = `UPDATE files SET folder = :folder, name = :name, version = :version, absence = NULL,
+  state = iif(state IN ('growing', 'pending') AND hash IS NULL, :state, state) WHERE id = :old`;
+const MOVED = `SELECT new.id AS new, old.id AS old, new.folder, new.name, new.version, new.state FROM (${WAITING}) AS new
   CROSS JOIN files AS old ON old.source = :source AND old.identity = new.identity AND old.absence IS NOT NULL
   WHERE old.size = new.size AND (old.folder != new.folder OR old.name != new.name) AND new.hash IS NULL`;
 /** Whether something is served from an absent file, and from nowhere else. */
@@ -66,7 +74,7 @@ export class Comparison {
 
   add(listed: Listed): void {
     if ("name" in listed) this.#addFile(listed);
-    else if ("empty" in listed) this.#unreadable.set(listed.empty, EMPTY);
+    else if ("vacant" in listed) this.#unreadable.set(listed.vacant, listed.reason);
     else if ("unchanged" in listed) {
       this.#unchanged.add(listed.unchanged);
       this.#hasFiles ||= listed.hasFiles;
@@ -129,15 +137,14 @@ export class Comparison {
 
   /** A renamed file keeps its row, and is not read again. */
   #followMoves(): void {
+    this.#run(OVERWRITTEN, { source: this.#source });
     const moves = prepared(this.#database, MOVED).all({ source: this.#source });
     const taken = new Set<unknown>();
-    this.#inBatches(moves, ({ old = null, new: id = null, folder = null, name = null, version = null }) => {
+    this.#inBatches(moves, ({ old = null, new: id = null, ...moved }) => {
       if (taken.has(old) || taken.has(id)) return;
       taken.add(old).add(id);
       this.#run("DELETE FROM files WHERE id = :id", { id });
-      const move =
-        "UPDATE files SET folder = :folder, name = :name, version = :version, absence = NULL WHERE id = :old";
-      this.#run(move, { folder, name, version, old });
+      this.#run(MOVE, { ...moved, old });
     });
   }
 
@@ -145,20 +152,20 @@ export class Comparison {
   #decide(fresh: ReadonlySet<number>): Omit<Differences, "skipped"> {
     let unreachable: SkippedEntry | undefined;
     let hasDoubts = false;
-    const changes: { readonly id: number; readonly absence: string | undefined }[] = [];
+    const changes: { readonly id: number; readonly fate: Fate }[] = [];
     for (const row of prepared(this.#database, ABSENT).iterate({ source: this.#source })) {
       const id = Number(row["id"]);
       const cover = row["absence"] === "gone" ? this.#unreadableAbove(String(row["path"])) : undefined;
       if (row["isNeeded"] === 1) unreachable ??= cover;
       const fate = fateOf(row, cover !== undefined);
-      if (fate === "forgotten") changes.push({ id, absence: undefined });
-      else if (fate !== "gone" && fresh.has(id)) hasDoubts = true;
-      else if (fate !== "gone" && row["absence"] !== fate) changes.push({ id, absence: fate });
+      if (fate === "gone" || fate === row["absence"]) continue;
+      if (fate !== "forgotten" && fresh.has(id)) hasDoubts = true;
+      else changes.push({ id, fate });
     }
-    this.#inBatches(changes, ({ id, absence }) =>
-      absence === undefined
+    this.#inBatches(changes, ({ id, fate }) =>
+      fate === "forgotten"
         ? this.#run("DELETE FROM files WHERE id = :id", { id })
-        : this.#run("UPDATE files SET absence = :absence WHERE id = :id", { id, absence }),
+        : this.#run("UPDATE files SET absence = :fate WHERE id = :id", { id, fate }),
     );
     return { unreachable, hasDoubts };
   }
@@ -168,7 +175,8 @@ export class Comparison {
       const reason = this.#unreadable.get(skipped);
       if (reason !== undefined) return { skipped, reason };
     }
-    return undefined;
+    const reason = this.#unreadable.get("");
+    return reason === undefined ? undefined : { skipped: "the folder", reason };
   }
 
   #inBatches<T>(items: readonly T[], write: (item: T) => void): void {
@@ -185,7 +193,7 @@ export class Comparison {
 }
 
 /** @param row - of `ABSENT` */
-function fateOf(row: Readonly<Record<string, unknown>>, isCovered: boolean): "forgotten" | "gone" | "changed" | "missing" {
+function fateOf(row: Readonly<Record<string, unknown>>, isCovered: boolean): Fate {
   const isNeeded = row["isNeeded"] === 1;
   if (!isNeeded && row["isUnread"] === 1) return "forgotten";
   if (isCovered || row["mayReturn"] === 1) return "gone";

@@ -16,6 +16,7 @@ import { listText, withoutSecrets } from "../problem-texts.ts";
 import { SETTLED_MS } from "../source-file.ts";
 import type { Differences } from "./comparison.ts";
 import { type Examples, KnownFiles } from "./known-files.ts";
+import { asUnreachable } from "./list-folder.ts";
 import { LANES, Load, type LoadParts } from "./load.ts";
 import type { ScanCalls } from "./scan.ts";
 
@@ -60,7 +61,8 @@ export class InPlaceSource {
     const { pendingBytes = pending.bytes, remainingSeconds } = this.#load?.progress(pending) ?? {};
     return {
       files: indexed.files,
-      bytes: indexed.bytes,
+      // With what has been read of unfinished files, so that the total stays the same.
+      bytes: indexed.bytes + pending.bytes - pendingBytes,
       pendingFiles: pending.files,
       pendingBytes,
       ...(remainingSeconds !== undefined && pending.files > 0 && { remainingSeconds }),
@@ -194,5 +196,10 @@ async function siteOf({ from }: SourceConfig, allowance: Allowance | undefined):
   if (allowance === undefined) return { from };
   checkAllowed(from, allowance, true);
   await checkAllowedHost(from);
-  return { from: "folder" in from ? { folder: await allowedRealPath(from.folder, allowance) } : from, allowance };
+  if (!("folder" in from)) return { from, allowance };
+  try {
+    return { from: { folder: await allowedRealPath(from.folder, allowance) }, allowance };
+  } catch (error) {
+    throw asUnreachable(from.folder, error);
+  }
 }

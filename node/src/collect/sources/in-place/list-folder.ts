@@ -1,5 +1,6 @@
 /** Lists a folder and its subfolders. It blocks its thread, which is several times cheaper than asynchronous calls. */
 import { type Dirent, opendirSync, type Stats, statSync } from "node:fs";
+import { SourceError } from "../../../archive/locations/errors.ts";
 import { versionOf } from "../../../archive/locations/in-place/folder-reader.ts";
 import { unreadable } from "../folder-source.ts";
 import { isArchiveFile, SETTLED_MS } from "../source-file.ts";
@@ -7,8 +8,12 @@ import type { Listed } from "./listing.ts";
 
 /** What the next listing needs to know to skip a folder. */
 export interface FolderNote {
-  /** Its device and inode when it last had entries. */
+  /** Its device and inode when it last had files or subfolders. */
   readonly id: string;
+  /** Its absolute path, if it is a mount point. */
+  readonly mount?: string | undefined;
+  /** It was a mount point, and is none now. */
+  readonly isUnmounted?: boolean | undefined;
   /** Changes when an entry is added, renamed or removed. Empty if the folder must be listed again. */
   stamp: string;
   readonly folders: string[];
@@ -33,6 +38,9 @@ const STAMP_MS = 3_000;
 /** Crawlers give a file this ending while they write it. */
 const OPEN = /\.open$/;
 
+/** The snapshots of file servers, which hold every file many times, and the attribute files of macOS. */
+const IGNORED = /^(?:\.snapshots?$|\.zfs$|#snapshot$|\._)/;
+
 const idOf = ({ dev, ino }: Stats): string => `${dev} ${ino}`;
 const below = (folder: string, name: string): string => (folder === "" ? name : `${folder}/${name}`);
 
@@ -48,12 +56,27 @@ export function* listFolder(listing: FolderListing): Generator<Listed, void> {
       if (stats.ino !== 0) visited.add(idOf(stats));
       const note = yield* entriesOf(listing, folder, stats);
       listing.after.set(folder, note);
+      yield* vacancyOf(folder, note, stats);
       for (const name of note.folders) waiting.push(below(folder, name));
     } catch (error) {
       if (folder === "") throw error;
       yield* unreadable(folder, error);
     }
   }
+}
+
+function vacancyOf(folder: string, { id, isUnmounted }: FolderNote, stats: Stats): readonly Listed[] {
+  if (isUnmounted === true) return [{ vacant: folder, reason: "it is no longer a mount point" }];
+  const reason = "it has no archive files; if they were deleted, remove the folder too";
+  return id === idOf(stats) ? [] : [{ vacant: folder, reason }];
+}
+
+/** Explains an error of the system about the top folder. Other errors are returned as they are. */
+export function asUnreachable(root: string, error: unknown): unknown {
+  const { syscall, code = "" } = error as NodeJS.ErrnoException;
+  if (syscall === undefined) return error;
+  const reason = { ENOENT: "there is no such folder", EACCES: "permission denied" }[code] ?? code;
+  return new SourceError("UNREACHABLE", { location: root, reason });
 }
 
 function* entriesOf(listing: FolderListing, folder: string, stats: Stats): Generator<Listed, FolderNote> {
@@ -65,21 +88,29 @@ function* entriesOf(listing: FolderListing, folder: string, stats: Stats): Gener
     return known;
   }
   const isRecent = listing.nowMs() - stats.ctimeMs < STAMP_MS;
-  const note: FolderNote = { id, stamp: isRecent ? "" : stamp, folders: [], hasFiles: false };
-  let isEmpty = true;
+  const mount = mountOf(`${listing.root}/${folder}`, stats, known);
+  const note: FolderNote = { id, ...mount, stamp: isRecent ? "" : stamp, folders: [], hasFiles: false };
+  yield* filesOf(listing, folder, note);
+  // Deleting its files leaves the same folder. Unmounting it uncovers another one, which may have a marker file.
+  return note.hasFiles || note.folders.length > 0 ? note : { ...note, id: known?.id ?? "" };
+}
+
+/** A crawler may go on writing into a mount point whose volume is gone, so files there prove nothing. */
+function mountOf(path: string, { dev }: Stats, known?: FolderNote): Pick<FolderNote, "mount" | "isUnmounted"> {
+  if (statSync(`${path}/..`).dev !== dev) return { mount: path };
+  return known?.mount === path ? { mount: path, isUnmounted: true } : {};
+}
+
+/** Completes the note. */
+function* filesOf(listing: FolderListing, folder: string, note: FolderNote): Generator<Listed, void> {
   using entries = opendirSync(`${listing.root}/${folder}`, { bufferSize: 1_024 });
   for (let entry = entries.readSync(); entry !== null; entry = entries.readSync()) {
-    isEmpty = false;
-    const listed = look(listing, folder, entry, note);
+    const listed = IGNORED.test(entry.name) ? undefined : look(listing, folder, entry, note);
     if (listed === undefined) continue;
     if ("name" in listed) note.hasFiles = true;
     if (!("name" in listed) || listed.isGrowing) note.stamp = "";
     yield listed;
   }
-  // Deleting its files leaves the same folder, and unmounting it uncovers another one.
-  if (!isEmpty || known?.id === id) return note;
-  yield { empty: folder };
-  return { ...note, id: known?.id ?? "", stamp: "" };
 }
 
 /** Adds a subfolder to the note. */

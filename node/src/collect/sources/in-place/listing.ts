@@ -18,10 +18,11 @@ interface UnchangedFolder {
   readonly hasFiles: boolean;
 }
 
-/** An empty folder that may be a mount point. */
-interface EmptyFolder {
-  readonly empty: string;
+/** A folder that may be a mount point without its volume. */
+interface VacantFolder {
+  readonly vacant: string;
+  readonly reason: string;
 }
 
 /** Files in or below a skipped entry do not count as missing, unless its server says that it is gone. */
-export type Listed = ListedFile | UnchangedFolder | EmptyFolder | (SkippedEntry & { readonly isGone?: boolean });
+export type Listed = ListedFile | UnchangedFolder | VacantFolder | (SkippedEntry & { readonly isGone?: boolean });

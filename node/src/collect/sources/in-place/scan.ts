@@ -1,10 +1,9 @@
 /** Lists the location of a source, and records in the database what has to be read and what is gone. */
-import { SourceError } from "../../../archive/locations/errors.ts";
 import type { Site } from "../../../archive/locations/in-place/place.ts";
 import { openPlaces, type PlacesDatabase } from "../../../archive/locations/in-place/schema.ts";
 import { inTransaction } from "../../../archive/storage/database.ts";
 import { Comparison, type Differences } from "./comparison.ts";
-import { type FolderNote, listFolder } from "./list-folder.ts";
+import { asUnreachable, type FolderNote, listFolder } from "./list-folder.ts";
 
 export interface ScanInput {
   /** The path of the database. */
@@ -55,12 +54,12 @@ function scanFolder(
     for (const listed of listFolder({ root, isConfined, isThorough, nowMs: Date.now, before, after }))
       comparison.add(listed);
   } catch (error) {
-    const { syscall, code = "" } = error as NodeJS.ErrnoException;
-    if (syscall === undefined) throw error;
-    const reason = { ENOENT: "there is no such folder", EACCES: "permission denied" }[code] ?? code;
-    throw new SourceError("UNREACHABLE", { location: root, reason });
+    throw asUnreachable(root, error);
   }
   const differences = comparison.finish(root);
+  // If no file is lacking, they have moved off the volume.
+  if (differences.unreachable === undefined)
+    for (const [folder, { isUnmounted, mount: _former, ...note }] of after) if (isUnmounted) after.set(folder, note);
   const folders = JSON.stringify([...after]);
   if (folders !== stored)
     database.prepare("INSERT OR REPLACE INTO listings VALUES (:source, :folders)").run({ source, folders });
