@@ -111,6 +111,13 @@ test("the node id of an archive reaches a peer", async () => {
   });
 });
 
+test("a peer can be a Memento archive", async () => {
+  const { FederationPeerObject } = await import("./index.ts");
+  const spec = { protocol: "memento", url: "http://pywb.legacy.svc:8080/web/" } as const;
+  await settled(new FederationPeerObject("old", { namespace: "archives", spec }).object.metadata);
+  expect(find("kubernetes:archivestream.io/v1alpha1:FederationPeer", "old")?.inputs["spec"]).toEqual(spec);
+});
+
 test("an invitation becomes a Secret to which the peer refers", async () => {
   const { FederationPeerObject } = await import("./index.ts");
   const spec = { nodeName: pulumi.output("library") };

@@ -272,6 +272,8 @@ test("a Memento archive reaches the pods as a setting, is never trusted, and is 
 
   await write("pywb", { protocol: "memento", url: entry.url, nodeName: "alpha" });
   await expect.poll(delivered, { timeout: DEADLINE.deadlineMs }).toEqual([entry]);
+  const policy = async () => JSON.stringify(await world.get("NetworkPolicy", "alpha"));
+  await expect.poll(policy, { timeout: DEADLINE.deadlineMs }).toContain('"port":8081');
   await reason("pywb", "Reachable", "ReleaseTooOld");
   report({ ...applied, state: "failing", problem: "status 500" });
   expect((await reason("pywb", "Reachable", "RequestFailed")).message).toBe("ArchiveNode alpha: status 500");

@@ -63,13 +63,15 @@ interface RewriteRequest {
 interface ShownCapture extends RawCapture {
   /** The peer that sends it; absent for a local capture. */
   readonly heldBy?: string;
+  /** Set if that is a Memento or CDX archive. */
+  readonly source?: string;
   /** Bytes of the body that stay in memory until it is sent. */
   readonly bytesInMemory?: number;
 }
 
 export class PageRewriter {
-  /** Separate queues, so that a slow peer delays only pages from peers. */
-  readonly #longBodies = { here: largeBodySlots(), atPeers: largeBodySlots() };
+  /** Separate queues, so that a slow peer delays only pages from peers, and a slow Memento or CDX archive none of those. */
+  readonly #longBodies = { here: largeBodySlots(), atPeers: largeBodySlots(), atOthers: largeBodySlots() };
   readonly #threads = new ThreadPool<RewriteCalls>({
     url: new URL("./rewrite.worker.ts", import.meta.url),
     name: "page rewriter",
@@ -105,7 +107,7 @@ export class PageRewriter {
     try {
       const parts: Uint8Array[] = [];
       let isWhole = await read(chunks, { into: parts, maxBytes: LONG_BYTES }, signal);
-      const slots = capture.heldBy === undefined ? this.#longBodies.here : this.#longBodies.atPeers;
+      const slots = this.#longBodies[placeOf(capture)];
       using _slot = isWhole ? undefined : await slots.acquire("", signal);
       if (!isWhole) isWhole = await read(chunks, { into: parts, maxBytes: MAX_REWRITTEN_BYTES }, signal);
       const first = Buffer.concat(parts);
@@ -161,6 +163,11 @@ export class PageRewriter {
         : await this.#threads.run("rewrite", body, { signal, limitMs: LIMIT_MS });
     return { bytes: rewritten.bytes, headers: [...kept, ["Content-Type", rewritten.contentType]] };
   }
+}
+
+function placeOf({ heldBy, source }: ShownCapture): "here" | "atPeers" | "atOthers" {
+  if (heldBy === undefined) return "here";
+  return source === undefined ? "atPeers" : "atOthers";
 }
 
 let rewriter: Promise<typeof import("./rewriting/rewrite.ts")> | undefined;

@@ -55,7 +55,7 @@ export const de: typeof en = {
     title: "Nicht archiviert",
     heading: "Diese Seite ist nicht im Archiv",
     text: (url, place) => html`Es gibt keine Aufnahme von ${url} (${place}).`,
-    ask: (archive) => html`Auf die Aufnahmen von ${archive} warten`,
+    ask: (archive) => html`In ${archive} nachsehen`,
     nowhere: (url) => html`Keines der Archive, die geantwortet haben, besitzt eine Aufnahme von ${url}.`,
     embargo: (days) => `Aufnahmen werden angezeigt, sobald sie ${count(days, "Tag", "Tage")} alt sind.`,
     elsewhere: (collection) => `Aufnahmen in ${collection}`,

@@ -51,7 +51,7 @@ export const en = {
     title: "Not archived",
     heading: "This page is not in the archive",
     text: (url: Html, place: Html) => html`There is no capture of ${url} in ${place}.`,
-    ask: (archive: Html) => html`Wait for the captures of ${archive}`,
+    ask: (archive: Html) => html`Look in ${archive}`,
     nowhere: (url: Html) => html`None of the archives that responded has a capture of ${url}.`,
     embargo: (days: number) => `Captures are shown when they are ${count(days, "day", "days")} old.`,
     elsewhere: (collection: string) => `Captures in ${collection}`,
