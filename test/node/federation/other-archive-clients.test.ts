@@ -14,7 +14,7 @@ const DATE = "Fri, 01 Jan 2010 00:00:00 GMT";
 const soon = () => AbortSignal.timeout(60_000);
 const MANY = Array.from({ length: 10_050 }, (_, at) => ({
   url: `http://example.org/many/${at % 7}`,
-  timestamp: timestampOf(new Date(Date.UTC(2000, 0, 1 + at))),
+  timestamp: timestampOf(new Date(Date.UTC(1996, 0, 1 + at))),
 }));
 const HELD = [
   { url: PAGE, timestamp: TIME },

@@ -157,8 +157,8 @@ test("missing resources are copied for public collections only, with their date 
   expect(sentOf("secret")).toEqual([]);
   expect((await get(`/default/2020id_/${at("public.png")}`)).text).toBe(`${at("public.png")} at ${THEIRS}`);
   const files = (await own.hashes()).map(async (hash) => {
-    const response = await fetch(`${node.webUrl}/api/v1/collections/default/warcs/${hash}/content`);
-    return gunzipSync(await response.arrayBuffer()).toString();
+    const { body } = await own.get(`/api/v1/collections/default/warcs/${hash}/content`);
+    return gunzipSync(body).toString();
   });
   const file = (await Promise.all(files)).join();
   expect(file).toContain(`WARC-Source-URI: ${other.url}/web/${THEIRS}id_/${at("public.png")}`);

@@ -16,6 +16,11 @@ type Field = Replayed["fields"][number];
 const PREFIX = /^x-archive-orig-/i;
 /** These describe the bytes that arrive, which the archive may have decoded. */
 const OF_BODY = /^content-(?:type|encoding|range)$/i;
+/**
+ * The Wayback Machine, OpenWayback and this software add the prefix to all recorded headers. pywb adds it only to some,
+ * and sends none of these.
+ */
+const OF_PREFIXING_ARCHIVE = /^(?:x-archive-(?:orig-content-(?:length|type)|src|guessed-.*)|asfp-request-id)$/i;
 /** Archives that add the prefix to other recorded headers leave these as they are. */
 const UNPREFIXED = /^content-(?:language|disposition)$/i;
 const OF_TRANSFER = /^(?:content-length|transfer-encoding|connection|keep-alive|trailer|upgrade|location|status)$/i;
@@ -55,8 +60,7 @@ function recordedFields(fields: readonly Field[], timestamp: string): readonly F
     .filter(([name]) => PREFIX.test(name))
     .map(([name, value]): Field => [name.replace(PREFIX, ""), value])
     .filter(([name]) => name !== "" && !OF_BODY.test(name) && !OF_TRANSFER.test(name));
-  // The Wayback Machine adds the prefix to all recorded headers, pywb only to some, and not to this one.
-  const areAllPrefixed = fieldOf(prefixed, "date") !== undefined;
+  const areAllPrefixed = fields.some(([name]) => OF_PREFIXING_ARCHIVE.test(name));
   const isRecorded = ([name, value]: Field): boolean => {
     if (OF_BODY.test(name)) return true;
     if (OF_TRANSFER.test(name) || OF_ARCHIVE.test(name) || fieldOf(prefixed, name.toLowerCase()) !== undefined)
