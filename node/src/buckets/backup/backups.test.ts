@@ -42,6 +42,7 @@ function backupsIn(dataDir: string, parts: Partial<BackupsParts>) {
       all: async function* () {},
       isLocal: unexpected,
       sourceOf: unexpected,
+      placesOf: () => [],
       check: unexpected,
       onVerified: () => {},
       listLocal: async function* () {},
