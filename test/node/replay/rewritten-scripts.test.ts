@@ -40,6 +40,10 @@ const CASES: Readonly<Record<string, readonly [string, unknown]>> = {
      return [document.URL, document.baseURI, document.domain, origin, top === self, window.top === window]`,
     [`${SITE}/docs/?b=2&a=1#start`, `${SITE}/docs/?b=2&a=1#start`, "town.example", SITE, true, true],
   ],
+  "the permissions of a video player": [
+    `return [document.fullscreenEnabled, document.featurePolicy.allowsFeature("autoplay")]`,
+    [true, true],
+  ],
   "evaluated and inserted code": [
     `const s = document.createElement("script"); s.text = "window.inserted = location.host"; document.head.append(s);
      document.querySelector("button").click();

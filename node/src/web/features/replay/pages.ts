@@ -59,7 +59,7 @@ export function replayPage(page: ReplayPage, language: Language): string {
   const t = REPLAY_TEXTS[language];
   const { collection, place = collection, isRestricted = false, url, address, timestamp, site } = page;
   const sandbox = isRestricted ? SANDBOX : `${SANDBOX} allow-popups`;
-  const rewritten = html`<iframe id="archived" title="${t.frame}" sandbox="${sandbox}" src="${archivedPath(place, `${timestamp}mp_`, address)}"></iframe>`;
+  const rewritten = html`<iframe id="archived" title="${t.frame}" sandbox="${sandbox}" allow="autoplay; fullscreen" src="${archivedPath(place, `${timestamp}mp_`, address)}"></iframe>`;
   const body = html`${site && siteScript(address, site)}
 ${bar(page, language)}
 ${hostFrame(page, rewritten, language) ?? rewritten}
