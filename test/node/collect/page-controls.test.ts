@@ -115,6 +115,21 @@ const PROMPTS = `<!doctype html><title>prompts</title>
     send("/got/list", "page=1");
   </script>`;
 
+/** Each tab reveals another one, without end. */
+const APPLICATION = `<ul><li title="Ferns" ondblclick="fetch('/got/file')">Ferns</ul><div id="tabs"><p role="tab">Tab</p></div>
+  <script>
+    let count = 0;
+    tabs.onclick = () => {
+      tabs.innerHTML = '<p role="tab">Tab ' + ++count;
+      fetch("/got/tab-" + count);
+    };
+  </script>`;
+
+const SLOW_WORKER = `<p>Starting<script>
+  const work = "for (const end = Date.now() + 26000; Date.now() < end; ); postMessage(0)";
+  new Worker(URL.createObjectURL(new Blob([work]))).onmessage = () => fetch("/got/package");
+</script>`;
+
 const FORGING = `<script>window["archive-node"].observer.read = () => ({
   title: 7, text: "Forged", links: [7, location.origin + "/#/a\\r\\nWARC-Type: response"], resources: 7 })</script>`;
 
@@ -143,6 +158,8 @@ const PAGES: Readonly<Record<string, string | SiteHandler>> = {
   "/prompts": PROMPTS,
   "/unsafe": UNSAFE,
   "/observed": OBSERVED,
+  "/application": APPLICATION,
+  "/slow-worker": SLOW_WORKER,
   "/member": `${HEADER}<button onclick="fetch('/got/unknown')">Go on</button><script></script>`,
   "/blocking": `<h1>Shown</h1><button onclick="for (;;);">Calculate</button>`,
 };
@@ -284,6 +301,14 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
       await uncached.open(page, signal);
     }
     expect(cached.asked.filter((path) => path === "/shared.js")).toHaveLength(2);
+  });
+
+  test.for([
+    ["the items of a list are opened although other controls use up their time", "/application", "file"],
+    ["a worker that outlasts the reading of its page is waited for", "/slow-worker", "package"],
+  ] as const)("%s", { timeout: TEST_MS, tags: ["full"] }, async ([_name, path, expected]) => {
+    await openOnce(path, browserWith({}));
+    expect(got()).toContain(expected);
   });
 
   test("a control that blocks its page does not cost the page", { timeout: TEST_MS, tags: ["full"] }, async () => {

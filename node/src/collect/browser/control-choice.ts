@@ -7,7 +7,7 @@ export interface Control {
   readonly key: string;
   /** The same for controls that differ only in their labels, such as those of the rows of a list. */
   readonly kind: string;
-  readonly role: "field" | "option" | "submit" | "link" | "disclosure" | "button";
+  readonly role: "field" | "option" | "submit" | "link" | "disclosure" | "item" | "button";
   readonly label: string;
   /** Its identifier, classes and the like. */
   readonly names: string;
@@ -21,8 +21,22 @@ export interface Control {
 }
 
 /** In the order in which they are tried. Each is more likely than the next to leave the page as it was. */
-export const PURPOSES = ["search", "link", "zoom-in", "zoom-out", "play", "next", "open", "show", "other"] as const;
+export const PURPOSES = [
+  "search",
+  "link",
+  "zoom-in",
+  "zoom-out",
+  "play",
+  "next",
+  "open",
+  "show",
+  "other",
+  "item",
+] as const;
 export type Purpose = (typeof PURPOSES)[number];
+
+/** Nothing says what such a control does. */
+export const isUnknown = (purpose: Purpose): boolean => purpose === "other" || purpose === "item";
 
 export interface ChoiceRules {
   /** Then only controls with a known purpose are tried. */
@@ -57,7 +71,7 @@ export function purposeOf(control: Control, { isLoggedIn, isForeign, mayFollow }
   const purpose =
     control.url === undefined ? purposeOfControl(control) : purposeOfLink(control, control.url, mayFollow);
   if (purpose === undefined || (isForeign && !EMBEDDED.has(purpose))) return undefined;
-  return isLoggedIn && (purpose === "show" || purpose === "other") ? undefined : purpose;
+  return isLoggedIn && (purpose === "show" || isUnknown(purpose)) ? undefined : purpose;
 }
 
 /** Scripts turn a link with such a label into a search dialog. */
@@ -103,5 +117,6 @@ const namesSearchField = (words: string): boolean => SEARCH.test(words) || SEARC
 function purposeOfOpener(role: Control["role"], words: string): Purpose {
   if (SEARCH.test(words) && role !== "option") return "search";
   if (role === "disclosure") return "open";
-  return SHOWS.test(words) ? "show" : "other";
+  if (SHOWS.test(words)) return "show";
+  return role === "item" ? "item" : "other";
 }

@@ -195,4 +195,5 @@ export const TRIALS: Readonly<Record<Purpose, TryControl>> = {
   open: pressing(ONCE, REACTION_MS),
   show: pressing(ONCE, REACTION_MS),
   other: pressing(ONCE, REACTION_MS),
+  item: pressing(ONCE, REACTION_MS),
 };

@@ -62,7 +62,8 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
     if (element.matches(OPTIONS)) return "option";
     if (element.matches("form button:not([type=button])")) return "submit";
     if (element.matches(DISCLOSURES)) return "disclosure";
-    return urlOf(element) === undefined ? "button" : "link";
+    if (urlOf(element) !== undefined) return "link";
+    return element.matches(ITEMS) ? "item" : "button";
   };
 
   /** Without numbers and states, which differ between the pages of a site. @param {Element | null} element */

@@ -14,6 +14,8 @@ export interface ActivityParts {
 
 /** For all workers of a page together. */
 const WORKERS_MS = 20_000;
+const MAX_EXTENSIONS = 2;
+export const MAX_EXTENSION_MS = MAX_EXTENSIONS * WORKERS_MS;
 /** A page that answers later was computing. */
 const SLOW_ANSWER_MS = 300;
 const MAX_WORKERS = 16;
@@ -50,6 +52,21 @@ export class PageActivity {
       await delay(quietMs, undefined, { signal });
     }
   };
+
+  /**
+   * Workers that have used up their time get it again, and once more if that led to a request. An interpreter may
+   * compute that long between the packages that it loads.
+   */
+  async extendWorkersTime(quietMs: number, maxMs: number): Promise<void> {
+    const { restless, requests } = this.#parts;
+    for (let round = 0; round < MAX_EXTENSIONS && this.#workersLeftMs <= 0; round += 1) {
+      for (const worker of this.#page.workers()) restless.delete(worker.url());
+      this.#workersLeftMs = WORKERS_MS;
+      const before = requests();
+      await this.settle(quietMs, maxMs);
+      if (requests() === before) return;
+    }
+  }
 
   /** @returns how long that took; 0 if they were idle */
   async #waitForWorkers(): Promise<number> {

@@ -11,6 +11,7 @@ import type { FetchedPage } from "../crawl/fetch/fetched-page.ts";
 import type { SessionState } from "../sessions/session-state.ts";
 import { type OpenContext, openContext } from "./browser-context.ts";
 import { OBSERVER } from "./in-page-calls.ts";
+import { MAX_EXTENSION_MS } from "./page-activity.ts";
 import { MAX_EXPLORATION_MS } from "./page-exploration.ts";
 import { type LoadedResource, PageRecorder, type RecorderParts } from "./page-recorder.ts";
 import { PageVisit, type ShownPage } from "./page-visit.ts";
@@ -34,7 +35,7 @@ const TIMES_MS = {
   /** Until a page has been read. */
   reading: 80_000,
   /** From then on. */
-  exploring: MAX_EXPLORATION_MS + 40_000,
+  exploring: MAX_EXPLORATION_MS + MAX_EXTENSION_MS + 60_000,
   /** A tab that does not close is no longer watched for a hang. */
   leaving: 15_000,
   /** A page that is unresponsive for this long counts as hung. Scripts of large applications take seconds. */
@@ -167,6 +168,7 @@ export class PageBrowser {
       const shown = await within(Promise.race([visit.show(`${url}${route}`, steps), hung]), TIMES_MS.reading);
       const finish = async () => {
         if (interact) await visit.explore({ isLoggedIn, mayFollow });
+        await visit.waitForSlowWorkers();
         await within(visit.leave(), TIMES_MS.leaving);
       };
       await within(Promise.race([finish(), hung]), TIMES_MS.exploring).catch(async () => {

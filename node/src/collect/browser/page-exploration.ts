@@ -32,8 +32,8 @@ interface Candidate {
 }
 
 /** Each page has one budget for each of these groups, so that none of them starves the others. */
-const BUDGETS_MS = { search: 35_000, link: 20_000, control: 35_000 };
-export const MAX_EXPLORATION_MS = BUDGETS_MS.search + BUDGETS_MS.link + BUDGETS_MS.control;
+const BUDGETS_MS = { search: 35_000, link: 20_000, control: 35_000, item: 15_000 };
+export const MAX_EXPLORATION_MS = Object.values(BUDGETS_MS).reduce((sum, ms) => sum + ms);
 const TIMES_MS = { quiet: 200, longestWait: 5_000, lastWait: 10_000 };
 const MAX_FRAMES = 8;
 const MAX_CANDIDATES = 5_000;
@@ -54,7 +54,7 @@ export class PageExploration {
     this.#page = page;
     this.#parts = parts;
     const share = Math.min(1, (parts.maxMs ?? MAX_EXPLORATION_MS) / MAX_EXPLORATION_MS);
-    for (const group of ["search", "link", "control"] as const) this.#leftMs[group] *= share;
+    for (const group of ["search", "link", "control", "item"] as const) this.#leftMs[group] *= share;
   }
 
   /** @throws the signal's reason; if the page crashes */
@@ -144,7 +144,7 @@ export class PageExploration {
     // Routers replace their links all the time. Other controls that keep disappearing are given up.
     if (trial === undefined) return purpose === "link" ? undefined : { isUseful: false, isRepeated: true };
     // What a search or a route shows are other pages.
-    const isOfPage = groupOf(purpose) === "control";
+    const isOfPage = purpose !== "search" && purpose !== "link";
     const hasRevealed = await this.#collect(frame, isOfPage ? "references" : "takeOpened");
     if (isOfPage) await this.#scan(frame);
     if (await this.#call<boolean>(frame, "goBack")) await this.#loadedAfter(REACTION_MS);
@@ -176,4 +176,4 @@ export class PageExploration {
 }
 
 const groupOf = (purpose: Purpose): keyof typeof BUDGETS_MS =>
-  purpose === "search" || purpose === "link" ? purpose : "control";
+  purpose === "search" || purpose === "link" || purpose === "item" ? purpose : "control";

@@ -2,7 +2,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { Cookie, Page } from "playwright-core";
 import type { CrawlConfig, PageStep } from "../../contract/settings/crawls.ts";
-import type { ChoiceRules, Purpose } from "./control-choice.ts";
+import { type ChoiceRules, isUnknown, type Purpose } from "./control-choice.ts";
 import { restoreCookies } from "./control-cookies.ts";
 import { PageActivity } from "./page-activity.ts";
 import { behaveLikeReader } from "./page-behaviour.ts";
@@ -44,6 +44,7 @@ const TIMES_MS = {
 export class PageVisit {
   readonly #page: Page;
   readonly #parts: VisitParts;
+  readonly #activity: PageActivity;
   readonly #settle: PageActivity["settle"];
   #opened: readonly string[] = [];
   #exploration: PageExploration | undefined;
@@ -55,7 +56,8 @@ export class PageVisit {
     this.#parts = parts;
     const { recorder, gate, signal } = parts;
     const waitForIdle = (quietMs: number, maxMs: number) => recorder.waitForIdle(quietMs, maxMs, signal);
-    this.#settle = new PageActivity(page, { ...parts, waitForIdle, requests: () => gate.passed }).settle;
+    this.#activity = new PageActivity(page, { ...parts, waitForIdle, requests: () => gate.passed });
+    this.#settle = this.#activity.settle;
   }
 
   async show(url: string, allSteps: NonNullable<CrawlConfig["steps"]>): Promise<ShownPage> {
@@ -92,12 +94,16 @@ export class PageVisit {
   async explore(rules: Omit<ChoiceRules, "isForeign">): Promise<void> {
     const { gate, tried, signal } = this.#parts;
     const beforeTrial = async (purpose: Purpose) => {
-      gate.cause = purpose === "other" ? "unknown-control" : "known-control";
+      gate.cause = isUnknown(purpose) ? "unknown-control" : "known-control";
       this.#cookies ??= await this.#page.context().cookies();
     };
     const parts = { ...rules, tried, signal, beforeTrial, settle: this.#settle, takeUrls: () => gate.takeUrls() };
     this.#exploration = new PageExploration(this.#page.mainFrame(), parts);
     await this.#exploration.run();
+  }
+
+  waitForSlowWorkers(): Promise<void> {
+    return this.#activity.extendWorkersTime(TIMES_MS.quiet, TIMES_MS.longestWait);
   }
 
   /**
