@@ -1,7 +1,9 @@
 /** What readers of a node get from Memento and CDX archives, and what those archives learn. */
+import { readFile } from "node:fs/promises";
 import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
+import { blobPath, dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { freePort } from "../../testkit/free-port.ts";
 import { configuredNode } from "../../testkit/node-config.ts";
@@ -157,8 +159,7 @@ test("missing resources are copied for public collections only, with their date 
   expect(sentOf("secret")).toEqual([]);
   expect((await get(`/default/2020id_/${at("public.png")}`)).text).toBe(`${at("public.png")} at ${THEIRS}`);
   const files = (await own.hashes()).map(async (hash) => {
-    const { body } = await own.get(`/api/v1/collections/default/warcs/${hash}/content`);
-    return gunzipSync(body).toString();
+    return gunzipSync(await readFile(blobPath(dataFiles(node.dataDir).blobs, hash))).toString();
   });
   const file = (await Promise.all(files)).join();
   expect(file).toContain(`WARC-Source-URI: ${other.url}/web/${THEIRS}id_/${at("public.png")}`);
