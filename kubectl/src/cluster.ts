@@ -101,8 +101,14 @@ export class Cluster {
     }
   }
 
-  #show(args: readonly string[], input: "inherit" | number): Promise<number> {
+  /** As `show`, with a text as standard input. */
+  showSending(input: string, ...args: readonly string[]): Promise<number> {
+    return this.#show(args, "pipe", input);
+  }
+
+  #show(args: readonly string[], input: "inherit" | "pipe" | number, sent = ""): Promise<number> {
     const child = spawn("kubectl", [...this.#options, ...args], { stdio: [input, "inherit", "inherit"] });
+    child.stdin?.on("error", () => undefined).end(sent);
     return new Promise((resolve, reject) => {
       child.once("error", () => reject(new UserError("kubectl cannot be started: it is not on the PATH")));
       child.once("exit", (code) => resolve(code ?? 1));

@@ -10,7 +10,7 @@ import { CRAWL_OPTIONS } from "./crawl-manifest.ts";
 import { identity } from "./identity.ts";
 import { invitations, invite, revoke } from "./invitations.ts";
 import { inPrimary } from "./node-command.ts";
-import { CLUSTER_OPTIONS, passedCommand } from "./passed-commands.ts";
+import { CLUSTER_OPTIONS, type PassedCommand, passedCommand } from "./passed-commands.ts";
 import { promote } from "./promote.ts";
 import { statusLines } from "./status.ts";
 import { type UploadOutcome, type UploadResponse, uploadOutcome } from "./upload-outcome.ts";
@@ -49,7 +49,7 @@ const HELP = `kubectl archive COMMAND [-n NAMESPACE] [--context CONTEXT] [--kube
   mirror ARCHIVE COMMAND...          any other command of archive-node mirror, such as offers PEER
   collection ARCHIVE restore ADDRESS rebuilds its collections from the mirrors at this address
   source ARCHIVE [show NAME]         its sources, with the progress of a load and the files that have problems
-  import ARCHIVE pywb CLAIM[/DIR]    prints the collections and sources that serve a pywb installation
+  import ARCHIVE pywb CLAIM[/DIR]    prints the ArchiveNode with the collections of a pywb installation
                                      from a claim of spec.allowInBrowser; options as for archive-node
   identity export ARCHIVE FILE       writes its identity key to a new file, encrypted with a passphrase;
                                      --passphrase-file FILE: reads it there instead of asking
@@ -180,14 +180,18 @@ const COMMANDS: Readonly<Record<string, (invocation: Invocation) => Promise<numb
 /** Minimum number of arguments for each command. */
 const MIN_ARGUMENTS: Readonly<Record<string, number>> = { status: 0, upload: 2, revoke: 2, identity: 3 };
 
+async function runInPod(passed: PassedCommand): Promise<number> {
+  const cluster = new Cluster(passed.clusterOptions);
+  const archive = await cluster.get("archivenode", passed.archive);
+  const [exec = "", ...others] = inPrimary(archive, ...passed.args);
+  if (passed.readsArchive) return cluster.showSending(JSON.stringify(archive), exec, "--stdin", ...others);
+  if (passed.input === undefined) return cluster.show(exec, ...others);
+  return cluster.showReading(passed.input, exec, "--stdin", ...others);
+}
+
 async function run(args: readonly string[]): Promise<number> {
   const passed = passedCommand(args);
-  if (passed !== undefined) {
-    const cluster = new Cluster(passed.clusterOptions);
-    const [exec = "", ...others] = inPrimary(await cluster.get("archivenode", passed.archive), ...passed.args);
-    if (passed.input === undefined) return cluster.show(exec, ...others);
-    return cluster.showReading(passed.input, exec, "--stdin", ...others);
-  }
+  if (passed !== undefined) return runInPod(passed);
   const { values: options, positionals } = parseArgs({ args: [...args], allowPositionals: true, options: OPTIONS });
   const [commandName = "", name = "", ...files] = positionals;
   const command = options.help !== true && Object.hasOwn(COMMANDS, commandName) ? COMMANDS[commandName] : undefined;

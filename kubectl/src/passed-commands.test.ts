@@ -34,10 +34,10 @@ test("a report is not written into the pod", () => {
   expect(() => passedCommand("copies library report news --output a.html".split(" "))).toThrow("redirect");
 });
 
-test("an import reads a claim where the pod has it, and prints a part of the same archive", () => {
+test("an import reads a claim where the pod has it, and the ArchiveNode from standard input", () => {
   const claims = "/etc/archive-node/allowed/volumes";
   expect(passedCommand(["import", "library", "pywb", "old/wayback", "--all-files"])?.args.join(" ")).toBe(
-    `import pywb ${claims}/old/wayback --archive-node library --claims-in ${claims} --all-files`,
+    `import pywb ${claims}/old/wayback --archive-node - --claims-in ${claims} --all-files`,
   );
   expect(() => passedCommand(["import", "library", "pywb"])).toThrow("CLAIM");
 });

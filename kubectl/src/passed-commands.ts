@@ -14,6 +14,8 @@ export interface PassedCommand {
   readonly args: readonly string[];
   /** A local file that the command reads as standard input; `-` is that of the plugin. */
   readonly input?: string;
+  /** The command reads the ArchiveNode as standard input. */
+  readonly readsArchive?: true;
 }
 
 /**
@@ -29,7 +31,7 @@ export function passedCommand(args: readonly string[]): PassedCommand | undefine
   if (rest.some((arg) => /^--output(=|$)/.test(arg)))
     throw new UserError("--output would write a file in the pod; redirect the output instead: > FILE");
   const clusterOptions = own.map(({ name, value = "" }) => `--${name}=${value}`);
-  if (command === "import") return { archive, clusterOptions, args: importArguments(archive, rest) };
+  if (command === "import") return { archive, clusterOptions, args: importArguments(rest), readsArchive: true };
   if (command === "coverage") {
     const [input = "--", ...options] = rest;
     if (/^-./.test(input)) throw new UserError("expected: kubectl archive coverage ARCHIVE FILE, and then the options");
@@ -43,12 +45,9 @@ export function passedCommand(args: readonly string[]): PassedCommand | undefine
 const CLAIMS = "/etc/archive-node/allowed/volumes";
 
 /** The pod reads the installation, so that the import sees exactly the files that the archive can read. */
-function importArguments(
-  archive: string,
-  [system = "", place = "-", ...options]: readonly string[],
-): readonly string[] {
+function importArguments([system = "", place = "-", ...options]: readonly string[]): readonly string[] {
   if (place.startsWith("-")) throw new UserError("expected: kubectl archive import ARCHIVE pywb CLAIM[/FOLDER]");
-  return ["import", system, `${CLAIMS}/${place}`, "--archive-node", archive, "--claims-in", CLAIMS, ...options];
+  return ["import", system, `${CLAIMS}/${place}`, "--archive-node", "-", "--claims-in", CLAIMS, ...options];
 }
 
 /** The file of `--seeds` is on this machine, not in the pod. */

@@ -179,10 +179,11 @@ test("remote files become URLs, and remote indexes are reported without their pa
 
 test("a manifest names the claim, with the paths of pywb's container", async () => {
   const config = `collections:\n  "no":\n    index_paths: /webarchive/own/indexes\n    archive_paths: /webarchive/own/archive/\n    embargo: { newer: { days: 30 } }\n`;
-  const { folder, run } = await installation({ ...collectionIn("own"), "config.yaml": config });
+  const { folder, file, run } = await installation({ ...collectionIn("own"), "config.yaml": config });
+  await writeFile(file, "kind: ArchiveNode\nmetadata: { name: library }\n");
   const { stdout, stderr } = await run(
     "--archive-node",
-    "library",
+    file,
     "--claims-in",
     join(folder, ".."),
     "--pywb-path",
@@ -193,6 +194,37 @@ test("a manifest names the claim, with the paths of pywb's container", async () 
     collections: [{ name: "no", embargo: "720h" }],
     ingest: [{ collection: "no", inPlace: true, volume: { claimName: "pywb", path: "own/archive" } }],
   });
+});
+
+test("a manifest keeps the other settings of the ArchiveNode, also in a further import", async () => {
+  const { folder, file, run } = await installation(NEWS);
+  const metadata = { name: "library", namespace: "archives", labels: { archive: "library" } };
+  const maintained = { uid: "1", annotations: { "kubectl.kubernetes.io/last-applied-configuration": "{}" } };
+  const head = { apiVersion: "archivestream.io/v1alpha1", kind: "ArchiveNode" };
+  const [maps, scans] = [{ name: "maps" }, { name: "scans", collection: "maps", volume: { claimName: "scans" } }];
+  const spec = { storage: { size: "1Ti" }, collections: [maps], ingest: [scans] };
+  const nodeID = "a".repeat(64);
+  const options = ["--archive-node", file, "--claim", `pywb=${folder}`, "--custodian", `news=${nodeID}`];
+  await writeFile(file, JSON.stringify({ ...head, metadata: { ...metadata, ...maintained }, spec, status: {} }));
+
+  const { stdout } = await run(...options, "--access", "Private");
+  const news = { name: "news", access: "Private", shortTimestamps: "End", custodians: [{ nodeID }] };
+  const volume = { claimName: "pywb", path: "collections/news/archive" };
+  const source = { name: containing("pywb-news"), collection: "news", inPlace: true, volume };
+  expect(parse(stdout)).toEqual({
+    ...head,
+    metadata,
+    spec: { ...spec, collections: [maps, news], ingest: [scans, source] },
+  });
+  await writeFile(file, stdout);
+  expect(await run(...options)).toMatchObject({ exitCode: 0, stdout });
+  expect(await run(...options, "--rename", "news=maps")).toMatchObject({
+    exitCode: 2,
+    stdout: "",
+    stderr: containing("another collection named maps"),
+  });
+  await writeFile(file, "kind: List\n");
+  expect(await run(...options)).toMatchObject({ stdout: "", stderr: containing("expected one ArchiveNode") });
 });
 
 test("a folder without collections, and settings that are not YAML, are refused", async () => {

@@ -1,23 +1,15 @@
-/** Writes the plan of an import as entries of a configuration file, or as a part of an ArchiveNode. Pure. */
-import { relative } from "node:path";
-import { Document, isMap, isSeq, parseDocument, stringify, type YAMLSeq } from "yaml";
+/** Writes the plan of an import as entries of a configuration file. Pure. */
+import { Document, isMap, isSeq, parseDocument, type YAMLSeq } from "yaml";
 import { membersOf } from "../../contract/settings/accept-entries.ts";
 import type { Members } from "../../contract/settings/entry-kind.ts";
 import { MAX_DECLARED_SOURCES } from "../../contract/settings/sources.ts";
 import { StartError } from "../../platform/config/errors.ts";
-import { isInside } from "../sources/folder-source.ts";
 import { SOURCE_PREFIX, sourceName } from "./names.ts";
 import type { Plan, PlannedCollection } from "./plan.ts";
 
-/** A PersistentVolumeClaim, and the folder in which the importing process sees it. */
-export interface Claim {
-  readonly name: string;
-  readonly folder: string;
-}
-
 /** Of a source. */
 const MAX_URLS = 64;
-const STYLE = { lineWidth: 0, aliasDuplicateObjects: false } as const;
+export const YAML_STYLE = { lineWidth: 0, aliasDuplicateObjects: false } as const;
 /** The members of a collection that an import sets. Others, such as custodians and `exclude`, are the user's. */
 const OWN_MEMBERS = ["access", "embargo", "embargoSeconds", "visibilityRules", "aliases", "description"];
 
@@ -50,34 +42,10 @@ function sourcesOf({ collections }: Plan) {
   });
 }
 
-/** For `kubectl apply --server-side`, which merges both lists by name. @throws {StartError} `BAD_USAGE` */
-export function archiveNodeManifest(plan: Plan, name: string, claims: readonly Claim[]): string {
-  const ingest = sourcesOf(plan).map(({ from, ...source }) => ({
-    ...source,
-    ...("urls" in from ? { http: from } : { volume: volumeOf(from.folder, claims) }),
-  }));
-  checkSourceCount(ingest.length);
-  const spec = { collections: plan.collections.map(collectionEntry), ingest };
-  // Kubernetes reads YAML 1.1, in which a collection named `no` needs quotation marks.
-  const manifest = { apiVersion: "archivestream.io/v1alpha1", kind: "ArchiveNode", metadata: { name }, spec };
-  return stringify(manifest, { ...STYLE, version: "1.1" });
-}
-
 function checkSourceCount(count: number): void {
   if (count <= MAX_DECLARED_SOURCES) return;
   const reason = `the collections need ${count} sources, but an archive has at most ${MAX_DECLARED_SOURCES}; choose some with --collection`;
   throw new StartError("BAD_USAGE", { reason });
-}
-
-function volumeOf(folder: string, claims: readonly Claim[]): Members {
-  const claim = claims
-    .toSorted((one, other) => other.folder.length - one.folder.length)
-    .find((one) => isInside(one.folder, folder));
-  if (claim === undefined) {
-    throw new StartError("BAD_USAGE", { reason: `${folder} is in no claim; name its claim with --claim NAME=FOLDER` });
-  }
-  const path = relative(claim.folder, folder);
-  return { claimName: claim.name, ...(path !== "" && { path }) };
 }
 
 /** A configuration file, whose other members and comments an import keeps. */
@@ -142,7 +110,7 @@ export class ConfigDocument {
   }
 
   toString(): string {
-    return this.#isJson ? `${JSON.stringify(this.#document.toJS(), null, 2)}\n` : this.#document.toString(STYLE);
+    return this.#isJson ? `${JSON.stringify(this.#document.toJS(), null, 2)}\n` : this.#document.toString(YAML_STYLE);
   }
 
   #sequence(member: string): YAMLSeq {

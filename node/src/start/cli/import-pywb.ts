@@ -4,7 +4,8 @@
  */
 import { chmod, chown, readdir, realpath, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { archiveNodeManifest, type Claim, ConfigDocument } from "../../collect/pywb/entries.ts";
+import { ArchiveNodeDocument, type Claim } from "../../collect/pywb/archive-node-document.ts";
+import { ConfigDocument } from "../../collect/pywb/entries.ts";
 import { codeOf, Installation } from "../../collect/pywb/installation.ts";
 import { isValidName } from "../../collect/pywb/names.ts";
 import { type Plan, type PlanOptions, planImport } from "../../collect/pywb/plan.ts";
@@ -18,6 +19,7 @@ import { accessLevelOf } from "./collection.ts";
 import { type CommandIo, print } from "./command-io.ts";
 import type { Input } from "./declarations/all-commands.ts";
 import { planText } from "./import-plan.ts";
+import { readInput } from "./input-file.ts";
 
 type ImportInput = Input<"import pywb">;
 type Existing = PlanOptions["existing"][number] & {
@@ -25,30 +27,37 @@ type Existing = PlanOptions["existing"][number] & {
   readonly isProtected: boolean;
 };
 
+/** The file or ArchiveNode that gets the entries. */
+interface Target {
+  readonly document: ConfigDocument;
+  /** @returns the text for standard output */
+  readonly finish: () => Promise<string>;
+}
+
 const badUsage = (reason: string, cause?: unknown) => new StartError("BAD_USAGE", { reason }, { cause });
 
 export async function importPywb(input: ImportInput, { stdout, stderr, signal }: CommandIo): Promise<number> {
-  const { config: file, archiveNode } = input;
   checkCombination(input);
   const installation = await openInstallation(input);
-  const document = file === undefined ? undefined : await readDocument(file);
-  const existing = await existingCollections(input, document);
+  const target = await openTarget(input);
+  const existing = await existingCollections(input, target?.document);
   const plan = await planImport(installation, planOptions(input, existing), signal);
-  await print(archiveNode === undefined ? stdout : stderr, planText(plan));
+  const notes = input.archiveNode === undefined ? stdout : stderr;
+  await print(notes, planText(plan));
   checkPlan(plan, existing, input.dir);
-  if (archiveNode !== undefined) await print(stdout, archiveNodeManifest(plan, archiveNode, await claimsOf(input)));
-  else if (file === undefined || document === undefined) {
-    await print(stdout, "Nothing was changed. To apply this, add --config FILE.\n");
-  } else {
-    document.apply(plan, custodiansOf(input, plan));
-    await print(stdout, `${await save(file, document)}${leftOver(plan, document, input)}`);
+  if (target === undefined) await print(stdout, "Nothing was changed. To apply this, add --config FILE.\n");
+  else {
+    target.document.apply(plan, custodiansOf(input, plan));
+    await print(stdout, await target.finish());
+    await print(notes, leftOver(plan, target.document, input));
   }
   return plan.collections.some(({ closedBecause }) => closedBecause.length > 0) ? EXIT_CODES.damaged : EXIT_CODES.ok;
 }
 
 function checkCombination({ config, archiveNode, custodian }: ImportInput): void {
   if (config !== undefined && archiveNode !== undefined) throw badUsage("give either --config or --archive-node");
-  if (config === undefined && custodian.length > 0) throw badUsage("--custodian needs --config");
+  if ((config ?? archiveNode) === undefined && custodian.length > 0)
+    throw badUsage("--custodian needs --config or --archive-node");
 }
 
 async function openInstallation({ dir, pywbPath, pywbConfig, claimsIn }: ImportInput): Promise<Installation> {
@@ -61,6 +70,17 @@ async function openInstallation({ dir, pywbPath, pywbConfig, claimsIn }: ImportI
   const { env: environment } = process;
   const configFile = pywbConfig ?? environment["PYWB_CONFIG_FILE"];
   return Installation.open({ folder, pywbPath: pywbPath && resolve(pywbPath), configFile, environment });
+}
+
+async function openTarget(input: ImportInput): Promise<Target | undefined> {
+  const { config: file, archiveNode } = input;
+  if (archiveNode !== undefined) {
+    const object = new ArchiveNodeDocument(archiveNode, (await readInput(archiveNode)).toString());
+    return { document: object.entries, finish: async () => object.manifest(await claimsOf(input)) };
+  }
+  if (file === undefined) return undefined;
+  const document = await readDocument(file);
+  return { document, finish: () => save(file, document) };
 }
 
 async function readDocument(file: string): Promise<ConfigDocument> {
@@ -88,7 +108,7 @@ async function existingCollections(
   const others = running.result.filter(({ key }) => !written.some(({ name }) => name === key));
   return [
     ...written,
-    // The API server itself refuses to replace the fields of another manager.
+    // The ArchiveNode decides about those of the operator.
     ...others.map(({ value, owner }) => ({
       ...value,
       isProtected: owner !== "operator" && (isRestricted(value) || owner === "peer"),

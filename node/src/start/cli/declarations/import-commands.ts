@@ -10,8 +10,8 @@ export const IMPORT_COMMANDS = {
     operands: ["DIR"],
     options: {
       "--config FILE": "Creates this configuration file for `serve`, or updates the imported entries in it.",
-      "--archive-node NAME":
-        "Prints the entries as a part of this ArchiveNode, for `kubectl apply --server-side`. The plan goes to standard error.",
+      "--archive-node FILE":
+        "Reads the manifest of an ArchiveNode (`-`: standard input), and prints it with the imported entries. The plan goes to standard error.",
       "--claim NAME=FOLDER...": "With `--archive-node`: a PersistentVolumeClaim, and where it is mounted now.",
       "--claims-in FOLDER": "With `--archive-node`: each folder in this one is the claim of that name.",
       "--data DIR": "The data folder of the running archive, whose collections must not be opened by the import.",
@@ -21,7 +21,8 @@ export const IMPORT_COMMANDS = {
       "--user NAME...": "Adds a private collection with the rules for this user of pywb.",
       "--collection NAME...": "Imports only this collection.",
       "--rename OLD=NEW...": "Another name for a collection. Links with the old one keep working.",
-      "--custodian NAME=NODE_ID...": "With `--config`: lets this peer mirror a restricted collection.",
+      "--custodian NAME=NODE_ID...":
+        "With `--config` or `--archive-node`: lets this peer mirror a restricted collection.",
       "--pywb-path PATH": "The path of `DIR` in pywb's settings, such as `/webarchive` in its container.",
       "--pywb-config FILE": "pywb's settings, if they are not `config.yaml` in `DIR`.",
     },
