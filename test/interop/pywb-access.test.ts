@@ -145,8 +145,9 @@ function generator(seed: number) {
     const access = pick(["allow", "allow", "allow_ignore_embargo", "block", "exclude"]);
     return `${key} - ${JSON.stringify({ access, user, ...(random() < 0.3 && pick(CONDITIONS)) })}`;
   };
-  const lines = () =>
-    KEYS.flatMap((key) => [...(random() < 0.3 ? [line(key)] : []), ...(random() < 0.05 ? [line(key, "staff")] : [])]);
+  // pywb can miss the second rule of a key without a comma.
+  const ofUser = (key: string) => (random() < 0.05 && key.includes(",") ? [line(key, "staff")] : []);
+  const lines = () => KEYS.flatMap((key) => [...(random() < 0.3 ? [line(key)] : []), ...ofUser(key)]);
   const caseOf = (files: readonly string[]): Case => ({
     files,
     defaultAccess: pick(["allow", "block", "exclude"]),
@@ -222,7 +223,7 @@ describe.skipIf(peer === undefined)("imported rules and pywb (needs PyPI)", () =
       (text: string) => `\n${text}`,
     ];
     const cases = Array.from({ length: COUNT }, () => {
-      const all = sorted([...lines(), line(pick(odd)), line(pick(odd))]).map((text) =>
+      const all = sorted([...lines(), line(pick(odd)), line(pick(odd)), line("dns:", "staff")]).map((text) =>
         random() < 0.1 ? pick(damages)(text) : text,
       );
       if (random() < 0.5)

@@ -60,6 +60,16 @@ test.each<[string, Files]>([
       "config.yaml": `collections:\n  own:\n    sequence:\n      - { index: own/indexes, archive_paths: own/archive/ }\n      - { index: own/indexes, archive_paths: own/archive/, embargo: { before: '2020' } }\n`,
     },
   ],
+  [
+    "move them into its steps",
+    {
+      "config.yaml": `default_access: block\ncollections:\n  own:\n    default_access: allow\n    sequence:\n      - { index: own/indexes, archive_paths: own/archive/, acl_paths: a.aclj }\n`,
+      "a.aclj": rule("org,", "allow"),
+    },
+  ],
+  ["the access rules cannot be read: ENOENT", { ...NEWS, "config.yaml": "acl_paths: /not-mounted/{coll}/acl\n" }],
+  ["the access rules cannot be read: ENOENT", { ...NEWS, "config.yaml": "acl_paths: ../../../rules\n" }],
+  ["a.aclj:1: screenshots and texts", { ...NEWS, "collections/news/acl/a.aclj": rule("urn:view:", "block") }],
 ])("a collection shows nothing when its restrictions are unknown: %s", async (cause, files) => {
   const { imported } = await installation({ ...collectionIn("own"), ...files });
   expect(await imported()).toMatchObject({
@@ -67,6 +77,73 @@ test.each<[string, Files]>([
     stdout: containing(cause),
     collections: [CLOSED],
   });
+});
+
+test.each<[string, Files, object]>([
+  [
+    "an empty default_access",
+    { "config.yaml": `${DECLARED}    acl_paths: a.aclj\n    default_access:\n`, "a.aclj": rule("org,", "allow") },
+    { visibilityRules: ["exclude *", "allow org,"] },
+  ],
+  [
+    "an exception from the embargo without rules",
+    { "config.yaml": `${DECLARED}    default_access: allow_ignore_embargo\n    embargo: { after: '2014' }\n` },
+    { visibilityRules: ["exclude * from=2015-01-01"] },
+  ],
+  [
+    "a file in place of the folder of rules",
+    { ...NEWS, "config.yaml": "default_access: block\nacl_paths: ../../a.aclj\n", "a.aclj": rule("org,", "allow") },
+    { visibilityRules: ["exclude *"] },
+  ],
+  [
+    "a rule behind that of a user, with a key without a comma",
+    {
+      "config.yaml": `${DECLARED}    acl_paths: a.aclj\n    default_access: block\n`,
+      "a.aclj": `dns: - {"access": "block", "user": "a"}\n${rule("dns:", "allow")}`,
+    },
+    { visibilityRules: ["exclude *"] },
+  ],
+])("what pywb does not open stays hidden: %s", async (_case, files, expected) => {
+  const { imported } = await installation({ ...collectionIn("own"), ...files });
+  expect((await imported()).collections).toMatchObject([expected]);
+});
+
+test("a collection needs no rules in a folder that has those of others", async () => {
+  const files = { ...NEWS, "config.yaml": "acl_paths: ../../rules/{coll}\n", "rules/other/a.aclj": "" };
+  expect(await (await installation(files)).imported()).toMatchObject({ collections: [{ access: "Public" }] });
+});
+
+test.each<[string, Files]>([
+  ["archive/dark/a.warc.gz", { "collections/news/archive/dark/a.warc.gz": "another" }],
+  ["old/a.warc.gz", { "collections/news/old/a.warc.gz": "another", "config.yaml": "archive_paths: [archive, old]\n" }],
+  [
+    "archive/b.warc.gz",
+    {
+      "collections/news/archive/b.warc.gz": "b",
+      "collections/news/indexes/old.cdxj.gz": gzipSync(indexLine("b.warc.gz")),
+    },
+  ],
+])("a file that only seems to be indexed stays private: %s", async (name, files) => {
+  const { imported } = await installation({ ...NEWS, ...files });
+  expect(await imported()).toMatchObject({ stdout: containing(name), collections: [{ access: "Private" }] });
+});
+
+test("--all-files does not publish the files of another collection", async () => {
+  const { imported } = await installation({
+    ...collectionIn("own"),
+    "own/archive/b.warc.gz": "b",
+    "dark.cdxj": indexLine("b.warc.gz"),
+    "config.yaml": `${DECLARED}  dark: { index: dark.cdxj, archive_paths: own/archive/, embargo: { after: '1990' } }\n`,
+  });
+  expect(await imported("--all-files", "--collection", "own")).toMatchObject({
+    exitCode: 1,
+    stdout: containing("b.warc.gz: in no local index of this collection"),
+    collections: [{ access: "Private" }],
+  });
+});
+
+test("the plan says that it has found no settings", async () => {
+  expect((await (await installation(NEWS)).run()).stdout).toContain("config.yaml: does not exist");
 });
 
 test("a folder of rules that is a dangling link closes the collection, and only --access opens it again", async () => {
@@ -110,7 +187,9 @@ test("files that pywb has not indexed stay private, also behind a link", async (
     collections: [{ access: "Public" }],
   });
   await writeFiles(folder, {
-    "collections/news/indexes/part.cdx.gz": gzipSync("org,a)/ 2014 http://a.org/ - 200 - - - 1 0 b.warc.gz\n"),
+    "collections/news/indexes/all.idx": "org,a)/ 2014\tpart\t0\t70\t1\n",
+    "collections/news/indexes/all.loc": "part\tpart.cdx.gz\n",
+    "collections/news/indexes/part.cdx.gz": gzipSync("org,a)/ 2014 http://a.org/ - 200 - - - 1 0 more/b.warc.gz\n"),
   });
   expect(await imported()).toMatchObject({ exitCode: 0, collections: [{ access: "Public" }] });
 });

@@ -10,7 +10,7 @@ import { RULE_LIMITS, rulesProblem } from "../../contract/visibility-rule.ts";
 import type { PywbRule } from "./access-file.ts";
 import type { Note, Unreadable } from "./notes.ts";
 import { ALWAYS, CONDITIONS, conditionOf, intersection, optionsOf, type Period } from "./periods.ts";
-import { addressOf, EVERY_KEY, isAbove } from "./rule-address.ts";
+import { addressOf, EVERY_KEY, isAbove, namesNotes } from "./rule-address.ts";
 
 export interface PywbAccess {
   /** The rules of each file, in its order. */
@@ -42,6 +42,9 @@ interface Outcome {
   readonly mayAllow: boolean;
 }
 
+const OF_NOTES =
+  "screenshots and texts of a page (urn:…) cannot be hidden without the page; write the rule for the page instead";
+
 const isAllowing = (access: Access): boolean => access.startsWith("allow");
 
 /** @param user - whose view to translate; absent: that of the public */
@@ -55,6 +58,8 @@ export function translateAccess(access: PywbAccess, user?: string): TranslatedAc
   const outcomes = [...byKey.values()].map(([first, ...others]) =>
     outcomeOf([withDoubt(first, all), ...others], fallback, notes),
   );
+  const ofNotes = outcomes.find(({ key, hidden }) => hidden.length > 0 && namesNotes(key));
+  if (ofNotes !== undefined) return { unreadable: { where: byKey.get(ofNotes.key)?.[0].where ?? "", text: OF_NOTES } };
   const every = outcomes.find(({ key }) => key === EVERY_KEY);
   const base = baseOutcome(fallback, every, all, notes);
   const sorted = [
@@ -135,8 +140,8 @@ function rulesByKey(files: PywbAccess["files"], user: string | undefined): Reado
 
 /** pywb ends its search at a key that sorts before the first label of the URL. A key without a comma is such a key. */
 function withDoubt(rule: PywbRule, all: readonly PywbRule[]): PywbRule {
-  if (rule.key.includes(",") || !all.some(({ key }) => isAbove(rule.key, key))) return rule;
-  return { doubt: "its key has no comma, and longer keys begin with it", ...rule };
+  if (rule.key.includes(",") || !all.some((other) => other !== rule && other.key.startsWith(rule.key))) return rule;
+  return { doubt: "its key has no comma, and other keys begin with it", ...rule };
 }
 
 function outcomeOf([rule, ...ignored]: Rules, fallback: Access, notes: Note[]): Outcome {

@@ -3,7 +3,8 @@
  * name, and this archive every file of a folder.
  */
 import { createReadStream } from "node:fs";
-import { basename, join } from "node:path";
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
 import { pipeline, type Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
 import { listFolder } from "../sources/in-place/list-folder.ts";
@@ -16,17 +17,20 @@ export interface CollectionFiles {
   readonly folders: readonly { readonly path: string; readonly files: number; readonly bytes: number }[];
   /** Of the indexed files that no folder has. */
   readonly urls: readonly string[];
-  /** Files in the folders that pywb is not known to serve. */
+  /** The paths of files in the folders that pywb is not known to serve. */
   readonly unindexed: readonly string[];
   readonly notes: readonly Note[];
 }
 
 interface Listed {
+  /** Below its folder. */
+  readonly name: string;
   readonly path: string;
   readonly bytes: number;
 }
 
-const INDEX_FILE = /\.cdxj?(?:\.gz)?$|-\d+\.gz$/;
+const INDEX_FILE = /\.(?:cdxj?|idx|summary)$/;
+const SUMMARY = /\.(?:idx|summary)$/;
 const JSON_FILENAME = /"filename": ?("(?:[^"\\]|\\.)*")/;
 const WEB_URL = /^https?:\/\/[^/@{]+\/[^{*]*$/;
 
@@ -47,18 +51,22 @@ export async function filesOf(
   const remote = collection.archivePaths.filter((path) => !isLocal(path));
   const base = remote.find((path) => WEB_URL.test(path));
   notes.push(...remote.filter((path) => path !== base).map(remoteFilesNote));
-  const unindexed = Map.groupBy(
+  const present = Map.groupBy(
     folders.flatMap(({ listed }) => listed),
-    ({ path }) => basename(path),
+    ({ name }) => name,
   );
-  const present = new Set(unindexed.keys());
+  const unindexed = new Map(present);
   const elsewhere: string[] = [];
   for await (const name of indexedNames(installation, collection, notes, signal)) {
-    unindexed.delete(basename(name));
-    if (!present.has(basename(name))) elsewhere.push(name);
+    // pywb appends the name to the folder.
+    const below = join(".", name);
+    unindexed.delete(below);
+    if (!present.has(below)) elsewhere.push(name);
     // The indexes of a large collection take hours to read.
     if (unindexed.size === 0 && base === undefined) break;
   }
+  // Of several files with one name, pywb serves the first.
+  const shadowed = [...present.values()].flatMap((same) => same.filter(({ bytes }) => bytes !== same[0]?.bytes));
   return {
     folders: folders.map(({ path, listed }) => ({
       path,
@@ -69,7 +77,7 @@ export async function filesOf(
       base === undefined
         ? []
         : elsewhere.sort().map((name) => base + name.split("/").map(encodeURIComponent).join("/")),
-    unindexed: [...unindexed.values()].flat().map(({ path }) => installation.nameOf(path)),
+    unindexed: [...new Set([...unindexed.values(), shadowed].flat())].map(({ path }) => path),
     notes,
   };
 }
@@ -80,8 +88,10 @@ function archiveFilesIn(root: string, notes: Note[]): readonly Listed[] {
   const files: Listed[] = [];
   for (const entry of listFolder(listing)) {
     if ("skipped" in entry) notes.push({ where: join(root, entry.skipped), text: entry.reason });
-    else if ("name" in entry && isArchiveFile(entry.name))
-      files.push({ path: join(root, entry.folder, entry.name), bytes: entry.size });
+    else if ("name" in entry && isArchiveFile(entry.name)) {
+      const name = join(entry.folder, entry.name);
+      files.push({ name, path: join(root, name), bytes: entry.size });
+    }
   }
   return files;
 }
@@ -96,15 +106,23 @@ async function* indexedNames(
   const seen = new Set<string>();
   for (const path of indexPaths.filter(isLocal).map((one) => installation.pathOf(one.replace(/^zipnum\+/, "")))) {
     try {
-      // The blocks of a compressed index lie beside its summary.
-      const place = /\.(?:idx|summary)$/.test(path) ? join(path, "..") : path;
-      for (const file of (await isMissing(place)) ? [] : await filesAt(place, INDEX_FILE))
-        yield* namesIn(file, seen, signal);
+      const indexes = (await isMissing(path)) ? [] : await filesAt(path, INDEX_FILE);
+      const files = await Promise.all(indexes.map((index) => partsOf(installation, index)));
+      for (const file of files.flat()) yield* namesIn(file, seen, signal);
     } catch (error) {
       signal.throwIfAborted();
       notes.push({ where: installation.nameOf(path), text: `the index cannot be read: ${codeOf(error)}` });
     }
   }
+}
+
+/** The lines of a compressed index are in the files that the `.loc` file beside its summary lists. */
+async function partsOf(installation: Installation, index: string): Promise<readonly string[]> {
+  if (!SUMMARY.test(index)) return [index];
+  const lines = (await readFile(index.replace(SUMMARY, ".loc"), "utf8")).split("\n");
+  return lines
+    .flatMap((line) => line.trim().split("\t").slice(1).find(isLocal) ?? [])
+    .map((path) => (/^(?:file:|\/)/.test(path) ? installation.pathOf(path) : join(index, "..", path)));
 }
 
 async function* namesIn(file: string, seen: Set<string>, signal: AbortSignal): AsyncGenerator<string, void> {

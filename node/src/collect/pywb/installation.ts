@@ -11,6 +11,7 @@ import { isInside } from "../sources/folder-source.ts";
 import { type PywbRule, parseAccessFile } from "./access-file.ts";
 import type { Note, Unreadable } from "./notes.ts";
 import {
+  type AclPath,
   automaticCollection,
   collectionsRoot,
   declaredCollections,
@@ -29,12 +30,20 @@ export interface InstallationPlace {
   readonly environment: Readonly<Record<string, string | undefined>>;
 }
 
+const NO_FOLDER = "acl_paths outside a collection must name a folder";
+const NO_CONFIG: Note = {
+  where: "config.yaml",
+  text: "does not exist, so pages without a rule are public; if pywb has its settings elsewhere, add --pywb-config FILE",
+};
+
 export class Installation {
   readonly config: Members;
+  readonly notes: readonly Note[];
   readonly #place: InstallationPlace;
 
-  private constructor(place: InstallationPlace, config: Members) {
+  private constructor(place: InstallationPlace, config: Members, notes: readonly Note[]) {
     this.#place = place;
+    this.notes = notes;
     this.config = config;
   }
 
@@ -47,7 +56,7 @@ export class Installation {
       ? null
       : await readYaml(file, place.environment).catch((error: unknown) => Promise.reject(bad(messageOf(error), error)));
     if (written !== null && written !== membersOf(written)) throw bad("expected the settings of pywb");
-    return new Installation(place, withDefaults(membersOf(written)));
+    return new Installation(place, withDefaults(membersOf(written)), isAbsent ? [NO_CONFIG] : []);
   }
 
   /** Where a path of pywb's settings is on this machine. */
@@ -85,23 +94,26 @@ export class Installation {
   }
 
   /** The rules of each file. */
-  async rulesOf({
-    aclPaths,
-    optionalAclPaths,
-  }: PywbCollection): Promise<readonly (readonly PywbRule[])[] | Unreadable> {
+  async rulesOf({ aclPaths, isAutomatic }: PywbCollection): Promise<readonly (readonly PywbRule[])[] | Unreadable> {
     const files: (readonly PywbRule[])[] = [];
-    for (const written of aclPaths) {
-      const path = this.pathOf(written);
-      const isPlain = !/[*?[]|\$\{|:\/\//.test(written);
+    for (const aclPath of aclPaths) {
+      const path = this.pathOf(aclPath.path);
       try {
-        if (isPlain && optionalAclPaths.includes(written) && (await isMissing(path))) continue;
-        for (const file of await filesAt(path, /\.aclj$/))
-          files.push(parseAccessFile(this.nameOf(file), await readFile(file)));
+        if (await this.#hasNoRules(aclPath)) continue;
+        for (const file of await filesAt(path, /\.aclj$/)) {
+          const rules = parseAccessFile(this.nameOf(file), await readFile(file));
+          files.push(isAutomatic && file === path ? rules.map((rule) => ({ ...rule, doubt: NO_FOLDER })) : rules);
+        }
       } catch (error) {
         return { unreadable: { where: this.nameOf(path), text: `the access rules cannot be read: ${codeOf(error)}` } };
       }
     }
     return files;
+  }
+
+  async #hasNoRules({ path, optionalIn }: AclPath): Promise<boolean> {
+    if (optionalIn === undefined || /[*?[]|\$\{|:\/\//.test(path)) return false;
+    return (await isMissing(this.pathOf(path))) && (await readdir(this.pathOf(optionalIn))).length > 0;
   }
 
   /** Of `metadata.yaml`, which declared collections can have too, and of `config.yaml`. */

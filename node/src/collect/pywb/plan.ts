@@ -4,13 +4,14 @@ import { ALIAS, type CollectionConfig, MAX_ALIASES } from "../../contract/settin
 import type { Members } from "../../contract/settings/entry-kind.ts";
 import { EVERY_ADDRESS } from "../../contract/visibility-rule.ts";
 import { StartError } from "../../platform/config/errors.ts";
+import { isInside } from "../sources/folder-source.ts";
 import type { PywbRule } from "./access-file.ts";
 import { type TranslatedAccess, translateAccess } from "./access-rules.ts";
 import { type CollectionFiles, filesOf } from "./collection-files.ts";
 import type { Installation } from "./installation.ts";
 import { chooseNames, pathOf, stemOf } from "./names.ts";
 import type { Note, Unreadable } from "./notes.ts";
-import { aggregateNames, collectionsRoot, generalNotes, type PywbCollection, ROOT } from "./settings.ts";
+import { aggregateNames, collectionsRoot, generalNotes, isLocal, type PywbCollection, ROOT } from "./settings.ts";
 
 type Access = CollectionConfig["access"];
 
@@ -53,6 +54,8 @@ type Rules = readonly (readonly PywbRule[])[];
 interface Found {
   readonly collection: PywbCollection;
   readonly files: CollectionFiles;
+  /** Those in a folder of another collection may be under its rules. */
+  readonly unindexed: { readonly all: readonly string[]; readonly shared: readonly string[] };
   readonly rules: Rules | Unreadable;
   readonly metadata: Members;
   readonly notes: readonly Note[];
@@ -76,13 +79,14 @@ const CLOSED: TranslatedAccess = {
 /** @throws {StartError} `BAD_CONFIG`, `BAD_USAGE` */
 export async function planImport(installation: Installation, options: PlanOptions, signal: AbortSignal): Promise<Plan> {
   const { config } = installation;
-  const notes = [...generalNotes(config), ...(await installation.appearanceNotes("."))];
+  const notes = [...installation.notes, ...generalNotes(config), ...(await installation.appearanceNotes("."))];
   const views: View[] = [];
-  const served = servedOf(await installation.collections(), config, notes);
+  const all = await installation.collections();
+  const served = servedOf(all, config, notes);
   const unknown = [...options.only, ...options.renamed.keys()].find((name) => !served.some((one) => one.name === name));
   if (unknown !== undefined) throw new StartError("BAD_USAGE", { reason: `pywb has no collection ${unknown}` });
   for (const collection of served.filter(({ name }) => options.only.length === 0 || options.only.includes(name))) {
-    const found = await examine(installation, collection, signal);
+    const found = await examine(installation, collection, all, signal);
     if (found.files.folders.length + found.files.urls.length > 0) views.push(...viewsOf(found, options.users));
     else notes.push({ where: collection.name, text: "has no files that can be read, and is left out" }, ...found.notes);
   }
@@ -112,14 +116,25 @@ function servedOf(all: readonly PywbCollection[], config: Members, notes: Note[]
   return served;
 }
 
-async function examine(installation: Installation, collection: PywbCollection, signal: AbortSignal): Promise<Found> {
+async function examine(
+  installation: Installation,
+  collection: PywbCollection,
+  all: readonly PywbCollection[],
+  signal: AbortSignal,
+): Promise<Found> {
   const { unreadable, name } = collection;
   const files = await filesOf(installation, collection, signal);
   const rules = unreadable === undefined ? await installation.rulesOf(collection) : { unreadable };
   const metadata = await installation.metadataOf(collection);
   const appearance = await installation.appearanceNotes(join(collectionsRoot(installation.config) ?? ".", name));
   const notes = [...collection.notes, ...files.notes, ...metadata.notes, ...appearance];
-  return { collection, files, rules, metadata: metadata.fields, notes };
+  const ofOthers = all
+    .flatMap((other) => (other === collection ? [] : other.archivePaths.filter(isLocal)))
+    .map((path) => installation.pathOf(path));
+  const isShared = (path: string) => ofOthers.some((folder) => isInside(folder, path));
+  const named = (paths: readonly string[]) => paths.map((path) => installation.nameOf(path));
+  const unindexed = { all: named(files.unindexed), shared: named(files.unindexed.filter(isShared)) };
+  return { collection, files, unindexed, rules, metadata: metadata.fields, notes };
 }
 
 function viewsOf(found: Found, users: readonly string[]): readonly View[] {
@@ -137,7 +152,7 @@ function planned(view: View, name: string, config: Members, options: PlanOptions
   const { visibilityRules, embargoDays, isSilent, notes } = "unreadable" in result ? CLOSED : result;
   const closedBecause = [
     ...("unreadable" in result ? [result.unreadable] : []),
-    ...(options.hasAllFiles || user !== undefined ? [] : unindexedNotes(files.unindexed)),
+    ...(user === undefined ? unindexedNotes(found.unindexed, options.hasAllFiles) : []),
   ];
   const isPrivate = closedBecause.length > 0 || user !== undefined;
   const level = isPrivate ? { access: "Private" as const, notes: [] } : accessOf(name, options);
@@ -163,10 +178,15 @@ function accessOf(name: string, { access, existing }: PlanOptions): Pick<Planned
   return { access: before, notes: [{ where: name, text: `the collection stays ${before}; --access Public opens it` }] };
 }
 
-function unindexedNotes([first, ...others]: readonly string[]): readonly Note[] {
+function unindexedNotes({ all, shared }: Found["unindexed"], hasAllFiles: boolean): readonly Note[] {
+  const [first, ...others] = shared.length > 0 || hasAllFiles ? shared : all;
   if (first === undefined) return [];
   const where = others.length === 0 ? first : `${first} and ${others.length} more`;
-  return [{ where, text: "in no local index, so pywb may not serve it; move it away, or publish it with --all-files" }];
+  const text =
+    shared.length > 0
+      ? "in no local index of this collection, and in a folder of another one; give each collection its own folder"
+      : "in no local index, so pywb may not serve it; move it away, or publish it with --all-files";
+  return [{ where, text }];
 }
 
 function aliasesOf({ name: pywbName, isAutomatic }: PywbCollection, name: string, config: Members): readonly string[] {

@@ -31,6 +31,9 @@ export function isAbove(shorter: string, key: string): boolean {
   return shorter !== key && (shorter === EVERY_KEY || (!shorter.endsWith(EXACT) && key.startsWith(shorter)));
 }
 
+/** Whether the key can cover records that a crawler derives from a page. Here only the rule of that page applies to them. */
+export const namesNotes = (key: string): boolean => /^urn(?:$|:[a-z-]*(?:$|:(?:$|h)))/i.test(key);
+
 const prefixOf = (key: string): string => (key.endsWith(EXACT) ? key.slice(0, -EXACT.length) : key);
 
 /** An address without `literal`, which all releases with visibility rules understand. */

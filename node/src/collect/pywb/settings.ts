@@ -4,6 +4,12 @@ import { membersOf } from "../../contract/settings/accept-entries.ts";
 import type { Members } from "../../contract/settings/entry-kind.ts";
 import type { Note } from "./notes.ts";
 
+export interface AclPath {
+  readonly path: string;
+  /** If this folder has entries, a missing path means that there are no rules. Otherwise it may just not be mounted. */
+  readonly optionalIn?: string;
+}
+
 /** Paths are as pywb sees them: relative to its folder, absolute, or URLs. */
 export interface PywbCollection {
   readonly name: string;
@@ -11,9 +17,7 @@ export interface PywbCollection {
   readonly isAutomatic: boolean;
   readonly archivePaths: readonly string[];
   readonly indexPaths: readonly string[];
-  /** Each must exist, unless it is one of `optionalAclPaths`. */
-  readonly aclPaths: readonly string[];
-  readonly optionalAclPaths: readonly string[];
+  readonly aclPaths: readonly AclPath[];
   readonly defaultAccess: unknown;
   readonly embargo: unknown;
   /** As far as `config.yaml` has any. */
@@ -65,19 +69,23 @@ export function aggregateNames(config: Members): readonly string[] {
 }
 
 export function automaticCollection(config: Members, root: string, name: string): PywbCollection {
-  const below = (setting: string) =>
-    listOf(config[setting]).map((path) => {
-      const filled = path.replaceAll("{coll}", () => name);
-      return filled.includes("://") || filled.startsWith("/") ? filled : join(root, name, filled);
-    });
-  const isShared = listOf(config["acl_paths"]).some((path) => path.startsWith("/") && !path.includes("{coll}"));
+  const placeOf = (path: string) => {
+    const filled = path.replaceAll("{coll}", () => name);
+    return filled.includes("://") || filled.startsWith("/") ? filled : join(root, name, filled);
+  };
+  const below = (setting: string) => listOf(config[setting]).map(placeOf);
+  const aclPathOf = (written: string): AclPath => {
+    const path = placeOf(written);
+    if (path.startsWith(join(root, name, "/"))) return { path, optionalIn: join(root, name) };
+    const common = /^(.*\/)[^/]*\{coll\}/.exec(written)?.[1];
+    return { path, ...(common !== undefined && { optionalIn: placeOf(common) }) };
+  };
   return {
     name,
     isAutomatic: true,
     archivePaths: below("archive_paths"),
     indexPaths: below("index_paths"),
-    aclPaths: below("acl_paths"),
-    optionalAclPaths: isShared ? [] : below("acl_paths"),
+    aclPaths: listOf(config["acl_paths"]).map(aclPathOf),
     ...accessOf(config, {}, name),
     metadata: undefined,
     ...malformedPaths(config),
@@ -96,23 +104,41 @@ function declaredCollection(config: Members, name: string, own: Members): PywbCo
   const steps = Array.isArray(own["sequence"]) && indexesOf(own).length === 0 ? own["sequence"].map(membersOf) : [own];
   const withFiles = steps.filter((step) => filesOf(step).length > 0 || indexesOf(step).some(isLocal));
   // Each step of a sequence has its own rules, which one collection can have only if they are equal.
-  const rules = withFiles.map((step) => ACCESS_SETTINGS.map((setting) => step[setting] ?? own[setting]));
-  const [[acl, defaultAccess, embargo] = []] = rules;
-  const text = "its steps have different access rules; make a collection of each";
-  const isMixed = new Set(rules.map((one) => JSON.stringify(one))).size > 1;
+  const rules = withFiles.map((step) => accessSettingsOf(step, own));
+  const [access = {}] = rules;
+  const text = sequenceProblem(rules, withFiles);
   const general = listOf(config["archive_paths"]);
   return {
     name,
     isAutomatic: false,
     archivePaths: [...new Set(withFiles.flatMap((step) => (filesOf(step).length > 0 ? filesOf(step) : general)))],
     indexPaths: steps.flatMap(indexesOf),
-    aclPaths: listOf(acl),
-    optionalAclPaths: [],
-    ...accessOf(config, { acl_paths: acl, default_access: defaultAccess, embargo }, name),
+    aclPaths: listOf(access["acl_paths"]).map((path) => ({ path })),
+    ...accessOf(config, { acl_paths: undefined, ...access }, name),
     metadata: own["metadata"] ?? own,
-    ...malformedPaths({ acl_paths: acl }),
-    ...(isMixed && { unreadable: { where: `collections.${name}.sequence`, text } }),
+    ...malformedPaths(access),
+    ...(text !== undefined && { unreadable: { where: `collections.${name}.sequence`, text } }),
   };
+}
+
+/** Of each setting, the first that is written. */
+function accessSettingsOf(...places: readonly Members[]): Members {
+  const written = ACCESS_SETTINGS.filter((name) => places.some((place) => name in place));
+  return Object.fromEntries(written.map((name) => [name, places.find((place) => name in place)?.[name]] as const));
+}
+
+/**
+ * pywb ignores the settings beside a sequence. They can only hide more as long as the steps have no restrictions that
+ * they could lift.
+ *
+ * @param rules - of each step, completed with those settings
+ */
+function sequenceProblem(rules: readonly Members[], steps: readonly Members[]): string | undefined {
+  const texts = rules.map((one) => JSON.stringify(one));
+  if (new Set(texts).size > 1) return "its steps have different access rules; make a collection of each";
+  const isChanged = (step: Members, at: number) =>
+    Boolean(step["acl_paths"] || step["embargo"]) && JSON.stringify(accessSettingsOf(step)) !== texts[at];
+  return steps.some(isChanged) ? "pywb ignores the access settings beside it; move them into its steps" : undefined;
 }
 
 function accessOf(
@@ -120,7 +146,9 @@ function accessOf(
   own: Members,
   name: string,
 ): Pick<PywbCollection, "defaultAccess" | "embargo" | "notes"> {
-  const defaultAccess = own["default_access"] ?? config["default_access"];
+  const { default_access: written } = accessSettingsOf(own, config);
+  // Without rules, pywb lifts no embargo.
+  const defaultAccess = written === "allow_ignore_embargo" && !own["acl_paths"] ? "allow" : written;
   const notes: Note[] = [];
   if (config["embargo"] && !own["embargo"]) {
     notes.push({ where: "embargo", text: "pywb ignores an embargo outside a collection; here it applies" });
