@@ -155,8 +155,18 @@ describe.skipIf(peer === undefined)("an imported pywb installation (needs PyPI)"
       ),
       "/everything/2014id_/https://shop.example.net/",
       "/news/2012id_/http%3A%2F%2Fexample.org%2Fabout",
+      ...["if_", "fr_", "cs_", "oe_", "sw_", "wkr_", "wkrf_", "bn_", "ir_", "uo_", "vi_"].map(
+        (modifier) => `/news/2014${modifier}/example.org/about`,
+      ),
+      ...["1", "2", "201", "20141", "20140231", "201413"].map((time) => `/news/${time}id_/example.org/about`),
     ];
     expect(await differences(theirs, paths, captureAt)).toEqual([]);
+  });
+
+  test("a link without a time follows Accept-Datetime", async () => {
+    const paths = ["/news/id_/example.org/about", "/news/mp_/example.org/", "/news/2019id_/example.org/"];
+    const read = (url: string) => captureAt(url, { "accept-datetime": "Sun, 26 Jan 2014 20:00:00 GMT" });
+    expect(await differences(theirs, paths, read)).toEqual([]);
   });
 
   test("CDX and TimeMaps list the same captures", async () => {
@@ -171,7 +181,11 @@ describe.skipIf(peer === undefined)("an imported pywb installation (needs PyPI)"
       `/${name}/timemap/cdxj/http://example.org/`,
     ]);
     expect(await differences(theirs, [...lists, "/everything/cdx?url=town.example.com/*"], listAt)).toEqual([]);
-    const maps = ["/news/timemap/link/http://example.org/", "/Town_Hall/timemap/link/http://town.example.com/"];
+    const maps = [
+      "/news/timemap/link/http://example.org/",
+      "/Town_Hall/timemap/link/http://town.example.com/",
+      "/news/timemap/link/2014mp_/http://example.org/",
+    ];
     expect(await differences(theirs, maps, timesAt)).toEqual([]);
   });
 
@@ -180,6 +194,10 @@ describe.skipIf(peer === undefined)("an imported pywb installation (needs PyPI)"
     ["/Town_Hall/*/town.example.com", "/town_hall/*/town.example.com"],
     ["/Town_Hall/", "/town_hall/"],
     ["/Town_Hall", "/town_hall/"],
+    ["/news", "/news/"],
+    ["/news/*/", "/news/"],
+    ["/news/*http://example.org/", "/news/*/http://example.org/"],
+    ["/news/2012$br:chrome/http://example.org/", "/news/20120304050607/http://www.example.org/"],
     ["/news/2012-2015/http://example.org/", "/news/*/http://example.org/"],
     ["/news/*?url=example.org%2Fab&matchType=prefix", "/news/*/example.org/ab*"],
     ["/news/*/example.org/*", "/news/*/example.org/*"],
@@ -205,6 +223,30 @@ describe.skipIf(peer === undefined)("an imported pywb installation (needs PyPI)"
     expect(await captureAt(`${ours}/news-curator/${path}`, { authorization: `Bearer ${node.token}` })).toBe(shown);
     for (const name of ["news", "news-curator", "memento"]) {
       expect(await captureAt(`${ours}/${name}/${path}`, { "x-pywb-acl-user": "curator" })).not.toContain("[news");
+    }
+  });
+
+  test("no route gives the public a hidden page, a whole file, or the name of a user", async () => {
+    const textAt = async (path: string) => (await fetch(ours + path)).text();
+    const search = "/api/v1/search?q=news";
+    await waitUntil("the text is indexed", async () => (await textAt(search)).includes("staff/contact"), {
+      deadlineMs: 60_000,
+    });
+    const files = "/api/v1/collections/news/warcs";
+    const hidden = "https://shop.example.net/";
+    const paths = [search, files, "/", "/api/v1/collections", "/wasapi/v1/webdata", "/charts?collection=news"].concat([
+      "/news/*/example.org/*",
+      "/cdx/search/cdx?url=*.example.net",
+      "/everything/cdx?url=*.example.net",
+    ]);
+    for (const path of paths) expect(await textAt(path), path).not.toMatch(/staff\/list|shop\.example|curator/);
+    const [hash] = /[0-9a-f]{64}/.exec(await textAt(files)) ?? [];
+    const statusAt = async (path: string) => (await fetch(ours + path)).status;
+    for (const path of [`${files}/${hash}/content`, "/api/v1/collections/news/wacz"]) {
+      expect(await statusAt(path), path).toBe(403);
+    }
+    for (const start of ["/timegate/", "/timemap/link/", "/web/2014id_/", "/news/timemap/json/"]) {
+      expect(await statusAt(start + hidden), start).toBe(404);
     }
   });
 

@@ -289,6 +289,15 @@ export function audienceOf(caller: Caller): Audience | undefined {
   return caller.kind === "anonymous" || caller.kind === "token" ? "public" : undefined;
 }
 
+/** A file can be read from the source of another collection, whose name only administrators may learn. */
+export function placeFor(
+  caller: Caller,
+  { inPlaceAt, origin }: { readonly inPlaceAt?: string; readonly origin?: FileOrigin | undefined },
+): { readonly inPlaceAt?: string } {
+  if (inPlaceAt === undefined) return {};
+  return { inPlaceAt: hasRole(caller, "administrator") ? inPlaceAt : (origin?.source ?? "-") };
+}
+
 /** The origin of a file. Only those who may see the audit log learn the names of people. */
 export function originFor(caller: Caller, origin: FileOrigin = { kind: "unknown" }): FileOrigin {
   const { author: _author, ...withoutAuthor } = origin;

@@ -2,10 +2,12 @@
 
 import { timestampOf } from "../../contract/timestamp.ts";
 
-/** `2014mp_/`, `id_/` or `20140126200624123/`. */
-const REPLAY = /^(\d*)([a-z]+_)?\/+(.+)$/s;
+/** `2014mp_/`, `id_/` or `20140126200624123/`. `$br:chrome` chooses a remote browser, and is ignored. */
+const REPLAY = /^(\d*)(?:([a-z]+_)|\$[a-z0-9:.-]+)?\/+(.+)$/s;
 /** A list of captures: `*`, `2014*`, `2010-2015` or `2010*2015`. */
-const LIST = /^(\d*)[*-](\d*)\/(.+)$/s;
+const LIST = /^(\d*)[*-](\d*)(?:\/|(?=https?:))(.+)$/s;
+/** pywb lists all captures, whatever follows the format. */
+const TIMEMAP_WITH_MODIFIER = /^(timemap\/(?:link|json|cdxj)\/)(?:\d*[a-z]+_|\d{1,13})\/(.+)$/s;
 /** What pywb's search form sends. */
 const FORM = /^\*\/?\?(.*)$/s;
 const SERVICE = /^(?:cdx(?:\?|$)|timemap\/(?:link|json|cdxj)\/|timegate\/)/;
@@ -13,22 +15,45 @@ const WITH_SCHEME = /^https?:\//i;
 const WITHOUT_SCHEME = /^(?:[a-z0-9-]+\.)+[a-z][a-z0-9-]+(?::\d+)?(?:[/?]|$)/i;
 const ENCODED = /^https?%3A(?:%2F|\/)/i;
 /** Modifiers that only pywb has, by the one that has the same effect here. */
-const MODIFIERS: Readonly<Record<string, string>> = { esm_: "js_", wkrf_: "wkr_", bn_: "mp_", ir_: "id_", tf_: "" };
+const MODIFIERS: Readonly<Record<string, string>> = {
+  esm_: "js_",
+  wkrf_: "wkr_",
+  bn_: "mp_",
+  ir_: "id_",
+  uo_: "mp_",
+  tf_: "",
+};
+
+export interface LinkTime {
+  /** Whether an incomplete timestamp stands for the end of its period. */
+  readonly meansEnd: boolean;
+  /** 14 digits for a link without a timestamp; absent: the latest capture. */
+  readonly wanted?: string | undefined;
+}
 
 /**
  * @param rest - what follows the collection and its slash, with the query
- * @param meansEnd - whether an incomplete timestamp stands for the end of its period
  * @returns the same if this archive accepts it; `undefined` if it is no link to captures
  */
-export function ownPathOf(rest: string, meansEnd: boolean): string | undefined {
-  if (SERVICE.test(rest)) return rest;
+export function ownPathOf(rest: string, time: LinkTime): string | undefined {
+  if (SERVICE.test(rest)) return rest.replace(TIMEMAP_WITH_MODIFIER, "$1$2");
+  if (rest === "*/") return "";
   const form = FORM.exec(rest)?.[1];
   if (form !== undefined) return listOfForm(new URLSearchParams(form));
   const [, from, to, listed] = LIST.exec(rest) ?? [];
   if (listed !== undefined) return `${to === "" ? from?.slice(0, 14) : ""}*/${decoded(listed)}`;
-  const [, digits = "", modifier = "", url] = REPLAY.exec(rest) ?? [];
-  if (url === undefined || digits + modifier === "") return latestOf(decoded(rest));
-  return `${meansEnd || digits === "" ? endOf(digits) : digits.slice(0, 14)}${MODIFIERS[modifier] ?? modifier}/${decoded(url)}`;
+  return replayOf(rest, time);
+}
+
+function replayOf(rest: string, time: LinkTime): string | undefined {
+  const [, digits = "", modifier = "", url = rest] = REPLAY.exec(rest) ?? [];
+  if (digits + modifier === "") return latestOf(decoded(url));
+  return `${stampOf(digits, time)}${MODIFIERS[modifier] ?? modifier}/${decoded(url)}`;
+}
+
+function stampOf(digits: string, { meansEnd, wanted }: LinkTime): string {
+  if (digits === "") return wanted ?? endOf(digits);
+  return meansEnd ? endOf(digits) : digits.slice(0, 14);
 }
 
 /** The last second of a period, as pywb completes it. Without digits, it is later than any capture. */

@@ -4,7 +4,7 @@
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import { originFor } from "../../../archive/access.ts";
+import { originFor, placeFor } from "../../../archive/access.ts";
 import { isViewOfArchives } from "../../../contract/replay-path.ts";
 import { linkTo } from "../../links.ts";
 import { withScheme } from "../../requests/archived-url.ts";
@@ -103,6 +103,7 @@ export const collectionPageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOption
       const files = blobs.map((file) => ({
         ...file,
         origin: originFor(caller, file.origin),
+        ...placeFor(caller, file),
         tags: services.tags.of(name, { file: file.hash }),
       }));
       const totals = await totalsOf(name);

@@ -3,7 +3,7 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyRequest } from "fastify";
 import Type from "typebox";
-import { originFor } from "../../../archive/access.ts";
+import { originFor, placeFor } from "../../../archive/access.ts";
 import type { BlobContents, BlobInfo, BlobQueries, PackageService } from "../../../archive/archive.ts";
 import { authorOf, type Caller } from "../../../archive/caller.ts";
 import type { PageWithdrawalService, WithdrawalService } from "../../../archive/services/withdrawal-service.ts";
@@ -245,6 +245,7 @@ function blobReply(blob: BlobInfo, caller: Caller) {
   return {
     ...rest,
     origin: originFor(caller, blob.origin),
+    ...placeFor(caller, blob),
     damaged: [...damaged],
     ...(digests && { digests }),
     ...(filename === undefined ? {} : { filename }),

@@ -14,8 +14,10 @@ import type { CdxService } from "../../../archive/services/cdx-service.ts";
 import type { CaptureSearchService } from "../../../archive/services/raw-capture-service.ts";
 import type { View } from "../../../archive/services/view.ts";
 import { ALL_ARCHIVES, isViewOfArchives } from "../../../contract/replay-path.ts";
+import { timestampOf } from "../../../contract/timestamp.ts";
 import { COSTLY } from "../../limits/limit-untrusted.ts";
 import { keepLocation, originOf } from "../../links.ts";
+import { acceptedTime } from "../../requests/accept-datetime.ts";
 import { archivedUrl } from "../../requests/archived-url.ts";
 import type { CallerOf } from "../../requests/authenticate.ts";
 import { PUBLIC_VIEW } from "../../requests/declarations.ts";
@@ -38,7 +40,6 @@ export interface MementoRoutesOptions {
   readonly deadlineMs: number;
 }
 
-const ACCEPTED = /^[A-Z][a-z]{2}, \d{2} [A-Z][a-z]{2} \d{4} \d{2}:\d{2}:\d{2} GMT$/;
 /** Maximum captures per list. Some clients fail on longer ones. */
 const LIST_ROWS = 10_000;
 const Format = Type.Union([Type.Literal("link"), Type.Literal("json"), Type.Literal("cdxj")]);
@@ -148,11 +149,11 @@ export async function redirectToNearest(
 
 /** 14 digits. */
 function wantedTime(header: string | string[] | undefined): string {
-  const time = header === undefined ? new Date() : new Date(String(header));
-  if (header !== undefined && (!ACCEPTED.test(String(header)) || Number.isNaN(time.getTime()))) {
+  const time = header === undefined ? timestampOf(new Date()) : acceptedTime(header);
+  if (time === undefined) {
     throw new HttpProblem("bad-request", "Accept-Datetime: expected a date such as Thu, 31 May 2007 20:35:00 GMT");
   }
-  return time.toISOString().replace(/\D/g, "").slice(0, 14);
+  return time;
 }
 
 /** A timestamp before the URL is the start of the list. */
