@@ -243,7 +243,7 @@ describe.skipIf(peer === undefined)("an imported pywb installation (needs PyPI)"
     const [hash] = /[0-9a-f]{64}/.exec(await textAt(files)) ?? [];
     const statusAt = async (path: string) => (await fetch(ours + path)).status;
     for (const path of [`${files}/${hash}/content`, "/api/v1/collections/news/wacz"]) {
-      expect(await statusAt(path), path).toBe(403);
+      expect(await statusAt(path), path).toBe(401);
     }
     for (const start of ["/timegate/", "/timemap/link/", "/web/2014id_/", "/news/timemap/json/"]) {
       expect(await statusAt(start + hidden), start).toBe(404);

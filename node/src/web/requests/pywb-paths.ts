@@ -1,13 +1,14 @@
 /** Converts the paths that pywb accepts below a collection to those of this archive. Pure. */
 
+import { firstMoment } from "../../contract/address-in-time.ts";
 import { timestampOf } from "../../contract/timestamp.ts";
 
 /** `2014mp_/`, `id_/` or `20140126200624123/`. `$br:chrome` chooses a remote browser, and is ignored. */
 const REPLAY = /^(\d*)(?:([a-z]+_)|\$[a-z0-9:.-]+)?\/+(.+)$/s;
 /** A list of captures: `*`, `2014*`, `2010-2015` or `2010*2015`. */
 const LIST = /^(\d*)[*-](\d*)(?:\/|(?=https?:))(.+)$/s;
-/** pywb lists all captures, whatever follows the format. */
-const TIMEMAP_WITH_MODIFIER = /^(timemap\/(?:link|json|cdxj)\/)(?:\d*[a-z]+_|\d{1,13})\/(.+)$/s;
+/** A timestamp is the start of the list. */
+const TIMEMAP = /^(timemap\/(?:link|json|cdxj)\/)(?=\d|[a-z]+_)(\d{0,14})(?:[a-z]+_)?\/(.+)$/s;
 /** What pywb's search form sends. */
 const FORM = /^\*\/?\?(.*)$/s;
 const SERVICE = /^(?:cdx(?:\?|$)|timemap\/(?:link|json|cdxj)\/|timegate\/)/;
@@ -36,13 +37,18 @@ export interface LinkTime {
  * @returns the same if this archive accepts it; `undefined` if it is no link to captures
  */
 export function ownPathOf(rest: string, time: LinkTime): string | undefined {
-  if (SERVICE.test(rest)) return rest.replace(TIMEMAP_WITH_MODIFIER, "$1$2");
+  if (SERVICE.test(rest)) return serviceOf(rest);
   if (rest === "*/") return "";
   const form = FORM.exec(rest)?.[1];
   if (form !== undefined) return listOfForm(new URLSearchParams(form));
   const [, from, to, listed] = LIST.exec(rest) ?? [];
   if (listed !== undefined) return `${to === "" ? from?.slice(0, 14) : ""}*/${decoded(listed)}`;
   return replayOf(rest, time);
+}
+
+function serviceOf(rest: string): string {
+  const [, start, from = "", url] = TIMEMAP.exec(rest) ?? [];
+  return url === undefined ? rest : `${start}${from === "" ? "" : `${firstMoment(from)}/`}${url}`;
 }
 
 function replayOf(rest: string, time: LinkTime): string | undefined {
