@@ -86,6 +86,10 @@ export const MIGRATIONS: readonly Migration[] = [
    CREATE TABLE import_maps (digest TEXT PRIMARY KEY, json TEXT NOT NULL)`,
   // What the browser has learnt about the controls of pages, in the order of learning.
   "CREATE TABLE controls (key TEXT PRIMARY KEY, count INTEGER NOT NULL)",
+  // The targets of redirects come first at their depth. For sitemaps, `hops` also counts their nesting.
+  `DROP INDEX waiting;
+   CREATE INDEX waiting ON urls (host, level DESC, chain > 0, depth, hops = 0 OR origin IS 'sitemap', id)
+   WHERE state = 'waiting'`,
 ];
 
 /** `user_version` from which on a database has the columns of URL lists. Those of ended crawls are not migrated. */

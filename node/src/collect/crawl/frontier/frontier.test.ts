@@ -68,6 +68,18 @@ test("a crawl that an earlier version started is resumed", async () => {
   frontier.close();
 });
 
+test("the target of a redirect is taken before the other links of its depth, and a nested sitemap is not", async () => {
+  await using folder = await tempDir("frontier");
+  const frontier = new Frontier(join(folder.path, "frontier.db"));
+  const at = (path: string, more?: Partial<Target>) => page(`https://example.org/${path}`, more);
+  frontier.begin("{}", 0, [at("old"), at("other"), at("nested.xml", { hops: 1, origin: "sitemap" })]);
+  const redirect = { target: at("new", { hops: 1 }), sentCookies: "", nextCookies: "" };
+  frontier.settle(settled(frontier.take("example.org")!, { redirect }));
+  const taken = Array.from({ length: 3 }, () => frontier.take("example.org")?.url);
+  expect(taken).toEqual(["new", "other", "nested.xml"].map((path) => at(path).url));
+  frontier.close();
+});
+
 test("a URL that redirected is requested again with new cookies, but not forever", async () => {
   await using folder = await tempDir("frontier");
   const frontier = new Frontier(join(folder.path, "frontier.db"));

@@ -278,7 +278,10 @@ export class Frontier {
     return this.#findings.report({ captured, failed: this.count("failed"), excluded: this.count("excluded") });
   }
 
-  /** Takes resources of started pages first, then the pages nearest to a seed. Links from duplicate pages come last. */
+  /**
+   * Takes resources of started pages first, then the pages nearest to a seed. The target of a redirect takes the turn of
+   * its link, so that a limit does not leave redirects that lead nowhere. Links from duplicate pages come last.
+   */
   take(host: string): QueuedTarget | undefined {
     for (;;) {
       const target = this.#first(host);
@@ -294,8 +297,8 @@ export class Frontier {
   }
 
   #first(host: string): QueuedTarget | undefined {
-    const next =
-      "SELECT * FROM urls WHERE state = 'waiting' AND host = ? ORDER BY level DESC, chain > 0, depth, id LIMIT 1";
+    const next = `SELECT * FROM urls WHERE state = 'waiting' AND host = ?
+      ORDER BY level DESC, chain > 0, depth, hops = 0 OR origin IS 'sitemap', id LIMIT 1`;
     const row = prepared(this.#database, next).get(host);
     if (row === undefined) return undefined;
     return {
