@@ -174,4 +174,22 @@ describe.skipIf(!hasBrowser()).each([
     expect(connections).toBe(0);
     await tab.close();
   });
+
+  test("a page that uses the names of built-in classes keeps its cookies, and its links stay in the archive", async () => {
+    await store({
+      [`${live}/later`]: "<h1>the later page</h1>",
+      "https://old.example/": `<script>
+        var URL = "${live}/later", Event, Element, Request, Proxy, Reflect, JSON;
+        function Map() {} function Set() {}
+        document.cookie = "fern=spleenwort; path=/";
+        document.write("<p>" + location.hostname + " " + document.cookie + "</p>");
+        </script><button onclick="location.href = window.URL">go</button>`,
+    });
+    const tab = await open("https://old.example/");
+    await within(tab).getByText("old.example fern=spleenwort").waitFor();
+    await within(tab).locator("button").first().click();
+    await expect.poll(() => headings(tab), WAIT).toContain("the later page");
+    expect(connections).toBe(0);
+    await tab.close();
+  });
 });

@@ -14,14 +14,14 @@ const FLASH = new URL("../flash/in-page-flash.js", import.meta.url);
 const partsOf = (names: string): string =>
   sourceOf(names.split(" ").map((part) => new URL(`./in-page-${part}.js`, import.meta.url)));
 
-/** Old pages use these names for variables of their own. */
-const BUILT_IN = "URL, Map, Set, Request, Headers, Node, Element, Event, Blob, Proxy, Reflect, JSON";
+/** Old pages use these names for variables of their own, so they are kept as the archive's script finds them. */
+const BUILT_IN =
+  "const { URL, Map, Set, Request, Response, Headers, Node, Element, Event, Blob, Proxy, Reflect, JSON } = globalThis;\n";
 /** One function, whose text also starts workers and frames. */
 const pageScript = scriptElement(`const settings = document.currentScript;
 settings.remove();
 (function runInPage(page) {
-const { ${BUILT_IN} } = globalThis;
-${sourceOf([PATCHES])}${partsOf("tokens script addresses requests database code")}if (isWorker) return;
+${BUILT_IN}${sourceOf([PATCHES])}${partsOf("tokens script addresses requests database code")}if (isWorker) return;
 ${partsOf("styles markup elements late place editors frames windows memory")}${sourceOf([FLASH])}})(JSON.parse(settings.dataset.page));
 `);
 
@@ -32,7 +32,7 @@ interface PatchSettings {
 
 /** The same as {@link inPageScript}, for scripts that patch the browser. They can play Flash movies. */
 export function patchingScript(files: readonly URL[]): (settings: PatchSettings) => string {
-  return inPageScript([PATCHES, ...files, FLASH]);
+  return scriptElement(BUILT_IN + sourceOf([PATCHES, ...files, FLASH]));
 }
 
 /**
