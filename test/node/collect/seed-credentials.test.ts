@@ -1,9 +1,15 @@
 /** A user name and password in a seed URL go to its origin, and nowhere else. */
+import { once } from "node:events";
 import { readdir, readFile, writeFile } from "node:fs/promises";
+import { createServer as createHttpServer } from "node:http";
+import { createServer as createHttpsServer } from "node:https";
+import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { DEFAULT_CRAWL_LIMITS } from "../../../node/src/contract/settings/crawls.ts";
+import { DAY_MS } from "../../../node/src/contract/time-units.ts";
+import { selfSigned } from "../../../node/src/federation/identity/certificate.ts";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { hasBrowser } from "../../testkit/browser.ts";
 import { nodeClient } from "../../testkit/node-client.ts";
@@ -14,6 +20,7 @@ import { waitUntil } from "../../testkit/wait-until.ts";
 import { type SiteHandler, startWebsite } from "../../testkit/website.ts";
 
 const BASIC = Buffer.from("ada:spleen@wort").toString("base64");
+const TLS_HANDSHAKE = 0x16;
 const SECRETS = new RegExp(`spleen|${BASIC}|ticket=`);
 
 /** The content of all files, with WARC files decompressed. */
@@ -67,4 +74,38 @@ test("seeds of the configuration, of a file and of the command line", async () =
   const stored = await everythingIn(data.path);
   expect(stored).toContain("GET /typed/ HTTP/1.1");
   expect(SECRETS.exec([stored, node.log(), ended.stdout, ended.stderr].join("\n"))?.[0]).toBeUndefined();
+});
+
+test("credentials follow a redirect from HTTP to HTTPS", async () => {
+  const validity = { notBefore: new Date(Date.now() - DAY_MS), notAfter: new Date(Date.now() + DAY_MS) };
+  const made = await selfSigned({ commonName: "site", dnsNames: [], ipAddresses: ["127.0.0.1"], ...validity });
+  const plain = createHttpServer(({ headers, url }, response) => {
+    response.writeHead(301, { location: `https://${headers.host}${url}` }).end();
+  });
+  const secure = createHttpsServer({ key: made.key, cert: made.certificate }, ({ headers, url }, response) => {
+    const status = headers.authorization === `Basic ${BASIC}` ? 200 : 401;
+    response.writeHead(status, { "content-type": "text/html" }).end(`<p>${status} for ${url}<a href="next">Next</a>`);
+  });
+  // One port serves both schemes, since a test cannot use the default ports.
+  const server = createServer((socket) => {
+    socket.once("readable", () => {
+      const first = socket.read() as Buffer | null;
+      if (first !== null) socket.unshift(first);
+      (first?.[0] === TLS_HANDSHAKE ? secure : plain).emit("connection", socket);
+    });
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  await using stack = new AsyncDisposableStack();
+  stack.defer(() => void server.close());
+  const host = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const caFile = join(stack.use(await tempDir("credentials-ca")).path, "ca.crt");
+  await writeFile(caFile, made.certificate);
+  await using node = await startArchiveNode({ env: { NODE_EXTRA_CA_CERTS: caFile } });
+
+  const seed = `http://ada:spleen%40wort@${host}/members/`;
+  const ended = await runNodeCommand("crawl", seed, "--scope", "prefix", "--delay", "0ms", "--data", node.dataDir);
+  expect(ended.exitCode).toBe(0);
+  await using client = nodeClient(node.url, { ca: node.caPem });
+  expect((await client.call(`/default/2100id_/https://${host}/members/next`)).text).toContain("200 for /members/next");
+  expect(SECRETS.exec(await everythingIn(node.dataDir))?.[0]).toBeUndefined();
 });
