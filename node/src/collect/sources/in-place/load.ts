@@ -121,8 +121,7 @@ export class Load implements Disposable {
       if (error instanceof StorageError && !isOfSource) throw error;
       const reason = isOfSource ? error.details.reason : messageOf(error);
       this.#failures += 1;
-      if (this.failed.length < MAX_LISTED_FAILURES)
-        this.failed.push({ skipped: file.path, reason });
+      if (this.failed.length < MAX_LISTED_FAILURES) this.failed.push({ skipped: file.path, reason });
     } finally {
       signal.removeEventListener("abort", cancel);
       this.#reading.delete(file);
