@@ -75,7 +75,7 @@ const UNSAFE = `<!doctype html><title>unsafe</title>
       window.open("/changed/logout");
       for (const name of ["pagehide", "unload", "visibilitychange"]) addEventListener(name, () => post("/changed/" + name));
       setInterval(() => post("/changed/later"), 100);
-      fetch("/got/options");
+      post("/changed/answered").then(({ status }) => fetch("/got/options-" + status));
     }
   </script>`;
 
@@ -232,7 +232,7 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
   test("nothing that could change the site is sent while controls are tried", { timeout: TEST_MS }, async () => {
     const { links } = await open("/unsafe");
     const asked = [...site.asked];
-    expect(got()).toEqual(["post-while-loading", "options"]);
+    expect(got()).toEqual(["post-while-loading", "options-404"]);
     await open("/unsafe");
     expect(got()).toContain("post-while-loading");
     expect([...asked, ...site.asked, ...links].filter((path) => path.includes("/changed/"))).toEqual([]);

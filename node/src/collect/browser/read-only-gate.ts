@@ -14,6 +14,11 @@ export type Cause = "page" | "prompt" | "known-control" | "unknown-control";
 
 /** A browser that gets this status for a navigation stays on its page. */
 const NO_CONTENT = 204;
+/**
+ * What replay will answer to a request that was not sent. The page then goes on as it will there, whereas a failed
+ * connection stops many scripts.
+ */
+const NOT_FOUND = 404;
 const MAX_NOTED_URLS = 1_000;
 const MAX_ENDPOINTS = 20_000;
 
@@ -37,7 +42,10 @@ export class ReadOnlyGate {
       response.writeHead(NO_CONTENT).end();
       return;
     }
-    if (admitted === undefined) throw new Error(`${request.method} ${request.url} could change the site`);
+    if (admitted === undefined) {
+      response.writeHead(NOT_FOUND, { "cache-control": "no-store" }).end();
+      return;
+    }
     this.passed += 1;
     if (this.#urls.length < MAX_NOTED_URLS) this.#urls.push(request.url);
     await this.#next({ ...admitted, isOfControl: this.cause.endsWith("control") }, response);

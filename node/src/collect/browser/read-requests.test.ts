@@ -36,6 +36,7 @@ test.each([
 
 test.each([
   ["/data/7/ferns.json?v=3", "full"],
+  ["/packages/ferns.whl?sha256=8447aa", "full"],
   ["/api/ferns/7", "anonymous"],
   ["/counter.php", "anonymous"],
   ["/posts/7/tykkaa", "none"],

@@ -10,7 +10,7 @@ const POSITION =
   /(?<=^|[?&]|")((?:paged?|page_?(?:number|no|index)|offset|skip|start|from)(?:":\s*"?|=)\d+|(?:cursor|after|page_?token|continuation)(?:":\s*|=)(?:"[^"]*"|[^&,}]*))/gi;
 /** The extension of a file, as opposed to that of a program on the server. */
 const FILE = /\.(?!(?:php\d?|as[hmp]x?|jspx?|cgi|cfm|pl|do|action)$)[a-z][a-z\d]{0,11}$/i;
-const CACHE_BUSTER = /^(?:_|v|ver|version|t|h|hash|rev|[\da-f.]+)$/i;
+const CACHE_BUSTER = /^(?:_|v|ver|version|t|h|hash|md5|sha\d*|checksum|rev|[\da-f.]+)$/i;
 const PAGE_PARTS = /^(?:script|style|font|worker|video|audio|track|iframe|frame)$/;
 /** Such as `/posts/7/…`: what follows an object may be done to it. */
 const AFTER_IDENTIFIER = /\/(?:\d+|[\da-f-]{16,})\/[^/]/i;
