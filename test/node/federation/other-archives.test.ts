@@ -56,7 +56,7 @@ async function startNode(into: AsyncDisposableStack, port: number, config: Parti
 
 beforeAll(async () => {
   site = open.use(await startWebsite({}));
-  const paths = "both theirs excluded secret secret.png public.png slow paused".split(" ");
+  const paths = "both theirs excluded secret secret.png public.png late.css slow paused".split(" ");
   other = open.use(
     await simulatedArchive("wayback", [
       ...paths.map((path) => ({ url: at(path), timestamp: THEIRS })),
@@ -164,6 +164,17 @@ test("missing resources are copied for public collections only, with their date 
   const file = (await Promise.all(files)).join();
   expect(file).toContain(`WARC-Source-URI: ${other.url}/web/${THEIRS}id_/${at("public.png")}`);
   expect(file).toContain("WARC-Date: 2010-01-01T00:00:00");
+});
+
+test("the look-up and the capture of a missing resource share one second", async () => {
+  other.override = (request, response) =>
+    setTimeout(() => other.respond(request, response), request.url?.startsWith("/cdx/") ? 300 : 800);
+  const path = `/memento/${OURS}cs_/${at("late.css")}`;
+  const { status } = await get(path);
+  other.override = undefined;
+  expect(status).toBe(404);
+  await answered(path);
+  expect(sentOf("late.css")).toHaveLength(2);
 });
 
 test("pages do not wait for a silent archive, and its late response serves the next reader", async () => {

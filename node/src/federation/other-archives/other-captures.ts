@@ -39,6 +39,8 @@ interface Candidate {
 
 /** `chosen`: the reader has chosen the archive, or has asked for a copy. */
 const WAIT_MS = { resource: 1_000, page: 3_000, record: 3_000, list: 2_000, chosen: 20_000 } as const;
+/** An archive that does not answer the look-up of a resource leaves time to get it from another one. */
+const RESOURCE_LOOKUP_MS = WAIT_MS.resource / 2;
 const MAX_TRIES = 3;
 
 export function withOtherArchives(trusted: CaptureSearchService, deps: OtherCapturesDeps): CaptureSearchService {
@@ -87,9 +89,11 @@ function clientsIn(view: View, deps: OtherCapturesDeps): readonly ArchiveClient[
 }
 
 function patienceIn({ otherArchives }: View, use: CaptureUse | "list", signal: AbortSignal): Patience {
-  return otherArchives === "named"
-    ? { waitMs: WAIT_MS.chosen, isForSlowArchives: true, signal }
-    : { waitMs: WAIT_MS[use], signal };
+  if (otherArchives === "named") return { waitMs: WAIT_MS.chosen, isForSlowArchives: true, signal };
+  const waitMs = WAIT_MS[use];
+  if (use !== "resource") return { waitMs, signal };
+  // A missing style sheet or script holds up a page of this archive, so all its requests share one limit.
+  return { waitMs, lookupMs: RESOURCE_LOOKUP_MS, timeUp: AbortSignal.timeout(waitMs), signal };
 }
 
 /** A failure of one archive does not end the request. */
@@ -113,8 +117,9 @@ async function nearest(
   const url = archives.length === 0 ? undefined : await urlToSend(deps.rules, asked.url, patience.signal);
   if (url === undefined) return undefined;
   const wanted = { ...asked, url, timestamp: earliestTimestamp(asked.timestamp) };
+  const forLookups = { ...patience, waitMs: patience.lookupMs ?? patience.waitMs };
   const found = await Promise.all(
-    archives.map((one) => unlessFailed(candidates(deps, one, wanted, patience), failures)),
+    archives.map((one) => unlessFailed(candidates(deps, one, wanted, forLookups), failures)),
   );
   const failed = new Set<ArchiveClient>();
   for (const { archive, capture } of bestFirst(

@@ -13,6 +13,10 @@ import type { OtherCapture, OtherRawCapture } from "./other-archive.ts";
 export interface Patience {
   /** For each request. */
   readonly waitMs: number;
+  /** A shorter time for each look-up. */
+  readonly lookupMs?: number;
+  /** Aborts when the time for all requests together is over. */
+  readonly timeUp?: AbortSignal;
   /** It is also spent on an archive that has been slower. */
   readonly isForSlowArchives?: boolean;
   readonly signal: AbortSignal;
@@ -85,7 +89,7 @@ export class ReaderLookups {
       return { ...head, length, bytesInMemory: length, body: once(bytes), [Symbol.asyncDispose]: async () => {} };
     }
     if (content.kind === "missing") return undefined;
-    const deadline = AbortSignal.any([patience.signal, AbortSignal.timeout(patience.waitMs)]);
+    const deadline = AbortSignal.any([patience.signal, patience.timeUp ?? AbortSignal.timeout(patience.waitMs)]);
     return archive.open(wanted, deadline, true).catch((error: unknown) => {
       throw deadline.aborted && !patience.signal.aborted ? tooSlow(patience.waitMs) : error;
     });
@@ -109,7 +113,7 @@ export class ReaderLookups {
     this.#tookMs.set(archive, tookMs);
     const isTooSlow = patience.isForSlowArchives !== true && (tookMs.get(cache) ?? 0) >= patience.waitMs;
     const loading = cache.load(key, () => this.#timed(archive, send, (ms) => tookMs.set(cache, ms)));
-    const result = await within(loading, isTooSlow ? 0 : patience.waitMs, patience.signal).catch((error: unknown) => {
+    const result = await within(loading, isTooSlow ? 0 : patience.waitMs, patience).catch((error: unknown) => {
       count("unanswered");
       throw error;
     });
@@ -149,9 +153,10 @@ function tooSlow(waitMs: number): OtherArchiveError {
 }
 
 /** @returns `undefined` if it takes longer. A later failure is ignored. */
-async function within<V>(work: Promise<V>, waitMs: number, signal: AbortSignal): Promise<V | undefined> {
+async function within<V>(work: Promise<V>, waitMs: number, { signal, timeUp }: Patience): Promise<V | undefined> {
   const { promise, resolve, reject } = Promise.withResolvers<undefined>();
   using _timer = setTimeout(() => resolve(undefined), waitMs);
+  using _timeUp = timeUp && addAbortListener(timeUp, () => resolve(undefined));
   using _listening = addAbortListener(signal, () => reject(signal.reason));
   return await Promise.race([work, promise]);
 }
