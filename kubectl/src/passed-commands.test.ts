@@ -7,6 +7,11 @@ test.each([
   ["mirror library", "", "mirror list"],
   ["check library https://example.org/ --fetch", "", "check https://example.org/ --fetch"],
   ["copy library", "", "copy list"],
+  [
+    "copy library start a.example -n web --archive old --site",
+    "--namespace=web",
+    "copy start a.example --archive old --site",
+  ],
   ["coverage library list.csv --json", "", "coverage - --json"],
   ["-n web copies library report news --format csv", "--namespace=web", "copies report news --format csv"],
   ["copies library --json --context=a news -nweb", "--context=a --namespace=web", "copies --json news"],
