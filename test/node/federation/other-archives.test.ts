@@ -2,10 +2,14 @@
 import { readFile } from "node:fs/promises";
 import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { passedCommand } from "../../../kubectl/src/passed-commands.ts";
 import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
+import { siteLabel } from "../../../node/src/contract/site-host.ts";
 import { blobPath, dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
+import { hasBrowser, openBrowser } from "../../testkit/browser.ts";
 import { freePort } from "../../testkit/free-port.ts";
+import { runCommandInProcess } from "../../testkit/node-command.ts";
 import { configuredNode } from "../../testkit/node-config.ts";
 import { type SimulatedArchive, simulatedArchive } from "../../testkit/other-archives.ts";
 import { sendNodeCommand } from "../../testkit/running-node.ts";
@@ -23,7 +27,7 @@ const open = new AsyncDisposableStack();
 /** The live site, which has nothing. */
 let site: Website;
 let other: SimulatedArchive;
-let node: ArchiveNodeProcess;
+let node: ArchiveNodeProcess & { readonly webUrl: string };
 let own: NodeArchive;
 
 const at = (path: string) => `${site.url}/${path}`;
@@ -56,7 +60,7 @@ async function startNode(into: AsyncDisposableStack, port: number, config: Parti
 
 beforeAll(async () => {
   site = open.use(await startWebsite({}));
-  const paths = "both theirs excluded secret secret.png public.png late.css slow paused".split(" ");
+  const paths = "both theirs excluded secret secret.png public.png late.css copied slow paused".split(" ");
   other = open.use(
     await simulatedArchive("wayback", [
       ...paths.map((path) => ({ url: at(path), timestamp: THEIRS })),
@@ -147,6 +151,50 @@ test("neither the target of a restricted redirect nor a link that is not archive
   expect(sentOf("secret")).toEqual([]);
 });
 
+test("requests from the host of a restricted site are not passed on, unlike those from a public one", async () => {
+  const from = (collection: string) => {
+    const label = siteLabel({ collection, timestamp: OURS, origin: "http://a.example" });
+    return { accept: "text/html", referer: `http://${label}.localhost:${new URL(node.webUrl).port}/` };
+  };
+  for (const place of ["memento/2010", "memento/2010mp_", "memento--town/2010im_", "memento/*", "timemap/link"]) {
+    expect([place, (await get(`/${place}/${at("secret-asked")}`, from("closed"))).status]).toEqual([place, 404]);
+  }
+  await get(`/wayback/available?url=${at("secret-asked")}`, from("closed"));
+  for (const collection of ["default", "memento"]) {
+    await get(`/memento--town/2010im_/${at(`from-${collection}`)}`, from(collection));
+    expect(sentOf(`from-${collection}`)).toHaveLength(1);
+  }
+  expect(sentOf("secret")).toEqual([]);
+});
+
+test.skipIf(!hasBrowser())("a script in a restricted rewritten page cannot request /memento/", async () => {
+  await using browser = await openBrowser();
+  const page = await browser.newPage();
+  const session = await page.context().newCDPSession(page);
+  // At this name, pages are rewritten.
+  const base = node.webUrl.replace("127.0.0.1", "www.archive.localhost");
+  const request = async (collection: string, path: string) => {
+    const block = httpResponse({ headers: { "Content-Type": "text/javascript" }, body: 'document.title = "loaded"' });
+    const script = warcRecord({ uri: at(`${path}.js`), date: "2020-01-01T00:00:00Z", block });
+    await own.upload(gzipEach([record(`${path}.html`, `<script src="/${path}.js"></script>`), script]), collection);
+    await page.setExtraHTTPHeaders({ authorization: `Bearer ${node.token}` });
+    const response = await page.goto(`${base}/${collection}/${OURS}mp_/${at(`${path}.html`)}`);
+    expect([response?.status(), await page.title()]).toEqual([200, "loaded"]);
+    await page.setExtraHTTPHeaders({});
+    // This code is not rewritten, as if the page had undone the changes to its functions.
+    const expression = `import("${base}/memento--town/2010js_/${at(`${path}-module`)}").catch(String)`;
+    await session.send("Runtime.evaluate", { expression, awaitPromise: true });
+    return sentOf(`${path}-module`);
+  };
+  expect(await request("default", "public")).toHaveLength(1);
+  expect(await request("closed", "secret")).toEqual([]);
+  // Under the toolbar, the page loads its own script with a ticket.
+  await page.setExtraHTTPHeaders({ authorization: `Bearer ${node.token}` });
+  await page.goto(`${base}/closed/${OURS}/${at("secret.html")}`);
+  const frame = await waitUntil("the frame", async () => page.frames().find((one) => one.url().includes("/~")), WAIT);
+  await waitUntil("its script", async () => (await frame.title()) === "loaded", WAIT);
+});
+
 test("missing resources are copied for public collections only, with their date and source", async () => {
   for (const [collection, path] of [
     ["closed", "secret"],
@@ -164,6 +212,37 @@ test("missing resources are copied for public collections only, with their date 
   const file = (await Promise.all(files)).join();
   expect(file).toContain(`WARC-Source-URI: ${other.url}/web/${THEIRS}id_/${at("public.png")}`);
   expect(file).toContain("WARC-Date: 2010-01-01T00:00:00");
+});
+
+test("the node runs the commands of kubectl archive copy", async () => {
+  const run = async (typed: string) => {
+    const { args = [] } = passedCommand(`-n web copy library ${typed}`.trim().split(" ")) ?? {};
+    const { exitCode, stdout, stderr } = await runCommandInProcess(...args, "--data", node.dataDir);
+    expect(exitCode, stderr).toBe(0);
+    return stdout;
+  };
+  const started = await run(`start ${at("copied")} --archive town --collection default --to 2014 --json`);
+  const { id } = JSON.parse(started) as { id: string };
+  expect(await run("")).toMatch(new RegExp(`^${id} +finished +1 `, "m"));
+  expect(await run(`show ${id}`)).toContain("stored: 1");
+  expect(await run(`cancel ${id}`)).toContain("finished");
+  expect((await answered(`/default/2020id_/${at("copied")}`)).text).toBe(`${at("copied")} at ${THEIRS}`);
+});
+
+test("an archive that has the same captures is no holder in the copy map", async () => {
+  expect((await answered(`/memento--town/${OURS}id_/${at("both")}`)).headers.get("asfp-source")).toBe("town");
+  const files = (await own.hashes()).length;
+  const map = await waitUntil(
+    "all files to be counted",
+    async () => {
+      const shown = await sendNodeCommand(node.dataDir, "copies-show", { collection: "default" });
+      return shown.summary.files === files && shown;
+    },
+    WAIT,
+  );
+  expect(map.summary).toMatchObject({ holders: 1, fewestCopies: 1 });
+  expect(map.holders).toMatchObject([{ isSelf: true }]);
+  for (const levels of [map.verified, map.claimed]) expect(levels).toMatchObject([{ copies: 1, files }]);
 });
 
 test("the look-up and the capture of a missing resource share one second", async () => {

@@ -1,7 +1,8 @@
 /** Builds the headers of a replayed capture: the recorded ones, made harmless, and the Memento headers. */
 
 import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
-import { archivedPath, type Purpose, replayPath } from "../../contract/replay-path.ts";
+import { FLASH_PLAYER_PATH } from "../../contract/flash-player.ts";
+import { archivedPath, MEMORY_DATABASE_PATH, type Purpose, replayPath } from "../../contract/replay-path.ts";
 import { type Header, needed, type WantedHeader, withinBudget } from "./header-budget.ts";
 
 /** These headers describe the body, so they keep their original names, like {@link bodyHeaders}. */
@@ -43,6 +44,8 @@ export interface ShownAs {
   readonly purpose: Purpose | "id";
   /** Precedes all paths. It is added here, because it counts against the size of the headers. */
   readonly pathPrefix?: string;
+  /** The page may load nothing from other collections and views. */
+  readonly isConfined?: boolean;
 }
 
 type Place = Omit<ShownAs, "purpose">;
@@ -145,10 +148,20 @@ function archivedTarget({ url, timestamp }: RawCapture, shown: ShownAs, location
   return (shown.pathPrefix ?? "") + archivedPath(shown.collection, `${timestamp}${shown.purpose}_`, target.href);
 }
 
-function ownHeaders(capture: RawCapture, { purpose }: ShownAs): Header[] {
+/** A request must pass both policies: the first names the host, and the second the paths. */
+function pagePolicy({ collection, pathPrefix = "", isConfined }: ShownAs): string {
+  if (isConfined !== true) return PAGE_POLICY;
+  const source = (path: string) => `*:*${(pathPrefix + path).replace(/[;,]/g, encodeURIComponent)}`;
+  const sources = [`/${collection}/`, FLASH_PLAYER_PATH, MEMORY_DATABASE_PATH].map(source);
+  const loads = `default-src ${sources.join(" ")} data: blob: 'unsafe-inline' 'unsafe-eval'`;
+  return `${PAGE_POLICY}, ${loads}; form-action ${sources[0]}`;
+}
+
+function ownHeaders(capture: RawCapture, shown: ShownAs): Header[] {
+  const { purpose } = shown;
   return [
     ...(isDated(capture.timestamp) ? [["Memento-Datetime", mementoDate(capture.timestamp)] as const] : []),
-    ["Content-Security-Policy", UNCHANGED_POLICIES[purpose] ?? PAGE_POLICY],
+    ["Content-Security-Policy", UNCHANGED_POLICIES[purpose] ?? pagePolicy(shown)],
     // A script reads the recorded headers of its own request.
     ...(purpose === "xhr" ? [["Access-Control-Expose-Headers", "*"] as const] : []),
     ...(capture.heldBy === undefined ? [] : [["ASFP-Source", capture.heldBy] as const]),

@@ -26,6 +26,15 @@ export function widerView(view: View, access: Pick<AccessPolicy, "isPublic">): s
   return access.isPublic(view) ? ALL_ARCHIVES : PEER_ARCHIVES;
 }
 
+/**
+ * Whether the rewritten pages of a view must be kept from requesting other views. They have an opaque origin, so their
+ * requests have no `Referer` and look like those of public pages.
+ */
+export function isConfined(view: View, { access, captures }: Omit<Services, "cdx">): boolean {
+  const mayBeRestricted = view.name === PEER_ARCHIVES || (view.otherArchives === undefined && !access.isPublic(view));
+  return mayBeRestricted && (captures.otherArchives?.(access.view(ANONYMOUS, ALL_ARCHIVES)).length ?? 0) > 0;
+}
+
 /** Whether the page must be shown in the view `PEER_ARCHIVES` instead. */
 export async function needsPeerView(
   view: View,

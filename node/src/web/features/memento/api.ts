@@ -23,6 +23,7 @@ import type { CallerOf } from "../../requests/authenticate.ts";
 import { PUBLIC_VIEW } from "../../requests/declarations.ts";
 import { deadlineSignal } from "../../requests/request-signal.ts";
 import { requestedView } from "../../requests/requested-view.ts";
+import type { SiteHosts } from "../../requests/site-request.ts";
 import { isDated, timeGateHeaders } from "../../responses/capture-headers.ts";
 import { ARCHIVES_HEADER, coverageText, reportHolders } from "../../responses/holder-coverage.ts";
 import { HttpProblem } from "../../responses/problem.ts";
@@ -36,6 +37,7 @@ export interface MementoRoutesOptions {
   readonly cdx: CdxService;
   readonly access: AccessPolicy;
   readonly callerOf: CallerOf;
+  readonly sites?: SiteHosts | undefined;
   /** Deadline of the whole request, in milliseconds. */
   readonly deadlineMs: number;
 }

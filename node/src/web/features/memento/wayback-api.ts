@@ -14,6 +14,7 @@ import { withScheme } from "../../requests/archived-url.ts";
 import type { CallerOf } from "../../requests/authenticate.ts";
 import { deadlineSignal } from "../../requests/request-signal.ts";
 import { requestedView } from "../../requests/requested-view.ts";
+import type { SiteHosts } from "../../requests/site-request.ts";
 import { ProblemReplies } from "../../responses/schemas.ts";
 
 export interface WaybackAvailableOptions {
@@ -21,6 +22,7 @@ export interface WaybackAvailableOptions {
   readonly captures: Pick<CaptureSearchService, "nearest">;
   readonly access: AccessPolicy;
   readonly callerOf: CallerOf;
+  readonly sites?: SiteHosts | undefined;
   /** Deadline of the whole request, in milliseconds. */
   readonly deadlineMs: number;
 }

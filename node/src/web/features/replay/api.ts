@@ -35,7 +35,7 @@ import { findRequestedCapture, findResponse, sentIn } from "../../responses/find
 import { reportHolders } from "../../responses/holder-coverage.ts";
 import { sendMissingPage } from "../../responses/missing-page.ts";
 import { HttpProblem } from "../../responses/problem.ts";
-import { needsPeerView, widerView } from "../../responses/restricted-page.ts";
+import { isConfined, needsPeerView, widerView } from "../../responses/restricted-page.ts";
 import { CollectionName, ProblemReplies, textReply } from "../../responses/schemas.ts";
 import { sendCaptureBody, whileCaptureAllowed } from "../../responses/send-capture.ts";
 import { needsRefreshPage, sendRedirect } from "../../responses/send-redirect.ts";
@@ -254,7 +254,8 @@ async function sendCapture(
     const path = archivedPath(PEER_ARCHIVES, `${timestamp}${purpose}_`, url);
     return reply.header("cache-control", "no-store").redirect(path, SAME_REQUEST);
   }
-  const headers = replayHeaders(capture, { collection: view.name, purpose, pathPrefix }, options.headerBudgetBytes);
+  const shownAs = { collection: view.name, purpose, pathPrefix, isConfined: isConfined(view, options) };
+  const headers = replayHeaders(capture, shownAs, options.headerBudgetBytes);
   const isPageRedirect = use === "page" && capture.status >= 300 && capture.status < 400;
   const target = isPageRedirect ? fieldOf(headers, "location") : undefined;
   if (target !== undefined && needsRefreshPage(reply, target)) {

@@ -10,6 +10,7 @@ import { archivedUrl } from "../../requests/archived-url.ts";
 import { PUBLIC_VIEW } from "../../requests/declarations.ts";
 import { pageRoute } from "../../requests/page-routes.ts";
 import { deadlineSignal } from "../../requests/request-signal.ts";
+import { requestedView } from "../../requests/requested-view.ts";
 import { CollectionName } from "../../responses/schemas.ts";
 import { sendCaptures } from "../calendar/routes.ts";
 import type { ConsoleRoutesOptions } from "../options.ts";
@@ -25,7 +26,7 @@ export const capturePageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> 
       { params: Params },
     ),
     async (request, reply) => {
-      const view = options.access.view(options.callerOf(request), request.params.collection);
+      const view = requestedView(request, request.params.collection, options);
       const { time } = request.params;
       const requested = { view, url: archivedUrl(request.originalUrl, 3), asked: time.replace("*", "") };
       const signal = deadlineSignal(request, options.deadlineMs);
