@@ -53,6 +53,7 @@ export async function inPlaceNode(
       return running.process.pid;
     },
     configFile,
+    dataDir: data.path,
     status,
     checked,
     log: () => running.process.log(),

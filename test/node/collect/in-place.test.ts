@@ -266,3 +266,25 @@ test("a rebuild while the folder is away is completed when it is back", async ()
   expect(await statusOf("renamed")).toBe(200);
   expect(await node.archive.cdx(urlOf("one"))).toEqual([]);
 });
+
+test("a node that has only the journal keeps out a withdrawn file that has grown, and no other", async () => {
+  const joined = (...names: readonly string[]) => Buffer.concat(names.map(warc));
+  await put({ "heir/secret.warc.gz": warc("secret"), "heir/open.warc.gz": warc("open1"), "heir/b.warc.gz": warc("b1") });
+  await add("heir");
+  await put({ "heir/open.warc.gz": joined("open1", "open2"), "heir/b.warc.gz": joined("b1", "b2") });
+  await node.check("heir");
+  await node.archive.withdraw(sha256Of(warc("secret")));
+  await node.restart(async () => {
+    for (const name of await readdir(node.dataDir))
+      if (/^(?:in-place|catalog)\.db/.test(name)) await rm(join(node.dataDir, name));
+    await put({
+      "heir/secret.warc.gz": joined("secret", "later"),
+      "heir/open.warc.gz": joined("open1", "open2", "open3"),
+      "heir/other/secret.warc.gz": joined("namesake", "longer"),
+    });
+  });
+  expect((await node.check("heir")).inPlace).toMatchObject({ files: 3, pendingFiles: 0 });
+  expect(await node.archive.cdx(urlOf("secret"))).toEqual([]);
+  expect(await node.archive.cdx(urlOf("open1"))).toHaveLength(1);
+  expect([await statusOf("open3"), await statusOf("namesake"), await statusOf("b1")]).toEqual([200, 200, 200]);
+});

@@ -204,6 +204,11 @@ export interface CatalogTotals extends FileCount {
   readonly lastTime: string | undefined;
 }
 
+export interface JournalEntries {
+  readonly entries: readonly (JournalEntry & { readonly isWithdrawn: boolean })[];
+  readonly next: number | undefined;
+}
+
 export type JournalReads = {
   /** The end of the durably committed lines. */
   readonly journalPlace: () => JournalPosition;
@@ -212,6 +217,8 @@ export type JournalReads = {
     readonly after: JournalPosition;
     readonly maxBytes: number;
   }) => JournalPage | undefined;
+  /** The files in the part of the journal that begins at this offset, and where the next part begins. */
+  readonly journalEntries: (from: number) => JournalEntries;
 };
 
 export type CatalogReads = JournalReads & {

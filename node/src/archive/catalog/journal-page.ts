@@ -4,6 +4,7 @@
  */
 import { createHash } from "node:crypto";
 import { closeSync, openSync, readSync } from "node:fs";
+import { type JournalEntry, parseLine } from "./journal.ts";
 
 /** A position in a journal. */
 export interface JournalPosition {
@@ -21,6 +22,8 @@ export interface JournalPage {
 
 /** Covers several lines. */
 const MARKED_BYTES = 4_096;
+/** Few enough lines that other lookups do not wait long. */
+const ENTRIES_BYTES = 256 * 1_024;
 
 export function journalPosition(path: string, bytes: number): JournalPosition {
   return reading(path, (file) => ({ bytes, mark: markAt(file, bytes) }));
@@ -46,6 +49,22 @@ export function journalPage(
       if (whole > 0 || after.bytes + read.length >= end) return { lines: read.subarray(0, whole), end };
     }
   });
+}
+
+/** The files in some lines from an offset on, and the offset of the line after them, if there is one before `end`. */
+export function journalEntries(
+  path: string,
+  from: number,
+  end: number,
+): { readonly entries: readonly JournalEntry[]; readonly next: number | undefined } {
+  const { lines = new Uint8Array() } =
+    journalPage(path, journalPosition(path, from), { end, maxBytes: ENTRIES_BYTES }) ?? {};
+  const texts = new TextDecoder().decode(lines).split("\n");
+  const next = from + lines.length;
+  return {
+    entries: texts.flatMap((text) => parseLine(text).entry ?? []),
+    next: next > from && next < end ? next : undefined,
+  };
 }
 
 function markAt(file: number, end: number): string {

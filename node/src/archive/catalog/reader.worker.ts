@@ -9,7 +9,7 @@ import { openForReading } from "../storage/database.ts";
 import { storageErrorOf } from "../storage/errors.ts";
 import type { CatalogFiles, CatalogReads } from "./calls.ts";
 import { journalBytes } from "./journal-bytes.ts";
-import { journalPage, journalPosition } from "./journal-page.ts";
+import { journalEntries, journalPage, journalPosition } from "./journal-page.ts";
 import { catalogQueries } from "./queries.ts";
 
 const files = workerData as CatalogFiles;
@@ -23,6 +23,10 @@ function open(): CatalogReads {
     ...catalogQueries(opened),
     journalPlace: () => journalPosition(files.journal, journalBytes(opened)),
     journalPage: ({ after, maxBytes }) => journalPage(files.journal, after, { end: journalBytes(opened), maxBytes }),
+    journalEntries: (from) => {
+      const { entries, next } = journalEntries(files.journal, from, journalBytes(opened));
+      return { entries: entries.map((entry) => ({ ...entry, isWithdrawn: open().withdrawn(entry) !== undefined })), next };
+    },
   };
   return queries;
 }

@@ -30,6 +30,11 @@ export interface PlaceInput {
   readonly progress: SharedArrayBuffer;
 }
 
+interface StartsInput extends PlaceInput {
+  /** Ascending. */
+  readonly sizes: readonly number[];
+}
+
 /** A stored file has a hash, and one that is being received a path. */
 type ParseInput = ({ readonly hash: string } | { readonly path: string } | PlaceInput) & {
   /** Output file for the captures (`catalog/capture-spool.ts`). */
@@ -56,6 +61,7 @@ export type ParseCalls = {
   readonly parseSmall: (files: readonly Uint8Array[]) => Promise<readonly (SmallParseResult | undefined)[]>;
   readonly parse: (input: ParseInput) => Promise<Parsed>;
   readonly hash: (input: PlaceInput) => Promise<string>;
+  readonly hashStarts: (input: StartsInput) => Promise<readonly string[]>;
 };
 
 export interface ParseOutcome extends Parsed {
@@ -125,6 +131,12 @@ export class ArchiveParser {
   hash(input: PlaceInput): Promise<string> {
     const limits = { signal: new AbortController().signal, limitMs: this.#limitMs(input.place.size, true) };
     return this.#threads.run("hash", input, limits);
+  }
+
+  /** The SHA-256 of the first bytes of a place, for each size, from one read. @throws as `hash` */
+  hashStarts(input: StartsInput): Promise<readonly string[]> {
+    const limits = { signal: new AbortController().signal, limitMs: this.#limitMs(input.place.size, true) };
+    return this.#threads.run("hashStarts", input, limits);
   }
 
   close(): Promise<void> {

@@ -59,6 +59,12 @@ export class HashingSource implements ByteSource {
     return this.#readInto(position, buffer);
   }
 
+  /** The SHA-256 of the first bytes, hex. Nothing after them may have been read. */
+  async hashOfStart(size: number): Promise<string> {
+    await this.#hashUpTo(size);
+    return this.#digest.copy().digest("hex");
+  }
+
   /** Reads what is left. @returns the SHA-256, hex */
   async finish(): Promise<string> {
     await this.#hashUpTo(this.size);

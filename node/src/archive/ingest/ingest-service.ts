@@ -12,7 +12,6 @@ import type { CatalogBlob } from "../catalog/blob-row.ts";
 import type { Commit, ParseResult, SameName, WithdrawnFile } from "../catalog/calls.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
 import type { FileIntegrity } from "../integrity/file-integrity.ts";
-import type { Place } from "../locations/in-place/place.ts";
 import type { OffloadMark } from "../locations/offload-mark.ts";
 import type { WithdrawOptions } from "../services/withdrawal-service.ts";
 import type { BlobStore, ReceivedBlob } from "../storage/blob-store.ts";
@@ -20,10 +19,11 @@ import type { DamagedRange } from "../warc/record.ts";
 import type { ArchiveParser, ParseOutcome } from "./archive-parser.ts";
 import { checkAnnounced, checkSound, checkWithdrawn } from "./checks.ts";
 import { IngestError } from "./errors.ts";
-import type { ReadProgress } from "./hashing-source.ts";
 import { ingestSmallFiles, type SmallFile, type SmallFilesRequest, type SmallOutcome } from "./ingest-small-files.ts";
 import type { IngestMetrics } from "./metrics.ts";
+import { outgrownBy, type PlacedFile } from "./outgrown.ts";
 import { type WithdrawalDeps, withdrawFile } from "./withdrawal.ts";
+import { WithdrawnNames } from "./withdrawn-names.ts";
 
 export interface IngestRequest {
   readonly collection: string;
@@ -50,7 +50,7 @@ export interface IngestReceipt {
 
 export interface IngestDeps extends WithdrawalDeps {
   readonly blobs: BlobStore;
-  readonly parser: Pick<ArchiveParser, "parse" | "parseSmall" | "hash">;
+  readonly parser: Pick<ArchiveParser, "parse" | "parseSmall" | "hash" | "hashStarts">;
   readonly index: Pick<CaptureIndex, "read" | "commit" | "withdraw">;
   readonly integrity: Pick<FileIntegrity, "damaged" | "replaced">;
   /** Folder for spools, on the same volume. */
@@ -69,14 +69,6 @@ export interface FinishedFile {
   readonly path: string;
   readonly hash: string;
   readonly size: number;
-}
-
-/** An archive file that stays at its source. */
-interface PlacedFile {
-  readonly place: Place;
-  readonly progress: ReadProgress;
-  /** See `InPlaceRequest`. */
-  readonly former?: Pick<FinishedFile, "hash" | "size"> | undefined;
 }
 
 /** A complete file that is not in the catalog yet. */
@@ -153,6 +145,7 @@ export interface IngestService {
 
 export function createIngestService(deps: IngestDeps): IngestService {
   const locks = new Semaphore();
+  const withdrawnNames = new WithdrawnNames(deps.index);
   const withdraw: IngestService["withdraw"] = async (file, options) => {
     const withdrawn = await withdrawFile(deps, locks, file, options);
     const isListed = deps.integrity.damaged.has(file.hash);
@@ -172,7 +165,7 @@ export function createIngestService(deps: IngestDeps): IngestService {
       ),
     link: (file, request) =>
       withMetrics(deps, async () => {
-        const outgrown = await outgrownBy(deps, file, request.collection);
+        const outgrown = await outgrownBy({ ...deps, withdrawnNames }, file, request);
         const receipt = await link(deps, locks, file, request);
         if (outgrown !== undefined) await withdraw(outgrown);
         return receipt;
@@ -186,7 +179,10 @@ export function createIngestService(deps: IngestDeps): IngestService {
       if (!isAdded) await restore(deps, { ...stored, collection: to }, undefined);
       return true;
     },
-    withdraw,
+    withdraw: async (file, options) => {
+      await withdrawnNames.note(file);
+      return withdraw(file, options);
+    },
     repair: (file) =>
       replaceWhileHeld(deps, locks, file.hash, async () => {
         await deps.blobs.repair(file);
@@ -303,33 +299,6 @@ async function link(
     };
     return settle(deps, locks, arrival, request);
   });
-}
-
-/**
- * If records were appended to a file, the whole replaces the former file in the collection. Otherwise the captures
- * would be there twice.
- *
- * @returns the file to withdraw afterwards
- * @throws {IngestError} `WITHDRAWN` if the former file was withdrawn, whose captures must not come back
- */
-async function outgrownBy(
-  { parser, index, blobs }: IngestDeps,
-  { place, progress, former }: PlacedFile,
-  collection: string,
-): Promise<{ readonly collection: string; readonly hash: string } | undefined> {
-  if (former === undefined || former.size >= place.size) return undefined;
-  const start = { ...place, size: former.size };
-  const hash = await parser.hash({ place: start, progress: progress.memory });
-  if (hash !== former.hash) return undefined;
-  const file = { collection, hash };
-  const isHeld = (await index.read("blob", file)) !== undefined;
-  // A node that was killed after its own withdrawal has the whole already.
-  const hasWhole = async () =>
-    index.read("blob", { collection, hash: await parser.hash({ place, progress: progress.memory }) });
-  if (!isHeld && (await hasWhole()) === undefined) await checkWithdrawn(index, file);
-  // Other collections may hold it.
-  if ((await blobs.locations.stateOf(hash))?.source !== undefined) blobs.locations.inPlace.add(hash, start);
-  return isHeld ? file : undefined;
 }
 
 async function settle(

@@ -85,6 +85,12 @@ const calls: ParseCalls = {
     return await parse(source, spool);
   },
   hash: (input) => withHashing(input, (source) => source.finish()),
+  hashStarts: (input) =>
+    withHashing(input, async (source) => {
+      const hashes: string[] = [];
+      for (const size of input.sizes) hashes.push(await source.hashOfStart(size));
+      return hashes;
+    }),
 };
 
 handleCalls(() => calls, {

@@ -1,0 +1,81 @@
+/** Recognises a file at a source that is a known file with records appended. */
+import type { CaptureIndex } from "../catalog/capture-index.ts";
+import type { Place } from "../locations/in-place/place.ts";
+import type { BlobStore } from "../storage/blob-store.ts";
+import type { ArchiveParser } from "./archive-parser.ts";
+import { checkWithdrawn } from "./checks.ts";
+import type { ReadProgress } from "./hashing-source.ts";
+import type { WithdrawnNames } from "./withdrawn-names.ts";
+
+interface Content {
+  readonly hash: string;
+  readonly size: number;
+}
+
+/** An archive file that stays at its source. */
+export interface PlacedFile {
+  readonly place: Place;
+  readonly progress: ReadProgress;
+  /** See `InPlaceRequest`. */
+  readonly former?: Content | undefined;
+}
+
+interface OutgrownDeps {
+  readonly blobs: BlobStore;
+  readonly parser: Pick<ArchiveParser, "hash" | "hashStarts">;
+  readonly index: Pick<CaptureIndex, "read">;
+  readonly withdrawnNames: WithdrawnNames;
+}
+
+interface Name {
+  readonly collection: string;
+  readonly filename: string | undefined;
+}
+
+/**
+ * If records were appended to a file, the whole replaces the former file in the collection. Otherwise the captures
+ * would be there twice.
+ *
+ * @returns the file to withdraw afterwards
+ * @throws {IngestError} `WITHDRAWN` if the former file was withdrawn, whose captures must not come back
+ */
+export async function outgrownBy(
+  deps: OutgrownDeps,
+  placed: PlacedFile,
+  { collection, filename }: Name,
+): Promise<{ readonly collection: string; readonly hash: string } | undefined> {
+  const { parser, index, blobs } = deps;
+  const { place, progress } = placed;
+  const former = await formerOf(deps, placed, { collection, filename });
+  if (former === undefined || former.size === place.size) return undefined;
+  const { hash, size } = former;
+  const file = { collection, hash };
+  const isHeld = (await index.read("blob", file)) !== undefined;
+  // A node that was killed after its own withdrawal has the whole already.
+  const hasWhole = async () =>
+    index.read("blob", { collection, hash: await parser.hash({ place, progress: progress.memory }) });
+  if (!isHeld && (await hasWhole()) === undefined) await checkWithdrawn(index, file);
+  // Other collections may hold it.
+  if ((await blobs.locations.stateOf(hash))?.source !== undefined) blobs.locations.inPlace.add(hash, { ...place, size });
+  return isHeld ? file : undefined;
+}
+
+/** The source knows no former file after a promotion or a restore. Withdrawn files are then found by their name. */
+async function formerOf(deps: OutgrownDeps, placed: PlacedFile, name: Name): Promise<Content | undefined> {
+  const { former, place } = placed;
+  const known = former !== undefined && former.size < place.size ? [former] : [];
+  const named = (await deps.withdrawnNames.of(name)).filter(({ size }) => size <= place.size);
+  return longestStart(deps, placed, [...known, ...named]);
+}
+
+/** The longest of the candidates with which the file begins. */
+async function longestStart(
+  { parser }: OutgrownDeps,
+  { place, progress }: PlacedFile,
+  candidates: readonly Content[],
+): Promise<Content | undefined> {
+  if (candidates.length === 0) return undefined;
+  const sorted = candidates.toSorted((a, b) => a.size - b.size);
+  const hashes = await parser.hashStarts({ place, progress: progress.memory, sizes: sorted.map(({ size }) => size) });
+  return sorted.findLast(({ hash }, at) => hash === hashes[at]);
+}
