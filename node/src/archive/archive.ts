@@ -299,5 +299,7 @@ export interface ArchiveServices {
   readonly origins: OriginService;
   readonly missingResources: MissingResourceService;
   readonly search: SearchService;
+  /** Those of these collections that have files whose text is still to be indexed. */
+  readonly pendingText: (collections: readonly string[], signal: AbortSignal) => Promise<readonly string[]>;
   readonly leaf: LeafSearchService;
 }

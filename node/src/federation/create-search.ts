@@ -36,6 +36,7 @@ import { createFederatedMetrics } from "./search/metrics.ts";
 import { type AlternateAddresses, PeerClient } from "./search/peer-client.ts";
 import { PeerHealth } from "./search/peer-health.ts";
 import { PeerProfiles } from "./search/peer-profiles.ts";
+import { withPendingText } from "./search/pending-text.ts";
 import type { SearchCache } from "./search/search-cache.ts";
 import { SpotChecks } from "./search/spot-checks.ts";
 import { StatisticsCache } from "./search/statistics-cache.ts";
@@ -43,7 +44,7 @@ import { StatisticsCache } from "./search/statistics-cache.ts";
 export interface SearchParts {
   readonly services: Pick<
     ArchiveServices,
-    "search" | "leaf" | "withdrawals" | "withdrawnPages" | "collectionList" | "captures" | "captureLists" | "holdings"
+    "search" | "pendingText" | "leaf" | "withdrawals" | "withdrawnPages" | "collectionList" | "captures" | "captureLists" | "holdings"
   >;
   readonly collections: () => readonly CollectionConfig[];
   /** Without those of users, if the operator forbids them. */
@@ -145,7 +146,7 @@ export function createSearch(parts: SearchParts): SearchComponents {
     rules: { collections: parts.collections, lists: services.captureLists, withheld },
   };
   return {
-    service,
+    service: withPendingText(service, services),
     otherArchives,
     ...ofPeers,
     mementos: withOtherArchives(ofPeers.mementos, others),

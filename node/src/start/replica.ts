@@ -16,6 +16,7 @@ import { ReadCounts } from "../buckets/offload/readers/read-counts.ts";
 import { createCoordination } from "../federation/coordination/create-coordination.ts";
 import { type NodeIdentity, openIdentity } from "../federation/identity/node-identity.ts";
 import { createReplicaSearch } from "../federation/search/local-only-search.ts";
+import { withPendingText } from "../federation/search/pending-text.ts";
 import { StatisticsCache } from "../federation/search/statistics-cache.ts";
 import type { LoadedConfig } from "../platform/config/config.ts";
 import { dataFiles } from "../platform/config/data-files.ts";
@@ -224,14 +225,14 @@ async function publicListeners({
     hasReplayHost: config.replayHost !== undefined,
     nodeId,
     federated: responses.before(
-      createReplicaSearch({
+      withPendingText(createReplicaSearch({
         local: services.search,
         clock: SYSTEM_CLOCK,
         statistics: new StatisticsCache(SYSTEM_CLOCK.monotonicMs),
         get self() {
           return nodeId();
         },
-      }),
+      }), services),
     ),
     ...replicaCaptures(services, identity, parts.primary),
     ...admission(config, work, services, counter),

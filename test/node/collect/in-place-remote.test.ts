@@ -121,10 +121,21 @@ test("a load shows its progress, reads each file once, and resumes after a kill"
   );
   expect(during).toMatchObject({ bytes: first.bytes.length, pendingFiles: 1, pendingBytes: slow.bytes.length });
   expect(await node.archive.cdx(first.urls[0] ?? "")).toHaveLength(1);
+  // The load holds back the text of an upload.
+  const upload = sampleFile({ name: "waiting", pages: 1 });
+  await node.archive.upload(upload.bytes);
+  const search = async () => (await node.archive.get(`/api/v1/search?q=${upload.word}`)).json;
+  expect(await search()).toMatchObject({
+    hits: [],
+    indexing: ["default"],
+    notice: expect.stringContaining("indexing is not complete") as unknown,
+  });
+  expect((await node.archive.get(`/search?q=${upload.word}`)).text).toContain("default is still being indexed");
 
   await node.restart(async () => stalled.clear());
   expect((await node.checked("load")).inPlace).toMatchObject({ files: 2, pendingFiles: 0 });
   await node.archive.searchable(slow.sha256);
+  expect(await search()).not.toHaveProperty("indexing");
   // Once for the hash and the captures, and once for the text.
   expect(sentBytes.get("/slow.warc.gz")).toBeLessThan(2.1 * slow.bytes.length);
   expect(await node.archive.cdx(first.urls[0] ?? "")).toHaveLength(1);

@@ -288,6 +288,11 @@ export type CatalogReads = JournalReads & {
   }) => CatalogChanges;
   /** A compact list of the files added to and withdrawn from a collection after a sequence number. */
   readonly inventory: (input: InventoryInput) => CatalogInventory;
+  /** Those of these collections that hold a file after a sequence. */
+  readonly withFilesAfter: (input: {
+    readonly collections: readonly string[];
+    readonly sequence: number;
+  }) => readonly string[];
   /** The highest sequence of a file that is held; 0 when there is none. */
   readonly lastSequence: () => number;
   readonly count: () => { readonly blobs: number; readonly captures: number };

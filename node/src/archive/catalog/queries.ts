@@ -264,6 +264,9 @@ const SEQUENCE_OF = `SELECT coalesce(
     (SELECT max(blob) FROM withdrawn WHERE collection = c.id AND hash = :hash AND blob > 0)) AS sequence
   FROM collections c WHERE c.name = :collection`;
 
+const WITH_FILES_AFTER = `SELECT name FROM collections c WHERE name IN (SELECT value FROM json_each(?))
+  AND EXISTS (SELECT 1 FROM blobs WHERE collection = c.id AND sequence > ?) ORDER BY name`;
+
 /** Which collections hold which of these files. */
 function filesOf(database: DatabaseSync, hashes: readonly string[]): readonly HeldFile[] {
   const rows = prepared(
@@ -340,6 +343,10 @@ export function catalogQueries(
       }),
     }),
     inventory: (input) => inventoryOf(database, input, lastAssigned(database)),
+    withFilesAfter: ({ collections, sequence }) =>
+      prepared(database, WITH_FILES_AFTER)
+        .all(JSON.stringify(collections), sequence)
+        .map(({ name }) => String(name)),
     lastSequence: () => lastSequence(database),
     count: () => {
       const row = database.prepare("SELECT count(*) AS blobs, coalesce(sum(captures), 0) AS captures FROM blobs").get();

@@ -172,6 +172,8 @@ export interface FederatedResponse extends Omit<SearchResult, "hits" | "leftOut"
   readonly notice?: string;
   /** Collections of this archive that were not searched, because their full text is switched off. */
   readonly withoutFullText?: string[];
+  /** Collections of this archive with files whose text is not indexed yet. */
+  readonly indexing?: string[];
   /** Named collections that, as all peers have answered, none of them has for this user. */
   readonly unknownToPeers?: readonly string[];
 }

@@ -77,6 +77,8 @@ function pageOfHits({ offset, limit }: FederatedRequest, merged: Merged, { local
   const servesNoCaptures = (nodeId: string): boolean => peers.get(nodeId)?.leaf?.showsCaptures === false;
   return merged.hits.slice(offset, offset + limit).map(({ urlkey, ...hit }) => {
     const here = localCaptures.get(urlkey);
+    // A peer may have the same capture in a collection of another name, such as a mirror.
+    if (here?.timestamp === hit.timestamp) return { ...hit, collection: here.collection, here };
     if (here !== undefined) return { ...hit, here };
     return hit.sources.every(servesNoCaptures) ? { ...hit, isOutOfReach: true } : hit;
   });

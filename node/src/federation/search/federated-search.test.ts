@@ -264,3 +264,10 @@ test("an invalid query is rejected before any archive is queried", async () => {
   await expect(federation.search(federatedRequest('""'), signal)).rejects.toMatchObject({ code: "BAD_QUERY" });
   await expect(federation.search(federatedRequest("word", { offset: 95 }), signal)).rejects.toThrow("scope=local");
 });
+
+test("a hit that this archive has names its own collection, not that of a peer's mirror", async () => {
+  const own = onePageResponse("own");
+  const body = { ...own, results: own.results.map((hit) => ({ ...hit, collection: "library-web" })) };
+  const { response } = ask({ peers: { mirror: async () => ({ status: 200, body }) } });
+  expect((await response).hits).toMatchObject([{ collection: "web", sources: ["mirror", "self"] }]);
+});

@@ -114,6 +114,10 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
     captureRecords: createCaptureRecords({ captures: index, blobs: { open: engines.integrity.openToCopy } }),
     pages: engines.pages,
     search: fullText.search,
+    pendingText: (names, signal) => {
+      const collections = names.filter((name) => !fullText.isOff(name));
+      return index.read("withFilesAfter", { collections, sequence: fullText.searchableUpTo() }, signal);
+    },
     leaf: fullText.leaf,
   };
 }

@@ -132,6 +132,9 @@ const Reply = Type.Object({
       description: "Collections that were not searched, because their full text is switched off",
     }),
   ),
+  indexing: Type.Optional(
+    Type.Array(CollectionName, { description: "Collections of this archive with files whose text is not indexed yet" }),
+  ),
   notice: Type.Optional(Type.String({ description: "Human-readable note on what the result lacks, and why" })),
 });
 

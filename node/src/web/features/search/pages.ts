@@ -88,7 +88,7 @@ function results(page: SearchPage, response: FederatedResponse, language: Langua
   return html`<div class="results">
 <div>
 ${summary(page, response, language)}
-${switchedOff(response, language)}${activeFilters({ ...link, q: page.understood }, language)}
+${switchedOff(response, language)}${stillIndexing(response, language)}${activeFilters({ ...link, q: page.understood }, language)}
 ${suggestion(link, response, language)}
 ${response.hits.length === 0 ? noResults(link, response, language) : html`<ol class="hits" start="${(link.offset ?? 0) + 1}">${hits}</ol>`}
 ${paging(page, response, language)}${downloads(page, response, language)}
@@ -100,6 +100,11 @@ ${facets(link, response, language)}
 function switchedOff({ withoutFullText }: FederatedResponse, language: Language): Html | undefined {
   if (withoutFullText === undefined) return undefined;
   return html`<p class="notice">${TEXTS[language].withoutFullText(FORMATS[language].list(withoutFullText))}</p>`;
+}
+
+function stillIndexing({ indexing }: FederatedResponse, language: Language): Html | undefined {
+  if (indexing === undefined) return undefined;
+  return html`<p class="notice">${TEXTS[language].indexing(FORMATS[language].list(indexing))}</p>`;
 }
 
 function suggestion(link: SearchLink, { suggestion: q }: FederatedResponse, language: Language): Html | undefined {

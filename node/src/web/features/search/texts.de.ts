@@ -18,6 +18,7 @@ export const de: typeof en = {
   timedOut: "Die Suche wurde nicht rechtzeitig fertig. Es kann passende Seiten geben.",
   notAllSearched:
     "Es wurde nichts gefunden, aber nicht jedes Archiv konnte durchsucht werden. Es kann passende Seiten geben.",
+  indexing: (collections) => `Der Text von ${collections} wird noch indexiert. Es können Ergebnisse fehlen.`,
   withoutFullText: (collections) =>
     `Für ${collections} ist die Volltextsuche abgeschaltet. Geben Sie eine URL ein, um dort Aufnahmen zu finden.`,
   retry: "Erneut suchen",

@@ -16,6 +16,7 @@ export const en = {
   nothing: "No archived page matches your query.",
   timedOut: "The search did not finish in time. There may be matching pages.",
   notAllSearched: "Nothing was found, but not every archive could be searched. There may be matching pages.",
+  indexing: (collections: string) => `The text of ${collections} is still being indexed. Results may be missing.`,
   withoutFullText: (collections: string) =>
     `Full-text search is switched off for ${collections}. Enter a URL to find captures there.`,
   retry: "Search again",
