@@ -16,8 +16,9 @@ import { listText, withoutSecrets } from "../problem-texts.ts";
 import { SETTLED_MS } from "../source-file.ts";
 import type { Differences } from "./comparison.ts";
 import { type Examples, KnownFiles } from "./known-files.ts";
+import { Lanes } from "./lanes.ts";
 import { asUnreachable } from "./list-folder.ts";
-import { LANES, Load, type LoadParts } from "./load.ts";
+import { Load, type LoadParts } from "./load.ts";
 import type { ScanCalls } from "./scan.ts";
 
 export interface InPlaceParts extends Omit<LoadParts, "lanes"> {
@@ -35,7 +36,7 @@ const MIN_READER_PAUSE_MS = 2_000;
 const UNREACHABLE_PAUSE_MS = 30_000;
 
 /** Limits of the process, whatever the number of sources. */
-const lanes = new Semaphore(LANES);
+const lanes = new Lanes();
 const scans = new Semaphore(4);
 
 export class InPlaceSource {

@@ -5,21 +5,19 @@ import { ReadProgress } from "../../../archive/ingest/hashing-source.ts";
 import { StorageError } from "../../../archive/storage/errors.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
 import type { SourceConfig } from "../../../contract/settings/sources.ts";
-import type { Semaphore } from "../../../platform/limits/semaphore.ts";
 import { type OutcomeParts, outcomeOf } from "../file-outcome.ts";
 import type { SkippedEntry } from "../source-file.ts";
 import { nameOf } from "../url-source.ts";
 import type { KnownFiles, PendingFile, ReadFile } from "./known-files.ts";
+import type { Lanes } from "./lanes.ts";
 import { type Amount, remainingSeconds } from "./load-estimate.ts";
 
 export interface LoadParts extends OutcomeParts {
   readonly intake: Pick<IntakeService, "takeInPlace">;
-  /** Shared by all sources, so that an upload waits for few files. */
-  readonly lanes: Semaphore;
+  /** Shared by all sources. */
+  readonly lanes: Lanes;
 }
 
-/** One for each parser thread, and others whose captures are being committed meanwhile. */
-export const LANES = 4;
 /** This many failures in a row suggest that the location is unreachable, which a listing finds out. */
 const MAX_FAILURES = 20;
 const MAX_LISTED_FAILURES = 1_000;
@@ -67,6 +65,7 @@ export class Load implements Disposable {
    * @throws {StorageError} of the node's volume; the signal's reason
    */
   async run(shouldPause: () => boolean, signal: AbortSignal): Promise<boolean> {
+    using turns = this.#parts.lanes.join(this.#config.name);
     const running = new Set<Promise<void>>();
     const failure = new AbortController();
     const ended = AbortSignal.any([signal, failure.signal]);
@@ -74,7 +73,7 @@ export class Load implements Disposable {
     const maxFailures = Math.max(MAX_FAILURES, 2 * this.#failures);
     try {
       for (let file = this.#next(); file !== undefined; file = this.#next()) {
-        const permit = await this.#parts.lanes.acquire("", ended);
+        const permit = await turns.next(ended);
         const reading = this.#read(file, ended)
           .catch((error: unknown) => failure.abort(error))
           .finally(() => {
