@@ -44,7 +44,15 @@ import { StatisticsCache } from "./search/statistics-cache.ts";
 export interface SearchParts {
   readonly services: Pick<
     ArchiveServices,
-    "search" | "pendingText" | "leaf" | "withdrawals" | "withdrawnPages" | "collectionList" | "captures" | "captureLists" | "holdings"
+    | "search"
+    | "pendingText"
+    | "leaf"
+    | "withdrawals"
+    | "withdrawnPages"
+    | "collectionList"
+    | "captures"
+    | "captureLists"
+    | "holdings"
   >;
   readonly collections: () => readonly CollectionConfig[];
   /** Without those of users, if the operator forbids them. */

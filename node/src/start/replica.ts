@@ -225,14 +225,17 @@ async function publicListeners({
     hasReplayHost: config.replayHost !== undefined,
     nodeId,
     federated: responses.before(
-      withPendingText(createReplicaSearch({
-        local: services.search,
-        clock: SYSTEM_CLOCK,
-        statistics: new StatisticsCache(SYSTEM_CLOCK.monotonicMs),
-        get self() {
-          return nodeId();
-        },
-      }), services),
+      withPendingText(
+        createReplicaSearch({
+          local: services.search,
+          clock: SYSTEM_CLOCK,
+          statistics: new StatisticsCache(SYSTEM_CLOCK.monotonicMs),
+          get self() {
+            return nodeId();
+          },
+        }),
+        services,
+      ),
     ),
     ...replicaCaptures(services, identity, parts.primary),
     ...admission(config, work, services, counter),

@@ -269,7 +269,11 @@ test("a rebuild while the folder is away is completed when it is back", async ()
 
 test("a node that has only the journal keeps out a withdrawn file that has grown, and no other", async () => {
   const joined = (...names: readonly string[]) => Buffer.concat(names.map(warc));
-  await put({ "heir/secret.warc.gz": warc("secret"), "heir/open.warc.gz": warc("open1"), "heir/b.warc.gz": warc("b1") });
+  await put({
+    "heir/secret.warc.gz": warc("secret"),
+    "heir/open.warc.gz": warc("open1"),
+    "heir/b.warc.gz": warc("b1"),
+  });
   await add("heir");
   await put({ "heir/open.warc.gz": joined("open1", "open2"), "heir/b.warc.gz": joined("b1", "b2") });
   await node.check("heir");

@@ -25,7 +25,10 @@ function open(): CatalogReads {
     journalPage: ({ after, maxBytes }) => journalPage(files.journal, after, { end: journalBytes(opened), maxBytes }),
     journalEntries: (from) => {
       const { entries, next } = journalEntries(files.journal, from, journalBytes(opened));
-      return { entries: entries.map((entry) => ({ ...entry, isWithdrawn: open().withdrawn(entry) !== undefined })), next };
+      return {
+        entries: entries.map((entry) => ({ ...entry, isWithdrawn: open().withdrawn(entry) !== undefined })),
+        next,
+      };
     },
   };
   return queries;

@@ -56,7 +56,8 @@ export async function outgrownBy(
     index.read("blob", { collection, hash: await parser.hash({ place, progress: progress.memory }) });
   if (!isHeld && (await hasWhole()) === undefined) await checkWithdrawn(index, file);
   // Other collections may hold it.
-  if ((await blobs.locations.stateOf(hash))?.source !== undefined) blobs.locations.inPlace.add(hash, { ...place, size });
+  if ((await blobs.locations.stateOf(hash))?.source !== undefined)
+    blobs.locations.inPlace.add(hash, { ...place, size });
   return isHeld ? file : undefined;
 }
 
