@@ -73,7 +73,7 @@ function cookieIn({ headers }: NodeResponse): string {
 async function frameOf(path: string): Promise<{ readonly address: string; readonly sandbox: string }> {
   const first = await client.call(path, { headers: { cookie } });
   const page = await client.call(String(first.headers["location"]), { headers: { cookie } });
-  const [, sandbox = "", address = ""] = /<iframe[^>]* sandbox="([^"]*)" src="([^"]*)"/.exec(page.text) ?? [];
+  const [, sandbox = "", address = ""] = /<iframe[^>]* sandbox="([^"]*)"[^>]* src="([^"]*)"/.exec(page.text) ?? [];
   return { address, sandbox };
 }
 

@@ -58,7 +58,7 @@ async function node({
     contents: {
       read: async (_collection: string, _hash: string, range: { start: number; end: number }) => bytesBetween(range),
     },
-    stored: { check: async () => true },
+    stored: { check: async () => true, sourceOf: async () => undefined },
     withdrawals: { withdraw },
     edits: {
       get: async (_kind: string, key: string) => journal.get(key),
