@@ -41,3 +41,26 @@ jobs:
           apt-get update -qq && apt-get install -y -qq gh
           gh release create "v$version" release/* --target "$GITHUB_SHA" --generate-notes
         env: { GH_TOKEN: "${{ github.token }}" }
+
+  docs:
+    needs: release
+    runs-on: ubuntu-latest
+    permissions: { contents: read }
+    steps:
+      - uses: actions/checkout@v4
+        with: { persist-credentials: false }
+      - uses: actions/setup-node@v4
+        with: { node-version: 24 }
+      - run: npm run docs
+      - uses: actions/upload-pages-artifact@v3
+        with: { path: site }
+
+  # A job of its own, so that the generator does not run with these permissions.
+  publish-docs:
+    needs: docs
+    runs-on: ubuntu-latest
+    permissions: { pages: write, id-token: write }
+    environment: { name: github-pages, url: "${{ steps.pages.outputs.page_url }}" }
+    steps:
+      - id: pages
+        uses: actions/deploy-pages@v4

@@ -19,12 +19,17 @@ const CODE_BLOCK = /^ *```[\s\S]*?^ *```/gm;
 /** A regular expression in code can look like a link. */
 const CODE_SPAN = /`[^`\n]*`/g;
 
+/** @returns {{target: string, anchor: string | undefined}[]} the links of the page at `path`, without those to the web */
+export function linksOf(text, path) {
+  const links = [...text.replace(CODE_BLOCK, "").replace(CODE_SPAN, "").matchAll(LINK)];
+  return links.map(([, file, anchor]) => ({ target: file === "" ? path : join(dirname(path), file), anchor }));
+}
+
 /** @returns {string[]} every link of the page at `path` (below `root`) whose file or heading does not exist */
 export function missingLinks(text, path, root) {
-  const links = [...text.replace(CODE_BLOCK, "").replace(CODE_SPAN, "").matchAll(LINK)];
-  return links.flatMap(([, file, anchor]) => {
-    const target = file === "" ? path : join(dirname(path), file);
-    const exists = file === "" ? anchors(text).has(anchor) : targetExists(join(root, target), anchor);
+  return linksOf(text, path).flatMap(({ target, anchor }) => {
+    const isInPage = target === path && anchor !== undefined;
+    const exists = isInPage ? anchors(text).has(anchor) : targetExists(join(root, target), anchor);
     return exists ? [] : [`${path} -> ${target}${anchor === undefined ? "" : `#${anchor}`}`];
   });
 }
@@ -38,7 +43,9 @@ function targetExists(file, anchor) {
 /** @returns {Set<string>} the anchors that GitHub gives the headings of a page, and those that the page sets itself */
 export function anchors(text) {
   const visible = text.replace(CODE_BLOCK, "");
-  const found = new Set([...visible.matchAll(/<a (?:id|name)="([^"]+)"/g)].map((match) => match[1]));
+  const found = new Set(
+    [...visible.replace(CODE_SPAN, "").matchAll(/<a (?:id|name)="([^"]+)"/g)].map((match) => match[1]),
+  );
   const seen = new Map();
   for (const [, heading] of visible.matchAll(/^#{1,6} +(.+?) *#*$/gm)) {
     const words = heading.replace(/\[([^\]]*)\]\([^)]*\)/g, "$1").toLowerCase();

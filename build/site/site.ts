@@ -1,0 +1,13 @@
+/** `npm run docs`: builds the documentation site into the folder `site`. */
+import { join } from "node:path";
+import { runScript } from "../../test/run/script.mjs";
+import { PlainError } from "../../test/run/steps.mjs";
+import { ROOT } from "../build-once.mjs";
+import { buildSite } from "./build-site.ts";
+
+await runScript(async () => {
+  if (process.argv.length > 2) throw new PlainError("npm run docs takes no arguments. It writes the folder site.");
+  const folder = join(ROOT, "site");
+  await buildSite(ROOT, folder);
+  process.stdout.write(`\nThe site is in ${folder}. Any web server can serve it, below any path.\n`);
+});
