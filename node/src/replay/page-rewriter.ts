@@ -122,6 +122,12 @@ export class PageRewriter {
     }
   }
 
+  async title(headers: RawCapture["headers"], start: Uint8Array): Promise<string> {
+    // Loaded on demand, with the parser and the charset tables.
+    const { pageTitle } = await import("./page-title.ts");
+    return pageTitle(headers, start);
+  }
+
   close(): Promise<void> {
     return this.#threads.close();
   }

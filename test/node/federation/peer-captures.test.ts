@@ -1,4 +1,5 @@
 /** Captures that only a peer holds are replayed and listed, except to callers from whom the peer hides them. */
+import { createHash } from "node:crypto";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
 import type { KnownPeer } from "../../../node/src/federation/peers/peer-calls.ts";
@@ -161,4 +162,17 @@ test("the TimeGate for all archives leads to the nearest capture", async () => {
   const asked = { "accept-datetime": "Wed, 01 Jun 2011 00:00:00 GMT" };
   const answer = await get(`/timegate/${SHARED}`, "anonymous", asked);
   expect([answer.statusCode, answer.headers.location]).toEqual([302, `/memento/20100101000000id_/${SHARED}`]);
+});
+
+test.each([
+  [true, 200],
+  [false, 404],
+])("a citation of a capture at a peer with isTrusted %s gets status %i", async (isTrusted, status) => {
+  const { archive, config } = await archiveOf({});
+  const peers = { calls, known: [{ ...known(PEER), isTrusted }] };
+  await using asking = await federationApp(archive, config, { ...SYNC, peers });
+  const url = "http://example.org/theirs";
+  const digest = createHash("sha256").update(`${url} in 2010`).digest("hex");
+  expect((await asking.inject(`/memento/2010id_/${url}`)).statusCode).toBe(200);
+  expect((await asking.inject(`/_cite?url=${url}&time=20100101000000&digest=sha256:${digest}`)).statusCode).toBe(status);
 });

@@ -17,6 +17,13 @@ export interface PageService {
   requestUrl(url: string, request: PageRequest): string;
 
   /**
+   * The title of an HTML page; empty if it has none, or is no such page.
+   *
+   * @param start - the first bytes of the body as it was recorded
+   */
+  title(headers: RawCapture["headers"], start: Uint8Array): Promise<string>;
+
+  /**
    * Rewrites a capture so that its URLs point into the archive. Consumes or disposes of the given capture.
    *
    * @param signal - aborts the rewriting; the body remains readable afterwards

@@ -56,7 +56,7 @@ export interface FederatedCapturesDeps {
 
 type PeerDeps = Pick<FederatedCapturesDeps, "peers" | "remote">;
 /** Whom to ask, and on whose behalf. */
-type Others = Pick<PeerQuery, "audience" | "divided">;
+type Others = Pick<PeerQuery, "audience" | "divided" | "trustedPeers">;
 
 export function createFederatedCaptures(deps: FederatedCapturesDeps): CaptureSearchService {
   return {
@@ -119,8 +119,12 @@ async function openAtPeer(
 
 /** @returns `undefined` if only this archive is read */
 function othersFor({ mayAskAnonymously, dividedOf }: FederatedCapturesDeps, view: View): Others | undefined {
-  const { audience } = view;
-  if (audience !== undefined) return audience === "member" || mayAskAnonymously() ? { audience } : undefined;
+  const { audience, trustedPeers } = view;
+  if (audience !== undefined) {
+    return audience === "member" || mayAskAnonymously()
+      ? { audience, ...(trustedPeers && { trustedPeers }) }
+      : undefined;
+  }
   const [divided] = dividedIn(view, dividedOf);
   return divided && { audience: divided.audience, divided };
 }

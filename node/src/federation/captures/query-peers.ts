@@ -3,7 +3,7 @@
  * for a while, so that a page with a hundred images does not wait for it a hundred times.
  */
 import Value from "typebox/value";
-import type { Audience, CaptureQueryOutcome, ListedCapture } from "../../archive/archive.ts";
+import type { Audience, CaptureQueryOutcome, ListedCapture, View } from "../../archive/archive.ts";
 import { withoutSession } from "../../archive/captures/session-ids.ts";
 import { surt } from "../../archive/captures/surt.ts";
 import type { DividedCollection, Holder } from "../../archive/services/divided-collections.ts";
@@ -28,7 +28,7 @@ const CONTENT_BYTES = [READ.contentBytes, 256 * 1024, 256 * 1024, 256 * 1024];
 const SKIP_MS = { usual: 30_000, failedHolder: 2_000 } as const;
 export const HOLDER_TIMEOUT_MS = 5_000;
 
-export interface PeerQuery {
+export interface PeerQuery extends Pick<View, "trustedPeers"> {
   readonly audience: Audience;
   /** Asks only its holders, under its rules. Absent: all peers, for all their collections. */
   readonly divided?: DividedCollection | undefined;
@@ -126,10 +126,11 @@ export class PeerCaptureQueries {
     return captures.filter((capture) => !hidden.has(capture));
   }
 
-  #select({ audience, url, divided }: PeerQuery): readonly Target[] {
+  #select({ audience, url, divided, trustedPeers }: PeerQuery): readonly Target[] {
     const host = URL.parse(url)?.hostname ?? "";
     const targets: readonly Target[] = divided === undefined ? this.#peers() : this.#holders(divided);
     return targets
+      .filter(({ peer }) => isChosen(peer, trustedPeers))
       .map((target) => ({ ...target, isLikely: this.#deps.hasPagesOf(audience, target.peer.nodeId, host) }))
       .sort(
         (a, b) =>
@@ -214,6 +215,10 @@ export class PeerCaptureQueries {
     if (status !== 200 || !Value.Check(CaptureListSchema, body)) return undefined;
     return { captures: body.captures.map((one) => ({ ...one, status: one.status })) };
   }
+}
+
+function isChosen({ nodeId, isTrusted }: KnownPeer, choice: View["trustedPeers"]): boolean {
+  return choice === undefined || (isTrusted && (choice === "all" || choice.nodeId === nodeId));
 }
 
 function hasRead({ features = [] }: KnownPeer): boolean {

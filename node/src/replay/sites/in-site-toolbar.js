@@ -49,6 +49,8 @@ const showToolbar = () => {
   };
   // The archive's page around the frame has the date and the other captures.
   if (window !== top) links.calendar.remove();
+  const cited = new URLSearchParams({ collection: page.collection, time: page.capturedAt, url: page.url });
+  if (window === top) add(bar, "a", texts.cite).href = `${page.space.archive}${page.space.pathPrefix}/_cite?${cited}`;
   // It may cover controls of the page.
   const close = add(bar, "button", "\u00d7");
   close.title = texts.hide;

@@ -9,5 +9,6 @@ export const de: typeof en = {
   missing: "Fehlende Ressourcen",
   captureClock: "Zeit der Aufnahme verwenden",
   presentClock: "Heutige Zeit verwenden",
+  cite: "Zitieren",
   hide: "Diese Leiste ausblenden",
 };

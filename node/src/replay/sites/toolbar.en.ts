@@ -8,5 +8,6 @@ export const en = {
   missing: "Missing resources",
   captureClock: "Use the clock of the capture",
   presentClock: "Use today's clock",
+  cite: "Cite",
   hide: "Hide this toolbar",
 };

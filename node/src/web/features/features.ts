@@ -12,6 +12,7 @@ import { chartRoutes } from "./charts/routes.ts";
 import { checkRoutes } from "./checks/api.ts";
 import { missingResourcesRoutes } from "./checks/missing-api.ts";
 import { checkPageRoutes } from "./checks/routes.ts";
+import { citationRoutes } from "./citations/routes.ts";
 import { custodyRoutes } from "./collection-settings/custody-routes.ts";
 import { collectionDeletionRoutes } from "./collection-settings/delete-routes.ts";
 import { collectionImageFormRoutes, collectionImageRoutes } from "./collection-settings/image-routes.ts";
@@ -104,6 +105,7 @@ const PAGES: readonly Routes[] = [
   resultsRoutes,
   resultsFilesRoutes,
   chartRoutes,
+  citationRoutes,
   capturePageRoutes,
 ];
 

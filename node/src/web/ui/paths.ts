@@ -14,6 +14,14 @@ export function calendarPath(collection: string, url: string, period = ""): stri
   return archivedPath(collection, `${period}*`, url);
 }
 
+/** No collection name begins with an underscore. Published citations contain this path, so it never changes. */
+export const CITE_PATH = "/_cite";
+
+/** The page that makes a citation of a capture. */
+export function citePath(collection: string, timestamp: string, url: string): string {
+  return `${CITE_PATH}?${new URLSearchParams({ collection, time: timestamp, url }).toString()}`;
+}
+
 /** How complete an archived page is. */
 export function checkPath(collection: string, timestamp: string, url: string): string {
   return `/check?${new URLSearchParams({ collection, timestamp, url }).toString()}`;

@@ -6,7 +6,7 @@ import { FORMATS } from "../../ui/formats.ts";
 import { type Html, html } from "../../ui/html.ts";
 import type { Catalog, Language } from "../../ui/language.ts";
 import { LAYOUT_TEXTS, pageOf, searchForm } from "../../ui/layout.ts";
-import { collectionImagePath, collectionPath } from "../../ui/paths.ts";
+import { CITE_PATH, collectionImagePath, collectionPath } from "../../ui/paths.ts";
 import { de } from "./home-texts.de.ts";
 import { en } from "./home-texts.en.ts";
 
@@ -28,7 +28,8 @@ export function homePage(collections: readonly ShownCollection[], language: Lang
   const main = html`<div class="hero"><h1>${LAYOUT_TEXTS[language].name}</h1>
 <p>${t.introduction}</p>
 ${searchForm("", [], undefined, language)}
-<p class="hint">${t.examples}</p></div>
+<p class="hint">${t.examples}</p>
+<p class="hint"><a href="${CITE_PATH}">${t.openCitation}</a></p></div>
 <section aria-labelledby="collections"><h2 id="collections">${t.collections}</h2>
 ${cards.length === 0 ? html`<p class="empty">${t.noCollections}</p>` : html`<ul class="cards">${cards}</ul>`}</section>`;
   return pageOf({ language, title: "", main });

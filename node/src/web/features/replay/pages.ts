@@ -6,7 +6,7 @@ import { clockOf, FORMATS } from "../../ui/formats.ts";
 import { type Html, html } from "../../ui/html.ts";
 import type { Catalog, Language } from "../../ui/language.ts";
 import { documentOf, LAYOUT_TEXTS } from "../../ui/layout.ts";
-import { calendarPath, collectionPath, pagePath } from "../../ui/paths.ts";
+import { calendarPath, citePath, collectionPath, pagePath } from "../../ui/paths.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
 
@@ -102,5 +102,6 @@ ${page.address.includes("?") && !url.includes("?") ? html`<span role="status">${
 ${page.isTruncated ? html`<span role="status">${t.truncated}</span>` : undefined}
 ${isIncomplete ? html`<span role="status">${t.incomplete}</span>` : undefined}
 <details class="limits"><summary>${t.limited}</summary><p>${t.limits}</p></details>
+<a href="${citePath(collection, timestamp, url)}" rel="nofollow">${t.cite}</a>
 <a class="raw" href="${replayPath(collection, timestamp, url)}" download title="${t.downloadHint}">${t.download}</a></header>`;
 }

@@ -16,6 +16,7 @@ export const de: typeof en = {
   limited: "Eingeschränkte Ansicht",
   limits:
     "Diese Seite wird mit umgeschriebenen URLs angezeigt. Was sie speichert, geht beim Verlassen verloren, und PDF-Dateien sowie manche Webanwendungen funktionieren möglicherweise nicht.",
+  cite: "Zitieren",
   download: "Herunterladen",
   downloadHint: "Die unveränderte Antwort des Servers",
   withoutScripts: "Diese Website ohne Skripte anzeigen",

@@ -14,6 +14,7 @@ export const en = {
   limited: "Limited view",
   limits:
     "This page is shown with rewritten URLs. What it stores is lost when you leave it, and PDF files and some web applications may not work.",
+  cite: "Cite",
   download: "Download",
   downloadHint: "The original response",
   withoutScripts: "Show this site without scripts",

@@ -1,0 +1,55 @@
+/** Hostile titles and URLs stay text in every format, and the link is found again in each. */
+import { expect, test } from "vitest";
+import { citationIn, citationPath } from "./link.ts";
+import { referencesOf } from "./references.ts";
+
+const CITED = { url: "http://example.org/", timestamp: "20140506070809", digest: `sha256:${"ab".repeat(32)}` };
+const LINK = `https://archive.example/wayback/_cite?url=http://example.org/&time=20140506070809&digest=${CITED.digest}`;
+const plain = (markup: string) => markup.replace(/<[^>]*>/g, "").replaceAll("&amp;", "&");
+
+function of(title: string, url = CITED.url, language: "en" | "de" = "en") {
+  const cited = { ...CITED, url };
+  return referencesOf({ ...cited, title, link: `https://archive.example/wayback${citationPath(cited)}` }, language);
+}
+
+test("APA and Chicago follow the language", () => {
+  const [en, de] = [of("Town “hall”"), of("Rathaus", CITED.url, "de")];
+  expect([en.apa, en.chicago, de.apa, de.chicago].map(({ text }) => plain(text))).toEqual([
+    `Town “hall” [Archived web page]. (2014, May 6). example.org. ${LINK}`,
+    `example.org. “Town ‘hall’.” Archived May 6, 2014, 07:08:09 UTC, at ${LINK}.`,
+    `Rathaus [Archivierte Webseite]. (2014, 6. Mai). example.org. ${LINK}`,
+    `example.org. „Rathaus“. Archiviert am 6. Mai 2014, 07:08:09 UTC, unter ${LINK}.`,
+  ]);
+});
+
+test("a title cannot close a BibTeX field or run a TeX command", () => {
+  expect(of("}} \\input{x} 5% $&#_ ^^5c~ a--b").bibtex.split("\n")[1]).toBe(
+    String.raw`  title = {{\textbraceright{}\textbraceright{} \textbackslash{}input\textbraceleft{}x\textbraceright{} 5\% \$\&\#\_ \textasciicircum{}\textasciicircum{}5c\textasciitilde{} a-{}-b}},`,
+  );
+  expect(of("", "http://example.org/}\\x").bibtex).toContain("_cite?url=http://example.org/%7D%5Cx&time=");
+});
+
+test("neither title nor URL can begin a RIS field", () => {
+  const { ris } = of("a\r\nER  - \u2028TY  - JOUR\u0085\u202eb", "http://example.org/\nAU  - x");
+  expect(ris.match(/^\w\w(?= {2}- )/gm)).toEqual(["TY", "TI", "T2", "PY", "DA", "N1", "UR", "ER"]);
+  expect(ris).toContain("TI  - a ER - TY - JOUR b\r\n");
+});
+
+test("a title adds no markup, is shortened, and is the URL if there is none", () => {
+  const { apa, chicago } = of("</i><script>");
+  expect(apa.text + chicago.text).not.toContain("<script");
+  expect([of("😀".repeat(400)).title, of(" ").title]).toEqual([`${"😀".repeat(300)}…`, CITED.url]);
+});
+
+test("the link is found in every format, also after line breaks, and not the one that a title imitates", () => {
+  const url = "http://example.org/_cite?a=1&b=ü+%20;(x)&time=1#y";
+  const { apa, chicago, bibtex, ris, link } = of(LINK, url);
+  for (const text of [apa.text, plain(chicago.text), bibtex, ris, `<${link.replace(/.{30}/g, "$&\r\n")}>`]) {
+    expect(citationIn(text)).toEqual({ ...CITED, url });
+  }
+});
+
+test.each([LINK.slice(0, -1), LINK.replace("070809", ""), LINK.replace("sha256", "md5"), "http://example.org/"])(
+  "%s is no citation",
+  (text) => expect(citationIn(text)).toBeUndefined(),
+);
