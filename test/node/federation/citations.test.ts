@@ -20,8 +20,7 @@ const record = (uri: string, http: HttpSpec, date = "2014-05-06T07:08:09Z") =>
   warcRecord({ uri, date, block: httpResponse(http) });
 const digestOf = (body: string | Uint8Array) => `sha256:${createHash("sha256").update(body).digest("hex")}`;
 const pathOf = (query: Record<string, string>) => `/_cite?${new URLSearchParams(query).toString()}`;
-const linkOf = (url: string, body: string | Uint8Array, time = TIME) =>
-  pathOf({ url, time, digest: digestOf(body) });
+const linkOf = (url: string, body: string | Uint8Array, time = TIME) => pathOf({ url, time, digest: digestOf(body) });
 const hrefOf = (page: string, label: string) =>
   new RegExp(`href="([^"]*)"[^>]*>${label}`).exec(page)?.[1]?.replaceAll("&amp;", "&") ?? "";
 

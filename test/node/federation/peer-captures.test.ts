@@ -174,5 +174,7 @@ test.each([
   const url = "http://example.org/theirs";
   const digest = createHash("sha256").update(`${url} in 2010`).digest("hex");
   expect((await asking.inject(`/memento/2010id_/${url}`)).statusCode).toBe(200);
-  expect((await asking.inject(`/_cite?url=${url}&time=20100101000000&digest=sha256:${digest}`)).statusCode).toBe(status);
+  expect((await asking.inject(`/_cite?url=${url}&time=20100101000000&digest=sha256:${digest}`)).statusCode).toBe(
+    status,
+  );
 });
