@@ -24,6 +24,7 @@ import type { FileFault } from "./integrity/damaged-files.ts";
 import type { InPlaceFiles } from "./locations/in-place/in-place-files.ts";
 import type { SiteFile } from "./locations/in-place/place.ts";
 import type { CdxService } from "./services/cdx-service.ts";
+import type { ExportService } from "./services/export-service.ts";
 import type { FileSelectionService } from "./services/file-selection.ts";
 import type { JournalService } from "./services/journal-service.ts";
 import type { MissingResourceService } from "./services/missing-resources.ts";
@@ -294,6 +295,7 @@ export interface ArchiveServices {
   readonly pages: PageService;
   readonly captureLists: CaptureListService;
   readonly captureRecords: CaptureRecords;
+  readonly exports: ExportService;
   readonly fileCaptures: FileCaptureService;
   readonly fileSelection: FileSelectionService;
   readonly origins: OriginService;

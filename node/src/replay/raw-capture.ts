@@ -35,6 +35,8 @@ export interface RawCaptureDeps {
   readonly open: (hash: string) => Promise<FileSource>;
 }
 
+type RecordDeps = Omit<RawCaptureDeps, "scopeOf">;
+
 /** The index's placeholder for an unknown digest. */
 const NO_DIGEST = "-";
 const NOT_MODIFIED = 304;
@@ -56,13 +58,13 @@ export async function nearestCapture(
   if (scope === undefined) return undefined;
   const found = await bestCapture(deps.captures, scope, wanted, signal);
   if (found === undefined) return undefined;
-  const opened = await open(deps, scope, found, signal);
+  const opened = await openCapture(deps, scope, found, signal);
   if (!isTruncated(opened) || opened.status >= 300) return opened;
   await using unused = new AsyncDisposableStack();
   unused.use(opened);
   for await (const other of alternativesTo(deps.captures, scope, { ...wanted, truncated: found }, signal)) {
     // What cannot be read is no better than a part.
-    const candidate = await open(deps, scope, other, signal).catch(() => signal.throwIfAborted());
+    const candidate = await openCapture(deps, scope, other, signal).catch(() => signal.throwIfAborted());
     if (candidate && !isTruncated(candidate)) return candidate;
     if (candidate) await candidate[Symbol.asyncDispose]();
   }
@@ -70,8 +72,9 @@ export async function nearestCapture(
   return opened;
 }
 
-async function open(
-  deps: RawCaptureDeps,
+/** Opens exactly this capture. The caller has checked that it is visible. @throws {ReplayError} `ORIGINAL_MISSING` */
+export async function openCapture(
+  deps: RecordDeps,
   scope: AccessScope,
   capture: StoredCapture,
   signal: AbortSignal,
@@ -113,7 +116,7 @@ interface HeldRecord extends AsyncDisposable {
 }
 
 async function openRecord(
-  { open: openBlob }: RawCaptureDeps,
+  { open: openBlob }: RecordDeps,
   { hash, place }: StoredCapture,
   signal: AbortSignal,
 ): Promise<HeldRecord> {
@@ -139,7 +142,7 @@ async function openRecord(
  * algorithm. A server-not-modified revisit refers to the latest earlier capture.
  */
 async function originalOf(
-  deps: RawCaptureDeps,
+  deps: RecordDeps,
   scope: AccessScope,
   revisit: Revisit,
   signal: AbortSignal,

@@ -73,20 +73,10 @@ async function search(
   signal: AbortSignal,
 ): Promise<LocalResult> {
   const startedMs = deps.nowMs();
-  const scopes = request.collections.flatMap((name) => deps.scopeOf(name) ?? []);
   const upTo = request.snapshot === undefined ? undefined : deps.seal.open(request.snapshot);
-  const parsed = request.parsed ?? parseQuery(request.q, request);
-  const keysOf = ({ field, value }: FacetFilter): readonly FacetFilter[] =>
-    field === "tag" ? taggedPages(deps.taggedKeys?.(request.collections, value) ?? []) : [{ field, value }];
-  const query = {
-    ...parsed,
-    scopes,
-    filters: parsed.filters.flatMap(keysOf),
-    excludedFilters: parsed.excludedFilters.flatMap(keysOf),
-    ...(upTo === undefined ? {} : { upTo }),
-  };
+  const query = { ...indexQueryOf(deps, request), ...(upTo === undefined ? {} : { upTo }) };
   if (request.offset + request.limit > MAX_PAGED) throw badQuery(`only the first ${MAX_PAGED} hits are available`);
-  if (scopes.length === 0) return emptyResult(deps.nowMs() - startedMs);
+  if (query.scopes.length === 0) return emptyResult(deps.nowMs() - startedMs);
   const { offset, limit, budgetMs } = request;
   const time = budgetMs === undefined ? {} : { softMs: budgetMs * SCORING_SHARE };
   const matched = await deps.index.match(query, { offset, limit, ...time }, signal);
@@ -101,6 +91,22 @@ async function search(
     ...(matched.leftOut.length === 0 ? {} : { leftOut: matched.leftOut }),
     ...(matched.isCut ? { isCut: true } : {}),
     tookMs: Math.round(deps.nowMs() - startedMs),
+  };
+}
+
+/** The parsed query with the access rules of its collections. @throws {SearchError} `BAD_QUERY` */
+export function indexQueryOf(
+  deps: Pick<LocalSearchDeps, "scopeOf" | "taggedKeys">,
+  request: Pick<SearchRequest, "q" | "collections" | "from" | "to" | "parsed">,
+): IndexQuery {
+  const parsed = request.parsed ?? parseQuery(request.q, request);
+  const keysOf = ({ field, value }: FacetFilter): readonly FacetFilter[] =>
+    field === "tag" ? taggedPages(deps.taggedKeys?.(request.collections, value) ?? []) : [{ field, value }];
+  return {
+    ...parsed,
+    scopes: request.collections.flatMap((name) => deps.scopeOf(name) ?? []),
+    filters: parsed.filters.flatMap(keysOf),
+    excludedFilters: parsed.excludedFilters.flatMap(keysOf),
   };
 }
 

@@ -41,6 +41,7 @@ async function settings(node: ArchiveNodeProcess): Promise<string> {
     "POST /api/v1/collections/{name}/warcs",
     "POST /api/v1/collections/{name}/wacz",
     "GET /api/v1/search",
+    "GET /api/v1/search/export",
     // No schema can describe a valid URL, or a time range that does not end before it begins.
     "POST /api/v1/collections/{name}/withdrawn-pages",
     "GET /api/v1/collections/{name}/withdrawn-pages/preview",
@@ -141,6 +142,7 @@ test("documents every path, with problem responses for errors", async () => {
     "/api/v1/collections/{collection}/copies/report",
     "/api/v1/collections/{collection}/copies/verification",
     "/api/v1/collections/{collection}/missing",
+    "/api/v1/collections/{name}/export",
     "/api/v1/collections/{name}/uploads",
     "/api/v1/collections/{name}/uploads/{id}",
     "/api/v1/collections/{name}/wacz",
@@ -206,6 +208,7 @@ test("documents every path, with problem responses for errors", async () => {
     "/api/v1/invitations/accept",
     "/api/v1/invitations/{id}",
     "/api/v1/search",
+    "/api/v1/search/export",
     "/api/v1/sources",
     "/api/v1/sources/{source}",
     "/api/v1/sources/{source}/check",

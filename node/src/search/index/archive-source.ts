@@ -24,6 +24,7 @@ import { decodeContent, openPayload } from "../../archive/warc/payload.ts";
 import type { ArchiveRecord, RecordPlace } from "../../archive/warc/record.ts";
 import { readArchive, readRecordAt } from "../../archive/warc/record-reader.ts";
 import { fieldOf } from "../../contract/header-field.ts";
+import { PAGE_URL, RENDERED_TEXT_URL } from "./capture-body.ts";
 import type { CaptureKey, IndexSource, LongPayload, SourceBlob, SourceCapture, SourcePayload } from "./source.ts";
 
 export interface ArchiveSourceOptions {
@@ -37,10 +38,6 @@ export interface ArchiveSourceOptions {
 const ROWS_PER_CALL = 1_000;
 /** Enough of a payload to detect its type. */
 const START_BYTES = 64 * 1_024;
-/** Searchable URLs. Crawlers also store records under other schemes, such as `metadata:`, `dns:` or `urn:`. */
-const PAGE_URL = /^(?:https?|ftp):/i;
-/** The rendered text of a page, which Browsertrix records after loading and again after interacting with it. */
-const RENDERED_TEXT_URL = /^urn:text(?:final)?:(https?:.+)$/is;
 
 export function openIndexSource(options: unknown): IndexSource {
   const { database: file, spoolFolder, locations } = options as ArchiveSourceOptions;

@@ -4,24 +4,13 @@
  */
 
 import type { DocumentText } from "../documents/document-text.ts";
-import { documentTypeOf, isDocument, isPdf, isZip } from "../documents/document-types.ts";
+import { isDocument } from "../documents/document-types.ts";
 import { DEFAULT_CAPS } from "../text/extraction-caps.ts";
-import { isUntyped, mediaTypeOf } from "../text/media-type.ts";
-import { extractText, hasReadableBody, type PageText, pageOfDocument } from "../text/text-extractor.ts";
+import { extractText, type PageText, pageOfDocument } from "../text/text-extractor.ts";
+import { DOCUMENT_CAP_BYTES, isDocumentFile, isSearchable, PAYLOAD_CAP_BYTES, readBody } from "./capture-body.ts";
 import { makeDocument } from "./document.ts";
 import type { BatchEntry, KnownText } from "./index-writer.ts";
-import type { LongPayload, SourceBlob, SourceCapture, SourcePayload } from "./source.ts";
-
-/** At most this many bytes are read of a payload: as much text as `DEFAULT_CAPS` allows, with its markup. */
-const PAYLOAD_CAP_BYTES = 8 * 1024 * 1024;
-/** The limit for documents, which are mostly images. Larger ones are read from a file. */
-export const DOCUMENT_CAP_BYTES = 32 * 1024 * 1024;
-/**
- * Media types of page resources, which would only clutter the results. JSON is indexed, because APIs and data sets hold
- * text that is found nowhere else; `-type:json` excludes it from the results.
- */
-const NEVER_PAGES =
-  /^(text\/(css|javascript)|application\/(javascript|x-javascript|octet-stream)|font\/|application\/font)/;
+import type { LongPayload, SourceBlob, SourceCapture } from "./source.ts";
 
 export interface BatchDeps {
   /** Whether this text of this page is already indexed. */
@@ -37,40 +26,6 @@ export interface BatchDeps {
    */
   readonly readDocument: (body: Uint8Array | LongPayload, url: string) => Promise<DocumentText | undefined>;
 }
-
-/** Whether a capture belongs in the index. */
-function isSearchable(capture: SourceCapture): boolean {
-  return capture.revisit || isUntyped(capture.mime) || !NEVER_PAGES.test(capture.mime);
-}
-
-/** Types that servers do not put on pages or documents. Most bytes of an archive have them, so they are not examined. */
-const MEDIA = /^(?:image|audio|video)\//;
-
-interface FoundBody extends SourcePayload {
-  readonly mime: string;
-}
-
-/**
- * Reads the body of a capture as far as it may have text, and determines its media type. If several types are declared,
- * the first one counts.
- */
-async function readBody(capture: SourceCapture): Promise<FoundBody | undefined> {
-  const declared = capture.mime.split(",", 1)[0] ?? "";
-  if (MEDIA.test(declared) && !hasReadableBody(declared) && documentTypeOf(capture.url) === undefined) {
-    return { contentType: undefined, body: new Uint8Array(), mime: declared };
-  }
-  const hints = { url: capture.url, declared, identified: capture.identifiedMime };
-  const isExpected = isDocument(declared) || documentTypeOf(capture.url) !== undefined;
-  const payload = await capture.payload(
-    isExpected ? DOCUMENT_CAP_BYTES : PAYLOAD_CAP_BYTES,
-    (start) => isDocumentFile(start) && isDocument(mediaTypeOf(start, hints)),
-  );
-  const mime = mediaTypeOf(payload.body, hints);
-  return mime === "" || (mime !== declared && NEVER_PAGES.test(mime)) ? undefined : { ...payload, mime };
-}
-
-/** Most document formats cannot be read if truncated. */
-const isDocumentFile = (start: Uint8Array): boolean => isPdf(start) || isZip(start);
 
 /** An entry, or a pending one for a document that is read in the background. `undefined` if not indexed. */
 export type BegunEntry =

@@ -72,7 +72,7 @@ export class HitReader {
   }
 
   /** In the given order. Documents that were removed meanwhile are left out. */
-  async present(candidates: readonly Candidate[]): Promise<PresentedDocument[]> {
+  async present(candidates: readonly Pick<Candidate, "doc" | "page" | "host">[]): Promise<PresentedDocument[]> {
     if (candidates.length === 0) return [];
     await this.read(candidates.map(({ doc }) => doc));
     const timelines = this.#hasRepeats ? await this.#readTimes(candidates.map(({ page }) => page)) : undefined;

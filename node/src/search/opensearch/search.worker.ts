@@ -19,6 +19,7 @@ const session = (softMs = hardMs): SearchSession => new SearchSession(client, se
 const calls = {
   match: ({ query, range, softMs }) => searcher.match(session(softMs), query, range),
   candidates: ({ query, range, softMs }) => searcher.candidates(session(softMs), query, range),
+  list: ({ query, after, softMs }) => searcher.list(session(softMs), query, after),
   profile: ({ scopes, known }) => searcher.profile(session(), scopes, known),
   titles: (input) => searcher.titles(session(), input),
 } satisfies {

@@ -14,10 +14,13 @@ import type {
   CollectionScope,
   IndexQuery,
   Level,
+  ListPosition,
   MatchCounts,
+  MatchList,
   MatchResult,
   PageRange,
 } from "../query/index-query.ts";
+import { BROKEN_LIST } from "../query/index-query.ts";
 import { RESCORED_HITS, rankHits, type Statistics, WINDOW, weightsOf } from "../query/ranking.ts";
 import { levelsOf, MIN_MATCHES } from "../query/relaxation.ts";
 import { chooseShown, diversify, matchesVisibleText } from "../query/shown-hits.ts";
@@ -32,6 +35,9 @@ import { matchingAt, type ResolvedWords, resolveWords } from "./words.ts";
 
 /** OpenSearch computes with 32-bit floats. */
 const ROUNDING = 1 + 1e-6;
+/** Matches in one part of a list. Their documents are read whole, for the times of their captures. */
+const LISTED = 100;
+const INDEX = "OpenSearch";
 const TITLES_PER_REQUEST = 5_000;
 
 const NUMBERS = ["doc", "page", "tie", "depth", "simhash_a", "simhash_b", "text_bytes", "year"] as const;
@@ -107,6 +113,27 @@ export class Searcher {
     return { candidates, shown, levels, statistics, rest, isCut: session.isCut, leftOut: [] };
   }
 
+  /** The next part of all matches, without ranking them. */
+  async list(session: SearchSession, query: IndexQuery, after: ListPosition | undefined): Promise<MatchList> {
+    if (after !== undefined && after.index !== INDEX) return BROKEN_LIST;
+    const overview = await this.#overviews.of(session, countedDocuments(query.scopes));
+    const visible = visibleDocuments({ scopes: query.scopes, from: undefined, to: undefined });
+    const words = await resolveWords(query, { session, languages: [...overview.allLanguages], visible });
+    const { level, found } = await listLevel(session, query, words, after);
+    const reader = new HitReader(session, query, { units: [], matches: found, hasRepeats: false });
+    const shown = new Map((await reader.present(found)).map((document) => [document.doc, document]));
+    const last = found[LISTED - 1];
+    return {
+      matches: found.flatMap(({ doc, urlkey, digest }) => {
+        const document = shown.get(doc);
+        if (document === undefined) return [];
+        return { collection: document.collection, url: document.url, timestamp: document.timestamp, urlkey, digest };
+      }),
+      next: last && { index: INDEX, level, doc: last.doc },
+      isCut: session.isCut || words.isSampled,
+    };
+  }
+
   /** Without filters of words, hosts and pages: an archive of this size has most of them, so peers always query it. */
   async profile(
     session: SearchSession,
@@ -148,6 +175,30 @@ export class Searcher {
     }
     return titles;
   }
+}
+
+/** The first part of a list chooses the level as a search does. Later parts keep it. */
+async function listLevel(
+  session: SearchSession,
+  query: IndexQuery,
+  words: ResolvedWords,
+  after: ListPosition | undefined,
+): Promise<{ readonly level: Level; readonly found: readonly Match[] }> {
+  let listed: { readonly level: Level; readonly found: readonly Match[] } = { level: 0, found: [] };
+  for (const level of after === undefined ? levelsOf(words) : [after.level]) {
+    const { hits } = await session.search<Hit<never, RankedFields>>({
+      query: all([matchingAt(level, words), permittedDocuments(query)]),
+      size: LISTED,
+      sort: [{ doc: "desc" }],
+      ...(after && { search_after: [after.doc] }),
+      stored_fields: "_none_",
+      docvalue_fields: [...NUMBERS, ...TEXTS],
+      ...session.timeout,
+    });
+    listed = { level, found: hits.hits.map((hit) => matchOf(hit, level, 0)) };
+    if (listed.found.length >= MIN_MATCHES) break;
+  }
+  return listed;
 }
 
 interface Evaluation {

@@ -53,6 +53,11 @@ export function switchingIndex(parts: SwitchingParts): FullTextIndex {
         const found = await index.candidates({ ...query, scopes }, range, signal);
         return isPartial(index) ? { ...found, isCut: true } : found;
       }),
+    list: (query, after, signal) =>
+      route(query.scopes, async (index, scopes) => {
+        const found = await index.list({ ...query, scopes }, after, signal);
+        return isPartial(index) ? { ...found, isCut: true } : found;
+      }),
     profile: (requested, known, signal) => route(requested, (index, scopes) => index.profile(scopes, known, signal)),
     titles: (collection, urlkeys, signal) =>
       route([{ name: collection, cutoff: undefined }], (index, [scope]) =>

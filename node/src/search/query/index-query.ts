@@ -143,6 +143,32 @@ export interface MatchResult extends MatchCounts {
   readonly leftOut: readonly string[];
 }
 
+/** A matching document, with the newest capture that the query may see. */
+export interface ListedMatch extends Pick<PresentedDocument, "collection" | "url" | "timestamp"> {
+  readonly urlkey: string;
+  readonly digest: string;
+}
+
+/** Where a list of matches continues. Lists run from the highest document id down, so new pages do not shift them. */
+export interface ListPosition {
+  /** Identifies the index, because another one numbers its documents differently. */
+  readonly index: string;
+  readonly level: Level;
+  /** The last document that was listed. */
+  readonly doc: number;
+}
+
+/** A part of all matches of a query. */
+export interface MatchList {
+  readonly matches: readonly ListedMatch[];
+  /** `undefined` after the last part. */
+  readonly next: ListPosition | undefined;
+  /** Matches may be missing: time ran out, words were ignored, or the list cannot be continued. */
+  readonly isCut: boolean;
+}
+
+export const BROKEN_LIST: MatchList = { matches: [], next: undefined, isCut: true };
+
 export interface Correction {
   readonly word: string;
   readonly replacement: string;

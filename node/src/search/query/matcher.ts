@@ -19,12 +19,16 @@ import type {
   Correction,
   IndexQuery,
   Level,
+  ListedMatch,
+  ListPosition,
   MatchCounts,
+  MatchList,
   MatchResult,
   PageRange,
   RankedDocument,
   UnitFrequencies,
 } from "./index-query.ts";
+import { BROKEN_LIST } from "./index-query.ts";
 import { type Matches, matchLevels } from "./level-matches.ts";
 import { Presenter } from "./presenter.ts";
 import {
@@ -45,6 +49,8 @@ import { VisibleStatistics } from "./visible-statistics.ts";
 
 /** Maximum number of ranked documents returned: 50 pages of 20. */
 const MAX_RANKED = 1_000;
+/** Matches in one part of a list. Each part runs the query again. */
+const LISTED = 5_000;
 /** Lists up to this size stay in memory for the next queries. */
 const LIST_CACHE_BYTES = 16 * 1024 * 1024;
 /** Time beyond the deadline allowed for computing position features of the best hits. */
@@ -73,6 +79,9 @@ interface Evaluated {
 const statements = (database: DatabaseSync) => ({
   ...termStatements(database),
   key: keyStatement(database),
+  listed: database.prepare(
+    "SELECT collection, urlkey, url, digest FROM docs JOIN pages ON pages.id = docs.page WHERE docs.id = ?",
+  ),
   page: database.prepare("SELECT id FROM pages WHERE collection = ? AND urlkey = ?"),
   dataVersion: database.prepare("PRAGMA data_version"),
   allBlocks: database.prepare("SELECT block FROM postings"),
@@ -150,6 +159,36 @@ export class Matcher {
     });
   }
 
+  /** The next part of all matches, without ranking them. @param index - identifies the database */
+  list(
+    query: IndexQuery,
+    { index, after }: { readonly index: string; readonly after: ListPosition | undefined },
+    deadlineMs: number,
+  ): MatchList {
+    return this.#inTransaction(() => {
+      const hidden = this.#excluded.of(query.scopes);
+      const visibility = new Visibility(this.#database, this.columns, query, hidden, Number.POSITIVE_INFINITY);
+      let isCut = false;
+      const isLate = (): boolean => {
+        isCut ||= this.#nowMs() > deadlineMs;
+        return isCut;
+      };
+      const { tried, leftOut } = this.#find(query, visibility, isLate);
+      const { level, docs } = tried.at(-1) ?? NO_MATCHES;
+      if (after !== undefined && (after.index !== index || after.level !== level)) return BROKEN_LIST;
+      const rest = after === undefined ? docs : docs.filter((doc) => doc < after.doc);
+      const last = rest.length > LISTED ? rest[LISTED - 1] : undefined;
+      return {
+        matches: Array.from(rest.subarray(0, LISTED), (doc) => ({
+          ...(this.#sql.listed.get(doc) as Omit<ListedMatch, "timestamp">),
+          timestamp: visibility.newest(doc),
+        })),
+        next: last === undefined ? undefined : { index, level, doc: last },
+        isCut: isCut || leftOut.length > 0,
+      };
+    });
+  }
+
   /**
    * A summary of this index for peers.
    *
@@ -204,6 +243,19 @@ export class Matcher {
     });
   }
 
+  #find(query: IndexQuery, visibility: Visibility, isLate: () => boolean) {
+    const { columns } = this;
+    const { resolved, leftOut } = this.#read(query, isLate);
+    const lists = this.#lists;
+    const units = resolved.groups.flatMap((group) => group.units);
+    const wanted = { ...resolved, groups: resolved.groups.filter(({ isUnread }) => !isUnread) };
+    const filters = docFilters(query, columns, (urlkey) =>
+      query.scopes.flatMap(({ name }) => this.#sql.page.all(name, urlkey).map((row) => Number(row["id"]))),
+    );
+    const tried = matchLevels(wanted, { lists, columns, visibility, filters, isLate });
+    return { tried, units, filters, leftOut };
+  }
+
   #evaluate(query: IndexQuery, limit: number, deadlineMs: number): Evaluated {
     const { columns } = this;
     const visibility = new Visibility(this.#database, columns, query, this.#excluded.of(query.scopes));
@@ -213,14 +265,8 @@ export class Matcher {
       isCut ||= this.#nowMs() > deadlineMs;
       return isCut;
     };
-    const { resolved, leftOut } = this.#read(query, isLate);
+    const { tried, units, filters, leftOut } = this.#find(query, visibility, isLate);
     const lists = this.#lists;
-    const units = resolved.groups.flatMap((group) => group.units);
-    const wanted = { ...resolved, groups: resolved.groups.filter(({ isUnread }) => !isUnread) };
-    const filters = docFilters(query, columns, (urlkey) =>
-      query.scopes.flatMap(({ name }) => this.#sql.page.all(name, urlkey).map((row) => Number(row["id"]))),
-    );
-    const tried = matchLevels(wanted, { lists, columns, visibility, filters, isLate });
     const last = tried.at(-1) ?? NO_MATCHES;
     const isSeen = (doc: number) => filters.every((passes) => passes(doc)) && visibility.newest(doc) !== 0;
     const statistics = this.#statistics.of(query.scopes, units, isLate);

@@ -8,9 +8,12 @@ import type {
   CandidateResult,
   CollectionScope,
   IndexQuery,
+  ListPosition,
+  MatchList,
   MatchResult,
   PageRange,
 } from "./index-query.ts";
+import { SCORING_SHARE } from "./index-query.ts";
 
 /** Scoring stops after `softMs` and returns partial results. */
 export type ReaderCalls = {
@@ -24,6 +27,11 @@ export type ReaderCalls = {
     readonly range: CandidateRange;
     readonly softMs: number;
   }) => CandidateResult;
+  readonly list: (input: {
+    readonly query: IndexQuery;
+    readonly after: ListPosition | undefined;
+    readonly softMs: number;
+  }) => MatchList;
   readonly profile: (input: {
     readonly scopes: readonly CollectionScope[];
     readonly known: string | undefined;
@@ -62,6 +70,8 @@ export interface FullTextIndex {
     range: CandidateRange & { readonly softMs: number },
     signal: AbortSignal,
   ) => Promise<CandidateResult>;
+  /** The next part of all matches, unranked. */
+  readonly list: (query: IndexQuery, after: ListPosition | undefined, signal: AbortSignal) => Promise<MatchList>;
   /**
    * A summary of the index for peers.
    *
@@ -114,6 +124,9 @@ export function pooledIndex(
       ),
     candidates: (query, { softMs: leftMs, ...range }, signal) =>
       withSearchErrors(pool.run("candidates", { query, range, softMs: Math.min(leftMs, softMs) }, limits(signal))),
+    // Nobody waits for a page of results, so it may use most of the time that a thread is given.
+    list: (query, after, signal) =>
+      withSearchErrors(pool.run("list", { query, after, softMs: hardMs * SCORING_SHARE }, limits(signal))),
     profile: (scopes, known, signal) =>
       withSearchErrors(pool.run("profile", { scopes, known, softMs }, limits(signal))),
     titles: (collection, urlkeys, signal) =>

@@ -88,6 +88,10 @@ const calls = {
     const { matcher } = current();
     return matcher.candidates(query, range, performance.now() + softMs);
   },
+  list: ({ query, after, softMs }) => {
+    const { matcher, inode } = current();
+    return matcher.list(query, { index: `file ${inode}`, after }, performance.now() + softMs);
+  },
   profile: ({ scopes, known, softMs }) => {
     const { matcher } = current();
     return matcher.profile(scopes, known, performance.now() + softMs);

@@ -13,6 +13,7 @@ import type { FullTextEngine } from "../../search/engine.ts";
 import { createFullTextMetrics, type FullTextMetrics } from "../../search/index/metrics.ts";
 import { createLeafSearch } from "../../search/leaf-search.ts";
 import { createLocalSearch, type LocalSearchDeps } from "../../search/local-search.ts";
+import { createMatchListing, type MatchListing } from "../../search/match-listing.ts";
 import { createSearchMetrics } from "../../search/metrics.ts";
 import { OpenSearchEngine, type OpenSearchParts } from "../../search/opensearch/engine.ts";
 import { createOpenSearchMetrics, type OpenSearchMetrics } from "../../search/opensearch/metrics.ts";
@@ -31,6 +32,7 @@ export interface FullTextParts extends IndexingParts {
 
 export interface FullText extends Omit<FullTextEngine, "index"> {
   readonly search: SearchService;
+  readonly matches: MatchListing;
   readonly leaf: LeafSearchService;
   /** Whether the full text of a collection is switched off. */
   readonly isOff: (collection: string) => boolean;
@@ -76,6 +78,7 @@ export function createFullText(
       metrics: createSearchMetrics(registry),
       nowMs: () => performance.now(),
     }),
+    matches: createMatchListing({ ...requested, taggedKeys }),
     leaf: createLeafSearch({ ...requested, clock: SYSTEM_CLOCK }),
     isOff,
     titles: index.titles,

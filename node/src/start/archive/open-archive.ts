@@ -33,6 +33,7 @@ import { createVolumeMetrics } from "../../archive/storage/metrics.ts";
 import type { Hiding } from "../../archive/withdrawals/hidden-captures.ts";
 import { WithdrawalCounts } from "../../archive/withdrawals/withdrawal-counts.ts";
 import { WithdrawnPages } from "../../archive/withdrawals/withdrawn-pages.ts";
+import { ContentReader } from "../../collect/exports/content-reader.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import { withoutFullText } from "../../contract/indexing.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
@@ -142,6 +143,7 @@ export function openArchive(parts: ArchiveParts): Archive {
   const parser = new ArchiveParser(THREADS.parsers, locationSettings);
   const checksums = new ChecksumThread({ file: dataFiles(dataDir).checksums, locations: locationSettings });
   const pages = new PageRewriter();
+  const exportReader = new ContentReader();
   const scopes = scopesOf(
     () => collectionList.all(),
     (collection) => withdrawnPages.hiddenIn(collection),
@@ -191,6 +193,7 @@ export function openArchive(parts: ArchiveParts): Archive {
     await fullText.stop();
     await parser.close();
     await pages.close();
+    await exportReader.close();
     await checksums.close();
     await blobs.stop();
     await index.close();
@@ -258,6 +261,7 @@ export function openArchive(parts: ArchiveParts): Archive {
       mirrorStates,
       tags,
       pages,
+      exportReader,
       signer: parts.signer,
       logger,
     }),

@@ -27,6 +27,8 @@ import { previewHidden } from "../../archive/withdrawals/hidden-preview.ts";
 import { type OtherCollections, otherCollections } from "../../archive/withdrawals/other-collections.ts";
 import type { WithdrawalCounts } from "../../archive/withdrawals/withdrawal-counts.ts";
 import type { WithdrawnPages } from "../../archive/withdrawals/withdrawn-pages.ts";
+import type { ContentReader } from "../../collect/exports/content-reader.ts";
+import { createExportService } from "../../collect/exports/export-service.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { PackageSigner } from "../../protocol/package-signature.ts";
 import { createPackageService } from "../../replay/wacz/wacz-export.ts";
@@ -60,6 +62,7 @@ export interface Engines extends FileEngines {
   readonly collectionList: CollectionList;
   readonly mirrorStates: MirrorStates;
   readonly pages: PageService;
+  readonly exportReader: ContentReader;
   readonly signer: (() => PackageSigner) | undefined;
   readonly logger: Logger;
 }
@@ -112,6 +115,13 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
     fileSelection: fileSelection(engines),
     ...captureServices(engines, scopeOf),
     captureRecords: createCaptureRecords({ captures: index, blobs: { open: engines.integrity.openToCopy } }),
+    exports: createExportService({
+      index,
+      integrity: engines.integrity,
+      scopeOf,
+      matches: fullText.matches,
+      reader: engines.exportReader,
+    }),
     pages: engines.pages,
     search: fullText.search,
     pendingText: (names, signal) => {

@@ -25,6 +25,7 @@ import { coveragePageRoutes } from "./coverage/routes.ts";
 import { sessionPageRoutes } from "./crawl-sessions/routes.ts";
 import { crawlPageRoutes } from "./crawls/routes.ts";
 import { urlListRoutes } from "./crawls/url-lists-api.ts";
+import { exportRoutes } from "./exports/api.ts";
 import { warcRoutes } from "./files/api.ts";
 import { damagedFileRoutes } from "./files/damaged-api.ts";
 import { wasapiRoutes } from "./files/wasapi-api.ts";
@@ -125,6 +126,7 @@ const APIS: readonly Routes[] = [
   invitationApiRoutes,
   sourceApiRoutes,
   searchRoutes,
+  exportRoutes,
   cdxRoutes,
   waybackCdxRoutes,
   missingResourcesRoutes,

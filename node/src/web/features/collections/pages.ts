@@ -12,6 +12,7 @@ import { pageOf } from "../../ui/layout.ts";
 import { collectionPath, copiesPath, mirrorPath } from "../../ui/paths.ts";
 import { chartsPath } from "../charts/pages.ts";
 import { collectionSettingsPath } from "../collection-settings/pages.ts";
+import { collectionExports } from "../exports/export-items.ts";
 import { tagList, tagsPath } from "../tags/pages.ts";
 import { withdrawnPagesPath } from "../withdrawn-pages/pages.ts";
 import {
@@ -45,6 +46,8 @@ export interface CollectionPage extends ShownCollection, Ownership {
   readonly files: readonly ListedFile[] | undefined;
   /** Cursor of the next page of the list. */
   readonly next: string | undefined;
+  /** Rows that the reader may export; absent: all. */
+  readonly exportRows: number | undefined;
   readonly isFirst: boolean;
   /** Whether the reader may change the collection. */
   readonly isWritable: boolean;
@@ -71,6 +74,7 @@ ${totals === undefined ? undefined : summary(totals, language)}
 <input id="url" name="url" type="text" inputmode="url" required maxlength="8192" placeholder="example.org/*" autocapitalize="none" spellcheck="false">
 <button>${t.lookUp}</button></form></div>${collectionImage(page)}</div>
 <p class="actions">${links}</p>
+${totals?.captures === 0 ? undefined : collectionExports(name, page.exportRows, language)}
 ${files === undefined ? undefined : fileList(page, files, language)}`;
   const title = description.title === "" ? name : description.title;
   return pageOf({ language, title, main, query: "", collections: [name] });

@@ -15,6 +15,7 @@ import { CollectionName, Hash } from "../../responses/schemas.ts";
 import { sendPage } from "../../responses/send-page.ts";
 import { sendRedirect } from "../../responses/send-redirect.ts";
 import { calendarPath, pagePath, searchPath } from "../../ui/paths.ts";
+import { rowLimitOf } from "../exports/row-limit.ts";
 import type { ConsoleRoutesOptions } from "../options.ts";
 import { homePage } from "./home-page.ts";
 import { collectionPage, darkCopyPage } from "./pages.ts";
@@ -86,6 +87,7 @@ export const collectionPageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOption
         mirror: collection.mirror,
         peerName,
         isFirst,
+        exportRows: rowLimitOf(caller),
         description,
         imageHash,
         isWritable,

@@ -12,6 +12,7 @@ import { type Html, html, markedText } from "../../ui/html.ts";
 import { type Catalog, inEnglish, type Language } from "../../ui/language.ts";
 import { pageOf } from "../../ui/layout.ts";
 import { calendarPath, pagePath, type SearchLink, searchPath } from "../../ui/paths.ts";
+import { searchExports } from "../exports/export-items.ts";
 import { fileLink, type TaggedFile } from "../tags/pages.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
@@ -44,6 +45,8 @@ export interface SearchPage {
   readonly understood: string;
   /** Maximum number of hits in each download. */
   readonly downloadLimits: { readonly csv: number; readonly warc: number };
+  /** Rows that the reader may export; absent: all. */
+  readonly exportRows: number | undefined;
   /** When this archive captured each hit; empty for hits that only others have. */
   readonly captured: readonly (readonly string[])[];
   /** This archive's id. */
@@ -287,7 +290,7 @@ function facet(
 }
 
 function downloads(
-  { link, downloadLimits: { csv, warc } }: SearchPage,
+  { link, downloadLimits: { csv, warc }, exportRows }: SearchPage,
   { hits, total, totalEstimate = total }: FederatedResponse,
   language: Language,
 ): Html | undefined {
@@ -298,7 +301,8 @@ function downloads(
     searchPath({ ...link, scope, offset: 0, snapshot: undefined }).replace("/search?", `/search.${suffix}?`);
   const limits = csv < warc ? t.jointLimit(number(csv), number(warc), path("csv", "local")) : t.limit(number(csv));
   return html`<p class="facts">${t.downloads(path("csv"), path("warc.gz"))}</p>
-${totalEstimate > csv ? html`<p class="facts">${limits}</p>` : undefined}`;
+${totalEstimate > csv ? html`<p class="facts">${limits}</p>` : undefined}
+${searchExports(link, exportRows, language)}`;
 }
 
 function paging({ link, reach }: SearchPage, response: FederatedResponse, language: Language): Html | undefined {

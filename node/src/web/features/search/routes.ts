@@ -16,6 +16,7 @@ import { MAX_LOCAL_HITS, maxHitsOf } from "../../responses/download-extent.ts";
 import { toProblem } from "../../responses/error-mapping.ts";
 import { allCaptures } from "../../responses/listed-captures.ts";
 import { sendPage } from "../../responses/send-page.ts";
+import { rowLimitOf } from "../exports/row-limit.ts";
 import type { ConsoleRoutesOptions } from "../options.ts";
 import { taggedFiles } from "../tags/tagged-files.ts";
 import { type AddressFound, HITS, type SearchPage, searchPage } from "./pages.ts";
@@ -49,6 +50,7 @@ export const resultsRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = as
       ...shown,
       understood,
       downloadLimits: { csv: csvHits, warc: MAX_LOCAL_HITS },
+      exportRows: rowLimitOf(options.callerOf(request)),
       addresses,
       ...tagged,
       captured,

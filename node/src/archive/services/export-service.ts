@@ -1,0 +1,67 @@
+/** The interface to exports of captures, texts and links as rows. Types only. `docs/guides/export.md` describes them. */
+import type { SearchRequest } from "./search-services.ts";
+
+export type ExportContent = "captures" | "texts" | "links";
+
+interface OfCapture {
+  readonly collection: string;
+  readonly url: string;
+  /** 14 digits, UTC. */
+  readonly timestamp: string;
+}
+
+interface CaptureRow extends OfCapture {
+  readonly kind: "capture";
+  readonly urlkey: string;
+  readonly record: string;
+  readonly method: string;
+  readonly status: number | null;
+  readonly mime: string | null;
+  readonly digest: string | null;
+  readonly redirect: string | null;
+  readonly file: string;
+  readonly offset: number;
+}
+
+interface TextRow extends OfCapture {
+  readonly kind: "text";
+  readonly status: number;
+  readonly mime: string;
+  readonly rendered: boolean;
+  readonly language: string | null;
+  readonly title: string;
+  readonly text: string;
+  readonly hiddenText: string;
+}
+
+interface LinkRow extends OfCapture {
+  readonly kind: "link";
+  readonly relation: "page" | "resource" | "redirect";
+  readonly target: string;
+}
+
+export type GapReason = "truncated" | "too-large" | "original-missing" | "damaged" | "unreadable";
+
+/** A capture whose text or links are missing from the export, wholly or in part. */
+interface GapRow extends OfCapture {
+  readonly kind: "gap";
+  readonly reason: GapReason;
+}
+
+export type ExportRow = CaptureRow | TextRow | LinkRow | GapRow;
+
+export type ExportedSearch = Pick<SearchRequest, "q" | "collections" | "from" | "to">;
+
+export interface ExportBatch {
+  readonly rows: readonly ExportRow[];
+  /** The search did not find all of its matches. */
+  readonly lacksMatches?: boolean;
+}
+
+/** Only visible captures are exported. Nothing is read before the next batch is requested. */
+export interface ExportService {
+  /** In the order of the index. */
+  ofCollection(collection: string, content: ExportContent, signal: AbortSignal): AsyncIterable<ExportBatch>;
+  /** The newest matching capture of each version of a page, in this archive. Throws `SearchError`. */
+  ofSearch(search: ExportedSearch, content: ExportContent, signal: AbortSignal): AsyncIterable<ExportBatch>;
+}

@@ -1,0 +1,131 @@
+/** Reads one capture for the rows of its text or its links. What cannot be read becomes a row that says so. */
+import type { StoredCapture } from "../../archive/catalog/stored-capture.ts";
+import type { ExportRow, GapReason } from "../../archive/services/export-service.ts";
+import { isFileFault } from "../../archive/storage/errors.ts";
+import { WarcError } from "../../archive/warc/errors.ts";
+import { decodeContent } from "../../archive/warc/payload.ts";
+import { fieldOf } from "../../contract/header-field.ts";
+import { isTruncated } from "../../contract/truncation.ts";
+import { ThreadError } from "../../platform/threads/errors.ts";
+import { ReplayError } from "../../replay/errors.ts";
+import type { RawCapture } from "../../replay/raw-capture.ts";
+import { isDocument } from "../../search/documents/document-types.ts";
+import { DocumentError } from "../../search/documents/errors.ts";
+import { isSearchable, PAGE_URL, RENDERED_TEXT_URL, readBody } from "../../search/index/capture-body.ts";
+import { type ExtractionInput, hasReadableBody } from "../../search/text/text-extractor.ts";
+import { isHtmlType } from "../crawl/links/references.ts";
+import type { ContentReader } from "./content-reader.ts";
+
+export interface ContentSource {
+  readonly collection: string;
+  readonly capture: StoredCapture;
+  /** Opens exactly this capture. */
+  readonly open: () => Promise<RawCapture>;
+  readonly reader: ContentReader;
+  readonly signal: AbortSignal;
+}
+
+type Origin = Pick<ExportRow, "collection" | "url" | "timestamp">;
+
+interface Body {
+  readonly input: ExtractionInput;
+  readonly status: number;
+  /** Whether it exceeds the size that is read. */
+  readonly isLong: boolean;
+  readonly isRecordedInPart: boolean;
+}
+
+export async function textRows(source: ContentSource): Promise<readonly ExportRow[]> {
+  const { collection, capture, reader, signal } = source;
+  const renderedUrl = RENDERED_TEXT_URL.exec(capture.url)?.[1];
+  const origin = { collection, url: renderedUrl ?? capture.url, timestamp: capture.timestamp };
+  return rowsOfBody(source, origin, async ({ input, status, isLong, isRecordedInPart }) => {
+    const { mime } = input;
+    if (!hasReadableBody(mime) && !isDocument(mime)) return [];
+    if (isLong && isDocument(mime)) return [gap(origin, "too-large")];
+    const { isCut, language = null, ...texts } = await reader.extract("text", input, signal);
+    const rendered = renderedUrl !== undefined;
+    const row = { kind: "text", ...origin, status, mime, rendered, language, ...texts } as const;
+    return isCut || isLong || isRecordedInPart ? [row, gap(origin, "truncated")] : [row];
+  });
+}
+
+export async function linkRows(source: ContentSource): Promise<readonly ExportRow[]> {
+  const { collection, capture, reader, signal } = source;
+  const { url, timestamp, redirect } = capture;
+  const origin = { collection, url, timestamp };
+  const links = (relation: "page" | "resource" | "redirect", targets: readonly string[]): readonly ExportRow[] =>
+    targets.map((target) => ({ kind: "link", ...origin, relation, target }));
+  const moved = redirect === undefined ? undefined : URL.parse(redirect, url)?.href;
+  if (moved !== undefined) return links("redirect", [moved]);
+  return rowsOfBody(source, origin, async ({ input, isLong, isRecordedInPart }) => {
+    if (!isHtmlType(input.mime)) return [];
+    const { pages, embedded, isCut } = await reader.extract("links", input, signal);
+    const rows = [...links("page", pages), ...links("resource", embedded)];
+    return isCut || isLong || isRecordedInPart ? [...rows, gap(origin, "truncated")] : rows;
+  });
+}
+
+const gap = (origin: Origin, reason: GapReason): ExportRow => ({ kind: "gap", ...origin, reason });
+
+async function rowsOfBody(
+  source: ContentSource,
+  origin: Origin,
+  rowsOf: (body: Body) => Promise<readonly ExportRow[]>,
+): Promise<readonly ExportRow[]> {
+  const { capture, reader, signal } = source;
+  const mime = capture.mime === "-" ? "" : capture.mime.toLowerCase();
+  if (!PAGE_URL.test(origin.url) || !isSearchable({ mime, revisit: capture.type === "revisit" })) return [];
+  using _admitted = await reader.admit(signal);
+  try {
+    const body = await bodyOf(source, origin.url);
+    return body === undefined ? [] : await rowsOf(body);
+  } catch (error) {
+    signal.throwIfAborted();
+    const reason = gapReasonOf(error);
+    if (reason === undefined) throw error;
+    return [gap(origin, reason)];
+  }
+}
+
+/** `undefined` for a capture that is not a page or a document. */
+async function bodyOf({ open }: ContentSource, url: string): Promise<Body | undefined> {
+  await using raw = await open();
+  const contentType = fieldOf(raw.headers, "content-type");
+  // The index does not have the type of a revisit.
+  const mime = contentType?.split(";", 1)[0]?.trim().toLowerCase() ?? "";
+  if (!isSearchable({ mime, revisit: false })) return undefined;
+  let isLong = false;
+  const payload = async (capBytes: number) => {
+    const start = await startOf(raw, capBytes);
+    isLong = start.length > capBytes;
+    return { contentType, body: start.subarray(0, capBytes) };
+  };
+  const found = await readBody({ url, mime, payload });
+  if (found === undefined) return undefined;
+  const input = { url, mime: found.mime, contentType, body: found.body };
+  return { input, status: raw.status, isLong, isRecordedInPart: isTruncated(raw) };
+}
+
+/** Stops after the first chunk that exceeds the cap. */
+async function startOf({ status, headers, body, length }: RawCapture, capBytes: number): Promise<Buffer> {
+  const http = { startLine: "", status, method: undefined, headers, length: 0 };
+  const chunks: Uint8Array[] = [];
+  let bytes = 0;
+  for await (const chunk of decodeContent({ http, body, length }, Number.POSITIVE_INFINITY)) {
+    chunks.push(chunk);
+    bytes += chunk.length;
+    if (bytes > capBytes) break;
+  }
+  return Buffer.concat(chunks);
+}
+
+const FAULTS_OF_CONTENT: ReadonlySet<string> = new Set(["TOO_LONG", "WORKER_LOST", "WORKER_FAILED"]);
+
+/** `undefined` for a failure that is not that of one capture, such as an unreachable bucket. It ends the export. */
+function gapReasonOf(error: unknown): GapReason | undefined {
+  if (error instanceof ReplayError && error.code === "ORIGINAL_MISSING") return "original-missing";
+  if (error instanceof WarcError || isFileFault(error)) return "damaged";
+  const isContent = error instanceof ThreadError && FAULTS_OF_CONTENT.has(error.code);
+  return isContent || error instanceof DocumentError ? "unreadable" : undefined;
+}

@@ -1,0 +1,118 @@
+/** Selects the visible captures of a collection or a search, and turns them into rows as these are requested. */
+import { surt } from "../../archive/captures/surt.ts";
+import { type AccessScope, isVisible } from "../../archive/catalog/access.ts";
+import type { CaptureReader, StoredCapture } from "../../archive/catalog/stored-capture.ts";
+import { AccessError } from "../../archive/errors.ts";
+import type { FileIntegrity } from "../../archive/integrity/file-integrity.ts";
+import { preferringIntact } from "../../archive/integrity/intact-captures.ts";
+import type { ExportBatch, ExportContent, ExportRow, ExportService } from "../../archive/services/export-service.ts";
+import { digestKey } from "../../archive/warc/digest.ts";
+import { timestampText } from "../../contract/timestamp.ts";
+import { openCapture } from "../../replay/raw-capture.ts";
+import type { MatchListing } from "../../search/match-listing.ts";
+import type { ListedMatch } from "../../search/query/index-query.ts";
+import type { ContentReader } from "./content-reader.ts";
+
+export interface ExportParts {
+  readonly index: CaptureReader;
+  readonly integrity: Pick<FileIntegrity, "open" | "damaged">;
+  readonly scopeOf: (collection: string) => AccessScope | undefined;
+  readonly matches: MatchListing;
+  readonly reader: ContentReader;
+}
+
+interface Run extends ExportParts {
+  readonly content: ExportContent;
+  readonly signal: AbortSignal;
+}
+
+const EVERYTHING = { keyFrom: "", keyTo: "\u{10ffff}", timeFrom: undefined, timeTo: undefined, descending: false };
+
+export function createExportService(parts: ExportParts): ExportService {
+  const runOf = (content: ExportContent, signal: AbortSignal): Run => {
+    const index = preferringIntact(parts.index, parts.integrity.damaged);
+    return { ...parts, index, content, signal };
+  };
+  return {
+    async *ofCollection(collection, content, signal) {
+      const run = runOf(content, signal);
+      for await (const batch of run.index.scan(collection, EVERYTHING, signal))
+        yield* batchesOf(run, collection, batch);
+    },
+    async *ofSearch(search, content, signal) {
+      const run = runOf(content, signal);
+      for await (const { matches, isCut } of parts.matches(search, signal)) {
+        if (isCut) yield { rows: [], lacksMatches: true };
+        for (const match of matches) yield* batchesOfMatch(run, match);
+      }
+    },
+  };
+}
+
+async function* batchesOfMatch(run: Run, match: ListedMatch): AsyncGenerator<ExportBatch, void> {
+  const capture = await captureOf(run, match);
+  if (capture === undefined) yield { rows: [], lacksMatches: true };
+  else yield* batchesOf(run, match.collection, [capture]);
+}
+
+/** The rules are read for each batch, because an export can take hours. */
+async function* batchesOf(
+  run: Run,
+  collection: string,
+  captures: readonly StoredCapture[],
+): AsyncGenerator<ExportBatch, void> {
+  const { index, integrity, scopeOf, reader, content, signal } = run;
+  const scope = scopeOf(collection);
+  if (scope === undefined) throw new AccessError("COLLECTION_UNKNOWN", { collection });
+  const visible = captures.filter((capture) => isVisible(scope, capture));
+  if (content === "captures") {
+    yield { rows: visible.map((capture) => captureRow(collection, capture)) };
+    return;
+  }
+  // Loaded on demand, with the parsers that it needs.
+  const { textRows, linkRows } = await import("./content-rows.ts");
+  const rowsOf = content === "texts" ? textRows : linkRows;
+  const files = { captures: index, open: (hash: string) => integrity.open(hash) };
+  for (const capture of visible) {
+    const open = () => openCapture(files, scope, capture, signal);
+    yield { rows: await rowsOf({ collection, capture, open, reader, signal }) };
+  }
+}
+
+/** The record that has the text of a match: the page itself, or what a browser showed of it. */
+async function captureOf({ index, signal }: Run, match: ListedMatch): Promise<StoredCapture | undefined> {
+  const timestamp = timestampText(match.timestamp);
+  const keys = [match.urlkey, surt(`urn:text:${match.url}`), surt(`urn:textFinal:${match.url}`)];
+  let other: StoredCapture | undefined;
+  for (const keyFrom of keys) {
+    const range = { keyFrom, keyTo: undefined, timeFrom: timestamp, timeTo: timestamp, descending: false };
+    for await (const batch of index.scan(match.collection, range, signal)) {
+      const same = batch.find(({ digest }) => digestKey(digest) === match.digest);
+      if (same !== undefined) return same;
+      // A revisit need not have the digest of its original.
+      other ??= batch.find(({ type }) => type === "revisit");
+    }
+  }
+  return other;
+}
+
+const known = (value: string): string | null => (value === "-" || value === "" ? null : value);
+
+function captureRow(collection: string, capture: StoredCapture): ExportRow {
+  const { url, timestamp, urlkey, type, method = "GET", status = null, redirect = null, hash, place } = capture;
+  return {
+    kind: "capture",
+    collection,
+    url,
+    timestamp,
+    urlkey,
+    record: type,
+    method,
+    status,
+    mime: known(capture.mime),
+    digest: known(capture.digest),
+    redirect,
+    file: hash,
+    offset: place.offset,
+  };
+}

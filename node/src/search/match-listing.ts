@@ -1,0 +1,30 @@
+/** Lists all matches of a search in this node's index, part by part and without ranking them. */
+import type { ExportedSearch } from "../archive/services/export-service.ts";
+import { toSearchError } from "./errors.ts";
+import { indexQueryOf, type LocalSearchDeps } from "./local-search.ts";
+import type { ListPosition, MatchList } from "./query/index-query.ts";
+import type { FullTextIndex } from "./query/reader-pool.ts";
+
+/** Throws `SearchError`. */
+export type MatchListing = (search: ExportedSearch, signal: AbortSignal) => AsyncIterable<MatchList>;
+
+interface ListingDeps extends Pick<LocalSearchDeps, "scopeOf" | "taggedKeys"> {
+  readonly index: Pick<FullTextIndex, "list">;
+}
+
+export function createMatchListing(deps: ListingDeps): MatchListing {
+  return async function* (search, signal) {
+    try {
+      const query = indexQueryOf(deps, search);
+      if (query.scopes.length === 0) return;
+      let after: ListPosition | undefined;
+      do {
+        const part = await deps.index.list(query, after, signal);
+        yield part;
+        after = part.next;
+      } while (after !== undefined);
+    } catch (error) {
+      throw toSearchError(error);
+    }
+  };
+}

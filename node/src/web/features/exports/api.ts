@@ -1,0 +1,160 @@
+/** Exports the captures, texts or links of a collection or a search as JSON Lines. */
+import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+import type { FastifyReply, FastifyRequest } from "fastify";
+import Type from "typebox";
+import { AccessError } from "../../../archive/errors.ts";
+import type { ExportBatch, ExportContent } from "../../../archive/services/export-service.ts";
+import { Semaphore } from "../../../platform/limits/semaphore.ts";
+import { takeSlot } from "../../limits/caller-slots.ts";
+import { COSTLY } from "../../limits/limit-untrusted.ts";
+import { PUBLIC } from "../../requests/declarations.ts";
+import { withoutIdleLimit } from "../../requests/idle-limit.ts";
+import { isClientGone, requestSignal } from "../../requests/request-signal.ts";
+import { SearchQuery, searchRequestOf } from "../../requests/search-request.ts";
+import { toProblem } from "../../responses/error-mapping.ts";
+import { isStillAllowed, whileAllowed } from "../../responses/running-permission.ts";
+import { CollectionName, ProblemReplies, textReply } from "../../responses/schemas.ts";
+import { sendBytes, sendHeadOnly } from "../../responses/stream-reply.ts";
+import type { FeatureOptions } from "../options.ts";
+import { jsonLines, type Shortfall } from "./json-lines.ts";
+import { ANONYMOUS_ROWS, rowLimitOf } from "./row-limit.ts";
+
+const JSON_LINES = "application/jsonl";
+/** For each trusted peer. */
+const CONCURRENT_EXPORTS = 2;
+
+const Rows = {
+  rows: Type.Unsafe<ExportContent>({
+    type: "string",
+    enum: ["captures", "texts", "links"],
+    default: "captures",
+    description: "What to export",
+  }),
+  limit: Type.Optional(
+    Type.Integer({ minimum: 1, description: `Number of rows. Absent: all, or ${ANONYMOUS_ROWS} without a token` }),
+  ),
+};
+const { q, collection, from, to } = SearchQuery.properties;
+const CollectionQuery = Type.Object(Rows, { additionalProperties: false });
+const MatchesQuery = Type.Object({ q, collection, from, to, ...Rows }, { additionalProperties: false });
+const response = { 200: textReply("One JSON object per line, streamed", JSON_LINES), ...ProblemReplies };
+const description =
+  "The last line has the `kind` `end`, and says whether the export is `complete`. If a failure or the limit for " +
+  "readers without a token cuts it off, the transfer fails too.";
+const config = { ...PUBLIC, ...COSTLY };
+
+interface Export {
+  /** The start of the file name. */
+  readonly name: string;
+  readonly collections: readonly string[];
+  readonly query: { readonly rows: ExportContent; readonly limit?: number };
+  readonly batches: AsyncIterable<ExportBatch>;
+  readonly shortfalls: readonly Shortfall[];
+}
+
+export const exportRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+  const { access, callerOf, services } = options;
+  const slots = { peers: new Semaphore(CONCURRENT_EXPORTS), untrusted: options.untrusted.packages };
+
+  const send = async (request: FastifyRequest, reply: FastifyReply, exported: Export): Promise<FastifyReply> => {
+    const { name, collections, query, batches } = exported;
+    const caller = callerOf(request);
+    whileAllowed(request, { access, callerOf, collections });
+    takeSlot(request, reply, caller, slots);
+    const { limit: requestedRows = Number.POSITIVE_INFINITY } = query;
+    const allowedRows = rowLimitOf(caller) ?? Number.POSITIVE_INFINITY;
+    const maxRows = Math.min(requestedRows, allowedRows);
+    const file = `${name}-${query.rows}${Number.isFinite(maxRows) ? `-at-most-${maxRows}` : ""}.jsonl`;
+    const mirrors = services.settings.list("mirrors").filter(({ divided }) => divided === true);
+    const divided = collections.filter((one) => mirrors.some((mirror) => mirror.name === one));
+    const lines = jsonLines(batches, {
+      requestedRows,
+      allowedRows,
+      shortfalls: [...exported.shortfalls, ...shortfall("divided", "other archives hold parts of", divided)],
+      describe: (error) => {
+        if (!isClientGone(request, error)) request.log.error({ err: error }, "an export failed");
+        return toProblem(error).message;
+      },
+      breakOff: () => reply.raw.destroy(),
+    });
+    reply.headers({
+      "content-type": JSON_LINES,
+      "content-disposition": `attachment; filename="${file}"`,
+      "cache-control": "private, no-store",
+    });
+    return request.method === "HEAD" ? sendHeadOnly(reply) : sendBytes(reply, guarded(request, reply, lines));
+  };
+
+  app.get(
+    "/api/v1/collections/:name/export",
+    {
+      config,
+      schema: {
+        summary: "The captures, texts or links of a collection as JSON Lines",
+        description,
+        params: Type.Object({ name: CollectionName }),
+        querystring: CollectionQuery,
+        response,
+      },
+    },
+    async (request, reply) => {
+      const { query } = request;
+      const { name } = access.readable(callerOf(request), request.params.name);
+      const batches = services.exports.ofCollection(name, query.rows, requestSignal(request));
+      return send(request, reply, { name, collections: [name], query, batches, shortfalls: [] });
+    },
+  );
+
+  app.get(
+    "/api/v1/search/export",
+    {
+      config,
+      schema: {
+        summary: "The captures, texts or links that a search finds in this archive, as JSON Lines",
+        description,
+        querystring: MatchesQuery,
+        response,
+      },
+    },
+    async (request, reply) => {
+      const { query } = request;
+      const signal = requestSignal(request);
+      const local = { ...query, limit: 1, offset: 0, scope: "local", collapse: "none" } as const;
+      const search = searchRequestOf(local, callerOf(request), access);
+      const { collections, named = [], withoutFullText = [] } = search;
+      const unknown = named.find((name) => !collections.includes(name));
+      if (unknown !== undefined) throw new AccessError("COLLECTION_UNKNOWN", { collection: unknown });
+      const shortfalls = [
+        ...shortfall("without-full-text", "full text is switched off for", withoutFullText),
+        ...shortfall("indexing", "text is still being indexed in", await services.pendingText(collections, signal)),
+      ];
+      const batches = services.exports.ofSearch(search, query.rows, signal);
+      return send(request, reply, { name: "search", collections, query, batches, shortfalls });
+    },
+  );
+};
+
+function shortfall(code: Shortfall["code"], detail: string, collections: readonly string[]): readonly Shortfall[] {
+  return collections.length === 0 ? [] : [{ code, detail: `${detail} ${collections.join(", ")}` }];
+}
+
+/**
+ * Many captures in a row may have no rows. So the idle timeout applies only while the export waits for the client, and
+ * the permission is checked for the first chunk too. `sendBytes` checks it for the others.
+ */
+async function* guarded<T>(
+  request: FastifyRequest,
+  reply: FastifyReply,
+  chunks: AsyncGenerator<T, void>,
+): AsyncGenerator<T, void> {
+  try {
+    for (let isFirst = true; ; isFirst = false) {
+      const next = await withoutIdleLimit(request, () => chunks.next());
+      if (isFirst && !(await isStillAllowed(request))) reply.raw.destroy();
+      if (next.done === true || reply.raw.destroyed) return;
+      yield next.value;
+    }
+  } finally {
+    await chunks.return();
+  }
+}
