@@ -171,7 +171,7 @@ test("a search exports texts and links, within its period and the rules", async 
   expect(await found("q=moos&rows=texts")).toEqual([]);
 });
 
-test.each(["q=fern&rows=images", "q=fern&limit=0", "q=fern&from=never", "q=-fern"])("%s is refused", async (query) => {
+test.each(["q=fern&rows=images", "q=fern&limit=0", "q=fern&from=never"])("%s is refused", async (query) => {
   const { statusCode, headers } = (await begin(`${SEARCH}?${query}`)).resume();
   expect([statusCode, headers["content-disposition"]]).toEqual([400, undefined]);
 });

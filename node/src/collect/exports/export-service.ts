@@ -43,16 +43,24 @@ export function createExportService(parts: ExportParts): ExportService {
       const run = runOf(content, signal);
       for await (const { matches, isCut } of parts.matches(search, signal)) {
         if (isCut) yield { rows: [], lacksMatches: true };
-        for (const match of matches) yield* batchesOfMatch(run, match);
+        yield* batchesOfMatches(run, matches);
       }
     },
   };
 }
 
-async function* batchesOfMatch(run: Run, match: ListedMatch): AsyncGenerator<ExportBatch, void> {
-  const capture = await captureOf(run, match);
-  if (capture === undefined) yield { rows: [], lacksMatches: true };
-  else yield* batchesOf(run, match.collection, [capture]);
+/** Captures that are looked up at once. More would delay the look-ups of other readers. */
+const LOOK_UPS = 16;
+
+async function* batchesOfMatches(run: Run, matches: readonly ListedMatch[]): AsyncGenerator<ExportBatch, void> {
+  for (const [collection, all] of Map.groupBy(matches, (match) => match.collection)) {
+    for (let at = 0; at < all.length; at += LOOK_UPS) {
+      const found = await Promise.all(all.slice(at, at + LOOK_UPS).map((match) => captureOf(run, match)));
+      const captures = found.filter((capture) => capture !== undefined);
+      if (captures.length < found.length) yield { rows: [], lacksMatches: true };
+      yield* batchesOf(run, collection, captures);
+    }
+  }
 }
 
 /** The rules are read for each batch, because an export can take hours. */

@@ -3,6 +3,7 @@
 import { expect, test } from "vitest";
 import { validateResponse } from "../../../../node/src/federation/search/leaf-response.ts";
 import { mergeLeaves } from "../../../../node/src/federation/search/merge.ts";
+import { createMatchListing } from "../../../../node/src/search/match-listing.ts";
 import { Probe } from "../../../../node/src/search/opensearch/probe.ts";
 import type { CollectionScope } from "../../../../node/src/search/query/index-query.ts";
 import { parseQuery } from "../../../../node/src/search/query-parser.ts";
@@ -53,6 +54,13 @@ export function sameResultsCases({ newIndex }: OpenSearchUnderTest): void {
       });
       expect(expected.total, q).toBeGreaterThan(0);
       expect(found, q).toEqual(expected);
+      const [all, listed] = await both(async ({ index }) => {
+        const search = { q, collections, from: undefined, to: undefined };
+        const parts = await Array.fromAsync(createMatchListing({ index, scopeOf })(search, SIGNAL));
+        return parts.flatMap(({ matches }) => matches);
+      });
+      expect(all, q).toHaveLength(expected.total);
+      expect(listed, q).toEqual(all);
     }
 
     const ask = (archive: FullTextArchive, query: string) =>
