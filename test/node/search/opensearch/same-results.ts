@@ -5,7 +5,7 @@ import { validateResponse } from "../../../../node/src/federation/search/leaf-re
 import { mergeLeaves } from "../../../../node/src/federation/search/merge.ts";
 import { createMatchListing } from "../../../../node/src/search/match-listing.ts";
 import { Probe } from "../../../../node/src/search/opensearch/probe.ts";
-import type { CollectionScope } from "../../../../node/src/search/query/index-query.ts";
+import type { CollectionScope, ListedMatch } from "../../../../node/src/search/query/index-query.ts";
 import { parseQuery } from "../../../../node/src/search/query-parser.ts";
 import { htmlOf, makePage, wordOf } from "../../../bench/synthetic-pages.ts";
 import { type FullTextArchive, temporaryFullTextArchive } from "../../../testkit/full-text-archive.ts";
@@ -56,8 +56,10 @@ export function sameResultsCases({ newIndex }: OpenSearchUnderTest): void {
       expect(found, q).toEqual(expected);
       const [all, listed] = await both(async ({ index }) => {
         const search = { q, collections, from: undefined, to: undefined };
-        const parts = await Array.fromAsync(createMatchListing({ index, scopeOf })(search, SIGNAL));
-        return parts.flatMap(({ matches }) => matches);
+        const parts = createMatchListing({ index, scopeOf })(search, SIGNAL);
+        const matches: ListedMatch[] = [];
+        for await (const part of parts) matches.push(...part.matches);
+        return matches;
       });
       expect(all, q).toHaveLength(expected.total);
       expect(listed, q).toEqual(all);

@@ -1,3 +1,4 @@
+import { Readable } from "node:stream";
 import { expect, test } from "vitest";
 import type { ExportBatch } from "../../../archive/services/export-service.ts";
 import { jsonLines } from "./json-lines.ts";
@@ -15,7 +16,7 @@ function written(batches: AsyncIterable<ExportBatch>) {
       state.isBroken = true;
     },
   });
-  const end = async () => ({ ...JSON.parse(String((await Array.fromAsync(lines)).at(-1))), ...state });
+  const end = async () => ({ ...JSON.parse(String((await Readable.from(lines).toArray()).at(-1))), ...state });
   return { lines, end };
 }
 
