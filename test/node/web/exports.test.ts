@@ -32,9 +32,15 @@ const SMALL = Buffer.concat([
   revisit("/", DIGEST),
   revisit("/lost", LOST),
   response("/leaf.png", { headers: { "Content-Type": "image/png" }, body: "\x89PNG" }),
-  response("/moss", { headers: { "Content-Encoding": "gzip" }, body: gzipSync("<html><p>Moos ist grün, wie ein fern") }),
+  response("/moss", {
+    headers: { "Content-Encoding": "gzip" },
+    body: gzipSync("<html><p>Moos ist grün, wie ein fern"),
+  }),
   response("/old", { status: 301, headers: { Location: "/moss" }, body: "" }),
-  response("/paper.pdf", { headers: { "Content-Type": "application/pdf" }, body: pdfFile({ pages: [["Spores of a fern"]] }) }),
+  response("/paper.pdf", {
+    headers: { "Content-Type": "application/pdf" },
+    body: pdfFile({ pages: [["Spores of a fern"]] }),
+  }),
   warcRecord({ type: "resource", uri: `urn:text:${SITE}/app`, date: OLD, block: "A scripted fern" }),
 ]);
 /** More than one part of a list of matches. With their long URLs, the rows exceed the buffers of a connection. */
