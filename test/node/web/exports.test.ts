@@ -65,7 +65,7 @@ async function setRules(fields: Readonly<Record<string, string>>): Promise<void>
 
 async function begin(path: string, isLoggedIn = true): Promise<IncomingMessage> {
   const headers = isLoggedIn ? { cookie: person.cookie, "sec-fetch-site": "same-origin" } : {};
-  const [started] = await once(get(`${node.webUrl}${path}`, { headers, agent: false }), "response");
+  const [started] = (await once(get(`${node.webUrl}${path}`, { headers, agent: false }), "response")) as [IncomingMessage];
   return started;
 }
 
@@ -74,7 +74,7 @@ async function read(started: IncomingMessage) {
   started.on("data", (chunk: Buffer) => chunks.push(chunk)).on("error", () => {});
   await new Promise((resolve) => started.on("close", resolve));
   const lines = Buffer.concat(chunks).toString().split("\n").slice(0, -1);
-  const rows: Record<string, unknown>[] = lines.map((line) => JSON.parse(line));
+  const rows: Record<string, unknown>[] = lines.map((line) => JSON.parse(line) as Record<string, unknown>);
   return { end: rows.pop(), rows, isTransferred: started.complete };
 }
 
@@ -116,7 +116,7 @@ test("a logged-in reader gets all captures of a collection", async () => {
 test("texts come from pages, revisits, documents and browsers, and what is lacking is named", async () => {
   await setRules(WITHOUT_LARGE);
   const { rows, end, isTransferred } = await exported(`${COLLECTION}?rows=texts`);
-  const home = { kind: "text", title: "Ferns", language: "en", text: expect.stringContaining("maidenhair fern") };
+  const home = { kind: "text", title: "Ferns", language: "en", text: expect.stringContaining("maidenhair fern") as unknown };
   expect(rows).toMatchObject([
     { ...home, timestamp: "20200101000000" },
     { ...home, timestamp: "20210101000000" },
@@ -165,7 +165,7 @@ test("a search exports each of its matches once, beyond the thousandth", async (
 
 test("a search exports texts and links, within its period and the rules", async () => {
   const found = async (query: string) =>
-    (await exported(`${SEARCH}?${query}`)).rows.map(({ url, timestamp }) => `${timestamp} ${url}`).sort();
+    (await exported(`${SEARCH}?${query}`)).rows.map(({ url, timestamp }) => [timestamp, url].join(" ")).sort();
   expect(await found("q=fern&rows=texts")).toEqual([
     `20200101000000 ${SITE}/app`,
     `20200101000000 ${SITE}/moss`,
