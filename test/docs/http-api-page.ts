@@ -32,6 +32,8 @@ const FEDERATION = "/api/v1/federation/";
 const GUIDES: Readonly<Record<string, string>> = {
   "/api/v1/collections/{name}/warcs": "[Upload files](../guides/upload.md)",
   "/api/v1/search": "[Search](../guides/search.md)",
+  "/api/v1/search/export": "[Rows](../guides/export.md)",
+  "/api/v1/collections/{name}/export": "[Rows](../guides/export.md)",
   "/{collection}/cdx": "[Parameters](../guides/cdx.md#like-pywb)",
   "/cdx/search/cdx": "[Parameters](../guides/cdx.md#like-the-wayback-machine)",
   "/wasapi/v1/webdata": "[WASAPI](../guides/download.md#wasapi)",

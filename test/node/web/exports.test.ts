@@ -65,7 +65,9 @@ async function setRules(fields: Readonly<Record<string, string>>): Promise<void>
 
 async function begin(path: string, isLoggedIn = true): Promise<IncomingMessage> {
   const headers = isLoggedIn ? { cookie: person.cookie, "sec-fetch-site": "same-origin" } : {};
-  const [started] = (await once(get(`${node.webUrl}${path}`, { headers, agent: false }), "response")) as [IncomingMessage];
+  const [started] = (await once(get(`${node.webUrl}${path}`, { headers, agent: false }), "response")) as [
+    IncomingMessage,
+  ];
   return started;
 }
 
@@ -116,7 +118,12 @@ test("a logged-in reader gets all captures of a collection", async () => {
 test("texts come from pages, revisits, documents and browsers, and what is lacking is named", async () => {
   await setRules(WITHOUT_LARGE);
   const { rows, end, isTransferred } = await exported(`${COLLECTION}?rows=texts`);
-  const home = { kind: "text", title: "Ferns", language: "en", text: expect.stringContaining("maidenhair fern") as unknown };
+  const home = {
+    kind: "text",
+    title: "Ferns",
+    language: "en",
+    text: expect.stringContaining("maidenhair fern") as unknown,
+  };
   expect(rows).toMatchObject([
     { ...home, timestamp: "20200101000000" },
     { ...home, timestamp: "20210101000000" },

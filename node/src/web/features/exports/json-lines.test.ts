@@ -16,7 +16,10 @@ function written(batches: AsyncIterable<ExportBatch>) {
       state.isBroken = true;
     },
   });
-  const end = async () => ({ ...(JSON.parse(String((await Readable.from(lines).toArray()).at(-1))) as object), ...state });
+  const end = async () => ({
+    ...(JSON.parse(String((await Readable.from(lines).toArray()).at(-1))) as object),
+    ...state,
+  });
   return { lines, end };
 }
 
