@@ -174,9 +174,13 @@ describe.skipIf(!hasNginx())("two archives without an incoming port", { shuffle:
   });
 
   test("stay connected after restarts of either side", async () => {
-    await Promise.all([a.kill(), c.node.stop()]);
+    await c.node.stop();
     const conclusion = async () => (await b.ask("peer-check", { subject: c.node.nodeId })).problems[0]?.code;
-    await expect.poll(conclusion, { timeout: MEET.deadlineMs, interval: 500 }).toBe("relay-down");
+    const polling = { timeout: MEET.deadlineMs, interval: 500 };
+    // B can use the relay before it has the record that announces it. Only a running relay sends that.
+    await expect.poll(conclusion, polling).toBe("relay-unused");
+    await a.kill();
+    await expect.poll(conclusion, polling).toBe("relay-down");
     await Promise.all([a.start(), c.start()]);
     const later = sampleFile({ name: "later", pages: 1 });
     await upload(b, later, "later.warc.gz");
