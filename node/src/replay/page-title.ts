@@ -22,14 +22,13 @@ export async function pageTitle(headers: RawCapture["headers"], start: Uint8Arra
 }
 
 async function decodedStart(headers: RawCapture["headers"], start: Uint8Array): Promise<Uint8Array> {
-  const http = { startLine: "", status: 200, method: undefined, headers, length: 0 };
   const body = (async function* () {
     yield start;
   })();
   const parts: Uint8Array[] = [];
   let length = 0;
   try {
-    for await (const part of decodeContent({ http, body, length: start.length }, Number.POSITIVE_INFINITY)) {
+    for await (const part of decodeContent({ http: { headers }, body }, Number.POSITIVE_INFINITY)) {
       parts.push(Buffer.from(part));
       length += part.length;
       if (length >= MAX_DECODED_BYTES) break;

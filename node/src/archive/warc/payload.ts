@@ -88,7 +88,7 @@ async function withTrueCodings(payload: OpenedPayload): Promise<OpenedPayload> {
 }
 
 /** In the order in which they were applied, lower case. */
-function codingsOf(http: HttpHead | undefined): readonly string[] {
+function codingsOf(http: EncodedBody["http"]): readonly string[] {
   const declared = http === undefined ? undefined : fieldOf(http.headers, CONTENT_ENCODING);
   return (declared ?? "")
     .toLowerCase()
@@ -97,13 +97,19 @@ function codingsOf(http: HttpHead | undefined): readonly string[] {
     .filter((name) => name !== "");
 }
 
+interface EncodedBody {
+  readonly http: Pick<HttpHead, "headers"> | undefined;
+  readonly body: AsyncIterable<Uint8Array>;
+  readonly length?: number | undefined;
+}
+
 /**
  * Removes the content codings a head declares.
  *
  * @param maxBytes - limit of the decoded body; exceeding it fails with `TOO_LARGE`
  * @throws {WarcError} while reading: `UNSUPPORTED_CODING`, `CODING_DAMAGED`, `TOO_LARGE`
  */
-export async function* decodeContent(payload: OpenedPayload, maxBytes: number): AsyncGenerator<Uint8Array, void> {
+export async function* decodeContent(payload: EncodedBody, maxBytes: number): AsyncGenerator<Uint8Array, void> {
   const codings = codingsOf(payload.http);
   const removed = codings.filter((name) => name !== "identity").reverse();
   if (removed.length > MAX_CODINGS) throw new WarcError("UNSUPPORTED_CODING", { coding: codings.join(", ") });

@@ -108,11 +108,10 @@ async function bodyOf({ open }: ContentSource, url: string): Promise<Body | unde
 }
 
 /** Stops after the first chunk that exceeds the cap. */
-async function startOf({ status, headers, body, length }: RawCapture, capBytes: number): Promise<Buffer> {
-  const http = { startLine: "", status, method: undefined, headers, length: 0 };
+async function startOf({ headers, body }: RawCapture, capBytes: number): Promise<Buffer> {
   const chunks: Uint8Array[] = [];
   let bytes = 0;
-  for await (const chunk of decodeContent({ http, body, length }, Number.POSITIVE_INFINITY)) {
+  for await (const chunk of decodeContent({ http: { headers }, body }, Number.POSITIVE_INFINITY)) {
     chunks.push(chunk);
     bytes += chunk.length;
     if (bytes > capBytes) break;
