@@ -54,6 +54,7 @@ import { sourceApiRoutes } from "./sources/api.ts";
 import { sourcePageRoutes } from "./sources/routes.ts";
 import { statePageRoutes } from "./status/routes.ts";
 import { tagPageRoutes } from "./tags/routes.ts";
+import { thumbnailRoutes } from "./thumbnails/routes.ts";
 import { tokenPageRoutes } from "./tokens/routes.ts";
 import { uploadRoutes } from "./uploads/api.ts";
 import { uploadPageRoutes } from "./uploads/routes.ts";
@@ -106,6 +107,7 @@ const PAGES: readonly Routes[] = [
   resultsRoutes,
   resultsFilesRoutes,
   chartRoutes,
+  thumbnailRoutes,
   citationRoutes,
   capturePageRoutes,
 ];
