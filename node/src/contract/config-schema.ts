@@ -10,6 +10,7 @@ import { Addressing, BucketCredentials, BucketName, Provider, Region, ServiceUrl
 import { OpenSearchConfigSchema } from "./opensearch.ts";
 import { OutgoingConfigSchema } from "./outgoing-proxy.ts";
 import { AllowanceSchema } from "./settings/allowances.ts";
+import { AppearanceSchema } from "./settings/appearance.ts";
 import { CollectionConfigSchema } from "./settings/collections.ts";
 import { CrawlConfigSchema } from "./settings/crawls.ts";
 import { PATH, SCHEDULE } from "./settings/fields.ts";
@@ -394,6 +395,7 @@ export const NodeConfigSchema = Type.Object({
   outgoing: Type.Optional(OutgoingConfigSchema),
   allowInBrowser: Type.Optional(AllowanceSchema),
   relay: Type.Optional(RelaySchema),
+  appearance: Type.Optional(AppearanceSchema),
   notifications: Type.Optional(
     Type.Union([ConfiguredDestinationSchema, Type.Array(ConfiguredDestinationSchema, { maxItems: 16 })], {
       description:

@@ -13,12 +13,12 @@ interface Header {
   readonly height: number;
 }
 
-export function checkImage(bytes: Buffer): { readonly type: ImageType } | { readonly problem: "type" | "size" } {
+export function checkImage(bytes: Buffer): Header | { readonly problem: "type" | "size" } {
   const header = pngHeader(bytes) ?? jpegHeader(bytes) ?? webpHeader(bytes);
   if (header === undefined || header.width === 0 || header.height === 0) return { problem: "type" };
   const isTooLarge =
     bytes.length > IMAGE_LIMITS.bytes || Math.max(header.width, header.height) > IMAGE_LIMITS.sidePixels;
-  return isTooLarge ? { problem: "size" } : { type: header.type };
+  return isTooLarge ? { problem: "size" } : header;
 }
 
 function hasAt(bytes: Buffer, offset: number, text: string): boolean {

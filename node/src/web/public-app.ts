@@ -50,6 +50,7 @@ import type { Logins } from "./login/logins.ts";
 import type { OpenIdLogin } from "./login/openid-login.ts";
 import { keepResponsesPrivate } from "./login/private-responses.ts";
 import { describeRoutes } from "./openapi.ts";
+import { addAppearance } from "./requests/appearance.ts";
 import type { CallerOf } from "./requests/authenticate.ts";
 import { addClientCertificates, type ClientCertificates } from "./requests/client-certificates.ts";
 import { PUBLIC } from "./requests/declarations.ts";
@@ -144,6 +145,7 @@ const QUERY_DEADLINE_MS = 30_000;
 /** All of `/api/v1`, CDX and raw captures. */
 export async function createArchiveApp(options: PublicAppOptions): Promise<FastifyInstance> {
   const app = createApp(options);
+  addAppearance(app, options.services.settings);
   enforceRoles(app, options);
   if (options.handshakes !== undefined) restrictInnerRequests(app);
   const refuseOtherMethods = watchMethods(app);
@@ -220,6 +222,7 @@ export async function createReplayApp(
 ): Promise<FastifyInstance> {
   // Links stay on the separate host of this listener.
   const app = createApp({ ...options, publicUrl: undefined, pathPrefix: pathPrefixOf(options.publicUrl) });
+  addAppearance(app, options.services.settings);
   enforceRoles(app, options);
   const refuseOtherMethods = watchMethods(app);
   addCors(app);

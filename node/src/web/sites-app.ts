@@ -5,6 +5,7 @@
 
 import type { IncomingMessage, RequestListener } from "node:http";
 import type { FastifyInstance } from "fastify";
+import type { SettingsView } from "../archive/settings/settings.ts";
 import { OPEN_PATH } from "../contract/site-host.ts";
 import { type AppOptions, createApp } from "./app.ts";
 import { flashPlayerRoutes } from "./features/flash/routes.ts";
@@ -13,13 +14,14 @@ import { siteProbeRoutes } from "./features/sites/probe-routes.ts";
 import { type SiteRoutesOptions, siteRoutes } from "./features/sites/routes.ts";
 import { limitUntrusted } from "./limits/limit-untrusted.ts";
 import type { UntrustedLimits } from "./limits/untrusted-slots.ts";
+import { addAppearance } from "./requests/appearance.ts";
 import { enforceRoles } from "./requests/enforce-roles.ts";
 import { SITE_PATH } from "./requests/site-request.ts";
 
 /** Any path outside `SITE_PATH` is an archived page of the site, and is routed here. */
 const START_PATH = `${SITE_PATH}start`;
 
-type SiteCaptures = SiteRoutesOptions & { readonly untrusted: Pick<UntrustedLimits, "share" | "costly"> };
+type SiteCaptures = SiteRoutesOptions & { readonly untrusted: Pick<UntrustedLimits, "share" | "costly">; readonly settings: SettingsView };
 
 export async function addSites(app: FastifyInstance, options: AppOptions, captures: SiteCaptures): Promise<void> {
   const sites = await createSites(options, captures);
@@ -40,6 +42,7 @@ export async function createSites(
   const captures = { ...siteCaptures, callerOf: siteCallers(siteCaptures) };
   // The paths on these hosts are those of the archived sites.
   const sites = createApp({ ...options, pathPrefix: "", hasReplayHost: false, listener: `${options.listener}-sites` });
+  addAppearance(sites, captures.settings);
   enforceRoles(sites);
   await limitUntrusted(sites, captures.callerOf, captures.untrusted);
   await sites.register(siteProbeRoutes);

@@ -1,5 +1,6 @@
 /** The kinds of entries of the settings model. To add one, add a file to this folder and list it here. */
 import { ALLOWANCES } from "./allowances.ts";
+import { APPEARANCE } from "./appearance.ts";
 import { COLLECTIONS } from "./collections.ts";
 import { CRAWLS } from "./crawls.ts";
 import type { EntryKind } from "./entry-kind.ts";
@@ -26,6 +27,7 @@ const KINDS = {
   roles: ROLES,
   allowInBrowser: ALLOWANCES,
   relay: RELAY,
+  appearance: APPEARANCE,
 };
 
 export type SettingKind = keyof typeof KINDS;

@@ -1,6 +1,7 @@
 /** Finds the entries of the settings model among the members of a configuration file. Pure. */
 import { splitCredentials } from "../../contract/seed-credentials.ts";
 import { acceptEntries, entryProblem, membersOf } from "../../contract/settings/accept-entries.ts";
+import { appearanceEntries } from "../../contract/settings/appearance.ts";
 import { DEFAULT_CAMPAIGN_LIMITS } from "../../contract/settings/crawls.ts";
 import type { FieldProblem, Members } from "../../contract/settings/entry-kind.ts";
 import { SETTING_KINDS, type SettingKind, type WrittenEntries } from "../../contract/settings/kinds.ts";
@@ -76,6 +77,7 @@ function withEntries(config: Members, isKept: (kind: SettingKind, entry: unknown
     if (!Array.isArray(list)) continue;
     const kept = list.filter((entry) => isKept(kind, entry));
     if (kind === "roles") result["login"] = { ...membersOf(config["login"]), roles: kept };
+    else if (kind === "appearance") result[kind] = Object.assign({}, ...kept);
     else if (!isOneEntry(config, kind)) result[kind] = kept;
     else if (kept.length === 0) Reflect.deleteProperty(result, kind);
   }
@@ -84,12 +86,13 @@ function withEntries(config: Members, isKept: (kind: SettingKind, entry: unknown
 
 function listOf(config: Members, kind: SettingKind): unknown {
   if (kind === "roles") return membersOf(config["login"])["roles"];
+  if (kind === "appearance" && isOneEntry(config, kind)) return appearanceEntries(membersOf(config[kind]));
   return isOneEntry(config, kind) ? [{ name: "default", ...membersOf(config[kind]) }] : config[kind];
 }
 
-/** `notifications` can be one destination without a name, and `allowInBrowser` and `relay` are never lists. */
+/** `notifications` can be one destination without a name, and `allowInBrowser`, `relay` and `appearance` are never lists. */
 function isOneEntry(config: Members, kind: SettingKind): boolean {
-  if (kind === "allowInBrowser" || kind === "relay") return config[kind] !== undefined;
+  if (kind === "allowInBrowser" || kind === "relay" || kind === "appearance") return config[kind] !== undefined;
   return kind === "notifications" && config[kind] === membersOf(config[kind]);
 }
 

@@ -2,9 +2,11 @@
 
 import type { FastifyReply, FastifyRequest } from "fastify";
 import { withPrefixedLinks } from "../links.ts";
+import { appearanceOf } from "../requests/appearance.ts";
 import { LANGUAGE_HEADERS, languageOf } from "../requests/language.ts";
 import { contentSecurityPolicy } from "../ui/assets.ts";
 import type { Language } from "../ui/language.ts";
+import { completePage } from "../ui/layout.ts";
 
 declare module "fastify" {
   interface FastifyContextConfig {
@@ -14,7 +16,7 @@ declare module "fastify" {
 }
 
 /**
- * @param page - renders the page in the language of the request; a string is sent as it is
+ * @param page - renders the page in the language of the request; a string is already rendered
  * @param imageSources - other hosts from which the page may load images
  * @param frameSources - the same for frames
  */
@@ -24,17 +26,20 @@ export function sendPage(
   imageSources: readonly string[] = [],
   frameSources: readonly string[] = [],
 ): FastifyReply {
+  const { request } = reply;
+  const [language, appearance] = [languageOf(request), appearanceOf(request)];
+  const text = completePage(typeof page === "string" ? page : page(language), { language, appearance });
   const vary = reply.getHeader("vary");
   return reply
     .headers({
-      "content-security-policy": contentSecurityPolicy(imageSources, frameSources),
+      "content-security-policy": contentSecurityPolicy(appearance.styleDigest, imageSources, frameSources),
       // Live sites that a reader visits next get no referrer, but the archive's own forms still send their origin.
       "referrer-policy": "same-origin",
       "cache-control": "private, no-cache",
       vary: vary === undefined ? LANGUAGE_HEADERS : `${String(vary)}, ${LANGUAGE_HEADERS}`,
     })
     .type("text/html; charset=utf-8")
-    .send(withPrefixedLinks(typeof page === "string" ? page : page(languageOf(reply.request)), reply.request));
+    .send(withPrefixedLinks(text, request));
 }
 
 /**

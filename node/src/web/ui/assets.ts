@@ -37,13 +37,14 @@ export function digestOf(text: string): string {
 }
 
 /**
+ * @param colorsDigest - of the style element with the colours of the archive
  * @param imageSources - other hosts from which the page may load images
  * @param frameSources - the same for frames
  */
-export function contentSecurityPolicy(imageSources: readonly string[], frameSources: readonly string[]): string {
+export function contentSecurityPolicy(colorsDigest: string, imageSources: readonly string[], frameSources: readonly string[]): string {
   return [
     "default-src 'none'",
-    `style-src ${STYLE_DIGEST}`,
+    `style-src ${STYLE_DIGEST} ${colorsDigest}`,
     `script-src ${[...scriptDigests].sort().join(" ")}`,
     ["img-src", ...imageSources, "'self' data:"].join(" "),
     // For the archived page, and for the toolbar's requests after the reader follows a link.

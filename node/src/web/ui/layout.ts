@@ -1,7 +1,9 @@
 /** The layout of all pages. */
+import type { Appearance } from "./appearance.ts";
 import { pageScript, STYLE } from "./assets.ts";
 import { type Html, html, type Part } from "./html.ts";
 import { type Catalog, LANGUAGE_NAMES, LANGUAGES, type Language } from "./language.ts";
+import { slot, withSlots } from "./slots.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
 
@@ -16,8 +18,41 @@ export function unsavedInputGuard(language: Language): Html {
   return html`<script data-question="${LAYOUT_TEXTS[language].unsaved}">${UNSAVED_SCRIPT}</script>`;
 }
 
-const ICON =
-  "data:image/svg+xml,%3Csvg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 32 32'%3E%3Crect width='32' height='32' rx='7' fill='%231f5f8b'/%3E%3Cpath d='M7 9h18M7 16h18M7 23h11' stroke='%23fff' stroke-width='3' stroke-linecap='round'/%3E%3C/svg%3E";
+/** The name of the archive, as text. */
+export const ARCHIVE_NAME = slot("name");
+/** The logo and the name, as a link to the home page. */
+export const BRAND = slot("brand");
+
+/** What the slots of a page are filled from. */
+export interface PageContext {
+  readonly language: Language;
+  readonly appearance: Appearance;
+}
+
+export function completePage(page: string, { language, appearance }: PageContext): string {
+  return withSlots(page, {
+    name: () => appearance.name[language],
+    head: () => html`<link rel="icon" href="${appearance.icon}">\n<style>${appearance.style}</style>`,
+    brand: () => brand(appearance, language),
+    links: () => footerLinks(appearance, language),
+  });
+}
+
+/** The logo is decorative: the name is next to it. */
+function brand({ name, logo, icon }: Appearance, language: Language): Html {
+  const image =
+    logo === undefined
+      ? html`<img src="${icon}" alt="" width="32" height="32">`
+      : html`<img class="logo" src="${logo.path}" alt="" width="${logo.width}" height="${logo.height}">`;
+  return html`<a class="brand" href="/">${image}<span>${name[language]}</span></a>`;
+}
+
+function footerLinks({ links }: Appearance, language: Language): Html | undefined {
+  if (links.length === 0) return undefined;
+  const t = LAYOUT_TEXTS[language];
+  const items = links.map(({ field, url }) => html`<li><a href="${url}">${t.links[field]}</a></li>`);
+  return html`<nav class="legal" aria-label="${t.aboutArchive}"><ul>${items}</ul></nav>`;
+}
 
 export interface Page {
   readonly language?: Language;
@@ -32,15 +67,12 @@ export interface Page {
 
 export function pageOf({ language = "en", title, main, query, collections = [] }: Page): string {
   const t = LAYOUT_TEXTS[language];
-  const search =
-    query === undefined
-      ? undefined
-      : html`<a class="brand" href="/">${t.name}</a>${searchForm(query, collections, undefined, language)}`;
+  const search = query === undefined ? undefined : searchForm(query, collections, undefined, language);
   return documentOf(
-    title === "" ? t.name : `${title} – ${t.name}`,
-    html`<header class="top"><a class="skip" href="#main">${t.skip}</a>${search}<a class="manage" href="/manage">${t.manage}</a></header>
+    title,
+    html`<header class="top"><a class="skip" href="#main">${t.skip}</a>${BRAND}${search}<a class="manage" href="/manage">${t.manage}</a></header>
 <main id="main">${main}</main>
-<footer><p>${t.about("/api/v1/openapi.json")}</p>${languageSwitch(language)}</footer>`,
+<footer><p class="owner">${ARCHIVE_NAME}</p>${slot("links")}<p class="about">${t.about("/api/v1/openapi.json")}</p>${languageSwitch(language)}</footer>`,
     "page",
     language,
   );
@@ -52,10 +84,13 @@ function languageSwitch(current: Language): Html {
       ? html`<b aria-current="true">${LANGUAGE_NAMES[language]}</b>`
       : html`<a href="/language?to=${language}" lang="${language}" rel="nofollow">${LANGUAGE_NAMES[language]}</a>`,
   );
-  return html`<nav aria-label="${LAYOUT_TEXTS[current].language}">${links}</nav>`;
+  return html`<nav class="languages" aria-label="${LAYOUT_TEXTS[current].language}">${links}</nav>`;
 }
 
-/** @param kind - a class for the whole page */
+/**
+ * @param title - the name of the archive is appended
+ * @param kind - a class for the whole page
+ */
 export function documentOf(title: string, body: Html, kind = "page", language: Language = "en"): string {
   return html`<!doctype html>
 <html lang="${language}" class="${kind}">
@@ -63,9 +98,9 @@ export function documentOf(title: string, body: Html, kind = "page", language: L
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width">
 <meta name="color-scheme" content="light dark">
-<title>${title}</title>
-<link rel="icon" href="${ICON}">
+<title>${title === "" ? undefined : `${title} – `}${ARCHIVE_NAME}</title>
 <style>${STYLE}</style>
+${slot("head")}
 </head>
 <body>
 ${body}

@@ -9,6 +9,15 @@ export const de: typeof en = {
   search: "Suchen",
   language: "Sprache",
   about: (api) => html`Ein Archiv der ArchiveStream-Föderation. <a href="${api}">API-Beschreibung</a>`,
+  aboutArchive: "Über dieses Archiv",
+  links: {
+    websiteUrl: "Website",
+    contactUrl: "Kontakt",
+    imprintUrl: "Impressum",
+    privacyUrl: "Datenschutz",
+    accessibilityUrl: "Barrierefreiheit",
+    termsUrl: "Nutzungsbedingungen",
+  },
   unsaved:
     "Diese Schaltfläche speichert Ihre Änderungen im anderen Teil der Seite nicht. Fortfahren und sie verwerfen?",
   allArchives: "alle Archive",

@@ -5,7 +5,7 @@ import { joined } from "../../ui/elements.ts";
 import { FORMATS } from "../../ui/formats.ts";
 import { type Html, html } from "../../ui/html.ts";
 import type { Catalog, Language } from "../../ui/language.ts";
-import { LAYOUT_TEXTS, pageOf, searchForm } from "../../ui/layout.ts";
+import { ARCHIVE_NAME, pageOf, searchForm } from "../../ui/layout.ts";
 import { CITE_PATH, collectionImagePath, collectionPath } from "../../ui/paths.ts";
 import { de } from "./home-texts.de.ts";
 import { en } from "./home-texts.en.ts";
@@ -25,7 +25,7 @@ export interface ShownCollection {
 export function homePage(collections: readonly ShownCollection[], language: Language): string {
   const t = TEXTS[language];
   const cards = collections.map((collection) => card(collection, language));
-  const main = html`<div class="hero"><h1>${LAYOUT_TEXTS[language].name}</h1>
+  const main = html`<div class="hero"><h1>${ARCHIVE_NAME}</h1>
 <p>${t.introduction}</p>
 ${searchForm("", [], undefined, language)}
 <p class="hint">${t.examples}</p>

@@ -5,7 +5,7 @@ import { pageScript } from "../../ui/assets.ts";
 import { clockOf, FORMATS } from "../../ui/formats.ts";
 import { type Html, html } from "../../ui/html.ts";
 import type { Catalog, Language } from "../../ui/language.ts";
-import { documentOf, LAYOUT_TEXTS } from "../../ui/layout.ts";
+import { BRAND, documentOf } from "../../ui/layout.ts";
 import { calendarPath, citePath, collectionPath, pagePath } from "../../ui/paths.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
@@ -64,7 +64,7 @@ export function replayPage(page: ReplayPage, language: Language): string {
 ${bar(page, language)}
 ${hostFrame(page, rewritten, language) ?? rewritten}
 <script data-root="/">${BAR_SCRIPT}</script>`;
-  const title = `${t.title(url, FORMATS[language].day(timestamp))} – ${LAYOUT_TEXTS[language].name}`;
+  const title = t.title(url, FORMATS[language].day(timestamp));
   return documentOf(title, body, "framing", language);
 }
 
@@ -91,7 +91,7 @@ function bar(page: ReplayPage, language: Language): Html {
     to === undefined
       ? html`<span class="step" aria-hidden="true">${sign}</span>`
       : html`<a class="step" href="${pagePath(collection, to, url)}" aria-label="${name}, ${day(to)}" title="${day(to)}, ${clockOf(to)}">${sign}</a>`;
-  return html`<header id="bar" data-collection="${collection}"><a class="brand" href="/">${LAYOUT_TEXTS[language].name}</a>
+  return html`<header id="bar" data-collection="${collection}">${BRAND}
 <form action="${collectionPath(collection)}"><label class="unseen" for="address">${t.address}</label>
 <input id="address" name="url" type="text" inputmode="url" value="${url}" required maxlength="8192" autocapitalize="none" spellcheck="false">
 <input type="hidden" name="at" value="${timestamp}"><button>${t.go}</button></form>

@@ -1,0 +1,109 @@
+/**
+ * Entries of the kind `appearance`: how the archive presents itself to readers and search engines. Each field is an entry
+ * of its own. So it has its own owner, and a mistake in one field does not hold back the others.
+ */
+import Type, { type Static } from "typebox";
+import { checkImage } from "../raster-image.ts";
+import type { EntryKind, FieldProblem, Members } from "./entry-kind.ts";
+import { urlProblem } from "./fields.ts";
+
+export const DEFAULT_ACCENT_COLOR = "#1f5f8b";
+/** As base64 it fits into a journal line, and into the annotation in which kubectl keeps an applied object. */
+export const LOGO_BYTES = 120_000;
+export const APPEARANCE_LIMITS = { name: 100, introduction: 2_000, url: 2_048, logo: (LOGO_BYTES / 3) * 4 } as const;
+export const ACCENT_COLOR_PATTERN = "^#[0-9a-fA-F]{6}$";
+export const SEARCH_ENGINE_MODES = ["None", "Descriptions", "All"] as const;
+export type SearchEngineMode = (typeof SEARCH_ENGINE_MODES)[number];
+
+/** The links in the footer of every page, in their order. */
+export const LINK_FIELDS = [
+  "websiteUrl",
+  "contactUrl",
+  "imprintUrl",
+  "privacyUrl",
+  "accessibilityUrl",
+  "termsUrl",
+] as const;
+export type LinkField = (typeof LINK_FIELDS)[number];
+
+const text = (maxLength: number, description: string, absent: string) =>
+  Type.Optional(Type.String({ minLength: 1, maxLength, description, "x-absent": absent }));
+const link = (description: string) => text(APPEARANCE_LIMITS.url, description, "no link");
+
+export const AppearanceSchema = Type.Object(
+  {
+    name: text(APPEARANCE_LIMITS.name, "The name in the header, in titles and in citations.", "Web archive"),
+    germanName: text(APPEARANCE_LIMITS.name, "The name on German pages.", "`name`"),
+    introduction: text(
+      APPEARANCE_LIMITS.introduction,
+      "Plain text for the home page. An empty line starts a paragraph.",
+      "a general sentence",
+    ),
+    germanIntroduction: text(APPEARANCE_LIMITS.introduction, "The introduction on German pages.", "`introduction`"),
+    logo: text(APPEARANCE_LIMITS.logo, "A PNG, JPEG or WebP image of at most 120 kB, in base64.", "no logo"),
+    accentColor: Type.Optional(
+      Type.String({
+        pattern: ACCENT_COLOR_PATTERN,
+        description: "Such as `#8a1538`. Links and buttons use shades of it that have enough contrast.",
+        "x-absent": `\`${DEFAULT_ACCENT_COLOR}\``,
+      }),
+    ),
+    websiteUrl: link("The website of the institution."),
+    contactUrl: link("A contact page, or a `mailto:` address."),
+    imprintUrl: link("The imprint or legal notice."),
+    privacyUrl: link("The privacy policy."),
+    accessibilityUrl: link("The accessibility statement."),
+    termsUrl: link("The terms of use."),
+    searchEngines: Type.Optional(
+      Type.Union([Type.Literal("None"), Type.Literal("Descriptions"), Type.Literal("All")], {
+        description:
+          "What search engines may index: nothing, the pages that describe collections and sites, or archived pages too.",
+        "x-absent": "`Descriptions`",
+      }),
+    ),
+  },
+  {
+    description: "How the archive presents itself. A field that is set here is read-only in the browser.",
+    "x-absent": "administrators decide in the browser or by command",
+  },
+);
+export type AppearanceSetting = Static<typeof AppearanceSchema>;
+export type AppearanceField = keyof AppearanceSetting;
+export const APPEARANCE_FIELDS = Object.keys(AppearanceSchema.properties) as readonly AppearanceField[];
+
+export const APPEARANCE: EntryKind<AppearanceSetting> = {
+  schema: AppearanceSchema,
+  editKind: "appearance",
+  keyOf: (written) => Object.keys(written)[0],
+  problemOf,
+  // The mistake may be in an attempt to keep search engines out.
+  fallback: (valid, written) => ("searchEngines" in written ? { searchEngines: "None" } : valid),
+};
+
+/** One entry for each field. */
+export function appearanceEntries(fields: Members): readonly Members[] {
+  return Object.entries(fields).flatMap(([field, value]) => (value === undefined ? [] : { [field]: value }));
+}
+
+function problemOf(entry: AppearanceSetting): FieldProblem | undefined {
+  const [[field, value] = ["", ""], ...others] = Object.entries(entry);
+  if (others.length > 0) return { path: "", problem: "write one field in each entry" };
+  const path = `/${field}`;
+  if (field === "logo") return logoProblem(value);
+  if (field === "contactUrl" && /^mailto:[^\s@]+@[^\s@]+$/.test(value)) return undefined;
+  if (field.endsWith("Url")) return linkProblem(path, value);
+  const isName = field === "name" || field === "germanName";
+  const isInvalid = isName && (/[\p{Cc}\u202a-\u202e\u2066-\u2069]/u.test(value) || value.trim() === "");
+  return isInvalid ? { path, problem: "write one line of visible text" } : undefined;
+}
+
+/** Browsers resolve `https:page` against the address of the archive, so the slashes are required. */
+function linkProblem(path: string, url: string): FieldProblem | undefined {
+  return urlProblem(path, /^https?:\/\/\S+$/i.test(url) ? url : "");
+}
+
+function logoProblem(base64: string): FieldProblem | undefined {
+  const isImage = /^[A-Za-z0-9+/\s]+=*\s*$/.test(base64) && "type" in checkImage(Buffer.from(base64, "base64"));
+  const problem = "use a PNG, JPEG or WebP image of at most 120 kB and 4,096 pixels on each side, in base64";
+  return isImage ? undefined : { path: "/logo", problem };
+}

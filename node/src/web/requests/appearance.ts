@@ -1,0 +1,33 @@
+/** Gives each request the current appearance of the archive that it was sent to. */
+import type { FastifyInstance, FastifyRequest } from "fastify";
+import type { SettingsView } from "../../archive/settings/settings.ts";
+import type { AppearanceSetting } from "../../contract/settings/appearance.ts";
+import { type Appearance, shownAppearance } from "../ui/appearance.ts";
+
+declare module "fastify" {
+  interface FastifyRequest {
+    /** Read it with `appearanceOf`. */
+    readonly appearance?: Appearance;
+  }
+}
+
+const DEFAULT_APPEARANCE = shownAppearance({});
+
+export function addAppearance(app: FastifyInstance, settings: Pick<SettingsView, "list">): void {
+  let entries: readonly AppearanceSetting[] = [];
+  let shown = DEFAULT_APPEARANCE;
+  app.decorateRequest("appearance", {
+    getter: () => {
+      if (entries !== settings.list("appearance")) {
+        entries = settings.list("appearance");
+        shown = shownAppearance(Object.assign({}, ...entries));
+      }
+      return shown;
+    },
+  });
+}
+
+/** Listeners without settings, such as that of a node that is starting, have the default. */
+export function appearanceOf({ appearance }: Pick<FastifyRequest, "appearance">): Appearance {
+  return appearance ?? DEFAULT_APPEARANCE;
+}

@@ -1,0 +1,87 @@
+/** What pages show of the archive itself: its name, logo, colours, introduction and links. Pure. */
+import { createHash } from "node:crypto";
+import { checkImage, type ImageType } from "../../contract/raster-image.ts";
+import {
+  type AppearanceSetting,
+  DEFAULT_ACCENT_COLOR,
+  LINK_FIELDS,
+  type LinkField,
+  type SearchEngineMode,
+} from "../../contract/settings/appearance.ts";
+import { digestOf } from "./assets.ts";
+import { Html } from "./html.ts";
+import type { Catalog } from "./language.ts";
+import { paletteStyle, solidShade } from "./palette.ts";
+import { de } from "./texts.de.ts";
+import { en } from "./texts.en.ts";
+
+export const LOGO_PATH = "/_logo";
+/** A wider or taller logo cannot be recognised in a browser's tab. */
+const ICON_ASPECT = 1.5;
+
+export interface Logo {
+  /** Changes with the image. */
+  readonly path: string;
+  readonly hash: string;
+  readonly type: ImageType;
+  readonly bytes: Buffer;
+  readonly width: number;
+  readonly height: number;
+}
+
+export interface Appearance {
+  /** "Web archive" until the archive has a name. */
+  readonly name: Catalog<string>;
+  readonly isNamed: boolean;
+  /** Paragraphs of plain text; empty: none is set. */
+  readonly introduction: Catalog<readonly string[]>;
+  readonly logo: Logo | undefined;
+  /** `#rrggbb`: a shade of the accent colour on which white text is readable. */
+  readonly color: string;
+  /** A path, or a data URL. */
+  readonly icon: string;
+  /** Sets the colours of `base.css`. */
+  readonly style: Html;
+  readonly styleDigest: string;
+  readonly links: readonly { readonly field: LinkField; readonly url: string }[];
+  readonly searchEngines: SearchEngineMode;
+}
+
+export function shownAppearance(setting: AppearanceSetting): Appearance {
+  const { name, germanName, introduction, germanIntroduction, accentColor = DEFAULT_ACCENT_COLOR } = setting;
+  const logo = setting.logo === undefined ? undefined : logoOf(Buffer.from(setting.logo, "base64"));
+  const style = paletteStyle(accentColor);
+  const color = solidShade(accentColor);
+  return {
+    name: { en: name ?? germanName ?? en.name, de: germanName ?? name ?? de.name },
+    isNamed: (name ?? germanName) !== undefined,
+    introduction: { en: paragraphsOf(introduction), de: paragraphsOf(germanIntroduction ?? introduction) },
+    logo,
+    color,
+    icon: iconOf(logo, color),
+    style: new Html(style),
+    styleDigest: digestOf(style),
+    links: LINK_FIELDS.flatMap((field) => {
+      const url = setting[field];
+      return url === undefined ? [] : { field, url };
+    }),
+    searchEngines: setting.searchEngines ?? "Descriptions",
+  };
+}
+
+function paragraphsOf(text = ""): readonly string[] {
+  return text.split(/\n\s*\n/).flatMap((paragraph) => paragraph.trim() || []);
+}
+
+function logoOf(bytes: Buffer): Logo | undefined {
+  const image = checkImage(bytes);
+  if ("problem" in image) return undefined;
+  const hash = createHash("sha256").update(bytes).digest("hex").slice(0, 16);
+  return { ...image, bytes, hash, path: `${LOGO_PATH}?v=${hash}` };
+}
+
+function iconOf(logo: Logo | undefined, color: string): string {
+  if (logo !== undefined && Math.max(logo.width / logo.height, logo.height / logo.width) <= ICON_ASPECT)
+    return logo.path;
+  return `data:image/svg+xml,%3Csvg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 32 32'%3E%3Crect width='32' height='32' rx='7' fill='%23${color.slice(1)}'/%3E%3Cpath d='M7 9h18M7 16h18M7 23h11' stroke='%23fff' stroke-width='3' stroke-linecap='round'/%3E%3C/svg%3E`;
+}

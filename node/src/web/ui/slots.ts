@@ -1,0 +1,17 @@
+/**
+ * Slots are the parts of a page that depend on the archive or the request, such as its name. They are filled when the
+ * page is sent, so the functions that render pages need not pass these values on. Pure.
+ */
+import { Html, html, type Part } from "./html.ts";
+
+/** `html` escapes angle brackets in all values, so text never matches this. */
+const SLOT = /<!--slot:(\w+)-->/g;
+
+/** For the content of elements, not for attributes. */
+export function slot(name: string): Html {
+  return new Html(`<!--slot:${name}-->`);
+}
+
+export function withSlots(page: string, contents: Readonly<Record<string, () => Part>>): string {
+  return page.replace(SLOT, (_slot, name: string) => html`${contents[name]?.()}`.text);
+}
