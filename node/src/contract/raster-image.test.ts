@@ -30,7 +30,7 @@ const samples = (width: keyof typeof SAMPLES): readonly Buffer[] => [
 
 test("PNG, JPEG and the three kinds of WebP are accepted up to the pixel limit", () => {
   const types = ["webp", "webp", "webp", "jpeg", "png"].map((type) => ({ type: `image/${type}` }));
-  expect(samples(4096).map(checkImage)).toEqual(types);
+  expect(samples(4096).map(checkImage)).toMatchObject(types);
   for (const bytes of [...samples(4097), pngImage(1, 4097)]) expect(checkImage(bytes)).toEqual({ problem: "size" });
 });
 

@@ -21,7 +21,10 @@ import { SITE_PATH } from "./requests/site-request.ts";
 /** Any path outside `SITE_PATH` is an archived page of the site, and is routed here. */
 const START_PATH = `${SITE_PATH}start`;
 
-type SiteCaptures = SiteRoutesOptions & { readonly untrusted: Pick<UntrustedLimits, "share" | "costly">; readonly settings: SettingsView };
+type SiteCaptures = SiteRoutesOptions & {
+  readonly untrusted: Pick<UntrustedLimits, "share" | "costly">;
+  readonly settings: SettingsView;
+};
 
 export async function addSites(app: FastifyInstance, options: AppOptions, captures: SiteCaptures): Promise<void> {
   const sites = await createSites(options, captures);

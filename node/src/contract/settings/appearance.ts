@@ -82,7 +82,8 @@ export const APPEARANCE: EntryKind<AppearanceSetting> = {
 
 /** One entry for each field. */
 export function appearanceEntries(fields: Members): readonly Members[] {
-  return Object.entries(fields).flatMap(([field, value]) => (value === undefined ? [] : { [field]: value }));
+  const present = Object.entries(fields).filter(([, value]) => value !== undefined);
+  return present.map(([field, value]) => ({ [field]: value }));
 }
 
 function problemOf(entry: AppearanceSetting): FieldProblem | undefined {

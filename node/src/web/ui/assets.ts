@@ -41,7 +41,11 @@ export function digestOf(text: string): string {
  * @param imageSources - other hosts from which the page may load images
  * @param frameSources - the same for frames
  */
-export function contentSecurityPolicy(colorsDigest: string, imageSources: readonly string[], frameSources: readonly string[]): string {
+export function contentSecurityPolicy(
+  colorsDigest: string,
+  imageSources: readonly string[],
+  frameSources: readonly string[],
+): string {
   return [
     "default-src 'none'",
     `style-src ${STYLE_DIGEST} ${colorsDigest}`,
