@@ -23,6 +23,7 @@ import type { WaczReceipt } from "./ingest/ingest-wacz.ts";
 import type { FileFault } from "./integrity/damaged-files.ts";
 import type { InPlaceFiles } from "./locations/in-place/in-place-files.ts";
 import type { SiteFile } from "./locations/in-place/place.ts";
+import type { CaptureTextService } from "./services/capture-text-service.ts";
 import type { CdxService } from "./services/cdx-service.ts";
 import type { ExportService } from "./services/export-service.ts";
 import type { FileSelectionService } from "./services/file-selection.ts";
@@ -293,6 +294,7 @@ export interface ArchiveServices {
   readonly cdx: CdxService;
   readonly captures: RawCaptureService;
   readonly pages: PageService;
+  readonly texts: CaptureTextService;
   readonly captureLists: CaptureListService;
   readonly captureRecords: CaptureRecords;
   readonly exports: ExportService;

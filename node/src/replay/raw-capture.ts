@@ -41,7 +41,7 @@ type RecordDeps = Omit<RawCaptureDeps, "scopeOf">;
 const NO_DIGEST = "-";
 const NOT_MODIFIED = 304;
 /** The digest of zero bytes. It does not identify the content that a revisit refers to. */
-const EMPTY_DIGEST = "sha1:3I42H3S6NNFQ2MSVX7XZKYAYSCX5QBYJ";
+export const EMPTY_DIGEST = "sha1:3I42H3S6NNFQ2MSVX7XZKYAYSCX5QBYJ";
 
 /**
  * @param signal - aborts the search; the body remains readable afterwards

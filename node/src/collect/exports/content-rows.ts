@@ -3,16 +3,14 @@ import type { StoredCapture } from "../../archive/catalog/stored-capture.ts";
 import type { ExportRow, GapReason } from "../../archive/services/export-service.ts";
 import { isFileFault } from "../../archive/storage/errors.ts";
 import { WarcError } from "../../archive/warc/errors.ts";
-import { decodeContent } from "../../archive/warc/payload.ts";
-import { fieldOf } from "../../contract/header-field.ts";
-import { isTruncated } from "../../contract/truncation.ts";
 import { ThreadError } from "../../platform/threads/errors.ts";
 import { ReplayError } from "../../replay/errors.ts";
 import type { RawCapture } from "../../replay/raw-capture.ts";
+import { type TextBody, textBodyOf } from "../../replay/texts/text-body.ts";
 import { isDocument } from "../../search/documents/document-types.ts";
 import { DocumentError } from "../../search/documents/errors.ts";
-import { isSearchable, PAGE_URL, RENDERED_TEXT_URL, readBody } from "../../search/index/capture-body.ts";
-import { type ExtractionInput, hasReadableBody } from "../../search/text/text-extractor.ts";
+import { isSearchable, PAGE_URL, RENDERED_TEXT_URL } from "../../search/index/capture-body.ts";
+import { hasReadableBody } from "../../search/text/text-extractor.ts";
 import { isHtmlType } from "../crawl/links/references.ts";
 import type { ContentReader } from "./content-reader.ts";
 
@@ -26,14 +24,6 @@ export interface ContentSource {
 }
 
 type Origin = Pick<ExportRow, "collection" | "url" | "timestamp">;
-
-interface Body {
-  readonly input: ExtractionInput;
-  readonly status: number;
-  /** Whether it exceeds the size that is read. */
-  readonly isLong: boolean;
-  readonly isRecordedInPart: boolean;
-}
 
 export async function textRows(source: ContentSource): Promise<readonly ExportRow[]> {
   const { collection, capture, reader, signal } = source;
@@ -71,7 +61,7 @@ const gap = (origin: Origin, reason: GapReason): ExportRow => ({ kind: "gap", ..
 async function rowsOfBody(
   source: ContentSource,
   origin: Origin,
-  rowsOf: (body: Body) => Promise<readonly ExportRow[]>,
+  rowsOf: (body: TextBody) => Promise<readonly ExportRow[]>,
 ): Promise<readonly ExportRow[]> {
   const { capture, reader, signal } = source;
   const mime = capture.mime === "-" ? "" : capture.mime.toLowerCase();
@@ -89,34 +79,9 @@ async function rowsOfBody(
 }
 
 /** `undefined` for a capture that is not a page or a document. */
-async function bodyOf({ open }: ContentSource, url: string): Promise<Body | undefined> {
+async function bodyOf({ open }: ContentSource, url: string): Promise<TextBody | undefined> {
   await using raw = await open();
-  const contentType = fieldOf(raw.headers, "content-type");
-  // The index does not have the type of a revisit.
-  const mime = contentType?.split(";", 1)[0]?.trim().toLowerCase() ?? "";
-  if (!isSearchable({ mime, revisit: false })) return undefined;
-  let isLong = false;
-  const payload = async (capBytes: number) => {
-    const start = await startOf(raw, capBytes);
-    isLong = start.length > capBytes;
-    return { contentType, body: start.subarray(0, capBytes) };
-  };
-  const found = await readBody({ url, mime, payload });
-  if (found === undefined) return undefined;
-  const input = { url, mime: found.mime, contentType, body: found.body };
-  return { input, status: raw.status, isLong, isRecordedInPart: isTruncated(raw) };
-}
-
-/** Stops after the first chunk that exceeds the cap. */
-async function startOf({ headers, body }: RawCapture, capBytes: number): Promise<Buffer> {
-  const chunks: Uint8Array[] = [];
-  let bytes = 0;
-  for await (const chunk of decodeContent({ http: { headers }, body }, Number.POSITIVE_INFINITY)) {
-    chunks.push(chunk);
-    bytes += chunk.length;
-    if (bytes > capBytes) break;
-  }
-  return Buffer.concat(chunks);
+  return await textBodyOf(raw, url);
 }
 
 const FAULTS_OF_CONTENT: ReadonlySet<string> = new Set(["TOO_LONG", "WORKER_LOST", "WORKER_FAILED"]);

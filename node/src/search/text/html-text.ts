@@ -55,6 +55,12 @@ const UNTIDY_LINES = / \n[\n ]*|\n[\n ]+/g;
 
 const tidy = (text: string): string => text.replace(UNTIDY_SPACES, " ").replace(UNTIDY_LINES, "\n").trim();
 
+/** Whether an element is part of a line of text. */
+export const isInline = (name: string): boolean => KINDS.get(name) === 0;
+
+/** Keeps track of the open elements of a page. */
+export type ElementVisitor = Pick<TextCollector, "isForeign" | "closeInnermost" | "open" | "close" | "text">;
+
 /** Collects text by its enclosing element. One instance per page. */
 class TextCollector {
   readonly #caps: ExtractionCaps;
@@ -203,12 +209,17 @@ export function extractHtml(
     isCut ||= collector.full || nowMs() > deadlineMs;
     return isCut;
   };
-  if (markup === "html") readHtml(html, collector, isDone);
-  else readXml(html, collector, { isDone, xmlMode: markup === "xml" });
+  visitElements(html, markup, collector, isDone);
   return collector.result(!isCut && !collector.full);
 }
 
-function readHtml(html: string, collector: TextCollector, isDone: () => boolean): void {
+/** Also closes the elements whose end tags may be omitted. */
+export function visitElements(html: string, markup: Markup, visitor: ElementVisitor, isDone: () => boolean): void {
+  if (markup === "html") readHtml(html, visitor, isDone);
+  else readXml(html, visitor, { isDone, xmlMode: markup === "xml" });
+}
+
+function readHtml(html: string, collector: ElementVisitor, isDone: () => boolean): void {
   visitMarkup(html, {
     isDone,
     open: (name, attributes, hasSlash) => {
@@ -229,7 +240,7 @@ interface XmlRules {
   readonly xmlMode: boolean;
 }
 
-function readXml(text: string, collector: TextCollector, { isDone, xmlMode }: XmlRules): void {
+function readXml(text: string, collector: ElementVisitor, { isDone, xmlMode }: XmlRules): void {
   const parser = new Parser(
     {
       onopentag: (name, attributes) => collector.open(name, attributes),

@@ -41,7 +41,7 @@ export function hasReadableBody(mime: string): boolean {
   return markupOf(mime) !== undefined || PLAIN_TYPES.test(mime) || JSON_TYPES.test(mime);
 }
 
-function markupOf(mime: string): Markup | undefined {
+export function markupOf(mime: string): Markup | undefined {
   if (mime === "text/html") return "html";
   if (XHTML_TYPES.has(mime)) return "xhtml";
   return XML_TYPES.test(mime) ? "xml" : undefined;

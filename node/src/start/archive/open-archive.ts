@@ -45,6 +45,7 @@ import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { PackageSigner } from "../../protocol/package-signature.ts";
 import { PageRewriter } from "../../replay/page-rewriter.ts";
+import { CaptureTexts } from "../../replay/texts/capture-texts.ts";
 import { ENDED_LOGIN_KIND } from "../../web/login/ended-logins.ts";
 import { TOKEN_KIND } from "../../web/login/personal-tokens.ts";
 import { createFullText, type FullText } from "./full-text.ts";
@@ -143,6 +144,7 @@ export function openArchive(parts: ArchiveParts): Archive {
   const parser = new ArchiveParser(THREADS.parsers, locationSettings);
   const checksums = new ChecksumThread({ file: dataFiles(dataDir).checksums, locations: locationSettings });
   const pages = new PageRewriter();
+  const texts = new CaptureTexts(() => performance.now());
   const exportReader = new ContentReader();
   const scopes = scopesOf(
     () => collectionList.all(),
@@ -193,6 +195,7 @@ export function openArchive(parts: ArchiveParts): Archive {
     await fullText.stop();
     await parser.close();
     await pages.close();
+    await texts.close();
     await exportReader.close();
     await checksums.close();
     await blobs.stop();
@@ -261,6 +264,7 @@ export function openArchive(parts: ArchiveParts): Archive {
       mirrorStates,
       tags,
       pages,
+      texts,
       exportReader,
       signer: parts.signer,
       logger,

@@ -62,6 +62,7 @@ export interface Engines extends FileEngines {
   readonly collectionList: CollectionList;
   readonly mirrorStates: MirrorStates;
   readonly pages: PageService;
+  readonly texts: ArchiveServices["texts"];
   readonly exportReader: ContentReader;
   readonly signer: (() => PackageSigner) | undefined;
   readonly logger: Logger;
@@ -123,6 +124,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
       reader: engines.exportReader,
     }),
     pages: engines.pages,
+    texts: engines.texts,
     search: fullText.search,
     pendingText: (names, signal) => {
       const collections = names.filter((name) => !fullText.isOff(name));

@@ -22,6 +22,13 @@ export function citePath(collection: string, timestamp: string, url: string): st
   return `${CITE_PATH}?${new URLSearchParams({ collection, time: timestamp, url }).toString()}`;
 }
 
+export const COMPARE_PATH = "/_compare";
+
+/** Compares two captures of a page, given by their times. */
+export function comparePath(collection: string, url: string, before: string, after: string): string {
+  return `${COMPARE_PATH}?${new URLSearchParams({ collection, url, before, after }).toString()}`;
+}
+
 /** How complete an archived page is. */
 export function checkPath(collection: string, timestamp: string, url: string): string {
   return `/check?${new URLSearchParams({ collection, timestamp, url }).toString()}`;

@@ -1,0 +1,89 @@
+/** The interface for the text of captures, and for how it changed. It is a part of `archive.ts`. */
+import type { ListedCapture, RawCaptureService } from "./raw-capture-service.ts";
+import type { View } from "./view.ts";
+
+export type BlockKind = "title" | "h1" | "h2" | "h3" | "paragraph" | "item" | "quote" | "row" | "code";
+
+/** A heading, paragraph or the like. Its text is not empty, and has single spaces and no line breaks. */
+export interface TextBlock {
+  readonly kind: BlockKind;
+  readonly text: string;
+}
+
+export interface CaptureText {
+  /** Equal for captures with the same text, whatever their markup. */
+  readonly id: string;
+  /** In reading order. */
+  readonly blocks: readonly TextBlock[];
+  /** The page has more text than was captured or read. */
+  readonly isCut: boolean;
+}
+
+/**
+ * - `no-text`: an image, for example
+ * - `unreadable`: damaged or too large
+ * - `unavailable`: not held, not visible, or its holder does not answer
+ */
+export type TextGap = "no-text" | "unreadable" | "unavailable";
+
+export interface ChangeAmount {
+  /** The share of the characters of both texts that was added or removed. 0 only if nothing was. */
+  readonly share: number;
+  readonly addedWords: number;
+  readonly removedWords: number;
+}
+
+export interface TextPart {
+  readonly change: "same" | "added" | "removed";
+  readonly text: string;
+}
+
+export interface ComparedBlock {
+  readonly kind: BlockKind;
+  readonly change: TextPart["change"] | "edited";
+  /** Only an edited block has several. */
+  readonly parts: readonly TextPart[];
+}
+
+export interface TextDifference {
+  readonly amount: ChangeAmount;
+  /** The blocks of both texts, in reading order. */
+  readonly blocks: readonly ComparedBlock[];
+}
+
+/** Where captures are opened. The restrictions of the view apply, also to what is cached. */
+export interface TextOrigin {
+  readonly captures: RawCaptureService;
+  readonly view: View;
+}
+
+/** `pending`: there was no time to find out. */
+export type UnknownText = TextGap | "pending";
+
+/** The texts of one page over time. When its time is used up, it gives only cached results. */
+export interface TextHistory {
+  /** Oldest first, one for each second, without redirects. `at` is an index into them. */
+  readonly captures: readonly ListedCapture[];
+  /** The difference to the capture before it, or to the one at `since`. */
+  change(at: number, since?: number): Promise<ChangeAmount | UnknownText>;
+  /** Ignores case, punctuation and spacing. */
+  contains(at: number, phrase: string): Promise<boolean | UnknownText>;
+  /** Whether another attempt is likely to leave fewer results pending. */
+  readonly isAdvancing: boolean;
+}
+
+export interface CaptureTextService {
+  /**
+   * The text of the capture with exactly this time.
+   *
+   * @throws {ThreadError} `OVERLOADED`
+   */
+  read(
+    origin: TextOrigin,
+    capture: Pick<ListedCapture, "url" | "timestamp">,
+    signal: AbortSignal,
+  ): Promise<CaptureText | TextGap>;
+  difference(before: CaptureText, after: CaptureText, signal: AbortSignal): Promise<TextDifference>;
+  /** @param listed - the captures of one URL that the view shows now, oldest first */
+  history(origin: TextOrigin, listed: readonly ListedCapture[], budgetMs: number, signal: AbortSignal): TextHistory;
+}

@@ -1,0 +1,150 @@
+/**
+ * Reads and compares the texts of captures in a thread. A capture is opened as for replay, so the same restrictions apply.
+ * Its text is cached by a digest that is computed here, because recorded digests can be forged.
+ */
+import { createHash } from "node:crypto";
+import type {
+  CaptureText,
+  CaptureTextService,
+  ChangeAmount,
+  TextBlock,
+  TextDifference,
+  TextGap,
+  TextHistory,
+  TextOrigin,
+} from "../../archive/services/capture-text-service.ts";
+import type { ListedCapture } from "../../archive/services/raw-capture-service.ts";
+import { WarcError } from "../../archive/warc/errors.ts";
+import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
+import { Semaphore } from "../../platform/limits/semaphore.ts";
+import { ThreadError } from "../../platform/threads/errors.ts";
+import { ThreadPool } from "../../platform/threads/thread-pool.ts";
+import { isDocument } from "../../search/documents/document-types.ts";
+import { DocumentError } from "../../search/documents/errors.ts";
+import { type ExtractionInput, hasReadableBody } from "../../search/text/text-extractor.ts";
+import { RecentValues } from "./recent-values.ts";
+import type { TextBody } from "./text-body.ts";
+import { type FoldedText, HistoryCache, PageHistory } from "./text-history.ts";
+
+interface TwoTexts {
+  readonly before: readonly TextBlock[];
+  readonly after: readonly TextBlock[];
+}
+
+export type TextCalls = {
+  readonly extract: (input: ExtractionInput) => Promise<FoldedText>;
+  readonly difference: (texts: TwoTexts) => TextDifference;
+  readonly amount: (texts: TwoTexts) => ChangeAmount;
+};
+
+const NAME = "text reader";
+/** Bodies in memory, for local captures and again for those that may come from a slow peer. */
+const BODIES = 2;
+const WAITING = 64;
+const LIMIT_MS = 20_000;
+const CACHE_BYTES = 24 * 1024 * 1024;
+const BLOCK_BYTES = 80;
+const FAULTS_OF_CONTENT: ReadonlySet<string> = new Set(["TOO_LONG", "WORKER_LOST", "WORKER_FAILED"]);
+
+type Wanted = Pick<ListedCapture, "url" | "timestamp">;
+
+export class CaptureTexts implements CaptureTextService {
+  readonly #monotonicMs: () => number;
+  readonly #closed = new AbortController();
+  readonly #texts = new RecentValues<FoldedText | "unreadable">(CACHE_BYTES);
+  readonly #histories = new HistoryCache();
+  readonly #bodies = new Semaphore(BODIES, {
+    length: WAITING,
+    error: () => new ThreadError("OVERLOADED", { worker: NAME, waiting: WAITING }),
+  });
+  readonly #thread = new ThreadPool<TextCalls>({
+    url: new URL("./text.worker.ts", import.meta.url),
+    name: NAME,
+    workerData: undefined,
+    threads: 1,
+    queue: WAITING,
+    idleMs: 60_000,
+    resourceLimits: { maxOldGenerationSizeMb: 384 },
+  });
+
+  constructor(monotonicMs: () => number) {
+    this.#monotonicMs = monotonicMs;
+  }
+
+  async read(origin: TextOrigin, wanted: Wanted, signal: AbortSignal): Promise<FoldedText | TextGap> {
+    const { audience, holders } = origin.view;
+    using _admitted = await this.#bodies.acquire((audience ?? holders) === undefined ? "local" : "any", signal);
+    try {
+      const body = await bodyOf(origin, wanted, signal);
+      return typeof body === "string" ? body : await this.#textOf(body, signal);
+    } catch (error) {
+      signal.throwIfAborted();
+      if (error instanceof ThreadError) throw error;
+      return error instanceof WarcError ? "unreadable" : "unavailable";
+    }
+  }
+
+  difference(before: CaptureText, after: CaptureText, signal: AbortSignal): Promise<TextDifference> {
+    return this.#thread.run(
+      "difference",
+      { before: before.blocks, after: after.blocks },
+      { signal, limitMs: LIMIT_MS },
+    );
+  }
+
+  history(origin: TextOrigin, listed: readonly ListedCapture[], budgetMs: number, signal: AbortSignal): TextHistory {
+    // Work that has begun outlives the request, so that the next request finds its result.
+    const own = () => AbortSignal.any([this.#closed.signal, AbortSignal.timeout(2 * LIMIT_MS)]);
+    return new PageHistory(listed, {
+      view: origin.view,
+      budgetMs,
+      signal,
+      cache: this.#histories,
+      monotonicMs: this.#monotonicMs,
+      read: (view, capture) => this.read({ ...origin, view }, capture, own()),
+      amount: (before, after) =>
+        this.#thread.run(
+          "amount",
+          { before: before.blocks, after: after.blocks },
+          { signal: own(), limitMs: LIMIT_MS },
+        ),
+    });
+  }
+
+  close(): Promise<void> {
+    this.#closed.abort();
+    return this.#thread.close();
+  }
+
+  async #textOf({ input, isLong, isRecordedInPart }: TextBody, signal: AbortSignal): Promise<FoldedText | TextGap> {
+    if (isLong && isDocument(input.mime)) return "unreadable";
+    const key = createHash("sha256")
+      .update(`${input.mime}\n${input.contentType}\n`)
+      .update(input.body)
+      .digest("base64");
+    const text = this.#texts.get(key) ?? (await this.#extract(key, input, signal));
+    return text !== "unreadable" && (isLong || isRecordedInPart) ? { ...text, isCut: true } : text;
+  }
+
+  async #extract(key: string, input: ExtractionInput, signal: AbortSignal): Promise<FoldedText | "unreadable"> {
+    try {
+      const text = await this.#thread.run("extract", input, { signal, limitMs: LIMIT_MS });
+      const sizeBytes = text.blocks.reduce((sum, block) => sum + 2 * block.text.length + BLOCK_BYTES, 0);
+      this.#texts.set(key, text, sizeBytes + 2 * text.folded.length);
+      return text;
+    } catch (error) {
+      const isContent = error instanceof ThreadError && FAULTS_OF_CONTENT.has(error.code);
+      if (!isContent && !(error instanceof DocumentError)) throw error;
+      this.#texts.set(key, "unreadable");
+      return "unreadable";
+    }
+  }
+}
+
+async function bodyOf(origin: TextOrigin, wanted: Wanted, signal: AbortSignal): Promise<TextBody | TextGap> {
+  const { textBodyOf } = await import("./text-body.ts");
+  await using raw = await origin.captures.nearest(origin.view, wanted.timestamp, wanted.url, signal, "record");
+  if (raw?.timestamp !== wanted.timestamp) return "unavailable";
+  const body = await unlessAborted(textBodyOf(raw, raw.url), signal);
+  return body !== undefined && (hasReadableBody(body.input.mime) || isDocument(body.input.mime)) ? body : "no-text";
+}

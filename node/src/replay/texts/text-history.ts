@@ -1,0 +1,173 @@
+/**
+ * Finds out how the text of a page changed, within the time of one request. Results are small and are cached, so that
+ * several requests work through a long history.
+ *
+ * The cache is reached only through captures that the view lists now. A revisit is read each time, unless its original is
+ * listed too: the original may have been withdrawn since.
+ */
+import { hash } from "node:crypto";
+import type {
+  CaptureText,
+  ChangeAmount,
+  TextGap,
+  TextHistory,
+  UnknownText,
+} from "../../archive/services/capture-text-service.ts";
+import type { ListedCapture } from "../../archive/services/raw-capture-service.ts";
+import type { View } from "../../archive/services/view.ts";
+import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
+import { RecentValues } from "./recent-values.ts";
+import { comparedCaptures, isRevisit, sourcesOf } from "./versions.ts";
+import { foldedWords } from "./words.ts";
+
+export interface FoldedText extends CaptureText {
+  /** Its words, for finding phrases. */
+  readonly folded: string;
+}
+
+type Known = Pick<CaptureText, "id" | "isCut"> | TextGap;
+
+const CACHE_BYTES = 8 * 1024 * 1024;
+/** After this time, a capture that was unavailable is tried again. */
+const RETRY_MS = 60_000;
+/** Each asks all peers. */
+const MAX_PEER_READS = 20;
+const UNCHANGED: ChangeAmount = { share: 0, addedWords: 0, removedWords: 0 };
+
+export class HistoryCache {
+  readonly captures = new RecentValues<{ readonly known: Known; readonly untilMs: number }>(CACHE_BYTES);
+  readonly amounts = new RecentValues<ChangeAmount>(CACHE_BYTES);
+  readonly phrases = new RecentValues<boolean>(CACHE_BYTES);
+  /** Requests for the same page share the work that is running. */
+  readonly reading = new Map<string, Promise<FoldedText | TextGap>>();
+  readonly comparing = new Map<string, Promise<ChangeAmount>>();
+}
+
+interface HistoryParts {
+  readonly view: View;
+  readonly budgetMs: number;
+  readonly signal: AbortSignal;
+  readonly cache: HistoryCache;
+  readonly monotonicMs: () => number;
+  readonly read: (view: View, capture: ListedCapture) => Promise<FoldedText | TextGap>;
+  readonly amount: (before: CaptureText, after: CaptureText) => Promise<ChangeAmount>;
+}
+
+export class PageHistory implements TextHistory {
+  readonly captures: readonly ListedCapture[];
+  isAdvancing = false;
+  readonly #parts: HistoryParts;
+  readonly #sources: readonly ListedCapture[];
+  readonly #timeUp: AbortSignal;
+  readonly #known = new Map<ListedCapture, Known>();
+  /** The last texts that were read: neighbours are compared with each other. */
+  #recent: readonly (readonly [ListedCapture, FoldedText])[] = [];
+  #peerReads = 0;
+
+  constructor(listed: readonly ListedCapture[], parts: HistoryParts) {
+    this.#parts = parts;
+    this.captures = comparedCaptures(listed);
+    this.#sources = sourcesOf(this.captures);
+    this.#timeUp = AbortSignal.any([parts.signal, AbortSignal.timeout(parts.budgetMs)]);
+  }
+
+  async change(at: number, since = at - 1): Promise<ChangeAmount | UnknownText> {
+    const [old, now] = [this.#sources[since], this.#sources[at]];
+    if (old === undefined || now === undefined) return "unavailable";
+    if (old === now) return UNCHANGED;
+    const [before, after] = [await this.#knownOf(old), await this.#knownOf(now)];
+    if (typeof after === "string") return after;
+    if (typeof before === "string") return before;
+    if (before.id === after.id) return UNCHANGED;
+    return this.#parts.cache.amounts.get(before.id + after.id) ?? this.#measure(old, now);
+  }
+
+  async contains(at: number, phrase: string): Promise<boolean | UnknownText> {
+    const source = this.#sources[at];
+    if (source === undefined) return "unavailable";
+    const known = await this.#knownOf(source);
+    if (typeof known === "string") return known;
+    const isFound = this.#parts.cache.phrases.get(phraseKey(known, phrase)) ?? (await this.#search(source, phrase));
+    // It may be in the part that is missing.
+    return isFound === false && known.isCut ? "unreadable" : isFound;
+  }
+
+  async #search(source: ListedCapture, phrase: string): Promise<boolean | UnknownText> {
+    const text = await this.#textOf(source);
+    if (typeof text === "string") return text;
+    const words = foldedWords(phrase);
+    const isFound = words !== "" && text.folded.includes(words);
+    this.#parts.cache.phrases.set(phraseKey(text, phrase), isFound);
+    return isFound;
+  }
+
+  async #measure(old: ListedCapture, now: ListedCapture): Promise<ChangeAmount | UnknownText> {
+    const { cache, amount } = this.#parts;
+    const [before, after] = [await this.#textOf(old), await this.#textOf(now)];
+    if (typeof after === "string") return after;
+    if (typeof before === "string") return before;
+    const key = before.id + after.id;
+    return this.#inTime(cache.comparing, key, async () => {
+      const found = await amount(before, after);
+      cache.amounts.set(key, found);
+      return found;
+    });
+  }
+
+  async #knownOf(source: ListedCapture): Promise<Known | "pending"> {
+    const known = this.#known.get(source) ?? this.#cached(source) ?? (await this.#textOf(source));
+    if (known !== "pending") this.#known.set(source, withoutText(known));
+    return known;
+  }
+
+  #cached(source: ListedCapture): Known | undefined {
+    const { cache, monotonicMs } = this.#parts;
+    const cached = cache.captures.get(this.#keyOf(source));
+    return cached !== undefined && cached.untilMs > monotonicMs() ? cached.known : undefined;
+  }
+
+  async #textOf(source: ListedCapture): Promise<FoldedText | UnknownText> {
+    const recent = this.#recent.find(([capture]) => capture === source);
+    if (recent !== undefined) return recent[1];
+    // Memento and CDX archives limit their requests. Their captures are read only when a reader compares them.
+    if (source.otherArchive !== undefined) return "unavailable";
+    if (source.heldBy !== undefined) this.#peerReads += 1;
+    if (this.#timeUp.aborted || (source.heldBy !== undefined && this.#peerReads > MAX_PEER_READS)) return "pending";
+    this.isAdvancing ||= !isRevisit(source);
+    const key = this.#keyOf(source);
+    const text = await this.#inTime(this.#parts.cache.reading, key, () => this.#read(source, key));
+    if (typeof text !== "string") this.#recent = [[source, text], ...this.#recent.slice(0, 1)];
+    return text;
+  }
+
+  async #read(source: ListedCapture, key: string): Promise<FoldedText | TextGap> {
+    const { cache, monotonicMs, read, view } = this.#parts;
+    const { otherArchives: _others, ...ofPeers } = view;
+    const local = { name: source.collection, collections: [source.collection], audience: undefined };
+    const isLocal = source.heldBy === undefined && view.collections.includes(source.collection);
+    const text = await read(isLocal ? local : ofPeers, source);
+    const isFailure = text === "unavailable" || text === "unreadable";
+    const untilMs = isFailure ? monotonicMs() + RETRY_MS : Number.POSITIVE_INFINITY;
+    if (isFailure || !isRevisit(source)) cache.captures.set(key, { known: withoutText(text), untilMs });
+    return text;
+  }
+
+  #keyOf({ heldBy, collection, file, url, timestamp, digest }: ListedCapture): string {
+    const { collections, audience } = this.#parts.view;
+    const reader = heldBy === undefined ? [] : [heldBy, audience, collections];
+    return hash("sha256", JSON.stringify([reader, collection, file, url, timestamp, digest]), "base64");
+  }
+
+  /** Work that fails, because the thread is overloaded for example, is left for a later request. */
+  async #inTime<T>(running: Map<string, Promise<T>>, key: string, begin: () => Promise<T>): Promise<T | "pending"> {
+    const work = running.get(key) ?? begin().finally(() => running.delete(key));
+    running.set(key, work);
+    const settled = work.catch(() => "pending" as const);
+    const result = await unlessAborted(settled, this.#timeUp).catch(() => "pending" as const);
+    this.#parts.signal.throwIfAborted();
+    return result;
+  }
+}
+
+const withoutText = (known: Known): Known => (typeof known === "string" ? known : { id: known.id, isCut: known.isCut });
+const phraseKey = ({ id }: Pick<CaptureText, "id">, phrase: string): string => hash("sha256", id + phrase, "base64");

@@ -1,0 +1,38 @@
+/** Decides which captures of a page are compared, and which of them have the same content. Pure. */
+import type { ListedCapture } from "../../archive/services/raw-capture-service.ts";
+import { digestKey } from "../../archive/warc/digest.ts";
+import { EMPTY_DIGEST } from "../raw-capture.ts";
+
+export const isRevisit = ({ mime }: ListedCapture): boolean => mime === "warc/revisit";
+const isRedirect = ({ status = 200 }: ListedCapture): boolean => status >= 300 && status < 400 && status !== 304;
+
+/** One capture for each second, as in replay: from this archive if it has one. */
+export function comparedCaptures(listed: readonly ListedCapture[]): readonly ListedCapture[] {
+  const bySecond = new Map<string, ListedCapture>();
+  for (const capture of listed) {
+    const known = bySecond.get(capture.timestamp);
+    const isBetter = known === undefined || (known.heldBy !== undefined && capture.heldBy === undefined);
+    if (isBetter && !isRedirect(capture)) bySecond.set(capture.timestamp, capture);
+  }
+  return [...bySecond.values()];
+}
+
+/**
+ * For each capture, the one that is read in its place: the first with the same digest, if possible not a revisit. A digest
+ * is only a claim, so it counts within one collection of one archive.
+ */
+export function sourcesOf(captures: readonly ListedCapture[]): readonly ListedCapture[] {
+  const keys = captures.map(contentKey);
+  const sources = new Map<string, ListedCapture>();
+  for (const [at, capture] of captures.entries()) {
+    const key = keys[at] ?? "";
+    const known = sources.get(key);
+    if (known === undefined || (isRevisit(known) && !isRevisit(capture))) sources.set(key, capture);
+  }
+  return captures.map((capture, at) => sources.get(keys[at] ?? "") ?? capture);
+}
+
+function contentKey({ heldBy = "", collection, digest, timestamp }: ListedCapture): string {
+  const key = digestKey(digest);
+  return key.length < 2 || key === EMPTY_DIGEST ? timestamp : `${heldBy} ${collection} ${key}`;
+}
