@@ -130,6 +130,16 @@ describe("the documentation site", () => {
       await expect.poll(() => page.locator("h1").textContent()).toContain("Install the operator");
     });
 
+    test.each([
+      ["crawl a site", "docs/guides/crawl"],
+      ["backup", "docs/guides/backup.html"],
+    ])("finds the guide for %s before the reference", async (words, guide) => {
+      const page = await open("some/prefix", "");
+      await page.getByRole("button", { name: "Search" }).click();
+      await page.locator("#localsearch-input").fill(words);
+      expect(await page.locator(".VPLocalSearchBox a.result").first().getAttribute("href")).toContain(guide);
+    });
+
     test("leads to pages and files outside of docs", async () => {
       const page = await open("some/prefix", "");
       const download = page.waitForEvent("download");

@@ -2,6 +2,15 @@
 import { githubMarkdown } from "./github-markdown.mjs";
 import site from "./site.json" with { type: "json" };
 
+/** VitePress sends these functions to the browser as text, so they cannot use other names of this file. */
+const searchOptions = {
+  combineWith: "AND",
+  prefix: (term) => term.length > 2,
+  boost: { title: 4, text: 1, titles: 2 },
+  // The long tables of the reference have every word, and would come before the page that explains the task.
+  boostDocument: (id) => (/docs\/(start|guides)\//.test(id) ? 3 : 1),
+};
+
 export default {
   title: site.title,
   description: `The manual of the ${site.title}`,
@@ -15,6 +24,6 @@ export default {
     siteTitle: "ArchiveStream",
     sidebar: site.sidebar,
     outline: [2, 3],
-    search: { provider: "local", options: { detailedView: true } },
+    search: { provider: "local", options: { detailedView: true, miniSearch: { searchOptions } } },
   },
 };
