@@ -10,7 +10,7 @@ import { checkClusterHost, clusterDown, clusterUp, containersOf, packagesFor } f
 import { installDependencies } from "../run/dependencies.mjs";
 import { alone } from "../run/lock.mjs";
 import { runScript } from "../run/script.mjs";
-import { formatDuration, step } from "../run/steps.mjs";
+import { formatDuration, PlainError, step } from "../run/steps.mjs";
 import { crawlSite, WGET } from "./crawl.mjs";
 import { SITE_PACKAGE } from "./documentation-site.mjs";
 import {
@@ -32,6 +32,7 @@ import { allSearchable, COLLECTIONS, fillArchive, partsOf } from "./fill-archive
 import { startOutsideArchive } from "./outside-archive.mjs";
 import { ARCHIVES, OUTSIDE_COMMANDS, preamble, shell, uploadCommand } from "./reader-commands.mjs";
 import { applyArchives, helmArguments, installOperator, OPERATOR_NAMESPACE } from "./release.mjs";
+import { sampleSites } from "./sample-sites.mjs";
 
 const CLUSTER = "archive-demo";
 const NAMESPACE = "demo";
@@ -110,6 +111,29 @@ async function joinFromOutside(cluster, parts) {
   }
 }
 
+/** The sites are an addition: a machine that cannot download them still shows the federation. */
+async function sitesIfAvailable() {
+  try {
+    return await sampleSites();
+  } catch (error) {
+    if (!(error instanceof PlainError)) throw error;
+    print(`The demo goes on without the sites of several years: ${error.message}`);
+    return [];
+  }
+}
+
+/** Comes last: the archive indexes these files while the user reads the output. */
+async function forVisitors(cluster, sites) {
+  if (sites.length === 0) return;
+  const uploads = sites.map(({ collection, path }) => uploadCommand(ARCHIVES.library, collection, path));
+  print("\nFor visitors, the library gets sites that were captured in several years:\n");
+  for (const command of uploads) print(`$ ${command}`);
+  await step(`upload ${sites.length} WARC files to the library archive`, () =>
+    shell(cluster, NAMESPACE, uploads.join("\n")).then(() => undefined),
+  );
+  print(`\nBrowse, compare and cite them at ${await shell(cluster, NAMESPACE, 'echo "$LIBRARY/"')}`);
+}
+
 function printNextSteps() {
   print(`
 Next steps. The archive outside the cluster stops with this demo; its command above starts it again.
@@ -137,20 +161,21 @@ Next steps. The archive outside the cluster stops with this demo; its command ab
   npm run demo -- --down`);
 }
 
-/** Brings up the cluster, builds our images and crawls the manual: each as soon as what it needs is there. */
+/** Brings up the cluster, builds our images and makes the WARC files: each as soon as what it needs is there. */
 async function prepare() {
   const containers = await containersOf(CLUSTER);
   const packages = installPackages([...packagesFor(containers), ...PACKAGES]);
   const building = Promise.all([packages, installDependencies()]).then(() => buildImages(containers));
-  const [cluster, , files] = await Promise.all([clusterUp(CLUSTER, { packages }), building, packages.then(crawlSite)]);
-  return { cluster, images: await provideImages(cluster, building), parts: partsOf(files) };
+  const content = [packages.then(crawlSite), packages.then(sitesIfAvailable)];
+  const [cluster, , files, sites] = await Promise.all([clusterUp(CLUSTER, { packages }), building, ...content]);
+  return { cluster, images: await provideImages(cluster, building), parts: partsOf(files), sites };
 }
 
 async function main() {
   if (process.argv.includes("--down")) return await clusterDown(CLUSTER);
   const start = performance.now();
   await checkClusterHost();
-  const { cluster, images, parts } = await prepare();
+  const { cluster, images, parts, sites } = await prepare();
   await step("operator, by helm", () => installOperator(cluster, images), { expectedMs: 15_000 });
   const applied = { namespace: NAMESPACE, names: ["library", "annex"], file: FEDERATION, version: images.node.tag };
   await step("kubectl apply: two archives that peer, until they are ready", () => applyArchives(cluster, applied), {
@@ -168,6 +193,7 @@ async function main() {
   await copied(cluster, parts);
   await mirrored(cluster);
   await joinFromOutside(cluster, parts);
+  await forVisitors(cluster, sites);
   printNextSteps();
   print(`\nDone in ${formatDuration(performance.now() - start)}.`);
   return 0;

@@ -15,6 +15,17 @@ spec:
     # Uploads name the collection they go to; a public one can be read without a token.
     - name: manuals
       access: Public
+    # Sites at several dates, for visitors with a browser.
+    - name: python
+      access: Public
+      description:
+        title: The Python community
+        text: The manuals of well-known Python projects, and how they changed over the years.
+    - name: servers
+      access: Public
+      description:
+        title: Servers and databases
+        text: The sites of free software on which much of the web is built.
   discovery:
     # Archives that prove their identity become FederationPeers, which an administrator approves or blocks.
     mode: Propose
