@@ -38,6 +38,7 @@ import type {
   RawCaptureService,
 } from "./services/raw-capture-service.ts";
 import type { LeafSearchService, SearchService } from "./services/search-services.ts";
+import type { SiteListService } from "./services/site-list.ts";
 import type { StoredFiles } from "./services/stored-files.ts";
 import type { PageWithdrawalService, WithdrawalService } from "./services/withdrawal-service.ts";
 import type { InvitationStore } from "./settings/invitation-store.ts";
@@ -301,6 +302,7 @@ export interface ArchiveServices {
   readonly fileCaptures: FileCaptureService;
   readonly fileSelection: FileSelectionService;
   readonly origins: OriginService;
+  readonly siteList: SiteListService;
   readonly missingResources: MissingResourceService;
   readonly search: SearchService;
   /** Those of these collections that have files whose text is still to be indexed. */

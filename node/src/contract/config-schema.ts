@@ -22,6 +22,7 @@ import { PeerSettingSchema } from "./settings/peers.ts";
 import { PolicySettingSchema } from "./settings/policies.ts";
 import { RelaySchema } from "./settings/relay.ts";
 import { RoleRuleSchema } from "./settings/roles.ts";
+import { MAX_DECLARED_SITES, SiteSettingSchema } from "./settings/sites.ts";
 import { MAX_DECLARED_SOURCES, SourceConfigSchema } from "./settings/sources.ts";
 
 const HOST_PORT = { pattern: "^.+:\\d{1,5}$", maxLength: 260 };
@@ -141,6 +142,13 @@ export const NodeConfigSchema = Type.Object({
     description: "The collections. The first is used when no collection is specified.",
     "x-absent": "`default`, which is public until an administrator changes it",
   }),
+  sites: Type.Optional(
+    Type.Array(SiteSettingSchema, {
+      maxItems: MAX_DECLARED_SITES,
+      description: "Titles and descriptions of [sites](../guides/sites.md), and which of them are featured.",
+      "x-absent": "none",
+    }),
+  ),
   sources: Type.Optional(
     Type.Array(SourceConfigSchema, {
       maxItems: MAX_DECLARED_SOURCES,

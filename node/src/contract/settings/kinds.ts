@@ -12,10 +12,12 @@ import { PEERS } from "./peers.ts";
 import { POLICIES } from "./policies.ts";
 import { RELAY } from "./relay.ts";
 import { ROLES } from "./roles.ts";
+import { SITES } from "./sites.ts";
 import { SOURCES } from "./sources.ts";
 
 const KINDS = {
   collections: COLLECTIONS,
+  sites: SITES,
   crawls: CRAWLS,
   sources: SOURCES,
   peers: PEERS,

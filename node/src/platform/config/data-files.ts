@@ -24,6 +24,8 @@ export function dataFiles(dataDir: string) {
     fullText: at("fulltext.db"),
     /** Which pages and captures OpenSearch has, and texts that wait to be sent to it. */
     openSearch: at("opensearch.db"),
+    /** The sites of each collection, derived from the catalog. */
+    sites: at("sites.db"),
     /** MD5 and SHA-1 digests of files, for download tools that need them. */
     checksums: at("checksums.db"),
 

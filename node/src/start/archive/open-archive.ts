@@ -46,6 +46,7 @@ import type { Logger } from "../../platform/observability/logging.ts";
 import type { PackageSigner } from "../../protocol/package-signature.ts";
 import { PageRewriter } from "../../replay/page-rewriter.ts";
 import { CaptureTexts } from "../../replay/texts/capture-texts.ts";
+import { SiteList } from "../../search/sites/site-list.ts";
 import { ENDED_LOGIN_KIND } from "../../web/login/ended-logins.ts";
 import { TOKEN_KIND } from "../../web/login/personal-tokens.ts";
 import { createFullText, type FullText } from "./full-text.ts";
@@ -178,6 +179,15 @@ export function openArchive(parts: ArchiveParts): Archive {
   settings.declare("file", parts.entries);
   const collectionList = new CollectionList(settings, edits);
   const mirrorStates = new MirrorStates(settings, edits);
+  const siteList = new SiteList({
+    files: { sites: dataFiles(dataDir).sites, catalog: dataFiles(dataDir).catalog, locations: locationSettings },
+    settings,
+    withdrawnIn: (collection) => withdrawnPages.hiddenIn(collection),
+    catalogPosition: async (signal) =>
+      (await index.read("changes", { collection: "", after: 0, limit: 1 }, signal)).lastSequence,
+    nextChange: () => fileEvents.next,
+    failed: (err) => logger.warn({ err }, "could not update the list of sites"),
+  });
   const edited = (taken: Parameters<Edits["updateCaches"]>[0]): void => edits.updateCaches(taken);
   const missing = new Set<string>();
   const report = (event: RecoveryEvent) => reportRecovery(parts, missing, event);
@@ -192,6 +202,7 @@ export function openArchive(parts: ArchiveParts): Archive {
   const stop = async (): Promise<void> => {
     volume.stop();
     await watch.stop();
+    await siteList.stop();
     await fullText.stop();
     await parser.close();
     await pages.close();
@@ -229,6 +240,7 @@ export function openArchive(parts: ArchiveParts): Archive {
     await fullText.start(signal);
     volume.start();
     watch.start();
+    if (parts.isCommand !== true) siteList.start();
   };
   return {
     name: "archive",
@@ -263,6 +275,7 @@ export function openArchive(parts: ArchiveParts): Archive {
       collectionList,
       mirrorStates,
       tags,
+      siteList,
       pages,
       texts,
       exportReader,

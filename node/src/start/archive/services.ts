@@ -54,6 +54,7 @@ export interface Engines extends FileEngines {
   readonly checksums: ChecksumService;
   readonly edits: Edits;
   readonly tags: Tags;
+  readonly siteList: ArchiveServices["siteList"];
   readonly withdrawnPages: WithdrawnPages;
   readonly settings: Settings;
   readonly withdrawalCounts: WithdrawalCounts;
@@ -98,6 +99,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
     }),
     mirrorStates: engines.mirrorStates,
     tags: engines.tags,
+    siteList: engines.siteList,
     contents: blobContents(engines),
     checksums: engines.checksums,
     packages: createPackageService({

@@ -1,0 +1,140 @@
+/**
+ * Follows the files and withdrawals of the catalog, and marks the sites that they change. Summaries count only files up to
+ * the stored position, so `file_sites` names every site that a withdrawal can affect.
+ */
+import type { DatabaseSync } from "node:sqlite";
+import { inTransaction, prepared } from "../../archive/storage/database.ts";
+import type { RecordPlace } from "../../archive/warc/record.ts";
+import { DUE } from "./schema.ts";
+import type { SiteId } from "./site-rows.ts";
+import type { TalliedCapture } from "./site-tally.ts";
+import { CLEAR } from "./site-view.ts";
+
+/** Captures that are read without a break. */
+const STEP = 1_000;
+/** The length of the longest host with a port. */
+const MAX_SITE_CHARS = 261;
+
+const KIND = `CASE WHEN method IS NOT NULL OR timestamp = 0 OR url NOT LIKE 'http%' OR length(url) > 2048 THEN NULL
+  WHEN type = 'revisit' THEN iif(coalesce(status, 200) IN (200, 203, 304), 'revisit', NULL)
+  WHEN type = 'metadata' OR coalesce(status, 200) NOT IN (200, 203) THEN NULL
+  WHEN lower(mime) IN ('text/html', 'application/xhtml+xml') THEN 'html'
+  WHEN lower(mime) = 'application/pdf' THEN 'pdf' END`;
+const SITES_OF_CAPTURES = `SELECT DISTINCT substr(urlkey, 1, instr(urlkey, ')')) AS site FROM captures
+  WHERE id BETWEEN :first AND :last AND ${KIND} IS NOT NULL`;
+const CAPTURES_OF_SITE = `SELECT id, urlkey, url, timestamp AS time, digest, iif(blob <= :file, ${KIND}, NULL) AS kind
+  FROM captures INDEXED BY captures_by_key WHERE collection = (SELECT id FROM collections WHERE name = :collection)
+  AND (urlkey, timestamp, id) > (:urlkey, :time, :id) AND urlkey < :keyTo ORDER BY urlkey, timestamp, id LIMIT ${STEP}`;
+const NEXT_FILE = `SELECT sequence, hash, first_id, last_id, c.name FROM blobs b JOIN collections c ON c.id = b.collection
+  WHERE sequence > ? ORDER BY sequence LIMIT 1`;
+const EPOCH = "SELECT value FROM meta WHERE name = 'epoch'";
+
+type Row = Omit<TalliedCapture, "kind"> & { readonly kind: TalliedCapture["kind"] | null };
+
+/** False after a rebuild, and after the catalog was replaced by an older one or by that of another member. */
+export function followsCatalog(database: DatabaseSync, catalog: DatabaseSync): boolean {
+  const { epoch, file = 0, hash = "", withdrawal = 0 } = database.prepare("SELECT * FROM position").get() ?? {};
+  if (epoch === "") return withdrawal === 0;
+  const hasPosition = `SELECT 1 WHERE (:withdrawal = 0 OR EXISTS (SELECT 1 FROM withdrawn WHERE sequence = :withdrawal))
+    AND (EXISTS (SELECT 1 FROM blobs WHERE sequence = :file AND hash = :hash)
+    OR EXISTS (SELECT 1 FROM withdrawn WHERE blob = :file AND hash = :hash))`;
+  const isSame = epoch === catalog.prepare(EPOCH).get()?.["value"];
+  return isSame && catalog.prepare(hasPosition).get({ file, hash, withdrawal }) !== undefined;
+}
+
+export class CatalogFollower {
+  /** Changes with each withdrawal. */
+  withdrawal: number;
+  #file: number;
+  readonly #database: DatabaseSync;
+  readonly #catalog: DatabaseSync;
+
+  constructor(database: DatabaseSync, catalog: DatabaseSync) {
+    this.#database = database;
+    this.#catalog = catalog;
+    const position = database.prepare("SELECT * FROM position").get();
+    this.#file = Number(position?.["file"]);
+    this.withdrawal = Number(position?.["withdrawal"]);
+  }
+
+  /** The sequence of the catalog's last file. */
+  get lastFile(): number {
+    return Number(prepared(this.#catalog, "SELECT max(sequence) AS last FROM blobs").get()?.["last"] ?? 0);
+  }
+
+  hasFilesOf(collection: string): boolean {
+    const sql = "SELECT 1 FROM blobs WHERE collection = (SELECT id FROM collections WHERE name = ?) AND sequence > ?";
+    return prepared(this.#catalog, sql).get(collection, this.#file) !== undefined;
+  }
+
+  applyWithdrawals(): void {
+    const sql = "SELECT sequence, blob FROM withdrawn WHERE sequence > ? ORDER BY sequence";
+    const withdrawn = prepared(this.#catalog, sql).all(this.withdrawal);
+    if (withdrawn.length === 0) return;
+    const last = Number(withdrawn.at(-1)?.["sequence"]);
+    const ofFile = "(collection, site) IN (SELECT collection, site FROM file_sites WHERE file = ?)";
+    inTransaction(this.#database, () => {
+      for (const { blob = 0 } of withdrawn) {
+        prepared(this.#database, `UPDATE sites ${CLEAR} WHERE ${ofFile}`).run(blob);
+        prepared(this.#database, "DELETE FROM file_sites WHERE file = ?").run(blob);
+      }
+      prepared(this.#database, "UPDATE position SET withdrawal = ?").run(last);
+    });
+    this.withdrawal = last;
+  }
+
+  /** Marks the sites of the files up to this sequence. It yields after each step. */
+  *readFiles(upTo: number): Generator<void, void> {
+    const database = this.#database;
+    const epoch = String(prepared(this.#catalog, EPOCH).get()?.["value"]);
+    while (this.#file < upTo) {
+      const row = prepared(this.#catalog, NEXT_FILE).get(this.#file);
+      if (row === undefined) return;
+      const [file, end] = [Number(row["sequence"]), Number(row["last_id"])];
+      for (let first = Number(row["first_id"]); first <= end; first += STEP) {
+        const sites = prepared(this.#catalog, SITES_OF_CAPTURES).all({ first, last: Math.min(end, first + STEP - 1) });
+        inTransaction(database, () => {
+          for (const { site } of sites) this.#mark(file, { collection: String(row["name"]), site: String(site) });
+        });
+        yield;
+      }
+      const position = { epoch, file, hash: String(row["hash"]) };
+      prepared(database, "UPDATE position SET epoch = :epoch, file = :file, hash = :hash").run(position);
+      this.#file = file;
+      yield;
+    }
+  }
+
+  #mark(file: number, id: SiteId): void {
+    if (id.site === "" || id.site.length > MAX_SITE_CHARS) return;
+    prepared(this.#database, "INSERT OR IGNORE INTO file_sites VALUES (:file, :collection, :site)").run({
+      ...id,
+      file,
+    });
+    prepared(
+      this.#database,
+      `INSERT INTO sites (collection, site, due) VALUES (:collection, :site, ${DUE.outdated})
+       ON CONFLICT DO UPDATE SET due = ${DUE.outdated} WHERE due = ${DUE.no}`,
+    ).run(id);
+  }
+
+  *capturesOf({ collection, site }: SiteId): Generator<readonly TalliedCapture[], void> {
+    const range = { collection, file: this.#file, keyTo: `${site}\x7f` };
+    for (let after = { urlkey: site, time: 0, id: 0 }; ; ) {
+      const rows = prepared(this.#catalog, CAPTURES_OF_SITE).all({ ...range, ...after }) as unknown as Row[];
+      yield rows.filter((row): row is TalliedCapture => row.kind !== null);
+      const last = rows[STEP - 1];
+      if (last === undefined) return;
+      after = { urlkey: last.urlkey, time: last.time, id: last.id };
+    }
+  }
+
+  /** @returns `undefined` if the file has been withdrawn */
+  placeOf({ id }: TalliedCapture): { readonly hash: string; readonly place: RecordPlace } | undefined {
+    const sql = "SELECT hash, offset, length, skip FROM captures t JOIN blobs b ON b.sequence = t.blob WHERE id = ?";
+    const row = prepared(this.#catalog, sql).get(id);
+    if (row === undefined) return undefined;
+    const place = { offset: Number(row["offset"]), length: Number(row["length"]), skip: Number(row["skip"]) };
+    return { hash: String(row["hash"]), place };
+  }
+}

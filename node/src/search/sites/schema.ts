@@ -1,0 +1,66 @@
+/** The tables of `sites.db`. Everything in it is derived from the catalog, so a file that cannot be used is replaced. */
+import type { DatabaseSync } from "node:sqlite";
+import { openForWriting } from "../../archive/storage/database.ts";
+import { StorageError } from "../../archive/storage/errors.ts";
+import { removeDatabase } from "../index/schema.ts";
+
+/** Values of the column `due`. An `outdated` site may have more visible captures, a `cleared` one fewer. */
+export const DUE = { no: 0, outdated: 1, cleared: 2 } as const;
+
+/** The columns that filters read are in each index, so that a list never reads the table. */
+const listIndex = (name: string, order: string): string =>
+  `CREATE INDEX sites_by_${name} ON sites (collection, ${order}, site, years, words, listed) WHERE listed = 1`;
+
+/**
+ * `site` is the start of the keys of a host, such as `org,example)`. Times are 14 digits as numbers: `first` and `last`
+ * of the captures that were counted, `hidden_first` and `hidden_last` of those that rules hid, and `embargoed` of the
+ * first one under embargo.
+ */
+const MIGRATIONS = [
+  `CREATE TABLE position (epoch TEXT NOT NULL, file INTEGER NOT NULL, hash TEXT NOT NULL, withdrawal INTEGER NOT NULL);
+   INSERT INTO position VALUES ('', 0, '', 0);
+   CREATE TABLE applied (collection TEXT PRIMARY KEY, ranges TEXT NOT NULL, notes TEXT NOT NULL);
+   CREATE TABLE file_sites (
+     file INTEGER NOT NULL, collection TEXT NOT NULL, site TEXT NOT NULL, PRIMARY KEY (file, site)) WITHOUT ROWID;
+   CREATE TABLE sites (
+     collection TEXT NOT NULL, site TEXT NOT NULL, due INTEGER NOT NULL, is_unread INTEGER NOT NULL DEFAULT 0,
+     listed INTEGER NOT NULL DEFAULT 0, featured INTEGER, name TEXT, words TEXT, years TEXT, captures INTEGER,
+     first INTEGER, last INTEGER, hidden_first INTEGER, hidden_last INTEGER, embargoed INTEGER,
+     PRIMARY KEY (collection, site)) WITHOUT ROWID;
+   CREATE TABLE summaries (collection TEXT NOT NULL, site TEXT NOT NULL, json TEXT NOT NULL, UNIQUE (collection, site));
+   CREATE TRIGGER clear_summary AFTER UPDATE OF due ON sites WHEN new.due = ${DUE.cleared}
+     BEGIN DELETE FROM summaries WHERE collection = new.collection AND site = new.site; END;
+   CREATE INDEX sites_due ON sites (collection, due) WHERE due > 0;
+   CREATE INDEX sites_unread ON sites (is_unread) WHERE is_unread = 1;
+   CREATE INDEX sites_embargoed ON sites (collection, embargoed) WHERE embargoed IS NOT NULL;
+   ${listIndex("featured", "featured DESC, captures DESC")};
+   ${listIndex("title", "name")};
+   ${listIndex("captures", "captures DESC")};
+   ${listIndex("newest", "last DESC")};
+   ${listIndex("oldest", "first")}`,
+];
+
+/**
+ * @param isUsable - whether the content belongs to the catalog
+ * @throws {StorageError}
+ */
+export function openSiteDatabase(file: string, isUsable: (database: DatabaseSync) => boolean): DatabaseSync {
+  let database: DatabaseSync | undefined;
+  try {
+    database = opened(file);
+    if (isUsable(database)) return database;
+    database.close();
+  } catch (error) {
+    database?.close();
+    if (!(error instanceof StorageError && ["INDEX_DAMAGED", "INDEX_NEWER"].includes(error.code))) throw error;
+  }
+  removeDatabase(file);
+  return opened(file);
+}
+
+function opened(file: string): DatabaseSync {
+  const database = openForWriting(file, MIGRATIONS);
+  // A power cut may undo the last transactions, each together with its position.
+  database.exec("PRAGMA synchronous = NORMAL; PRAGMA wal_autocheckpoint = 8192; PRAGMA journal_size_limit = 33554432");
+  return database;
+}

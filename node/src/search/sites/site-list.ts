@@ -1,0 +1,176 @@
+/**
+ * Lists the sites of collections. Each member of an archive derives them from its catalog: in the background once no files
+ * have arrived for a moment, and whenever a reader asks. The thread ends when there is nothing to do.
+ */
+import { setTimeout as pause } from "node:timers/promises";
+import type { LocationSettings } from "../../archive/locations/file-locations.ts";
+import type { FoundSite, SiteListing, SiteListService, SiteQuery } from "../../archive/services/site-list.ts";
+import type { SettingsView } from "../../archive/settings/settings.ts";
+import { StorageError } from "../../archive/storage/errors.ts";
+import type { Hiding } from "../../archive/withdrawals/hidden-captures.ts";
+import type { CollectionConfig } from "../../contract/settings/collections.ts";
+import type { SiteSetting } from "../../contract/settings/sites.ts";
+import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
+import { WorkerCalls } from "../../platform/threads/worker-calls.ts";
+import { removeDatabase } from "../index/schema.ts";
+import type { ViewInput } from "./site-view.ts";
+
+export interface SiteListFiles {
+  readonly sites: string;
+  readonly catalog: string;
+  readonly locations: LocationSettings;
+}
+
+// A type, not an interface: it must fit the index signature of the calls.
+export type SiteListCalls = {
+  readonly list: (input: { readonly view: ViewInput; readonly query: SiteQuery }) => Promise<SiteListing>;
+  readonly find: (input: { readonly view: ViewInput; readonly host: string }) => Promise<FoundSite>;
+  readonly update: (views: readonly ViewInput[]) => void;
+  readonly isRunning: (input: undefined) => boolean;
+};
+
+export interface SiteListParts {
+  readonly files: SiteListFiles;
+  readonly settings: Pick<SettingsView, "list" | "get">;
+  readonly withdrawnIn: (collection: string) => Hiding | undefined;
+  /** Grows with each file and each withdrawal of one; 0 for an empty archive. */
+  readonly catalogPosition: (signal: AbortSignal) => Promise<number>;
+  readonly nextChange: () => Promise<void>;
+  readonly failed: (error: unknown) => void;
+}
+
+const QUIET_MS = 5_000;
+/** Under a constant stream of files, an update starts after this many checks. */
+const MAX_CHECKS = 60;
+const POLL_MS = 500;
+/** Readers get a running thread for this long after the last one. */
+const IDLE_MS = 30 * 60_000;
+const NO_SITES = { sites: [], total: 0, period: undefined, isUpdating: false };
+
+export class SiteList implements SiteListService {
+  readonly #parts: SiteListParts;
+  readonly #thread: WorkerCalls<SiteListCalls>;
+  readonly #lifetime = new AbortController();
+  readonly #texts = new WeakMap<object, string>();
+  #notes: { readonly of: readonly SiteSetting[]; readonly in: ReadonlyMap<string, SiteSetting[]> } | undefined;
+  #following: Promise<void> = Promise.resolve();
+  /** Calls wait for it, so that they do not reach a thread that is ending. */
+  #ending: Promise<void> = Promise.resolve();
+  #idleTimer: NodeJS.Timeout | undefined;
+  #isUpdating = false;
+
+  constructor(parts: SiteListParts) {
+    this.#parts = parts;
+    const url = new URL("./site-list.worker.ts", import.meta.url);
+    this.#thread = new WorkerCalls({ url, name: "site list", workerData: parts.files });
+  }
+
+  start(): void {
+    this.#following = this.#follow(this.#lifetime.signal);
+  }
+
+  async stop(): Promise<void> {
+    this.#lifetime.abort();
+    clearTimeout(this.#idleTimer);
+    await this.#following;
+    await this.#thread.abandon();
+    await this.#thread.close();
+  }
+
+  async list(collection: string, query: SiteQuery, signal: AbortSignal): Promise<SiteListing> {
+    return (await this.#read(collection, (view) => this.#thread.call("list", { view, query }, signal))) ?? NO_SITES;
+  }
+
+  async find(collection: string, host: string, signal: AbortSignal): Promise<FoundSite> {
+    const found = await this.#read(collection, (view) => this.#thread.call("find", { view, host }, signal));
+    return found ?? { site: undefined, isUpdating: false };
+  }
+
+  async #read<T>(collection: string, call: (view: ViewInput) => Promise<T>): Promise<T | undefined> {
+    clearTimeout(this.#idleTimer);
+    this.#idleTimer = setTimeout(() => {
+      this.#idleTimer = undefined;
+      this.#endIfIdle();
+    }, IDLE_MS).unref();
+    await this.#ending;
+    const config = this.#parts.settings.get("collections", collection)?.value;
+    if (config === undefined) return undefined;
+    return call(this.#viewOf(config)).catch((error: unknown) => {
+      this.#discardIfDamaged(error);
+      throw error;
+    });
+  }
+
+  #viewOf(config: CollectionConfig): ViewInput {
+    const { settings, withdrawnIn } = this.#parts;
+    const all = settings.list("sites");
+    if (this.#notes?.of !== all) this.#notes = { of: all, in: Map.groupBy(all, ({ collection }) => collection) };
+    return {
+      collection: config.name,
+      config: this.#jsonOf(config),
+      withdrawn: this.#jsonOf(withdrawnIn(config.name)?.ranges() ?? []),
+      notes: this.#jsonOf(this.#notes.in.get(config.name) ?? []),
+    };
+  }
+
+  #jsonOf(value: object): string {
+    const text = this.#texts.get(value) ?? JSON.stringify(value);
+    this.#texts.set(value, text);
+    return text;
+  }
+
+  async #follow(signal: AbortSignal): Promise<void> {
+    for (let done = 0; !signal.aborted; ) {
+      let changed = this.#parts.nextChange();
+      try {
+        const position = await this.#quietPosition(signal);
+        if (position !== done) await this.#update(signal);
+        done = position;
+      } catch (error) {
+        if (signal.aborted) return;
+        this.#parts.failed(error);
+        this.#discardIfDamaged(error);
+        changed = this.#parts.nextChange();
+      }
+      await untilAborted(changed, signal);
+    }
+  }
+
+  async #quietPosition(signal: AbortSignal): Promise<number> {
+    let position = await this.#parts.catalogPosition(signal);
+    for (let checks = 0, before = -1; position !== before && checks < MAX_CHECKS; checks += 1) {
+      await pause(QUIET_MS, undefined, { signal });
+      before = position;
+      position = await this.#parts.catalogPosition(signal);
+    }
+    return position;
+  }
+
+  async #update(signal: AbortSignal): Promise<void> {
+    this.#isUpdating = true;
+    try {
+      await this.#ending;
+      const all = this.#parts.settings.list("collections");
+      // Nobody reads a dark copy.
+      const readable = all.filter(({ mirror, access }) => mirror === undefined || access === "Public");
+      const views = readable.map((config) => this.#viewOf(config));
+      await this.#thread.call("update", views, signal);
+      while (await this.#thread.call("isRunning", undefined, signal)) await pause(POLL_MS, undefined, { signal });
+    } finally {
+      this.#isUpdating = false;
+      this.#endIfIdle();
+    }
+  }
+
+  #endIfIdle(): void {
+    if (!this.#isUpdating && this.#idleTimer === undefined) this.#ending = this.#thread.abandon();
+  }
+
+  #discardIfDamaged(error: unknown): void {
+    if (!(error instanceof StorageError && error.code === "INDEX_DAMAGED")) return;
+    this.#ending = this.#thread
+      .abandon()
+      .then(() => removeDatabase(this.#parts.files.sites))
+      .catch(this.#parts.failed);
+  }
+}

@@ -1,0 +1,73 @@
+/** The thread of `site-list.ts`, the only one that opens `sites.db`. */
+import { setTimeout as pause } from "node:timers/promises";
+import { workerData } from "node:worker_threads";
+import { FileLocations } from "../../archive/locations/file-locations.ts";
+import { openForReading } from "../../archive/storage/database.ts";
+import { storageErrorOf } from "../../archive/storage/errors.ts";
+import { handleCalls } from "../../platform/threads/worker-calls.ts";
+import { CatalogFollower, followsCatalog } from "./catalog-follower.ts";
+import { openSiteDatabase } from "./schema.ts";
+import { SiteBuilder } from "./site-builder.ts";
+import type { SiteListCalls, SiteListFiles } from "./site-list.ts";
+import { findSite, listSites } from "./site-queries.ts";
+import { SiteView, siteOfHost, type ViewInput } from "./site-view.ts";
+
+/** A query that finds changes waits this long for them, which is enough for a few sites. */
+const WAIT_MS = 40;
+
+const paths = workerData as SiteListFiles;
+let calls: SiteListCalls | undefined;
+
+function open(): SiteListCalls {
+  const catalog = openForReading(paths.catalog);
+  const database = openSiteDatabase(paths.sites, (opened) => followsCatalog(opened, catalog));
+  const follower = new CatalogFollower(database, catalog);
+  const views = new Map<string, SiteView>();
+  const builder = new SiteBuilder({ database, follower, views, files: new FileLocations(paths.locations) });
+
+  const restricted = (input: ViewInput): SiteView => {
+    const view = views.get(input.collection) ?? new SiteView(database, input.collection);
+    view.apply(input, new Date());
+    views.set(input.collection, view);
+    follower.applyWithdrawals();
+    return view;
+  };
+  const current = async (input: ViewInput): Promise<SiteView> => {
+    const view = restricted(input);
+    if (builder.running !== undefined || !builder.hasWork(input.collection)) return view;
+    await Promise.race([builder.start(), pause(WAIT_MS)]);
+    return restricted(input);
+  };
+  return {
+    list: async ({ view, query }) => {
+      const { notes } = await current(view);
+      return { ...listSites(database, view.collection, query, notes), isUpdating: builder.hasWork(view.collection) };
+    },
+    find: async ({ view, host }) => {
+      const { notes } = await current(view);
+      const { collection } = view;
+      const site = siteOfHost(host);
+      return {
+        site: findSite(database, { collection, site }, notes.get(site)),
+        isUpdating: builder.hasWork(collection),
+      };
+    },
+    update: (inputs) => {
+      for (const input of inputs) restricted(input);
+      if (builder.running === undefined) builder.retryUnread();
+      void builder.start();
+    },
+    isRunning: () => {
+      if (builder.failure !== undefined) throw builder.failure;
+      return builder.running !== undefined;
+    },
+  };
+}
+
+handleCalls(
+  () => {
+    calls ??= open();
+    return calls;
+  },
+  { name: "site list", errorOf: (error) => storageErrorOf(error, paths.sites) },
+);

@@ -1,0 +1,102 @@
+/** Stores the summary of a site, and derives from it and from the curator's note what lists sort and filter by. */
+import type { DatabaseSync } from "node:sqlite";
+import { domainToUnicode } from "node:url";
+import type { ListedSite, SiteDetails } from "../../archive/services/site-list.ts";
+import { prepared } from "../../archive/storage/database.ts";
+import { plainHost, type SiteNote } from "../../contract/settings/sites.ts";
+import { timestampText } from "../../contract/timestamp.ts";
+import type { FrontPage } from "./front-page.ts";
+import { DUE } from "./schema.ts";
+import { pageOf, type SiteTally } from "./site-tally.ts";
+
+// A type, not an interface: it is passed as the parameters of statements.
+export type SiteId = { readonly collection: string; readonly site: string };
+
+export interface StoredSummary {
+  readonly listed: Omit<ListedSite, "title" | "description" | "featured">;
+  readonly details: SiteDetails;
+  readonly frontPage: FrontPage;
+}
+
+const IS_SITE = "collection = :collection AND site = :site";
+/** Bounds the time that a filter takes. */
+const WORD_CHARS = 600;
+
+/** Filters and the order by title ignore case and accents. */
+export const folded = (text: string): string =>
+  text
+    .normalize("NFKD")
+    .replace(/[\p{M}\p{Cc}]/gu, "")
+    .toLowerCase();
+
+export function summaryOf(database: DatabaseSync, id: SiteId): StoredSummary | undefined {
+  const row = prepared(database, `SELECT json FROM summaries WHERE ${IS_SITE}`).get(id);
+  return row && (JSON.parse(String(row["json"])) as StoredSummary);
+}
+
+export function listedSite({ listed, frontPage }: StoredSummary, note: SiteNote = {}): ListedSite {
+  const { title = "", description = "", featured = false } = note;
+  return { ...listed, title: title === "" ? frontPage.title : title, description, featured };
+}
+
+/** Call it in a transaction, and `applyNote` after it. */
+export function storeSummary(database: DatabaseSync, id: SiteId, tally: SiteTally, frontPage: FrontPage): void {
+  const summary = summarised(tally, frontPage);
+  if (summary === undefined) prepared(database, `DELETE FROM summaries WHERE ${IS_SITE}`).run(id);
+  else {
+    const json = JSON.stringify(summary);
+    prepared(database, "INSERT OR REPLACE INTO summaries VALUES (:collection, :site, :json)").run({ ...id, json });
+  }
+  prepared(
+    database,
+    `UPDATE sites SET due = ${DUE.no}, is_unread = :isUnread, listed = 0, years = :years, captures = :captures,
+     first = :first, last = :last, hidden_first = :hiddenFirst, hidden_last = :hiddenLast, embargoed = :embargoed
+     WHERE ${IS_SITE}`,
+  ).run({
+    ...id,
+    ...tally.shown,
+    isUnread: Number(frontPage.basis === ""),
+    years: tally.years.map(({ year }) => year).join(" "),
+    captures: tally.captures,
+    hiddenFirst: tally.hidden.first,
+    hiddenLast: tally.hidden.last,
+    embargoed: tally.embargoed.first,
+  });
+}
+
+function summarised(tally: SiteTally, frontPage: FrontPage): StoredSummary | undefined {
+  const { pages, captures, years, shown, mainPages } = tally;
+  const front = mainPages[frontPage.at];
+  const host = URL.parse(front?.latest.url ?? "")?.host;
+  if (front === undefined || host === undefined) return undefined;
+  const period = { first: timestampText(shown.first ?? 0), last: timestampText(shown.last ?? 0) };
+  return {
+    listed: { host, front: pageOf(front.latest), ...period, pages, captures },
+    details: {
+      years,
+      versions: front.versions,
+      mainPages: mainPages.map((page) => ({ ...pageOf(page.latest), captures: page.captures })),
+    },
+    frontPage,
+  };
+}
+
+/** A host with a note is a site, whatever its pages look like. Without a visible page it never is. */
+export function applyNote(database: DatabaseSync, id: SiteId, note: SiteNote | undefined): void {
+  const summary = summaryOf(database, id);
+  if (summary === undefined) return;
+  const { host, title, description, featured } = listedSite(summary, note);
+  const unicode = host.includes("xn--") ? domainToUnicode(host) : "";
+  prepared(
+    database,
+    `UPDATE sites SET listed = :listed, featured = :featured, name = :name, words = :words WHERE ${IS_SITE}`,
+  ).run({
+    ...id,
+    listed: Number(note === undefined ? summary.frontPage.isSite : note.unlisted !== true),
+    featured: Number(featured),
+    name: folded(title === "" ? plainHost(host) : title)
+      .replace(/^[^\p{L}\p{N}]+/u, "")
+      .slice(0, 40),
+    words: folded(`${plainHost(host)} ${unicode} ${title} ${description}`).slice(0, WORD_CHARS),
+  });
+}

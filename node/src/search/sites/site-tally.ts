@@ -1,0 +1,143 @@
+/** Sums up the captures of one host, in the order of the catalog. Its memory does not grow with their number. Pure. */
+import { type AccessScope, isVisible } from "../../archive/catalog/access.ts";
+import type { SiteDetails, SitePage } from "../../archive/services/site-list.ts";
+import { timestampText } from "../../contract/timestamp.ts";
+
+/** A successful capture of a GET request: a page, or a revisit of anything. */
+export interface TalliedCapture {
+  readonly id: number;
+  readonly urlkey: string;
+  readonly url: string;
+  readonly time: number;
+  readonly digest: string;
+  readonly kind: "html" | "pdf" | "revisit";
+}
+
+export interface TalliedPage {
+  readonly latest: TalliedCapture;
+  readonly captures: number;
+  readonly versions: readonly SitePage[];
+  /** Lower for pages that are nearer to the root. */
+  readonly rank: number;
+}
+
+export interface Period {
+  first: number | null;
+  last: number | null;
+}
+
+const MAIN_PAGES = 12;
+const VERSIONS = 12;
+/** Frames that other sites embed, and what servers answer to requests for files that crawlers try everywhere. */
+const NOT_A_PAGE =
+  /\)\/(?:robots\.txt|favicon\.ico|sitemap\.xml|ns\.html)(?:$|\?)|\)(?:\/[^?]*)?\/(?:embed(?:ded)?|i?frame|recaptcha|pagead|safeframe|cdn-cgi)(?:$|[/?.])|\)\/(?:v[\d.]+\/)?(?:plugins|widgets)\/[^?]*\?/;
+const START_PAGE = /\)\/(?:index|default|home)\.\w+$/;
+
+export class SiteTally {
+  readonly shown: Period = { first: null, last: null };
+  readonly hidden: Period = { first: null, last: null };
+  readonly embargoed: Period = { first: null, last: null };
+  pages = 0;
+  captures = 0;
+  /** The best first; HTML only. */
+  mainPages: readonly TalliedPage[] = [];
+  readonly #scope: AccessScope;
+  readonly #years = new Map<number, number>();
+  #page: PageTally | undefined;
+
+  constructor(scope: AccessScope) {
+    this.#scope = scope;
+  }
+
+  get years(): SiteDetails["years"] {
+    return Array.from(this.#years, ([year, captures]) => ({ year, captures })).sort((a, b) => a.year - b.year);
+  }
+
+  add(capture: TalliedCapture): void {
+    const { urlkey, time, kind } = capture;
+    if (urlkey !== this.#page?.latest.urlkey) this.finish();
+    // A revisit does not record the type of its content. It counts after a visible capture that does.
+    if (this.#page === undefined && (kind === "revisit" || NOT_A_PAGE.test(urlkey))) return;
+    if (!this.#isShown(urlkey, time)) return;
+    this.#page ??= new PageTally(capture);
+    this.#page.add(capture);
+    extend(this.shown, time);
+    this.captures += 1;
+    const year = Math.floor(time / 1e10);
+    this.#years.set(year, (this.#years.get(year) ?? 0) + 1);
+  }
+
+  /** Call it after the last capture. */
+  finish(): void {
+    const page = this.#page;
+    if (page === undefined) return;
+    this.#page = undefined;
+    this.pages += 1;
+    const { latest, captures } = page;
+    const rank = rankOf(latest.urlkey, captures);
+    const worst = this.mainPages[MAIN_PAGES - 1]?.rank ?? Number.POSITIVE_INFINITY;
+    if (latest.kind !== "html" || rank >= worst) return;
+    const pages = [...this.mainPages, { latest, captures, rank, versions: page.versions() }];
+    this.mainPages = pages.sort((a, b) => a.rank - b.rank).slice(0, MAIN_PAGES);
+  }
+
+  #isShown(urlkey: string, time: number): boolean {
+    const timestamp = timestampText(time);
+    if (isVisible(this.#scope, { urlkey, timestamp })) return true;
+    const { cutoff } = this.#scope;
+    extend(cutoff !== undefined && timestamp > cutoff ? this.embargoed : this.hidden, time);
+    return false;
+  }
+}
+
+class PageTally {
+  latest: TalliedCapture;
+  captures = 0;
+  /** Every `#step`th change. */
+  #changes: TalliedCapture[] = [];
+  #step = 1;
+  #count = 0;
+  #lastChange: TalliedCapture | undefined;
+
+  constructor(first: TalliedCapture) {
+    this.latest = first;
+  }
+
+  add(capture: TalliedCapture): void {
+    this.captures += 1;
+    if (capture.kind === "revisit") return;
+    this.latest = capture;
+    if (capture.digest !== "-" && capture.digest === this.#lastChange?.digest) return;
+    this.#lastChange = capture;
+    if (this.#count % this.#step === 0) this.#changes.push(capture);
+    this.#count += 1;
+    if (this.#changes.length < 8 * VERSIONS) return;
+    this.#changes = this.#changes.filter((_change, at) => at % 2 === 0);
+    this.#step *= 2;
+  }
+
+  /** With the first and the last one. */
+  versions(): readonly SitePage[] {
+    const all = [...new Set([...this.#changes, this.#lastChange ?? this.latest])];
+    const step = Math.max(1, (all.length - 1) / (VERSIONS - 1));
+    return Array.from({ length: VERSIONS }, (_none, at) => all[Math.round(at * step)] ?? [])
+      .flat()
+      .map(pageOf);
+  }
+}
+
+export const pageOf = ({ url, time }: TalliedCapture): SitePage => ({ url, timestamp: timestampText(time) });
+
+export const isRoot = (urlkey: string): boolean => urlkey.endsWith(")/") || START_PAGE.test(urlkey);
+
+/** By depth, with a query counting as two levels; then the most captures; then the shortest. */
+function rankOf(urlkey: string, captures: number): number {
+  const [path = "", query] = urlkey.split("?", 2);
+  const depth = isRoot(urlkey) ? 0 : path.split("/").length + (query === undefined ? 0 : 2);
+  return depth * 1e9 - Math.min(captures, 99_999) * 1e4 + Math.min(urlkey.length, 9_999);
+}
+
+function extend(period: Period, time: number): void {
+  period.first = Math.min(period.first ?? time, time);
+  period.last = Math.max(period.last ?? time, time);
+}
