@@ -5,6 +5,7 @@
 import type { Static } from "typebox";
 import { allowInBrowser } from "./archive-node/allow-in-browser.ts";
 import { allowInCrawls } from "./archive-node/allow-in-crawls.ts";
+import { appearance } from "./archive-node/appearance.ts";
 import { collections, crawl, ingest } from "./archive-node/content.ts";
 import { endpoint } from "./archive-node/endpoint.ts";
 import { discovery, identity, relay, search, tls, trust } from "./archive-node/federation.ts";
@@ -129,6 +130,7 @@ export const ArchiveNodeSpecSchema = object(
       additionalCAs,
       login,
       notifications,
+      appearance,
       allowInBrowser,
       allowInCrawls,
       search,

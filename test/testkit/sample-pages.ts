@@ -65,6 +65,7 @@ export const SAMPLE_PAGES: readonly string[] = [
   "/notification?type=email",
   "/roles",
   "/relay",
+  "/_appearance",
   "/other-archives",
   "/archive-copies",
   "/identity",

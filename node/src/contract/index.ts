@@ -50,6 +50,7 @@ export * from "./settings/mirrors.ts";
 export * from "./settings/other-archives.ts";
 export * from "./settings/participations.ts";
 export { copyCountsOf } from "./settings/policies.ts";
+export * from "./settings/appearance.ts";
 export * from "./settings/relay.ts";
 export * from "./settings/sources.ts";
 export * from "./settings-document.ts";

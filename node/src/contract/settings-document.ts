@@ -48,6 +48,8 @@ export const SettingsDocumentSchema = Type.Object({
     allowInBrowser: Type.Optional(Entries),
     /** At most one. Absent: administrators decide. */
     relay: Type.Optional(Entries),
+    /** One for each field. Administrators decide on the other fields. */
+    appearance: Type.Optional(Entries),
   }),
   logLevel: Type.Optional(NodeConfigSchema.properties.logLevel),
   backup: Type.Optional(BackupPolicySchema),

@@ -607,6 +607,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
       crawls: crawls.service,
       campaigns: { console: campaignConsole, lists: new ReportReaders() },
       tokens: logins.tokens,
+      appearance: () => services.settings,
       withNames: peers.names.inText,
       record: (subject) => changes.record("", { action: "command", subject }),
       webUrl: () => {

@@ -10,6 +10,8 @@ import { pathPrefixOf } from "../contract/public-url.ts";
 import type { NodeState } from "../platform/lifecycle/node-state.ts";
 import { CAPTURES_PATH } from "../protocol/search-messages.ts";
 import { type AppOptions, createApp } from "./app.ts";
+import { logoRoutes } from "./features/appearance/logo-routes.ts";
+import { addRobotRules } from "./features/robots/routes.ts";
 import { collectionRoutes } from "./features/collections/api.ts";
 import { featureRoutes } from "./features/features.ts";
 import { type CampaignReportRoutesOptions, campaignReportRoutes } from "./features/federation/campaign-reports.ts";
@@ -146,6 +148,7 @@ const QUERY_DEADLINE_MS = 30_000;
 export async function createArchiveApp(options: PublicAppOptions): Promise<FastifyInstance> {
   const app = createApp(options);
   addAppearance(app, options.services.settings);
+  addRobotRules(app, options.access);
   enforceRoles(app, options);
   if (options.handshakes !== undefined) restrictInnerRequests(app);
   const refuseOtherMethods = watchMethods(app);
@@ -223,6 +226,7 @@ export async function createReplayApp(
   // Links stay on the separate host of this listener.
   const app = createApp({ ...options, publicUrl: undefined, pathPrefix: pathPrefixOf(options.publicUrl) });
   addAppearance(app, options.services.settings);
+  addRobotRules(app, options.access);
   enforceRoles(app, options);
   const refuseOtherMethods = watchMethods(app);
   addCors(app);
@@ -234,6 +238,7 @@ export async function createReplayApp(
   await app.register(captureRoutes, { ...captures, onLookup: options.onLookup });
   await app.register(mementoRoutes, captures);
   await app.register(flashPlayerRoutes);
+  await app.register(logoRoutes);
   refuseOtherMethods();
   return app;
 }

@@ -9,6 +9,7 @@ import type { SettingsView } from "../archive/settings/settings.ts";
 import { OPEN_PATH } from "../contract/site-host.ts";
 import { type AppOptions, createApp } from "./app.ts";
 import { flashPlayerRoutes } from "./features/flash/routes.ts";
+import { asksForRobotRules, excludeRobots } from "./features/robots/routes.ts";
 import { siteCallers } from "./features/sites/access-routes.ts";
 import { siteProbeRoutes } from "./features/sites/probe-routes.ts";
 import { type SiteRoutesOptions, siteRoutes } from "./features/sites/routes.ts";
@@ -46,6 +47,7 @@ export async function createSites(
   // The paths on these hosts are those of the archived sites.
   const sites = createApp({ ...options, pathPrefix: "", hasReplayHost: false, listener: `${options.listener}-sites` });
   addAppearance(sites, captures.settings);
+  excludeRobots(sites);
   enforceRoles(sites);
   await limitUntrusted(sites, captures.callerOf, captures.untrusted);
   await sites.register(siteProbeRoutes);
@@ -55,7 +57,8 @@ export async function createSites(
   return {
     answer: (request, response) => {
       const { url = "/" } = request;
-      if (!url.startsWith(SITE_PATH) || url.startsWith(OPEN_PATH))
+      const isArchived = !url.startsWith(SITE_PATH) || url.startsWith(OPEN_PATH);
+      if (isArchived && !asksForRobotRules(request))
         request.url = `${START_PATH}?path=${encodeURIComponent(url)}`;
       return sites.routing(request, response);
     },

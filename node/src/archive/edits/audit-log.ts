@@ -80,6 +80,7 @@ export type ChangeAction =
   | "remove-notification"
   | "add-role"
   | "remove-role"
+  | "change-appearance"
   | "enable-relay"
   | "disable-relay"
   | "create-token"

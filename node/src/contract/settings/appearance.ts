@@ -7,11 +7,10 @@ import { checkImage } from "../raster-image.ts";
 import type { EntryKind, FieldProblem, Members } from "./entry-kind.ts";
 import { urlProblem } from "./fields.ts";
 
-export const DEFAULT_ACCENT_COLOR = "#1f5f8b";
+export const APPEARANCE_DEFAULTS = { accentColor: "#1f5f8b", searchEngines: "Descriptions" } as const;
 /** As base64 it fits into a journal line, and into the annotation in which kubectl keeps an applied object. */
 export const LOGO_BYTES = 120_000;
-export const APPEARANCE_LIMITS = { name: 100, introduction: 2_000, url: 2_048, logo: (LOGO_BYTES / 3) * 4 } as const;
-export const ACCENT_COLOR_PATTERN = "^#[0-9a-fA-F]{6}$";
+export const APPEARANCE_LIMITS = { name: 100, introduction: 2_000, url: 2_048 } as const;
 export const SEARCH_ENGINE_MODES = ["None", "Descriptions", "All"] as const;
 export type SearchEngineMode = (typeof SEARCH_ENGINE_MODES)[number];
 
@@ -40,12 +39,14 @@ export const AppearanceSchema = Type.Object(
       "a general sentence",
     ),
     germanIntroduction: text(APPEARANCE_LIMITS.introduction, "The introduction on German pages.", "`introduction`"),
-    logo: text(APPEARANCE_LIMITS.logo, "A PNG, JPEG or WebP image of at most 120 kB, in base64.", "no logo"),
+    logo: Type.Optional(
+      Type.String({ description: "A PNG, JPEG or WebP image of at most 120 kB, in base64.", "x-absent": "no logo" }),
+    ),
     accentColor: Type.Optional(
       Type.String({
-        pattern: ACCENT_COLOR_PATTERN,
+        pattern: "^#[0-9a-fA-F]{6}$",
         description: "Such as `#8a1538`. Links and buttons use shades of it that have enough contrast.",
-        "x-absent": `\`${DEFAULT_ACCENT_COLOR}\``,
+        "x-absent": `\`${APPEARANCE_DEFAULTS.accentColor}\``,
       }),
     ),
     websiteUrl: link("The website of the institution."),
@@ -86,6 +87,11 @@ export function appearanceEntries(fields: Members): readonly Members[] {
   return present.map(([field, value]) => ({ [field]: value }));
 }
 
+/** The name of a field in an ArchiveNode, where acronyms are in capitals. */
+export function archiveNodeField(field: string): string {
+  return field.replace(/Url$/, "URL");
+}
+
 function problemOf(entry: AppearanceSetting): FieldProblem | undefined {
   const [[field, value] = ["", ""], ...others] = Object.entries(entry);
   if (others.length > 0) return { path: "", problem: "write one field in each entry" };
@@ -104,7 +110,8 @@ function linkProblem(path: string, url: string): FieldProblem | undefined {
 }
 
 function logoProblem(base64: string): FieldProblem | undefined {
-  const isImage = /^[A-Za-z0-9+/\s]+=*\s*$/.test(base64) && "type" in checkImage(Buffer.from(base64, "base64"));
-  const problem = "use a PNG, JPEG or WebP image of at most 120 kB and 4,096 pixels on each side, in base64";
+  const bytes = Buffer.from(base64, "base64");
+  const isImage = bytes.length <= LOGO_BYTES && bytes.toString("base64") === base64.replace(/\s/g, "") && "type" in checkImage(bytes);
+  const problem = "use a PNG, JPEG or WebP image of at most 120 kB and 4,096 pixels on each side";
   return isImage ? undefined : { path: "/logo", problem };
 }

@@ -4,6 +4,7 @@
  */
 
 import { parseDurationMs } from "../../contract/duration-input.ts";
+import { archiveNodeField, LINK_FIELDS } from "../../contract/settings/appearance.ts";
 import type { FieldProblem } from "../../contract/settings/entry-kind.ts";
 import { parseBytes } from "../../contract/size-input.ts";
 
@@ -59,6 +60,7 @@ const TRANSLATIONS: readonly Translation[] = [
   ...["bucket", "prefix"].map((name) => ({ in: "/sources/*", from: `azure/${name}`, to: `from/${name}` })),
   { in: "/backup", from: "retention/copies", to: "copies" },
   { in: "/backup", from: "retention/age", to: "ageSeconds", convert: seconds },
+  ...LINK_FIELDS.map((field) => ({ in: "/appearance", from: archiveNodeField(field), to: field })),
   { in: "/login", from: "clientID", to: "clientId" },
   { in: "", from: "storage/objectStore", to: "objectStore" },
   { in: "", from: "endpoint/archivedSites", to: "archivedSites" },

@@ -104,6 +104,8 @@ const LOADERS: { readonly [N in Name]: () => Promise<Command<Input<N>>> } = {
   "collection restores": async () => (await import("./collection.ts")).collectionRestores,
   "collection end-restore": async () => (await import("./collection.ts")).collectionEndRestore,
   "import pywb": async () => interruptible((await import("./import-pywb.ts")).importPywb),
+  "appearance set": async () => (await import("./appearance.ts")).appearanceSet,
+  "appearance show": async () => (await import("./appearance.ts")).appearanceShow,
   "relay on": async () => (await import("./relay.ts")).relayOn,
   "relay off": async () => (await import("./relay.ts")).relayOff,
   "relay status": async () => (await import("./relay.ts")).relayStatus,

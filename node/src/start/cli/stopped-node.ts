@@ -78,6 +78,7 @@ async function stoppedNode(dataDir: string, name: CommandName, opened: AsyncDisp
     sources: needsNode,
     mirrorFiles: needsNode,
     ownCollections: needsNode,
+    appearance: needsNode,
     progress: async () => [],
     dryRuns: () => [],
     withdraw: async (collection, hash, signal) => {

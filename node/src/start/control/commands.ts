@@ -15,6 +15,7 @@ import { PageWithdrawalSchema } from "../../contract/page-withdrawal.ts";
 import { CrawlConfigSchema } from "../../contract/settings/crawls.ts";
 import { Sha256Hex } from "../../contract/sha256.ts";
 import type { PersonalToken, PersonalTokens } from "../../web/login/personal-tokens.ts";
+import { APPEARANCE_COMMANDS, APPEARANCE_SCHEMAS, type AppearanceContext, type AppearanceResults } from "./appearance-commands.ts";
 import { BACKUP_COMMANDS, BACKUP_SCHEMAS, type BackupContext, type BackupResults } from "./backup-commands.ts";
 import {
   CAMPAIGN_COMMANDS,
@@ -65,7 +66,8 @@ export interface Elsewhere {
 }
 
 export interface CommandContext
-  extends BackupContext,
+  extends AppearanceContext,
+    BackupContext,
     CampaignContext,
     CollectionContext,
     CopyContext,
@@ -176,6 +178,7 @@ export const COMMAND_SCHEMAS = {
   "token-list": Empty,
   "token-revoke": TokenParams,
   "identity-export": Empty,
+  ...APPEARANCE_SCHEMAS,
   ...BACKUP_SCHEMAS,
   ...COLLECTION_SCHEMAS,
   ...COPY_SCHEMAS,
@@ -187,7 +190,8 @@ export const COMMAND_SCHEMAS = {
 export type CommandName = keyof typeof COMMAND_SCHEMAS;
 export type CommandParams<C extends CommandName> = Static<(typeof COMMAND_SCHEMAS)[C]>;
 export interface CommandResults
-  extends BackupResults,
+  extends AppearanceResults,
+    BackupResults,
     CampaignResults,
     CollectionResults,
     CopyResults,
@@ -277,6 +281,7 @@ const COMMANDS: { readonly [C in CommandName]: Run<C> } = {
   },
   // Only writes the audit log: the command line reads the key itself, so that it never crosses the socket.
   "identity-export": async () => null,
+  ...APPEARANCE_COMMANDS,
   ...BACKUP_COMMANDS,
   ...COLLECTION_COMMANDS,
   ...COPY_COMMANDS,
@@ -300,6 +305,7 @@ export const READING: ReadonlySet<CommandName> = new Set([
   "policy-list",
   "policy-show",
   "relay-status",
+  "appearance-show",
   "freed",
   "verify",
   "crawl-status",

@@ -164,6 +164,7 @@ export class DeliveredSettings {
       allowInBrowser,
       roles,
       relay,
+      appearance: entries.appearance,
     });
     this.#crawlVersions = versions;
     logger.level = logLevel;

@@ -1,6 +1,8 @@
 /** The list of features. `docs/internals/add-a-page.md` describes how to add one. */
 import type { FastifyPluginAsync } from "fastify";
 import { addForms } from "../requests/forms.ts";
+import { logoRoutes } from "./appearance/logo-routes.ts";
+import { appearancePageRoutes } from "./appearance/routes.ts";
 import { archiveCopyRoutes } from "./archive-copies/api.ts";
 import { archiveCopyPageRoutes } from "./archive-copies/routes.ts";
 import { changePageRoutes } from "./audit-log/routes.ts";
@@ -94,6 +96,8 @@ const PAGES: readonly Routes[] = [
   withdrawPageRoutes,
   withdrawnPagesRoutes,
   withdrawalRequestPageRoutes,
+  appearancePageRoutes,
+  logoRoutes,
   notificationPageRoutes,
   changePageRoutes,
   loginRolePageRoutes,

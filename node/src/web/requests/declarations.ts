@@ -34,6 +34,8 @@ export interface RouteDeclaration {
   readonly isCheckedFirst?: boolean;
   /** A token with too low a role gets 401 instead of 403. */
   readonly refusesWith401?: boolean;
+  /** The page describes the archive, a collection or a site. Search engines may index it, unless a setting forbids that. */
+  readonly isDescription?: boolean;
   /** Lists the page on `/manage`, for users with the route's role. */
   readonly card?: Card;
 }

@@ -2,8 +2,8 @@
 import { createHash } from "node:crypto";
 import { checkImage, type ImageType } from "../../contract/raster-image.ts";
 import {
+  APPEARANCE_DEFAULTS,
   type AppearanceSetting,
-  DEFAULT_ACCENT_COLOR,
   LINK_FIELDS,
   type LinkField,
   type SearchEngineMode,
@@ -48,7 +48,7 @@ export interface Appearance {
 }
 
 export function shownAppearance(setting: AppearanceSetting): Appearance {
-  const { name, germanName, introduction, germanIntroduction, accentColor = DEFAULT_ACCENT_COLOR } = setting;
+  const { name, germanName, introduction, germanIntroduction, accentColor, searchEngines } = { ...APPEARANCE_DEFAULTS, ...setting };
   const logo = setting.logo === undefined ? undefined : logoOf(Buffer.from(setting.logo, "base64"));
   const style = paletteStyle(accentColor);
   const color = solidShade(accentColor);
@@ -65,7 +65,7 @@ export function shownAppearance(setting: AppearanceSetting): Appearance {
       const url = setting[field];
       return url === undefined ? [] : { field, url };
     }),
-    searchEngines: setting.searchEngines ?? "Descriptions",
+    searchEngines,
   };
 }
 

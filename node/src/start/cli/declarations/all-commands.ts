@@ -1,5 +1,6 @@
 /** All commands of `archive-node`, in the order of the help. */
 
+import { APPEARANCE_COMMANDS } from "./appearance-commands.ts";
 import { ARCHIVE_COPY_COMMANDS } from "./archive-copy-commands.ts";
 import { BACKUP_COMMANDS } from "./backup-commands.ts";
 import { CAMPAIGN_COMMANDS } from "./campaign-commands.ts";
@@ -37,6 +38,7 @@ export const COMMANDS = {
   ...IMPORT_COMMANDS,
   ...COPY_COMMANDS,
   ...RELAY_COMMANDS,
+  ...APPEARANCE_COMMANDS,
   ...TOKEN_COMMANDS,
   ...FILE_COMMANDS,
 } as const;

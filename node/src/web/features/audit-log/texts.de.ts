@@ -69,6 +69,7 @@ export const de: typeof en = {
     "revoke-invitation": "Einladung widerrufen",
     "use-invitation": "Einladung von einem anderen Archiv verwendet",
     "accept-invitation": "Einladung angenommen",
+    "change-appearance": "Erscheinungsbild geändert",
     "enable-relay": "Vermittlung eingeschaltet oder geändert",
     "disable-relay": "Vermittlung ausgeschaltet",
     "create-token": "Zugriffstoken erstellt",

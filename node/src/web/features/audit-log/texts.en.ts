@@ -67,6 +67,7 @@ export const en = {
     "revoke-invitation": "Invitation revoked",
     "use-invitation": "Invitation used by another archive",
     "accept-invitation": "Invitation accepted",
+    "change-appearance": "Appearance changed",
     "enable-relay": "Relay switched on or changed",
     "disable-relay": "Relay switched off",
     "create-token": "Access token created",

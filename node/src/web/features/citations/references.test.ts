@@ -22,6 +22,14 @@ test("APA and Chicago follow the language", () => {
   ]);
 });
 
+test("every format names an archive that has a name", () => {
+  const { apa, chicago, bibtex, ris } = referencesOf({ ...CITED, title: "Hall", link: LINK, archive: "A & <B>" }, "en");
+  expect(apa.text).toContain("example.org. <bdi>A &amp; &lt;B&gt;</bdi>. https://");
+  expect(chicago.text).toContain("<bdi>A &amp; &lt;B&gt;</bdi>. Archived May 6");
+  expect(bibtex).toContain(String.raw`organization = {{A \& \textless{}B\textgreater{}}},`);
+  expect(ris).toContain("DB  - A & <B>\r\n");
+});
+
 test("a title cannot close a BibTeX field or run a TeX command", () => {
   expect(of("}} \\input{x} 5% $&#_ ^^5c~ a--b").bibtex.split("\n")[1]).toBe(
     String.raw`  title = {{\textbraceright{}\textbraceright{} \textbackslash{}input\textbraceleft{}x\textbraceright{} 5\% \$\&\#\_ \textasciicircum{}\textasciicircum{}5c\textasciitilde{} a-{}-b}},`,

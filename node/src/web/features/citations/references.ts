@@ -12,6 +12,8 @@ export interface Cited extends Citation {
   readonly title: string;
   /** The permanent link, with the address of this archive. */
   readonly link: string;
+  /** The name of this archive, if it has one. */
+  readonly archive?: string | undefined;
 }
 
 interface Parts extends Cited {
@@ -57,7 +59,8 @@ function partsOf(cited: Cited, language: Language): Parts {
   const title = characters.slice(0, MAX_TITLE_CHARS).join("") + (characters.length > MAX_TITLE_CHARS ? "…" : "");
   const [year, month, day] = [timestamp.slice(0, 4), timestamp.slice(4, 6), timestamp.slice(6, 8)];
   const note = CITATION_TEXTS[language].note(url, `${year}-${month}-${day} ${clockOf(timestamp)} UTC`, digest);
-  return { ...cited, title, site: URL.parse(url)?.hostname || url, year, month, day, note };
+  const archive = cited.archive && oneLine(cited.archive);
+  return { ...cited, title, archive, site: URL.parse(url)?.hostname || url, year, month, day, note };
 }
 
 /** Without line breaks, which would begin a new field, and without marks that would reverse the text after it. */
@@ -73,17 +76,21 @@ function monthAndDay({ month, day }: Parts, language: Language): string {
   return CITATION_TEXTS[language].monthAndDay(FORMATS[language].month(Number(month)), Number(day));
 }
 
+function archiveOf({ archive }: Parts): Html | undefined {
+  return archive === undefined ? undefined : html`<bdi>${archive}</bdi>${archive.endsWith(".") ? "" : "."} `;
+}
+
 /** APA 7, for a web page without an author. The date is that of the archived version. */
 function apa(parts: Parts, language: Language): Html {
   const { title, year, site, link } = parts;
-  return html`<i><bdi>${title}</bdi></i> [${CITATION_TEXTS[language].medium}]. (${year}, ${monthAndDay(parts, language)}). ${site}. ${link}`;
+  return html`<i><bdi>${title}</bdi></i> [${CITATION_TEXTS[language].medium}]. (${year}, ${monthAndDay(parts, language)}). ${site}. ${archiveOf(parts)}${link}`;
 }
 
 /** Chicago, for a bibliography. */
 function chicago(parts: Parts, language: Language): Html {
   const t = CITATION_TEXTS[language];
   const { title, site, year, timestamp, link } = parts;
-  return html`${site}. ${t.quoted(title)} ${t.archivedAt(monthAndDay(parts, language), year, clockOf(timestamp))} ${link}.`;
+  return html`${site}. ${t.quoted(title)} ${archiveOf(parts)}${t.archivedAt(monthAndDay(parts, language), year, clockOf(timestamp))} ${link}.`;
 }
 
 function keyOf({ site, timestamp }: Parts): string {
@@ -91,11 +98,13 @@ function keyOf({ site, timestamp }: Parts): string {
 }
 
 function bibtex(parts: Parts): string {
-  const { title, site, year, month, day, note, link } = parts;
+  const { title, site, archive, year, month, day, note, link } = parts;
   const fields = {
     // The second pair of braces keeps the case.
     title: `{${tex(title)}}`,
     howpublished: tex(site),
+    // Without the braces, biblatex would split the name at "and".
+    ...(archive !== undefined && { organization: `{${tex(archive)}}` }),
     year,
     date: `${year}-${month}-${day}`,
     note: tex(note),
@@ -113,11 +122,12 @@ function tex(text: string): string {
 }
 
 /** RIS has no escapes: a value is the rest of its line. */
-function ris({ title, site, year, month, day, note, link }: Parts): string {
+function ris({ title, site, archive, year, month, day, note, link }: Parts): string {
   const fields = {
     TY: "ELEC",
     TI: title,
     T2: site,
+    ...(archive !== undefined && { DB: archive }),
     PY: year,
     DA: `${year}/${month}/${day}/`,
     N1: note,

@@ -7,6 +7,7 @@ import type { FastifyReply } from "fastify";
 import Type, { type Static } from "typebox";
 import { ALL_ARCHIVES } from "../../../contract/replay-path.ts";
 import { originOf } from "../../links.ts";
+import { appearanceOf } from "../../requests/appearance.ts";
 import { languageOf } from "../../requests/language.ts";
 import { pageRoute } from "../../requests/page-routes.ts";
 import { deadlineSignal } from "../../requests/request-signal.ts";
@@ -80,13 +81,14 @@ function sendResolution(
   { peerName }: FeatureOptions,
 ): FastifyReply {
   const language = languageOf(reply.request);
-  reply.header("x-robots-tag", "noindex");
   if (found.kind !== "found") {
     return sendPage(reply.code(STATUS[found.kind]), unresolvedPage({ asked, ...found, peerName }, language));
   }
   const { copy } = found;
   const path = citationPath(copy);
-  const references = referencesOf({ ...copy, link: originOf(reply.request) + path }, language);
+  const { name, isNamed } = appearanceOf(reply.request);
+  const archive = isNamed ? name[language] : undefined;
+  const references = referencesOf({ ...copy, archive, link: originOf(reply.request) + path }, language);
   if (format === undefined) {
     const isVerified = asked.digest !== undefined;
     return sendPage(reply, citationPage({ copy, path, references, isVerified, peerName }, language));

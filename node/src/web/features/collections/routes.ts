@@ -38,7 +38,7 @@ export const collectionPageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOption
   const { access, callerOf, services, peerName, deadlineMs } = options;
   const totalsOf = async (name: string) => (await services.collections.totals()).get(name) ?? NOTHING;
 
-  app.get("/", pageRoute(PUBLIC), async (request, reply) => {
+  app.get("/", pageRoute({ ...PUBLIC, isDescription: true }), async (request, reply) => {
     const caller = callerOf(request);
     const readable = access.allReadable(caller);
     reply.header("vary", "Accept");
@@ -61,7 +61,7 @@ export const collectionPageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOption
 
   app.get(
     "/:collection/",
-    pageRoute(PUBLIC_VIEW, { params: Type.Object({ collection: CollectionName }), querystring: Query }),
+    pageRoute({ ...PUBLIC_VIEW, isDescription: true }, { params: Type.Object({ collection: CollectionName }), querystring: Query }),
     async (request, reply) => {
       const caller = callerOf(request);
       const { url, at, after } = request.query;

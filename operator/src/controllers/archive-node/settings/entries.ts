@@ -1,5 +1,5 @@
 /** Converts a spec to the entries of the settings model. Pure. */
-import type { NodeConfig, RelaySetting } from "@archivestream/node/contract";
+import { APPEARANCE_FIELDS, appearanceEntries, archiveNodeField, type Members, type NodeConfig, type RelaySetting } from "@archivestream/node/contract";
 import { bytesOf, given } from "../../../model/speed-limits.ts";
 import type { EffectiveNode } from "../effective.ts";
 import { crawlOf } from "./crawls.ts";
@@ -20,7 +20,13 @@ export function entriesOf({ spec, collections, capabilities }: EffectiveNode, pa
     notifications: notifications === undefined ? [] : [{ name: "default", ...notifications }],
     roles: [...(spec.login?.roles ?? [])],
     ...(spec.relay && { relay: [relayOf(spec.relay)] }),
+    ...(spec.appearance && { appearance: [...appearanceOf(spec.appearance)] }),
   };
+}
+
+export function appearanceOf(appearance: Members = {}): readonly Members[] {
+  const fields = APPEARANCE_FIELDS.map((field) => [field, appearance[archiveNodeField(field)]] as const);
+  return appearanceEntries(Object.fromEntries(fields));
 }
 
 function relayOf({ mode, bandwidth }: NonNullable<EffectiveNode["spec"]["relay"]>): RelaySetting {

@@ -52,6 +52,7 @@ export function fileEntries(node: EffectiveNode) {
     unsupported: [
       ...ignoredConnections(node),
       ...storage,
+      ...(node.spec.appearance === undefined ? [] : ["spec.appearance has no effect"]),
       ...stricter,
       ...custody,
       ...indexed,

@@ -4,6 +4,7 @@
  */
 import {
   acceptEntries,
+  archiveNodeField,
   type CollectionConfig,
   entryProblem,
   patternsProblem,
@@ -13,7 +14,7 @@ import {
 import type { DocumentProblem } from "../../../documents/issued-documents.ts";
 import type { EffectiveNode } from "../effective.ts";
 import { crawlOf } from "./crawls.ts";
-import { notificationsOf } from "./entries.ts";
+import { appearanceOf, notificationsOf } from "./entries.ts";
 import { mountedPaths } from "./entry-paths.ts";
 import { sourceOf } from "./sources.ts";
 
@@ -53,6 +54,8 @@ export function withValidEntries(node: EffectiveNode, previous?: SettingsDocumen
   const ofDestination = destination && entryProblem("notifications", { name: "default", ...destination });
   const notified = isValid("notifications", 0, ofDestination) ? notifications : before.notifications;
   const roles = (login?.roles ?? []).filter((rule, index) => isValid("roles", index, entryProblem("roles", rule)));
+  const appearance = validAppearance(node.spec, previous);
+  invalid.push(...appearance.problems);
 
   if (invalid.length === 0) return node;
   const spec = {
@@ -61,6 +64,17 @@ export function withValidEntries(node: EffectiveNode, previous?: SettingsDocumen
     ingest: sources,
     ...(notified && { notifications: notified }),
     ...(login && { login: { ...login, roles } }),
+    ...(node.spec.appearance && { appearance: appearance.fields }),
   };
   return { ...node, spec, collections: [...collections.values.values()], invalidEntries: invalid };
+}
+
+function validAppearance({ appearance }: Spec, previous: SettingsDocument | undefined) {
+  const before = acceptEntries("appearance", previous?.entries.appearance ?? []).values;
+  const { values, problems } = acceptEntries("appearance", appearanceOf(appearance), before);
+  const fields = [...values.values()].flatMap((entry) => Object.entries(entry));
+  return {
+    fields: Object.fromEntries(fields.map(([field, value]) => [archiveNodeField(field), value])),
+    problems: problems.map(({ key, problem }): DocumentProblem => ({ document: "config", path: `/appearance/${archiveNodeField(key)}`, problem })),
+  };
 }

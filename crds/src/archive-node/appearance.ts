@@ -1,0 +1,47 @@
+/** `spec.appearance`: how the archive presents itself to readers and search engines. */
+import { displayName, url } from "../schema/formats.ts";
+import { enumOf, object, string } from "../schema/structure.ts";
+
+const absent = "Administrators of the archive decide.";
+const paragraphs = (description: string) => string({ description, absent }, { minLength: 1, maxLength: 2000 });
+
+export const appearance = object(
+  {
+    description:
+      "How the archive presents itself. A change applies immediately. A field that is set here is read-only in the browser.",
+    absent: "Administrators of the archive decide, in the browser or by command.",
+  },
+  {
+    optional: {
+      name: displayName({ description: "The name in the header, in titles and in citations.", absent }),
+      germanName: displayName({ description: "The name on German pages.", absent }),
+      introduction: paragraphs("Plain text for the home page. An empty line starts a paragraph."),
+      germanIntroduction: paragraphs("The introduction on German pages."),
+      logo: string(
+        { description: "A PNG, JPEG or WebP image of at most 120 kB, in base64 without line breaks.", absent },
+        { minLength: 1, maxLength: 160_000, pattern: "^[A-Za-z0-9+/]+={0,2}$" },
+      ),
+      accentColor: string(
+        { description: "Such as `#8a1538`. Links and buttons use shades of it that have enough contrast.", absent },
+        { maxLength: 7, pattern: "^#[0-9a-fA-F]{6}$" },
+      ),
+      websiteURL: url({ description: "The website of the institution.", absent }),
+      contactURL: string(
+        { description: "A contact page, or a `mailto:` address.", absent },
+        { maxLength: 2048, pattern: "^(https?://|mailto:)[^\\s]+$" },
+      ),
+      imprintURL: url({ description: "The imprint or legal notice.", absent }),
+      privacyURL: url({ description: "The privacy policy.", absent }),
+      accessibilityURL: url({ description: "The accessibility statement.", absent }),
+      termsURL: url({ description: "The terms of use.", absent }),
+      searchEngines: enumOf(
+        {
+          description:
+            "What search engines may index: nothing, the pages that describe collections and sites, or archived pages too.",
+          absent: "Administrators of the archive decide. It is `Descriptions` until then.",
+        },
+        ["None", "Descriptions", "All"],
+      ),
+    },
+  },
+);

@@ -1,0 +1,52 @@
+/** Reads and changes the fields of the archive's appearance, for commands and for its page. */
+import { entryProblem } from "../../contract/settings/accept-entries.ts";
+import { APPEARANCE_FIELDS, type AppearanceField } from "../../contract/settings/appearance.ts";
+import type { SettingOwner } from "../../contract/settings/kinds.ts";
+import { SettingsError } from "../errors.ts";
+import type { Settings } from "./settings.ts";
+
+export type AppearanceSettings = Pick<Settings, "get" | "save" | "remove">;
+/** As typed. An absent field stays as it is, and an empty one returns to its default. */
+export type TypedAppearance = { readonly [F in AppearanceField]?: string | undefined };
+
+export interface AppearanceRow {
+  readonly field: AppearanceField;
+  /** Empty: not set. */
+  readonly value: string;
+  readonly owner: SettingOwner;
+}
+
+export function appearanceRows(settings: Pick<Settings, "get">): readonly AppearanceRow[] {
+  return APPEARANCE_FIELDS.map((field) => {
+    const entry = settings.get("appearance", field);
+    return { field, value: entry?.value[field] ?? "", owner: entry?.owner ?? "user" };
+  });
+}
+
+/**
+ * Saves nothing if one of the fields is refused.
+ *
+ * @returns the fields that have changed
+ * @throws {SettingsError}
+ * @throws {StorageError}
+ */
+export async function changeAppearance(
+  settings: AppearanceSettings,
+  typed: TypedAppearance,
+  author: string,
+): Promise<readonly AppearanceField[]> {
+  const changes = appearanceRows(settings).flatMap((row) => {
+    const value = typed[row.field]?.replaceAll("\r\n", "\n").trim();
+    return value === undefined || value === row.value ? [] : { ...row, value };
+  });
+  for (const { field, value, owner } of changes) {
+    if (owner !== "user") throw new SettingsError("OTHER_OWNER", { kind: "appearance", key: field, owner });
+    const found = value === "" ? undefined : entryProblem("appearance", { [field]: value });
+    if (found !== undefined) throw new SettingsError("INVALID", { kind: "appearance", ...found });
+  }
+  for (const { field, value } of changes) {
+    if (value === "") await settings.remove("appearance", field, author);
+    else await settings.save("appearance", { [field]: value }, author);
+  }
+  return changes.map(({ field }) => field);
+}
