@@ -90,10 +90,10 @@ function listOf(config: Members, kind: SettingKind): unknown {
   return isOneEntry(config, kind) ? [{ name: "default", ...membersOf(config[kind]) }] : config[kind];
 }
 
-/** `notifications` can be one destination without a name, and `allowInBrowser`, `relay` and `appearance` are never lists. */
+/** `notifications` can be one destination without a name, and `allowInBrowser`, `relay` and `appearance` are objects. */
 function isOneEntry(config: Members, kind: SettingKind): boolean {
-  if (kind === "allowInBrowser" || kind === "relay" || kind === "appearance") return config[kind] !== undefined;
-  return kind === "notifications" && config[kind] === membersOf(config[kind]);
+  if (kind === "allowInBrowser" || kind === "relay") return config[kind] !== undefined;
+  return (kind === "notifications" || kind === "appearance") && config[kind] === membersOf(config[kind]);
 }
 
 const isKind = (name: string): boolean => (SETTING_KINDS as readonly string[]).includes(name);

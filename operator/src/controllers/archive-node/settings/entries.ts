@@ -1,5 +1,5 @@
 /** Converts a spec to the entries of the settings model. Pure. */
-import { APPEARANCE_FIELDS, appearanceEntries, archiveNodeField, type Members, type NodeConfig, type RelaySetting } from "@archivestream/node/contract";
+import { APPEARANCE_FIELDS, appearanceEntries, archiveNodeField, type NodeConfig, type RelaySetting } from "@archivestream/node/contract";
 import { bytesOf, given } from "../../../model/speed-limits.ts";
 import type { EffectiveNode } from "../effective.ts";
 import { crawlOf } from "./crawls.ts";
@@ -24,7 +24,7 @@ export function entriesOf({ spec, collections, capabilities }: EffectiveNode, pa
   };
 }
 
-export function appearanceOf(appearance: Members = {}): readonly Members[] {
+export function appearanceOf(appearance: Readonly<Record<string, unknown>> = {}) {
   const fields = APPEARANCE_FIELDS.map((field) => [field, appearance[archiveNodeField(field)]] as const);
   return appearanceEntries(Object.fromEntries(fields));
 }

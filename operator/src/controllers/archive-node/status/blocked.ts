@@ -23,6 +23,7 @@ const FIELDS: readonly (readonly [written: RegExp, field: string])[] = [
   [/^config\.replayHost/, "spec.endpoint.replayHost"],
   [/^config\.archivedSites/, "spec.endpoint.archivedSites"],
   [/^config\.sources(\[\d+\])(\.from.*)?/, "spec.ingest$1"],
+  [/^config\.appearance/, "spec.appearance"],
   [/^config\.roles/, "spec.login.roles"],
   [/^config\.notifications\[0\]/, "spec.notifications"],
   [/^trust\.(mode|require)/, "spec.trust.$1"],
