@@ -11,7 +11,6 @@ import type { NodeState } from "../platform/lifecycle/node-state.ts";
 import { CAPTURES_PATH } from "../protocol/search-messages.ts";
 import { type AppOptions, createApp } from "./app.ts";
 import { logoRoutes } from "./features/appearance/logo-routes.ts";
-import { addRobotRules } from "./features/robots/routes.ts";
 import { collectionRoutes } from "./features/collections/api.ts";
 import { featureRoutes } from "./features/features.ts";
 import { type CampaignReportRoutesOptions, campaignReportRoutes } from "./features/federation/campaign-reports.ts";
@@ -45,6 +44,7 @@ import { type MemberCheck, requireProofWithMirrors } from "./features/replicas/m
 import { returnedEditRoutes } from "./features/replicas/returned-edits-api.ts";
 import { returnedWithdrawalRoutes } from "./features/replicas/returned-withdrawals-api.ts";
 import { type SnapshotRoutesOptions, snapshotRoutes } from "./features/replicas/snapshots-api.ts";
+import { addRobotRules } from "./features/robots/routes.ts";
 import { COSTLY, limitUntrusted } from "./limits/limit-untrusted.ts";
 import type { UntrustedLimits } from "./limits/untrusted-slots.ts";
 import type { UploadSlots } from "./limits/upload-slots.ts";

@@ -58,8 +58,7 @@ export async function createSites(
     answer: (request, response) => {
       const { url = "/" } = request;
       const isArchived = !url.startsWith(SITE_PATH) || url.startsWith(OPEN_PATH);
-      if (isArchived && !asksForRobotRules(request))
-        request.url = `${START_PATH}?path=${encodeURIComponent(url)}`;
+      if (isArchived && !asksForRobotRules(request)) request.url = `${START_PATH}?path=${encodeURIComponent(url)}`;
       return sites.routing(request, response);
     },
     close: () => sites.close(),

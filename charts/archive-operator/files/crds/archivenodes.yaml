@@ -1984,6 +1984,86 @@ spec:
                           maxLength: 253
                           pattern: ^[A-Za-z0-9][-.A-Za-z0-9]*$
                           description: "Host name with which the pods greet the mail server (`EHLO`). Absent: The host of `endpoint.publicURL`, or else the domain of `from`."
+                appearance:
+                  type: object
+                  description: "How the archive presents itself. A change applies immediately. A field that is set here is read-only in the browser. Absent: Administrators of the archive decide, in the browser or by command."
+                  properties:
+                    name:
+                      type: string
+                      minLength: 1
+                      maxLength: 100
+                      pattern: ^[^\x00-\x1f\x7f-\x9f]*$
+                      description: "The name in the header, in titles and in citations. Absent: Administrators of the archive decide."
+                    germanName:
+                      type: string
+                      minLength: 1
+                      maxLength: 100
+                      pattern: ^[^\x00-\x1f\x7f-\x9f]*$
+                      description: "The name on German pages. Absent: Administrators of the archive decide."
+                    introduction:
+                      type: string
+                      minLength: 1
+                      maxLength: 2000
+                      description: "Plain text for the home page. An empty line starts a paragraph. Absent: Administrators of the archive decide."
+                    germanIntroduction:
+                      type: string
+                      minLength: 1
+                      maxLength: 2000
+                      description: "The introduction on German pages. Absent: Administrators of the archive decide."
+                    logo:
+                      type: string
+                      minLength: 1
+                      maxLength: 160000
+                      pattern: ^[A-Za-z0-9+/]+={0,2}$
+                      description: "A PNG, JPEG or WebP image of at most 120 kB, in base64 without line breaks. Absent: Administrators of the archive decide."
+                    accentColor:
+                      type: string
+                      maxLength: 7
+                      pattern: ^#[0-9a-fA-F]{6}$
+                      description: "Such as `#8a1538`. Links and buttons use shades of it that have enough contrast. Absent: Administrators of the archive decide."
+                    websiteURL:
+                      type: string
+                      maxLength: 2048
+                      minLength: 10
+                      pattern: ^https?://[^\s]+$
+                      description: "The website of the institution. Absent: Administrators of the archive decide."
+                    contactURL:
+                      type: string
+                      maxLength: 2048
+                      pattern: ^(https?://|mailto:)[^\s]+$
+                      description: "A contact page, or a `mailto:` address. Absent: Administrators of the archive decide."
+                    imprintURL:
+                      type: string
+                      maxLength: 2048
+                      minLength: 10
+                      pattern: ^https?://[^\s]+$
+                      description: "The imprint or legal notice. Absent: Administrators of the archive decide."
+                    privacyURL:
+                      type: string
+                      maxLength: 2048
+                      minLength: 10
+                      pattern: ^https?://[^\s]+$
+                      description: "The privacy policy. Absent: Administrators of the archive decide."
+                    accessibilityURL:
+                      type: string
+                      maxLength: 2048
+                      minLength: 10
+                      pattern: ^https?://[^\s]+$
+                      description: "The accessibility statement. Absent: Administrators of the archive decide."
+                    termsURL:
+                      type: string
+                      maxLength: 2048
+                      minLength: 10
+                      pattern: ^https?://[^\s]+$
+                      description: "The terms of use. Absent: Administrators of the archive decide."
+                    searchEngines:
+                      type: string
+                      enum:
+                        - None
+                        - Descriptions
+                        - All
+                      maxLength: 12
+                      description: "What search engines may index: nothing, the pages that describe collections and sites, or archived pages too. Absent: Administrators of the archive decide. It is `Descriptions` until then."
                 allowInBrowser:
                   type: object
                   description: "What sources and notifications that administrators create in the browser may use. A change of the claims or Secrets restarts the pods, which mount them. Absent: No volumes, no credentials, and only public addresses."

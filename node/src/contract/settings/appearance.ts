@@ -111,7 +111,8 @@ function linkProblem(path: string, url: string): FieldProblem | undefined {
 
 function logoProblem(base64: string): FieldProblem | undefined {
   const bytes = Buffer.from(base64, "base64");
-  const isImage = bytes.length <= LOGO_BYTES && bytes.toString("base64") === base64.replace(/\s/g, "") && "type" in checkImage(bytes);
+  const isImage =
+    bytes.length <= LOGO_BYTES && bytes.toString("base64") === base64.replace(/\s/g, "") && "type" in checkImage(bytes);
   const problem = "use a PNG, JPEG or WebP image of at most 120 kB and 4,096 pixels on each side";
   return isImage ? undefined : { path: "/logo", problem };
 }

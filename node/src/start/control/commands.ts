@@ -15,7 +15,12 @@ import { PageWithdrawalSchema } from "../../contract/page-withdrawal.ts";
 import { CrawlConfigSchema } from "../../contract/settings/crawls.ts";
 import { Sha256Hex } from "../../contract/sha256.ts";
 import type { PersonalToken, PersonalTokens } from "../../web/login/personal-tokens.ts";
-import { APPEARANCE_COMMANDS, APPEARANCE_SCHEMAS, type AppearanceContext, type AppearanceResults } from "./appearance-commands.ts";
+import {
+  APPEARANCE_COMMANDS,
+  APPEARANCE_SCHEMAS,
+  type AppearanceContext,
+  type AppearanceResults,
+} from "./appearance-commands.ts";
 import { BACKUP_COMMANDS, BACKUP_SCHEMAS, type BackupContext, type BackupResults } from "./backup-commands.ts";
 import {
   CAMPAIGN_COMMANDS,

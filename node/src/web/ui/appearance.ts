@@ -48,7 +48,10 @@ export interface Appearance {
 }
 
 export function shownAppearance(setting: AppearanceSetting): Appearance {
-  const { name, germanName, introduction, germanIntroduction, accentColor, searchEngines } = { ...APPEARANCE_DEFAULTS, ...setting };
+  const { name, germanName, introduction, germanIntroduction, accentColor, searchEngines } = {
+    ...APPEARANCE_DEFAULTS,
+    ...setting,
+  };
   const logo = setting.logo === undefined ? undefined : logoOf(Buffer.from(setting.logo, "base64"));
   const style = paletteStyle(accentColor);
   const color = solidShade(accentColor);

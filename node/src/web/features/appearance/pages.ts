@@ -46,7 +46,9 @@ export function appearancePage(page: AppearancePage, language: Language): string
   const t = TEXTS[language];
   const control: ControlOf = (field, hint) => controlOf(page, field, hint, language);
   const nameAttributes = html`maxlength="${APPEARANCE_LIMITS.name}" autocomplete="off"`;
-  const links = LINK_FIELDS.map((field) => linkField(control(field, field === "contactUrl" ? t.hints.contact : undefined)));
+  const links = LINK_FIELDS.map((field) =>
+    linkField(control(field, field === "contactUrl" ? t.hints.contact : undefined)),
+  );
   const main = html`<h1>${t.card.title}</h1>${notice(page, language)}
 <form class="appearance" method="post" action="${APPEARANCE_PATH}" enctype="multipart/form-data">${formTokenField(page.formToken)}
 ${section("texts", t.sections.texts, [
@@ -102,7 +104,10 @@ function section(id: string, { title, text }: { readonly title: string; readonly
 }
 
 function input(control: Control, attributes: Html): Html {
-  return inputField({ ...control, attributes: html`${attributes} ${control.state}` }, { [control.name]: control.value });
+  return inputField(
+    { ...control, attributes: html`${attributes} ${control.state}` },
+    { [control.name]: control.value },
+  );
 }
 
 function linkField(control: Control): Html {

@@ -4,11 +4,7 @@ import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import { authorOf } from "../../../archive/caller.ts";
 import { SettingsError } from "../../../archive/errors.ts";
-import {
-  appearanceRows,
-  changeAppearance,
-  type TypedAppearance,
-} from "../../../archive/settings/appearance-fields.ts";
+import { appearanceRows, changeAppearance, type TypedAppearance } from "../../../archive/settings/appearance-fields.ts";
 import { membersOf } from "../../../contract/settings/accept-entries.ts";
 import { APPEARANCE_DEFAULTS, APPEARANCE_FIELDS } from "../../../contract/settings/appearance.ts";
 import { appearanceOf } from "../../requests/appearance.ts";
@@ -45,10 +41,12 @@ export const appearancePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = a
     const author = authorOf(callerOf(request));
     try {
       const changed = await changeAppearance(settings, typed, author);
-      if (changed.length > 0) await changes.record(author, { action: "change-appearance", subject: changed.join(", ") });
+      if (changed.length > 0)
+        await changes.record(author, { action: "change-appearance", subject: changed.join(", ") });
     } catch (error) {
       if (request.formToken === "" || !(error instanceof SettingsError)) throw error;
-      const field = error.code === "INVALID" ? APPEARANCE_FIELDS.find((one) => `/${one}` === error.details.path) : undefined;
+      const field =
+        error.code === "INVALID" ? APPEARANCE_FIELDS.find((one) => `/${one}` === error.details.path) : undefined;
       return show(reply.code(400), { isSaved: false, refused: { typed, field } });
     }
     return reply.redirect(`${APPEARANCE_PATH}?saved`, 303);

@@ -26,7 +26,8 @@ export const de: typeof en = {
     introduction: "Reiner Text für die Startseite. Eine Leerzeile beginnt einen Absatz.",
     german: "Nur wenn deutsche Seiten einen anderen Text zeigen sollen.",
     logo: "PNG, JPEG oder WebP, höchstens 120 kB. Ein quadratisches Logo ist auch das Symbol der Website.",
-    accentColor: "Jede Farbe ist möglich. Links und Schaltflächen erhalten Töne davon, die hell wie dunkel lesbar sind.",
+    accentColor:
+      "Jede Farbe ist möglich. Links und Schaltflächen erhalten Töne davon, die hell wie dunkel lesbar sind.",
     contact: "Eine Seite oder eine E-Mail-Adresse wie mailto:archiv@example.org.",
     searchEngines: (path) => html`Zur aktuellen <a href="${path}">robots.txt</a>.`,
   },

@@ -61,7 +61,10 @@ export const collectionPageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOption
 
   app.get(
     "/:collection/",
-    pageRoute({ ...PUBLIC_VIEW, isDescription: true }, { params: Type.Object({ collection: CollectionName }), querystring: Query }),
+    pageRoute(
+      { ...PUBLIC_VIEW, isDescription: true },
+      { params: Type.Object({ collection: CollectionName }), querystring: Query },
+    ),
     async (request, reply) => {
       const caller = callerOf(request);
       const { url, at, after } = request.query;

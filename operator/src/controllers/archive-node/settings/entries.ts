@@ -1,5 +1,11 @@
 /** Converts a spec to the entries of the settings model. Pure. */
-import { APPEARANCE_FIELDS, appearanceEntries, archiveNodeField, type NodeConfig, type RelaySetting } from "@archivestream/node/contract";
+import {
+  APPEARANCE_FIELDS,
+  appearanceEntries,
+  archiveNodeField,
+  type NodeConfig,
+  type RelaySetting,
+} from "@archivestream/node/contract";
 import { bytesOf, given } from "../../../model/speed-limits.ts";
 import type { EffectiveNode } from "../effective.ts";
 import { crawlOf } from "./crawls.ts";

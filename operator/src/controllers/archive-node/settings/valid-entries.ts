@@ -75,6 +75,12 @@ function validAppearance({ appearance }: Spec, previous: SettingsDocument | unde
   const fields = [...values.values()].flatMap((entry) => Object.entries(entry));
   return {
     fields: Object.fromEntries(fields.map(([field, value]) => [archiveNodeField(field), value])),
-    problems: problems.map(({ key, problem }): DocumentProblem => ({ document: "config", path: `/appearance/${archiveNodeField(key)}`, problem })),
+    problems: problems.map(
+      ({ key, problem }): DocumentProblem => ({
+        document: "config",
+        path: `/appearance/${archiveNodeField(key)}`,
+        problem,
+      }),
+    ),
   };
 }
