@@ -50,6 +50,7 @@ export const SAMPLE_PAGES: readonly string[] = [
   "/login?code=used",
   "/manage",
   "/upload",
+  "/_collections",
   "/collection",
   "/collection?name=town&saved",
   "/collection?name=default",
@@ -113,7 +114,7 @@ export async function addSampleContent(node: ArchiveNodeProcess, person: LoggedI
     language: "en",
     contact: "a@example.org",
   };
-  await send("/collection/description", { name: "town", ...description });
+  await send("/collection/description", { name: "town", ...description, featured: "on" });
   const stripes = Buffer.from(Array.from({ length: 64 * 32 }, (_, index) => 60 + 2 * (index % 64)));
   await send("/collection/image?name=town", { image: new Blob([pngImage(64, 32, stripes)]) });
   await archive.upload(FILE, "town");

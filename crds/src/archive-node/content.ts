@@ -113,6 +113,7 @@ const collectionDescription = object(
     optional: {
       title: string({ description: "Shown instead of the name.", absent: "The name." }, { maxLength: 200 }),
       text: string({ description: "What the collection holds.", absent: "None." }, { maxLength: 10_000 }),
+      featured: boolean({ description: "Show it first, and larger, on the home page.", absent: "`false`." }),
       silent: boolean({ description: "Report hidden pages to readers as not archived.", absent: "`false`." }),
     },
   },

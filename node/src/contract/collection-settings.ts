@@ -22,6 +22,7 @@ export const CollectionDescriptionSchema = Type.Object({
     description: "Contact for readers: an e-mail address or a URL",
   }),
   licence: Type.Optional(Type.String({ maxLength: 300, description: "Terms of use: the name of a licence, or a URL" })),
+  isFeatured: Type.Optional(Type.Boolean({ description: "Whether the home page shows it first, and larger" })),
   isSilent: Type.Optional(
     Type.Boolean({
       description: "Whether hidden pages are reported to readers as not archived",

@@ -77,8 +77,8 @@ export function createPublishing(parts: PublishingParts) {
   services.settings.onChange("collections", server.wake);
   peers.onTrustChange(publisher.wake);
   const routes = { server, hasStore: parts.config.capabilities.includes("store"), draining: state.draining };
-  const { settings, nameConflictOf } = services;
-  const ownCollections = { settings, nameConflictOf, recovery, isTrusted, changes };
+  const { settings, collectionList, nameConflictOf } = services;
+  const ownCollections = { settings, collectionList, nameConflictOf, recovery, isTrusted, changes };
   return { ownCollections, returning, routes, recovery, components: [publisher, recovery] };
 }
 

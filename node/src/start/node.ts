@@ -2,6 +2,7 @@
  * Creates `archive-node serve`: every part of the node, in the order in which the parts depend on each other. A read replica is
  * created in `replica.ts`.
  */
+
 import { CollectionUpkeep } from "../archive/collections/collection-upkeep.ts";
 import { AuditLog } from "../archive/edits/audit-log.ts";
 import { exceptIntoMirrors } from "../archive/ingest/except-into-mirrors.ts";
@@ -40,6 +41,7 @@ import { Invitations } from "../federation/invitations/invitations.ts";
 import { createMirrors } from "../federation/mirrors/follow/create-mirrors.ts";
 import { RecordClient } from "../federation/mirrors/records/record-client.ts";
 import { RecordStore } from "../federation/mirrors/records/record-store.ts";
+import { partnerNames } from "../federation/names/partner-names.ts";
 import { serviceKeyOf } from "../federation/peers/signed-calls.ts";
 import { createEditors } from "../federation/settings/editors.ts";
 import { FederationSettings } from "../federation/settings/federation-settings.ts";
@@ -448,6 +450,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
       withdrawals: { ...services.withdrawals, withdraw: sync.keeping.withdraw },
     },
     peerName: (id) => search.otherArchives.get(id)?.address.name ?? peers.names.forReaders(id),
+    partnerNames: () => partnerNames(gossip.directory.known(), peers.names.forReaders),
     federated: search.service,
     mementos: search.mementos,
     siteSummaries: coverage.summaries,

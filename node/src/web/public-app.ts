@@ -64,6 +64,7 @@ import { addSignedRequests, type SignedRequests } from "./requests/signed-reques
 import { isLocalHost, type SiteHosts } from "./requests/site-request.ts";
 import { addStrictJson } from "./requests/strict-json.ts";
 import { addTusVersionCheck } from "./requests/tus-protocol.ts";
+import { addViewer } from "./requests/viewer.ts";
 import { watchMethods } from "./requests/wrong-methods.ts";
 import { PEER_BUDGET_BYTES } from "./responses/header-budget.ts";
 import { HttpProblem } from "./responses/problem.ts";
@@ -82,6 +83,8 @@ export interface PublicAppOptions extends AppOptions, MemberCheck {
   readonly nodeId: () => string;
   /** The name of a peer, for readers. A read replica has no connections to peers, and does not know their names. */
   readonly peerName?: (nodeId: string) => string;
+  /** For the home page. Absent on a read replica too. */
+  readonly partnerNames?: () => readonly string[];
   readonly access: AccessPolicy;
   readonly callerOf: CallerOf;
   readonly logins: Logins;
@@ -149,6 +152,7 @@ export async function createArchiveApp(options: PublicAppOptions): Promise<Fasti
   const app = createApp(options);
   addAppearance(app, options.services.settings);
   addRobotRules(app, options.access);
+  addViewer(app, options.logins);
   enforceRoles(app, options);
   if (options.handshakes !== undefined) restrictInnerRequests(app);
   const refuseOtherMethods = watchMethods(app);
@@ -253,6 +257,7 @@ async function limitedRoutes(app: FastifyInstance, options: PublicAppOptions): P
     ...{ services, federated, mementos, nodeId, logins, openId, sites, logger, body, slots },
     ...(primaryOnly ?? ON_REPLICA),
     peerName: options.peerName ?? shortId,
+    partnerNames: options.partnerNames ?? (() => []),
     isMemberProof: options.isMemberProof,
     isPrimary: primaryOnly !== undefined,
     isDraining: () => state.phase === "Draining",

@@ -122,8 +122,19 @@ export class CollectionList {
   descriptionOf(name: string): CollectionDescription {
     const value = this.#descriptions.get(name)?.value;
     if (isDescription(value)) return value;
-    const { title = "", text = "", silent } = this.#settings.get("collections", name)?.value.description ?? {};
-    return { ...NO_DESCRIPTION, title, text, ...(silent === true && { isSilent: true }) };
+    const {
+      title = "",
+      text = "",
+      silent,
+      featured,
+    } = this.#settings.get("collections", name)?.value.description ?? {};
+    return {
+      ...NO_DESCRIPTION,
+      title,
+      text,
+      ...(silent === true && { isSilent: true }),
+      ...(featured === true && { isFeatured: true }),
+    };
   }
 
   /** The restriction that readers are shown when a URL has no visible captures. */

@@ -62,6 +62,7 @@ export const CollectionConfigSchema = Type.Object({
       {
         title: Type.Optional(Type.String({ maxLength: 200, description: "Shown instead of the name." })),
         text: Type.Optional(Type.String({ maxLength: 10_000, description: "What the collection holds." })),
+        featured: Type.Optional(Type.Boolean({ description: "Show it first, and larger, on the home page." })),
         silent: Type.Optional(Type.Boolean({ description: "Report hidden pages to readers as not archived." })),
       },
       { description: "Applies until a description is saved in the browser.", "x-absent": "none" },

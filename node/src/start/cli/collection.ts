@@ -61,7 +61,7 @@ export async function collectionAdd({
 }
 
 export async function collectionSet(input: Input<"collection set">): Promise<number> {
-  const { data, name, custodian, holder, fullText, ...copies } = input;
+  const { data, name, custodian, holder, fullText, featured, ...copies } = input;
   const dataDir = dataFolderOf(data);
   const idsOf = async (typed: readonly string[]): Promise<string[]> => {
     const ids: string[] = [];
@@ -74,7 +74,12 @@ export async function collectionSet(input: Input<"collection set">): Promise<num
     ...(custodian.length > 0 && { custodians: await idsOf(custodian) }),
     ...(holder.length > 0 && { holders: isForAll ? "all" : await idsOf(holder) }),
   };
-  await commandOn(dataDir, "collection-set", { name, fields, ...indexingIn(fullText) });
+  await commandOn(dataDir, "collection-set", {
+    name,
+    fields,
+    ...indexingIn(fullText),
+    ...(featured !== undefined && { featured: stateOf("--featured", featured) === "on" }),
+  });
   if ((fields.custodians ?? []).length > 0) {
     process.stderr.write(`The administrators of its custodians can read every file of ${name}, even hidden ones.\n`);
   }
@@ -115,11 +120,14 @@ export async function collectionEndRestore({ data, name }: Input<"collection end
 }
 
 function indexingIn(typed: string | undefined): IndexingSetting {
-  if (typed === undefined) return {};
+  return typed === undefined ? {} : { fullText: stateOf("--full-text", typed) !== "off" };
+}
+
+/** @returns `on`, `off`, or an empty text for the default */
+function stateOf(option: string, typed: string): string {
   const state = typed.toLowerCase();
-  if (!["on", "off", ""].includes(state))
-    throw new StartError("BAD_USAGE", { reason: "--full-text: expected on or off" });
-  return { fullText: state !== "off" };
+  if (["on", "off", ""].includes(state)) return state;
+  throw new StartError("BAD_USAGE", { reason: `${option}: expected on or off` });
 }
 
 function printed(text: string): number {

@@ -1,5 +1,6 @@
 /** The commands that create collections, set who may keep them, and restore them from their mirrors. */
 import Type, { type Static } from "typebox";
+import type { CollectionList } from "../../archive/collections/collection-list.ts";
 import type { NameCheck, NameConflict } from "../../archive/collections/new-collection.ts";
 import type { AuditLogService } from "../../archive/edits/audit-log.ts";
 import type { Entry, Settings } from "../../archive/settings/settings.ts";
@@ -21,6 +22,7 @@ import { ControlError } from "./errors.ts";
 
 export interface OwnCollections {
   readonly settings: Pick<Settings, "entries" | "get" | "save">;
+  readonly collectionList: Pick<CollectionList, "descriptionOf" | "describe" | "checkOwn">;
   readonly nameConflictOf: NameCheck;
   readonly recovery: Pick<Recovery, "restoreFrom" | "status" | "end">;
   readonly isTrusted: (nodeId: string) => boolean;
@@ -41,7 +43,12 @@ export const COLLECTION_SCHEMAS = {
     access: Type.Enum(["Public", "Federation", "Private"]),
     ...IndexingSchema.properties,
   }),
-  "collection-set": Type.Object({ name: Name, fields: CustodyFieldsSchema, ...IndexingSchema.properties }),
+  "collection-set": Type.Object({
+    name: Name,
+    fields: CustodyFieldsSchema,
+    featured: Type.Optional(Type.Boolean()),
+    ...IndexingSchema.properties,
+  }),
   "collection-copy": Type.Object({ name: Name, copy: Type.Boolean() }),
   "collection-restore": Type.Object({ address: Type.String({ maxLength: 2048 }), nodeId: Type.Optional(Sha256Hex) }),
   "collection-restores": Type.Object({}),
@@ -97,18 +104,21 @@ export const COLLECTION_COMMANDS: { readonly [C in keyof CollectionResults]: Run
     await changes.record("", { action: "make-collection", collection: name, subject: `${name}: ${access}` });
     return null;
   },
-  "collection-set": async ({ ownCollections }, { name, fields, fullText }) => {
+  "collection-set": async ({ ownCollections }, { name, fields, fullText, featured }) => {
     const { settings, isTrusted, changes } = ownCollections();
     const entry = settings.get("collections", name)?.value;
     if (entry === undefined) throw new ControlError("COLLECTION_UNKNOWN", { collection: name });
     const custody = withCustodyFields(entry, fields, isTrusted);
     if (typeof custody === "string") throw new ControlError("BAD_COLLECTION_CHANGE", { problem: PROBLEMS[custody] });
+    // A description can also be changed for a collection of the configuration file, which the rest cannot.
+    if (featured !== undefined && fullText === undefined && Object.keys(fields).length === 0)
+      return feature(ownCollections(), name, featured);
     const indexing = indexingOf({ fullText: fullText ?? entry.fullText });
     await settings.save("collections", { name, ...rulesOf(entry), ...custody, ...indexing }, "");
     const switched = fullText === undefined ? "" : `, full text ${fullText ? "on" : "off"}`;
     const subject = `${name}: ${custodyText(custody)}${switched}`;
     await changes.record("", { action: "change-collection", collection: name, subject });
-    return null;
+    return featured === undefined ? null : feature(ownCollections(), name, featured);
   },
   "collection-copy": async ({ ownCollections }, { name, copy }) => {
     const { settings, changes } = ownCollections();
@@ -142,3 +152,12 @@ export const COLLECTION_COMMANDS: { readonly [C in keyof CollectionResults]: Run
     throw new ControlError("BAD_COLLECTION_CHANGE", { problem: `no restore of "${name}" is waiting for files` });
   },
 };
+
+async function feature({ collectionList, changes }: OwnCollections, name: string, isOn: boolean): Promise<null> {
+  collectionList.checkOwn(name);
+  const { isFeatured: _isFeatured, ...description } = collectionList.descriptionOf(name);
+  await collectionList.describe(name, { ...description, ...(isOn && { isFeatured: true }) }, "");
+  const subject = `${name}: ${isOn ? "featured" : "not featured"}`;
+  await changes.record("", { action: "change-collection", collection: name, subject });
+  return null;
+}

@@ -18,7 +18,9 @@ import { citationRoutes } from "./citations/routes.ts";
 import { custodyRoutes } from "./collection-settings/custody-routes.ts";
 import { collectionDeletionRoutes } from "./collection-settings/delete-routes.ts";
 import { collectionImageFormRoutes, collectionImageRoutes } from "./collection-settings/image-routes.ts";
+import { collectionListRoutes } from "./collection-settings/list-routes.ts";
 import { collectionSettingsRoutes } from "./collection-settings/routes.ts";
+import { homeRoutes } from "./collections/home-routes.ts";
 import { collectionPageRoutes } from "./collections/routes.ts";
 import { copyRoutes } from "./copies/api.ts";
 import { copyPageRoutes } from "./copies/routes.ts";
@@ -38,7 +40,7 @@ import { invitationPageRoutes } from "./invitations/routes.ts";
 import { languageRoutes } from "./language/routes.ts";
 import { loginRoutes } from "./login/routes.ts";
 import { loginRolePageRoutes } from "./login-roles/routes.ts";
-import { addManagePage } from "./manage/routes.ts";
+import { managePageRoutes } from "./manage/routes.ts";
 import { mirrorOfferRoutes } from "./mirrors/offer-routes.ts";
 import { mirrorRoutes } from "./mirrors/routes.ts";
 import { notificationPageRoutes } from "./notifications/routes.ts";
@@ -68,8 +70,9 @@ import { withdrawnPagesRoutes } from "./withdrawn-pages/routes.ts";
 
 type Routes = FastifyPluginAsync<FeatureOptions>;
 
-/** Routes for browsers, whose bodies are forms. `/manage` shows their cards in this order. */
+/** Routes for browsers, whose bodies are forms. The navigation shows their cards in this order. */
 const PAGES: readonly Routes[] = [
+  managePageRoutes,
   uploadPageRoutes,
   crawlPageRoutes,
   campaignPageRoutes,
@@ -78,20 +81,20 @@ const PAGES: readonly Routes[] = [
   sessionPageRoutes,
   sourcePageRoutes,
   checkPageRoutes,
+  collectionListRoutes,
   collectionSettingsRoutes,
   custodyRoutes,
   collectionDeletionRoutes,
   collectionImageRoutes,
   collectionImageFormRoutes,
+  peerRoutes,
   invitationPageRoutes,
   connectedRoutes,
-  peerRoutes,
   otherArchivePageRoutes,
   mirrorRoutes,
   mirrorOfferRoutes,
   policyRoutes,
   copyPageRoutes,
-  relayPageRoutes,
   statePageRoutes,
   withdrawPageRoutes,
   withdrawnPagesRoutes,
@@ -103,9 +106,11 @@ const PAGES: readonly Routes[] = [
   loginRolePageRoutes,
   tokenPageRoutes,
   identityPageRoutes,
+  relayPageRoutes,
   restorePageRoutes,
   loginRoutes,
   languageRoutes,
+  homeRoutes,
   collectionPageRoutes,
   tagPageRoutes,
   resultsRoutes,
@@ -143,7 +148,6 @@ export const featureRoutes: Routes = async (app, options) => {
   for (const routes of APIS) await app.register(routes, options);
   await app.register(async (pages) => {
     addForms(pages, options.logins);
-    addManagePage(pages, options);
     for (const routes of PAGES) await pages.register(routes, options);
   });
 };

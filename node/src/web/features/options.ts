@@ -35,6 +35,8 @@ export interface ConsoleRoutesOptions {
 export interface FeatureOptions extends ConsoleRoutesOptions, ArchiveServices, PrimaryServices, MemberCheck {
   /** Whether `PrimaryServices` can be used. They always can in a route that runs on the primary. */
   readonly isPrimary: boolean;
+  /** The partner archives that every reader may know. */
+  readonly partnerNames: () => readonly string[];
   readonly isDraining: () => boolean;
   readonly untrusted: UntrustedLimits;
   readonly body: BodyLimits;

@@ -73,6 +73,11 @@ export class Logins {
     });
   }
 
+  /** Nobody can log in while the archive accepts no access token. */
+  get isAvailable(): boolean {
+    return this.#parts.secret() !== undefined;
+  }
+
   /** Creates the code for a single-use login link. */
   newCode(): string {
     const code = randomBytes(24).toString("base64url");

@@ -2,7 +2,7 @@
 import type { FastifyRequest } from "fastify";
 import type { Role } from "../../archive/caller.ts";
 import { isViewOfArchives, WAYBACK } from "../../contract/replay-path.ts";
-import type { Catalog } from "../ui/language.ts";
+import type { StaffPage } from "../ui/navigation.ts";
 
 /**
  * - `anyone`: no credentials are needed. The handler shows only what the access rules allow the caller to see.
@@ -36,14 +36,8 @@ export interface RouteDeclaration {
   readonly refusesWith401?: boolean;
   /** The page describes the archive, a collection or a site. Search engines may index it, unless a setting forbids that. */
   readonly isDescription?: boolean;
-  /** Lists the page on `/manage`, for users with the route's role. */
-  readonly card?: Card;
-}
-
-export interface Card {
-  readonly texts: Catalog<{ readonly card: { readonly title: string; readonly text: string } }>;
-  /** Only for users who have this role in the whole archive. */
-  readonly role?: Role;
+  /** Lists the page in the navigation and on `/manage`, for users with the route's role. */
+  readonly card?: Omit<StaffPage, "path">;
 }
 
 declare module "fastify" {

@@ -4,6 +4,7 @@ import type { FastifyReply, FastifyRequest } from "fastify";
 import { withPrefixedLinks } from "../links.ts";
 import { appearanceOf } from "../requests/appearance.ts";
 import { LANGUAGE_HEADERS, languageOf } from "../requests/language.ts";
+import { viewerOf } from "../requests/viewer.ts";
 import { contentSecurityPolicy } from "../ui/assets.ts";
 import type { Language } from "../ui/language.ts";
 import { completePage } from "../ui/layout.ts";
@@ -28,7 +29,8 @@ export function sendPage(
 ): FastifyReply {
   const { request } = reply;
   const [language, appearance] = [languageOf(request), appearanceOf(request)];
-  const text = completePage(typeof page === "string" ? page : page(language), { language, appearance });
+  const viewer = viewerOf(request);
+  const text = completePage(typeof page === "string" ? page : page(language), { language, appearance, viewer });
   const vary = reply.getHeader("vary");
   return reply
     .headers({

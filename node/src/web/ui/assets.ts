@@ -11,6 +11,7 @@ const FEATURES = new URL("../features/", UI);
 export const STYLE = new Html(
   [
     new URL("base.css", UI),
+    new URL("navigation.css", UI),
     new URL("staff.css", UI),
     ...readdirSync(FEATURES)
       .sort()

@@ -10,6 +10,18 @@ export function successNotice(message: Part): Html {
   return html`<p class="notice success" role="status">${message}</p>`;
 }
 
+/** The heading of a list, with a button for a new item if the user may create one. */
+export function pageHeading(title: Part, create?: { readonly path: string; readonly label: string }): Html {
+  return html`<div class="page-heading"><h1>${title}</h1>${create && html`<a class="button" href="${create.path}">${create.label}</a>`}</div>`;
+}
+
+const DANGEROUS_ACTIONS: ReadonlySet<string> = new Set(["block", "delete", "remove", "uninvite"]);
+
+/** The class of a secondary button, by the action that it sends. */
+export function minorButtonClass(action: string): string {
+  return DANGEROUS_ACTIONS.has(action) ? "minor danger" : "minor";
+}
+
 /** A URL or hash, which may break anywhere. */
 export function urlText(url: string): Html {
   return html`<span class="url">${url}</span>`;

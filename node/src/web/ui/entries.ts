@@ -1,6 +1,6 @@
 /** Markup for the entries of the settings model: their list, their buttons, and who owns them. Pure. */
 import type { SettingOwner } from "../../contract/settings/kinds.ts";
-import { errorNotice, formTokenField, joined } from "./elements.ts";
+import { errorNotice, formTokenField, joined, minorButtonClass } from "./elements.ts";
 import { de } from "./entries-texts.de.ts";
 import { en } from "./entries-texts.en.ts";
 import { type Html, html, type Part } from "./html.ts";
@@ -26,8 +26,8 @@ export function entryList(entries: readonly ListedEntry[], empty: string): Html 
 
 function item({ title, state, facts, problems = [], actions, isRunning }: ListedEntry): Html {
   const mark = state && html`<span class="mark ${state.level}">${state.text}</span>`;
-  return html`<li${isRunning === true ? html` data-running` : undefined}><p><b>${title}</b> ${mark}</p>
-${facts.map((line) => html`<p class="facts">${joined(line)}</p>`)}${problems.map((text) => html`<p>${text}</p>`)}
+  return html`<li class="item"${isRunning === true ? html` data-running` : undefined}><div><p><b>${title}</b> ${mark}</p>
+${facts.map((line) => html`<p class="facts">${joined(line)}</p>`)}${problems.map((text) => html`<p>${text}</p>`)}</div>
 ${actions}</li>`;
 }
 
@@ -38,7 +38,7 @@ export function entryActions(path: string, key: string, formToken: string, contr
 
 /** @param title - of the entry, for screen readers */
 export function entryButton(action: string, label: string, title: string): Html {
-  return html`<button class="minor" name="do" value="${action}" aria-label="${label}: ${title}">${label}</button>`;
+  return html`<button class="${minorButtonClass(action)}" name="do" value="${action}" aria-label="${label}: ${title}">${label}</button>`;
 }
 
 /** Where an entry of another owner is changed. @param fields - its place in the file and in an ArchiveNode */

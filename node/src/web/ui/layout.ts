@@ -3,6 +3,7 @@ import type { Appearance } from "./appearance.ts";
 import { pageScript, STYLE } from "./assets.ts";
 import { type Html, html, type Part } from "./html.ts";
 import { type Catalog, LANGUAGE_NAMES, LANGUAGES, type Language } from "./language.ts";
+import { accountLink, staffNavigation, type Viewer } from "./navigation.ts";
 import { slot, withSlots } from "./slots.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
@@ -27,13 +28,16 @@ export const BRAND = slot("brand");
 export interface PageContext {
   readonly language: Language;
   readonly appearance: Appearance;
+  readonly viewer: Viewer;
 }
 
-export function completePage(page: string, { language, appearance }: PageContext): string {
+export function completePage(page: string, { language, appearance, viewer }: PageContext): string {
   return withSlots(page, {
     name: () => appearance.name[language],
     head: () => html`<link rel="icon" href="${appearance.icon}">\n<style>${appearance.style}</style>`,
     brand: () => brand(appearance, language),
+    account: () => accountLink(viewer, language),
+    navigation: () => staffNavigation(viewer, language),
     links: () => footerLinks(appearance, language),
   });
 }
@@ -70,7 +74,7 @@ export function pageOf({ language = "en", title, main, query, collections = [] }
   const search = query === undefined ? undefined : searchForm(query, collections, undefined, language);
   return documentOf(
     title,
-    html`<header class="top"><a class="skip" href="#main">${t.skip}</a>${BRAND}${search}<a class="manage" href="/manage">${t.manage}</a></header>
+    html`<header class="top"><a class="skip" href="#main">${t.skip}</a>${BRAND}${search}${slot("account")}</header>${slot("navigation")}
 <main id="main">${main}</main>
 <footer><p class="owner">${ARCHIVE_NAME}</p>${slot("links")}<p class="about">${t.about("/api/v1/openapi.json")}</p>${languageSwitch(language)}</footer>`,
     "page",

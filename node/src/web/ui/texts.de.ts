@@ -4,7 +4,6 @@ import type { en } from "./texts.en.ts";
 export const de: typeof en = {
   name: "Webarchiv",
   skip: "Zum Inhalt springen",
-  manage: "Verwalten",
   searchLabel: "Suchbegriffe oder URL",
   search: "Suchen",
   language: "Sprache",

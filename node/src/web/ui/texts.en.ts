@@ -3,7 +3,6 @@ import { html } from "./html.ts";
 export const en = {
   name: "Web archive",
   skip: "Skip to content",
-  manage: "Manage",
   searchLabel: "Search terms or URL",
   search: "Search",
   language: "Language",

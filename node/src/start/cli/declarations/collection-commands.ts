@@ -32,6 +32,7 @@ export const COLLECTION_COMMANDS = {
       "--min-copies N": "Fewer verified copies of a file are reported as too few.",
       "--target-copies N": "Desired number of copies, including that of this archive.",
       "--max-copies N": "Mirrors that divide the files delete surplus copies.",
+      "--featured STATE": "`on`: the home page shows it first, and larger. Default: `off`.",
       ...FULL_TEXT,
     },
   },

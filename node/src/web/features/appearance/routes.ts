@@ -31,7 +31,7 @@ export const appearancePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = a
 
   addMultipartForms(app);
 
-  const page = pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS } }, { querystring: Query });
+  const page = pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "settings" } }, { querystring: Query });
   app.get(APPEARANCE_PATH, page, async ({ query }, reply) => show(reply, { isSaved: query.saved !== undefined }));
 
   // The role is checked before the body is read into memory.

@@ -32,7 +32,7 @@ export const archiveCopyPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = 
     return sendPage(reply, (language) => copiesPage(page, language));
   };
 
-  const list = pageRoute({ ...COPYING, card: { texts: TEXTS } }, { querystring: Suggested });
+  const list = pageRoute({ ...COPYING, card: { texts: TEXTS, section: "import" } }, { querystring: Suggested });
   app.get(PATHS.list, list, (request, reply) => show(reply, request.query));
 
   app.post(PATHS.list, formRoute(COPYING, { body: Form }), async (request, reply) => {

@@ -14,10 +14,14 @@ export interface ChangePagesOptions {
 }
 
 export const changePageRoutes: FastifyPluginAsync<ChangePagesOptions> = async (app, { changes }) => {
-  app.get("/changes", pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS } }), async (_request, reply) => {
-    const latest = await changes.latest();
-    return sendPage(reply, (language) => changesPage(latest, language));
-  });
+  app.get(
+    "/changes",
+    pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "monitoring" } }),
+    async (_request, reply) => {
+      const latest = await changes.latest();
+      return sendPage(reply, (language) => changesPage(latest, language));
+    },
+  );
 
   app.get("/changes.csv", pageRoute(ADMINISTRATION), async (request, reply) =>
     reply

@@ -2,7 +2,7 @@
 
 import { nameIn } from "../../../contract/campaign-names.ts";
 import type { CampaignStatus, Offers } from "../../../protocol/campaign-status.ts";
-import { joined } from "../../ui/elements.ts";
+import { joined, pageHeading } from "../../ui/elements.ts";
 import { FORMATS } from "../../ui/formats.ts";
 import { type Html, html, type Part } from "../../ui/html.ts";
 import { inEnglish, type Language } from "../../ui/language.ts";
@@ -15,8 +15,7 @@ import type { CampaignList } from "./listed.ts";
 
 export function campaignsPage({ campaigns, invitations }: CampaignList, language: Language): string {
   const { title, list: t, form } = CAMPAIGN_TEXTS[language];
-  const main = html`<h1>${title}</h1><p>${t.intro}</p>
-<p class="crawl-actions"><a href="${CAMPAIGN_PATHS.create}">${form.title}</a> <a href="/crawls">${CRAWL_TEXTS[language].crawl.all}</a></p>
+  const main = html`${pageHeading(title, { path: CAMPAIGN_PATHS.create, label: form.title })}<p>${t.intro}</p>
 ${campaigns.length === 0 ? html`<p class="empty">${t.empty}</p>` : html`<ul class="transfers">${campaignItems(campaigns, language)}</ul>`}
 ${invitations && html`<h2>${t.invitations}</h2>${invitationsPart(invitations, language)}`}`;
   return pageOf({ language, title, main, query: "" });

@@ -53,10 +53,14 @@ function filterOf({ run, state, crawler, text, problems }: Static<typeof OfSites
 export const campaignPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
   const { campaigns, callerOf } = options;
 
-  app.get(CAMPAIGN_PATHS.list, pageRoute({ ...CRAWLING, card: { texts: CAMPAIGN_TEXTS } }), async (request, reply) => {
-    const listed = await listedFor(campaigns, callerOf(request), "ofCampaigns");
-    return sendPage(reply, (language) => campaignsPage(listed, language));
-  });
+  app.get(
+    CAMPAIGN_PATHS.list,
+    pageRoute({ ...CRAWLING, card: { texts: CAMPAIGN_TEXTS, section: "crawl", related: ["/campaign"] } }),
+    async (request, reply) => {
+      const listed = await listedFor(campaigns, callerOf(request), "ofCampaigns");
+      return sendPage(reply, (language) => campaignsPage(listed, language));
+    },
+  );
 
   const show = async (reply: FastifyReply, query: Static<typeof OfSites>, refusal?: string) => {
     const { request } = reply;

@@ -2,7 +2,7 @@
 import type { SeedChange } from "../../../collect/campaigns/campaign-service.ts";
 import { nameIn, withOwnName } from "../../../contract/campaign-names.ts";
 import type { CampaignStatus } from "../../../protocol/campaign-status.ts";
-import { errorNotice, formTokenField, successNotice } from "../../ui/elements.ts";
+import { errorNotice, formTokenField, minorButtonClass, successNotice } from "../../ui/elements.ts";
 import { ENTRY_TEXTS } from "../../ui/entries.ts";
 import { type Html, html, type Part } from "../../ui/html.ts";
 import { inEnglish, type Language } from "../../ui/language.ts";
@@ -37,7 +37,7 @@ function resultNotice({ added, removed, skipped, skippedExamples }: SeedChange, 
 }
 
 const button = (action: string, text: string) =>
-  html`<button class="minor" name="action" value="${action}">${text}</button>`;
+  html`<button class="${minorButtonClass(action)}" name="action" value="${action}">${text}</button>`;
 
 function form({ status, formToken }: SettingsPage, fields: Part): Html {
   return html`<form class="fields" ${MULTIPART} action="${partPath("settings", status.name)}">${formTokenField(formToken)}${fields}</form>`;

@@ -103,7 +103,12 @@ export const checkPageRoutes: FastifyPluginAsyncTypebox<CheckPagesOptions> = asy
   app.get(
     "/checks",
     pageRoute(
-      { role: "reader", in: "any-collection", runsOn: "primary", card: { texts: TEXTS } },
+      {
+        role: "reader",
+        in: "any-collection",
+        runsOn: "primary",
+        card: { texts: TEXTS, section: "crawl", related: ["/check"] },
+      },
       { querystring: Shown },
     ),
     async (request, reply) => {

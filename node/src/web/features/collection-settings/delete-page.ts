@@ -33,7 +33,7 @@ export function deletionPage(page: DeletionPage, language: Language): string {
 <ul>${t.consequences.map((text) => html`<li>${text}</li>`)}</ul>
 <form class="fields" method="post" action="${DELETION_PATH}">${formTokenField(page.formToken)}<input type="hidden" name="name" value="${name}">
 <label for="confirm">${t.confirm(name)}</label><input id="confirm" name="confirm" value="${typed ?? ""}" required maxlength="200" autocomplete="off" autocapitalize="none" spellcheck="false">
-<button>${t.submit}</button></form>`;
+<button class="danger">${t.submit}</button></form>`;
   const main = html`<h1>${t.heading(viewLink(name, language))}</h1>
 ${obstacle === undefined ? form : errorNotice(t.obstacles[obstacle])}<p>${back}</p>`;
   return pageOf({ language, title: t.title, main, query: "" });

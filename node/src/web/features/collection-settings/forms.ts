@@ -19,6 +19,7 @@ const NAMES = [
   "rules",
   "licence",
   "fullText",
+  "featured",
 ] as const;
 type Name = (typeof NAMES)[number];
 type Fields = { readonly [N in Name]?: string | number | undefined };
@@ -37,6 +38,7 @@ export function fieldsOf({ description, rules }: CollectionSettings): Readonly<R
     contact,
     licence,
     silent: isSilent === true ? "on" : "",
+    featured: description.isFeatured === true ? "on" : "",
     access: rules.access,
     fullText: rules.fullText === false ? "off" : "on",
     embargo: String(Math.ceil(rules.embargoSeconds / DAY_SECONDS)),
@@ -78,6 +80,7 @@ export function withChanges(current: CollectionSettings, sent: Fields, opened: s
       language: changed("language") ?? description.language,
       contact: changed("contact") ?? description.contact,
       ...(licence !== "" && { licence }),
+      ...featuredOf(changed("featured"), description),
       isSilent: silent === undefined ? description.isSilent === true : silent !== "",
     },
     rules: {
@@ -89,6 +92,10 @@ export function withChanges(current: CollectionSettings, sent: Fields, opened: s
       fullText: isOn(changed("fullText"), rules.fullText),
     },
   };
+}
+
+function featuredOf(typed: string | undefined, current: CollectionDescription): { readonly isFeatured?: true } {
+  return (typed === undefined ? current.isFeatured === true : typed !== "") ? { isFeatured: true } : {};
 }
 
 function isOn(typed: string | undefined, current = true): boolean {

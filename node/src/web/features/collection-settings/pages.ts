@@ -35,6 +35,7 @@ export interface CollectionSettingsPage {
   readonly owner: CollectionOwner | undefined;
   /** Whether the user may change the access settings. */
   readonly isManageable: boolean;
+  readonly canFeature: boolean;
   readonly isDeletable: boolean;
   /** Only for those who may change the access settings. */
   readonly custody: CustodySection | undefined;
@@ -95,7 +96,10 @@ function savedNotice({ saved, rules }: CollectionSettingsPage, language: Languag
   return successNotice(`${saved === "image" ? t.image.saved : t.saved} ${t.access.summary(t.readers[rules.access])}`);
 }
 
-function descriptionFields({ description, isManageable }: CollectionSettingsPage, language: Language): Html {
+function descriptionFields(
+  { description, isManageable, canFeature }: CollectionSettingsPage,
+  language: Language,
+): Html {
   const t = TEXTS[language].description;
   return html`<section aria-labelledby="description"><h2 id="description">${t.heading}</h2>
 <div class="fields">
@@ -107,6 +111,7 @@ function descriptionFields({ description, isManageable }: CollectionSettingsPage
 <p class="hint" id="contact-hint">${t.contactHint}</p>
 <label for="licence">${t.licence}</label><input id="licence" name="licence" value="${description.licence}" maxlength="300" aria-describedby="licence-hint">
 <p class="hint" id="licence-hint">${t.licenceHint}</p>
+<label class="tick"><input type="checkbox" name="featured"${description.isFeatured === true ? html` checked` : undefined}${canFeature ? undefined : html` disabled`}> ${t.featured}</label>
 <label class="tick"><input type="checkbox" name="silent"${description.isSilent === true ? html` checked` : undefined}${isManageable ? undefined : html` disabled`}> ${t.silent}</label>
 <button name="do" value="save">${t.save}</button></div></section>`;
 }
@@ -160,7 +165,7 @@ function imageForm({ name, imageHash, formToken }: CollectionSettingsPage, langu
     imageHash === undefined
       ? undefined
       : html`<form class="fields" method="post" action="${COLLECTION_IMAGE_PATH}/remove?name=${name}">${formTokenField(formToken)}
-<img class="cover" src="${collectionImagePath(name, imageHash)}" alt="${t.current}"><button class="minor">${t.remove}</button></form>`;
+<img class="cover" src="${collectionImagePath(name, imageHash)}" alt="${t.current}"><button class="minor danger">${t.remove}</button></form>`;
   return html`<section aria-labelledby="image-heading"><h2 id="image-heading">${t.heading}</h2>${current}
 <form class="fields" method="post" action="${COLLECTION_IMAGE_PATH}?name=${name}" enctype="multipart/form-data">${formTokenField(formToken)}
 <label for="image">${t.file}</label><input id="image" name="image" type="file" accept="${IMAGE_TYPES.join(",")}" required aria-describedby="image-hint">
@@ -177,7 +182,8 @@ function rulesFields({ name, isNew, description, rules, preview }: CollectionSet
   const nameField = isNew
     ? html`<input type="hidden" name="new" value="true"><label for="name">${t.name}</label>
 <input id="name" name="name" value="${name}" required maxlength="63" pattern="[a-z0-9]([\\-_a-z0-9]*[a-z0-9])?" autocapitalize="none" spellcheck="false" aria-describedby="name-hint">
-<p class="hint" id="name-hint">${t.nameHint}</p>`
+<p class="hint" id="name-hint">${t.nameHint}</p>
+<label for="title">${TEXTS[language].description.title}</label><input id="title" name="title" value="${description.title}" maxlength="200">`
     : undefined;
   const fields = fieldsOf({ description, rules });
   const states = Object.entries(t.fullTextStates).map(

@@ -37,7 +37,6 @@ import {
   collectionSettingsPath,
   type RuleCheck,
   type SettingsError,
-  TEXTS,
 } from "./pages.ts";
 
 export interface CollectionSettingsOptions {
@@ -73,7 +72,8 @@ const Form = Type.Object({
   language: optional(language),
   contact: optional(contact),
   licence: CollectionDescriptionSchema.properties.licence,
-  /** A checkbox. */
+  /** Checkboxes. */
+  featured: Type.Optional(Type.String()),
   silent: Type.Optional(Type.String()),
   access: Type.Optional(Type.Union([Type.Literal("Public"), Type.Literal("Federation"), Type.Literal("Private")])),
   embargo: Type.Optional(Type.Integer({ minimum: 0, maximum: 36_500 })),
@@ -88,10 +88,7 @@ const OPEN: CollectionRules = { access: "Public", embargoSeconds: 0, exclude: []
 export const collectionSettingsRoutes: FastifyPluginAsyncTypebox<CollectionSettingsOptions> = async (app, options) => {
   app.get(
     COLLECTION_SETTINGS_PATH,
-    pageRoute(
-      { role: "contributor", in: "any-collection", runsOn: "primary", card: { texts: TEXTS, role: "administrator" } },
-      { querystring: Query },
-    ),
+    pageRoute({ role: "contributor", in: "any-collection", runsOn: "primary" }, { querystring: Query }),
     async (request, reply) => {
       const { name, saved, url, date } = request.query;
       const check =
@@ -132,9 +129,7 @@ async function submit(
     description: collectionList.descriptionOf(name),
     rules: isNew ? OPEN : access.writable(caller, name),
   };
-  // It decides whether readers learn what administrators have hidden.
-  const hasSilent = form.title !== undefined && access.isManageable(caller, name);
-  const next = withChanges(current, { ...form, silent: hasSilent ? (form.silent ?? "") : undefined }, form.opened);
+  const next = withChanges(current, { ...form, ...checkboxesOf(form, access, caller) }, form.opened);
   const view = { name, isNew, ...next };
   const conflict = isNew ? await services.nameConflictOf(name, next.rules, requestSignal(reply.request)) : undefined;
   const ofName = conflict && { kind: conflict, value: name };
@@ -146,6 +141,18 @@ async function submit(
   }
   await save(options, { name, isNew, current, next }, authorOf(caller));
   return reply.redirect(savedPath(name, "settings"), 303);
+}
+
+/** Browsers do not send an empty checkbox. It counts as cleared if the form has it, and the user may change it. */
+function checkboxesOf(form: Static<typeof Form>, access: AccessPolicy, caller: Caller) {
+  const ifAllowed = (sent: string | undefined, mayChange: boolean) =>
+    form.title !== undefined && mayChange ? (sent ?? "") : undefined;
+  return {
+    // It decides whether readers learn what administrators have hidden.
+    silent: ifAllowed(form.silent, access.isManageable(caller, form.name.trim())),
+    // The home page belongs to the whole archive.
+    featured: ifAllowed(form.featured, hasRole(caller, "administrator")),
+  };
 }
 
 /** Checks the role before it looks the name up, so that an error does not confirm a name. @throws {AccessError} */
@@ -219,6 +226,7 @@ export function sendSettings(
     imageHash: collectionList.images.hashOf(name),
     owner: !isNew && collectionList.isDeclared(name) ? owner : undefined,
     isManageable: isNew || access.isManageable(caller, name),
+    canFeature: hasRole(caller, "administrator"),
     isDeletable: hasRole(caller, "administrator") && !collectionList.isDeclared(name),
     custody: access.isManageable(caller, name)
       ? custodySectionOf(options, access.manageable(caller, name), typedCustody)

@@ -6,9 +6,13 @@ import type { en } from "./texts.en.ts";
 const { number } = FORMATS.de;
 
 export const de: typeof en = {
-  card: {
-    title: "Neue Sammlung",
-    text: "Bestehende Sammlungen bearbeiten Sie auf deren Seite",
+  card: { title: "Alle Sammlungen", text: "Sammlungen anlegen, beschreiben, hervorheben und den Zugang regeln" },
+  list: {
+    headings: ["Sammlung", "Name in Links", "Inhalt", "Aktionen"],
+    empty: "Es gibt noch keine Sammlungen.",
+    featured: "hervorgehoben",
+    edit: "Bearbeiten",
+    copies: "Kopien",
   },
   newCollection: "Neue Sammlung",
   title: "Einstellungen der Sammlung",
@@ -24,6 +28,7 @@ export const de: typeof en = {
     contactHint: "Eine E-Mail-Adresse oder eine URL",
     licence: "Lizenz",
     licenceHint: "Nutzungsbedingungen: der Name einer Lizenz oder eine URL",
+    featured: "Diese Sammlung auf der Startseite hervorheben",
     silent: "Ausgeblendete Seiten als nicht archiviert melden",
     save: "Beschreibung speichern",
   },

@@ -5,9 +5,13 @@ import { type Html, html } from "../../ui/html.ts";
 const { number } = FORMATS.en;
 
 export const en = {
-  card: {
-    title: "New collection",
-    text: "To edit an existing collection, open its page",
+  card: { title: "All collections", text: "Create, describe and feature collections, and decide who may read them" },
+  list: {
+    headings: ["Collection", "Name in links", "Contents", "Actions"],
+    empty: "There are no collections yet.",
+    featured: "featured",
+    edit: "Edit",
+    copies: "Copies",
   },
   newCollection: "New collection",
   title: "Collection settings",
@@ -23,6 +27,7 @@ export const en = {
     contactHint: "An e-mail address or a URL",
     licence: "Licence",
     licenceHint: "Terms of use: the name of a licence, or a URL",
+    featured: "Feature this collection on the home page",
     silent: "Report hidden pages to readers as not archived",
     save: "Save description",
   },

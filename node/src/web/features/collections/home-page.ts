@@ -1,12 +1,16 @@
-/** The home page: a search field, and the collections of the archive. Pure. */
+/** The home page: the introduction, a search field, the collections and the partner archives. Pure. */
 import type { CollectionTotals } from "../../../archive/collections/collection-totals.ts";
+import type { NamedCapture } from "../../../archive/services/raw-capture-service.ts";
 import type { CollectionDescription } from "../../../contract/collection-settings.ts";
+import type { Appearance } from "../../ui/appearance.ts";
 import { joined } from "../../ui/elements.ts";
 import { FORMATS } from "../../ui/formats.ts";
 import { type Html, html } from "../../ui/html.ts";
 import type { Catalog, Language } from "../../ui/language.ts";
 import { ARCHIVE_NAME, pageOf, searchForm } from "../../ui/layout.ts";
+import { icon } from "../../ui/navigation.ts";
 import { CITE_PATH, collectionImagePath, collectionPath } from "../../ui/paths.ts";
+import { thumbnail } from "../thumbnails/pages.ts";
 import { de } from "./home-texts.de.ts";
 import { en } from "./home-texts.en.ts";
 
@@ -22,24 +26,87 @@ export interface ShownCollection {
   readonly imageHash: string | undefined;
 }
 
-export function homePage(collections: readonly ShownCollection[], language: Language): string {
+export interface HomePage {
+  readonly appearance: Pick<Appearance, "introduction">;
+  readonly collections: readonly ShownCollection[];
+  /** Front pages of sites, by collection. Their thumbnails stand in for a missing image. */
+  readonly previews: ReadonlyMap<string, readonly Pick<NamedCapture, "url" | "timestamp">[]>;
+  /** Names, which the peers may have chosen. */
+  readonly partners: readonly string[];
+}
+
+const SHOWN_PARTNERS = 60;
+const EXCERPT_CHARS = { featured: 240, other: 90 } as const;
+
+export function homePage(page: HomePage, language: Language): string {
   const t = TEXTS[language];
-  const cards = collections.map((collection) => card(collection, language));
-  const main = html`<div class="hero"><h1>${ARCHIVE_NAME}</h1>
-<p>${t.introduction}</p>
+  const own = page.appearance.introduction[language];
+  const paragraphs = (own.length === 0 ? [t.introduction] : own).map((text) => html`<p class="lead">${text}</p>`);
+  const main = html`<div class="home"><div class="welcome"><h1>${ARCHIVE_NAME}</h1>
+${paragraphs}
 ${searchForm("", [], undefined, language)}
-<p class="hint">${t.examples}</p>
-<p class="hint"><a href="${CITE_PATH}">${t.openCitation}</a></p></div>
-<section aria-labelledby="collections"><h2 id="collections">${t.collections}</h2>
-${cards.length === 0 ? html`<p class="empty">${t.noCollections}</p>` : html`<ul class="cards">${cards}</ul>`}</section>`;
+<p class="hint">${t.examples}</p></div>
+${collectionSections(page, language)}${partnerSection(page.partners, language)}
+<p class="hint"><a href="${CITE_PATH}">${t.openCitation}</a></p></div>`;
   return pageOf({ language, title: "", main });
 }
 
-function card(collection: ShownCollection, language: Language): Html {
-  const { name, access, totals } = collection;
+export function isFeatured({ description }: ShownCollection): boolean {
+  return description.isFeatured === true;
+}
+
+function collectionSections(page: HomePage, language: Language): Html {
+  const t = TEXTS[language];
+  const section = (id: string, heading: string, content: Html) =>
+    html`<section aria-labelledby="${id}"><h2 id="${id}">${heading}</h2>${content}</section>`;
+  const list = (kind: string, collections: readonly ShownCollection[]) =>
+    html`<ul class="${kind}">${collections.map((collection) => card(collection, page, language))}</ul>`;
+  if (page.collections.length === 0)
+    return section("collections", t.collections, html`<p class="empty">${t.noCollections}</p>`);
+  const featured = page.collections.filter(isFeatured);
+  const isEmpty = ({ totals }: ShownCollection) => Number(totals?.files === 0);
+  const others = page.collections.filter((one) => !isFeatured(one)).toSorted((a, b) => isEmpty(a) - isEmpty(b));
+  if (featured.length === 0) return section("collections", t.collections, list("shelf", others));
+  return html`${section("featured", t.featured, list("showcase", featured))}
+${others.length === 0 ? undefined : section("collections", t.moreCollections, list("shelf", others))}`;
+}
+
+function card(collection: ShownCollection, { previews }: HomePage, language: Language): Html {
+  const { name, access, totals, description } = collection;
+  const text = excerptOf(description.text, EXCERPT_CHARS[isFeatured(collection) ? "featured" : "other"]);
   const facts =
     totals === undefined ? html`<p class="facts">${TEXTS[language].partlyRestricted}</p>` : summary(totals, language);
-  return html`<li><h3><a href="${collectionPath(name)}">${collectionTitle(collection)}</a>${accessMark(access, language)}</h3>${facts}${collectionImage(collection)}</li>`;
+  return html`<li class="collection-card"><div class="collection-picture">${picture(collection, previews)}</div>
+<div class="about"><h3><a href="${collectionPath(name)}">${collectionTitle(collection)}</a>${accessMark(access, language)}</h3>
+${text === "" ? undefined : html`<p${languageMark(description.language)}>${text}</p>`}${facts}</div></li>`;
+}
+
+/** The collection's image, else one or three thumbnails, else a placeholder. */
+function picture(collection: ShownCollection, previews: HomePage["previews"]): Html {
+  const { name, description } = collection;
+  const pages = previews.get(name) ?? [];
+  const shown = pages.slice(0, pages.length < 3 ? 1 : 3).map((page) => thumbnail({ ...page, collection: name }));
+  return (
+    collectionImage(collection) ?? (shown.length > 0 ? html`${shown}` : thumbnail({ url: description.title || name }))
+  );
+}
+
+/** The first paragraph, shortened after a word. */
+function excerptOf(text: string, maxChars: number): string {
+  const [paragraph = ""] = text.trim().split(/\n\s*\n/, 1);
+  if (paragraph.length <= maxChars) return paragraph;
+  const start = paragraph.slice(0, maxChars + 1);
+  const wordEnd = start.lastIndexOf(" ");
+  return `${(wordEnd > 0 ? start.slice(0, wordEnd) : start).toWellFormed()} …`;
+}
+
+function partnerSection(names: readonly string[], language: Language): Html | undefined {
+  if (names.length === 0) return undefined;
+  const t = TEXTS[language];
+  const shown = names.toSorted(new Intl.Collator(language).compare).slice(0, SHOWN_PARTNERS);
+  const more = names.length > shown.length ? html`<li>${t.morePartners(names.length - shown.length)}</li>` : undefined;
+  return html`<section aria-labelledby="partners"><h2 id="partners">${t.partners}</h2><p>${t.aboutPartners}</p>
+<ul class="partners">${shown.map((name) => html`<li>${icon("collections")}<bdi>${name}</bdi></li>`)}${more}</ul></section>`;
 }
 
 export function collectionTitle({ name, description }: ShownCollection): Html {

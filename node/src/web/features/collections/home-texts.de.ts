@@ -10,6 +10,11 @@ export const de: typeof en = {
   examples: html`Beispiele: <code>"genauer Wortlaut"</code>, <code>biblio*</code>, <code>-ohne</code>, <code>host:example.org</code>, <code>year:2010-2014</code>`,
   openCitation: "Zitierlink eines anderen Archivs öffnen",
   collections: "Sammlungen",
+  featured: "Ausgewählte Sammlungen",
+  moreCollections: "Weitere Sammlungen",
+  partners: "Partnerarchive",
+  aboutPartners: "Eine Suche hier findet auch Seiten in diesen Archiven.",
+  morePartners: (partners) => `und ${count(partners, "weiteres", "weitere")}`,
   noCollections: "Es gibt keine öffentlichen Sammlungen.",
   partlyRestricted: "Teilweise zugangsbeschränkt",
   access: {

@@ -8,6 +8,11 @@ export const en = {
   examples: html`Examples: <code>"exact phrase"</code>, <code>librar*</code>, <code>-excluded</code>, <code>host:example.org</code>, <code>year:2010-2014</code>`,
   openCitation: "Open a citation from another archive",
   collections: "Collections",
+  featured: "Featured collections",
+  moreCollections: "More collections",
+  partners: "Partner archives",
+  aboutPartners: "A search here also finds pages in these archives.",
+  morePartners: (partners: number) => `and ${count(partners, "other", "others")}`,
   noCollections: "There are no public collections.",
   partlyRestricted: "Some content is restricted",
   access: {

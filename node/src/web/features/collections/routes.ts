@@ -1,14 +1,13 @@
 /**
- * `GET /`: the collections; programs get the location of the API. `GET /{collection}/`: one of them, with its files.
+ * `GET /{collection}/`: a collection, with its files.
  */
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { originFor, placeFor } from "../../../archive/access.ts";
 import { isViewOfArchives } from "../../../contract/replay-path.ts";
-import { linkTo } from "../../links.ts";
 import { withScheme } from "../../requests/archived-url.ts";
-import { PUBLIC, PUBLIC_VIEW } from "../../requests/declarations.ts";
+import { PUBLIC_VIEW } from "../../requests/declarations.ts";
 import { pageRoute } from "../../requests/page-routes.ts";
 import { deadlineSignal } from "../../requests/request-signal.ts";
 import { CollectionName, Hash } from "../../responses/schemas.ts";
@@ -17,14 +16,7 @@ import { sendRedirect } from "../../responses/send-redirect.ts";
 import { calendarPath, pagePath, searchPath } from "../../ui/paths.ts";
 import { rowLimitOf } from "../exports/row-limit.ts";
 import type { ConsoleRoutesOptions } from "../options.ts";
-import { homePage } from "./home-page.ts";
 import { collectionPage, darkCopyPage } from "./pages.ts";
-
-const CALLS = {
-  search: "/api/v1/search?q=example",
-  collections: "/api/v1/collections",
-  api: "/api/v1/openapi.json",
-} as const;
 
 const FILES = 50;
 const Query = Type.Object({
@@ -37,27 +29,6 @@ const Query = Type.Object({
 export const collectionPageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = async (app, options) => {
   const { access, callerOf, services, peerName, deadlineMs } = options;
   const totalsOf = async (name: string) => (await services.collections.totals()).get(name) ?? NOTHING;
-
-  app.get("/", pageRoute({ ...PUBLIC, isDescription: true }), async (request, reply) => {
-    const caller = callerOf(request);
-    const readable = access.allReadable(caller);
-    reply.header("vary", "Accept");
-    if (request.headers.accept?.includes("text/html") !== true) {
-      const lookUps = readable.map(({ name }) => linkTo(request, `/${name}/cdx?url=example.org`));
-      const calls = Object.entries(CALLS).map(([name, path]) => [name, linkTo(request, path)] as const);
-      return reply.send({ title: "A web archive", ...Object.fromEntries(calls), lookUps });
-    }
-    const whole = new Set(access.allDownloadable(caller));
-    const totals = await services.collections.totals();
-    const shown = readable.map((collection) => ({
-      name: collection.name,
-      access: collection.access,
-      totals: whole.has(collection) ? (totals.get(collection.name) ?? NOTHING) : undefined,
-      description: services.collectionList.descriptionOf(collection.name),
-      imageHash: services.collectionList.images.hashOf(collection.name),
-    }));
-    return sendPage(reply, (language) => homePage(shown, language));
-  });
 
   app.get(
     "/:collection/",

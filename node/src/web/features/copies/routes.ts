@@ -38,7 +38,7 @@ export const copyPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (
     return sendPage(reply, (language) => overviewPage(overview, language));
   };
 
-  const route = pageRoute({ ...OVERSIGHT, card: { texts: COPY_TEXTS } }, { querystring: Query });
+  const route = pageRoute({ ...OVERSIGHT, card: { texts: COPY_TEXTS, section: "partners" } }, { querystring: Query });
   app.get("/copies", route, async (request, reply) => {
     const { collection, after, skipped, page } = request.query;
     if (collection === undefined) return showOverview(request, reply, page);

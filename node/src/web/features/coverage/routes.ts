@@ -33,13 +33,16 @@ export const coveragePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asy
   const offered = () => options.otherArchives.all().map(({ address }) => address);
   addMultipartForms(app);
 
-  app.get(COVERAGE_PATHS.form, pageRoute({ ...CHECKING, card: { texts: COVERAGE_TEXTS } }), async (request, reply) =>
-    sendPage(reply, (language) =>
-      listPage(
-        { formToken: request.formToken, sites: "", scope: "trusted", offered: offered(), archives: [] },
-        language,
+  app.get(
+    COVERAGE_PATHS.form,
+    pageRoute({ ...CHECKING, card: { texts: COVERAGE_TEXTS, section: "crawl" } }),
+    async (request, reply) =>
+      sendPage(reply, (language) =>
+        listPage(
+          { formToken: request.formToken, sites: "", scope: "trusted", offered: offered(), archives: [] },
+          language,
+        ),
       ),
-    ),
   );
 
   const listRoute = { ...formRoute({ ...CHECKING, isCheckedFirst: true }, { body: List }), bodyLimit: FORM_BYTES };

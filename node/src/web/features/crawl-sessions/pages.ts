@@ -41,6 +41,6 @@ ${items.length === 0 ? undefined : html`<ul class="transfers">${items}</ul>`}
 
 function item({ name, savedAt, hosts, condition }: SavedSession, formToken: string, language: Language): Html {
   const t = TEXTS[language];
-  return html`<li><b>${name}</b><form method="post" action="/crawls/sessions">${formTokenField(formToken)}<input type="hidden" name="remove" value="${name}"><button class="minor">${t.delete}</button></form>
+  return html`<li><b>${name}</b><form method="post" action="/crawls/sessions">${formTokenField(formToken)}<input type="hidden" name="remove" value="${name}"><button class="minor danger">${t.delete}</button></form>
 <p class="facts">${t.conditions[condition]} · ${t.saved(FORMATS[language].date(savedAt))}${hosts.length === 0 ? "" : ` · ${hosts.join(", ")}`}</p></li>`;
 }

@@ -3,7 +3,7 @@
 import type { CrawlChange, CrawlStatus } from "../../../collect/crawl/crawl-service.ts";
 import type { CrawledUrl, UrlList, UrlListing } from "../../../collect/crawl/frontier/frontier-urls.ts";
 import { isSinglePage, retriedCount } from "../../../contract/crawl-requests.ts";
-import { formTokenField } from "../../ui/elements.ts";
+import { formTokenField, minorButtonClass } from "../../ui/elements.ts";
 import { FORMATS } from "../../ui/formats.ts";
 import { type Html, html } from "../../ui/html.ts";
 import { inEnglish, type Language } from "../../ui/language.ts";
@@ -84,7 +84,9 @@ function controls({ crawl, mayRun, formToken }: CrawlPage, language: Language): 
     ["repeat", hasStarted(crawl) ? t.repeat : t.runNow, (isOver || crawl.state === "elsewhere") && !isPaused && mayRun],
   ];
   const buttons = offered.map(([action, text, isOffered]) =>
-    isOffered ? html`<button class="minor" name="action" value="${action}">${text}</button>` : undefined,
+    isOffered
+      ? html`<button class="${minorButtonClass(action)}" name="action" value="${action}">${text}</button>`
+      : undefined,
   );
   return html`<form class="crawl-actions" method="post" action="${crawlPath(id)}">${formTokenField(formToken)}${buttons}</form>`;
 }

@@ -84,7 +84,7 @@ ${form.isAdministrator ? proxyFields(values, language) : undefined}
 <div class="crawl-actions"><button class="minor" name="preview" value="on">${create.preview}</button><button>${t.submit}</button></div>
 <p class="hint">${t.submitHint}</p></form>`;
   const main = html`<h1>${t.title}</h1>${refusalNotice(form.refusal, language)}${edited === undefined ? html`<p>${CRAWL_TEXTS[language].create.campaign}</p>` : effects(edited, language)}
-<div class="crawl-columns">${list && html`<div>${listSection(list, Boolean(values["session"]), language)}${preview && previewSection(preview, language)}</div>`}${fields}</div>`;
+${list === undefined ? fields : html`<div class="crawl-columns"><div>${listSection(list, Boolean(values["session"]), language)}${preview && previewSection(preview, language)}</div>${fields}</div>`}`;
   return pageOf({ language, title: t.title, main, query: "" });
 }
 

@@ -2,6 +2,7 @@
 
 import type { CrawlStatus } from "../../../collect/crawl/crawl-service.ts";
 import { retriedCount } from "../../../contract/crawl-requests.ts";
+import { pageHeading } from "../../ui/elements.ts";
 import { FORMATS } from "../../ui/formats.ts";
 import { Html, html, type Part } from "../../ui/html.ts";
 import type { Catalog, Language } from "../../ui/language.ts";
@@ -44,8 +45,8 @@ export function crawlsPage({ all, maySaveLogins, campaigns }: CrawlsPage, langua
     crawls.length === 0
       ? undefined
       : html`<h2>${heading}</h2><ul class="transfers">${crawls.map((crawl) => item(crawl, language))}</ul>`;
-  const main = html`<h1>${t.list.title}</h1>
-<p class="crawl-actions"><a href="/save">${t.save.title}</a> <a href="/crawls/new">${t.create.title}</a> <a href="/campaigns">${t.list.campaigns}</a> ${maySaveLogins ? html`<a href="/crawls/sessions">${t.list.sessions}</a>` : undefined}</p>
+  const main = html`${pageHeading(t.list.title, { path: "/crawls/new", label: t.create.title })}
+<p class="crawl-actions"><a class="button minor" href="/save">${t.save.title}</a> ${maySaveLogins ? html`<a class="button minor" href="/crawls/sessions">${t.list.sessions}</a>` : undefined}</p>
 <p role="status" id="status">${t.list.running(all.filter(isActive).length + campaigns.running)}</p>
 <div id="live">${campaigns.section}${section(t.list.started, started)}${section(t.list.configured, configured)}</div>
 ${LIVE_SCRIPT}`;

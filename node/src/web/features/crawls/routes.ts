@@ -82,16 +82,22 @@ export const crawlPageRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = asy
   await app.register(newCrawlRoutes, options);
   await app.register(crawlResultRoutes, options);
 
-  app.get("/crawls", pageRoute({ ...CRAWLING, card: { texts: CRAWL_TEXTS } }), async (request, reply) => {
-    const caller = callerOf(request);
-    const visible = (await crawls.all()).filter((crawl) => hasRole(caller, "contributor", governingCollection(crawl)));
-    const listed = await listedFor(options.campaigns, caller, "ofOtherPages");
-    const running = listed.campaigns.filter(({ progress }) => progress?.state === "running").length;
-    return sendPage(reply, (language) => {
-      const campaigns = { section: campaignsSection(listed, language), running };
-      return crawlsPage({ all: visible, maySaveLogins: hasRole(caller, LOGIN_ROLE), campaigns }, language);
-    });
-  });
+  app.get(
+    "/crawls",
+    pageRoute({ ...CRAWLING, card: { texts: CRAWL_TEXTS, section: "crawl", related: ["/crawl", "/save"] } }),
+    async (request, reply) => {
+      const caller = callerOf(request);
+      const visible = (await crawls.all()).filter((crawl) =>
+        hasRole(caller, "contributor", governingCollection(crawl)),
+      );
+      const listed = await listedFor(options.campaigns, caller, "ofOtherPages");
+      const running = listed.campaigns.filter(({ progress }) => progress?.state === "running").length;
+      return sendPage(reply, (language) => {
+        const campaigns = { section: campaignsSection(listed, language), running };
+        return crawlsPage({ all: visible, maySaveLogins: hasRole(caller, LOGIN_ROLE), campaigns }, language);
+      });
+    },
+  );
 
   const show = async (
     request: FastifyRequest<{ Querystring: Static<typeof OfCrawl> }>,

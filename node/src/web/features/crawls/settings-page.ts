@@ -3,7 +3,7 @@
  */
 import type { CrawlChange, CrawlStatus } from "../../../collect/crawl/crawl-service.ts";
 import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
-import { formTokenField } from "../../ui/elements.ts";
+import { formTokenField, minorButtonClass } from "../../ui/elements.ts";
 import { type Html, html, type Part } from "../../ui/html.ts";
 import type { Language } from "../../ui/language.ts";
 import { collectionPath } from "../../ui/paths.ts";
@@ -58,7 +58,7 @@ function forms(crawl: CrawlStatus, { formToken, entered }: CrawlSettingsPart, la
   const values = { exclude: exclude.join("\n"), ...scheduleValues(schedule), ...entered };
   const form = (action: CrawlChange["action"], fields: Part, button: string, hint?: string) =>
     html`<div><form class="fields" method="post" action="${crawlPath(crawl.id)}">${formTokenField(formToken)}${fields}
-<button class="minor" name="action" value="${action}">${button}</button>${hint && html`<p class="hint">${hint}</p>`}</form></div>`;
+<button class="${minorButtonClass(action)}" name="action" value="${action}">${button}</button>${hint && html`<p class="hint">${hint}</p>`}</form></div>`;
   return html`<p><a href="${editCrawlPath(crawl.id)}">${CRAWL_TEXTS[language].edit.title}</a></p>
 <div class="crawl-columns">${form("exclude", exclusionsField(values, language), t.saveExclusions, t.exclusionsHint)}
 ${form("schedule", scheduleFields(values, language), t.saveSchedule)}

@@ -7,7 +7,7 @@ const { count, number, size } = FORMATS.de;
 
 export const de: typeof en = {
   card: {
-    title: "Seiten archivieren",
+    title: "Crawls",
     text: "Seiten und Websites aufnehmen und Crawls verfolgen",
   },
   scopes: {
@@ -207,7 +207,6 @@ export const de: typeof en = {
   list: {
     title: "Crawls",
     sessions: "Gespeicherte Anmeldungen",
-    campaigns: "Kampagnen",
     running: (crawls) => (crawls === 0 ? "Es läuft kein Crawl." : `${count(crawls, "Crawl läuft", "Crawls laufen")}.`),
     started: "In diesem Archiv angelegt",
     configured: "In der Konfiguration festgelegt",

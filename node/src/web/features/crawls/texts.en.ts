@@ -13,7 +13,7 @@ const { count, number, size } = FORMATS.en;
 
 export const en = {
   card: {
-    title: "Archive pages",
+    title: "Crawls",
     text: "Capture pages and sites, and follow crawls",
   },
   scopes: {
@@ -213,7 +213,6 @@ export const en = {
   list: {
     title: "Crawls",
     sessions: "Saved logins",
-    campaigns: "Campaigns",
     running: (crawls: number) =>
       crawls === 0 ? "No crawl is running." : `${count(crawls, "crawl is", "crawls are")} running.`,
     started: "Created in this archive",

@@ -21,8 +21,10 @@ export const identityPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asy
     return sendPage(reply, (language) => identityPage(page, language));
   };
 
-  app.get(IDENTITY_PATH, pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS } }), async (_request, reply) =>
-    show(reply),
+  app.get(
+    IDENTITY_PATH,
+    pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "settings" } }),
+    async (_request, reply) => show(reply),
   );
 
   app.post(IDENTITY_PATH, formRoute(ADMINISTRATION, { body: Form }), async (request, reply) => {

@@ -128,8 +128,8 @@ function item(row: InvitationRow, formToken: string, language: Language): Html {
   ]);
   const title = usedBy === undefined ? label : html`<a href="${connectedPath(usedBy.node_id)}">${label}</a>`;
   const revoke = html`<form method="post" action="/invitations/revoke">${formTokenField(formToken)}<input type="hidden" name="id" value="${id}">
-<p class="actions"><button class="minor" aria-label="${t.revoke}: ${label} ${id}">${t.revoke}</button></p></form>`;
-  return html`<li><b>${title}</b> <span class="mark">${t.states[state]}</span><br><span class="facts">${facts}</span>${state === "open" ? revoke : undefined}</li>`;
+<p class="actions"><button class="minor danger" aria-label="${t.revoke}: ${label} ${id}">${t.revoke}</button></p></form>`;
+  return html`<li class="item"><div><b>${title}</b> <span class="mark">${t.states[state]}</span><span class="facts">${facts}</span></div>${state === "open" ? revoke : undefined}</li>`;
 }
 
 export interface PreviewPage extends FormPage {

@@ -59,8 +59,10 @@ export const invitationPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = a
     }
   };
 
-  app.get("/invitations", pageRoute({ ...ADMINISTRATION, card: { texts: INVITATION_TEXTS } }), (_request, reply) =>
-    sendList(reply),
+  app.get(
+    "/invitations",
+    pageRoute({ ...ADMINISTRATION, card: { texts: INVITATION_TEXTS, section: "partners", related: ["/connected"] } }),
+    (_request, reply) => sendList(reply),
   );
 
   app.post("/invitations", formRoute(ADMINISTRATION, { body: Invite }), async ({ body }, reply) => {

@@ -41,7 +41,7 @@ export function rolesPage(page: RolesPage, language: Language): string {
   const entries = rules.map((rule) => listed(rule, page.formToken, language));
   const content =
     provider === undefined
-      ? html`<p class="notice">${t.noProvider}</p>${rules.length === 0 ? undefined : entryList(entries, "")}`
+      ? html`<p class="notice info">${t.noProvider}</p>${rules.length === 0 ? undefined : entryList(entries, "")}`
       : html`<p>${t.introduction(provider)}</p><p class="facts">${t.effect}</p>${entryList(entries, t.empty)}
 <h2>${t.add}</h2>${form(page, language)}`;
   const main = html`<h1>${t.card.title}</h1>${notSavedNotice(page.refusal, language)}${content}`;

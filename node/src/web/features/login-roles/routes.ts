@@ -55,7 +55,11 @@ export const loginRolePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = as
     throw invalidField("roles", "", "the rule is for another provider: add it again, or remove it");
   };
 
-  app.get("/roles", pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS } }), async (_request, reply) => show(reply));
+  app.get(
+    "/roles",
+    pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "settings" } }),
+    async (_request, reply) => show(reply),
+  );
 
   app.post("/roles", formRoute(ADMINISTRATION, { body: New }), async (request, reply) => {
     const { everyone, role } = request.body;

@@ -1,56 +1,62 @@
 /** `/manage`: the start page for the archive's staff. */
-import type { FastifyInstance } from "fastify";
-import { type Caller, hasRole, hasRoleInAnyCollection, ROLES } from "../../../archive/caller.ts";
-import type { Card, RouteDeclaration } from "../../requests/declarations.ts";
+import type { FastifyPluginAsync, FastifyRequest } from "fastify";
+import { hasRole } from "../../../archive/caller.ts";
+import { DEFAULT_COLLECTION } from "../../../contract/settings/collections.ts";
+import { appearanceOf } from "../../requests/appearance.ts";
 import { pageRoute } from "../../requests/page-routes.ts";
 import { requestSignal } from "../../requests/request-signal.ts";
+import { viewerOf } from "../../requests/viewer.ts";
 import { sendPage } from "../../responses/send-page.ts";
+import { trustedPeers } from "../collection-settings/routes.ts";
 import type { FeatureOptions } from "../options.ts";
 import { attentionItems } from "../status/pages.ts";
 import { readState } from "../status/routes.ts";
+import { firstSteps } from "./first-steps.ts";
 import { managePage } from "./pages.ts";
 
-interface ListedPage extends Partial<RouteDeclaration> {
-  readonly path: string;
-  readonly card: Card;
-}
-
-/** The page lists those routes that are added to `app` later and declare a `card`. */
-export function addManagePage(app: FastifyInstance, options: FeatureOptions): void {
+export const managePageRoutes: FastifyPluginAsync<FeatureOptions> = async (app, options) => {
   const { logins, callerOf, isPrimary } = options;
-  const listed: ListedPage[] = [];
-  app.addHook("onRoute", ({ method, url, config }) => {
-    if (method === "GET" && config?.card !== undefined) listed.push({ ...config, path: url, card: config.card });
-  });
-
   // Only the primary can count what needs attention.
   const route = pageRoute({ role: "reader", in: "any-collection", runsOn: "primary-if-reachable" });
   app.get("/manage", route, async (request, reply) => {
-    const caller = callerOf(request);
+    const viewer = viewerOf(request);
     const { name = "", tokenId } = logins.sessionOf(request) ?? {};
-    const isAdministrator = hasRole(caller, "administrator");
+    const isAdministrator = hasRole(callerOf(request), "administrator");
     // Users must be able to log out even when a part of the node fails.
-    const state =
-      isAdministrator && isPrimary
-        ? await readState(options, requestSignal(request)).catch(() => undefined)
-        : undefined;
-    const offered = listed.filter((page) => isOffered(page, caller));
+    const overview =
+      isAdministrator && isPrimary ? await readOverview(request, options).catch(() => undefined) : undefined;
     return sendPage(reply, (language) => {
       const page = {
         name,
         formToken: request.formToken,
-        cards: offered.map(({ path, card }) => ({ path, ...card.texts[language].card })),
+        pages: viewer.kind === "user" ? viewer.pages : [],
         isAdministrator,
         hasToken: tokenId !== undefined,
-        attentionItems: state === undefined ? 0 : attentionItems(state, language).length,
+        attentionItems: overview === undefined ? 0 : attentionItems(overview.state, language).length,
+        steps: overview?.steps ?? [],
+        figures: overview?.figures,
       };
       return managePage(page, language);
     });
   });
-}
+};
 
-function isOffered(page: ListedPage, caller: Caller): boolean {
-  if (page.card.role !== undefined) return hasRole(caller, page.card.role);
-  const role = ROLES.find((one) => one === page.role) ?? "reader";
-  return page.in === undefined ? hasRole(caller, role) : hasRoleInAnyCollection(caller, role);
+async function readOverview(request: FastifyRequest, options: FeatureOptions) {
+  const { collectionList, collections } = options.services;
+  const [state, totals] = await Promise.all([readState(options, requestSignal(request)), collections.totals()]);
+  const all = collectionList.all();
+  const sumOf = (field: "files" | "captures" | "bytes") =>
+    all.reduce((sum, { name }) => sum + (totals.get(name)?.[field] ?? 0), 0);
+  const partners = trustedPeers(options).length;
+  const steps = firstSteps({
+    ...state,
+    isNamed: appearanceOf(request).isNamed,
+    hasCollection: all.some(
+      ({ name }) => name !== DEFAULT_COLLECTION.name || collectionList.descriptionOf(name).title !== "",
+    ),
+    files: sumOf("files"),
+    partners,
+  });
+  const figures = { collections: all.length, captures: sumOf("captures"), bytes: sumOf("bytes"), partners };
+  return { state, steps, figures };
 }

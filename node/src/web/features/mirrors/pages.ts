@@ -3,7 +3,7 @@ import type { MirrorStatus } from "../../../contract/mirror-status.ts";
 import { MIRROR_FIELDS, type MirrorFields, mirrorFieldsOf } from "../../../contract/settings/mirror-fields.ts";
 import type { ListedMirror } from "../../../federation/mirrors/follow/mirrors.ts";
 import type { MirrorFiles } from "../../../federation/sync/mirrors/mirror-source.ts";
-import { formTokenField, joined, urlText } from "../../ui/elements.ts";
+import { formTokenField, joined, pageHeading, urlText } from "../../ui/elements.ts";
 import { FORMATS } from "../../ui/formats.ts";
 import { type Html, html } from "../../ui/html.ts";
 import { inEnglish, type Language } from "../../ui/language.ts";
@@ -47,8 +47,8 @@ export function mirrorsPage(page: MirrorsPage, language: Language): string {
   );
   const list =
     items.length === 0 ? html`<p class="empty">${t.empty}</p>` : html`<ul class="plain changes entries">${items}</ul>`;
-  const main = html`<h1>${t.title}</h1>${mirrorRefusalNotice(page.refusal, language)}<p>${t.introduction}</p>
-<p><a href="${OFFERS_PATH}">${t.offers.link}</a></p>${live(list, isBusy(statuses, page))}`;
+  const main = html`${pageHeading(t.title, { path: OFFERS_PATH, label: t.offers.link })}${mirrorRefusalNotice(page.refusal, language)}<p>${t.introduction}</p>
+${live(list, isBusy(statuses, page))}`;
   return pageOf({ language, title: t.title, main, query: "" });
 }
 
@@ -145,5 +145,5 @@ function removeSection(page: MirrorPage, language: Language): Html | undefined {
   const t = MIRROR_TEXTS[language].remove;
   if ((page.entry?.owner ?? "user") !== "user") return undefined;
   return html`<section><h2>${t.heading}</h2>${formStart("/mirror/remove", page)}<p class="hint">${t.hint}</p>
-${checkbox("deleteFiles", t.deleteFiles, false)}<button class="minor">${t.submit}</button></form></section>`;
+${checkbox("deleteFiles", t.deleteFiles, false)}<button class="minor danger">${t.submit}</button></form></section>`;
 }

@@ -58,8 +58,10 @@ export const mirrorRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (ap
     return refusal === undefined ? reply.redirect(next, 303) : sendMirror(reply.code(400), name, { refusal });
   };
 
-  app.get("/mirrors", pageRoute({ ...ADMINISTRATION, card: { texts: MIRROR_TEXTS } }), (_request, reply) =>
-    sendList(reply),
+  app.get(
+    "/mirrors",
+    pageRoute({ ...ADMINISTRATION, card: { texts: MIRROR_TEXTS, section: "partners", related: ["/mirror"] } }),
+    (_request, reply) => sendList(reply),
   );
 
   app.get("/mirror", pageRoute(ADMINISTRATION, { querystring: Named }), ({ query }, reply) =>

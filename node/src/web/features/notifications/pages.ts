@@ -49,7 +49,7 @@ export function notificationsPage({ destinations, formToken, test }: Notificatio
 <p>${t.introduction}</p>${result}
 ${entryList(entries, t.empty)}
 <h2>${t.add}</h2>
-<p class="entry-actions">${DESTINATION_TYPES.map((type) => html`<a href="/notification?type=${type}">${t.types[type]}</a> `)}</p>`;
+<p class="entry-actions">${DESTINATION_TYPES.map((type) => html`<a class="button minor" href="/notification?type=${type}">${t.types[type]}</a> `)}</p>`;
   return pageOf({ language, title: t.card.title, main, query: "" });
 }
 

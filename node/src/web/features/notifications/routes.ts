@@ -32,8 +32,10 @@ export const notificationPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> =
     return sendPage(reply, (language) => notificationsPage(page, language));
   };
 
-  app.get("/notifications", pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS } }), async (_request, reply) =>
-    sendList(reply),
+  app.get(
+    "/notifications",
+    pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "monitoring", related: ["/notification"] } }),
+    async (_request, reply) => sendList(reply),
   );
 
   app.post("/notifications", formRoute(ADMINISTRATION, { body: Action }), async (request, reply) => {

@@ -38,7 +38,7 @@ export function otherArchivesPage(page: OtherArchivesPage, language: Language): 
   const t = TEXTS[language];
   const entries = page.rows.map((row) => entryOf(row, page, language));
   const main = html`<h1>${t.card.title}</h1>${refusalNotice(page.refusal, t.fields, language)}${checkNotice(page.checked, language)}
-<p>${t.introduction}</p><p class="notice">${t.privacy}</p>
+<p>${t.introduction}</p><p class="notice info">${t.privacy}</p>
 <section><h2>${t.added}</h2>${entryList(entries, t.none)}</section>
 ${page.mayAdd ? [publicSection(page, language), addSection(page, language)] : html`<p>${t.forbidden}</p>`}`;
   return pageOf({ language, title: t.card.title, main, query: "" });

@@ -52,7 +52,11 @@ export const otherArchivePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> =
     return refusal === undefined ? reply.redirect(PATHS.list, 303) : show(reply.code(400), { typed, refusal });
   };
 
-  app.get(PATHS.list, pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS } }), (_request, reply) => show(reply));
+  app.get(
+    PATHS.list,
+    pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "partners" } }),
+    (_request, reply) => show(reply),
+  );
 
   app.post(PATHS.list, formRoute(ADMINISTRATION, { body: Added }), ({ body }, reply) =>
     apply(reply, "save-other-archive", (author) => federation.otherArchives.add(body, author), body),

@@ -3,7 +3,7 @@ import type { Entry } from "../../../archive/settings/settings.ts";
 import { isLoopbackUrl, preferredAddress, shownAddress } from "../../../contract/federation-url.ts";
 import type { PeerSetting } from "../../../contract/settings/peers.ts";
 import type { PeerRow } from "../../../federation/settings/peer-rows.ts";
-import { formTokenField, successNotice, urlText } from "../../ui/elements.ts";
+import { formTokenField, minorButtonClass, pageHeading, successNotice, urlText } from "../../ui/elements.ts";
 import { type Html, html } from "../../ui/html.ts";
 import type { Language } from "../../ui/language.ts";
 import { LIVE_SCRIPT, pageOf } from "../../ui/layout.ts";
@@ -58,14 +58,12 @@ export function peersPage(page: PeersPage, language: Language): string {
   const omitted = discovered.length - SHOWN_DISCOVERED;
   const waiting = html`<section><h2>${t.waiting}</h2><p class="hint">${t.waitingHint}</p>
 ${list(discovered.slice(0, SHOWN_DISCOVERED), page, language)}${omitted > 0 ? html`<p>${more(omitted)}</p>` : undefined}</section>`;
-  const main = html`<h1>${t.title}</h1>${refusalNotice(page.refusal, t.fields, language)}
-${page.mayAdd ? html`<p><a href="/invitations">${t.invitations}</a></p>` : undefined}
+  const main = html`${pageHeading(t.title, page.mayAdd ? { path: "/invitations", label: t.invitations } : undefined)}${refusalNotice(page.refusal, t.fields, language)}
 ${live(
   html`${discovered.length === 0 ? undefined : waiting}
 <section><h2>${t.configured}</h2>${authored.length === 0 ? html`<p class="empty">${states.empty}</p>` : list(authored, page, language)}</section>`,
   page.refusal === undefined && authored.some(isConnecting),
 )}
-<p><a href="/policies">${t.policies}</a></p><p><a href="/other-archives">${t.otherArchives}</a></p>
 ${ownSection(page, language)}${addSection(page, language)}`;
   return pageOf({ language, title: t.title, main, query: "" });
 }
@@ -85,7 +83,7 @@ function list(peers: readonly ListedPeer[], page: PeerPageBase, language: Langua
     const offered = actionsOf(peer, page).filter((action) => action !== "remove");
     const isReadOnly = (peer.entry?.owner ?? "user") !== "user";
     const facts = [...(item.facts ?? []), isReadOnly ? PEER_TEXTS[language].readOnly : undefined];
-    return html`<li>${itemSummary({ ...item, facts })}${itemDetails(item, language)}${buttons(peer.node_id, item.name, offered, page, language)}</li>`;
+    return html`<li class="item"><div>${itemSummary({ ...item, facts })}${itemDetails(item, language)}</div>${buttons(peer.node_id, item.name, offered, page, language)}</li>`;
   });
   return html`<ul class="plain changes">${items}</ul>`;
 }
@@ -107,7 +105,7 @@ function buttons(
   const t = PEER_TEXTS[language];
   const all = actions.map(
     (action) =>
-      html`<button name="do" value="${action}"${action === "approve" ? undefined : html` class="minor"`} aria-label="${t.actionOn(t.actions[action], name)}">${t.actions[action]}</button>`,
+      html`<button name="do" value="${action}"${action === "approve" ? undefined : html` class="${minorButtonClass(action)}"`} aria-label="${t.actionOn(t.actions[action], name)}">${t.actions[action]}</button>`,
   );
   return html`<form method="post" action="/peers/decide">${formTokenField(formToken)}<input type="hidden" name="nodeId" value="${nodeId}"><p class="actions">${all}</p></form>`;
 }
@@ -151,7 +149,7 @@ ${textField({ name: "nodeId", label: fields.nodeId, hint: t.idHint, value: added
 ${textField({ name: "name", label: fields.name, hint: hints.name, value: added["name"] })}<button>${t.submit}</button></form>`;
   return html`<section><h2>${t.heading}</h2>${mayAdd ? form : html`<p>${t.forbidden}</p>`}
 <details class="how"${isBlocking ? html` open` : undefined}><summary>${blockOther}</summary><form class="fields" method="post" action="/peers/decide">${formTokenField(formToken)}
-${textField({ name: "nodeId", id: "blocked", label: fields.nodeId, value: isBlocking ? typed["nodeId"] : "", isRequired: true })}<button class="minor" name="do" value="block">${actions.block}</button></form></details></section>`;
+${textField({ name: "nodeId", id: "blocked", label: fields.nodeId, value: isBlocking ? typed["nodeId"] : "", isRequired: true })}<button class="minor danger" name="do" value="block">${actions.block}</button></form></details></section>`;
 }
 
 export interface ConfirmationPage {

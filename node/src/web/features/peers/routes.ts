@@ -68,8 +68,10 @@ export const peerRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app,
   const finish = (reply: FastifyReply, refused: Refused) =>
     refused.refusal === undefined ? reply.redirect("/peers", 303) : sendPeers(reply.code(400), options, refused);
 
-  app.get("/peers", pageRoute({ ...ADMINISTRATION, card: { texts: PEER_TEXTS } }), (_request, reply) =>
-    sendPeers(reply, options),
+  app.get(
+    "/peers",
+    pageRoute({ ...ADMINISTRATION, card: { texts: PEER_TEXTS, section: "partners", related: ["/peer"] } }),
+    (_request, reply) => sendPeers(reply, options),
   );
 
   app.get("/peer", pageRoute(ADMINISTRATION, { querystring: Query }), ({ query }, reply) =>

@@ -6,8 +6,6 @@ export const de: typeof en = {
   title: "Partnerarchive",
   allPeers: "Alle Partnerarchive",
   invitations: "Ein Archiv einladen oder eine Einladung annehmen",
-  policies: "Richtlinien: was von Partnerarchiven kopiert wird",
-  otherArchives: "Archive mit anderer Software, etwa pywb oder die Wayback Machine",
   own: {
     heading: "Dieses Archiv",
     introduction:

@@ -5,8 +5,6 @@ export const en = {
   title: "Peers",
   allPeers: "All peers",
   invitations: "Invite an archive, or accept an invitation",
-  policies: "Policies: what is copied from peers",
-  otherArchives: "Archives that run other software, such as pywb or the Wayback Machine",
   own: {
     heading: "This archive",
     introduction:

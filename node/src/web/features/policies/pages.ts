@@ -2,7 +2,7 @@
 import type { Entry } from "../../../archive/settings/settings.ts";
 import type { PolicySetting } from "../../../contract/settings/policies.ts";
 import { POLICY_FIELDS, type PolicyFields, policyFieldsOf } from "../../../contract/settings/policy-fields.ts";
-import { formTokenField, joined, urlText } from "../../ui/elements.ts";
+import { formTokenField, joined, pageHeading, urlText } from "../../ui/elements.ts";
 import { type Html, html } from "../../ui/html.ts";
 import type { Language } from "../../ui/language.ts";
 import { pageOf, unsavedInputGuard } from "../../ui/layout.ts";
@@ -45,8 +45,8 @@ export function policiesPage(page: PoliciesPage, language: Language): string {
     sections.length === 0 ? html`<p class="empty">${STATE_TEXTS[language].copies.empty}</p>` : html`${sections}`;
   const stopped = stoppedPeerItems(page.state, language);
   const isRunning = page.refusal === undefined && page.policies.some(({ value }) => isBusy(value, page.state));
-  const main = html`<h1>${t.title}</h1>${refusalNotice(page.refusal, t.labels, language)}<p>${t.introduction}</p>
-<p>${joined([page.mayAdd ? html`<a href="/policy">${t.newPolicy}</a>` : t.forbidden, html`<a href="/collection">${t.newCollection}</a>`, html`<a href="/peers">${t.peers}</a>`])}</p>
+  const main = html`${pageHeading(t.title, page.mayAdd ? { path: "/policy", label: t.newPolicy } : undefined)}${refusalNotice(page.refusal, t.labels, language)}<p>${t.introduction}</p>
+<p>${joined([page.mayAdd ? undefined : t.forbidden, html`<a href="/collection">${t.newCollection}</a>`])}</p>
 ${live(html`${content}${stopped.length === 0 ? undefined : html`<section>${itemList(stopped, language)}</section>`}`, isRunning)}`;
   return pageOf({ language, title: t.title, main, query: "" });
 }
@@ -112,7 +112,7 @@ function form({ entry, typed, peers, state, formToken, mayAdd }: PolicyPage, lan
       ? html`<input type="hidden" name="new" value="true">${textField({ name: "name", label: t.labels.name, value: typed?.name, isRequired: true })}`
       : html`<input type="hidden" name="name" value="${entry.key}">`;
   const removal = html`<form class="fields" method="post" action="/policy/remove">${formTokenField(formToken)}${identity}
-<button class="minor">${t.remove}</button><p class="hint">${t.removeHint}</p></form>`;
+<button class="minor danger">${t.remove}</button><p class="hint">${t.removeHint}</p></form>`;
   return html`<form class="fields" method="post" action="/policy"${typed && html` data-unsaved`}>${formTokenField(formToken)}${identity}
 ${policyInputs({ fields, peers, collections: state.collections }, language)}
 <button>${entry === undefined ? t.create : t.save}</button></form>${entry && removal}${unsavedInputGuard(language)}`;

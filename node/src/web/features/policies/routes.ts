@@ -20,8 +20,10 @@ const Form = Type.Record(Type.String(), Type.String({ maxLength: 10_000 }));
 export const policyRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
   const { federation, changes, callerOf } = options;
 
-  app.get("/policies", pageRoute({ ...ADMINISTRATION, card: { texts: POLICY_TEXTS } }), (_request, reply) =>
-    sendPolicies(reply, options),
+  app.get(
+    "/policies",
+    pageRoute({ ...ADMINISTRATION, card: { texts: POLICY_TEXTS, section: "partners", related: ["/policy"] } }),
+    (_request, reply) => sendPolicies(reply, options),
   );
 
   const query = { querystring: Type.Object({ name: Type.Optional(Name) }) };

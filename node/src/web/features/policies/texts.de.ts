@@ -8,7 +8,6 @@ export const de: typeof en = {
   allPolicies: "Alle Richtlinien",
   newPolicy: "Neue Richtlinie",
   newCollection: "Neue Sammlung",
-  peers: "Partnerarchive",
   forbidden: "Das Plattform-Team erlaubt nicht, hier Richtlinien anzulegen.",
   heading: (name) => `Richtlinie ${name}`,
   allPeers: "alle Partnerarchive",

@@ -5,7 +5,6 @@ export const en = {
   allPolicies: "All policies",
   newPolicy: "New policy",
   newCollection: "New collection",
-  peers: "Peers",
   forbidden: "The platform team does not allow policies to be added here.",
   heading: (name: string) => `Policy ${name}`,
   allPeers: "all peers",

@@ -30,7 +30,11 @@ export const relayPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async 
     return sendPage(reply, (language) => relayPage(page, language));
   };
 
-  app.get("/relay", pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS } }), async (_request, reply) => show(reply));
+  app.get(
+    "/relay",
+    pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "settings" } }),
+    async (_request, reply) => show(reply),
+  );
 
   app.post("/relay", formRoute(ADMINISTRATION, { body: Form }), async (request, reply) => {
     const typed = { enabled: request.body.enabled !== undefined, bandwidth: request.body.bandwidth };

@@ -31,7 +31,7 @@ export const restorePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asyn
 
   app.get(
     RESTORE_PATH,
-    pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS } }, { querystring: Query }),
+    pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "settings" } }, { querystring: Query }),
     (request, reply) => show(reply, { isStarted: request.query.started !== undefined }),
   );
 

@@ -65,7 +65,7 @@ export function sourcesPage({ sources, allowance, formToken }: SourcesPage, lang
 <p class="facts" role="status" id="status">${t.checking(entries.filter(({ isRunning }) => isRunning).length)}</p>
 <div id="live">${entryList(entries, t.empty)}</div>
 <h2>${t.add}</h2>
-<p class="entry-actions">${types.map((type) => html`<a href="/source?type=${type}">${t.types[type]}</a> `)}</p>
+<p class="entry-actions">${types.map((type) => html`<a class="button minor" href="/source?type=${type}">${t.types[type]}</a> `)}</p>
 ${hasFolders ? undefined : html`<p class="facts">${t.noFolders}</p>`}${LIVE_SCRIPT}`;
   return pageOf({ language, title: t.card.title, main, query: "" });
 }

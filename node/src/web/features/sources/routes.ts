@@ -42,15 +42,19 @@ export const sourcePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async
     await record(author, "save-source", source);
   };
 
-  app.get("/sources", pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS } }), async (request, reply) => {
-    const listed = settings.entries("sources").map((entry) => ({
-      ...entry,
-      owner: shownOwner(entry.owner, options.owner),
-      status: sources.statusOf(entry.key),
-    }));
-    const page = { sources: listed, allowance: allowance(), formToken: request.formToken };
-    return sendPage(reply, (language) => sourcesPage(page, language));
-  });
+  app.get(
+    "/sources",
+    pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "import", related: ["/source"] } }),
+    async (request, reply) => {
+      const listed = settings.entries("sources").map((entry) => ({
+        ...entry,
+        owner: shownOwner(entry.owner, options.owner),
+        status: sources.statusOf(entry.key),
+      }));
+      const page = { sources: listed, allowance: allowance(), formToken: request.formToken };
+      return sendPage(reply, (language) => sourcesPage(page, language));
+    },
+  );
 
   app.post("/sources", formRoute(ADMINISTRATION, { body: Action }), async (request, reply) => {
     const { key, value } = knownEntry(settings, "sources", request.body.key);

@@ -33,7 +33,7 @@ export function statePage(page: StatePage, language: Language): string {
   const main = html`<h1>${t.heading}</h1>
 <section id="attention"><h2>${t.attention}</h2>
 ${attention.length === 0 ? html`<p class="notice success">${t.allWell}</p>` : html`<ul class="plain changes notice">${attention}</ul>`}</section>
-${sectionsOf(page, language).map((each) => section(each, language))}`;
+<div class="status-sections">${sectionsOf(page, language).map((each) => section(each, language))}</div>`;
   return pageOf({ language, title: t.title, main, query: "" });
 }
 

@@ -31,10 +31,14 @@ export interface StatePageOptions extends Pick<WithdrawalRequestPagesOptions, "w
 const SHOWN_DAMAGED_FILES = 20;
 
 export const statePageRoutes: FastifyPluginAsync<StatePageOptions> = async (app, options) => {
-  app.get("/state", pageRoute({ ...ADMINISTRATION, card: { texts: STATE_TEXTS } }), async (request, reply) => {
-    const page = await readState(options, requestSignal(request));
-    return sendPage(reply, (language) => statePage(page, language));
-  });
+  app.get(
+    "/state",
+    pageRoute({ ...ADMINISTRATION, card: { texts: STATE_TEXTS, section: "monitoring" } }),
+    async (request, reply) => {
+      const page = await readState(options, requestSignal(request));
+      return sendPage(reply, (language) => statePage(page, language));
+    },
+  );
 };
 
 export async function readFederationState({

@@ -73,9 +73,9 @@ function item(
     author === "" ? undefined : t.createdBy(author),
     isSuspended === true ? t.suspended : undefined,
   ];
-  return html`<li><form method="post" action="/tokens/revoke">${formTokenField(formToken)}<input type="hidden" name="id" value="${id}">
-<b>${name}</b> <span class="facts">${joined(facts)}</span>
-<button class="minor" aria-label="${t.revokeNamed(name)}">${t.revoke}</button></form></li>`;
+  return html`<li class="item"><div><b>${name}</b> <span class="facts">${joined(facts)}</span></div>
+<form method="post" action="/tokens/revoke">${formTokenField(formToken)}<input type="hidden" name="id" value="${id}">
+<button class="minor danger" aria-label="${t.revokeNamed(name)}">${t.revoke}</button></form></li>`;
 }
 
 function form(page: TokensPage, language: Language): Html {

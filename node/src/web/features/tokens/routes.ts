@@ -68,7 +68,9 @@ export const tokenPageRoutes: FastifyPluginAsyncTypebox<TokenPagesOptions> = asy
     return sendPage(reply, (language) => tokensPage(page, language));
   };
 
-  app.get("/tokens", pageRoute({ ...USERS, card: { texts: TEXTS } }), async (request, reply) => show(request, reply));
+  app.get("/tokens", pageRoute({ ...USERS, card: { texts: TEXTS, section: "settings" } }), async (request, reply) =>
+    show(request, reply),
+  );
 
   app.post("/tokens", formRoute({ ...USERS, needsSession: true }, { body: New }), async (request, reply) => {
     const { name, role, collection, days } = request.body;

@@ -15,7 +15,7 @@ export const uploadPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async
   app.get(
     "/upload",
     pageRoute(
-      { role: "contributor", in: "any-collection", runsOn: "any", card: { texts: TEXTS } },
+      { role: "contributor", in: "any-collection", runsOn: "any", card: { texts: TEXTS, section: "import" } },
       { querystring: Chosen },
     ),
     async (request, reply) => {

@@ -40,7 +40,7 @@ export const withdrawalRequestPageRoutes: FastifyPluginAsyncTypebox<WithdrawalRe
 ) => {
   app.get(
     WITHDRAWAL_REQUESTS_PATH,
-    pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS } }),
+    pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "collections" } }),
     async (request, reply) => {
       const { formToken } = request;
       const collections = access.allReadable(callerOf(request)).map(({ name }) => name);

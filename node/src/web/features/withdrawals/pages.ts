@@ -39,7 +39,7 @@ ${othersNotice(t.file.stillIn, stillIn, language)}
 <input type="hidden" name="collection" value="${collection}"><input type="hidden" name="hash" value="${hash}">
 ${reasonField(t.file.reasonHint, language)}
 ${mayAskPeers ? askPeersField(language) : undefined}
-<button>${t.submit}</button></form>`;
+<button class="danger">${t.submit}</button></form>`;
   return pageOf({ language, title: t.file.title, main, query: "" });
 }
 

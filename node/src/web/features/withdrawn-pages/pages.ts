@@ -91,7 +91,7 @@ ${list}
 ${reasonField(t.reasonHint, language)}
 <label class="tick"><input type="checkbox" name="tell" checked> ${t.notifyReaders}</label>
 ${mayAskPeers ? askPeersField(language) : undefined}
-<button>${submit}</button></form></section>`;
+<button class="danger">${submit}</button></form></section>`;
 }
 
 /** The preview of a withdrawal or an exclusion. */

@@ -1,0 +1,40 @@
+/** The list of collections for staff. Pure. */
+import { joined, pageHeading, table } from "../../ui/elements.ts";
+import { type Html, html } from "../../ui/html.ts";
+import type { Language } from "../../ui/language.ts";
+import { pageOf } from "../../ui/layout.ts";
+import { collectionPath, copiesPath } from "../../ui/paths.ts";
+import { accessMark, collectionTitle, type ShownCollection, summary } from "../collections/home-page.ts";
+import { COLLECTION_SETTINGS_PATH, collectionSettingsPath, TEXTS } from "./pages.ts";
+
+interface ListedCollection extends ShownCollection {
+  readonly isWritable: boolean;
+  readonly isOverseeable: boolean;
+}
+
+export interface CollectionListPage {
+  readonly collections: readonly ListedCollection[];
+  readonly canCreate: boolean;
+}
+
+export function collectionListPage({ collections, canCreate }: CollectionListPage, language: Language): string {
+  const { card, list, newCollection } = TEXTS[language];
+  const rows = collections.map((collection) => row(collection, language));
+  const create = canCreate ? { path: COLLECTION_SETTINGS_PATH, label: newCollection } : undefined;
+  const main = html`${pageHeading(card.title, create)}
+${rows.length === 0 ? html`<p class="empty">${list.empty}</p>` : table(card.title, list.headings, rows)}`;
+  return pageOf({ language, title: card.title, main, query: "" });
+}
+
+function row(collection: ListedCollection, language: Language): Html {
+  const t = TEXTS[language].list;
+  const { name, access, description, totals, isWritable, isOverseeable } = collection;
+  const featured = description.isFeatured === true ? html` <span class="mark good">${t.featured}</span>` : undefined;
+  const link = (path: string, label: string) => html`<a href="${path}" aria-label="${label}: ${name}">${label}</a>`;
+  const links = [
+    isWritable ? link(collectionSettingsPath(name), t.edit) : undefined,
+    isOverseeable ? link(copiesPath(name), t.copies) : undefined,
+  ];
+  return html`<tr><th scope="row"><a href="${collectionPath(name)}">${collectionTitle(collection)}</a>${accessMark(access, language)}${featured}</th>
+<td><code>${name}</code></td><td>${totals && summary(totals, language)}</td><td class="nowrap">${joined(links)}</td></tr>`;
+}

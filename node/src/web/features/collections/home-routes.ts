@@ -1,0 +1,82 @@
+/** `GET /`: the home page; programs get the location of the API. */
+import type { FastifyPluginAsync } from "fastify";
+import type { Caller } from "../../../archive/caller.ts";
+import { linkTo } from "../../links.ts";
+import { appearanceOf } from "../../requests/appearance.ts";
+import { PUBLIC } from "../../requests/declarations.ts";
+import { pageRoute } from "../../requests/page-routes.ts";
+import { deadlineSignal } from "../../requests/request-signal.ts";
+import { sendPage } from "../../responses/send-page.ts";
+import type { ConsoleRoutesOptions, FeatureOptions } from "../options.ts";
+import { type HomePage, homePage, isFeatured, type ShownCollection } from "./home-page.ts";
+
+const CALLS = {
+  search: "/api/v1/search?q=example",
+  collections: "/api/v1/collections",
+  api: "/api/v1/openapi.json",
+} as const;
+
+const PREVIEWED_COLLECTIONS = 24;
+const PREVIEW_DEADLINE_MS = 500;
+
+const NO_FILES = { files: 0, lostFiles: 0, captures: 0, bytes: 0, from: undefined, to: undefined };
+
+export const homeRoutes: FastifyPluginAsync<FeatureOptions> = async (app, options) => {
+  const { access, callerOf } = options;
+  // A read replica does not forward it, because the primary could not tell that a reader is in a reading room.
+  app.get("/", pageRoute({ ...PUBLIC, isDescription: true }), async (request, reply) => {
+    const caller = callerOf(request);
+    reply.header("vary", "Accept");
+    if (request.headers.accept?.includes("text/html") !== true) {
+      const lookUps = access.allReadable(caller).map(({ name }) => linkTo(request, `/${name}/cdx?url=example.org`));
+      const calls = Object.entries(CALLS).map(([name, path]) => [name, linkTo(request, path)] as const);
+      return reply.send({ title: "A web archive", ...Object.fromEntries(calls), lookUps });
+    }
+    const collections = await shownCollections(options, caller);
+    const page = {
+      collections,
+      previews: new Map(),
+      partners: options.partnerNames(),
+      appearance: appearanceOf(request),
+    };
+    return sendPage(reply, (language) => homePage(page, language));
+  });
+};
+
+/** Previews are decoration, so the page is shown without those that are late or fail. */
+async function previewsOf(
+  collections: readonly ShownCollection[],
+  { services, logger }: Pick<FeatureOptions, "services" | "logger">,
+  signal: AbortSignal,
+): Promise<HomePage["previews"]> {
+  const wanted = collections
+    .filter(({ imageHash, totals }) => imageHash === undefined && totals?.files !== 0)
+    .toSorted((a, b) => Number(isFeatured(b)) - Number(isFeatured(a)))
+    .slice(0, PREVIEWED_COLLECTIONS);
+  const frontPagesOf = async (collection: ShownCollection) => {
+    try {
+      const query = { limit: isFeatured(collection) ? 3 : 1 };
+      return (await services.siteList.list(collection.name, query, signal)).sites.map(({ front }) => front);
+    } catch (error) {
+      logger.debug({ err: error, collection: collection.name }, "the home page has no preview of a collection");
+      return [];
+    }
+  };
+  return new Map(await Promise.all(wanted.map(async (one) => [one.name, await frontPagesOf(one)] as const)));
+}
+
+/** The collections that the caller may read. */
+export async function shownCollections(
+  { access, services }: Pick<ConsoleRoutesOptions, "access" | "services">,
+  caller: Caller,
+): Promise<readonly ShownCollection[]> {
+  const totals = await services.collections.totals();
+  const whole = new Set(access.allDownloadable(caller));
+  return access.allReadable(caller).map((collection) => ({
+    name: collection.name,
+    access: collection.access,
+    totals: whole.has(collection) ? (totals.get(collection.name) ?? NO_FILES) : undefined,
+    description: services.collectionList.descriptionOf(collection.name),
+    imageHash: services.collectionList.images.hashOf(collection.name),
+  }));
+}

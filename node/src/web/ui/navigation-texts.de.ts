@@ -1,0 +1,16 @@
+import type { en } from "./navigation-texts.en.ts";
+
+export const de: typeof en = {
+  label: "Aufgaben der Verwaltung",
+  logIn: "Anmeldung",
+  account: "Konto",
+  overview: "Übersicht",
+  sections: {
+    crawl: "Crawlen",
+    import: "Importieren",
+    collections: "Sammlungen",
+    partners: "Partner",
+    monitoring: "Betrieb",
+    settings: "Einstellungen",
+  },
+};

@@ -1,0 +1,14 @@
+export const en = {
+  label: "Staff tasks",
+  logIn: "Staff login",
+  account: "Account",
+  overview: "Overview",
+  sections: {
+    crawl: "Crawl",
+    import: "Import",
+    collections: "Collections",
+    partners: "Partners",
+    monitoring: "Monitoring",
+    settings: "Settings",
+  },
+};

@@ -1,0 +1,113 @@
+/** The home page, the navigation for staff and the first steps, in a new archive. The tests build on each other. */
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
+import { freePort } from "../../testkit/free-port.ts";
+import { type LoggedIn, logIn } from "../../testkit/logged-in.ts";
+import { addPeer, sendNodeCommand } from "../../testkit/running-node.ts";
+import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
+import { waitUntil } from "../../testkit/wait-until.ts";
+
+const DEADLINE_MS = 120_000;
+const PARTNER = "ab".repeat(32);
+
+let node: ArchiveNodeProcess;
+let admin: LoggedIn;
+
+beforeAll(async () => {
+  node = await startArchiveNode({ web: true });
+  admin = await logIn(node);
+}, DEADLINE_MS);
+afterAll(() => node[Symbol.asyncDispose]());
+
+const open = (path: string, cookie = "") =>
+  fetch(`${node.webUrl}${path}`, { headers: { accept: "text/html", cookie } });
+const textOf = async (path: string, cookie = "") => (await open(path, cookie)).text();
+const matches = (text: string, pattern: RegExp) => [...text.matchAll(pattern)].map(([, found]) => found);
+const partOf = (text: string, pattern: RegExp) => pattern.exec(text)?.[0] ?? "";
+const navigationOf = (text: string) => partOf(text, /<nav class="staff".*?<\/nav>/s);
+const doneSteps = async () => matches((await admin.get("/manage")).text, /<li class="done"><p><b>(.*?)<\/b>/g);
+const featured = async (cookie = "") =>
+  matches(partOf(await textOf("/", cookie), /<ul class="showcase">.*?<\/ul>/s), /href="\/(\w+)\/"/g);
+
+async function post(path: string, cookie: string, fields: Readonly<Record<string, string>>): Promise<Response> {
+  const [form = ""] = cookie === "" ? [] : matches(await textOf("/manage", cookie), /name="form" value="([^"]+)"/g);
+  const headers = { cookie, accept: "text/html", "sec-fetch-site": "same-origin" };
+  const body = new URLSearchParams({ form, ...fields });
+  return fetch(`${node.webUrl}${path}`, { method: "POST", redirect: "manual", headers, body });
+}
+
+async function cookieOf(role: string, collection: string): Promise<string> {
+  const page = await (await post("/tokens", admin.cookie, { name: role, role, collection, days: "1" })).text();
+  const [token = ""] = matches(page, /<code class="url">([^<]+)</g);
+  return (await post("/login", "", { token })).headers.get("set-cookie")?.split(";")[0] ?? "";
+}
+
+test("the first steps follow the state of the archive", { timeout: DEADLINE_MS }, async () => {
+  expect(await doneSteps()).toEqual([]);
+  expect((await admin.get("/manage")).text).toContain('<details class="first-steps" open>');
+  await admin.send("/manage", "/collection", { name: "town", new: "true", access: "Public", title: "Town" });
+  expect(await doneSteps()).toEqual(["Create a collection"]);
+  await using archive = new NodeArchive(node);
+  await archive.upload(sampleFile({ name: "pages", pages: 1 }).bytes, "town");
+  await addPeer(node, { url: `https://127.0.0.1:${await freePort()}`, nodeId: PARTNER });
+  await waitUntil("two more steps", async () => (await doneSteps()).length === 3, { deadlineMs: DEADLINE_MS });
+  expect(await doneSteps()).toEqual(["Create a collection", "Add websites", "Invite a partner"]);
+});
+
+test("visitors get a login link, and pages with a navigation are not stored", async () => {
+  const text = await textOf("/town/");
+  expect(text).toContain('href="/login"');
+  expect(navigationOf(text)).toBe("");
+  const response = await open("/town/", admin.cookie);
+  expect(navigationOf(await response.text())).toContain('href="/peers"');
+  expect(response.headers.get("cache-control")).toBe("private, no-store");
+});
+
+test.each([
+  ["/manage", ["/manage"]],
+  ["/crawls/new", ["/crawls", "/crawls"]],
+  ["/policy", ["/peers", "/policies"]],
+  ["/collection?name=town", ["/_collections", "/_collections"]],
+  ["/", []],
+])("%s marks its section and page", async (path, current) => {
+  expect(matches(navigationOf((await admin.get(path)).text), /href="([^"]+)" aria-current/g)).toEqual(current);
+});
+
+test("the navigation has only what the role allows", async () => {
+  const contributor = await cookieOf("contributor", "town");
+  const links = matches(navigationOf(await textOf("/upload", contributor)), /href="([^"]+)"/g);
+  expect(links).toEqual(expect.arrayContaining(["/crawls", "/upload", "/_collections"]));
+  for (const link of links) expect([link, (await open(link ?? "", contributor)).status]).toEqual([link, 200]);
+  expect(await textOf("/manage", contributor)).not.toContain('class="first-steps"');
+  const page = await textOf("/", await cookieOf("reader", "town"));
+  expect(navigationOf(page)).toBe("");
+  expect(page).toContain('href="/manage#account"');
+});
+
+test("administrators feature collections, and visitors see only the public ones", async () => {
+  await admin.send("/manage", "/collection", { name: "town", title: "Town", featured: "on" });
+  await sendNodeCommand(node.dataDir, "collection-add", { name: "closed", access: "Private" });
+  await sendNodeCommand(node.dataDir, "collection-set", { name: "closed", fields: {}, featured: true });
+  expect(await featured(admin.cookie)).toEqual(["closed", "town"]);
+  expect(await featured()).toEqual(["town"]);
+  expect(await textOf("/")).not.toContain("/closed/");
+
+  const other = await cookieOf("administrator", "town");
+  expect((await post("/collection", other, { name: "town", title: "Our town" })).status).toBe(303);
+  expect(await featured()).toEqual(["town"]);
+  await admin.send("/manage", "/collection", { name: "town", title: "Our town" });
+  await post("/collection", other, { name: "town", title: "Our town", featured: "on" });
+  expect(await featured()).toEqual([]);
+});
+
+test("the home page names a partner as text, until it is blocked", { timeout: DEADLINE_MS }, async () => {
+  const partners = async () => matches(partOf(await textOf("/"), /<ul class="partners">.*?<\/ul>/s), /<bdi>(.*?)</g);
+  // It has only an internal address.
+  expect(await partners()).toEqual([]);
+  const changes = { nodeId: PARTNER, name: "<b>City</b> & Co" };
+  expect(await admin.send("/manage", "/peer", changes)).toBe(303);
+  await waitUntil("the partner", async () => (await partners()).length === 1, { deadlineMs: 30_000 });
+  expect(await partners()).toEqual(["&lt;b&gt;City&lt;/b&gt; &amp; Co"]);
+  await admin.send("/manage", "/peers/decide", { nodeId: PARTNER, do: "block" });
+  await waitUntil("no partner", async () => (await partners()).length === 0, { deadlineMs: 30_000 });
+});
