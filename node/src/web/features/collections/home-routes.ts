@@ -33,12 +33,8 @@ export const homeRoutes: FastifyPluginAsync<FeatureOptions> = async (app, option
       return reply.send({ title: "A web archive", ...Object.fromEntries(calls), lookUps });
     }
     const collections = await shownCollections(options, caller);
-    const page = {
-      collections,
-      previews: new Map(),
-      partners: options.partnerNames(),
-      appearance: appearanceOf(request),
-    };
+    const previews = await previewsOf(collections, options, deadlineSignal(request, PREVIEW_DEADLINE_MS));
+    const page = { collections, previews, partners: options.partnerNames(), appearance: appearanceOf(request) };
     return sendPage(reply, (language) => homePage(page, language));
   });
 };
