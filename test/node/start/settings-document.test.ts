@@ -217,3 +217,14 @@ test("commands list the peers of a stopped node, but do not change them", async 
   expect(await run("list")).toMatchObject({ exitCode: 0 });
   expect((await run("block", FILE.sha256)).stderr).toContain("managed externally");
 });
+
+test("every member shows the operator's name of the archive, and the colour that an administrator has chosen", async () => {
+  const document = documentOf(20, { appearance: [{ name: "Town library" }] }, { uid: "second" });
+  for (const member of [primary, replica]) expect(await put(member, ADMIN_PATHS.settings, document)).toBe(200);
+  const set = (...args: string[]) => runCommandInProcess("appearance", "set", ...args, "--data", replica.place.dataDir);
+  expect((await set("--name", "Other")).stderr).toContain("only in Kubernetes");
+  expect((await set("--accent-color", "#8a1538")).exitCode).toBe(0);
+  const shown = async () => (await fetch(`${replica.webUrl}/`, { headers: { accept: "text/html" } })).text();
+  await waitUntil("the replica to have the colour", async () => (await shown()).includes("--brand:#8a1538"), WAIT);
+  expect(await shown()).toContain("<title>Town library</title>");
+});

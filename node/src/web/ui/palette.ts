@@ -19,7 +19,7 @@ const STEP = 0.005;
 const TINT_LUMINANCE = { light: 0.86, dark: 0.03 } as const;
 /** Limits of relative luminance. Links are also readable on the background of marked words. */
 const LIGHT = { accent: 0.16, link: 0.11 } as const;
-const DARK = { accent: 0.3, link: 0.58 } as const;
+const DARK = { accent: 0.3, link: 0.5 } as const;
 
 /** @param color - `#rrggbb` */
 export function paletteStyle(color: string): string {
