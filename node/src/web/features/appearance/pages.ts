@@ -116,7 +116,7 @@ function linkField(control: Control): Html {
 
 function paragraphs({ name, label, value, hint, state }: Control, attributes?: Html): Html {
   return html`<label for="${name}">${label}</label>
-<textarea id="${name}" name="${name}" rows="4" maxlength="${APPEARANCE_LIMITS.introduction}" aria-describedby="${name}-hint" ${attributes} ${state}>${value}</textarea>
+<textarea id="${name}" name="${name}" rows="3" maxlength="${APPEARANCE_LIMITS.introduction}" aria-describedby="${name}-hint" ${attributes} ${state}>${value}</textarea>
 <p class="hint" id="${name}-hint">${hint}</p>`;
 }
 
