@@ -17,6 +17,7 @@ import { additionalCAs, outgoingProxy } from "./archive-node/outgoing.ts";
 import { failover } from "./archive-node/recovery.ts";
 import { ArchiveNodeStatusSchema } from "./archive-node/status.ts";
 import { backup, coordination, index, readers, restoreFrom, storage } from "./archive-node/storage.ts";
+import { watches } from "./archive-node/watches.ts";
 import { browser, image, podTemplate, resources, scheduling, updateStrategy } from "./archive-node/workload.ts";
 import type { DeepReadonly, KindDefinition, KubernetesObject } from "./kind.ts";
 import { displayName, duration } from "./schema/formats.ts";
@@ -131,6 +132,7 @@ export const ArchiveNodeSpecSchema = object(
       login,
       notifications,
       appearance,
+      watches,
       allowInBrowser,
       allowInCrawls,
       search,

@@ -35,6 +35,16 @@ export const ARCHIVE_NODE_CASES: Readonly<Record<string, RuleCases>> = {
     [{ why: "40 characters", name: "a".repeat(40), spec: {} }],
     [{ why: "41 characters", name: "a".repeat(41), spec: {} }],
   ),
+  "watch-one-subject": node(
+    [
+      { why: "a page", spec: { watches: [{ name: "a", url: "https://a.example/" }] } },
+      { why: "a search", spec: { watches: [{ name: "a", query: "fern" }] } },
+    ],
+    [
+      { why: "neither", spec: { watches: [{ name: "a" }] } },
+      { why: "both", spec: { watches: [{ name: "a", url: "https://a.example/", query: "fern" }] } },
+    ],
+  ),
   "object-store-stays": node(
     [
       { why: "set later", old: {}, spec: { storage: { objectStore } } },

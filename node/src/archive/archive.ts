@@ -40,6 +40,7 @@ import type {
 import type { LeafSearchService, SearchService } from "./services/search-services.ts";
 import type { SiteListService } from "./services/site-list.ts";
 import type { StoredFiles } from "./services/stored-files.ts";
+import type { WatchService } from "./services/watch-service.ts";
 import type { PageWithdrawalService, WithdrawalService } from "./services/withdrawal-service.ts";
 import type { InvitationStore } from "./settings/invitation-store.ts";
 import type { PeerMarks } from "./settings/peer-marks.ts";
@@ -299,6 +300,7 @@ export interface ArchiveServices {
   readonly captureLists: CaptureListService;
   readonly captureRecords: CaptureRecords;
   readonly exports: ExportService;
+  readonly watches: WatchService;
   readonly fileCaptures: FileCaptureService;
   readonly fileSelection: FileSelectionService;
   readonly origins: OriginService;

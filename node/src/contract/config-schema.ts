@@ -24,6 +24,7 @@ import { RelaySchema } from "./settings/relay.ts";
 import { RoleRuleSchema } from "./settings/roles.ts";
 import { MAX_DECLARED_SITES, SiteSettingSchema } from "./settings/sites.ts";
 import { MAX_DECLARED_SOURCES, SourceConfigSchema } from "./settings/sources.ts";
+import { MAX_WATCHES, WatchSchema } from "./settings/watches.ts";
 
 const HOST_PORT = { pattern: "^.+:\\d{1,5}$", maxLength: 260 };
 
@@ -409,6 +410,13 @@ export const NodeConfigSchema = Type.Object({
       description:
         "Who is notified when a crawl ends, fails or is blocked, a backup fails, or a peer is unreachable for five minutes: one destination, or a list of them.",
       "x-absent": "no notifications",
+    }),
+  ),
+  watches: Type.Optional(
+    Type.Array(WatchSchema, {
+      maxItems: MAX_WATCHES,
+      description: "[Pages and searches](../guides/watch.md) about whose changes notifications are sent.",
+      "x-absent": "none",
     }),
   ),
   coordination: Type.Optional(

@@ -44,6 +44,7 @@ export const SettingsDocumentSchema = Type.Object({
     otherArchives: Type.Optional(Entries),
     sources: Entries,
     notifications: Entries,
+    watches: Type.Optional(Entries),
     roles: Entries,
     allowInBrowser: Type.Optional(Entries),
     /** At most one. Absent: administrators decide. */

@@ -92,6 +92,7 @@ import { memberStatus } from "./role.ts";
 import { createLogins, displayAddress, lockComponent, type Node, tokenReporter } from "./running-node.ts";
 import { sessionSealing } from "./session-sealing.ts";
 import { sourceReports } from "./source-reports.ts";
+import { Watcher } from "./watches/watcher.ts";
 import { createWithdrawalRequests } from "./withdrawal-requests.ts";
 
 export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Promise<Node> {
@@ -428,6 +429,15 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
   const recognised: RecognisedCallers = new WeakMap();
   const { logins, openId } = await createLogins(identity, services, config.login);
   const admitted = admission(config, work, { ...services, presentId }, shared.counter);
+  const staffWatches = new Watcher({
+    file: dataFiles(config.dataDir).watches,
+    settings: services.settings,
+    services,
+    access: admitted.access,
+    channels: notifications.channels,
+    nowMs: () => Date.now(),
+    logger,
+  });
   const coverage = createCoverage({
     otherArchives,
     ...{ config, services, peers, nodeId },
@@ -484,6 +494,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
       archiveCopies,
       sources: sources.service,
       notifications,
+      staffWatches,
       relayedPeers,
       identityExports: createWatchedExports({
         loaded,
@@ -571,6 +582,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
       issued: async () => invitations.issued,
       mirrors: () => mirrors.service,
       sources: () => sources.service,
+      watches: () => ({ service: staffWatches, settings: services.settings }),
       mirrorFiles: sync.mirrors.filesOf,
       progress: sync.list,
       stoppedPeers: () => sync.stopped.all(),
@@ -700,6 +712,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
       sources,
       ...buckets.components,
       notifications,
+      staffWatches,
       new ControlServer(config.dataDir, handleCommand, logger),
     ],
     identity,

@@ -396,6 +396,9 @@ spec:
                             type: string
                             maxLength: 10000
                             description: "What the collection holds. Absent: None."
+                          featured:
+                            type: boolean
+                            description: "Show it first, and larger, on the home page. Absent: `false`."
                           silent:
                             type: boolean
                             description: "Report hidden pages to readers as not archived. Absent: `false`."
@@ -2064,6 +2067,66 @@ spec:
                         - All
                       maxLength: 12
                       description: "What search engines may index: nothing, the pages that describe collections and sites, or archived pages too. Absent: Administrators of the archive decide. It is `Descriptions` until then."
+                watches:
+                  type: array
+                  maxItems: 64
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
+                  description: "Pages and searches about whose changes the destinations of notifications are told. Absent: Only those that administrators create in the browser."
+                  items:
+                    type: object
+                    required:
+                      - name
+                    description: One page or one search.
+                    properties:
+                      name:
+                        type: string
+                        maxLength: 63
+                        pattern: ^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$
+                        description: Name of the watch. Notifications quote it.
+                      url:
+                        type: string
+                        maxLength: 2048
+                        pattern: ^https?://[^\s/?#@]+([/?#]\S*)?$
+                        description: "Address of a page. A notification is sent when its text changes. Absent: Set `query`."
+                      query:
+                        type: string
+                        minLength: 1
+                        maxLength: 1024
+                        description: "A search. A notification is sent when a new page matches it. Absent: Set `url`."
+                      collections:
+                        type: array
+                        minItems: 1
+                        maxItems: 64
+                        x-kubernetes-list-type: set
+                        description: "Collections that are watched. Absent: All."
+                        items:
+                          type: string
+                          maxLength: 63
+                          pattern: ^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$
+                          description: Name of a collection.
+                      destinations:
+                        type: array
+                        minItems: 1
+                        maxItems: 16
+                        x-kubernetes-list-type: set
+                        description: "Destinations that are notified. That of `spec.notifications` is called `default`. Absent: All."
+                        items:
+                          type: string
+                          maxLength: 63
+                          pattern: ^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$
+                          description: Name of a destination.
+                      pauseMinutes:
+                        type: integer
+                        format: int32
+                        minimum: 0
+                        maximum: 44640
+                        description: "Minimum time between two notifications. What is found in between is sent in one. Absent: 60."
+                    x-kubernetes-validations:
+                      - rule: has(self.url) != has(self.query)
+                        message: "each item of watches must have one subject: set url or query, not both"
+                        reason: FieldValueInvalid
                 allowInBrowser:
                   type: object
                   description: "What sources and notifications that administrators create in the browser may use. A change of the claims or Secrets restarts the pods, which mount them. Absent: No volumes, no credentials, and only public addresses."

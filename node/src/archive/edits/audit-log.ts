@@ -78,6 +78,8 @@ export type ChangeAction =
   | "remove-source"
   | "save-notification"
   | "remove-notification"
+  | "save-watch"
+  | "remove-watch"
   | "add-role"
   | "remove-role"
   | "change-appearance"

@@ -14,6 +14,7 @@ import { RELAY } from "./relay.ts";
 import { ROLES } from "./roles.ts";
 import { SITES } from "./sites.ts";
 import { SOURCES } from "./sources.ts";
+import { WATCHES } from "./watches.ts";
 
 const KINDS = {
   collections: COLLECTIONS,
@@ -26,6 +27,7 @@ const KINDS = {
   mirrors: MIRRORS,
   participations: PARTICIPATIONS,
   notifications: NOTIFICATIONS,
+  watches: WATCHES,
   roles: ROLES,
   allowInBrowser: ALLOWANCES,
   relay: RELAY,

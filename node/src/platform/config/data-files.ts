@@ -90,6 +90,8 @@ export function dataFiles(dataDir: string) {
     copyMap: at("copies.db"),
     /** The last notification about the copies of each collection. */
     copyAlerts: at("copy-alerts.json"),
+    /** What each watch has found, and what it has reported. */
+    watches: at("watches.db"),
     /** The audit results of peers. */
     audits: at("audits.json"),
     peers: at("peers.json"),

@@ -30,6 +30,8 @@ export interface IndexQuery extends ParsedQuery {
   readonly languages?: readonly string[];
   /** Id of the last document to include. Later ones are left out, so that further pages continue the same list. */
   readonly upTo?: number;
+  /** A list needs only the first matching document of each page. An engine may list the others too. */
+  readonly isFirstPerPage?: boolean;
 }
 
 /** A matching document in ranking order. */

@@ -174,7 +174,8 @@ export class Matcher {
         return isCut;
       };
       const { tried, leftOut } = this.#find(query, visibility, isLate);
-      const { level, docs } = tried.at(-1) ?? NO_MATCHES;
+      const { level, docs: all } = tried.at(-1) ?? NO_MATCHES;
+      const docs = listedOf(query, all, this.columns);
       if (after !== undefined && (after.index !== index || after.level !== level)) return BROKEN_LIST;
       const rest = after === undefined ? docs : docs.filter((doc) => doc < after.doc);
       const last = rest.length > LISTED ? rest[LISTED - 1] : undefined;
@@ -346,6 +347,14 @@ function levelsByDocument(tried: readonly Matches[]): ReadonlyMap<number, Level>
     for (const doc of docs) if (!levels.has(doc)) levels.set(doc, level);
   }
   return levels;
+}
+
+/** All documents, or the lowest id of each page. @param docs - highest id first */
+function listedOf({ isFirstPerPage }: IndexQuery, docs: Uint32Array, { page, maxPage }: DocColumns): Uint32Array {
+  if (isFirstPerPage !== true) return docs;
+  const first = new Uint32Array(maxPage + 1);
+  for (const doc of docs) first[page[doc] ?? 0] = doc;
+  return docs.filter((doc) => first[page[doc] ?? 0] === doc);
 }
 
 /** The best document of each page. */

@@ -47,6 +47,7 @@ import {
 } from "./file-services.ts";
 import type { FullText } from "./full-text.ts";
 import { sharedJournal } from "./shared-journal.ts";
+import { createWatchService } from "./watch-service.ts";
 
 export interface Engines extends FileEngines {
   readonly fileEvents: FileEvents;
@@ -75,6 +76,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
   const { index, fullText } = engines;
   const stored = storedFiles(engines);
   const blobs = blobQueries(engines);
+  const ofCaptures = captureServices(engines, scopeOf);
   const others = otherCollections({
     captures: index,
     withdrawnIn: (collection) => withdrawnIn(engines.withdrawnPages, collection),
@@ -116,7 +118,12 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
     edits: engines.edits,
     holdings: holdingQueries(engines),
     fileSelection: fileSelection(engines),
-    ...captureServices(engines, scopeOf),
+    ...ofCaptures,
+    watches: createWatchService({
+      ...{ index, scopeOf, captures: ofCaptures.captures, texts: engines.texts, settings: engines.settings },
+      matches: fullText.matches,
+      search: fullText.search,
+    }),
     captureRecords: createCaptureRecords({ captures: index, blobs: { open: engines.integrity.openToCopy } }),
     exports: createExportService({
       index,

@@ -76,6 +76,7 @@ async function stoppedNode(dataDir: string, name: CommandName, opened: AsyncDisp
     issued: async () => (await import("./stopped-invitations.ts")).openStoppedInvitations(dataDir, opened),
     mirrors: needsNode,
     sources: needsNode,
+    watches: needsNode,
     mirrorFiles: needsNode,
     ownCollections: needsNode,
     appearance: needsNode,

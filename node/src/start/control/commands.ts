@@ -64,6 +64,7 @@ import {
 import { QUALITY_COMMANDS, QUALITY_SCHEMAS, type QualityContext, type QualityResults } from "./quality-commands.ts";
 import type { FreedRow } from "./reports.ts";
 import { SOURCE_COMMANDS, SOURCE_SCHEMAS, type SourceContext, type SourceResults } from "./source-commands.ts";
+import { WATCH_COMMANDS, WATCH_SCHEMAS, type WatchContext, type WatchResults } from "./watch-commands.ts";
 
 export interface Elsewhere {
   /** Other collections that still have what was withdrawn. Absent from a node of an earlier release. */
@@ -79,6 +80,7 @@ export interface CommandContext
     CoverageContext,
     QualityContext,
     SourceContext,
+    WatchContext,
     OtherArchiveContext,
     FederationContext,
     InvitationContext,
@@ -167,6 +169,7 @@ export const COMMAND_SCHEMAS = {
   ...INVITATION_SCHEMAS,
   ...MIRROR_SCHEMAS,
   ...SOURCE_SCHEMAS,
+  ...WATCH_SCHEMAS,
   ...CAMPAIGN_SCHEMAS,
   withdraw: FileParams,
   "withdraw-page": PageParams,
@@ -203,6 +206,7 @@ export interface CommandResults
     CoverageResults,
     QualityResults,
     SourceResults,
+    WatchResults,
     OtherArchiveResults,
     FederationResults,
     InvitationResults,
@@ -239,6 +243,7 @@ const COMMANDS: { readonly [C in CommandName]: Run<C> } = {
   ...INVITATION_COMMANDS,
   ...MIRROR_COMMANDS,
   ...SOURCE_COMMANDS,
+  ...WATCH_COMMANDS,
   ...CAMPAIGN_COMMANDS,
   withdraw: async (context, { collection, hash }, signal) => {
     const withdrawn = await context.withdraw(collection, hash, signal);
@@ -307,6 +312,8 @@ export const READING: ReadonlySet<CommandName> = new Set([
   "source-list",
   "source-show",
   "source-check",
+  "watch-list",
+  "watch-check",
   "policy-list",
   "policy-show",
   "relay-status",

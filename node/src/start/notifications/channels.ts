@@ -9,7 +9,7 @@ import { type NotificationEntry, secretOf } from "../../contract/settings/notifi
 import { PeerError } from "../../platform/outgoing/errors.ts";
 import { WebClient } from "../../platform/outgoing/web-client.ts";
 import { heloNameOf } from "./helo-name.ts";
-import type { Notice } from "./notices.ts";
+import type { SentNotice } from "./notices.ts";
 import { webhookPayload } from "./webhook-payloads.ts";
 
 export interface ChannelParts {
@@ -22,7 +22,7 @@ export interface ChannelParts {
 export interface Channel {
   readonly kind: "webhook" | "e-mail";
   /** @throws {Error} with a message that contains no secret */
-  readonly send: (notice: Pick<Notice, "event" | "text">, signal: AbortSignal) => Promise<void>;
+  readonly send: (notice: SentNotice, signal: AbortSignal) => Promise<void>;
 }
 
 type Destination = Entry<NotificationEntry>;
@@ -42,7 +42,7 @@ export function channelsOf(destination: Destination, parts: ChannelParts): reado
 
 async function post(
   destination: Destination,
-  { event, text }: Pick<Notice, "event" | "text">,
+  notice: SentNotice,
   parts: ChannelParts,
   stopped: AbortSignal,
 ): Promise<void> {
@@ -50,10 +50,10 @@ async function post(
   const url = webhookFile === undefined ? savedSecret(destination, parts) : await urlIn(webhookFile, destination);
   // A configured URL may be in a private network. Redirects are not followed.
   const client = new WebClient({ isNamed: allowedSites(destination, parts) ?? (() => true) });
-  const link = linkTo(event, parts);
+  const link = linkTo(notice, parts);
   const message = {
-    event,
-    text,
+    event: notice.event,
+    text: notice.text,
     archive: parts.config.name,
     at: parts.now().toISOString(),
     ...(link && { url: link }),
@@ -75,7 +75,7 @@ async function post(
 async function mail(
   destination: Destination,
   { serverFile, server = "", passwordSecret, from, to, heloName }: NonNullable<NotificationEntry["email"]>,
-  { event, text }: Pick<Notice, "event" | "text">,
+  notice: SentNotice,
   parts: ChannelParts,
 ): Promise<void> {
   const url = new URL(serverFile === undefined ? server : await urlIn(serverFile, destination));
@@ -83,7 +83,8 @@ async function mail(
   // Few archives send mail.
   const { sendMail } = await import("../../platform/outgoing/mail-client.ts");
   const { name, publicUrl } = parts.config;
-  const link = linkTo(event, parts);
+  const { text } = notice;
+  const link = linkTo(notice, parts);
   const message = {
     from,
     to,
@@ -121,7 +122,8 @@ function savedSecret({ value }: Destination, { secrets }: ChannelParts): string 
 }
 
 /** The page with the details, if the archive knows its public address. */
-function linkTo(event: Notice["event"], { config: { publicUrl } }: ChannelParts): string | undefined {
+function linkTo({ event, path }: SentNotice, { config: { publicUrl } }: ChannelParts): string | undefined {
+  if (path !== undefined) return publicUrl && publicUrl + path;
   if (event.startsWith("copies-")) return publicUrl && `${publicUrl}/copies`;
   return publicUrl && `${publicUrl}${event.startsWith("crawl-") ? "/crawls" : "/state"}`;
 }

@@ -18,11 +18,18 @@ export interface Notice {
     | "backup-failed"
     | "peer-unreachable"
     | "consent-needed"
+    | "page-changed"
+    | "search-matched"
     | CopyEvent;
   /** Identifies what happened. It is sent once. */
   readonly key: string;
   /** One line. */
   readonly text: string;
+}
+
+export interface SentNotice extends Pick<Notice, "event" | "text"> {
+  /** The page with the details. Absent: it follows from the event. */
+  readonly path?: string;
 }
 
 type WatchedCampaign = Pick<CampaignProgress, "state" | "run" | "endedMs" | "totals" | "earlierRuns">;

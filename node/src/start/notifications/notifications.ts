@@ -12,7 +12,7 @@ import type { Logger } from "../../platform/observability/logging.ts";
 import { Scheduler } from "../../platform/scheduling/scheduler.ts";
 import type { DestinationStatus, NotificationService } from "../../web/features/notifications/service.ts";
 import { type Channel, type ChannelParts, channelsOf, SECRET_MISSING } from "./channels.ts";
-import { type Notice, noticesOf, type Watched } from "./notices.ts";
+import { type Notice, noticesOf, type SentNotice, type Watched } from "./notices.ts";
 
 export interface NotificationParts extends ChannelParts {
   readonly settings: Pick<Settings, "entries" | "of" | "onChange" | "save" | "remove">;
@@ -20,6 +20,16 @@ export interface NotificationParts extends ChannelParts {
   readonly watched: () => Promise<Watched>;
   readonly state: Pick<NodeState, "noteOnDemand">;
   readonly logger: Logger;
+}
+
+export interface NamedChannel {
+  /** The name of its destination and its kind. */
+  readonly id: string;
+  readonly destination: string;
+  /** Why the last attempt failed. */
+  readonly failure: string | undefined;
+  /** One attempt. @returns whether it was sent */
+  readonly send: (notice: SentNotice) => Promise<boolean>;
 }
 
 const CHECK_MS = 30_000;
@@ -98,6 +108,15 @@ export class Notifications implements Component, NotificationService {
     this.#seen = Promise.resolve(seen);
     await Promise.all(this.#outboxes.map((outbox) => this.#deliver(outbox, due)));
   }
+
+  /** For senders that keep their own queue. */
+  readonly channels = (): readonly NamedChannel[] =>
+    this.#outboxes.map((outbox) => ({
+      id: `${outbox.destination.key} (${outbox.channel.kind})`,
+      destination: outbox.destination.key,
+      failure: outbox.failure,
+      send: (notice) => this.#send(outbox, notice),
+    }));
 
   readonly statusOf = (name: string): DestinationStatus => {
     const outboxes = this.#outboxesOf(name);
@@ -181,7 +200,7 @@ export class Notifications implements Component, NotificationService {
   }
 
   /** @returns whether it was sent */
-  async #send(outbox: Outbox, notice: Pick<Notice, "event" | "text">): Promise<boolean> {
+  async #send(outbox: Outbox, notice: SentNotice): Promise<boolean> {
     const { destination, channel } = outbox;
     try {
       await channel.send(notice, this.#stopped.signal);

@@ -161,6 +161,7 @@ export class DeliveredSettings {
       otherArchives: entries.otherArchives,
       sources,
       notifications,
+      watches: entries.watches,
       allowInBrowser,
       roles,
       relay,

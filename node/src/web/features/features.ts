@@ -63,6 +63,8 @@ import { tokenPageRoutes } from "./tokens/routes.ts";
 import { uploadRoutes } from "./uploads/api.ts";
 import { uploadPageRoutes } from "./uploads/routes.ts";
 import { partialUploadRoutes } from "./uploads/tus-api.ts";
+import { feedRoutes } from "./watches/feed-routes.ts";
+import { watchPageRoutes } from "./watches/routes.ts";
 import { withdrawalRequestPageRoutes } from "./withdrawal-requests/routes.ts";
 import { withdrawPageRoutes } from "./withdrawals/routes.ts";
 import { withdrawnPageRoutes } from "./withdrawn-pages/api.ts";
@@ -102,6 +104,7 @@ const PAGES: readonly Routes[] = [
   appearancePageRoutes,
   logoRoutes,
   notificationPageRoutes,
+  watchPageRoutes,
   changePageRoutes,
   loginRolePageRoutes,
   tokenPageRoutes,
@@ -118,6 +121,7 @@ const PAGES: readonly Routes[] = [
   chartRoutes,
   thumbnailRoutes,
   citationRoutes,
+  feedRoutes,
   capturePageRoutes,
 ];
 

@@ -23,6 +23,7 @@ import type { CollectionOwner } from "./collection-settings/pages.ts";
 import type { CopyService } from "./copies/service.ts";
 import type { NotificationService } from "./notifications/service.ts";
 import type { ArchiveState } from "./status/archive-state.ts";
+import type { Watches } from "./watches/service.ts";
 import type { WithdrawalRequestPagesOptions } from "./withdrawal-requests/routes.ts";
 
 export interface PrimaryServices {
@@ -55,6 +56,7 @@ export interface PrimaryServices {
   readonly relayedPeers: () => readonly RelayedPeer[];
   readonly reviews: ReviewService;
   readonly sources: SourceService;
+  readonly staffWatches: Watches;
   readonly withdrawalRequests: WithdrawalRequestPagesOptions["withdrawalRequests"];
 }
 
@@ -90,5 +92,6 @@ export const ON_REPLICA: PrimaryServices = {
   relayedPeers: absent,
   reviews: absent,
   sources: absent,
+  staffWatches: absent,
   withdrawalRequests: absent,
 };

@@ -67,9 +67,11 @@ export interface Page {
   readonly query?: string | undefined;
   /** Collections that a search from the header is restricted to. */
   readonly collections?: readonly string[] | undefined;
+  /** An Atom feed that browsers and feed readers can discover. */
+  readonly feed?: { readonly path: string; readonly title: string } | undefined;
 }
 
-export function pageOf({ language = "en", title, main, query, collections = [] }: Page): string {
+export function pageOf({ language = "en", title, main, query, collections = [], feed }: Page): string {
   const t = LAYOUT_TEXTS[language];
   const search = query === undefined ? undefined : searchForm(query, collections, undefined, language);
   return documentOf(
@@ -79,6 +81,7 @@ export function pageOf({ language = "en", title, main, query, collections = [] }
 <footer><p class="owner">${ARCHIVE_NAME}</p>${slot("links")}<p class="about">${t.about("/api/v1/openapi.json")}</p>${languageSwitch(language)}</footer>`,
     "page",
     language,
+    feed && html`<link rel="alternate" type="application/atom+xml" href="${feed.path}" title="${feed.title}">`,
   );
 }
 
@@ -95,7 +98,7 @@ function languageSwitch(current: Language): Html {
  * @param title - the name of the archive is appended
  * @param kind - a class for the whole page
  */
-export function documentOf(title: string, body: Html, kind = "page", language: Language = "en"): string {
+export function documentOf(title: string, body: Html, kind = "page", language: Language = "en", head?: Html): string {
   return html`<!doctype html>
 <html lang="${language}" class="${kind}">
 <head>
@@ -104,7 +107,7 @@ export function documentOf(title: string, body: Html, kind = "page", language: L
 <meta name="color-scheme" content="light dark">
 <title>${title === "" ? undefined : `${title} – `}${ARCHIVE_NAME}</title>
 <style>${STYLE}</style>
-${slot("head")}
+${slot("head")}${head}
 </head>
 <body>
 ${body}

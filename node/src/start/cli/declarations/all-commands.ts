@@ -20,6 +20,7 @@ import { RELAY_COMMANDS } from "./relay-commands.ts";
 import { SERVE_COMMANDS } from "./serve-commands.ts";
 import { SOURCE_COMMANDS } from "./source-commands.ts";
 import { TOKEN_COMMANDS } from "./token-commands.ts";
+import { WATCH_COMMANDS } from "./watch-commands.ts";
 
 export const COMMANDS = {
   ...SERVE_COMMANDS,
@@ -39,6 +40,7 @@ export const COMMANDS = {
   ...COPY_COMMANDS,
   ...RELAY_COMMANDS,
   ...APPEARANCE_COMMANDS,
+  ...WATCH_COMMANDS,
   ...TOKEN_COMMANDS,
   ...FILE_COMMANDS,
 } as const;

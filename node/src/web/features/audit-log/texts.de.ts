@@ -62,6 +62,8 @@ export const de: typeof en = {
     "save-source": "Quelle gespeichert",
     "remove-source": "Quelle entfernt",
     "save-notification": "Benachrichtigungsziel gespeichert",
+    "save-watch": "Beobachtung gespeichert",
+    "remove-watch": "Beobachtung entfernt",
     "remove-notification": "Benachrichtigungsziel entfernt",
     "add-role": "Anmelderolle hinzugefügt",
     "remove-role": "Anmelderolle entfernt",

@@ -60,6 +60,8 @@ export const en = {
     "save-source": "Source saved",
     "remove-source": "Source removed",
     "save-notification": "Notification destination saved",
+    "save-watch": "Watch saved",
+    "remove-watch": "Watch removed",
     "remove-notification": "Notification destination removed",
     "add-role": "Login role added",
     "remove-role": "Login role removed",

@@ -9,6 +9,7 @@ import { pageOf } from "../../ui/layout.ts";
 import { calendarPath, pagePath } from "../../ui/paths.ts";
 import { holdersNotice, placeName } from "../../ui/problem-page.ts";
 import { tagList, tagsPath } from "../tags/pages.ts";
+import { feedOf, watchLink } from "../watches/watch-items.ts";
 import { withdrawnPagesPath } from "../withdrawn-pages/pages.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
@@ -67,6 +68,7 @@ export function calendarPage(page: CalendarPage, language: Language): string {
   const links = [
     html`<a href="${capturePath(page, timestamps.at(-1) ?? "", url)}">${t.latest}</a>`,
     html`<a href="${calendarPath(collection, folderOf(url))}">${t.siblings}</a>`,
+    watchLink({ url, collection: [collection] }, language),
     page.isWritable ? html`<a href="${tagsPath(collection, { url })}">${t.editTags}</a>` : undefined,
     page.isManageable ? html`<a href="${withdrawnPagesPath(collection, url)}">${t.withdraw}</a>` : undefined,
   ];
@@ -80,7 +82,13 @@ ${tagList(collection, page.tags, language)}
 ${years(page, year, language)}
 <div class="months">${months}</div>
 ${list(page, language)}`;
-  return pageOf({ language, title: t.title(url), main, query: url });
+  return pageOf({
+    language,
+    title: t.title(url),
+    main,
+    query: url,
+    feed: feedOf({ url, collection: [collection] }, language),
+  });
 }
 
 function capturePath({ collection, others }: CalendarPage, timestamp: string, url: string): string {

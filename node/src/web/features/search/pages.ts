@@ -14,6 +14,7 @@ import { pageOf } from "../../ui/layout.ts";
 import { calendarPath, pagePath, type SearchLink, searchPath } from "../../ui/paths.ts";
 import { searchExports } from "../exports/export-items.ts";
 import { fileLink, type TaggedFile } from "../tags/pages.ts";
+import { feedOf, watchLink } from "../watches/watch-items.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
 import { spanOf, timeline } from "./timeline.ts";
@@ -63,8 +64,16 @@ export function searchPage(page: SearchPage, language: Language): string {
 ${addresses.length > 0 ? addressBox(addresses, language) : undefined}
 ${files.length > 0 ? fileBox(page, language) : undefined}
 ${errorNotice(refusal === undefined ? undefined : t.invalid(inEnglish(refusal)))}
-${answer === undefined || (answer.hits.length === 0 && addresses.length + files.length > 0) ? undefined : results(page, answer, language)}`;
-  return pageOf({ language, title: link.q, main, query: link.q, collections: link.collection });
+${answer === undefined || (answer.hits.length === 0 && addresses.length + files.length > 0) ? undefined : results(page, answer, language)}
+${refusal === undefined ? html`<p class="facts">${watchLink(link, language)}</p>` : undefined}`;
+  return pageOf({
+    language,
+    title: link.q,
+    main,
+    query: link.q,
+    collections: link.collection,
+    feed: feedOf(link, language),
+  });
 }
 
 function addressBox(addresses: readonly AddressFound[], language: Language): Html {

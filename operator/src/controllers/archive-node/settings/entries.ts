@@ -24,6 +24,7 @@ export function entriesOf({ spec, collections, capabilities }: EffectiveNode, pa
     crawls: crawls.map((crawl) => crawlOf(crawl, first, paths)),
     sources: (spec.ingest ?? []).flatMap((source) => sourceOf(source, first, paths) ?? []),
     notifications: notifications === undefined ? [] : [{ name: "default", ...notifications }],
+    ...(spec.watches && { watches: [...spec.watches] }),
     roles: [...(spec.login?.roles ?? [])],
     ...(spec.relay && { relay: [relayOf(spec.relay)] }),
     ...(spec.appearance && { appearance: [...appearanceOf(spec.appearance)] }),

@@ -53,6 +53,7 @@ export function fileEntries(node: EffectiveNode) {
       ...ignoredConnections(node),
       ...storage,
       ...(node.spec.appearance === undefined ? [] : ["spec.appearance has no effect"]),
+      ...(node.spec.watches === undefined ? [] : ["spec.watches has no effect"]),
       ...stricter,
       ...custody,
       ...indexed,

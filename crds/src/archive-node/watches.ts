@@ -1,0 +1,61 @@
+/** Spec of an ArchiveNode: pages and searches about whose changes staff are notified. */
+import { cel, integer, mapList, object, set, string } from "../schema/structure.ts";
+
+const NAME = { maxLength: 63, pattern: "^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$" } as const;
+
+const watch = object(
+  {
+    description: "One page or one search.",
+    cel: [
+      cel({
+        id: "watch-one-subject",
+        rule: "has(self.url) != has(self.query)",
+        message: "each item of watches must have one subject: set url or query, not both",
+        reason: "FieldValueInvalid",
+      }),
+    ],
+  },
+  {
+    required: { name: string({ description: "Name of the watch. Notifications quote it." }, NAME) },
+    optional: {
+      url: string(
+        { description: "Address of a page. A notification is sent when its text changes.", absent: "Set `query`." },
+        { maxLength: 2048, pattern: "^https?://[^\\s/?#@]+([/?#]\\S*)?$" },
+      ),
+      query: string(
+        { description: "A search. A notification is sent when a new page matches it.", absent: "Set `url`." },
+        { minLength: 1, maxLength: 1024 },
+      ),
+      collections: set(
+        { description: "Collections that are watched.", absent: "All." },
+        string({ description: "Name of a collection." }, NAME),
+        { minItems: 1, maxItems: 64 },
+      ),
+      destinations: set(
+        {
+          description: "Destinations that are notified. That of `spec.notifications` is called `default`.",
+          absent: "All.",
+        },
+        string({ description: "Name of a destination." }, NAME),
+        { minItems: 1, maxItems: 16 },
+      ),
+      pauseMinutes: integer(
+        {
+          description: "Minimum time between two notifications. What is found in between is sent in one.",
+          absent: "60.",
+        },
+        { minimum: 0, maximum: 44_640 },
+      ),
+    },
+  },
+);
+
+export const watches = mapList(
+  {
+    description: "Pages and searches about whose changes the destinations of notifications are told.",
+    absent: "Only those that administrators create in the browser.",
+  },
+  "name",
+  watch,
+  { maxItems: 64 },
+);

@@ -1,0 +1,116 @@
+/** Finds the pages that match a search in the order in which the index got them, whatever the dates of their captures. */
+import type { ParsedQuery, SearchHit } from "../../archive/archive.ts";
+import { surt } from "../../archive/captures/surt.ts";
+import type { Finding, MatchedPage, MatchedPages, WatchedSearch } from "../../archive/services/watch-service.ts";
+import { timestampText } from "../../contract/timestamp.ts";
+import { parseQuery } from "../../search/query-parser.ts";
+import { historyOf, versionsOf } from "./page-history.ts";
+import type { WatchParts } from "./parts.ts";
+
+const NEWEST = 50;
+/** Matches that are read to find them. OpenSearch lists each version of a page, and the oldest one counts. */
+const MIN_READ = 1_000;
+/** Hits for the pages of `NEWEST`, which other collections may have too. */
+const MAX_HITS = 200;
+const MAX_SEARCHES = 20;
+
+const keyOf = (collection: string, urlkey: string): string => `${collection} ${urlkey}`;
+
+/** A search with few matches adds pages that lack some of its words. They are no news, and would vanish again. */
+function strictQuery(search: WatchedSearch): ParsedQuery {
+  const parsed = parseQuery(search.q, search);
+  return { ...parsed, groups: parsed.groups.map((group) => group.map((clause) => ({ ...clause, exact: true }))) };
+}
+
+export async function* matchedPages(
+  { matches }: WatchParts,
+  search: WatchedSearch,
+  signal: AbortSignal,
+): AsyncGenerator<MatchedPages, void> {
+  for await (const part of matches({ ...search, parsed: strictQuery(search), isFirstPerPage: true }, signal)) {
+    const pages = part.matches.map((match) => ({
+      ...match,
+      key: keyOf(match.collection, match.urlkey),
+      timestamp: timestampText(match.timestamp),
+    }));
+    yield { pages, isCut: part.isCut };
+  }
+}
+
+export async function newMatches(
+  parts: WatchParts,
+  search: WatchedSearch,
+  signal: AbortSignal,
+): Promise<readonly Finding[]> {
+  const byKey = new Map<string, MatchedPage>();
+  let read = 0;
+  for await (const { pages } of matchedPages(parts, search, signal)) {
+    for (const page of pages) {
+      byKey.delete(page.key);
+      byKey.set(page.key, page);
+    }
+    read += pages.length;
+    if (read >= MIN_READ) break;
+  }
+  return describeMatches(parts, search, [...byKey.values()].slice(0, NEWEST), signal);
+}
+
+export async function describeMatches(
+  parts: WatchParts,
+  search: WatchedSearch,
+  pages: readonly MatchedPage[],
+  signal: AbortSignal,
+): Promise<readonly Finding[]> {
+  const shown = await hitsOf(parts, search, pages, signal);
+  const findings: Finding[] = [];
+  for (const page of pages) {
+    const hit = shown.get(hitKey(page));
+    if (hit === undefined) continue;
+    const { key, collection, url } = page;
+    const times = await timesOf(parts, page, signal);
+    findings.push({ kind: "match", key, collection, url, title: hit.title, snippet: hit.snippet, ...times });
+  }
+  return findings;
+}
+
+const hitKey = ({ collection, url }: Pick<SearchHit, "collection" | "url">): string => keyOf(collection, surt(url));
+
+/** A search ranks a limited number of versions, so pages with many of them can crowd out the others. */
+async function hitsOf(
+  parts: WatchParts,
+  search: WatchedSearch,
+  pages: readonly MatchedPage[],
+  signal: AbortSignal,
+): Promise<ReadonlyMap<string, SearchHit>> {
+  const query = strictQuery(search);
+  const filters = query.filters.filter(({ field }) => field !== "urlkey");
+  const found = new Map<string, SearchHit>();
+  for (let left = pages, searches = 0; left.length > 0 && searches < MAX_SEARCHES; searches += 1) {
+    const ofPages = left.map(({ urlkey }) => ({ field: "urlkey", value: urlkey }) as const);
+    const collections = [...new Set(left.map(({ collection }) => collection))];
+    const request = { ...search, collections, parsed: { ...query, filters: [...filters, ...ofPages] } };
+    const { hits } = await parts.search.search({ ...request, offset: 0, limit: MAX_HITS }, signal);
+    for (const hit of hits) found.set(hitKey(hit), hit);
+    const missing = left.filter((page) => !found.has(hitKey(page)));
+    left = missing.length < left.length ? missing : [];
+  }
+  return found;
+}
+
+/** The index names the newest capture of a version. The first one is wanted, because later crawls do not change it. */
+async function timesOf(
+  parts: WatchParts,
+  { collection, urlkey, url, timestamp }: MatchedPage,
+  signal: AbortSignal,
+): Promise<Pick<Finding, "timestamp" | "availableAt" | "before">> {
+  const collections = [collection];
+  const own = await historyOf(parts, { urlkey, collections, until: timestamp }, signal);
+  const [version = [], earlier = []] = versionsOf(own.captures);
+  // The text that a browser showed has a record and a time of its own.
+  const rendered = async () =>
+    (await historyOf(parts, { urlkey: surt(`urn:text:${url}`), collections }, signal)).captures;
+  const first = version.at(-1) ?? (await rendered()).at(-1);
+  const availableAt = await parts.availableAt(first ?? { collection, timestamp, hash: "" }, signal);
+  const before = earlier[0] && { collection, url: earlier[0].url, timestamp: earlier[0].timestamp };
+  return { timestamp: first?.timestamp ?? timestamp, availableAt, before };
+}
