@@ -13,6 +13,7 @@ import { createOffloadMetrics } from "../../node/src/buckets/offload/metrics.ts"
 import { createCampaignMetrics } from "../../node/src/collect/campaigns/work/metrics.ts";
 import { createCrawlMetrics } from "../../node/src/collect/crawl/lifecycle/metrics.ts";
 import { createSourceMetrics } from "../../node/src/collect/sources/metrics.ts";
+import { createThumbnailMetrics } from "../../node/src/collect/thumbnails/metrics.ts";
 import { createCoordinationMetrics } from "../../node/src/federation/coordination/metrics.ts";
 import { countDiscoveries, createGossipMetrics } from "../../node/src/federation/gossip/metrics.ts";
 import { createPeerMetrics } from "../../node/src/federation/peers/metrics.ts";
@@ -38,6 +39,7 @@ export function nodeMetrics(): Registry {
   createCrawlMetrics(registry);
   createCampaignMetrics(registry, () => new Map());
   createSourceMetrics(registry);
+  createThumbnailMetrics(registry, { waiting: none, storedBytes: none });
   createBackupMetrics(registry);
   createOffloadMetrics(registry);
   createReplicaMetrics(registry, { files: none, seconds: none });

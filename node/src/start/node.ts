@@ -77,6 +77,7 @@ import { createCampaigns } from "./create-campaigns.ts";
 import { createCoverage } from "./create-coverage.ts";
 import { createWatchedExports, ownsMirroredCollections } from "./create-identity-exports.ts";
 import { createPublishing } from "./create-publishing.ts";
+import { createThumbnails } from "./create-thumbnails.ts";
 import { cdxWithHolders, dividedCollections } from "./divided-collections.ts";
 import { adminListener, admission, probeListener, readerListeners } from "./listeners.ts";
 import { nodeStatus } from "./node-status.ts";
@@ -323,6 +324,11 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
       (await crawls.service.all()).some(({ state, obstacle }) => state === "running" || obstacle?.kind === "browser"),
     logger,
   });
+  const thumbnails = createThumbnails({
+    ...{ config, services, browsers, registry, logger },
+    routes: () => routes,
+    crawls: () => crawls.service.all(),
+  });
   const campaignWork = createCampaignWork({
     ...{ config, services, campaigns, peers, sync, browsers, nodeId, registry, state, logger },
     reports: campaignReports.service,
@@ -488,6 +494,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
       withdrawalRequests,
       owner: { kind: config.listen.admin === undefined ? "file" : "kubernetes", archive: config.name },
       comparisons,
+      thumbnails,
       copies: copies.service,
       coverage: coverage.checks,
       otherArchives,
@@ -705,6 +712,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
       new CollectionUpkeep({ services, withdraw: sync.keeping.withdraw, report: state.note() }),
       withdrawalRequests.sent,
       comparisons,
+      thumbnails,
       ...campaignWork.components,
       crawls,
       missingFetches,

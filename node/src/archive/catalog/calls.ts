@@ -261,6 +261,8 @@ export type CatalogReads = JournalReads & {
     readonly collections: readonly string[];
     readonly urlkey: string;
   }) => string | undefined;
+  /** The last file that was withdrawn from the collection, even if it is held again. */
+  readonly lastWithdrawn: (collection: string) => WithdrawnFile | undefined;
   /** Whether it was withdrawn from any collection, and is not held there again. */
   readonly wasWithdrawn: (hash: string) => boolean;
   /** Withdrawals after a sequence, ascending, of all collections; `blob`: the sequence that the file had. */

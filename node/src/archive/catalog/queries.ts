@@ -216,6 +216,9 @@ function among(database: DatabaseSync, which: keyof typeof AMONG): CatalogReads[
       .map(({ hash }) => String(hash));
 }
 
+const LAST_WITHDRAWN = `SELECT w.sequence, c.name AS collection_name, w.hash, w.withdrawn_at FROM withdrawn w
+  JOIN collections c ON c.id = w.collection WHERE c.name = :collection ORDER BY w.sequence DESC LIMIT 1`;
+
 function toWithdrawn(row: Record<string, SQLOutputValue>): WithdrawnFile {
   return {
     sequence: Number(row["sequence"]),
@@ -227,7 +230,14 @@ function toWithdrawn(row: Record<string, SQLOutputValue>): WithdrawnFile {
 
 function withdrawals(database: DatabaseSync): Pick<
   CatalogReads,
-  "withdrawn" | "withdrawnOf" | "withdrawnAmong" | "heldAmong" | "keyWithdrawnAt" | "wasWithdrawn" | "withdrawnAfter"
+  | "withdrawn"
+  | "withdrawnOf"
+  | "withdrawnAmong"
+  | "heldAmong"
+  | "keyWithdrawnAt"
+  | "lastWithdrawn"
+  | "wasWithdrawn"
+  | "withdrawnAfter"
 > & {
   readonly withdrawnSince: (collection: string, after: number, limit: number) => readonly WithdrawnFile[];
 } {
@@ -241,6 +251,7 @@ function withdrawals(database: DatabaseSync): Pick<
     heldAmong: localCaptures(database, HELD_CAPTURES),
     keyWithdrawnAt: ({ collections, urlkey }) =>
       found(WITH_KEY, { collections: JSON.stringify(collections), urlkey })[0]?.withdrawnAt,
+    lastWithdrawn: (collection) => prepared(database, LAST_WITHDRAWN).all({ collection }).map(toWithdrawn)[0],
     wasWithdrawn: (hash) => found("w.hash = :hash LIMIT 1", { hash }).length > 0,
     withdrawnAfter: ({ sequence, limit }) =>
       prepared(

@@ -37,6 +37,8 @@ export interface WithdrawalService {
   withdrawnAt(collection: string, hash: string, signal: AbortSignal): Promise<string | undefined>;
   /** The same for the last file of these collections that had a capture of the URL. */
   urlWithdrawnAt(collections: readonly string[], url: string, signal: AbortSignal): Promise<string | undefined>;
+  /** Identifies the last withdrawal of a file from the collection, also after a restart; `undefined` if there was none. */
+  lastIn(collection: string, signal: AbortSignal): Promise<string | undefined>;
   /**
    * Removes a file from a collection: its captures, its text, and its bytes if no other collection holds them. The
    * withdrawal is recorded, so that sync from peers does not restore the file. Idempotent. Throws `StorageError`, in

@@ -3,9 +3,9 @@
  * applies to each pod, and what is in use or waits tells the operator how many pods to run.
  */
 import type { BrowserDemand, BrowserPods } from "../../contract/browser-pods.ts";
-import { type BrowserPod, browserPodAt } from "../../platform/config/env.ts";
+import { type BrowserPod, browserPod, browserPodAt } from "../../platform/config/env.ts";
 import { type Permit, type Quota, Semaphore } from "../../platform/limits/semaphore.ts";
-import { checkBrowser } from "./find-chromium.ts";
+import { checkBrowser, hasSandbox } from "./find-chromium.ts";
 
 /** Sites take hours, so one more browser stays available for the single pages that users wait for. */
 const LOCAL_CRAWLS = 3;
@@ -68,6 +68,11 @@ export class BrowserLimit {
       () => true,
       () => false,
     );
+  }
+
+  /** Whether browsers are kept from the node's files: by their own pod, or by Chromium's sandbox. */
+  get isIsolated(): boolean {
+    return this.#pods !== undefined || browserPod() !== undefined || hasSandbox();
   }
 
   /** @returns `undefined` while all browsers for such work are in use, or no pod has been started */

@@ -4,7 +4,7 @@ import { createHash, X509Certificate } from "node:crypto";
 import type { Browser } from "playwright-core";
 import { messageOf } from "../../contract/coded-error.ts";
 import { CrawlError } from "../crawl/errors.ts";
-import { findChromium } from "./find-chromium.ts";
+import { findChromium, hasSandbox } from "./find-chromium.ts";
 import { DISABLE_FEATURES_SWITCH } from "./playwright-switches.ts";
 
 export interface BrowserProxy {
@@ -15,7 +15,6 @@ export interface BrowserProxy {
 
 export const VIEWPORT = { width: 1280, height: 900 };
 const START_MS = 30_000;
-const ROOT = 0;
 
 /** Only the switches that Playwright does not set. */
 const SWITCHES: readonly string[] = [
@@ -51,8 +50,7 @@ export async function startChromium(proxy: BrowserProxy, certificate: string): P
     return await chromium.launch({
       executablePath,
       proxy: { ...proxy, bypass: "<-loopback>" },
-      // Chromium refuses to start as root with its sandbox.
-      chromiumSandbox: process.getuid?.() !== ROOT,
+      chromiumSandbox: hasSandbox(),
       args: switchesFor(certificate),
       timeout: START_MS,
       handleSIGHUP: false,

@@ -8,6 +8,13 @@ import { CrawlError } from "../crawl/errors.ts";
 /** Executable names used by distributions. */
 const NAMES = ["chromium", "chromium-browser", "google-chrome-stable", "google-chrome", "chrome"];
 
+const ROOT = 0;
+
+/** Of a browser on this machine. Chromium refuses to start as root with its sandbox. */
+export function hasSandbox(): boolean {
+  return process.getuid?.() !== ROOT;
+}
+
 /** Checks that a browser is available. One in a pod may still be starting. @throws {CrawlError} `BROWSER_MISSING` */
 export async function checkBrowser(): Promise<void> {
   if (browserPod() === undefined) await findChromium();

@@ -2,10 +2,13 @@
 import type { ReplayMode } from "../../contract/replay-mode.ts";
 import type { BrowserPod } from "../../platform/config/env.ts";
 
-export interface ShownPage {
+export interface PagePlace {
   /** Where the listener of the check shows it: `http://20240506070809---town-example.localhost/`. */
   readonly shownAt: string;
   readonly mode: ReplayMode;
+}
+
+export interface ShownPage extends PagePlace {
   readonly collection: string;
   /** Of the original site. */
   readonly origin: string;

@@ -1,41 +1,19 @@
 /** The thread that compares replayed pages with their recordings. It and its browser run at the lowest priority. */
-import { request } from "node:http";
 import { constants, setPriority } from "node:os";
-import { pipeline } from "node:stream/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { workerData } from "node:worker_threads";
 import { decodeHTML } from "entities";
 import { useTemporaryFolder } from "../../platform/config/env.ts";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
-import type { ProxyHandler } from "../browser/recording-proxy.ts";
 import type { CompareCalls, ReplaySource } from "./compare-calls.ts";
 import { screenshotDifference, textDifference } from "./page-difference.ts";
+import { replayProxy } from "./replay-proxy.ts";
 import { ReplayBrowser } from "./replayed-page.ts";
 
 /** Timeout for one page, including its resources and controls. */
 const PAGE_MS = 150_000;
 
 const { source, folder } = workerData as { readonly source: ReplaySource; readonly folder: string };
-
-/** Forwards every page request to the archive, with the host name that the browser used. */
-const handler: ProxyHandler = async ({ method, url, headers, body }, response) => {
-  const { host, pathname, search } = new URL(url);
-  const upstream = request({
-    host: "127.0.0.1",
-    port: source.port,
-    method,
-    path: `${pathname}${search}`,
-    headers: { ...headers, host, ...source.headers },
-  });
-  const finished = Promise.withResolvers<void>();
-  upstream.on("error", finished.reject);
-  upstream.on("response", (found) => {
-    response.writeHead(found.statusCode ?? 502, found.headers);
-    pipeline(found, response).then(finished.resolve, finished.reject);
-  });
-  upstream.end(body);
-  await finished.promise;
-};
 
 /** The text of a record that `renderedTextPage` built. */
 function plainText(page: string): string {
@@ -46,7 +24,7 @@ function plainText(page: string): string {
 // On Linux this affects only this thread. The browser that it starts inherits the priority.
 setPriority(constants.priority.PRIORITY_LOW);
 useTemporaryFolder(folder);
-const browser = new ReplayBrowser(handler);
+const browser = new ReplayBrowser(replayProxy(source));
 
 const calls: CompareCalls = {
   compare: async ({ recorded, pod, ...shown }) => {

@@ -15,7 +15,6 @@ import type {
   RawCaptureService,
 } from "../../archive/archive.ts";
 import type { FailedRequest, MissingResourceService } from "../../archive/services/missing-resources.ts";
-import type { View } from "../../archive/services/view.ts";
 import { messageOf } from "../../contract/coded-error.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import { routeOf, withoutRoute } from "../../contract/page-route.ts";
@@ -29,7 +28,7 @@ import type { BrowserLimit, BrowserPermit } from "../browser/browser-limit.ts";
 import type { CompareCalls, ReplaySource } from "./compare-calls.ts";
 import { type CheckedPage, type Comparison, ComparisonStore, type WaitingPage } from "./comparison-store.ts";
 import { FailedRequests, type Lookup, MAX_FAILED_REQUESTS } from "./failed-requests.ts";
-import { type PageRef, pageKey } from "./page-ref.ts";
+import { MAX_SCREENSHOT_DELAY_SECONDS, type PageRef, pageKey, viewOf } from "./page-ref.ts";
 
 export type { Comparison };
 
@@ -82,8 +81,6 @@ const PAUSE_MS = 20;
 const MAX_WAITING = 10_000;
 const BUSY_MS = 5_000;
 const POLL_MS = 200;
-/** Maximum time between a page and its screenshot. Other screenshots of the page belong to other crawls. */
-const MAX_SCREENSHOT_DELAY_SECONDS = 10 * 60;
 /** Includes starting the browser. The thread has its own shorter limits. */
 const PAGE_MS = 300_000;
 const MAX_SCREENSHOT_BYTES = 32 * 1024 ** 2;
@@ -383,8 +380,6 @@ async function* pagesIn(
     if (before !== undefined) yield { url: shown, timestamp: before, viewedAt: timestamp };
   }
 }
-
-const viewOf = (collection: string): View => ({ name: collection, collections: [collection], audience: undefined });
 
 /**
  * In percent, as displayed, so that pages with equal differences are ordered by missing resources. Pages that could not

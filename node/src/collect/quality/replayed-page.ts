@@ -10,9 +10,9 @@ import { behaveLikeReader } from "../browser/page-behaviour.ts";
 import { PageExploration } from "../browser/page-exploration.ts";
 import { readPage } from "../browser/page-reading.ts";
 import type { ProxyHandler } from "../browser/recording-proxy.ts";
-import { evaluateIn } from "../browser/tab.ts";
+import { evaluateIn, screenshotOf } from "../browser/tab.ts";
 import { TriedControls } from "../browser/tried-controls.ts";
-import type { ShownPage } from "./compare-calls.ts";
+import type { PagePlace, ShownPage } from "./compare-calls.ts";
 
 export interface ReplayedPage {
   /** PNG of the viewport. */
@@ -31,6 +31,8 @@ const TIMES_MS = {
   rendering: 200,
   longestWait: 8_000,
   reading: 20_000,
+  /** Instead of `reading` for a thumbnail: enough to answer a request for consent. */
+  glance: 1_500,
   picture: 10_000,
   controls: 40_000,
   /** Ends the attempt on a page that a control has made hang. */
@@ -88,13 +90,7 @@ export class ReplayBrowser {
   async show(shown: ShownPage): Promise<ReplayedPage> {
     const context = await this.start();
     const page = await context.newPage();
-    const { signal } = this.#lifetime;
-    const { settle } = new PageActivity(page, {
-      waitForIdle: (quietMs, maxMs) => this.#waitForIdle(quietMs, maxMs, signal),
-      requests: () => this.#traffic.begun,
-      restless: this.#restless,
-      signal,
-    });
+    const { settle } = this.#activityOf(page);
     const urls: string[] = [];
     page.on("request", (request) => urls.length < MAX_URLS && urls.push(request.url()));
     try {
@@ -104,6 +100,36 @@ export class ReplayBrowser {
     } finally {
       await Promise.all(context.pages().map((open) => open.close()));
     }
+  }
+
+  /**
+   * A PNG of the top of the page, without trying its controls.
+   *
+   * @returns `undefined` if the page leads to another one, as a redirect does
+   * @throws as `show`
+   */
+  async photograph(place: PagePlace): Promise<Buffer | undefined> {
+    const context = await this.start();
+    const page = await context.newPage();
+    try {
+      await load(page, place, this.#activityOf(page).settle, TIMES_MS.glance);
+      const picture = await screenshotOf(page, TIMES_MS.picture);
+      // Unlike the address of the page, this stays the same when a script changes the history.
+      const loaded = await evaluateIn(page.mainFrame(), `performance.getEntriesByType("navigation")[0]?.name`);
+      return String(loaded).split("#", 1)[0] === new URL(place.shownAt).href ? picture : undefined;
+    } finally {
+      await Promise.all(context.pages().map((open) => open.close()));
+    }
+  }
+
+  #activityOf(page: Page): PageActivity {
+    const { signal } = this.#lifetime;
+    return new PageActivity(page, {
+      waitForIdle: (quietMs, maxMs) => this.#waitForIdle(quietMs, maxMs, signal),
+      requests: () => this.#traffic.begun,
+      restless: this.#restless,
+      signal,
+    });
   }
 
   /** The archive observes what they request. A page that a control breaks is still compared. */
@@ -145,7 +171,12 @@ export class ReplayBrowser {
   }
 }
 
-async function read(page: Page, { shownAt, mode }: ShownPage, settle: PageActivity["settle"]): Promise<ReplayedPage> {
+async function load(
+  page: Page,
+  { shownAt, mode }: PagePlace,
+  settle: PageActivity["settle"],
+  readingMs: number,
+): Promise<void> {
   // The first page of a host starts its service worker, and loads itself again.
   await page.goto(shownAt, { waitUntil: "commit", timeout: TIMES_MS.start });
   if (mode !== "Rewriting") await page.waitForSelector(TOOLBAR, { state: "attached", timeout: TIMES_MS.start });
@@ -154,11 +185,15 @@ async function read(page: Page, { shownAt, mode }: ShownPage, settle: PageActivi
   await settle(quiet, longestWait);
   // As the crawl did before it took its screenshot.
   await behaveLikeReader(page, {
-    maxMs: TIMES_MS.reading,
+    maxMs: readingMs,
     idle: (maxMs) => settle(rendering, Math.min(maxMs, longestWait)),
   });
   await settle(quiet, longestWait);
   await evaluateIn(page.mainFrame(), `document.querySelector("${TOOLBAR}")?.remove()`);
+}
+
+async function read(page: Page, place: PagePlace, settle: PageActivity["settle"]): Promise<ReplayedPage> {
+  await load(page, place, settle, TIMES_MS.reading);
   const taking = { animations: "disabled", timeout: TIMES_MS.picture } as const;
   return {
     text: (await readPage(page.mainFrame())).text,

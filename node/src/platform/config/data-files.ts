@@ -45,8 +45,12 @@ export function dataFiles(dataDir: string) {
     notificationSecrets: at("notification-secrets.json"),
     /** Logins for crawls, encrypted. */
     savedSessions: at("saved-sessions.json"),
-    /** Differences between replayed pages and what crawls recorded, with thumbnails. */
+    /** Differences between replayed pages and what crawls recorded, with screenshots. */
     comparisons: at("comparisons"),
+    /** Thumbnails of pages, one folder per collection. They can be made again. */
+    thumbnails: at("thumbnails"),
+    /** The profile of the browser that renders thumbnails, while it runs. */
+    thumbnailBrowser: at("thumbnail-browser"),
     /** One file per source, listing the files already ingested. */
     sources: at("sources"),
     /** The files of sources with `inPlace`, and which archive files are in them. */

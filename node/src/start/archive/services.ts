@@ -156,6 +156,10 @@ function withdrawalService(engines: Engines, others: OtherCollections): Withdraw
       (await index.read("withdrawn", { collection, hash }, signal))?.withdrawnAt,
     urlWithdrawnAt: (collections, url, signal) =>
       index.read("keyWithdrawnAt", { collections, urlkey: surt(url) }, signal),
+    lastIn: async (collection, signal) => {
+      const last = await index.read("lastWithdrawn", collection, signal);
+      return last && `${last.sequence} ${last.hash} ${last.withdrawnAt}`;
+    },
     withdraw: (collection, hash, signal, options) =>
       guardWrite(engines, async () => {
         const remainsAt = await sourceOf(engines, hash);

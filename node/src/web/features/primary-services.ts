@@ -9,6 +9,7 @@ import type { ComparisonService } from "../../collect/quality/comparisons.ts";
 import type { MissingFetchService } from "../../collect/quality/missing-fetches.ts";
 import type { ReviewService } from "../../collect/quality/reviews.ts";
 import type { SourceService } from "../../collect/sources/source-service.ts";
+import type { ThumbnailService } from "../../collect/thumbnails/thumbnails.ts";
 import type { CoverageService } from "../../federation/coverage/coverage-service.ts";
 import type { PeerChecks } from "../../federation/diagnosis/peer-checks.ts";
 import type { IdentityExports } from "../../federation/identity/identity-exports.ts";
@@ -57,6 +58,7 @@ export interface PrimaryServices {
   readonly reviews: ReviewService;
   readonly sources: SourceService;
   readonly staffWatches: Watches;
+  readonly thumbnails: ThumbnailService;
   readonly withdrawalRequests: WithdrawalRequestPagesOptions["withdrawalRequests"];
 }
 
@@ -93,5 +95,6 @@ export const ON_REPLICA: PrimaryServices = {
   reviews: absent,
   sources: absent,
   staffWatches: absent,
+  thumbnails: absent,
   withdrawalRequests: absent,
 };

@@ -1,0 +1,31 @@
+/** Connects thumbnails to replay, to the crawls that share their browsers, and to their setting. */
+import type { ArchiveServices } from "../archive/archive.ts";
+import type { CrawlService } from "../collect/crawl/crawl-service.ts";
+import { Thumbnails, type ThumbnailsParts } from "../collect/thumbnails/thumbnails.ts";
+import type { PublicAppOptions } from "../web/public-app.ts";
+import { openReplaySource } from "../web/replay-source.ts";
+
+interface Parts extends Pick<ThumbnailsParts, "config" | "browsers" | "registry" | "logger"> {
+  readonly services: ArchiveServices;
+  readonly routes: () => Omit<PublicAppOptions, "listener">;
+  readonly crawls: CrawlService["all"];
+}
+
+export function createThumbnails({ routes, crawls, ...parts }: Parts): Thumbnails {
+  const { services, browsers } = parts;
+  return new Thumbnails({
+    ...parts,
+    openReplay: () => {
+      // What other holders withdraw is not known here, so their captures are left out.
+      const mementos = { ...services.captures, holderOutcomes: () => [], listAll: routes().mementos.listAll };
+      // On the shared replay host, a page could show another collection in a frame.
+      return openReplaySource({ ...routes(), services, mementos }, () => "SiteHosts");
+    },
+    isBrowserWanted: async () => (await crawls()).some(({ obstacle }) => obstacle?.kind === "browser"),
+    mayRender: async () => {
+      const mode = services.settings.get("appearance", "renderThumbnails")?.value.renderThumbnails ?? "Automatic";
+      const isAllowed = mode === "Always" || (mode === "Automatic" && browsers.isIsolated);
+      return isAllowed && (await browsers.canGetBrowser());
+    },
+  });
+}
