@@ -1,6 +1,6 @@
 /**
- * Serves the browser in which the archive checks its own pages. It serves only the captures of one collection, and
- * listens on loopback while that browser runs.
+ * Serves the browser in which the archive checks its own pages or renders thumbnails. It serves only the captures of one
+ * collection, and listens on loopback while that browser runs.
  */
 import { randomBytes, timingSafeEqual } from "node:crypto";
 import { once } from "node:events";
@@ -29,6 +29,7 @@ const SPACES = {
 interface Shown {
   /** The only one that is served. Otherwise one of its pages could show another collection in a frame. */
   readonly collection: string;
+  readonly mode: ReplayMode;
   readonly observe: (lookup: Lookup) => void;
 }
 
@@ -48,10 +49,10 @@ export async function openReplaySource(
   const secret = randomBytes(24).toString("base64url");
   const listenerFor = async ({ headers, url = "" }: IncomingMessage): Promise<RequestListener | undefined> => {
     if (!isSecret(headers[SECRET_HEADER], secret) || shown === undefined) return undefined;
-    const { collection } = shown;
+    const { collection, mode } = shown;
     if (headers.host === "localhost") return isOf(collection, url) ? rewritten.routing.bind(rewritten) : undefined;
     // It serves nothing that is not public.
-    if (headers.host === SPACES.ReplayHost.domain) return sites.answer;
+    if (headers.host === SPACES.ReplayHost.domain) return mode === "ReplayHost" ? sites.answer : undefined;
     await hosts.resolve(headers.host, captures, () => AbortSignal.timeout(captures.deadlineMs));
     return hosts.requested(headers.host)?.site.collection === collection ? sites.answer : undefined;
   };
@@ -68,8 +69,9 @@ export async function openReplaySource(
     port,
     headers: { [SECRET_HEADER]: secret },
     show: (page, observe) => {
-      shown = { collection: page.collection, observe };
-      return placeOf(page, modeOf(routes.access.isPublic({ collections: [page.collection] })));
+      const mode = modeOf(routes.access.isPublic({ collections: [page.collection] }));
+      shown = { collection: page.collection, mode, observe };
+      return placeOf(page, mode);
     },
     [Symbol.asyncDispose]: async () => {
       server.closeAllConnections();

@@ -108,21 +108,26 @@ export class RenderQueue {
   }
 
   async #renderSome(session: Session): Promise<void> {
-    const { isAllowed, isBrowserWanted, stampOf, save } = this.#parts;
+    const { isAllowed, isBrowserWanted } = this.#parts;
     const stamps = new Map<string, string>();
     for (let count = 0; count < PAGES_PER_BROWSER; count += 1) {
       const [key] = this.#waiting.values();
       if (key === undefined || !(await isAllowed()) || (await isBrowserWanted())) return;
       // Pages may have stored in this browser what is hidden by now.
       if ((stamps.get(key.collection) ?? key.stamp) !== key.stamp) return;
-      if ((await stampOf(key.collection)) === key.stamp) {
-        stamps.set(key.collection, key.stamp);
-        const image = await this.#render(key, session);
-        // A restriction that is lifted again restores the stamp.
-        if ((await stampOf(key.collection)) === key.stamp) await save(key, image);
-      }
+      stamps.set(key.collection, key.stamp);
+      await this.#renderIfCurrent(key, session);
       if (this.#waiting.get(pageKey(key)) === key) this.#waiting.delete(pageKey(key));
     }
+  }
+
+  async #renderIfCurrent(key: ThumbnailKey, session: Session): Promise<void> {
+    const { stampOf, save } = this.#parts;
+    const isCurrent = async () => (await stampOf(key.collection)) === key.stamp;
+    if (!(await isCurrent())) return;
+    const image = await this.#render(key, session);
+    // Otherwise it would become valid when the earlier rules are set again.
+    if (await isCurrent()) await save(key, image);
   }
 
   /** @throws if no browser can be started */

@@ -62,6 +62,14 @@ export const AppearanceSchema = Type.Object(
         "x-absent": "`Descriptions`",
       }),
     ),
+    renderThumbnails: Type.Optional(
+      Type.Union([Type.Literal("Automatic"), Type.Literal("Always"), Type.Literal("Never")], {
+        description:
+          "Whether Chromium renders the [thumbnails](../guides/thumbnails.md) of pages without a screenshot. " +
+          "`Automatic`: unless it would run as root beside the node, without its sandbox.",
+        "x-absent": "`Automatic`",
+      }),
+    ),
   },
   {
     description: "How the archive presents itself. A field that is set here is read-only in the browser.",
@@ -77,8 +85,11 @@ export const APPEARANCE: EntryKind<AppearanceSetting> = {
   editKind: "appearance",
   keyOf: (written) => Object.keys(written)[0],
   problemOf,
-  // The mistake may be in an attempt to keep search engines out.
-  fallback: (valid, written) => ("searchEngines" in written ? { searchEngines: "None" } : valid),
+  // The mistake may be in an attempt to keep search engines out, or to stop the browser.
+  fallback: (valid, written) => {
+    if ("renderThumbnails" in written) return { renderThumbnails: "Never" };
+    return "searchEngines" in written ? { searchEngines: "None" } : valid;
+  },
 };
 
 /** One entry for each field. */
