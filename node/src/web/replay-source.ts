@@ -47,14 +47,17 @@ export async function openReplaySource(
   const rewritten = await createReplayApp({ ...options, ...own });
   await rewritten.ready();
   const secret = randomBytes(24).toString("base64url");
+  const siteListener = async (host: string | undefined, collection: string): Promise<RequestListener | undefined> => {
+    await hosts.resolve(host, captures, () => AbortSignal.timeout(captures.deadlineMs));
+    return hosts.requested(host)?.site.collection === collection ? sites.answer : undefined;
+  };
   const listenerFor = async ({ headers, url = "" }: IncomingMessage): Promise<RequestListener | undefined> => {
     if (!isSecret(headers[SECRET_HEADER], secret) || shown === undefined) return undefined;
     const { collection, mode } = shown;
     if (headers.host === "localhost") return isOf(collection, url) ? rewritten.routing.bind(rewritten) : undefined;
     // It serves nothing that is not public.
-    if (headers.host === SPACES.ReplayHost.domain) return mode === "ReplayHost" ? sites.answer : undefined;
-    await hosts.resolve(headers.host, captures, () => AbortSignal.timeout(captures.deadlineMs));
-    return hosts.requested(headers.host)?.site.collection === collection ? sites.answer : undefined;
+    if (headers.host === SPACES.ReplayHost.domain && mode === "ReplayHost") return sites.answer;
+    return siteListener(headers.host, collection);
   };
   const server = createServer((request, response) => {
     listenerFor(request).then(
