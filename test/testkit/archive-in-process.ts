@@ -149,6 +149,7 @@ function sharedOptions(
     primaryOnly: {
       ...ON_REPLICA,
       changes: { record: async () => {}, latest: async () => [], all: async function* () {} },
+      thumbnails: { of: async () => undefined },
     },
     logins,
     callerOf: createAuthentication({

@@ -42,6 +42,14 @@ export const appearance = object(
         },
         ["None", "Descriptions", "All"],
       ),
+      renderThumbnails: enumOf(
+        {
+          description:
+            "Whether browser pods render the thumbnails of pages without a screenshot. With browser pods, `Automatic` is the same as `Always`.",
+          absent: "Administrators of the archive decide. It is `Automatic` until then.",
+        },
+        ["Automatic", "Always", "Never"],
+      ),
     },
   },
 );

@@ -1,5 +1,6 @@
 /** Thumbnails show exactly their capture, and nothing that their collection hides. */
-import { readFile, writeFile } from "node:fs/promises";
+import { existsSync } from "node:fs";
+import { readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import jpeg from "jpeg-js";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -50,9 +51,12 @@ async function configure(renderThumbnails: string, changes: Readonly<Record<stri
 }
 
 beforeAll(async () => {
-  configFile = join(open.use(await tempDir("thumbnails")).path, "archive.json");
+  const { path } = open.use(await tempDir("thumbnails"));
+  configFile = join(path, "archive.json");
   await configure("Never");
-  node = open.use(await startArchiveNode({ args: ["--config", configFile], metrics: true }));
+  node = open.use(
+    await startArchiveNode({ dataDir: join(path, "data"), args: ["--config", configFile], metrics: true }),
+  );
   archive = open.use(new NodeArchive(node));
 }, WAIT.timeout);
 afterAll(() => open.disposeAsync());
@@ -191,12 +195,15 @@ describe.skipIf(!hasBrowser())("with a browser", () => {
     expect(await metric("waiting")).toBe(0);
   });
 
-  test("a page that hangs does not keep the node from stopping", FULL, async () => {
+  test("a node that stops closes its browser, and removes the profile", FULL, async () => {
     const url = "https://busy.example/";
     await upload("drawn", [response(url, "<script>for (;;);</script>")]);
     await configure("Always");
     await expect.poll(() => shown("drawn", url).then(() => metric("waiting")), WAIT).toBe(1);
+    const profile = join(node.dataDir, "thumbnail-browser");
+    await expect.poll(() => readdir(profile), WAIT).not.toEqual([]);
     expect(await node.stop()).toBe(0);
+    expect(existsSync(profile)).toBe(false);
   });
 });
 

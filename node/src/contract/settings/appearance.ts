@@ -7,11 +7,16 @@ import { checkImage } from "../raster-image.ts";
 import type { EntryKind, FieldProblem, Members } from "./entry-kind.ts";
 import { urlProblem } from "./fields.ts";
 
-export const APPEARANCE_DEFAULTS = { accentColor: "#1f5f8b", searchEngines: "Descriptions" } as const;
+export const APPEARANCE_DEFAULTS = {
+  accentColor: "#1f5f8b",
+  searchEngines: "Descriptions",
+  renderThumbnails: "Automatic",
+} as const;
 /** As base64 it fits into a journal line, and into the annotation in which kubectl keeps an applied object. */
 export const LOGO_BYTES = 120_000;
 export const APPEARANCE_LIMITS = { name: 100, introduction: 2_000, url: 2_048 } as const;
 export const SEARCH_ENGINE_MODES = ["None", "Descriptions", "All"] as const;
+export const THUMBNAIL_MODES = ["Automatic", "Always", "Never"] as const;
 export type SearchEngineMode = (typeof SEARCH_ENGINE_MODES)[number];
 
 /** The links in the footer of every page, in their order. */

@@ -20,6 +20,7 @@ export const APPEARANCE_COMMANDS = {
       "--accessibility-url URL": "The accessibility statement.",
       "--terms-url URL": "The terms of use.",
       "--search-engines MODE": "What search engines may index: `None`, `Descriptions` or `All`.",
+      "--render-thumbnails MODE": "Whether pages without a screenshot are rendered: `Automatic`, `Always` or `Never`.",
     },
   },
   "appearance show": {

@@ -8,6 +8,7 @@ import {
   archiveNodeField,
   LINK_FIELDS,
   SEARCH_ENGINE_MODES,
+  THUMBNAIL_MODES,
 } from "../../../contract/settings/appearance.ts";
 import type { Logo } from "../../ui/appearance.ts";
 import { errorNotice, formTokenField, successNotice } from "../../ui/elements.ts";
@@ -62,7 +63,8 @@ ${section("design", t.sections.design, [
   input(control("accentColor", t.hints.accentColor), html`type="color"`),
 ])}
 ${section("links", t.sections.links, links)}
-${section("robots", t.sections.searchEngines, modeField(control("searchEngines", t.hints.searchEngines(ROBOTS_PATH)), language))}
+${section("robots", t.sections.searchEngines, modeField(control("searchEngines", t.hints.searchEngines(ROBOTS_PATH)), SEARCH_ENGINE_MODES, language))}
+${section("thumbnails", t.sections.thumbnails, modeField(control("renderThumbnails", t.hints.renderThumbnails), THUMBNAIL_MODES, language))}
 ${page.rows.some(({ owner }) => owner === "user") ? html`<p class="save"><button>${t.save}</button></p>` : undefined}</form>`;
   return pageOf({ language, title: t.card.title, main, query: "" });
 }
@@ -128,8 +130,12 @@ function logoField(control: Control, logo: Logo | undefined, language: Language)
   return html`${file}<div class="current-logo"><img class="logo" src="${logo.path}" alt="${t.currentLogo}">${remove}</div>`;
 }
 
-function modeField({ name, label, value, hint, isOwn }: Control, language: Language): Html {
-  const choices = SEARCH_ENGINE_MODES.map((mode) => {
+function modeField(
+  { name, label, value, hint, isOwn }: Control,
+  modes: readonly (keyof typeof en.modes)[],
+  language: Language,
+): Html {
+  const choices = modes.map((mode) => {
     const { title, text } = TEXTS[language].modes[mode];
     return html`<label class="tick"><input type="radio" name="${name}" value="${mode}"${mode === value ? html` checked` : undefined}><span><b>${title}</b> <span class="hint">${text}</span></span></label>`;
   });

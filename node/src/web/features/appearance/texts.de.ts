@@ -11,6 +11,10 @@ export const de: typeof en = {
       title: "Suchmaschinen",
       text: "Dies ist eine Bitte, der seriöse Suchmaschinen folgen. Um den Zugang zu beschränken, machen Sie eine Sammlung privat.",
     },
+    thumbnails: {
+      title: "Vorschaubilder",
+      text: "Websites werden mit einem Screenshot aus ihrem Crawl gezeigt. Fehlt er, kann das Archiv im Hintergrund ein Bild der archivierten Seite erzeugen.",
+    },
   },
   labels: {
     name: "Name",
@@ -20,6 +24,7 @@ export const de: typeof en = {
     logo: "Logo",
     accentColor: "Akzentfarbe",
     searchEngines: "Suchmaschinen dürfen indexieren",
+    renderThumbnails: "Vorschaubilder erzeugen",
   },
   hints: {
     name: "Steht in der Kopfzeile, über archivierten Seiten und in Zitaten.",
@@ -30,6 +35,7 @@ export const de: typeof en = {
       "Jede Farbe ist möglich. Links und Schaltflächen erhalten Töne davon, die hell wie dunkel lesbar sind.",
     contact: "Eine Seite oder eine E-Mail-Adresse wie mailto:archiv@example.org.",
     searchEngines: (path) => html`Zur aktuellen <a href="${path}">robots.txt</a>.`,
+    renderThumbnails: "Dafür ist Chromium auf dem Server oder in Browser-Pods nötig.",
   },
   modes: {
     None: { title: "Nichts", text: "Für ein Archiv, das noch nicht eröffnet ist." },
@@ -38,6 +44,9 @@ export const de: typeof en = {
       title: "Auch archivierte Seiten",
       text: "Alte Kopien können dann in den Ergebnissen neben den Originalen stehen.",
     },
+    Automatic: { title: "Automatisch", text: "Nur wenn der Browser von den Dateien des Archivs abgeschirmt ist." },
+    Always: { title: "Immer", text: "Auch wenn das Archiv als root läuft, wo der Browser keine Sandbox hat." },
+    Never: { title: "Nie", text: "Websites ohne Screenshot erhalten einen Platzhalter." },
   },
   currentLogo: "Aktuelles Logo",
   removeLogo: "Logo entfernen",

@@ -10,6 +10,10 @@ export const en = {
       title: "Search engines",
       text: "This is a request, which reputable search engines follow. To restrict access, make a collection private.",
     },
+    thumbnails: {
+      title: "Thumbnails",
+      text: "Sites are shown with a screenshot from their crawl. Without one, the archive can render the archived page in the background.",
+    },
   },
   labels: {
     name: "Name",
@@ -19,6 +23,7 @@ export const en = {
     logo: "Logo",
     accentColor: "Accent colour",
     searchEngines: "Search engines may index",
+    renderThumbnails: "Render thumbnails",
   },
   hints: {
     name: "Shown in the header, above archived pages and in citations.",
@@ -28,11 +33,15 @@ export const en = {
     accentColor: "Choose any colour. Links and buttons get shades of it that are readable in both themes.",
     contact: "A page, or an email address such as mailto:archive@example.org.",
     searchEngines: (path: string) => html`See the current <a href="${path}">robots.txt</a>.`,
+    renderThumbnails: "This needs Chromium on the server, or browser pods.",
   },
   modes: {
     None: { title: "Nothing", text: "For an archive that is not open yet." },
     Descriptions: { title: "Descriptions", text: "The home page, and the pages about collections and sites." },
     All: { title: "Archived pages too", text: "Old copies may then appear in results next to the live sites." },
+    Automatic: { title: "Automatically", text: "Only if the browser is isolated from the archive’s files." },
+    Always: { title: "Always", text: "Also if the archive runs as root, where the browser has no sandbox." },
+    Never: { title: "Never", text: "Sites without a screenshot get a placeholder." },
   },
   currentLogo: "Current logo",
   removeLogo: "Remove the logo",
