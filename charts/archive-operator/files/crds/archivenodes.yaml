@@ -2067,6 +2067,14 @@ spec:
                         - All
                       maxLength: 12
                       description: "What search engines may index: nothing, the pages that describe collections and sites, or archived pages too. Absent: Administrators of the archive decide. It is `Descriptions` until then."
+                    renderThumbnails:
+                      type: string
+                      enum:
+                        - Automatic
+                        - Always
+                        - Never
+                      maxLength: 9
+                      description: "Whether browser pods render the thumbnails of pages without a screenshot. With browser pods, `Automatic` is the same as `Always`. Absent: Administrators of the archive decide. It is `Automatic` until then."
                 watches:
                   type: array
                   maxItems: 64
