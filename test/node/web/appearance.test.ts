@@ -145,6 +145,8 @@ test("under a path prefix the rules and the logo have it", async () => {
   const appearance = { name: "Prefixed", logo: pngImage(8, 8).toString("base64") };
   await configure({ publicUrl: `${node.webUrl}/wayback`, appearance });
   await homeShows('src="/wayback/_logo');
-  expect((await web.call("/wayback/robots.txt")).text).toMatch(/Allow: \/wayback\/news\/\$\n.*Disallow: \/wayback\/\n$/s);
+  expect((await web.call("/wayback/robots.txt")).text).toMatch(
+    /Allow: \/wayback\/news\/\$\n.*Disallow: \/wayback\/\n$/s,
+  );
   expect([await tagOf("/wayback/"), await tagOf(`/wayback/news/2030id_/${PAGE}`)]).toEqual([undefined, NO_INDEX]);
 });
