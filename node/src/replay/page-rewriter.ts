@@ -4,7 +4,7 @@
  */
 
 import { appendRequest } from "../archive/captures/post-append.ts";
-import type { PageRequest } from "../archive/services/page-service.ts";
+import type { PageRequest, SiteToolbar } from "../archive/services/page-service.ts";
 import { WarcError } from "../archive/warc/errors.ts";
 import { decodeContent } from "../archive/warc/payload.ts";
 import { prepend } from "../archive/warc/peek.ts";
@@ -56,7 +56,7 @@ interface RewriteRequest {
   readonly pathPrefix?: string;
   readonly site?: SiteView;
   readonly requested?: BodyToRewrite["requested"];
-  readonly archiveName?: string | undefined;
+  readonly toolbar?: SiteToolbar | undefined;
 }
 
 /** A capture as the archive shows it. */
@@ -141,7 +141,7 @@ export class PageRewriter {
       purpose,
       site,
       requested,
-      archiveName,
+      toolbar,
       pathPrefix = "",
     }: RewriteRequest & { readonly kind: BodyKind | undefined; readonly bytes: Uint8Array },
     signal: AbortSignal,
@@ -160,7 +160,7 @@ export class PageRewriter {
       cookies,
       place,
       requested,
-      archiveName,
+      toolbar,
       isTruncated: isTruncated({ headers }),
     };
     const rewritten =

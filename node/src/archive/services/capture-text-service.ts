@@ -57,6 +57,9 @@ export interface TextOrigin {
   readonly view: View;
 }
 
+export type WantedText = Pick<ListedCapture, "url" | "timestamp"> &
+  Partial<Pick<ListedCapture, "collection" | "heldBy">>;
+
 /** `pending`: there was no time to find out. */
 export type UnknownText = TextGap | "pending";
 
@@ -78,11 +81,7 @@ export interface CaptureTextService {
    *
    * @throws {ThreadError} `OVERLOADED`
    */
-  read(
-    origin: TextOrigin,
-    capture: Pick<ListedCapture, "url" | "timestamp">,
-    signal: AbortSignal,
-  ): Promise<CaptureText | TextGap>;
+  read(origin: TextOrigin, capture: WantedText, signal: AbortSignal): Promise<CaptureText | TextGap>;
   difference(before: CaptureText, after: CaptureText, signal: AbortSignal): Promise<TextDifference>;
   /** @param listed - the captures of one URL that the view shows now, oldest first */
   history(origin: TextOrigin, listed: readonly ListedCapture[], budgetMs: number, signal: AbortSignal): TextHistory;

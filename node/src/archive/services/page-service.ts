@@ -10,6 +10,19 @@ export interface PageRequest {
   readonly body: Uint8Array | undefined;
 }
 
+/** What the toolbar of a page on its own host shows. The page's scripts can read it. */
+export interface SiteToolbar {
+  /** Of this archive, by language. */
+  readonly name: Readonly<Record<string, string>>;
+  /** A background for white text. */
+  readonly color: string;
+  /** Name of the Memento or CDX archive that sends the page. */
+  readonly holder: string | undefined;
+  /** It is known that there is no earlier capture. */
+  readonly isFirst: boolean;
+  readonly isLast: boolean;
+}
+
 export interface PageService {
   /**
    * The URL under which the response to a request is indexed. For a form, the submitted data is appended as a query.
@@ -39,8 +52,7 @@ export interface PageService {
       readonly requested?: { readonly timestamp: string; readonly url: string };
       /** Set for a page on its own host; absent: all URLs are rewritten to paths of the archive. */
       readonly site?: SiteView;
-      /** For the toolbar there: the name of the Memento or CDX archive that sends the page. */
-      readonly archiveName?: string | undefined;
+      readonly toolbar?: SiteToolbar | undefined;
     },
     signal: AbortSignal,
   ): Promise<RawCapture>;

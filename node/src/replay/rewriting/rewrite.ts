@@ -2,7 +2,9 @@
  * Rewrites the body of a capture so that all its URLs point into the archive. The character set is kept if it is
  * ASCII-compatible; otherwise the body is converted to UTF-8. Never throws on content.
  */
+
 import iconv from "iconv-lite";
+import type { SiteToolbar } from "../../archive/services/page-service.ts";
 import type { Purpose } from "../../contract/replay-path.ts";
 import type { SiteView } from "../../contract/site-host.ts";
 import { declaredCharset, decodeAs, shownCharset } from "../../search/text/charset.ts";
@@ -31,8 +33,7 @@ export interface BodyToRewrite {
   readonly requested?: Pick<PageLocation, "timestamp" | "url"> | undefined;
   /** Only the start of the body was captured. */
   readonly isTruncated?: boolean;
-  /** Of the Memento or CDX archive that sends the page. */
-  readonly archiveName?: string | undefined;
+  readonly toolbar?: SiteToolbar | undefined;
   /** Set for a page that is shown on its own host. */
   readonly site?: SiteView | undefined;
   /** As recorded in `Set-Cookie`: they are set again on that host. */
@@ -103,7 +104,7 @@ function siteRules(body: BodyToRewrite, site: SiteView, decode: Decode): MarkupR
   const addresses = bounded(ofSite, body);
   const first = siteMarkup(place, site, {
     cookies,
-    archiveName: body.archiveName,
+    toolbar: body.toolbar,
     isTruncated: body.isTruncated === true,
     flash: flashOf(body),
   });

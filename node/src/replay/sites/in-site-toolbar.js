@@ -1,15 +1,36 @@
 /**
- * The toolbar that shows the capture date, with links to other captures and to missing resources. Nothing in it changes the archive,
- * because archived scripts could trigger any control. Runs in the browser after `in-site-time.js`.
+ * The toolbar that names the archive, the original address and the capture date, with links to other captures and to the
+ * archive's tools. Nothing in it changes the archive, because archived scripts could trigger any control. Runs in the
+ * browser after `in-site-time.js`.
  */
 const STYLE = `
-  :host { all: initial !important; position: fixed !important; right: 0.75rem !important; bottom: 0.75rem !important; z-index: 2147483647 !important; }
-  nav { display: flex; flex-wrap: wrap; gap: 0.5em 0.9em; margin-left: 0.75rem; padding: 0.45em 0.8em; border-radius: 0.5em; background: #1d3b53; color: #fff; font: 13px/1.4 system-ui, sans-serif; box-shadow: 0 1px 5px #0006; }
-  span { flex-basis: 100%; max-height: 4.2em; overflow: auto; overflow-wrap: anywhere; }
-  a { color: #fff; text-underline-offset: 0.2em; }
-  button { margin: -0.45em -0.5em; padding: 0 0.5em; border: 0; background: none; color: inherit; font: inherit; cursor: pointer; }
+  :host { all: initial !important; position: fixed !important; right: 8px !important; bottom: 8px !important; max-width: calc(100% - 16px) !important; z-index: 2147483647 !important; }
+  * { box-sizing: border-box; }
+  nav { max-width: 680px; overflow: hidden; border: 1px solid #8888; border-radius: 10px; color-scheme: light dark; background: light-dark(#fff, #1d2125); color: light-dark(#1d2125, #e7e6e2); font: 14px/20px system-ui, sans-serif; box-shadow: 0 2px 12px #0005; }
+  div { display: flex; flex-wrap: wrap; align-items: center; }
+  a, button { padding: 8px 10px; border: 0; background: none; color: inherit; font: inherit; text-decoration: none; white-space: nowrap; }
+  a[href]:hover, button:hover { background: #8883; cursor: pointer; }
+  a:not([href]) { opacity: 0.4; }
+  :focus-visible { outline: 2px solid currentColor; outline-offset: -3px; }
+  .head { flex-wrap: nowrap; background: var(--color); color: #fff; }
+  .head > * { padding-block: 6px; overflow: hidden; text-overflow: ellipsis; white-space: nowrap; }
+  .name { max-width: 45%; font-weight: 650; }
+  .address { flex: 1; width: 0; user-select: all; }
+  .date { padding-inline: 2px; font-weight: 600; }
+  .step { width: 36px; padding-inline: 0; font-size: 22px; text-align: center; }
+  .toggle { margin-left: auto; }
+  .menu { display: none; border-top: 1px solid #8884; }
+  .open .menu { display: flex; }
+  p { max-height: 66px; margin: 0; padding: 4px 10px; overflow: auto; overflow-wrap: anywhere; border-top: 1px solid #8884; font-size: 13px; }
+  .framed:not(.open) { opacity: 0.8; }
+  .menu .wide { display: none; }
+  .narrow .wide, .narrow .clock { display: none; }
+  .narrow .menu .wide { display: block; }
+  .narrow:not(.framed) { width: 100vw; max-width: 100%; }
   @media print { :host { display: none !important; } }
 `;
+const NARROW_PX = 700;
+const pathHere = () => location.pathname + location.search;
 /**
  * The index ignores case and session ids. Compared now, before the page's scripts change its location.
  * @param {URL} url
@@ -17,58 +38,149 @@ const STYLE = `
 const spellingOf = ({ pathname, searchParams }) =>
   `${new URLSearchParams(`=${pathname.replace(/\/$/, "")}`)}?${[...searchParams].sort()}`;
 const isOtherUrl = spellingOf(parse(page.url) ?? new URL(location.href)) !== spellingOf(new URL(location.href));
+const loadedPathname = location.pathname;
+
+/**
+ * @template {keyof HTMLElementTagNameMap} Name
+ * @param {ParentNode} parent
+ * @param {Name} name
+ * @param {Partial<HTMLElementTagNameMap[Name]>} properties
+ */
+const addPart = (parent, name, properties) => {
+  const part = Object.assign(document.createElement(name), properties);
+  parent.append(part);
+  return part;
+};
+/**
+ * A control that shows a sign.
+ * @param {string} textContent
+ * @param {string} name
+ */
+const signed = (textContent, name) => ({ textContent, title: name, ariaLabel: name });
+
+/** Where the links lead. Single-page applications change their URL while they are open. */
+const toolbarTargets = () => {
+  const { collection, capturedAt: time, toolbar } = page;
+  const archive = page.space.archive + page.space.pathPrefix;
+  const isLoaded = location.pathname === loadedPathname;
+  const url = isLoaded ? page.url : recordedOrigin(location.origin) + pathHere();
+  /** @type {(path: string, query?: Record<string, string>) => string} */
+  const tool = (path, query) => `${archive}${path}?${new URLSearchParams({ collection, url, ...query })}`;
+  /** @type {(to: string, isEnd: boolean | undefined) => string | undefined} */
+  const step = (to, isEnd) => (isLoaded && isEnd ? undefined : tool("/_compare/step", { time, to }));
+  const named = encodeURIComponent(isShared ? `${OWN}open/${page.site}${pathHere()}` : pathHere());
+  return {
+    url,
+    home: `${archive}/`,
+    previous: step("previous", toolbar?.isFirst),
+    calendar: `${archive}/${collection}/*/${url}`,
+    next: step("next", toolbar?.isLast),
+    change: step("change", toolbar?.isLast),
+    compare: tool("/_compare", isLoaded ? { after: time } : {}),
+    cite: tool("/_cite", { time, url: page.url }),
+    watch: tool("/_watch"),
+    missing: `${OWN}missing?page=${named}`,
+    clock: `${OWN}clock?is=${isAtPresent ? "capture" : "present"}&page=${named}`,
+  };
+};
+/** @typedef {(parent: ParentNode, target: keyof ReturnType<typeof toolbarTargets>, properties: Partial<HTMLAnchorElement>) => HTMLAnchorElement} AddLink */
+
+/**
+ * @param {ParentNode} row
+ * @param {AddLink} link
+ * @param {string} lang
+ */
+const addCaptureLinks = (row, link, lang) => {
+  const texts = /** @type {ToolbarTexts} */ (page.texts[lang]);
+  const exact = page.capturedAt.replace(/(....)(..)(..)(..)(..)(..)/, "$1-$2-$3T$4:$5:$6Z");
+  const moment = Date.parse(exact);
+  const days = new Intl.DateTimeFormat(lang === "en" ? "en-GB" : lang, { dateStyle: "medium", timeZone: "UTC" });
+  const day = Number.isNaN(moment) ? exact.slice(0, 10) : days.format(moment);
+  link(row, "previous", { className: "step", ...signed("\u2039", texts.previous) });
+  const date = link(row, "calendar", { className: "date", textContent: day, title: texts.allCaptures });
+  addPart(date, "span", { className: "clock", textContent: `, ${exact.slice(11, 19)} UTC` });
+  link(row, "next", { className: "step", ...signed("\u203a", texts.next) });
+  link(row, "change", { textContent: texts.change });
+};
+
+/** @param {ToolbarTexts} texts */
+const toolbarNotes = (texts) => {
+  const holder = page.toolbar?.holder;
+  return [
+    holder && window === top && texts.heldBy.split("{archive}").join(holder),
+    isOtherUrl && texts.otherUrl.split("{url}").join(page.url),
+    page.isTruncated && window === top && texts.truncated,
+  ].filter((note) => typeof note === "string");
+};
+
+/**
+ * Phones shrink a page that was made for large screens. The toolbar keeps its size.
+ * @param {HTMLElement} bar
+ */
+const fitToolbar = (bar) => {
+  const pagePx = document.documentElement.clientWidth;
+  const isShrunk = window === top && matchMedia("(pointer: coarse)").matches && pagePx > screen.width;
+  const zoom = isShrunk ? pagePx / screen.width : 1;
+  bar.style.zoom = String(zoom);
+  bar.classList.toggle("narrow", pagePx / zoom < NARROW_PX);
+};
 
 const showToolbar = () => {
   const host = document.createElement("archive-toolbar");
   const root = host.attachShadow({ mode: "closed" });
-  /**
-   * @template {keyof HTMLElementTagNameMap} Name
-   * @param {ParentNode} parent
-   * @param {Name} name
-   * @param {string} text
-   */
-  const add = (parent, name, text) => {
-    const element = document.createElement(name);
-    element.textContent = text;
-    parent.append(element);
-    return element;
+  const lang = navigator.languages.map((tag) => tag.slice(0, 2)).find((code) => code in page.texts) ?? "en";
+  const texts = /** @type {ToolbarTexts} */ (page.texts[lang]);
+  addPart(root, "style", { textContent: STYLE });
+  const bar = addPart(root, "nav", { lang, ariaLabel: texts.label });
+  /** @type {Map<HTMLAnchorElement, Parameters<AddLink>[1]>} */
+  const links = new Map();
+  /** @type {AddLink} */
+  const link = (parent, target, properties) => {
+    const anchor = addPart(parent, "a", properties);
+    links.set(anchor, target);
+    return anchor;
   };
-  add(root, "style", STYLE);
-  const bar = add(root, "nav", "");
-  bar.lang =
-    navigator.languages.map((tag) => /** @type {string} */ (tag.split("-")[0])).find((code) => code in page.texts) ??
-    "en";
-  const texts = /** @type {ToolbarTexts} */ (page.texts[bar.lang]);
-  bar.setAttribute("aria-label", texts.label);
-  const [, day, clock] = /^(\d{8})(\d{6})$/.exec(page.capturedAt) ?? [];
-  const captured = `${/** @type {string} */ (day).replace(/(....)(..)(..)/, "$1-$2-$3")} ${/** @type {string} */ (clock).replace(/(..)(..)(..)/, "$1:$2:$3")} UTC`;
-  const links = {
-    calendar: add(bar, "a", texts.archived.replace("{time}", captured)),
-    missing: add(bar, "a", texts.missing),
-    clock: add(bar, "a", isAtPresent ? texts.captureClock : texts.presentClock),
-  };
-  // The archive's page around the frame has the date and the other captures.
-  if (window !== top) links.calendar.remove();
-  const cited = new URLSearchParams({ collection: page.collection, time: page.capturedAt, url: page.url });
-  if (window === top) add(bar, "a", texts.cite).href = `${page.space.archive}${page.space.pathPrefix}/_cite?${cited}`;
+  const [head, row, menu] = ["head", "", "menu"].map((className) => addPart(bar, "div", { className }));
+  if (head === undefined || row === undefined || menu === undefined) return;
+  head.style.setProperty("--color", page.toolbar?.color ?? "#1f5f8b");
+  link(head, "home", { className: "name", textContent: page.toolbar?.name[lang] ?? texts.label });
+  const address = addPart(head, "span", { className: "address" });
   // It may cover controls of the page.
-  const close = add(bar, "button", "\u00d7");
-  close.title = texts.hide;
-  close.setAttribute("aria-label", texts.hide);
-  close.addEventListener("click", () => host.remove());
-  if (page.archiveName && window === top) add(bar, "span", texts.heldBy.split("{archive}").join(page.archiveName));
-  if (isOtherUrl) add(bar, "span", texts.otherUrl.split("{url}").join(page.url));
-  if (page.isTruncated && window === top) add(bar, "span", texts.truncated);
-  // Single-page applications change their URL while they are open.
+  const close = addPart(head, "button", { ...signed("\u00d7", texts.hide), onclick: () => host.remove() });
+  if (window === top) {
+    addCaptureLinks(row, link, lang);
+    for (const target of /** @type {const} */ (["compare", "cite", "watch"])) {
+      for (const parent of [row, menu]) link(parent, target, { className: "wide", textContent: texts[target] });
+    }
+  } else {
+    // The archive's page around the frame has all that does not need this host.
+    bar.className = "framed";
+    head.remove();
+    menu.append(close);
+  }
+  link(menu, "missing", { textContent: texts.missing });
+  link(menu, "clock", { textContent: isAtPresent ? texts.captureClock : texts.presentClock });
+  const toggle = addPart(row, "button", {
+    className: "toggle",
+    ariaExpanded: "false",
+    ...signed("\u22ef", texts.more),
+  });
+  toggle.onclick = () => toggle.setAttribute("aria-expanded", String(bar.classList.toggle("open")));
+  for (const textContent of toolbarNotes(texts)) addPart(bar, "p", { textContent });
   const lead = () => {
-    const here = location.pathname + location.search;
-    const named = isShared ? `${OWN}open/${page.site}${here}` : here;
-    links.calendar.href = `${page.space.archive}${page.space.pathPrefix}/${page.collection}/*/${recordedOrigin(location.origin)}${here}`;
-    links.missing.href = `${OWN}missing?page=${encodeURIComponent(named)}`;
-    links.clock.href = `${OWN}clock?is=${isAtPresent ? "capture" : "present"}&page=${encodeURIComponent(named)}`;
+    const targets = toolbarTargets();
+    Object.assign(address, { textContent: targets.url, title: targets.url });
+    for (const [anchor, target] of links) {
+      const href = targets[target];
+      anchor.ariaHidden = href === undefined ? "true" : null;
+      if (href === undefined) anchor.removeAttribute("href");
+      else anchor.href = href;
+    }
   };
   lead();
-  for (const type of ["pointerover", "focusin"]) bar.addEventListener(type, lead);
+  navigation.addEventListener("currententrychange", lead);
+  fitToolbar(bar);
+  addEventListener("resize", () => fitToolbar(bar));
   document.documentElement.append(host);
 };
 // Only the top-level page has a toolbar.

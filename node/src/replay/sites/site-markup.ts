@@ -1,4 +1,5 @@
 /** Builds the elements that are inserted at the start of a page that is shown on its own host or on the replay host. */
+import type { SiteToolbar } from "../../archive/services/page-service.ts";
 import { policySource, type SiteSpace, type SiteView, siteLabel } from "../../contract/site-host.ts";
 import type { FlashSettings } from "../flash/flash-settings.ts";
 import type { PageLocation } from "../rewriting/archived-addresses.ts";
@@ -35,7 +36,7 @@ export function siteMarkup(
   more: {
     readonly cookies: readonly string[];
     readonly isTruncated: boolean;
-    readonly archiveName: string | undefined;
+    readonly toolbar: SiteToolbar | undefined;
     readonly flash: FlashSettings;
   },
 ): string {

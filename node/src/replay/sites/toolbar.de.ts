@@ -2,7 +2,13 @@ import type { en } from "./toolbar.en.ts";
 
 export const de: typeof en = {
   label: "Webarchiv",
-  archived: "Archiviert {time}",
+  previous: "Vorherige Aufnahme",
+  next: "Nächste Aufnahme",
+  allCaptures: "Alle Aufnahmen",
+  change: "Nächste Änderung",
+  compare: "Vergleichen",
+  watch: "Beobachten",
+  more: "Mehr",
   heldBy: "Im Bestand von {archive}",
   otherUrl: "Aufgenommen als {url}",
   truncated: "Nur teilweise erfasst",

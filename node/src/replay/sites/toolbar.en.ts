@@ -1,7 +1,13 @@
 /** Texts of the toolbar on archived sites, and of the notice in pages without one. */
 export const en = {
   label: "Web archive",
-  archived: "Archived {time}",
+  previous: "Previous capture",
+  next: "Next capture",
+  allCaptures: "All captures",
+  change: "Next change",
+  compare: "Compare",
+  watch: "Watch",
+  more: "More",
   heldBy: "Held by {archive}",
   otherUrl: "Captured as {url}",
   truncated: "Captured only in part",

@@ -12,6 +12,7 @@ import type {
   TextGap,
   TextHistory,
   TextOrigin,
+  WantedText,
 } from "../../archive/services/capture-text-service.ts";
 import type { ListedCapture } from "../../archive/services/raw-capture-service.ts";
 import { WarcError } from "../../archive/warc/errors.ts";
@@ -25,6 +26,7 @@ import { type ExtractionInput, hasReadableBody } from "../../search/text/text-ex
 import { RecentValues } from "./recent-values.ts";
 import type { TextBody } from "./text-body.ts";
 import { type FoldedText, HistoryCache, PageHistory } from "./text-history.ts";
+import { viewOfCapture } from "./versions.ts";
 
 interface TwoTexts {
   readonly before: readonly TextBlock[];
@@ -45,8 +47,6 @@ const LIMIT_MS = 20_000;
 const CACHE_BYTES = 24 * 1024 * 1024;
 const BLOCK_BYTES = 80;
 const FAULTS_OF_CONTENT: ReadonlySet<string> = new Set(["TOO_LONG", "WORKER_LOST", "WORKER_FAILED"]);
-
-type Wanted = Pick<ListedCapture, "url" | "timestamp">;
 
 export class CaptureTexts implements CaptureTextService {
   readonly #monotonicMs: () => number;
@@ -71,11 +71,12 @@ export class CaptureTexts implements CaptureTextService {
     this.#monotonicMs = monotonicMs;
   }
 
-  async read(origin: TextOrigin, wanted: Wanted, signal: AbortSignal): Promise<FoldedText | TextGap> {
-    const { audience, holders } = origin.view;
+  async read(origin: TextOrigin, wanted: WantedText, signal: AbortSignal): Promise<FoldedText | TextGap> {
+    const view = viewOfCapture(origin.view, wanted);
+    const { audience, holders } = view;
     using _admitted = await this.#bodies.acquire((audience ?? holders) === undefined ? "local" : "any", signal);
     try {
-      const body = await bodyOf(origin, wanted, signal);
+      const body = await bodyOf({ ...origin, view }, wanted, signal);
       return typeof body === "string" ? body : await this.#textOf(body, signal);
     } catch (error) {
       signal.throwIfAborted();
@@ -101,7 +102,7 @@ export class CaptureTexts implements CaptureTextService {
       signal,
       cache: this.#histories,
       monotonicMs: this.#monotonicMs,
-      read: (view, capture) => this.read({ ...origin, view }, capture, own()),
+      read: (capture) => this.read(origin, capture, own()),
       amount: (before, after) =>
         this.#thread.run(
           "amount",
@@ -141,7 +142,7 @@ export class CaptureTexts implements CaptureTextService {
   }
 }
 
-async function bodyOf(origin: TextOrigin, wanted: Wanted, signal: AbortSignal): Promise<TextBody | TextGap> {
+async function bodyOf(origin: TextOrigin, wanted: WantedText, signal: AbortSignal): Promise<TextBody | TextGap> {
   const { textBodyOf } = await import("./text-body.ts");
   await using raw = await origin.captures.nearest(origin.view, wanted.timestamp, wanted.url, signal, "record");
   if (raw?.timestamp !== wanted.timestamp) return "unavailable";

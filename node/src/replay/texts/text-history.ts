@@ -49,7 +49,7 @@ interface HistoryParts {
   readonly signal: AbortSignal;
   readonly cache: HistoryCache;
   readonly monotonicMs: () => number;
-  readonly read: (view: View, capture: ListedCapture) => Promise<FoldedText | TextGap>;
+  readonly read: (capture: ListedCapture) => Promise<FoldedText | TextGap>;
   readonly amount: (before: CaptureText, after: CaptureText) => Promise<ChangeAmount>;
 }
 
@@ -78,7 +78,7 @@ export class PageHistory implements TextHistory {
     const [before, after] = [await this.#knownOf(old), await this.#knownOf(now)];
     if (typeof after === "string") return after;
     if (typeof before === "string") return before;
-    if (before.id === after.id) return UNCHANGED;
+    if (before.id === after.id) return before.isCut || after.isCut ? "unreadable" : UNCHANGED;
     return this.#parts.cache.amounts.get(before.id + after.id) ?? this.#measure(old, now);
   }
 
@@ -141,11 +141,8 @@ export class PageHistory implements TextHistory {
   }
 
   async #read(source: ListedCapture, key: string): Promise<FoldedText | TextGap> {
-    const { cache, monotonicMs, read, view } = this.#parts;
-    const { otherArchives: _others, ...ofPeers } = view;
-    const local = { name: source.collection, collections: [source.collection], audience: undefined };
-    const isLocal = source.heldBy === undefined && view.collections.includes(source.collection);
-    const text = await read(isLocal ? local : ofPeers, source);
+    const { cache, monotonicMs, read } = this.#parts;
+    const text = await read(source);
     const isFailure = text === "unavailable" || text === "unreadable";
     const untilMs = isFailure ? monotonicMs() + RETRY_MS : Number.POSITIVE_INFINITY;
     if (isFailure || !isRevisit(source)) cache.captures.set(key, { known: withoutText(text), untilMs });

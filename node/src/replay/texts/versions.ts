@@ -1,5 +1,7 @@
 /** Decides which captures of a page are compared, and which of them have the same content. Pure. */
+import type { WantedText } from "../../archive/services/capture-text-service.ts";
 import type { ListedCapture } from "../../archive/services/raw-capture-service.ts";
+import type { View } from "../../archive/services/view.ts";
 import { digestKey } from "../../archive/warc/digest.ts";
 import { EMPTY_DIGEST } from "../raw-capture.ts";
 
@@ -35,4 +37,14 @@ export function sourcesOf(captures: readonly ListedCapture[]): readonly ListedCa
 function contentKey({ heldBy = "", collection, digest, timestamp }: ListedCapture): string {
   const key = digestKey(digest);
   return key.length < 2 || key === EMPTY_DIGEST ? timestamp : `${heldBy} ${collection} ${key}`;
+}
+
+/** Narrows a view to where a listed capture is, so that no other archive is asked for a local one. */
+export function viewOfCapture(view: View, { collection, heldBy }: WantedText): View {
+  if (collection === undefined || view.otherArchives === "named") return view;
+  if (heldBy === undefined && view.collections.includes(collection)) {
+    return { name: collection, collections: [collection], audience: undefined };
+  }
+  const { otherArchives: _otherArchives, ...ofPeers } = view;
+  return ofPeers;
 }

@@ -22,6 +22,8 @@ import { collectionListRoutes } from "./collection-settings/list-routes.ts";
 import { collectionSettingsRoutes } from "./collection-settings/routes.ts";
 import { homeRoutes } from "./collections/home-routes.ts";
 import { collectionPageRoutes } from "./collections/routes.ts";
+import { compareRoutes } from "./compare/api.ts";
+import { comparePageRoutes } from "./compare/routes.ts";
 import { copyRoutes } from "./copies/api.ts";
 import { copyPageRoutes } from "./copies/routes.ts";
 import { coverageRoutes } from "./coverage/api.ts";
@@ -122,6 +124,7 @@ const PAGES: readonly Routes[] = [
   thumbnailRoutes,
   citationRoutes,
   feedRoutes,
+  comparePageRoutes,
   capturePageRoutes,
 ];
 
@@ -145,6 +148,7 @@ const APIS: readonly Routes[] = [
   cdxRoutes,
   waybackCdxRoutes,
   missingResourcesRoutes,
+  compareRoutes,
   wasapiRoutes,
 ];
 

@@ -50,11 +50,19 @@ export const ADMINISTRATION = { role: "administrator", runsOn: "primary" } as co
 /** For a route with the parameter `collection`. Only the primary can query peers for the view of all archives. */
 export const PUBLIC_VIEW = {
   role: "anyone",
-  runsOn: ({ params }: FastifyRequest): Member => {
-    const { collection = "" } = params as { readonly collection?: string };
-    return isViewOfArchives(collection) || collection === WAYBACK ? "primary-if-reachable" : "primary-if-divided";
-  },
+  runsOn: ({ params }: FastifyRequest): Member => memberForView(params),
 } as const;
+
+/** The same for a route that has it in its query. */
+export const PUBLIC_VIEW_IN_QUERY = {
+  role: "anyone",
+  runsOn: ({ query }: FastifyRequest): Member => memberForView(query),
+} as const;
+
+function memberForView(fields: unknown): Member {
+  const collection = String((fields as { readonly collection?: unknown }).collection);
+  return isViewOfArchives(collection) || collection === WAYBACK ? "primary-if-reachable" : "primary-if-divided";
+}
 
 /** For a search, which involves peers unless its `scope` is `local`. */
 export const PUBLIC_SEARCH = {

@@ -29,6 +29,18 @@ export function comparePath(collection: string, url: string, before: string, aft
   return `${COMPARE_PATH}?${new URLSearchParams({ collection, url, before, after }).toString()}`;
 }
 
+/** When a phrase appeared on a page, and when it disappeared. */
+export const PHRASE_PATH = `${COMPARE_PATH}/phrase`;
+/** `replay/sites/in-site-toolbar.js` builds this and the other paths of a toolbar in the browser. */
+export const STEP_PATH = `${COMPARE_PATH}/step`;
+export const STEPS = ["previous", "next", "change"] as const;
+export type Step = (typeof STEPS)[number];
+
+/** Leads from a capture to its neighbour, or to the next one with another text. */
+export function stepPath(collection: string, time: string, url: string, to: Step): string {
+  return `${STEP_PATH}?${new URLSearchParams({ collection, url, time, to }).toString()}`;
+}
+
 /** How complete an archived page is. */
 export function checkPath(collection: string, timestamp: string, url: string): string {
   return `/check?${new URLSearchParams({ collection, timestamp, url }).toString()}`;

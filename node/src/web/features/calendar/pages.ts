@@ -1,16 +1,19 @@
 /** The page of an address: a calendar of its captures by year, and a list of those in the selected period. Pure. */
 
+import type { ChangeAmount } from "../../../archive/services/capture-text-service.ts";
 import type { ShownArchive } from "../../../archive/services/view.ts";
-import { table, urlText } from "../../ui/elements.ts";
+import { joined, table, urlText } from "../../ui/elements.ts";
 import { clockOf, FORMATS } from "../../ui/formats.ts";
-import { type Html, html } from "../../ui/html.ts";
+import { type Html, html, type Part } from "../../ui/html.ts";
 import type { Catalog, Language } from "../../ui/language.ts";
-import { pageOf } from "../../ui/layout.ts";
-import { calendarPath, pagePath } from "../../ui/paths.ts";
+import { LIVE_SCRIPT, pageOf } from "../../ui/layout.ts";
+import { COMPARE_PATH, calendarPath, comparePath, pagePath } from "../../ui/paths.ts";
 import { holdersNotice, placeName } from "../../ui/problem-page.ts";
+import { COMPARE_TEXTS, pendingNote, phraseForm, shareBar, shareText } from "../compare/items.ts";
 import { tagList, tagsPath } from "../tags/pages.ts";
 import { feedOf, watchLink } from "../watches/watch-items.ts";
 import { withdrawnPagesPath } from "../withdrawn-pages/pages.ts";
+import type { CalendarChanges } from "./changes.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
 
@@ -56,39 +59,72 @@ export interface CalendarPage {
   readonly isWritable: boolean;
   /** Whether the reader may withdraw the page. */
   readonly isManageable: boolean;
-  /** Captures of the period, oldest first. */
+  readonly changes: CalendarChanges;
+  /** The period, or empty for all captures. */
+  readonly listedPeriod: string;
+  /** Captures of that time, oldest first. */
   readonly listed: readonly ListedCapture[];
 }
 
 export function calendarPage(page: CalendarPage, language: Language): string {
   const t = TEXTS[language];
-  const { collection, url, timestamps, period } = page;
-  const days = countBy(timestamps, 8);
-  const year = period.slice(0, 4);
+  const { collection, url, timestamps } = page;
+  const hasSeveral = timestamps[0] !== timestamps.at(-1);
   const links = [
     html`<a href="${capturePath(page, timestamps.at(-1) ?? "", url)}">${t.latest}</a>`,
+    hasSeveral
+      ? html`<a href="${COMPARE_PATH}?${String(new URLSearchParams({ collection, url }))}" rel="nofollow">${t.compare}</a>`
+      : undefined,
     html`<a href="${calendarPath(collection, folderOf(url))}">${t.siblings}</a>`,
     watchLink({ url, collection: [collection] }, language),
     page.isWritable ? html`<a href="${tagsPath(collection, { url })}">${t.editTags}</a>` : undefined,
     page.isManageable ? html`<a href="${withdrawnPagesPath(collection, url)}">${t.withdraw}</a>` : undefined,
   ];
-  const months = Array.from({ length: 12 }, (_, at) => monthTable(page, at + 1, days, language));
   const main = html`<h1>${t.heading(urlText(url))}</h1>
 <p>${summary(page, language)}</p>
 ${holdersNotice(page.isIncomplete, language)}
 ${otherArchivesNotices(page, language)}
 ${tagList(collection, page.tags, language)}
 <p class="actions">${links}</p>
-${years(page, year, language)}
-<div class="months">${months}</div>
-${list(page, language)}`;
-  return pageOf({
-    language,
-    title: t.title(url),
-    main,
-    query: url,
-    feed: feedOf({ url, collection: [collection] }, language),
-  });
+${hasSeveral ? phraseForm(page, "", language) : undefined}
+${overview(page, language)}`;
+  const feed = feedOf({ url, collection: [collection] }, language);
+  return pageOf({ language, title: t.title(url), main, query: url, feed });
+}
+
+/** The part that is updated while changes are measured. A short list says more than a calendar, so it comes first. */
+function overview(page: CalendarPage, language: Language): Html {
+  const { collection, url, period, changes, listedPeriod } = page;
+  const days = daysOf(page);
+  const months = Array.from({ length: 12 }, (_, at) => monthTable(page, at + 1, days, language));
+  const calendar = html`<h2>${TEXTS[language].calendar}</h2>
+${years(page, period.slice(0, 4), language)}
+<div class="months">${months}</div>`;
+  const parts = listedPeriod === "" ? [list(page, language), calendar] : [calendar, list(page, language)];
+  const isPending = [...changes.byTime.values()].some(({ amount }) => amount === "pending");
+  const note = isPending
+    ? pendingNote(calendarPath(collection, url, period), changes.isAdvancing, language)
+    : undefined;
+  return html`<div id="live">${parts}<div>${note}</div></div>
+<p id="status" class="unseen" role="status">${isPending ? TEXTS[language].measuring : undefined}</p>${isPending ? LIVE_SCRIPT : undefined}`;
+}
+
+interface Day {
+  readonly captures: number;
+  readonly first: string;
+  /** The largest known change of the text. */
+  readonly amount?: ChangeAmount;
+}
+
+function daysOf({ timestamps, period, changes }: CalendarPage): ReadonlyMap<string, Day> {
+  const days = new Map<string, Day>();
+  for (const timestamp of timestamps.filter((time) => time.startsWith(period.slice(0, 4)))) {
+    const day = days.get(timestamp.slice(0, 8)) ?? { captures: 0, first: timestamp };
+    const amount = changes.byTime.get(timestamp)?.amount;
+    const isLarger = typeof amount === "object" && amount.share > (day.amount?.share ?? 0);
+    days.set(timestamp.slice(0, 8), { ...day, captures: day.captures + 1, ...(isLarger && { amount }) });
+  }
+  return days;
 }
 
 function capturePath({ collection, others }: CalendarPage, timestamp: string, url: string): string {
@@ -147,7 +183,7 @@ function years({ collection, url, timestamps }: CalendarPage, chosen: string, la
 
 const WEEKDAYS = [1, 2, 3, 4, 5, 6, 7] as const;
 
-function monthTable(page: CalendarPage, month: number, days: ReadonlyMap<string, number>, language: Language): Html {
+function monthTable(page: CalendarPage, month: number, days: ReadonlyMap<string, Day>, language: Language): Html {
   const formats = FORMATS[language];
   const year = page.period.slice(0, 4);
   const digits = `${year}${String(month).padStart(2, "0")}`;
@@ -166,41 +202,64 @@ function monthTable(page: CalendarPage, month: number, days: ReadonlyMap<string,
 <tbody>${weeks.map((week) => html`<tr>${week}</tr>`)}</tbody></table>`;
 }
 
-function dayCell(page: CalendarPage, day: string, days: ReadonlyMap<string, number>, language: Language): Html {
+function dayCell(page: CalendarPage, day: string, days: ReadonlyMap<string, Day>, language: Language): Html {
   const t = TEXTS[language];
-  const { collection, url, timestamps, period } = page;
-  const count = days.get(day) ?? 0;
+  const { collection, url, period } = page;
+  const { captures: count = 0, first = "", amount } = days.get(day) ?? {};
   const number = Number(day.slice(6));
   if (count === 0) return html`<td>${number}</td>`;
-  const only = count === 1 ? timestamps.find((timestamp) => timestamp.startsWith(day)) : undefined;
-  const path = only === undefined ? `${calendarPath(collection, url, day)}#list` : capturePath(page, only, url);
+  const path = count === 1 ? capturePath(page, first, url) : `${calendarPath(collection, url, day)}#list`;
+  const changed = amount && COMPARE_TEXTS[language].changedShare(shareText(amount, language));
+  const facts = joined([t.captures(count), changed], ", ");
   const current = day === period ? html` aria-current="true"` : undefined;
-  return html`<td><a class="${count === 1 ? "day" : "day several"}" href="${path}"${current} aria-label="${FORMATS[language].day(day)}, ${t.captures(count)}" title="${t.captures(count)}">${number}</a></td>`;
+  return html`<td><a class="${count === 1 ? "day" : "day several"}" href="${path}"${current} aria-label="${FORMATS[language].day(day)}, ${facts}" title="${facts}">${number}${amount && shareBar(amount)}</a></td>`;
 }
 
 function list(page: CalendarPage, language: Language): Html {
-  const { period, listed, timestamps } = page;
+  const { listedPeriod: period, listed, timestamps } = page;
   const t = TEXTS[language];
   const { day } = FORMATS[language];
   const inPeriod = timestamps.reduce((count, timestamp) => count + (timestamp.startsWith(period) ? 1 : 0), 0);
   const hasPeers = listed.some(({ holder }) => holder !== undefined);
   const rows = listed.map((capture, at) => {
-    const isSame = capture.digest !== undefined && capture.digest === listed[at - 1]?.digest;
-    // TimeMaps have no digests.
-    const isUnknown = at === 0 || capture.digest === "" || listed[at - 1]?.digest === "";
     return html`<tr><td><a href="${capturePath(page, capture.timestamp, capture.url)}">${day(capture.timestamp)}, ${clockOf(capture.timestamp)}</a></td>
-<td>${statusOf(capture, language)}</td><td>${capture.mime ?? ""}</td><td>${isUnknown ? "" : isSame ? t.unchanged : t.changed}</td>${hasPeers ? html`<td><bdi>${capture.holder ?? t.thisArchive}</bdi></td>` : undefined}</tr>`;
+<td>${changeOf(page, capture, listed[at - 1], language)}</td><td>${statusOf(capture, language)}</td><td>${capture.mime === REVISIT ? t.revisit : capture.mime}</td>${hasPeers ? html`<td><bdi>${capture.holder ?? t.thisArchive}</bdi></td>` : undefined}</tr>`;
   });
-  const title = period.length === 8 ? day(period) : period;
+  const title = period.length === 8 ? day(period) : period || t.all;
   const { captured, status, type, content, archive } = t.columns;
   return html`<section id="list" aria-labelledby="list-title"><h2 id="list-title">${title}</h2>
 ${inPeriod > listed.length ? html`<p>${t.truncated(listed.length, inPeriod)}</p>` : undefined}
-${table(title, [captured, status, type, content, ...(hasPeers ? [archive] : [])], rows)}</section>`;
+${table(title, [captured, content, status, type, ...(hasPeers ? [archive] : [])], rows)}</section>`;
 }
 
-function statusOf({ status, mime }: ListedCapture, language: Language): string {
+const REVISIT = "warc/revisit";
+
+function changeOf(
+  page: CalendarPage,
+  capture: ListedCapture,
+  before: ListedCapture | undefined,
+  language: Language,
+): Part {
   const t = TEXTS[language];
-  if (mime === "warc/revisit") return t.unchanged;
-  if (status === undefined || status.startsWith("2")) return status ?? "";
+  const change = page.changes.byTime.get(capture.timestamp);
+  if (change === undefined || isRedirect(capture)) return undefined;
+  const { amount, previous } = change;
+  const path = comparePath(page.collection, page.url, previous, capture.timestamp);
+  if (typeof amount === "string") {
+    const isBinary = amount === "no-text" && Boolean(capture.digest);
+    const text = isBinary ? t.changed : amount === "pending" ? t.notMeasured : t.unknown;
+    return html`<a href="${path}${isBinary ? "&show=pages" : undefined}" rel="nofollow">${text}</a>`;
+  }
+  if (amount.share === 0)
+    return html`<span class="facts">${capture.digest === before?.digest ? t.unchanged : t.sameText}</span>`;
+  return html`<a class="amount" href="${path}" rel="nofollow">${shareBar(amount)}${t.changedShare(shareText(amount, language))}</a> <span class="facts">${t.words(amount.addedWords, amount.removedWords)}</span>`;
+}
+
+const isRedirect = ({ status = "" }: ListedCapture): boolean => status.startsWith("3") && status !== "304";
+
+function statusOf({ status }: ListedCapture, language: Language): string {
+  const t = TEXTS[language];
+  if (status === undefined || status === "-") return "";
+  if (status.startsWith("2") || status === "304") return status;
   return `${status} ${status.startsWith("3") ? t.redirect : t.error}`;
 }

@@ -1,5 +1,6 @@
 /** Shows the captures of a URL in a calendar, or lists all URLs with a prefix if it ends with `*`. */
 import type { FastifyReply } from "fastify";
+import type { CaptureSearch } from "../../../archive/services/raw-capture-service.ts";
 import type { View } from "../../../archive/services/view.ts";
 import { reportHolders } from "../../responses/holder-coverage.ts";
 import { listAddresses } from "../../responses/listed-addresses.ts";
@@ -8,6 +9,7 @@ import { sendPage } from "../../responses/send-page.ts";
 import type { ConsoleRoutesOptions } from "../options.ts";
 import { sendNotArchived } from "../replay/not-archived.ts";
 import { addressesPage } from "./addresses-page.ts";
+import { changesDuring, MEASURED, MEASURING_MS } from "./changes.ts";
 import { calendarPage, type ListedCapture, type OtherArchivesPart } from "./pages.ts";
 
 export interface CalendarRequest {
@@ -22,6 +24,10 @@ const COUNTED = 100_000;
 /** The size limit of the lists that peers send. */
 const COUNTED_OF_ALL = 10_000;
 const LISTED = 200;
+/** Up to this many captures are listed together, whatever their years. */
+const FEW = 30;
+/** The capture before a period may be a redirect, or have duplicates. */
+const PRECEDING = 10;
 /** Options after the `*` of a prefix. */
 const LIST_OPTIONS = /\*\?(show=all)?&?(?:from=(\d{1,9}))?$/;
 
@@ -54,7 +60,10 @@ async function sendCalendar(
   const latest = timestamps.at(-1);
   if (latest === undefined) return sendNotArchived(reply, { view, url }, options, signal);
   const period = periodOf(asked, timestamps) ?? latest.slice(0, 4);
-  const listed = await found.during(period);
+  const listedPeriod = timestamps.length <= FEW && period.length === 4 ? "" : period;
+  const { listed, measured } = await found.during(listedPeriod);
+  const history = options.services.texts.history({ captures: options.mementos, view }, measured, MEASURING_MS, signal);
+  const changes = await changesDuring(history, listedPeriod);
   // The URL as recorded, which may differ from what was typed.
   const recorded = listed.at(-1)?.url ?? url;
   const { access, callerOf, services } = options;
@@ -65,7 +74,7 @@ async function sendCalendar(
   };
   const isIncomplete = reportHolders(reply, options.mementos, view);
   const shown = { collection: view.name, url: recorded, timestamps, isCut, period, listed, isIncomplete, others };
-  return sendPage(reply, (language) => calendarPage({ ...shown, ...own }, language));
+  return sendPage(reply, (language) => calendarPage({ ...shown, ...own, listedPeriod, changes }, language));
 }
 
 interface FoundCaptures {
@@ -73,14 +82,18 @@ interface FoundCaptures {
   readonly timestamps: readonly string[];
   readonly isCut: boolean;
   readonly others?: OtherArchivesPart;
-  /** The first captures of a year or a day. */
-  readonly during: (period: string) => Promise<readonly ListedCapture[]>;
+  /** The first captures of a year or a day; of all time, if the period is empty. */
+  readonly during: (period: string) => Promise<{
+    readonly listed: readonly ListedCapture[];
+    /** More of them, and some before. */
+    readonly measured: CaptureSearch["captures"];
+  }>;
 }
 
 async function listHere(
   view: View,
   url: string,
-  { services: { cdx } }: ConsoleRoutesOptions,
+  { services: { cdx, captureLists } }: ConsoleRoutesOptions,
   signal: AbortSignal,
 ): Promise<FoundCaptures> {
   const exact = { url, matchType: "exact" } as const;
@@ -89,7 +102,14 @@ async function listHere(
     for (const { timestamp } of part) timestamps.push(timestamp);
   }
   const listing = { ...exact, fields: "url,timestamp,status,mime,digest", limit: String(LISTED) };
-  const during = (period: string) => allCaptures(cdx, view, { ...listing, from: period, to: period }, signal);
+  const during = async (period: string) => {
+    const from = timestamps[Math.max(0, timestamps.findIndex((time) => time.startsWith(period)) - PRECEDING)];
+    const [listed, measured] = await Promise.all([
+      allCaptures(cdx, view, { ...listing, ...(period !== "" && { from: period, to: period }) }, signal),
+      captureLists.list(view, url, { from, limit: MEASURED + PRECEDING }, signal),
+    ]);
+    return { listed, measured };
+  };
   return { timestamps, isCut: timestamps.length >= COUNTED, during };
 }
 
@@ -116,8 +136,9 @@ async function listAll(
     others,
     timestamps: captures.map(({ timestamp }) => timestamp),
     isCut: next !== undefined,
-    during: async (period) =>
-      captures
+    during: async (period) => ({
+      measured: captures,
+      listed: captures
         .filter(({ timestamp }) => timestamp.startsWith(period))
         .slice(0, LISTED)
         .map(({ status, heldBy, ...capture }) => ({
@@ -125,6 +146,7 @@ async function listAll(
           holder: heldBy && peerName(heldBy),
           ...(status === undefined ? {} : { status: String(status) }),
         })),
+    }),
   };
 }
 

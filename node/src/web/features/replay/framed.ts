@@ -1,7 +1,6 @@
 /** Shows an archived page in a frame, with a toolbar that describes it. */
 import type { FastifyReply, FastifyRequest } from "fastify";
 import { hasRole } from "../../../archive/caller.ts";
-import type { CdxService } from "../../../archive/services/cdx-service.ts";
 import type { RawCapture } from "../../../archive/services/raw-capture-service.ts";
 import type { View } from "../../../archive/services/view.ts";
 import { PEER_ARCHIVES } from "../../../contract/replay-path.ts";
@@ -9,7 +8,7 @@ import { policySource } from "../../../contract/site-host.ts";
 import { isTruncated } from "../../../contract/truncation.ts";
 import { findInView } from "../../responses/find-requested-capture.ts";
 import { reportHolders } from "../../responses/holder-coverage.ts";
-import { allCaptures } from "../../responses/listed-captures.ts";
+import { neighboursOf } from "../../responses/neighbour-captures.ts";
 import { needsPeerView } from "../../responses/restricted-page.ts";
 import { sendPage } from "../../responses/send-page.ts";
 import { sendRedirect } from "../../responses/send-redirect.ts";
@@ -17,10 +16,7 @@ import { pagePath } from "../../ui/paths.ts";
 import type { CalendarRequest } from "../calendar/routes.ts";
 import type { ConsoleRoutesOptions } from "../options.ts";
 import { sendNotArchived } from "./not-archived.ts";
-import { replayPage, type SiteHost } from "./pages.ts";
-
-/** Several files of a collection can hold a capture of the same second. */
-const NEIGHBOURS = "10";
+import { type Frame, replayPage, type SiteHost } from "./pages.ts";
 
 export async function sendFramed(
   reply: FastifyReply,
@@ -39,7 +35,7 @@ export async function sendFramed(
   const collection = view.name;
   // Redirect, so that the browser's URL always identifies the capture shown, for example when it is bookmarked.
   if (timestamp !== asked) return sendRedirect(reply, pagePath(collection, timestamp, address));
-  const beside = await neighbours(options.services.cdx, view, capture, signal);
+  const neighbours = await neighboursOf(services, view, capture, signal);
   const holder = heldBy === undefined ? undefined : options.peerName(heldBy);
   const isIncomplete = reportHolders(reply, options.mementos, view);
   const shown = {
@@ -50,12 +46,11 @@ export async function sendFramed(
     holder,
     isIncomplete,
     isTruncated: isTruncated(capture),
-    ...beside,
+    neighbours,
   };
   // The page checks that the browser can reach the site's host.
   const siteHosts = options.sites?.policySources;
-  const isOfCollection = heldBy === undefined || view.audience === undefined;
-  const restricted = isOfCollection ? await restrictedCollection(view, capture, options, signal) : undefined;
+  const restricted = await restrictedCollection(view, capture, options, signal);
   if (restricted !== undefined) {
     const place = options.logins.ticketFor(restricted);
     const site = withCode(await hostOf(restricted, capture, options, signal), restricted, reply.request, options);
@@ -73,6 +68,24 @@ export async function sendFramed(
   const replayHost = options.sites?.shared;
   const frameSources = replayHost && [policySource(replayHost)];
   return sendPage(reply, (language) => replayPage({ ...shown, site, replayHost }, language), siteHosts, frameSources);
+}
+
+/** The frame of the capture with exactly this time, for another page of the archive. `undefined` if it is not available. */
+export async function frameOf(
+  request: FastifyRequest,
+  requested: View,
+  { url, timestamp }: Pick<RawCapture, "url" | "timestamp">,
+  options: ConsoleRoutesOptions,
+  signal: AbortSignal,
+): Promise<Frame | undefined> {
+  const capture = await options.mementos.nearest(requested, timestamp, url, signal);
+  await capture?.[Symbol.asyncDispose]();
+  if (capture?.timestamp !== timestamp) return undefined;
+  const view = await viewOfPage(request, requested, capture, options, signal);
+  const restricted = await restrictedCollection(view, capture, options, signal);
+  const place = restricted === undefined ? view.name : options.logins.ticketFor(restricted);
+  const isRestricted = restricted !== undefined || (capture.heldBy !== undefined && view.audience === "member");
+  return { place: place ?? view.name, timestamp, address: capture.url, isRestricted };
 }
 
 /** The view for its resources and links. Those of a page of a Memento or CDX archive come from the same archive. */
@@ -102,11 +115,11 @@ async function viewOfPage(
  */
 async function restrictedCollection(
   view: View,
-  { url, timestamp }: { readonly url: string; readonly timestamp: string },
+  { url, timestamp, heldBy }: Pick<RawCapture, "url" | "timestamp" | "heldBy">,
   { access, services }: ConsoleRoutesOptions,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  if (access.isPublic(view)) return undefined;
+  if (access.isPublic(view) || (heldBy !== undefined && view.audience !== undefined)) return undefined;
   if (!access.spansArchives(view.name)) return view.name;
   const held = await services.captureLists.best(view, url, timestamp, signal);
   return held === undefined || access.isPublic({ collections: [held.collection] }) ? undefined : held.collection;
@@ -135,22 +148,4 @@ function withCode(
   const login = hasRole(callerOf(request), "reader", collection) ? logins.loginOf(request, collection) : undefined;
   const code = logins.sites.newCode(host.label, login === undefined ? { readingRoom: true } : { login });
   return code === undefined ? undefined : { ...host, code };
-}
-
-/** The view of all archives has only local ones, so that peers are not queried for every page. */
-async function neighbours(
-  cdx: CdxService,
-  view: View,
-  { url, timestamp }: { readonly url: string; readonly timestamp: string },
-  signal: AbortSignal,
-) {
-  const query = { url, matchType: "exact", fields: "timestamp", limit: NEIGHBOURS } as const;
-  const [before, after] = await Promise.all([
-    allCaptures(cdx, view, { ...query, to: timestamp, sort: "reverse" }, signal),
-    allCaptures(cdx, view, { ...query, from: timestamp }, signal),
-  ]);
-  return {
-    previous: before.find((other) => other.timestamp < timestamp)?.timestamp,
-    next: after.find((other) => other.timestamp > timestamp)?.timestamp,
-  };
 }

@@ -1,12 +1,14 @@
 /** The replay page: a toolbar that describes the capture, above a frame that shows it. Pure. */
 import { archivedPath, replayPath } from "../../../contract/replay-path.ts";
 import { type SiteSpace, siteAddress } from "../../../contract/site-host.ts";
+import type { Neighbours } from "../../responses/neighbour-captures.ts";
 import { pageScript } from "../../ui/assets.ts";
 import { clockOf, FORMATS } from "../../ui/formats.ts";
 import { type Html, html } from "../../ui/html.ts";
 import type { Catalog, Language } from "../../ui/language.ts";
 import { BRAND, documentOf } from "../../ui/layout.ts";
-import { calendarPath, citePath, collectionPath, pagePath } from "../../ui/paths.ts";
+import { COMPARE_PATH, calendarPath, citePath, collectionPath, pagePath, stepPath } from "../../ui/paths.ts";
+import { watchPath } from "../watches/paths.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
 
@@ -45,9 +47,17 @@ export interface ReplayPage {
   readonly site: SiteHost | undefined;
   /** Shows the page in the frame. Only for public pages. */
   readonly replayHost?: SiteSpace | undefined;
-  /** Times of the captures before and after this one. */
-  readonly previous: string | undefined;
-  readonly next: string | undefined;
+  /** Absent: they are not known. */
+  readonly neighbours: Neighbours | undefined;
+}
+
+/** A page with rewritten addresses. */
+export interface Frame {
+  /** A collection, or what stands for it in URLs. */
+  readonly place: string;
+  readonly timestamp: string;
+  readonly address: string;
+  readonly isRestricted: boolean;
 }
 
 /** Archived scripts are untrusted, so they run without `allow-same-origin`. */
@@ -58,14 +68,18 @@ const HOST_SANDBOX = `${SANDBOX} allow-same-origin allow-pointer-lock allow-popu
 export function replayPage(page: ReplayPage, language: Language): string {
   const t = REPLAY_TEXTS[language];
   const { collection, place = collection, isRestricted = false, url, address, timestamp, site } = page;
-  const sandbox = isRestricted ? SANDBOX : `${SANDBOX} allow-popups`;
-  const rewritten = html`<iframe id="archived" title="${t.frame}" sandbox="${sandbox}" allow="autoplay; fullscreen" src="${archivedPath(place, `${timestamp}mp_`, address)}"></iframe>`;
+  const rewritten = rewrittenFrame({ place, timestamp, address, isRestricted }, "archived", t.frame);
   const body = html`${site && siteScript(address, site)}
 ${bar(page, language)}
 ${hostFrame(page, rewritten, language) ?? rewritten}
 <script data-root="/">${BAR_SCRIPT}</script>`;
   const title = t.title(url, FORMATS[language].day(timestamp));
   return documentOf(title, body, "framing", language);
+}
+
+export function rewrittenFrame({ place, timestamp, address, isRestricted }: Frame, id: string, title: string): Html {
+  const sandbox = isRestricted ? SANDBOX : `${SANDBOX} allow-popups`;
+  return html`<iframe id="${id}" title="${title}" sandbox="${sandbox}" allow="autoplay; fullscreen" src="${archivedPath(place, `${timestamp}mp_`, address)}"></iframe>`;
 }
 
 /** @param rewritten - the frame for browsers that cannot use the replay host */
@@ -84,24 +98,40 @@ function siteScript(url: string, { label, space, code }: SiteHost): Html {
 }
 
 function bar(page: ReplayPage, language: Language): Html {
-  const { collection, url, timestamp, holder, previous, next, isIncomplete } = page;
+  const { collection, url, timestamp, holder, isIncomplete } = page;
   const t = REPLAY_TEXTS[language];
-  const { day } = FORMATS[language];
-  const step = (to: string | undefined, sign: string, name: string) =>
-    to === undefined
-      ? html`<span class="step" aria-hidden="true">${sign}</span>`
-      : html`<a class="step" href="${pagePath(collection, to, url)}" aria-label="${name}, ${day(to)}" title="${day(to)}, ${clockOf(to)}">${sign}</a>`;
+  const query = String(new URLSearchParams({ collection, url }));
   return html`<header id="bar" data-collection="${collection}">${BRAND}
 <form action="${collectionPath(collection)}"><label class="unseen" for="address">${t.address}</label>
 <input id="address" name="url" type="text" inputmode="url" value="${url}" required maxlength="8192" autocapitalize="none" spellcheck="false">
 <input type="hidden" name="at" value="${timestamp}"><button>${t.go}</button></form>
-<nav aria-label="${t.captures}">${step(previous, "‹", t.previous)}
-<a class="date" href="${calendarPath(collection, url, timestamp.slice(0, 4))}" title="${t.allCaptures}"><span>${day(timestamp)}</span> <span class="clock">${clockOf(timestamp)}</span></a>
-${step(next, "›", t.next)}</nav>${holder === undefined ? undefined : html`<span class="facts">${t.heldBy} <bdi>${holder}</bdi></span>`}
+${steps(page, language)}
+<button class="more" popovertarget="tools" aria-label="${t.more}" title="${t.more}">⋯</button>
+<div id="tools" popover><a href="${COMPARE_PATH}?${query}&after=${timestamp}" rel="nofollow">${t.compare}</a>
+<a href="${citePath(collection, timestamp, url)}" rel="nofollow">${t.cite}</a>
+<a href="${watchPath({ url, collection: [collection] })}" rel="nofollow">${t.watch}</a>
+<a class="raw" href="${replayPath(collection, timestamp, url)}" download title="${t.downloadHint}">${t.download}</a>
+<details class="limits"><summary>${t.limited}</summary><p>${t.limits}</p></details></div>
+${holder === undefined ? undefined : html`<span class="facts">${t.heldBy} <bdi>${holder}</bdi></span>`}
 ${page.address.includes("?") && !url.includes("?") ? html`<span role="status">${t.withoutQuery}</span>` : undefined}
 ${page.isTruncated ? html`<span role="status">${t.truncated}</span>` : undefined}
-${isIncomplete ? html`<span role="status">${t.incomplete}</span>` : undefined}
-<details class="limits"><summary>${t.limited}</summary><p>${t.limits}</p></details>
-<a href="${citePath(collection, timestamp, url)}" rel="nofollow">${t.cite}</a>
-<a class="raw" href="${replayPath(collection, timestamp, url)}" download title="${t.downloadHint}">${t.download}</a></header>`;
+${isIncomplete ? html`<span role="status">${t.incomplete}</span>` : undefined}</header>`;
+}
+
+function steps({ collection, url, timestamp, neighbours }: ReplayPage, language: Language): Html {
+  const t = REPLAY_TEXTS[language];
+  const { day } = FORMATS[language];
+  const step = (to: "previous" | "next", sign: string) => {
+    if (neighbours === undefined) {
+      return html`<a class="step" href="${stepPath(collection, timestamp, url, to)}" rel="nofollow" aria-label="${t[to]}" title="${t[to]}">${sign}</a>`;
+    }
+    const time = neighbours[to];
+    return time === undefined
+      ? html`<span class="step" aria-hidden="true">${sign}</span>`
+      : html`<a class="step" href="${pagePath(collection, time, url)}" aria-label="${t[to]}, ${day(time)}" title="${day(time)}, ${clockOf(time)}">${sign}</a>`;
+  };
+  const isLast = neighbours !== undefined && neighbours.next === undefined;
+  return html`<nav aria-label="${t.captures}">${step("previous", "‹")}
+<a class="date" href="${calendarPath(collection, url, timestamp.slice(0, 4))}" title="${t.allCaptures}"><span>${day(timestamp)}</span> <span class="clock">${clockOf(timestamp)}</span></a>
+${step("next", "›")}${isLast ? undefined : html`<a href="${stepPath(collection, timestamp, url, "change")}" rel="nofollow">${t.change}</a>`}</nav>`;
 }

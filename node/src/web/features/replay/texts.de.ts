@@ -16,6 +16,10 @@ export const de: typeof en = {
   limited: "Eingeschränkte Ansicht",
   limits:
     "Diese Seite wird mit umgeschriebenen URLs angezeigt. Was sie speichert, geht beim Verlassen verloren, und PDF-Dateien sowie manche Webanwendungen funktionieren möglicherweise nicht.",
+  change: "Nächste Änderung",
+  compare: "Vergleichen",
+  watch: "Beobachten",
+  more: "Mehr",
   cite: "Zitieren",
   download: "Herunterladen",
   downloadHint: "Die unveränderte Antwort des Servers",

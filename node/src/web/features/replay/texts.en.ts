@@ -14,6 +14,10 @@ export const en = {
   limited: "Limited view",
   limits:
     "This page is shown with rewritten URLs. What it stores is lost when you leave it, and PDF files and some web applications may not work.",
+  change: "Next change",
+  compare: "Compare",
+  watch: "Watch",
+  more: "More",
   cite: "Cite",
   download: "Download",
   downloadHint: "The original response",

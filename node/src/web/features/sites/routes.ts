@@ -42,6 +42,7 @@ import {
   siteAccessRoutes,
 } from "./access-routes.ts";
 import { SITE_START_POLICY, siteResumePage, siteStartPage, siteWorkerScript } from "./pages.ts";
+import { siteToolbar } from "./toolbar.ts";
 
 const CaptureQuery = Type.Object({
   url: Type.String(),
@@ -245,8 +246,10 @@ async function sendPart(
     const recorded = await findResponse(options, view, wanted, signal);
     const found = recorded && wholeCapture(recorded);
     if (found === undefined || !(isPage || isScript)) return found;
-    const archiveName = options.captures.otherArchives?.(view).find(({ id }) => id === found.heldBy)?.name;
-    return pages.browsable(found, { ...shownAs, archiveName, purpose: isPage ? "mp" : "js" }, signal);
+    if (!isPage) return pages.browsable(found, { ...shownAs, purpose: "js" }, signal);
+    const isFramed = space.isShared === true || (request.query as { readonly parent?: string }).parent !== undefined;
+    const toolbar = await siteToolbar(request, { view, capture: found, isFramed }, options, signal);
+    return pages.browsable(found, { ...shownAs, toolbar, purpose: "mp" }, signal);
   };
   const capture = await open();
   options.onLookup?.({ method: request.method, url, status: capture?.status });

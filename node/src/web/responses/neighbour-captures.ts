@@ -1,0 +1,33 @@
+/** Finds the captures before and after the one that a toolbar describes. */
+import type { CdxService } from "../../archive/services/cdx-service.ts";
+import type { SharedCaptureService } from "../../archive/services/raw-capture-service.ts";
+import type { View } from "../../archive/services/view.ts";
+import { allCaptures } from "./listed-captures.ts";
+
+/** Several files of a collection can hold a capture of the same second. */
+const CANDIDATES = "10";
+
+export interface Neighbours {
+  /** 14 digits. */
+  readonly previous: string | undefined;
+  readonly next: string | undefined;
+}
+
+/** @returns `undefined` if other archives would have to be asked. That waits until the reader follows the link. */
+export async function neighboursOf(
+  { cdx, captures }: { readonly cdx: CdxService; readonly captures: Pick<SharedCaptureService, "holderOutcomes"> },
+  view: View,
+  { url, timestamp }: { readonly url: string; readonly timestamp: string },
+  signal: AbortSignal,
+): Promise<Neighbours | undefined> {
+  if (view.audience !== undefined || captures.holderOutcomes(view).length > 0) return undefined;
+  const query = { url, matchType: "exact", fields: "timestamp", limit: CANDIDATES } as const;
+  const [before, after] = await Promise.all([
+    allCaptures(cdx, view, { ...query, to: timestamp, sort: "reverse" }, signal),
+    allCaptures(cdx, view, { ...query, from: timestamp }, signal),
+  ]);
+  return {
+    previous: before.find((other) => other.timestamp < timestamp)?.timestamp,
+    next: after.find((other) => other.timestamp > timestamp)?.timestamp,
+  };
+}
