@@ -259,15 +259,19 @@ describe.skipIf(!hasBrowser())("archived sites", { timeout: 60_000 }, () => {
       for (let step = 0; step < link; step += 1) await tab.keyboard.press("Tab");
       await tab.keyboard.press("Enter");
     };
-    await follow(2);
+    // Name, close, date, compare, cite and watch come before the menu.
+    const MENU = 7;
+    await follow(MENU);
+    await follow(1);
     await textOf(tab, "li", "https://cdn.example/none.png");
     await textOf(tab, "li", "https://cdn.example/late.png");
     await tab.getByRole("link", { name: "Back to the page" }).click();
     await toolbar.waitFor();
-    await follow(3);
+    await follow(MENU);
+    await follow(2);
     await textOf(tab, "#date", new Date().toISOString().slice(0, 10));
     await toolbar.waitFor();
-    await follow(1);
+    await follow(3);
     await tab.waitForURL(/\/default\/\*\/https:\/\/cinema\.example\/$/);
     await tab.close();
   });

@@ -139,6 +139,6 @@ describe.skipIf(!hasBrowser())("in Chromium", { timeout: DEADLINE_MS }, () => {
     await tab.locator("archive-toolbar").waitFor({ state: "attached" });
     // Locators cannot enter its closed shadow root.
     const session = await tab.context().newCDPSession(tab);
-    expect(JSON.stringify(await session.send("Accessibility.getFullAXTree"))).toContain("Fehlende Ressourcen");
+    expect(JSON.stringify(await session.send("Accessibility.getFullAXTree"))).toContain("Vergleichen");
   });
 });

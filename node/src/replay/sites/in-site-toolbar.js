@@ -39,6 +39,8 @@ const spellingOf = ({ pathname, searchParams }) =>
   `${new URLSearchParams(`=${pathname.replace(/\/$/, "")}`)}?${[...searchParams].sort()}`;
 const isOtherUrl = spellingOf(parse(page.url) ?? new URL(location.href)) !== spellingOf(new URL(location.href));
 const loadedPathname = location.pathname;
+/** Pages have variables of these names. */
+const { navigation: browserNavigation, screen: browserScreen } = window;
 
 /**
  * @template {keyof HTMLElementTagNameMap} Name
@@ -119,10 +121,22 @@ const toolbarNotes = (texts) => {
  */
 const fitToolbar = (bar) => {
   const pagePx = document.documentElement.clientWidth;
-  const isShrunk = window === top && matchMedia("(pointer: coarse)").matches && pagePx > screen.width;
-  const zoom = isShrunk ? pagePx / screen.width : 1;
+  const isShrunk = window === top && matchMedia("(pointer: coarse)").matches && pagePx > browserScreen.width;
+  const zoom = isShrunk ? pagePx / browserScreen.width : 1;
   bar.style.zoom = String(zoom);
   bar.classList.toggle("narrow", pagePx / zoom < NARROW_PX);
+};
+
+/** @typedef {[HTMLAnchorElement, Parameters<AddLink>[1]][]} ToolbarLinks */
+
+/** @type {(links: ToolbarLinks, targets: ReturnType<typeof toolbarTargets>) => void} */
+const pointLinks = (links, targets) => {
+  for (const [anchor, target] of links) {
+    const href = targets[target];
+    anchor.ariaHidden = href === undefined ? "true" : null;
+    if (href === undefined) anchor.removeAttribute("href");
+    else anchor.href = href;
+  }
 };
 
 const showToolbar = () => {
@@ -132,16 +146,17 @@ const showToolbar = () => {
   const texts = /** @type {ToolbarTexts} */ (page.texts[lang]);
   addPart(root, "style", { textContent: STYLE });
   const bar = addPart(root, "nav", { lang, ariaLabel: texts.label });
-  /** @type {Map<HTMLAnchorElement, Parameters<AddLink>[1]>} */
-  const links = new Map();
+  /** @type {ToolbarLinks} */
+  const links = [];
   /** @type {AddLink} */
   const link = (parent, target, properties) => {
     const anchor = addPart(parent, "a", properties);
-    links.set(anchor, target);
+    links.push([anchor, target]);
     return anchor;
   };
-  const [head, row, menu] = ["head", "", "menu"].map((className) => addPart(bar, "div", { className }));
-  if (head === undefined || row === undefined || menu === undefined) return;
+  const head = addPart(bar, "div", { className: "head" });
+  const row = addPart(bar, "div", {});
+  const menu = addPart(bar, "div", { className: "menu" });
   head.style.setProperty("--color", page.toolbar?.color ?? "#1f5f8b");
   link(head, "home", { className: "name", textContent: page.toolbar?.name[lang] ?? texts.label });
   const address = addPart(head, "span", { className: "address" });
@@ -170,15 +185,10 @@ const showToolbar = () => {
   const lead = () => {
     const targets = toolbarTargets();
     Object.assign(address, { textContent: targets.url, title: targets.url });
-    for (const [anchor, target] of links) {
-      const href = targets[target];
-      anchor.ariaHidden = href === undefined ? "true" : null;
-      if (href === undefined) anchor.removeAttribute("href");
-      else anchor.href = href;
-    }
+    pointLinks(links, targets);
   };
   lead();
-  navigation.addEventListener("currententrychange", lead);
+  browserNavigation?.addEventListener("currententrychange", lead);
   fitToolbar(bar);
   addEventListener("resize", () => fitToolbar(bar));
   document.documentElement.append(host);

@@ -80,7 +80,7 @@ export function calendarPage(page: CalendarPage, language: Language): string {
     page.isWritable ? html`<a href="${tagsPath(collection, { url })}">${t.editTags}</a>` : undefined,
     page.isManageable ? html`<a href="${withdrawnPagesPath(collection, url)}">${t.withdraw}</a>` : undefined,
   ];
-  const main = html`<h1>${t.heading(urlText(url))}</h1>
+  const main = html`<h1 class="calendar-title">${t.heading(urlText(url))}</h1>
 <p>${summary(page, language)}</p>
 ${holdersNotice(page.isIncomplete, language)}
 ${otherArchivesNotices(page, language)}
@@ -245,10 +245,10 @@ function changeOf(
   if (change === undefined || isRedirect(capture)) return undefined;
   const { amount, previous } = change;
   const path = comparePath(page.collection, page.url, previous, capture.timestamp);
+  // Of an image, other bytes are the change. TimeMaps have no digests.
+  if (amount === "no-text" && capture.digest) return html`<a href="${path}&show=pages" rel="nofollow">${t.changed}</a>`;
   if (typeof amount === "string") {
-    const isBinary = amount === "no-text" && Boolean(capture.digest);
-    const text = isBinary ? t.changed : amount === "pending" ? t.notMeasured : t.unknown;
-    return html`<a href="${path}${isBinary ? "&show=pages" : undefined}" rel="nofollow">${text}</a>`;
+    return html`<a href="${path}" rel="nofollow">${amount === "pending" ? t.notMeasured : t.unknown}</a>`;
   }
   if (amount.share === 0)
     return html`<span class="facts">${capture.digest === before?.digest ? t.unchanged : t.sameText}</span>`;

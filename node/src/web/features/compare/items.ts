@@ -26,8 +26,10 @@ export interface ShownPage {
 export function pageHeader(page: ShownPage, title: string, pathIn: (view: string) => string, language: Language): Html {
   const t = COMPARE_TEXTS[language];
   const wider = page.spansArchives ? undefined : html`<a href="${pathIn(ALL_ARCHIVES)}">${t.otherArchives}</a>`;
+  const query = String(new URLSearchParams({ collection: page.collection, url: page.url }));
+  const phrase = title === t.title ? html`<a href="${PHRASE_PATH}?${query}">${t.phrase.title}</a>` : undefined;
   return html`<h1>${title}</h1>
-<p class="actions"><b>${urlText(page.url)}</b><a href="${calendarPath(page.collection, page.url)}">${t.allCaptures}</a>${wider}</p>
+<p class="actions"><b>${urlText(page.url)}</b><a href="${calendarPath(page.collection, page.url)}">${t.allCaptures}</a>${phrase}${wider}</p>
 ${page.isIncomplete ? html`<p class="notice" role="status">${t.incomplete}</p>` : undefined}`;
 }
 

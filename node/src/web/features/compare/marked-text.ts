@@ -56,11 +56,20 @@ export function markedText(
       const context = { start: at === 0 ? 0 : CONTEXT, end: at === stretches.length - 1 ? 0 : CONTEXT };
       return isFolded ? folded(blocks, context, language) : rendered(blocks, language);
     }
-    const link = (to: number, sign: string, name: string) =>
-      to < 1 || to > total ? undefined : html`<a href="#change-${to}" aria-label="${name}" title="${name}">${sign}</a>`;
-    return html`<div class="change" id="change-${number}" tabindex="-1"><p class="change-steps"${stretch === found ? html` id="${PHRASE_ID}"` : undefined}><span>${t.changeOf(number, total)}</span>${link(number - 1, "↑", t.previousChange)}${link(number + 1, "↓", t.nextChange)}</p>${rendered(blocks, language)}</div>`;
+    return changed(blocks, { number, total, isFound: stretch === found }, language);
   });
   return html`<section class="marked-text" aria-labelledby="text-title"><h2 id="text-title" class="unseen">${t.text}</h2>${parts}</section>`;
+}
+
+function changed(
+  blocks: readonly ComparedBlock[],
+  { number, total, isFound }: { readonly number: number; readonly total: number; readonly isFound: boolean },
+  language: Language,
+): Html {
+  const t = COMPARE_TEXTS[language];
+  const link = (to: number, sign: string, name: string) =>
+    to < 1 || to > total ? undefined : html`<a href="#change-${to}" aria-label="${name}" title="${name}">${sign}</a>`;
+  return html`<div class="change" id="change-${number}" tabindex="-1"><p class="change-steps"${isFound ? html` id="${PHRASE_ID}"` : undefined}><span>${t.changeOf(number, total)}</span>${link(number - 1, "↑", t.previousChange)}${link(number + 1, "↓", t.nextChange)}</p>${rendered(blocks, language)}</div>`;
 }
 
 /** Whether only one of its two wordings has the phrase. */
