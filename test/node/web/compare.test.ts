@@ -1,0 +1,139 @@
+/** Readers find out when and how the text of a page changed, and learn nothing about captures that they may not see. */
+import { createHash } from "node:crypto";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { MirrorArchive } from "../../testkit/mirror-archives.ts";
+import { nodeClient } from "../../testkit/node-client.ts";
+import { sha256Of } from "../../testkit/uploads.ts";
+import { gzipEach, type HttpSpec, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
+
+const HOME = "http://town.example.org/";
+const SENTENCE = "Dogs are <welcome> here.";
+const FILLER = Array.from({ length: 8 }, (_none, at) => `<p>Rule ${at}`).join("");
+const FIRST = `<h1>Pool</h1>${FILLER}<p>Entry costs 4 euros.<p>Dogs are &lt;welcome&gt; here.`;
+const LATER = `<h1>Pool</h1>${FILLER}<p>Entry costs 5 euros.`;
+const SLOW_MS = 180_000;
+const open = new AsyncDisposableStack();
+let archives: Readonly<Record<"library" | "partner", MirrorArchive>>;
+
+const timeOf = (year: number) => `${year}0101000000`;
+const digestOf = (body: string) => ({
+  "WARC-Payload-Digest": `sha256:${createHash("sha256").update(body).digest("hex")}`,
+});
+const capture = (year: number, body: string, uri = HOME, http: Partial<HttpSpec> = {}) =>
+  warcRecord({ uri, date: `${year}-01-01T00:00:00Z`, fields: digestOf(body), block: httpResponse({ body, ...http }) });
+const revisit = (year: number, body: string, uri = HOME, fields = {}) =>
+  warcRecord({
+    type: "revisit",
+    uri,
+    date: `${year}-01-01T00:00:00Z`,
+    contentType: "application/http; msgtype=response",
+    fields: { ...digestOf(body), ...fields },
+    block: httpResponse({ body: "" }),
+  });
+const query = (fields: Readonly<Record<string, string>>) =>
+  String(new URLSearchParams({ collection: "town", url: HOME, ...fields }));
+
+async function get(path: string) {
+  const { node } = archives.library;
+  await using client = nodeClient(node.url, { ca: node.caPem });
+  return await client.call(path, { headers: { accept: "text/html" } });
+}
+
+/** Results that take too long are left for the next request. */
+const settled = (path: string) =>
+  archives.library.until(`${path} to be complete`, async () => {
+    const { text } = await get(path);
+    return !/Not all captures have been read|"pending"/.test(text) && text;
+  });
+
+async function store(archive: MirrorArchive, collection: string, ...records: readonly Buffer[]): Promise<string> {
+  const file = gzipEach(records);
+  expect((await archive.api.upload(file, collection)).status).toBe(201);
+  return sha256Of(file);
+}
+
+beforeAll(async () => {
+  archives = await MirrorArchive.startAll(open, "library", "partner");
+  const { library, partner } = archives;
+  await library.declare({ name: "town" }, { name: "secret", access: "Private" });
+  await store(
+    library,
+    "town",
+    capture(2010, FIRST),
+    revisit(2011, FIRST),
+    capture(2012, `<main>${FIRST}</main>`),
+    capture(2013, "", HOME, { status: 301, headers: { Location: `${HOME}other` } }),
+    capture(2014, LATER),
+    capture(2015, LATER),
+  );
+  await store(library, "secret", capture(2016, "<p>Confidential"), capture(2017, "<p>More confidential"));
+  await store(partner, "default", capture(2018, `${LATER}<p>Closed for repairs.`));
+}, SLOW_MS);
+afterAll(() => open.disposeAsync(), SLOW_MS);
+
+test("the calendar tells changes of the text from changes of the markup, and leads to the comparison", async () => {
+  const page = await settled(`/town/*/${HOME}`);
+  expect(page.match(/>unchanged<|>same text<|\+1 −5 words/g)).toEqual([
+    ">unchanged<",
+    ">same text<",
+    "+1 −5 words",
+    ">unchanged<",
+  ]);
+  expect(page).toContain(`before=${timeOf(2012)}&amp;after=${timeOf(2014)}`);
+});
+
+test("a comparison marks changes in place, and by default shows the latest one", async () => {
+  const { text } = await get(`/_compare?${query({})}`);
+  expect(text).toContain("Entry costs <del>4</del><ins>5</ins> euros.");
+  expect(text).toContain("<del>Dogs are &lt;welcome&gt; here.</del>");
+  expect(text).toContain("<summary>7 unchanged passages</summary>");
+  const sides = await get(`/_compare?${query({ before: timeOf(2011), after: timeOf(2014), show: "pages" })}`);
+  expect(sides.text.match(/src="\/town\/\d+mp_/g)).toEqual([2011, 2014].map((year) => `src="/town/${timeOf(year)}mp_`));
+  expect((await get(`/_compare?${query({ after: timeOf(2009) })}`)).status).toBe(404);
+});
+
+test("a reader finds when a sentence disappeared", async () => {
+  const page = await settled(`/_compare/phrase?${query({ phrase: SENTENCE.toUpperCase() })}`);
+  expect(page.replace(/<\/?time[^>]*>/g, "")).toContain("It disappeared between 1 January 2012 and 1 January 2014.");
+  const link = /href="([^"]*)#found"/.exec(page)?.[1]?.replaceAll("&amp;", "&") ?? "";
+  expect((await get(link)).text).toContain('id="found"');
+});
+
+test("the next change is that of the text", async () => {
+  const step = (year: number, to: string) => get(`/_compare/step?${query({ time: timeOf(year), to })}`);
+  expect((await step(2010, "change")).headers["location"]).toBe(`/town/${timeOf(2014)}/${HOME}`);
+  expect((await step(2014, "previous")).headers["location"]).toBe(`/town/${timeOf(2012)}/${HOME}`);
+  expect((await step(2014, "change")).text).toContain("No later change");
+});
+
+test("captures of different archives are compared", { timeout: SLOW_MS }, async () => {
+  const path = `/api/v1/collections/memento/compare?url=${HOME}&before=${timeOf(2015)}&after=${timeOf(2018)}`;
+  const json = await archives.library.until("the partner's capture", async () => {
+    const answer = await get(path);
+    return answer.status === 200 && answer.json;
+  });
+  expect(json).toMatchObject({ after: { held_by: expect.any(String) }, amount: { added_words: 3, removed_words: 0 } });
+});
+
+test("what staff have compared stays private", async () => {
+  const { api } = archives.library;
+  const times = { before: timeOf(2016), after: timeOf(2017) };
+  for (const collection of ["secret", "memento"]) {
+    const path = `/_compare?${query({ collection, ...times })}`;
+    expect((await api.get(path)).text).toContain("onfidential");
+    expect([401, 404]).toContain((await get(path)).status);
+  }
+  const listed = await settled(`/api/v1/collections/memento/text-changes?url=${HOME}&phrase=confidential`);
+  expect(listed).not.toMatch(/"contains":true|"2016|"2017/);
+});
+
+test("a revisit loses its text with its withdrawn original", async () => {
+  const { library } = archives;
+  const [original, copy, body] = [`${HOME}original`, `${HOME}copy`, "<p>Retracted claim"];
+  const hash = await store(library, "town", capture(2010, body, original));
+  await store(library, "town", revisit(2011, body, copy, { "WARC-Refers-To-Target-URI": original }));
+  const path = `/api/v1/collections/town/text-changes?url=${copy}&phrase=retracted`;
+  expect(await settled(path)).toContain('"contains":true');
+  await library.api.withdraw(hash, "town");
+  expect(await settled(path)).toContain('"unknown":"unavailable"');
+});
