@@ -15,7 +15,7 @@ import { SpotChecks } from "../../node/src/federation/search/spot-checks.ts";
 import { StatisticsCache } from "../../node/src/federation/search/statistics-cache.ts";
 import { type Clock, SYSTEM_CLOCK } from "../../node/src/platform/lifecycle/deadline.ts";
 import { PROFILE, type ProfileMessage } from "../../node/src/protocol/profile.ts";
-import type { SearchRequestMessage } from "../../node/src/protocol/search-messages.ts";
+import { dateOrderOf, type SearchRequestMessage } from "../../node/src/protocol/search-messages.ts";
 import { scorePage } from "../../node/src/search/query/score-page.ts";
 
 /** How a peer responds. */
@@ -162,7 +162,9 @@ export function leafProfile(leaf: ArchiveServices["leaf"], collections: readonly
 export function leafPeer(leaf: ArchiveServices["leaf"], collections: readonly string[] = ["web"]): PeerHandler {
   return async (message, signal) => {
     const { query, size = 20, features = false, stats = false, timeout_ms: budgetMs = 2_000 } = message;
-    const asked = { query: leaf.parse(query, {}), collections, size, budgetMs, features, stats };
+    const parsed = { ...leaf.parse(query, message.filters ?? {}), order: dateOrderOf(message.sort) };
+    const { depth, show } = message;
+    const asked = { query: parsed, collections, size, depth, show, budgetMs, features, stats };
     const question = { ...asked, languages: message.languages ?? [] };
     return { status: 200, body: await leaf.ask(question, signal) };
   };

@@ -16,6 +16,8 @@ export const SEARCH_LIMITS = {
   size: 100,
   /** Results and further hits with their features together. */
   hits: 400,
+  /** Hits that can be paged to, and the largest `depth`. */
+  depth: 1_000,
   /** Words per query. Scripts written without spaces yield many. */
   units: 512,
   /** Index terms that count as one word; a prefix expands to the most. */
@@ -46,6 +48,16 @@ export const CAPTURES_PATH = "/captures";
 /** Response header with the node's load as a percentage of its concurrency limit. */
 export const LOAD_HEADER = "asfp-load";
 
+export const SORT_ORDERS = ["relevance", "newest", "oldest"] as const;
+export type SortOrder = (typeof SORT_ORDERS)[number];
+export type DateOrder = Exclude<SortOrder, "relevance">;
+
+/** `undefined` for relevance, and for orders that this version does not know. */
+export function dateOrderOf(sort: string | undefined): DateOrder | undefined {
+  return sort === "newest" || sort === "oldest" ? sort : undefined;
+}
+
+const Sort = Type.String({ maxLength: 32 });
 const Time = Type.String({ pattern: "^[0-9]{4,14}$" });
 const Value = Type.String({ minLength: 1, maxLength: 255 });
 const Values = Type.Array(Value, { maxItems: 16 });
@@ -79,6 +91,12 @@ export const SearchRequestSchema = Type.Object({
   /** How often the query was forwarded. A node serves only queries that come directly from their origin. */
   hops: Type.Optional(Type.Integer({ minimum: 0 })),
   filters: Type.Optional(SearchFiltersSchema),
+  /** `newest` or `oldest`. Absent or unknown: `relevance`. */
+  sort: Type.Optional(Sort),
+  /** Number of pages to list in `results` and `others` together, for deep pages of results. */
+  depth: Type.Optional(Type.Integer({ minimum: 1, maximum: SEARCH_LIMITS.depth })),
+  /** Tie-breakers of the hits that are wanted among `results`, whatever their rank. */
+  show: Type.Optional(Type.Array(Type.Integer({ minimum: 0, maximum: 0xffff_ffff }), { maxItems: SEARCH_LIMITS.size })),
   /**
    * On whose behalf the caller queries. `member`: a user who may see the caller's Federation collections. Absent or
    * unknown: `public`.
@@ -92,6 +110,9 @@ export const Count = Type.Integer({ minimum: 0, maximum: SEARCH_LIMITS.documents
 const Key = Type.String({ minLength: 1, maxLength: 10_000 });
 const Digest = Type.String({ maxLength: 200 });
 const FacetValue = Type.String({ maxLength: SEARCH_LIMITS.valueChars });
+const CollectionName = Type.String({ pattern: "^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$", maxLength: 63 });
+/** The years in which a matching text of the page was captured. Sent only if the response has all matches. */
+const Years = Type.Array(Type.Integer({ minimum: 0, maximum: 9_999 }), { maxItems: SEARCH_LIMITS.facetValues });
 const Host = Type.String({ maxLength: 255 });
 /** SHA-256 of the archive file that holds a capture, so that an archive which withdrew the same file does not show it. */
 export const FileHash = Type.String({ maxLength: 64 });
@@ -117,7 +138,7 @@ export type FeaturesMessage = Static<typeof FeaturesSchema>;
 export const SearchResultSchema = Type.Object({
   url: Type.String({ minLength: 1, maxLength: 8192 }),
   urlkey: Key,
-  /** Newest capture that matches. */
+  /** Newest capture that matches; the oldest if the hits are sorted by `oldest`. */
   timestamp: Timestamp,
   digest: Digest,
   title: Type.String({ maxLength: 4096 }),
@@ -128,7 +149,8 @@ export const SearchResultSchema = Type.Object({
   host: Type.Optional(Host),
   mime: Type.Optional(Type.String({ maxLength: SEARCH_LIMITS.valueChars })),
   language: Type.Optional(Type.String({ maxLength: 35 })),
-  collection: Type.Optional(Type.String({ pattern: "^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$", maxLength: 63 })),
+  collection: Type.Optional(CollectionName),
+  years: Type.Optional(Years),
   file: Type.Optional(FileHash),
   captures: Type.Optional(
     Type.Object({
@@ -149,6 +171,9 @@ export const OtherHitSchema = Type.Object({
   digest: Digest,
   host: Host,
   features: FeaturesSchema,
+  /** As in a result; only if the hits are sorted by date. */
+  timestamp: Type.Optional(Timestamp),
+  years: Type.Optional(Years),
   /** Its values in the facets, so that a page that several archives have is counted once. Empty: it has none. */
   facets: Type.Optional(Type.Object({ type: FacetValue, language: FacetValue, year: FacetValue })),
 });
@@ -156,6 +181,10 @@ export type OtherHitMessage = Static<typeof OtherHitSchema>;
 
 const Total = Type.Object({ value: Count, relation: Type.Union([Type.Literal("eq"), Type.Literal("gte")]) });
 const Facet = Type.Array(Type.Object({ value: FacetValue, count: Count }), {
+  maxItems: SEARCH_LIMITS.facetValues,
+});
+
+const Collections = Type.Array(Type.Object({ value: CollectionName, count: Count }), {
   maxItems: SEARCH_LIMITS.facetValues,
 });
 
@@ -167,7 +196,13 @@ export const LevelSchema = Type.Object({
   total: Total,
   /** Lower bound for the different URLs among the matches. The other counts have a URL once for each collection. */
   urls: Type.Optional(Count),
-  facets: Type.Object({ host: Facet, type: Facet, language: Facet, year: Facet }),
+  facets: Type.Object({
+    host: Facet,
+    type: Facet,
+    language: Facet,
+    year: Facet,
+    collection: Type.Optional(Collections),
+  }),
 });
 export type LevelMessage = Static<typeof LevelSchema>;
 
@@ -206,12 +241,14 @@ export const SearchResponseSchema = Type.Object({
   /** The timeout expired before the whole index was searched. */
   timed_out: Flag,
   total: Type.Optional(Total),
+  /** The order of the hits. A node that sends this also supports `depth` and `show`, and counts a page in all its years. */
+  sort: Type.Optional(Sort),
   stats: Type.Optional(StatsSchema),
   /** Totals and facets of each level that was tried, strictest first. */
   levels: Type.Optional(Type.Array(LevelSchema, { maxItems: 3 })),
   /** Best first. */
   results: Type.Array(SearchResultSchema, { maxItems: SEARCH_LIMITS.size }),
-  others: Type.Optional(Type.Array(OtherHitSchema, { maxItems: SEARCH_LIMITS.hits })),
+  others: Type.Optional(Type.Array(OtherHitSchema, { maxItems: SEARCH_LIMITS.depth })),
   /**
    * An upper bound on the score of any omitted match, by the responding node's statistics and before rescoring. 0 if
    * nothing was omitted.

@@ -1,4 +1,6 @@
+import { fullTextDatesCompliance } from "../../../test/compliance/full-text-dates.ts";
 import { fullTextIndexCompliance } from "../../../test/compliance/full-text-index.ts";
 import { temporaryFullTextArchive } from "../../../test/testkit/full-text-archive.ts";
 
 fullTextIndexCompliance("embedded index", (rules) => temporaryFullTextArchive({ ...rules }));
+fullTextDatesCompliance("embedded index", temporaryFullTextArchive);

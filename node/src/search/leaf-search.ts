@@ -47,6 +47,7 @@ export interface LeafSearchDeps {
 const RANKED_HITS = 150;
 /** The hits of a response take at most this many bytes. The rest is left for statistics and facets. */
 const HITS_BYTES = 400_000;
+const DEEP_HITS_BYTES = 640_000;
 /** Size limit for the document samples of all words. Above it, only counts are sent. */
 const SAMPLES_CHARS = 350_000;
 const TITLE_CHARS = 1_000;
@@ -88,17 +89,31 @@ async function respond(
   query: IndexQuery,
   { leftMs, signal }: Deadline,
 ): Promise<SearchResponseMessage | undefined> {
-  const limit = Math.max(RANKED_HITS, 2 * request.size);
-  const range = { limit, shown: request.size, isRankedAgain: request.features, softMs: leftMs * SCORING_SHARE };
+  const { size, depth, show, features } = request;
+  const limit = Math.max(RANKED_HITS, 2 * size, depth ?? 0);
+  const range = {
+    limit,
+    isOnePerPage: depth !== undefined,
+    shown: size,
+    wanted: show,
+    isRankedAgain: features,
+    softMs: leftMs * SCORING_SHARE,
+  };
   const found = await untilAborted(index.candidates(query, range, signal), signal);
   return found && { ...toMessage(request, found), timed_out: found.isCut };
 }
 
 /** An empty result: nothing is visible, or time ran out. */
-function emptyResponse({ stats }: LeafQuery): SearchResponseMessage {
+function emptyResponse({ stats, query }: LeafQuery): SearchResponseMessage {
   const samples = { docs: "", units: [] };
   const none = { epoch: "", docs: 0, units: [], samples, analyzer: ANALYZER, scorer: SCORER };
-  return { total: { value: 0, relation: "gte" }, ...(stats ? { stats: none } : {}), levels: [], results: [] };
+  return {
+    total: { value: 0, relation: "gte" },
+    sort: query.order ?? "relevance",
+    ...(stats ? { stats: none } : {}),
+    levels: [],
+    results: [],
+  };
 }
 
 function toMessage(request: LeafQuery, found: CandidateResult): SearchResponseMessage {
@@ -112,15 +127,28 @@ function toMessage(request: LeafQuery, found: CandidateResult): SearchResponseMe
   const others = found.candidates
     .filter(({ doc }) => !shown.has(doc))
     .map((candidate) => {
-      const { urlkey, digest, host, facets } = candidate;
+      const { urlkey, digest, host, facets, timestamp } = candidate;
       const isSent = facets !== undefined && facets.type.length <= SEARCH_LIMITS.valueChars;
-      return { urlkey, digest, host, features: featuresOf(candidate), ...(isSent ? { facets } : {}) };
+      return {
+        urlkey,
+        digest,
+        host,
+        features: featuresOf(candidate),
+        ...(isSent ? { facets } : {}),
+        ...(timestamp === undefined ? {} : { timestamp: timestampText(timestamp) }),
+        ...yearsOf(candidate),
+      };
     });
-  const sent = sendable(results, request.features ? others : []);
+  const sent = sendable(
+    results,
+    request.features ? others : [],
+    request.depth === undefined ? HITS_BYTES : DEEP_HITS_BYTES,
+  );
   // A hit that is not sent could have had any rank, so `rest` is sent only with all hits.
   const isAll = sent.results.length + sent.others.length === results.length + others.length;
   return {
     total: { value: last?.total ?? 0, relation: last?.totalIsLowerBound === false ? "eq" : "gte" },
+    sort: request.query.order ?? "relevance",
     ...(request.stats ? { stats: statsOf(found) } : {}),
     ...(request.features ? { levels: found.levels.map(toLevel) } : {}),
     ...(found.leftOut.length === 0 ? {} : { left_out: [...found.leftOut] }),
@@ -135,8 +163,8 @@ function toMessage(request: LeafQuery, found: CandidateResult): SearchResponseMe
  * single hit beyond a limit of the protocol would invalidate the whole response, and a response that is too long would
  * make this node look broken.
  */
-function sendable(results: readonly SearchResultMessage[], others: readonly OtherHitMessage[]) {
-  let bytesLeft = HITS_BYTES;
+function sendable(results: readonly SearchResultMessage[], others: readonly OtherHitMessage[], maxBytes: number) {
+  let bytesLeft = maxBytes;
   const fits = (hit: object): boolean => {
     bytesLeft -= Buffer.byteLength(JSON.stringify(hit));
     return bytesLeft >= 0;
@@ -171,8 +199,12 @@ function toResult(candidate: Candidate, document: PresentedDocument, features: b
       last: timestampText(captures.last),
       ...(captures.times === undefined ? {} : { times: captures.times.map(timestampText) }),
     },
-    ...(features ? { features: featuresOf(candidate) } : {}),
+    ...(features ? { features: featuresOf(candidate), ...yearsOf(candidate) } : {}),
   };
+}
+
+function yearsOf({ years }: Candidate): Pick<OtherHitMessage, "years"> {
+  return years === undefined || years.length > SEARCH_LIMITS.facetValues ? {} : { years: [...years] };
 }
 
 function featuresOf({ level, impacts, depth, simhash, positionFeatures }: Candidate): FeaturesMessage {
@@ -229,6 +261,7 @@ function toLevel({ level, total, totalIsLowerBound, facets }: CandidateResult["l
       type: short(facets.type),
       language: short(facets.language),
       year: short(facets.year),
+      collection: short(facets.collection),
     },
   };
 }

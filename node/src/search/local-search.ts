@@ -4,6 +4,7 @@
  */
 import type { SearchHit, SearchRequest, SearchService } from "../archive/archive.ts";
 import { timestampText } from "../contract/timestamp.ts";
+import { SEARCH_LIMITS } from "../protocol/search-messages.ts";
 import { badQuery, isTimeout, SearchError, type SearchErrorCode, toSearchError } from "./errors.ts";
 import type { SearchMetrics, SearchOutcome } from "./metrics.ts";
 import {
@@ -32,9 +33,6 @@ export interface LocalSearchDeps {
   readonly metrics: SearchMetrics;
   readonly nowMs: () => number;
 }
-
-/** Maximum number of hits that can be paged to; deeper ones need a narrower query. */
-const MAX_PAGED = 1_000;
 
 function toHit(document: MatchResult["hits"][number]): SearchHit {
   const { url, collection, title, snippet, host, mime, language, score, simhash } = document;
@@ -75,7 +73,7 @@ async function search(
   const startedMs = deps.nowMs();
   const upTo = request.snapshot === undefined ? undefined : deps.seal.open(request.snapshot);
   const query = { ...indexQueryOf(deps, request), ...(upTo === undefined ? {} : { upTo }) };
-  if (request.offset + request.limit > MAX_PAGED) throw badQuery(`only the first ${MAX_PAGED} hits are available`);
+  refuseDeeperPage(request);
   if (query.scopes.length === 0) return emptyResult(deps.nowMs() - startedMs);
   const { offset, limit, budgetMs } = request;
   const time = budgetMs === undefined ? {} : { softMs: budgetMs * SCORING_SHARE };
@@ -94,10 +92,15 @@ async function search(
   };
 }
 
+/** Deeper hits need a narrower query. @throws {SearchError} `BAD_QUERY` */
+export function refuseDeeperPage({ offset, limit }: PageRange): void {
+  if (offset + limit > SEARCH_LIMITS.depth) throw badQuery(`only the first ${SEARCH_LIMITS.depth} hits are available`);
+}
+
 /** The parsed query with the access rules of its collections. @throws {SearchError} `BAD_QUERY` */
 export function indexQueryOf(
   deps: Pick<LocalSearchDeps, "scopeOf" | "taggedKeys">,
-  request: Pick<SearchRequest, "q" | "collections" | "from" | "to" | "parsed">,
+  request: Pick<SearchRequest, "q" | "collections" | "from" | "to" | "sort" | "parsed">,
 ): IndexQuery {
   const parsed = request.parsed ?? parseQuery(request.q, request);
   const keysOf = ({ field, value }: FacetFilter): readonly FacetFilter[] =>

@@ -1,9 +1,11 @@
-/** Lists all matches of a search in this node's index, part by part and without ranking them. */
+/** Lists all matches of a search in this node's index, part by part and without ranking them, or by date. */
 import type { ExportedSearch } from "../archive/services/export-service.ts";
 import type { SearchRequest } from "../archive/services/search-services.ts";
-import { toSearchError } from "./errors.ts";
+import type { DateOrder } from "../protocol/search-messages.ts";
+import { badQuery, toSearchError } from "./errors.ts";
 import { indexQueryOf, type LocalSearchDeps } from "./local-search.ts";
-import type { IndexQuery, ListPosition, MatchList } from "./query/index-query.ts";
+import { byDate } from "./query/date-order.ts";
+import type { IndexQuery, ListedMatch, ListPosition, MatchList } from "./query/index-query.ts";
 import type { FullTextIndex } from "./query/reader-pool.ts";
 
 type ListedSearch = ExportedSearch & Pick<SearchRequest, "parsed"> & Pick<IndexQuery, "isFirstPerPage">;
@@ -20,14 +22,41 @@ export function createMatchListing(deps: ListingDeps): MatchListing {
     try {
       const query = { ...indexQueryOf(deps, search), isFirstPerPage: search.isFirstPerPage === true };
       if (query.scopes.length === 0) return;
-      let after: ListPosition | undefined;
-      do {
-        const part = await deps.index.list(query, after, signal);
-        yield part;
-        after = part.next;
-      } while (after !== undefined);
+      const parts = partsOf(deps.index, query, signal);
+      if (query.order === undefined) yield* parts;
+      else yield await sorted(parts, query.order);
     } catch (error) {
       throw toSearchError(error);
     }
   };
+}
+
+async function* partsOf(
+  index: ListingDeps["index"],
+  query: IndexQuery,
+  signal: AbortSignal,
+): AsyncGenerator<MatchList, void> {
+  let after: ListPosition | undefined;
+  do {
+    const part = await index.list(query, after, signal);
+    yield part;
+    after = part.next;
+  } while (after !== undefined);
+}
+
+/** Matches are sorted in memory. */
+const MAX_SORTED = 50_000;
+
+async function sorted(parts: AsyncIterable<MatchList>, order: DateOrder): Promise<MatchList> {
+  const matches: ListedMatch[] = [];
+  let isCut = false;
+  for await (const part of parts) {
+    isCut ||= part.isCut;
+    if (matches.push(...part.matches) > MAX_SORTED) {
+      throw badQuery(
+        `at most ${MAX_SORTED} matches can be exported by date: leave out sort, or export one year at a time`,
+      );
+    }
+  }
+  return { matches: matches.sort(byDate(order)), next: undefined, isCut };
 }

@@ -8,7 +8,7 @@ import { surt } from "../archive/captures/surt.ts";
 import { parsePeriod } from "../contract/date-input.ts";
 import { earliestTimestamp, latestTimestamp } from "../contract/timestamp.ts";
 import { canonicalQuery } from "../protocol/canonical-query.ts";
-import type { SearchFilters } from "../protocol/search-messages.ts";
+import { dateOrderOf, type SearchFilters, type SortOrder } from "../protocol/search-messages.ts";
 import { badQuery } from "./errors.ts";
 import type { Clause, CollectionScope, FacetFilter, IndexQuery } from "./query/index-query.ts";
 
@@ -16,6 +16,7 @@ export interface QueryBounds {
   /** Inclusive, 4 to 14 digits. */
   readonly from?: string | undefined;
   readonly to?: string | undefined;
+  readonly sort?: SortOrder | undefined;
   /** Filters in addition to those of the query. */
   readonly filters?: readonly FacetFilter[];
 }
@@ -173,6 +174,7 @@ function parseCanonical(text: string, bounds: QueryBounds, scopes: readonly Coll
       bound(bounds.to, latestTimestamp, "to"),
       bound(years?.to.toString().padStart(4, "0"), latestTimestamp, "year"),
     ),
+    order: dateOrderOf(bounds.sort),
     scopes,
   };
 }

@@ -1,6 +1,7 @@
 /** Full text in a real OpenSearch. All cases are in this one file, because they share a server and some of them break it. */
 import { randomBytes } from "node:crypto";
 import { afterAll, beforeAll, describe } from "vitest";
+import { fullTextDatesCompliance } from "../../compliance/full-text-dates.ts";
 import { fullTextIndexCompliance } from "../../compliance/full-text-index.ts";
 import { temporaryFullTextArchive } from "../../testkit/full-text-archive.ts";
 import { hasOpenSearch, type OpenSearchServer, startOpenSearch } from "../../testkit/opensearch-server.ts";
@@ -25,6 +26,9 @@ for (const major of VERSIONS) {
     };
 
     fullTextIndexCompliance("index", (rules) =>
+      temporaryFullTextArchive({ ...rules, openSearch: openSearch.newIndex() }),
+    );
+    fullTextDatesCompliance("dates", (rules) =>
       temporaryFullTextArchive({ ...rules, openSearch: openSearch.newIndex() }),
     );
     sameResultsCases(openSearch);

@@ -50,7 +50,7 @@ interface GapRow extends OfCapture {
 
 export type ExportRow = CaptureRow | TextRow | LinkRow | GapRow;
 
-export type ExportedSearch = Pick<SearchRequest, "q" | "collections" | "from" | "to">;
+export type ExportedSearch = Pick<SearchRequest, "q" | "collections" | "from" | "to" | "sort">;
 
 export interface ExportBatch {
   readonly rows: readonly ExportRow[];

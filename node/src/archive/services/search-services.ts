@@ -1,5 +1,5 @@
 /** The searches of the archive: of its own index, of the federation, and of this index for peers. Types only. */
-import type { SearchFilters, SearchResponseMessage } from "../../protocol/search-messages.ts";
+import type { DateOrder, SearchFilters, SearchResponseMessage, SortOrder } from "../../protocol/search-messages.ts";
 
 export interface Clause {
   /** `prefix`: the text is a word prefix. A word or phrase may analyse to several terms in a row. */
@@ -30,6 +30,8 @@ export interface ParsedQuery {
   /** Inclusive capture times, 14 digits as numbers. */
   readonly from: number | undefined;
   readonly to: number | undefined;
+  /** Absent: by relevance. With an order by date, only pages with all words match. */
+  readonly order?: DateOrder | undefined;
 }
 
 export interface SearchRequest {
@@ -41,7 +43,9 @@ export interface SearchRequest {
   /** Inclusive bounds, 4 to 14 digits. */
   readonly from: string | undefined;
   readonly to: string | undefined;
-  /** `q`, `from` and `to`, if the caller has already parsed them. */
+  /** Absent: `relevance`. */
+  readonly sort?: SortOrder | undefined;
+  /** `q`, `from`, `to` and `sort`, if the caller has already parsed them. */
   readonly parsed?: ParsedQuery | undefined;
   /** From an earlier result for the same query. Excludes pages that were added since. */
   readonly snapshot?: string | undefined;
@@ -52,7 +56,7 @@ export interface SearchRequest {
 export interface SearchHit {
   readonly url: string;
   readonly collection: string;
-  /** Newest matching capture. */
+  /** Newest matching capture; the oldest if the hits are sorted by `oldest`. */
   readonly timestamp: string;
   readonly title: string;
   /** HTML: escaped text with `<mark>` around matches, nothing else. */
@@ -85,8 +89,8 @@ export interface SearchResult {
     readonly host: readonly Facet[];
     readonly type: readonly Facet[];
     readonly language: readonly Facet[];
+    /** A page counts in every year in which a matching text was captured. */
     readonly year: readonly Facet[];
-    /** Only if no other archive responded. */
     readonly collection?: readonly Facet[];
   };
   /** For further pages of the same result; absent if several archives responded. */
@@ -190,6 +194,9 @@ export interface LeafQuery {
   readonly collections: readonly string[];
   /** Number of results to return. */
   readonly size: number;
+  /** As in the protocol's request. */
+  readonly depth?: number | undefined;
+  readonly show?: readonly number[] | undefined;
   readonly budgetMs: number;
   /** Whether to return ranking features, and statistics. */
   readonly features: boolean;

@@ -52,14 +52,17 @@ export function createExportService(parts: ExportParts): ExportService {
 /** Captures that are looked up at once. More would delay the look-ups of other readers. */
 const LOOK_UPS = 16;
 
+/** Keeps the order of the matches. */
 async function* batchesOfMatches(run: Run, matches: readonly ListedMatch[]): AsyncGenerator<ExportBatch, void> {
-  for (const [collection, all] of Map.groupBy(matches, (match) => match.collection)) {
-    for (let at = 0; at < all.length; at += LOOK_UPS) {
-      const found = await Promise.all(all.slice(at, at + LOOK_UPS).map((match) => captureOf(run, match)));
-      const captures = found.filter((capture) => capture !== undefined);
-      if (captures.length < found.length) yield { rows: [], lacksMatches: true };
-      yield* batchesOf(run, collection, captures);
-    }
+  for (let at = 0; at < matches.length; ) {
+    const collection = matches[at]?.collection ?? "";
+    const next = matches.slice(at, at + LOOK_UPS);
+    const end = next.findIndex((match) => match.collection !== collection);
+    const found = await Promise.all((end < 0 ? next : next.slice(0, end)).map((match) => captureOf(run, match)));
+    const captures = found.filter((capture) => capture !== undefined);
+    if (captures.length < found.length) yield { rows: [], lacksMatches: true };
+    yield* batchesOf(run, collection, captures);
+    at += found.length;
   }
 }
 

@@ -7,13 +7,12 @@ import { domainToASCII } from "node:url";
 import type { Facet, SearchResult } from "../../archive/archive.ts";
 import { countOf, joinSamples, unpackSample } from "../../protocol/document-samples.ts";
 import { type LevelMessage, SEARCH_LIMITS, type StatsMessage } from "../../protocol/search-messages.ts";
-import { commonest, SHOWN_VALUES } from "../../search/query/facets.ts";
+import { commonest, SHOWN_VALUES, SHOWN_YEARS } from "../../search/query/facets.ts";
 import type { Level } from "../../search/query/index-query.ts";
 import { MIN_MATCHES } from "../../search/query/relaxation.ts";
-import type { Leaf, LeafHit } from "./leaf-response.ts";
+import { type FacetName, hitsByValue, type Leaf, type LeafHit } from "./leaf-response.ts";
 
 export type PageCounts = Pick<SearchResult, "total" | "totalIsLowerBound" | "totalEstimate" | "facets">;
-type FacetName = keyof LevelMessage["facets"];
 
 export interface MergedHits {
   /** Strictest level with enough hits. */
@@ -35,6 +34,8 @@ interface Share {
   readonly stats: StatsMessage | undefined;
   /** Whether it sent all matches that it found. */
   readonly isAllSent: boolean;
+  /** Whether it counts a page in all its years. Earlier versions count it in the last one. */
+  readonly hasAllYears: boolean;
   /** Whether it found all its matches. */
   readonly isAllFound: boolean;
   /** Whether its counts are of distinct pages that this archive would show. */
@@ -53,13 +54,39 @@ export function countPages(leaves: readonly Leaf[], merged: MergedHits): PageCou
   const isKnown = isAllSent || isDisjoint;
   const overlap = { isDisjoint, novelty: isDisjoint ? 1 : noveltyOf(shares, sent, isAllSent) };
   const facet = (name: FacetName): readonly Facet[] =>
-    commonest((isAllSent ? countedFacet(shares, name) : undefined) ?? addedFacet(shares, name, overlap), SHOWN_VALUES);
+    commonest(
+      (isAllSent ? countedFacet(shares, name) : undefined) ?? addedFacet(shares, name, overlap),
+      name === "year" ? SHOWN_YEARS : SHOWN_VALUES,
+    );
   return {
     total,
     totalIsLowerBound: !isKnown || !isAllFound,
     ...(isKnown ? {} : { totalEstimate: Math.max(total, unionOf(counts, overlap.novelty)) }),
-    facets: { host: facet("host"), type: facet("type"), language: facet("language"), year: facet("year") },
+    facets: {
+      host: facet("host"),
+      type: facet("type"),
+      language: facet("language"),
+      year: facet("year"),
+      collection: facet("collection"),
+    },
   };
+}
+
+/** Whether an archive has matches of this level or a stricter one that it did not send. */
+export function hasMoreMatches(leaf: Leaf, level: Level): boolean {
+  const { stats, rest } = leaf;
+  // Without words all scores are 0, so `rest` says nothing.
+  if (rest === 0 && stats !== undefined && stats.units.length > 0) return false;
+  return pagesOf(matchesOf(leaf, level)) < totalOf(leaf, level).value;
+}
+
+const matchesOf = ({ hits }: Leaf, level: Level) => hits.filter(({ features }) => (features?.level ?? 0) <= level);
+
+/** If it did not try that level, the loosest of the stricter ones counts. */
+const entryOf = ({ levels }: Leaf, level: Level) => levels.findLast((one) => one.level <= level);
+
+function totalOf(leaf: Leaf, level: Level): LevelMessage["total"] {
+  return entryOf(leaf, level)?.total ?? leaf.total ?? { value: leaf.hits.length, relation: "gte" };
 }
 
 function pagesOf(hits: readonly LeafHit[]): number {
@@ -87,13 +114,10 @@ function siteOfHost(host: string): string {
 
 function shareOf(leaf: Leaf, { level, isUsed, untrusted }: MergedHits): Share {
   const { nodeId, stats, rest } = leaf;
-  // If it did not try that level, the loosest of the stricter ones counts.
-  const entry = leaf.levels.findLast((one) => one.level <= level);
-  const { value, relation } = entry?.total ?? leaf.total ?? { value: leaf.hits.length, relation: "gte" };
-  const matches = leaf.hits.filter(({ features }) => (features?.level ?? 0) <= level);
+  const entry = entryOf(leaf, level);
+  const { value, relation } = totalOf(leaf, level);
+  const matches = matchesOf(leaf, level);
   const hasNothing = rest === 0 && stats?.docs === 0;
-  // Without words all scores are 0, so `rest` says nothing.
-  const hasNoOthers = rest === 0 && stats !== undefined && stats.units.length > 0;
   const hasStoppedEarly = entry !== undefined && entry.level < level && value >= MIN_MATCHES;
   const isTrusted = stats !== undefined && !untrusted.has(nodeId) && !leaf.mayCountWithheld;
   // Earlier versions do not say how many different URLs they have counted.
@@ -104,7 +128,8 @@ function shareOf(leaf: Leaf, { level, isUsed, untrusted }: MergedHits): Share {
     count: likelyPages(value, entry?.urls, matches),
     facets: entry?.facets,
     stats,
-    isAllSent: hasNoOthers || pagesOf(matches) >= value,
+    isAllSent: !hasMoreMatches(leaf, level),
+    hasAllYears: leaf.sort !== undefined,
     isAllFound: hasNothing || (relation === "eq" && !hasStoppedEarly),
     isReliable: isTrusted && minimum === value,
   };
@@ -157,9 +182,21 @@ function noveltyOf(shares: readonly Share[], sent: number, isAllSent: boolean): 
 /** Counts the values of the hits themselves; `undefined` if an archive did not send them all. */
 function countedFacet(shares: readonly Share[], name: FacetName): readonly Facet[] | undefined {
   const hits = shares.flatMap((share) => share.hits);
-  const byValue = Map.groupBy(hits, (hit) => (name === "host" ? hit.host : hit.facets?.[name]));
+  const lacksYears = ({ hasAllYears, hits: own }: Share) => hasAllYears && own.some(({ years }) => years === undefined);
+  if (name === "year" && shares.some(lacksYears)) return undefined;
+  const byValue = hitsByValue(hits, name);
+  const isEstimate = name === "year" && hits.some(mayHaveOtherYears);
   if (byValue.has(undefined)) return undefined;
-  return [...byValue].flatMap(([value = "", same]) => (value === "" ? [] : { value, count: pagesOf(same) }));
+  return [...byValue].flatMap(([value = "", same]) =>
+    value === "" ? [] : { value, count: pagesOf(same), ...(isEstimate && { isEstimate }) },
+  );
+}
+
+/** Earlier versions name only the year of the last capture. */
+function mayHaveOtherYears({ years, shown }: LeafHit): boolean {
+  return (
+    years === undefined && (shown === undefined || shown.captures.first.slice(0, 4) !== shown.captures.last.slice(0, 4))
+  );
 }
 
 interface Overlap {
@@ -172,10 +209,12 @@ interface Overlap {
 function addedFacet(shares: readonly Share[], name: FacetName, { isDisjoint, novelty }: Overlap): readonly Facet[] {
   const reported = shares.flatMap((share) => (share.facets?.[name] ?? []).map((facet) => ({ ...facet, share })));
   // These may have a value without listing it.
-  const unlisted = shares.filter(({ facets }) => (facets?.[name].length ?? Infinity) >= SEARCH_LIMITS.facetValues);
+  const unlisted = shares.filter(({ facets }) => (facets?.[name]?.length ?? Infinity) >= SEARCH_LIMITS.facetValues);
+  const lacksYears = name === "year" && !shares.every(({ hasAllYears }) => hasAllYears);
   return [...Map.groupBy(reported, ({ value }) => value)].map(([value, same]) => {
     const holders = new Set([...same.map(({ share }) => share), ...unlisted]);
     const isExact =
+      !lacksYears &&
       (holders.size === 1 || (isDisjoint && holders.size === same.length)) &&
       same.every(({ share }) => share.isReliable);
     const counts = same.map(({ count }) => count);

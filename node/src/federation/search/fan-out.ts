@@ -9,16 +9,26 @@ import type {
   LeafSearchService,
   ParsedQuery,
 } from "../../archive/archive.ts";
-import { surt } from "../../archive/captures/surt.ts";
 import { type Clock, Deadline } from "../../platform/lifecycle/deadline.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { canonicalQuery } from "../../protocol/canonical-query.ts";
 import { SEARCH_LIMITS, type SearchRequestMessage } from "../../protocol/search-messages.ts";
 import type { KnownPeer } from "../peers/peer-calls.ts";
+import { mergeByDate } from "./date-merge.ts";
 import { archiveReport, buildResponse } from "./federated-response.ts";
+import {
+  combine,
+  type Extent,
+  type FollowUp,
+  forDepth,
+  forDisplay,
+  forUnsorted,
+  hitsPerArchive,
+  MAX_FIRST_SIZE,
+} from "./follow-ups.ts";
 import { type Leaf, validateResponse } from "./leaf-response.ts";
 import { type AnalyzedQuery, wordsInProfile, wordsOf } from "./may-match.ts";
-import { keyOf, type Merged, mergeLeaves, missedLanguages } from "./merge.ts";
+import { type Merged, type MergeOptions, mergeLeaves, missedLanguages } from "./merge.ts";
 import type { MirrorSearch } from "./mirror-search.ts";
 import {
   MERGE_MS,
@@ -34,6 +44,7 @@ import type { PeerProfiles } from "./peer-profiles.ts";
 import type { Selection } from "./peer-selection.ts";
 import type { ShownHit, SpotChecks } from "./spot-checks.ts";
 import type { StatisticsCache } from "./statistics-cache.ts";
+import { limitationOf, withFilters, withOrder } from "./unsupported-options.ts";
 
 export interface FanOutDeps {
   /** This node's id. */
@@ -67,12 +78,13 @@ interface Search extends FanOutDeps, SearchPlan {
 }
 
 /** One round of requests. */
-interface Round extends Pick<SearchPlan, "asked" | "tried" | "budgetMs"> {
+interface Round extends Pick<SearchPlan, "asked" | "tried" | "budgetMs">, Extent {
   /** Languages whose word forms every archive searches for, in addition to its own. */
   readonly languages: readonly string[];
-  /** Number of hits that each archive sends with title and snippet. */
-  readonly size: number;
+  readonly isWithoutLocal?: boolean;
 }
+
+type Merging = Pick<Round, "languages"> & Pick<MergeOptions, "front">;
 
 interface Outcomes {
   readonly local: Outcome;
@@ -106,49 +118,42 @@ export async function fanOut(deps: FanOutDeps, plan: SearchPlan): Promise<Federa
   const isSingleRound =
     search.mirrors !== undefined ||
     asked.some(({ nodeId }) => health.missesOf(nodeId) > 0 || health.hasStalled(nodeId));
-  const size = hitsPerArchive(request, isSingleRound ? 1 : 1 + asked.length);
+  const size = Math.min(MAX_FIRST_SIZE, hitsPerArchive(request, isSingleRound ? 1 : 1 + asked.length));
   const languages = statistics.languagesFor(request);
   const nodeIds = [self, ...asked.map(({ nodeId }) => nodeId)];
   const knownBefore = new Set(nodeIds.filter((nodeId) => statistics.documentsOf(request, nodeId) !== undefined));
-  const round = { asked, tried, budgetMs, languages, size };
-  let results = merge(search, await queryAll(search, round), languages);
-  const leftMs = budgetMs - tookMs();
-  if (!isSingleRound && leftMs > MIN_FOLLOW_UP_MS) {
-    results = await followUp(search, results, { ...round, budgetMs: leftMs }, knownBefore);
+  // Deep pages cannot be filled without further rounds, so a slow peer must not use up all the time.
+  const isDeep = request.offset + request.limit > SEARCH_LIMITS.size;
+  const round = { asked, tried, budgetMs: isDeep ? budgetMs / 2 : budgetMs, languages, size };
+  let results = merge(search, await queryAll(search, round), { languages });
+  if (!isSingleRound || request.offset > 0 || size < hitsPerArchive(request, 1)) {
+    results = await followUps(search, results, { round, knownBefore, leftMs: () => budgetMs - tookMs() });
   }
   search.signal.throwIfAborted();
 
-  const { outcomes, merged, skipped } = results;
-  const response = buildResponse(request, merged, { self, ...outcomes, skipped, statistics });
+  const { outcomes, leaves, merged, skipped } = results;
+  const limitations = new Map(leaves.map((leaf) => [leaf.nodeId, limitationOf(leaf, search.query, request)]));
+  const response = buildResponse(request, merged, { self, ...outcomes, skipped, statistics, limitations });
   recordUsefulness(health, outcomes, response);
   // Hits of holders no longer have the names by which they could be fetched.
   if (search.mirrors === undefined) search.checks.offer(search.query, languages, peerOnlyHits(outcomes, response));
   return { ...(search.mirrors?.marked(response) ?? response), tookMs: tookMs() };
 }
 
-/** Hits that each archive sends beyond an even share, because pages are never spread quite evenly. */
-const SPARE_HITS = 4;
-
-/**
- * Number of hits that each archive sends with title and snippet, which are most of its work. Of further hits it sends
- * only the ranking features. When too many of the top hits come from one archive, that one is queried again.
- */
-function hitsPerArchive({ limit, offset }: FederatedRequest, archives: number): number {
-  const max = 2 * (limit + offset);
-  return Math.min(SEARCH_LIMITS.size, max, Math.ceil(max / archives) + SPARE_HITS);
-}
-
 /** The request for peers, without its time budget. */
 export function requestMessage(
-  { q, from, to, named, audience }: FederatedRequest,
+  { q, from, to, sort, named, audience }: FederatedRequest,
   queryId: string,
-  { languages, size }: Pick<Round, "languages" | "size">,
+  { languages, size, depth, show }: Pick<Round, "languages" | keyof Extent>,
 ): SearchRequestMessage {
   return {
     query: canonicalQuery(q),
     query_id: queryId,
     languages: [...languages],
     size,
+    ...(sort === undefined ? {} : { sort }),
+    ...(depth === undefined ? {} : { depth }),
+    ...(show === undefined ? {} : { show: [...show] }),
     features: true,
     stats: true,
     hops: 0,
@@ -176,14 +181,16 @@ async function queryAll(search: Search, round: Round): Promise<Outcomes> {
   const outcomes = new Map<string, Outcome>();
   let localError: Error | undefined;
 
-  const local = queryLocalIndex(search, round, deadline).then(
-    (outcome) => void outcomes.set(self, outcome),
-    (error: unknown) => {
-      const status = deadline.signal.aborted ? "timeout" : statusOfError(error);
-      if (status !== "timeout") localError = error instanceof Error ? error : new Error(String(error));
-      outcomes.set(self, { status, tookMs: tookMs() });
-    },
-  );
+  const local = round.isWithoutLocal
+    ? undefined
+    : queryLocalIndex(search, round, deadline).then(
+        (outcome) => void outcomes.set(self, outcome),
+        (error: unknown) => {
+          const status = deadline.signal.aborted ? "timeout" : statusOfError(error);
+          if (status !== "timeout") localError = error instanceof Error ? error : new Error(String(error));
+          outcomes.set(self, { status, tookMs: tookMs() });
+        },
+      );
   const requests = asked.map(async (peer) => {
     outcomes.set(peer.nodeId, await client.search(peer, queryFor(peer), deadline));
   });
@@ -223,7 +230,8 @@ async function waitBriefly(clock: Clock, { signal }: Deadline, trials: readonly 
  *
  * @throws whatever the index throws
  */
-async function queryLocalIndex(search: Search, { languages, size }: Round, deadline: Deadline): Promise<Outcome> {
+async function queryLocalIndex(search: Search, round: Round, deadline: Deadline): Promise<Outcome> {
+  const { languages, size, depth, show } = round;
   const { self, clock, request } = search;
   const startedMs = clock.monotonicMs();
   const response = await search.leaf.ask(
@@ -231,6 +239,8 @@ async function queryLocalIndex(search: Search, { languages, size }: Round, deadl
       query: search.query,
       collections: request.collections,
       size,
+      depth,
+      show,
       languages,
       budgetMs: deadline.leftMs - MERGE_MS,
       features: true,
@@ -238,7 +248,7 @@ async function queryLocalIndex(search: Search, { languages, size }: Round, deadl
     },
     deadline.signal,
   );
-  const validated = validateResponse(response, { nodeId: self, size, units: search.words.length });
+  const validated = validateResponse(response, { nodeId: self, size, depth, units: search.words.length });
   if (validated === undefined) throw new Error("the response of the local index does not match its schema");
   const tookMs = Math.round(clock.monotonicMs() - startedMs);
   const status = statusOfResponse(validated);
@@ -246,11 +256,11 @@ async function queryLocalIndex(search: Search, { languages, size }: Round, deadl
 }
 
 /** Stores the archives' statistics and merges their hits into one order. */
-function merge(search: Search, outcomes: Outcomes, languages: readonly string[]): Results {
-  const { self, statistics, profiles, request, words, asked, tried } = search;
+function merge(search: Search, outcomes: Outcomes, merging: Merging): Results {
+  const { self, statistics, profiles, request, query, words, asked, tried } = search;
   search.signal.throwIfAborted();
   const responses = [...outcomes.peers.values(), outcomes.local].flatMap(({ leaf }) => leaf ?? []);
-  const leaves = applyUrlFilter(responses, search.query);
+  const leaves = responses.map((leaf) => withOrder(withFilters(leaf, query, request), query));
   if (leaves.length === 0 && outcomes.localError !== undefined) throw outcomes.localError;
   for (const { nodeId, stats } of leaves) if (stats !== undefined) statistics.note(request, nodeId, stats, words);
 
@@ -269,78 +279,84 @@ function merge(search: Search, outcomes: Outcomes, languages: readonly string[])
       return statistics.of(request, nodeId, words, absent);
     });
   const untrustedPeers = [...asked, ...tried.map(({ peer }) => peer)].filter(({ isTrusted }) => !isTrusted);
-  const merged = mergeLeaves(leaves, {
-    shown: request.offset + request.limit,
-    missing,
-    languages,
-    untrusted: new Set(untrustedPeers.map(({ nodeId }) => nodeId)),
-  });
-  return { outcomes, leaves, merged, skipped };
+  const untrusted = new Set(untrustedPeers.map(({ nodeId }) => nodeId));
+  const { offset, limit } = request;
+  const merged =
+    query.order === undefined
+      ? mergeLeaves(leaves, { ...merging, offset, shown: offset + limit, missing, untrusted })
+      : mergeByDate(leaves, query.order, untrusted);
+  // After the request for long lists there is nothing more to ask for.
+  const settled = merging.front === undefined ? merged.settled : Number.POSITIVE_INFINITY;
+  return { outcomes, leaves, merged: { ...merged, settled }, skipped };
+}
+
+interface FirstRound {
+  readonly round: Round;
+  /** The archives whose statistics were known before this search. */
+  readonly knownBefore: ReadonlySet<string>;
+  readonly leftMs: () => number;
+}
+
+/** Sends follow-up requests where the first responses are not enough, as long as there is time. */
+async function followUps(search: Search, first: Results, { round, knownBefore, leftMs }: FirstRound): Promise<Results> {
+  const { request, statistics } = search;
+  let results = first;
+  let merging: Merging = { languages: round.languages };
+  const ask = async (next: FollowUp | undefined, then = merging): Promise<void> => {
+    if (next === undefined || next.nodeIds.size === 0 || leftMs() <= MIN_FOLLOW_UP_MS) return;
+    merging = then;
+    const outcomes = await requery(search, results.outcomes, next, { ...then, budgetMs: leftMs() });
+    results = merge(search, outcomes, then);
+  };
+  let extent: Extent = round;
+  if (hasNewLanguage(first.leaves, round.languages, knownBefore)) {
+    extent = { size: Math.min(MAX_FIRST_SIZE, hitsPerArchive(request, 1)) };
+    const nodeIds = new Set(first.leaves.map(({ nodeId }) => nodeId));
+    await ask({ ...extent, nodeIds, isForDisplay: false }, { languages: statistics.languagesFor(request) });
+  }
+  await ask(forUnsorted(request, results.leaves));
+  const deeper = forDepth(request, results.leaves, results.merged);
+  if (deeper !== undefined) {
+    const { pages, settled } = results.merged;
+    await ask(deeper, { ...merging, front: pages.slice(0, settled).map(({ urlkey }) => urlkey) });
+  }
+  await ask(forDisplay(request, results.leaves, results.merged, { size: extent.size, depth: deeper?.depth }));
+  return results;
 }
 
 /**
- * Peers that do not support `url:` search for the words of the URL and so find other pages too. They count different
- * words, so their hits cannot be ranked with ours; only the requested pages are taken from such responses.
+ * Whether a new archive has pages in a language whose word forms the others did not search for. Only new archives count,
+ * because a peer that reports different languages each time could double all work.
  */
-function applyUrlFilter(leaves: readonly Leaf[], { filters }: ParsedQuery): readonly Leaf[] {
-  const keys = new Set(filters.flatMap(({ field, value }) => (field === "urlkey" ? value : [])));
-  if (keys.size === 0) return leaves;
-  return leaves.map((leaf) => {
-    if (leaf.stats !== undefined) return leaf;
-    const hits = leaf.hits.filter(({ shown }) => shown !== undefined && keys.has(surt(shown.url)));
-    return { ...leaf, hits, levels: [], total: { value: hits.length, relation: "gte" } };
-  });
-}
-
-/**
- * Sends follow-up requests where the first responses are not enough. All archives are queried again if a new archive
- * has pages in a language whose word forms the others did not search for. Otherwise only those are queried that have a
- * top hit and did not send its title and snippet.
- *
- * @param round - the first round, with the time that is left
- * @param knownBefore - the archives whose statistics were known before this search
- */
-async function followUp(
-  search: Search,
-  first: Results,
-  round: Round,
+function hasNewLanguage(
+  leaves: readonly Leaf[],
+  requested: readonly string[],
   knownBefore: ReadonlySet<string>,
-): Promise<Results> {
-  const { self, health, statistics, request } = search;
-  const size = hitsPerArchive(request, 1);
-  const missed = missedLanguages(first.leaves, round.languages);
-  // Only new archives trigger this, because a peer that reports different languages each time could double all work.
-  const hasNewLanguage = first.leaves.some(
+): boolean {
+  const missed = missedLanguages(leaves, requested);
+  return leaves.some(
     ({ nodeId, stats }) => !knownBefore.has(nodeId) && stats?.languages?.some((language) => missed.includes(language)),
   );
-  const incomplete = round.size < size ? first.merged.unshown : [];
-  const requeried = new Set(hasNewLanguage ? first.leaves.map(({ nodeId }) => nodeId) : incomplete);
-  if (requeried.size === 0) return first;
-
-  const languages = hasNewLanguage ? statistics.languagesFor(request) : round.languages;
-  const asked = round.asked.filter(({ nodeId }) => requeried.has(nodeId));
-  const second = await queryAll(search, { asked, tried: [], budgetMs: round.budgetMs, languages, size });
-  recordStalls(health, first.outcomes, second);
-
-  const { local, peers, localError } = first.outcomes;
-  const combinedPeers = new Map(peers);
-  for (const [nodeId, outcome] of peers) {
-    if (requeried.has(nodeId)) combinedPeers.set(nodeId, combine(outcome, second.peers.get(nodeId)));
-  }
-  const combinedLocal = requeried.has(self) ? combine(local, second.local) : local;
-  return merge(search, { local: combinedLocal, peers: combinedPeers, localError }, languages);
 }
 
-/**
- * The second query has only the time that the first one left, and may find less. Then the first response stays, and
- * only titles and snippets are taken from the second one.
- */
-function combine(first: Outcome, second: Outcome | undefined): Outcome {
-  if (second?.leaf !== undefined && second.status === "ok") return second;
-  if (first.leaf === undefined) return first;
-  const shown = new Map(second?.leaf?.hits.map((hit) => [keyOf(hit), hit.shown]));
-  const hits = first.leaf.hits.map((hit) => ({ ...hit, shown: hit.shown ?? shown.get(keyOf(hit)) }));
-  return { ...first, status: "partial", leaf: { ...first.leaf, hits } };
+async function requery(
+  search: Search,
+  first: Outcomes,
+  followUp: FollowUp,
+  { languages, budgetMs }: Pick<Round, "languages" | "budgetMs">,
+): Promise<Outcomes> {
+  const { nodeIds, size, depth, show } = followUp;
+  const responded = [...search.asked, ...search.tried.map(({ peer }) => peer)];
+  const asked = responded.filter(({ nodeId }) => nodeIds.has(nodeId));
+  const isWithoutLocal = !nodeIds.has(search.self);
+  const second = await queryAll(search, { asked, tried: [], budgetMs, languages, size, depth, show, isWithoutLocal });
+  // Long lists are expected to take longer.
+  if (depth === undefined) recordStalls(search.health, first, second);
+  const peers = new Map(first.peers);
+  for (const [nodeId, outcome] of first.peers) {
+    if (nodeIds.has(nodeId)) peers.set(nodeId, combine(outcome, second.peers.get(nodeId), followUp));
+  }
+  return { ...first, peers, local: isWithoutLocal ? first.local : combine(first.local, second.local, followUp) };
 }
 
 /** A second response is a stall if it takes longer than `minMs`, and `factor` times as long as the first one. */

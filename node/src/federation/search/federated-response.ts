@@ -6,7 +6,7 @@ import type { ArchiveReport, FederatedHit, FederatedRequest, FederatedResponse }
 import { countOf, joinSamples, unpackSample } from "../../protocol/document-samples.ts";
 import { SearchError } from "../../search/errors.ts";
 import { isNearDuplicate } from "../../search/query/shown-hits.ts";
-import type { Merged } from "./merge.ts";
+import { type Merged, shownHits } from "./merge.ts";
 import type { Outcome } from "./peer-client.ts";
 import type { PeerSearchStatus } from "./peer-selection.ts";
 import type { StatisticsCache } from "./statistics-cache.ts";
@@ -20,7 +20,14 @@ export interface Archives {
   readonly peers: ReadonlyMap<string, Outcome>;
   readonly skipped: readonly ArchiveReport[];
   readonly statistics: Pick<StatisticsCache, "documentsOf" | "sampleOf">;
+  /** By node id: what an archive that responded could not do. */
+  readonly limitations: ReadonlyMap<string, keyof typeof LIMITATIONS | undefined>;
 }
+
+const LIMITATIONS = {
+  unsorted: "it cannot sort by date, so at most its 100 most relevant hits are included, each by its last capture",
+  shallow: "it runs an earlier version, which sends only its first 100 hits",
+} as const;
 
 export function buildResponse(
   request: FederatedRequest,
@@ -39,21 +46,26 @@ export function buildResponse(
       documents: statistics.documentsOf(request, nodeId),
     });
   const local = reportOf(self, archives.local);
-  const queried = Array.from(archives.peers, ([nodeId, outcome]) => reportOf(nodeId, outcome));
+  const queried = Array.from(archives.peers, ([nodeId, outcome]): ArchiveReport => {
+    const report = reportOf(nodeId, outcome);
+    const limitation = archives.limitations.get(nodeId);
+    return limitation === undefined ? report : { ...report, status: "partial", reason: LIMITATIONS[limitation] };
+  });
   const peers = [...queried, ...skipped];
   const answered = [...archives.peers.values()].filter(({ leaf }) => leaf !== undefined).length;
   const partial = queried.filter(({ status }) => status === "partial").length;
   const failed = queried.length - answered;
   // A peer whose summary shows no hits may have added a page since.
   const isIncomplete = skipped.length > 0 || [local, ...queried].some(({ status }) => status !== "ok");
-  const notice = localNotice(archives) ?? noResultsNotice(merged.total, answered, failed);
+  const missing = missingHitsNotice(request, merged, archives, hits.length);
+  const notice = localNotice(archives) ?? missing ?? noResultsNotice(merged.total, answered, failed);
   return {
     hits,
     total: merged.total,
     totalIsLowerBound: merged.totalIsLowerBound || isIncomplete,
     ...(merged.totalEstimate === undefined ? {} : { totalEstimate: merged.totalEstimate }),
     facets: merged.facets,
-    ranking: merged.isExact && !isIncomplete ? "exact" : "approximate",
+    ranking: merged.isExact && !isIncomplete && missing === undefined ? "exact" : "approximate",
     coverage: {
       documents: documentsCovered([local, ...peers], (nodeId) => statistics.sampleOf(request, nodeId)),
       local,
@@ -73,10 +85,13 @@ function unknownToPeers(named: readonly string[], { peers, skipped }: Archives):
 
 /** The requested hits, each marked with where it can be replayed from. */
 function pageOfHits({ offset, limit }: FederatedRequest, merged: Merged, { local, peers }: Archives): FederatedHit[] {
-  const localCaptures = new Map(local.leaf?.hits.map(({ urlkey, shown }) => [urlkey, shown]));
+  const localHits = Map.groupBy(local.leaf?.hits ?? [], ({ urlkey }) => urlkey);
   const servesNoCaptures = (nodeId: string): boolean => peers.get(nodeId)?.leaf?.showsCaptures === false;
-  return merged.hits.slice(offset, offset + limit).map(({ urlkey, ...hit }) => {
-    const here = localCaptures.get(urlkey);
+  // A hit without title and snippet keeps its place, or further pages would shift. Only the first page is filled up.
+  const hits = offset === 0 ? merged.hits.slice(0, limit) : shownHits(merged.pages.slice(offset, offset + limit));
+  return hits.map(({ urlkey, ...hit }) => {
+    const own = localHits.get(urlkey)?.flatMap(({ shown }) => shown ?? []) ?? [];
+    const here = own.find(({ timestamp }) => timestamp === hit.timestamp) ?? own[0];
     // A peer may have the same capture in a collection of another name, such as a mirror.
     if (here?.timestamp === hit.timestamp) return { ...hit, collection: here.collection, here };
     if (here !== undefined) return { ...hit, here };
@@ -204,6 +219,22 @@ export function localIndexNotice(status: PeerSearchStatus, ignoredWords: readonl
 function localNotice({ local, localError }: Archives): string | undefined {
   if (localError instanceof SearchError && localError.code === "BAD_QUERY") return localError.message;
   return localIndexNotice(local.status, local.leaf?.leftOut);
+}
+
+function missingHitsNotice(
+  { offset, limit }: FederatedRequest,
+  { pages, settled }: Merged,
+  { limitations }: Archives,
+  shown: number,
+): string | undefined {
+  const limited = new Set(limitations.values());
+  if (limited.has("unsorted"))
+    return "some archives cannot sort by date, so some of their hits may be missing or dated too late";
+  if (limited.has("shallow")) return "some archives send only their first 100 hits";
+  const lacksHits = offset > 0 && (shown < pages.slice(offset, offset + limit).length || offset + limit > settled);
+  return lacksHits
+    ? "some hits of this page did not arrive in time: try again, or with a longer timeout_ms"
+    : undefined;
 }
 
 /** An empty result may be due to peers that did not respond. */

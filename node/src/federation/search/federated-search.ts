@@ -13,7 +13,8 @@ import type { DividedOf } from "../../archive/services/divided-collections.ts";
 import { Deadline } from "../../platform/lifecycle/deadline.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { SEARCH_LIMITS } from "../../protocol/search-messages.ts";
-import { badQuery, SearchError } from "../../search/errors.ts";
+import { SearchError } from "../../search/errors.ts";
+import { refuseDeeperPage } from "../../search/local-search.ts";
 import { parseQuery } from "../../search/query-parser.ts";
 import type { PeerDirectory } from "../peers/peer-calls.ts";
 import { type FanOutDeps, fanOut, requestMessage, type SearchPlan } from "./fan-out.ts";
@@ -23,7 +24,7 @@ import { analyzeQuery, mayMatch } from "./may-match.ts";
 import type { FederatedMetrics } from "./metrics.ts";
 import { MirrorSearch } from "./mirror-search.ts";
 import type { PeerProfiles } from "./peer-profiles.ts";
-import { expectedGain, type Selection, selectPeers, withoutSummaryChecks } from "./peer-selection.ts";
+import { expectedGain, type Selection, selectPeers } from "./peer-selection.ts";
 import type { SearchCache } from "./search-cache.ts";
 import type { SpotChecks } from "./spot-checks.ts";
 
@@ -119,13 +120,13 @@ async function search(
   const { statistics, profiles, settings } = deps;
   // This throws for an invalid query, before any peer is contacted.
   const query = parseQuery(request.q, request);
+  refuseDeeperPage(request);
   const analyzed = analyzeQuery(query, statistics.languagesFor(request));
   profiles.want(request.audience);
 
   const mirrors = deps.dividedOf && MirrorSearch.of(request, deps.dividedOf);
   const selected = select(deps, { request, analyzed, mirrors });
-  const isDeepPage = request.offset + request.limit > SEARCH_LIMITS.size;
-  const { asked, tried, others } = isDeepPage ? withoutSummaryChecks(selected) : selected;
+  const { asked, tried, others } = selected;
   const skipped = [
     ...others.map(({ peer: { nodeId }, status }) =>
       archiveReport({ nodeId, status, documents: statistics.documentsOf(request, nodeId) }),
@@ -134,11 +135,8 @@ async function search(
   ];
   const hasPeers = asked.length + tried.length > 0;
   // Peers' documents count in the ranking even if no peer has a hit.
-  const needsPeerStatistics = !isDeepPage && skipped.some(({ status }) => status === "not_needed");
+  const needsPeerStatistics = skipped.some(({ status }) => status === "not_needed");
   if (!hasPeers && !needsPeerStatistics) return searchWithoutPeers(deps, request, { query, skipped, signal });
-  if (isDeepPage) {
-    throw badQuery(`a federated search returns only the first ${SEARCH_LIMITS.size} hits: add scope=local`);
-  }
   const notice = hasPeers ? whyLocalOnly(deps, request) : undefined;
   if (notice !== undefined) return searchLocalOnly(deps, request, { query, notice, signal });
 

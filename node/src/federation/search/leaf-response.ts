@@ -54,6 +54,10 @@ export interface LeafHit {
   readonly file?: string | undefined;
   /** Its values in the facets; absent when its node does not report them. */
   readonly facets?: OtherHitMessage["facets"] | undefined;
+  /** The time of its capture; absent for hits that were only sent to be ranked by relevance. */
+  readonly timestamp?: string | undefined;
+  /** The years in which its page is counted; absent when its node does not report them. */
+  readonly years?: readonly number[] | undefined;
   /** Rank in its node's own order. */
   readonly rank: number;
   /** Absent for hits that were only sent to be ranked. */
@@ -73,6 +77,8 @@ export interface Leaf {
    * Absent when not known.
    */
   readonly rest?: number | undefined;
+  /** The order of its hits. Absent for earlier versions, which know neither dates, `depth` nor `show`. */
+  readonly sort?: string | undefined;
   /** False when it does not serve its captures to other archives, as with earlier versions. */
   readonly showsCaptures: boolean;
   /** Parts of the query that it did not search for. */
@@ -92,6 +98,7 @@ export interface Expected {
   readonly nodeId: string;
   /** Number of results that were requested. */
   readonly size: number;
+  readonly depth?: number | undefined;
   /** Number of words in the query. */
   readonly units: number;
 }
@@ -111,7 +118,7 @@ export function validateResponse(body: unknown, expected: Expected): ValidatedRe
   // A peer sends all hits of stricter levels, even if fewer were requested. They are always fewer than
   // `MIN_MATCHES`.
   const results = response.results.slice(0, Math.max(size, MIN_MATCHES));
-  const others = (response.others ?? []).slice(0, SEARCH_LIMITS.hits - results.length);
+  const others = (response.others ?? []).slice(0, Math.max(SEARCH_LIMITS.hits, expected.depth ?? 0) - results.length);
   const isComparable = isRankable(response, expected.units);
   const hits = [
     ...results.map((result, rank) => resultHit(result, rank, isComparable ? expected.units : undefined)),
@@ -125,6 +132,7 @@ export function validateResponse(body: unknown, expected: Expected): ValidatedRe
       stats: isComparable ? response.stats : undefined,
       levels: response.levels ?? [],
       total: response.total,
+      sort: response.sort,
       showsCaptures: showsCaptures(response),
       leftOut: response.left_out,
       collections: response.collections ?? (hasSearchedNothing(response) ? [] : undefined),
@@ -160,10 +168,10 @@ function isRankable({ stats, results }: SearchResponseMessage, units: number): b
 function resultHit(result: SearchResultMessage, rank: number, units: number | undefined): LeafHit | undefined {
   const url = webUrl(result.url);
   if (url === undefined) return undefined;
-  const { urlkey, digest, file } = result;
+  const { urlkey, digest, file, timestamp, years } = result;
   const shown = presentationOf(result);
   const facets = { type: shown.mime, language: shown.language ?? "", year: shown.timestamp.slice(0, 4) };
-  const base = { urlkey, digest, file, facets, host: url.hostname, rank, shown };
+  const base = { urlkey, digest, file, timestamp, years, facets, host: url.hostname, rank, shown };
   if (units === undefined || result.features === undefined) return { ...base, features: undefined };
   // A peer could attach its own URL to another archive's best page: same key and digest, but a different link.
   const isOfPage = hostKey(surt(result.url)) === hostKey(urlkey);
@@ -175,9 +183,10 @@ function hostKey(urlkey: string): string {
   return (urlkey.split(")", 1)[0] ?? "").replace(/,www\d*(?=:|$)/, "");
 }
 
-function otherHit({ urlkey, digest, host, features, facets }: OtherHitMessage, units: number): LeafHit | undefined {
+function otherHit(other: OtherHitMessage, units: number): LeafHit | undefined {
+  const { urlkey, digest, host, features, facets, timestamp, years } = other;
   if (!isPlausible(features, units)) return undefined;
-  return { urlkey, digest, host, features, facets, rank: Number.MAX_SAFE_INTEGER, shown: undefined };
+  return { urlkey, digest, host, features, facets, timestamp, years, rank: Number.MAX_SAFE_INTEGER, shown: undefined };
 }
 
 function isPlausible({ impacts, title }: FeaturesMessage, units: number): boolean {
@@ -263,7 +272,7 @@ export async function withoutWithheld(leaf: Leaf, withheld: Withheld, signal: Ab
     hit,
     file: hit.file,
     digest: hit.digest,
-    timestamp: hit.shown?.timestamp,
+    timestamp: hit.shown?.timestamp ?? hit.timestamp,
     urlkey: hit.shown === undefined ? hit.urlkey : surt(hit.shown.url),
   }));
   const found = await withheld(pages, signal);
@@ -288,17 +297,42 @@ export function withoutRemoved(leaf: Leaf, removed: ReadonlySet<LeafHit>): Leaf 
  */
 function withoutHits(entry: LevelMessage, hits: readonly LeafHit[], removed: ReadonlySet<LeafHit>): LevelMessage {
   const sent = hits.filter(({ features }) => (features?.level ?? 0) <= entry.level);
-  const facet = (name: keyof LevelMessage["facets"]) => {
-    const byValue = Map.groupBy(sent, (hit) => (name === "host" ? hit.host : hit.facets?.[name]));
-    return entry.facets[name]
+  const facet = (name: FacetName) => {
+    const byValue = hitsByValue(sent, name);
+    return (entry.facets[name] ?? [])
       .map(({ value, count }) => ({ value, count: shownCount(count, byValue.get(value) ?? [], removed) }))
       .filter(({ count }) => count > 0);
   };
   return {
     ...entry,
     total: { ...entry.total, value: shownCount(entry.total.value, sent, removed) },
-    facets: { host: facet("host"), type: facet("type"), language: facet("language"), year: facet("year") },
+    facets: {
+      host: facet("host"),
+      type: facet("type"),
+      language: facet("language"),
+      year: facet("year"),
+      ...(entry.facets.collection && { collection: facet("collection") }),
+    },
   };
+}
+
+export type FacetName = keyof LevelMessage["facets"];
+
+function valuesOf(hit: LeafHit, name: FacetName): readonly (string | undefined)[] {
+  if (name === "host") return [hit.host];
+  if (name === "collection") return [hit.shown?.collection];
+  return name === "year" && hit.years !== undefined ? hit.years.map(String) : [hit.facets?.[name]];
+}
+
+/** The hits with each value of a facet. Those whose value is not known are under `undefined`. */
+export function hitsByValue(
+  hits: readonly LeafHit[],
+  name: FacetName,
+): ReadonlyMap<string | undefined, readonly LeafHit[]> {
+  const pairs = hits.flatMap((hit) => valuesOf(hit, name).map((value) => ({ hit, value })));
+  return new Map(
+    [...Map.groupBy(pairs, ({ value }) => value)].map(([value, same]) => [value, same.map(({ hit }) => hit)]),
+  );
 }
 
 /** Assumes that the same share is withheld of the matches that were not sent. Exact if all were sent. */

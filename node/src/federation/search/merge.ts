@@ -20,7 +20,7 @@ import {
 import { MIN_MATCHES } from "../../search/query/relaxation.ts";
 import { type Diverse, diversify } from "../../search/query/shown-hits.ts";
 import { STEMMERS } from "../../search/text/stemmers.ts";
-import { countPages, type PageCounts } from "./counts.ts";
+import { countPages, hasMoreMatches, type PageCounts } from "./counts.ts";
 import type { Leaf, LeafCaptures, LeafHit, LeafPresentation } from "./leaf-response.ts";
 
 export interface MergedHit extends LeafPresentation {
@@ -38,8 +38,10 @@ export interface Merged extends PageCounts {
   readonly hits: readonly MergedHit[];
   /** True when a single index with all documents would show the same first hits. */
   readonly isExact: boolean;
-  /** Archives that have one of the first hits but did not send its title and snippet. */
-  readonly unshown: readonly string[];
+  /** All pages in their order, also those that came without title and snippet. */
+  readonly pages: readonly MergedPage[];
+  /** Number of first pages that keep their places when the archives list more hits. */
+  readonly settled: number;
 }
 
 /** One text of a page, with all nodes that have it. */
@@ -49,7 +51,7 @@ interface Copy extends LeafHit {
   readonly sources: readonly string[];
 }
 
-interface Page {
+export interface MergedPage {
   readonly urlkey: string;
   readonly digest: string;
   readonly host: string;
@@ -62,11 +64,15 @@ interface Page {
 /** Constant of reciprocal rank fusion (Cormack 2009). */
 const RECIPROCAL_RANK = 60;
 const SHOWN_HITS = 10;
+/** Pages that are ordered by the first responses alone. */
+const SETTLED_PAGES = 100;
 const NONE: ReadonlySet<string> = new Set();
 
 export interface MergeOptions {
   /** Number of first hits that matter. */
   readonly shown?: number;
+  /** Number of those that are on earlier pages of results. */
+  readonly offset?: number;
   /**
    * Earlier statistics of archives that did not respond. With them, word frequencies are those of the whole federation.
    */
@@ -75,11 +81,13 @@ export interface MergeOptions {
   readonly untrusted?: ReadonlySet<string>;
   /** Languages whose forms of the words were searched for in every archive. */
   readonly languages?: readonly string[];
+  /** Keys of the settled pages of the first responses. They stay in front, and the others follow by their scores. */
+  readonly front?: readonly string[] | undefined;
 }
 
 export function mergeLeaves(
   unordered: readonly Leaf[],
-  { shown = SHOWN_HITS, missing = [], languages = [], untrusted = NONE }: MergeOptions = {},
+  { offset = 0, shown = SHOWN_HITS, missing = [], languages = [], untrusted = NONE, front }: MergeOptions = {},
 ): Merged {
   // When several archives describe the same text, the first one counts. So trusted archives come first.
   const isUntrusted = ({ nodeId }: Leaf): number => (untrusted.has(nodeId) ? 1 : 0);
@@ -92,23 +100,38 @@ export function mergeLeaves(
   const statistics = joinStatistics([...scored.flatMap(({ stats }) => stats ?? []), ...missing]);
   const pages = onePerPage(rank(matching, statistics));
   const unranked = byOwnRank(leaves.filter(({ stats }) => stats === undefined));
-  const ordered = withSources([...diversify(pages), ...unranked]);
+  const ordered = withSources([...(front === undefined ? diversify(pages) : withFront(pages, front)), ...unranked]);
   const shared = limitUntrustedShare(ordered, untrusted, SHOWN_HITS);
   const used = new Set(matching.map(keyOf));
   return {
-    hits: shared.flatMap(({ shown, urlkey, host, score, simhash, sources }) =>
-      shown === undefined ? [] : { ...shown, urlkey, host, score, simhash, sources },
-    ),
+    pages: shared,
+    hits: shownHits(shared),
+    settled: scored.some((leaf) => leaf.sort !== undefined && hasMoreMatches(leaf, level))
+      ? Math.min(SETTLED_PAGES, pages.length)
+      : Number.POSITIVE_INFINITY,
     ...countPages(leaves, { level, untrusted, isUsed: (hit) => used.has(keyOf(hit)) }),
-    unshown: [...new Set(shared.slice(0, shown).flatMap((page) => (page.shown ? [] : page.sources)))],
     isExact:
       copies.length === all.length &&
       shared.every((page, at) => page === ordered[at]) &&
       scored.length === leaves.length &&
       missedLanguages(scored, languages).length === 0 &&
-      shared.slice(0, shown).every((page) => page.shown !== undefined) &&
+      front === undefined &&
+      shared.slice(offset, shown).every((page) => page.shown !== undefined) &&
       isExact({ leaves, hits: matching, level, statistics, pages }, shown),
   };
+}
+
+/** The pages that came with title and snippet. */
+export function shownHits(pages: readonly MergedPage[]): readonly MergedHit[] {
+  return pages.flatMap(({ shown, urlkey, host, score, simhash, sources }) =>
+    shown === undefined ? [] : { ...shown, urlkey, host, score, simhash, sources },
+  );
+}
+
+function withFront(pages: readonly MergedPage[], front: readonly string[]): readonly MergedPage[] {
+  const places = new Map(front.map((urlkey, place) => [urlkey, place]));
+  const placeOf = ({ urlkey }: MergedPage): number => places.get(urlkey) ?? front.length;
+  return pages.toSorted((a, b) => placeOf(a) - placeOf(b));
 }
 
 /**
@@ -219,8 +242,8 @@ function rank(copies: readonly Copy[], statistics: Statistics) {
 /**
  * Picks the best text of each page. If it came without title and snippet, those of another text of the page are shown.
  */
-function onePerPage(ranked: ReturnType<typeof rank>): readonly Page[] {
-  const pages = new Map<string, Page>();
+function onePerPage(ranked: ReturnType<typeof rank>): readonly MergedPage[] {
+  const pages = new Map<string, MergedPage>();
   for (const { hit, score } of ranked) {
     const { urlkey, digest, host, sources, features } = hit;
     const known = pages.get(urlkey);
@@ -234,12 +257,12 @@ function onePerPage(ranked: ReturnType<typeof rank>): readonly Page[] {
   return [...pages.values()];
 }
 
-function parseSimhash(simhash: string): readonly [number, number] {
+export function parseSimhash(simhash: string): readonly [number, number] {
   return [Number.parseInt(simhash.slice(0, 8), 16), Number.parseInt(simhash.slice(8), 16)];
 }
 
 /** Orders hits that cannot be scored together with others by the ranks that their own nodes gave them. */
-function byOwnRank(leaves: readonly Leaf[]): readonly Page[] {
+function byOwnRank(leaves: readonly Leaf[]): readonly MergedPage[] {
   return leaves
     .flatMap(({ nodeId, hits }) =>
       hits.map(({ urlkey, digest, host, shown, rank: position }) => ({
@@ -256,8 +279,8 @@ function byOwnRank(leaves: readonly Leaf[]): readonly Page[] {
 }
 
 /** If a page appears again further down, only the nodes that have it are added to the first hit. */
-function withSources(ordered: readonly Page[]): readonly Page[] {
-  const pages = new Map<string, Page>();
+function withSources(ordered: readonly MergedPage[]): readonly MergedPage[] {
+  const pages = new Map<string, MergedPage>();
   for (const page of ordered) {
     const known = pages.get(page.urlkey);
     pages.set(page.urlkey, known === undefined ? page : { ...known, sources: union(known.sources, page.sources) });

@@ -98,7 +98,12 @@ async function shownOf(
     const hits = leaf.hits.filter(({ shown }) => only !== undefined || (shown?.collection ?? name) === name);
     const captures = hits.map((hit) => {
       const { urlkey, file, shown } = hit;
-      return { hit, file, timestamp: shown?.timestamp, urlkey: shown === undefined ? urlkey : surt(shown.url) };
+      return {
+        hit,
+        file,
+        timestamp: shown?.timestamp ?? hit.timestamp,
+        urlkey: shown === undefined ? urlkey : surt(shown.url),
+      };
     });
     const allowed = new Set(await mirror.shown(captures, signal));
     for (const capture of captures) if (!allowed.has(capture)) removed.add(capture.hit);
@@ -111,5 +116,7 @@ async function shownOf(
     const mirror = hit.shown && (only ?? held.get(hit.shown.collection));
     return hit.shown && mirror ? { ...hit, shown: { ...hit.shown, collection: mirror.name } } : hit;
   });
-  return isLimited ? withUncheckedMatches({ ...rest, hits }) : { ...rest, hits };
+  // The holder's names of collections mean nothing here.
+  const levels = rest.levels.map(({ facets: { collection: _names, ...facets }, ...level }) => ({ ...level, facets }));
+  return isLimited ? withUncheckedMatches({ ...rest, hits, levels }) : { ...rest, hits, levels };
 }

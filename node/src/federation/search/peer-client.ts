@@ -117,7 +117,7 @@ export class PeerClient {
           isExcused: response.status === 400,
         };
       }
-      const expected = { nodeId: peer.nodeId, size: message.size ?? SEARCH_LIMITS.size, units };
+      const expected = { nodeId: peer.nodeId, size: message.size ?? SEARCH_LIMITS.size, depth: message.depth, units };
       const validated = validateResponse(response.body, expected);
       if (validated === undefined) return { status: "incompatible", tookMs: tookMs() };
       const status = statusOfResponse(validated);

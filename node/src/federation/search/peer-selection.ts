@@ -98,15 +98,6 @@ export function expectedGain({ nodeId, rttMs }: KnownPeer, matchShare: number, h
   return (matchShare * (MIN_USEFULNESS + health.usefulnessOf(nodeId))) / (PROCESSING_MS + latencyMs);
 }
 
-/**
- * Skips the peers that would only be queried to check their summaries. Deep result pages are available only from a
- * local search, and would otherwise be refused intermittently because of those peers.
- */
-export function withoutSummaryChecks({ asked, tried, others }: Selection): Selection {
-  const isCheck = ({ status }: SkippedPeer): boolean => status === "not_needed";
-  return { asked, tried: tried.filter((one) => !isCheck(one)), others: [...others, ...tried.filter(isCheck)] };
-}
-
 const notSelected = (peer: KnownPeer): SkippedPeer => ({ peer, status: "not_selected" });
 const notNeeded = (peer: KnownPeer): SkippedPeer => ({ peer, status: "not_needed" });
 

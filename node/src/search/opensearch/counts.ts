@@ -1,8 +1,8 @@
 /** Counts the matching pages and their facets, with aggregations. Pure. */
-import { yearOf } from "../query/doc-columns.ts";
-import { commonest } from "../query/facets.ts";
+import { YEAR_UNIT, yearOf } from "../query/capture-years.ts";
+import { commonest, SHOWN_YEARS } from "../query/facets.ts";
 import type { FacetCount, MatchCounts } from "../query/index-query.ts";
-import { type Bounds, dependsOnTime, visibleDocuments, visibleTimes } from "./filters.ts";
+import { type Bounds, dependsOnTime, LAST_TIME, partlyHidden, type Span, visibleTimes } from "./filters.ts";
 import { all, type Buckets, type Hit, MAX_LISTED, type SearchResponse } from "./requests.ts";
 
 /** Up to this number of pages, OpenSearch counts distinct values almost exactly; above, within one percent. */
@@ -23,11 +23,13 @@ export interface TimeFields {
 }
 
 export interface CountAggregations extends Readonly<Record<keyof typeof FIELDS, Facet>> {
+  readonly matching: { readonly doc_count: number };
   readonly repeats: { readonly doc_count: number };
   readonly pages?: { readonly value: number };
-  readonly current: { readonly year: Facet };
-  /** Documents whose newest capture is hidden, so that an earlier one decides their year. */
-  readonly earlier?: { readonly listed: { readonly hits: { readonly hits: readonly Hit<never, TimeFields>[] } } };
+  /** One member for each of `periodsOf`. */
+  readonly years: Readonly<Record<number, { readonly whole: Facet; readonly ends: Facet }>>;
+  /** Documents with hidden captures between visible ones, whose years are found from their times. */
+  readonly partly?: { readonly listed: { readonly hits: { readonly hits: readonly Hit<never, TimeFields>[] } } };
 }
 
 export interface Counting {
@@ -46,22 +48,57 @@ export function countAggregations({ bounds, values, hasRepeats }: Counting): obj
     terms: { field, size: values + 1, shard_size: VALUES_PER_SHARD, collect_mode: "breadth_first" },
     aggs: { ...pages(PRECISE_FACET_PAGES) },
   });
-  const isTimed = dependsOnTime(bounds);
-  const current = isTimed ? visibleDocuments(bounds, "last") : { match_all: {} };
+  const partly = partlyHidden(bounds.scopes);
+  const years = periodsOf(bounds).map(({ collections, period }) => ({
+    filter: { terms: { collection: collections } },
+    aggs: {
+      whole: {
+        histogram: { field: "times", interval: YEAR_UNIT, min_doc_count: 1 },
+        aggs: { ...pages(PRECISE_FACET_PAGES) },
+      },
+      ends: { range: { field: "times", ranges: endsOf(period) }, aggs: { ...pages(PRECISE_FACET_PAGES) } },
+    },
+  }));
   const listed = {
     top_hits: { size: MAX_LISTED, _source: false, docvalue_fields: ["page", "collection", "keys", "times"] },
   };
   return {
     ...Object.fromEntries(Object.entries(FIELDS).map(([name, field]) => [name, facet(field)])),
     ...pages(PRECISE_PAGES),
+    matching: { filter: { match_all: {} } },
     repeats: { filter: { term: { is_repeat: true } } },
-    current: { filter: current, aggs: { year: facet("year") } },
-    ...(isTimed && { earlier: { filter: all([], [current]), aggs: { listed } } }),
+    years: { filter: all([], [partly]), aggs: Object.fromEntries(years.entries()) },
+    ...(dependsOnTime(bounds) && { partly: { filter: partly, aggs: { listed } } }),
   };
 }
 
+/** The collections by the period in which their captures are visible. */
+function periodsOf({ scopes, from = 0, to = LAST_TIME }: Bounds): readonly { collections: string[]; period: Span }[] {
+  return [...Map.groupBy(scopes, ({ cutoff = LAST_TIME }) => Math.min(to, cutoff))]
+    .filter(([until]) => from <= until)
+    .map(([until, same]) => ({ collections: same.map(({ name }) => name), period: [from, until] }));
+}
+
+/** The visible parts of the first and last year of a period. A bucket of the whole year would count hidden captures. */
+function endsOf([from, to]: Span): readonly object[] {
+  return Array.from(new Set([yearOf(from), yearOf(to)]), (year) => ({
+    key: String(year),
+    from: Math.max(from, year * YEAR_UNIT),
+    to: Math.min(to + 1, (year + 1) * YEAR_UNIT),
+  }));
+}
+
+/** Buckets by year. Those of different periods are of different collections, so they can be added. */
+function yearBuckets({ years }: CountAggregations, bounds: Bounds): Facet["buckets"] {
+  return periodsOf(bounds).flatMap(({ period: [from, to] }, at) => {
+    const whole = (years[at]?.whole.buckets ?? []).map((bucket) => ({ ...bucket, key: yearOf(Number(bucket.key)) }));
+    const ends = (years[at]?.ends.buckets ?? []).filter(({ doc_count }) => doc_count > 0);
+    return [...whole.filter(({ key }) => key > yearOf(from) && key < yearOf(to)), ...ends];
+  });
+}
+
 export function countsOf(
-  { hits, aggregations }: SearchResponse<unknown, CountAggregations>,
+  { aggregations }: SearchResponse<unknown, CountAggregations>,
   { bounds, values }: Counting,
 ): MatchCounts {
   const isOneEach = aggregations.repeats.doc_count === 0;
@@ -71,11 +108,16 @@ export function countsOf(
     isCut || (!isOneEach && count > PRECISE_FACET_PAGES) ? { value, count, isEstimate: true } : { value, count };
   const counts = ({ buckets }: Facet): FacetCount[] =>
     buckets.flatMap(({ key, doc_count, pages }) => (key === "" ? [] : facetOf(String(key), pagesIn(doc_count, pages))));
-  const total = pagesIn(hits.total.value, aggregations.pages);
+  const total = pagesIn(aggregations.matching.doc_count, aggregations.pages);
   const isEstimate = !isOneEach && total > PRECISE_PAGES;
-  const years = new Map(counts(aggregations.current.year).map(({ value, count }) => [value, count]));
-  for (const year of earlierYears(aggregations, bounds)) years.set(year, (years.get(year) ?? 0) + 1);
-  const areYearsCut = (aggregations.earlier?.listed.hits.hits.length ?? 0) >= MAX_LISTED;
+  const years = new Map<string, number>();
+  for (const { value, count } of [
+    ...counts({ buckets: yearBuckets(aggregations, bounds) }),
+    ...listedYears(aggregations, bounds),
+  ]) {
+    years.set(value, (years.get(value) ?? 0) + count);
+  }
+  const areYearsCut = (aggregations.partly?.listed.hits.hits.length ?? 0) >= MAX_LISTED;
   return {
     total: isEstimate ? Math.floor(total * BELOW_ESTIMATE) : total,
     totalIsLowerBound: isEstimate,
@@ -85,19 +127,23 @@ export function countsOf(
       language: commonest(counts(aggregations.language), values),
       year: commonest(
         Array.from(years, ([value, count]) => facetOf(value, count, areYearsCut)),
-        values,
+        SHOWN_YEARS,
       ),
       collection: commonest(counts(aggregations.collection), values),
     },
   };
 }
 
-/** The year of the newest visible capture of each listed page. */
-function earlierYears({ earlier }: CountAggregations, bounds: Bounds): readonly string[] {
-  const newest = new Map<number, number>();
-  for (const { fields } of earlier?.listed.hits.hits ?? []) {
-    const time = fields.times.findLast(visibleTimes(bounds, { collection: fields.collection[0], keys: fields.keys }));
-    if (time !== undefined) newest.set(fields.page[0], Math.max(time, newest.get(fields.page[0]) ?? 0));
-  }
-  return Array.from(newest.values(), (time) => String(yearOf(time)));
+/** Each listed page once for each year in which it has a visible capture. */
+function listedYears({ partly }: CountAggregations, bounds: Bounds): readonly FacetCount[] {
+  const pages = Map.groupBy(partly?.listed.hits.hits ?? [], ({ fields }) => fields.page[0]);
+  return [...pages.values()].flatMap((texts) => {
+    const times = texts.flatMap(({ fields }) => shownTimes(fields, bounds));
+    return Array.from(new Set(times.map(yearOf)), (year) => ({ value: String(year), count: 1 }));
+  });
+}
+
+/** The visible capture times of a document, ascending. */
+export function shownTimes({ collection, keys, times }: TimeFields, bounds: Bounds): readonly number[] {
+  return times.filter(visibleTimes(bounds, { collection: collection[0], keys }));
 }

@@ -6,10 +6,10 @@ import { all, any, type Query } from "./requests.ts";
 
 export type Bounds = Pick<IndexQuery, "scopes" | "from" | "to">;
 /** Inclusive, 14 digits as numbers. */
-type Span = readonly [from: number, to: number];
+export type Span = readonly [from: number, to: number];
 type KeyRange = Pick<HiddenRange, "keyFrom" | "keyTo">;
 
-const LAST_TIME = 99_999_999_999_999;
+export const LAST_TIME = 99_999_999_999_999;
 
 const spanOf = ({ timeFrom, timeTo }: HiddenRange): Span => [Number(timeFrom), Number(timeTo)];
 const isAlways = (range: HiddenRange): boolean => Number(range.timeFrom) <= 0 && Number(range.timeTo) >= LAST_TIME;
@@ -54,6 +54,18 @@ function visibleIn(scopes: readonly CollectionScope[], bounds: Bounds, field: st
       ...partly,
       ...(withdrawnFiles.length === 0 ? [] : [{ terms: { files: withdrawnFiles } }]),
     ],
+  );
+}
+
+/** Documents of the pages for which rules hide the captures of some times. */
+export function partlyHidden(scopes: readonly CollectionScope[]): Query {
+  const groups = Map.groupBy(scopes, ({ hidden = [] }) => JSON.stringify(hidden.filter((range) => !isAlways(range))));
+  return any(
+    [...groups.values()].flatMap((same) => {
+      const ranges = same[0]?.hidden?.filter((range) => !isAlways(range)) ?? [];
+      const inCollections = { terms: { collection: same.map(({ name }) => name) } };
+      return ranges.length === 0 ? [] : all([inCollections, any(keyQueries(ranges))]);
+    }),
   );
 }
 

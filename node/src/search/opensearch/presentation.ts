@@ -86,7 +86,8 @@ export class HitReader {
     const { doc, url, title, mime, language, passages, sightings, collection, keys, placed } = document;
     const page = { collection, keys };
     const isInPeriod = visibleTimes(this.#query, page);
-    const timestamp = sightings.findLast((sighting) => isInPeriod(sighting.timestamp))?.timestamp;
+    const matching = sightings.filter((sighting) => isInPeriod(sighting.timestamp));
+    const timestamp = matching.at(this.#query.order === "oldest" ? 0 : -1)?.timestamp;
     if (timestamp === undefined) return undefined;
     const isVisible = visibleTimes({ scopes: this.#query.scopes, from: undefined, to: undefined }, page);
     return {

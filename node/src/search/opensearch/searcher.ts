@@ -4,6 +4,7 @@
  */
 import { createHash } from "node:crypto";
 import { countOf, packSample } from "../../protocol/document-samples.ts";
+import type { DateOrder } from "../../protocol/search-messages.ts";
 import { IMPACT_MAX } from "../index/impact.ts";
 import { MERGED_FACET_VALUES, SHOWN_VALUES } from "../query/facets.ts";
 import type { ProfileResult } from "../query/index-profile.ts";
@@ -21,11 +22,12 @@ import type {
   PageRange,
 } from "../query/index-query.ts";
 import { BROKEN_LIST } from "../query/index-query.ts";
-import { RESCORED_HITS, rankHits, type Statistics, WINDOW, weightsOf } from "../query/ranking.ts";
+import { RESCORED_HITS, rankHits, roughScore, type Statistics, WINDOW, weightsOf } from "../query/ranking.ts";
 import { levelsOf, MIN_MATCHES } from "../query/relaxation.ts";
 import { chooseShown, diversify, matchesVisibleText } from "../query/shown-hits.ts";
 import { correctionsOf } from "./corrections.ts";
 import { type CountAggregations, type Counting, countAggregations, countsOf } from "./counts.ts";
+import { firstPages } from "./date-search.ts";
 import { BORROWED_MARK, keyOf } from "./documents.ts";
 import { dependsOnTime, permittedDocuments, visibleDocuments } from "./filters.ts";
 import { HitReader } from "./presentation.ts";
@@ -73,13 +75,16 @@ export class Searcher {
   async match(session: SearchSession, query: IndexQuery, { offset, limit }: PageRange): Promise<MatchResult> {
     const overview = await this.#overviews.of(session, countedDocuments(query.scopes));
     const upTo = query.upTo ?? (await lastDocumentOf(session, overview));
-    const size = Math.max(WINDOW, offset + limit);
+    const size = Math.max(query.order === undefined ? WINDOW : 0, offset + limit);
     const { candidates, levels, statistics, reader, languages } = await evaluate(
       session,
       { ...query, upTo },
       { overview, size, values: SHOWN_VALUES },
     );
-    const shown = diversify(candidates, offset + limit).slice(offset, offset + limit);
+    const shown = (query.order === undefined ? diversify(candidates, offset + limit) : candidates).slice(
+      offset,
+      offset + limit,
+    );
     const terms = new Set(statistics.units.flat().map(({ term }) => term));
     const [presented, corrections] = await Promise.all([
       reader.present(shown),
@@ -109,7 +114,7 @@ export class Searcher {
       values: MERGED_FACET_VALUES,
     });
     const candidates = found.candidates.filter(matchesVisibleText);
-    const shown = await reader.present(chooseShown({ candidates, levels }, range));
+    const shown = await reader.present(chooseShown({ candidates, levels }, range, query.order));
     return { candidates, shown, levels, statistics, rest, isCut: session.isCut, leftOut: [] };
   }
 
@@ -185,7 +190,7 @@ async function listLevel(
   after: ListPosition | undefined,
 ): Promise<{ readonly level: Level; readonly found: readonly Match[] }> {
   let listed: { readonly level: Level; readonly found: readonly Match[] } = { level: 0, found: [] };
-  for (const level of after === undefined ? levelsOf(words) : [after.level]) {
+  for (const level of after === undefined ? levelsFor(query, words) : [after.level]) {
     const { hits } = await session.search<Hit<never, RankedFields>>({
       query: all([matchingAt(level, words), permittedDocuments(query)]),
       size: LISTED,
@@ -199,6 +204,11 @@ async function listLevel(
     if (listed.found.length >= MIN_MATCHES) break;
   }
   return listed;
+}
+
+/** In an order by date, pages that lack words would be mixed with the others. */
+function levelsFor({ order }: IndexQuery, words: ResolvedWords): readonly Level[] {
+  return order === undefined ? levelsOf(words) : [0];
 }
 
 interface Evaluation {
@@ -225,8 +235,10 @@ async function evaluate(
   const counting = { bounds: query, values, hasRepeats: overview.hasRepeats };
   const search = { words, ranking, size, counting, permitted: permittedDocuments(query) };
   const tried: LevelResult[] = [];
-  for (const level of levelsOf(words)) {
-    const result = await searchLevel(session, level, search);
+  for (const level of levelsFor(query, words)) {
+    const result = await (query.order === undefined
+      ? searchLevel(session, level, search)
+      : searchByDate(session, query.order, search));
     // A looser level has all matches of a stricter one, unless its time ran out.
     if (result.documents < (tried.at(-1)?.documents ?? 0)) break;
     tried.push(result);
@@ -234,7 +246,7 @@ async function evaluate(
   }
   const matches = onePerPage(tried);
   const reader = new HitReader(session, query, { units: words.units, matches, hasRepeats: overview.hasRepeats });
-  const candidates = await rank(matches, ranking, reader);
+  const candidates = query.order === undefined ? await rank(matches, ranking, reader) : scored(matches, ranking);
   const { isCut } = session;
   const levels = tried.map(({ level, counts }) => ({
     level,
@@ -254,10 +266,36 @@ interface LevelSearch {
   readonly permitted: Query;
   readonly size: number;
   readonly counting: Counting;
+  /** Restricts the hits, but not the counts. */
+  readonly only?: Query;
+}
+
+/** Finds the pages first, and then their features together with the counts of all matches. */
+async function searchByDate(session: SearchSession, order: DateOrder, search: LevelSearch): Promise<LevelResult> {
+  const { words, permitted, size, counting } = search;
+  const matching = all([matchingAt(0, words), permitted]);
+  const first = await firstPages(session, { ...counting, order, matching, size });
+  const found = await searchLevel(session, 0, { ...search, only: { terms: { doc: first.map(({ doc }) => doc) } } });
+  const byDoc = new Map(found.matches.map((match) => [match.doc, match]));
+  const matches = first.flatMap(({ doc, timestamp }) => {
+    const match = byDoc.get(doc);
+    return match === undefined ? [] : { ...match, timestamp };
+  });
+  return { ...found, matches, rest: first.length < size ? 0 : undefined };
+}
+
+/** With rough scores, in the same order. */
+function scored(matches: readonly Match[], statistics: Statistics): readonly Candidate[] {
+  const weights = weightsOf(statistics);
+  return matches.map(({ tie: _tie, sizeBytes: _size, ...match }) => ({
+    ...match,
+    score: roughScore(match.impacts, weights),
+    positionFeatures: undefined,
+  }));
 }
 
 async function searchLevel(session: SearchSession, level: Level, search: LevelSearch): Promise<LevelResult> {
-  const { words, ranking, permitted, size, counting } = search;
+  const { words, ranking, permitted, size, counting, only } = search;
   const weights = weightsOf(ranking);
   // The score of each named query is the impact of a word in the document.
   const should = words.units.flatMap((terms, unit) => {
@@ -269,8 +307,9 @@ async function searchLevel(session: SearchSession, level: Level, search: LevelSe
     query: { bool: { filter: [matchingAt(level, words), permitted], should, minimum_should_match: 0 } },
     size,
     sort: ["_score", "tie"],
+    ...(only && { post_filter: only }),
     ...(counting.hasRepeats && { collapse: { field: "page" } }),
-    track_total_hits: true,
+    track_total_hits: false,
     stored_fields: "_none_",
     docvalue_fields: [...NUMBERS, ...TEXTS, "language"],
     aggs: countAggregations(counting),
@@ -279,7 +318,8 @@ async function searchLevel(session: SearchSession, level: Level, search: LevelSe
   const response = await session.search<Hit<never, RankedFields>, CountAggregations>(body, {
     include_named_queries_score: "true",
   });
-  const { hits, total } = response.hits;
+  const { hits } = response.hits;
+  const total = { value: response.aggregations.matching.doc_count };
   const counts = countsOf(response, counting);
   // Of a page with several matching texts only one is listed, and another archive's statistics could prefer another.
   const isOneEach = hits.length === total.value || response.aggregations.repeats.doc_count === 0;

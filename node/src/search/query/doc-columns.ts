@@ -4,6 +4,7 @@
  * kept current by following `rev`.
  */
 import type { DatabaseSync } from "node:sqlite";
+import { CaptureYears, grown, YEAR_UNIT, yearOf } from "./capture-years.ts";
 
 /** Maps strings to small numbers; 0 = none. */
 export class Dictionary {
@@ -52,21 +53,15 @@ type Row = [
   collection: string,
   titleWords: number,
   tie: number,
+  captures: string | null,
 ];
 
 const CHANGED = `SELECT docs.id, page, host, mime, language, first, last, depth, simhash_a, simhash_b, rev, collection,
-  title_words, tie FROM docs JOIN pages ON pages.id = docs.page WHERE rev > ? ORDER BY rev`;
+  title_words, tie, CASE WHEN first / ${YEAR_UNIT} < last / ${YEAR_UNIT} THEN (SELECT group_concat(timestamp) FROM sightings s
+    WHERE s.page = docs.page AND s.timestamp BETWEEN first AND last AND s.doc = docs.id) END
+  FROM docs JOIN pages ON pages.id = docs.page WHERE rev > ? ORDER BY rev`;
 const REMOVED = "SELECT rev, doc FROM removed_docs WHERE rev > ? ORDER BY rev";
 const FIRST_CAPACITY = 4096;
-/** A year is the leading four of fourteen digits. */
-const YEAR_UNIT = 10_000_000_000;
-
-export const yearOf = (time: number): number => Math.floor(time / YEAR_UNIT);
-
-function grown<A extends Float64Array | Uint32Array | Uint8Array>(old: A, fresh: A): A {
-  fresh.set(old);
-  return fresh;
-}
 
 export class DocColumns {
   readonly hosts = new Dictionary();
@@ -86,6 +81,7 @@ export class DocColumns {
   last = new Float64Array(FIRST_CAPACITY);
   /** Year of the last capture. */
   year = new Uint32Array(FIRST_CAPACITY);
+  readonly years = new CaptureYears();
   depth = new Uint8Array(FIRST_CAPACITY);
   simhashA = new Uint32Array(FIRST_CAPACITY);
   simhashB = new Uint32Array(FIRST_CAPACITY);
@@ -136,8 +132,23 @@ export class DocColumns {
   }
 
   #take(row: Row): void {
-    const [id, page, host, mime, language, first, last, depth, simhashA, simhashB, rev, collection, titleWords, tie] =
-      row;
+    const [
+      id,
+      page,
+      host,
+      mime,
+      language,
+      first,
+      last,
+      depth,
+      simhashA,
+      simhashB,
+      rev,
+      collection,
+      titleWords,
+      tie,
+      captures,
+    ] = row;
     if (id >= this.page.length) this.#grow(id);
     const isNew = this.page[id] === 0;
     this.page[id] = page;
@@ -149,6 +160,7 @@ export class DocColumns {
     this.first[id] = first;
     this.last[id] = last;
     this.year[id] = yearOf(last);
+    this.years.set(id, captures);
     this.depth[id] = Math.min(255, depth);
     this.simhashA[id] = simhashA;
     this.simhashB[id] = simhashB;

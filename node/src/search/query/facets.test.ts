@@ -6,6 +6,7 @@ import { openWriter } from "../index/schema.ts";
 import type { SourceCapture } from "../index/source.ts";
 import { DocColumns } from "./doc-columns.ts";
 import { countFacets } from "./facets.ts";
+import { Visibility } from "./visibility.ts";
 
 const BLOB = { sequence: 1, hash: "", collection: "web" };
 
@@ -23,7 +24,7 @@ function entry(url: string, digest: string, timestamp: string, mime = "text/html
   return { urlkey: url, timestamp, digest, bringsText: true, document: makeDocument(capture, text) };
 }
 
-test("counts a page once, by host, type and visible year of its newest text", async () => {
+test("counts a page once, by host and type of its newest text, and in the year of each text", async () => {
   await using dir = await tempDir("facets");
   const database = openWriter(`${dir.path}/fulltext.db`);
   new IndexWriter(database).commit(
@@ -38,10 +39,11 @@ test("counts a page once, by host, type and visible year of its newest text", as
   );
   const columns = new DocColumns();
   columns.refresh(database);
+  const visibility = new Visibility(database, columns, { scopes: [], from: undefined, to: undefined });
   database.close();
   const docs = Uint32Array.of(4, 3, 2, 1);
   const newest = Float64Array.from(docs, (doc) => columns.last[doc] ?? 0);
-  const { total, facets } = countFacets({ docs, newest }, columns);
+  const { total, facets } = countFacets({ docs, newest }, columns, visibility);
   expect(total).toBe(3);
   expect(facets.host).toEqual([
     { value: "a.example", count: 2 },
@@ -53,9 +55,8 @@ test("counts a page once, by host, type and visible year of its newest text", as
   ]);
   expect(facets.year).toEqual([
     { value: "2015", count: 2 },
+    { value: "2010", count: 1 },
     { value: "2016", count: 1 },
   ]);
   expect(facets.language).toEqual([]);
-  const embargoed = countFacets({ docs: Uint32Array.of(1), newest: Float64Array.of(20_090_101_000_000) }, columns);
-  expect(embargoed.facets.year).toEqual([{ value: "2009", count: 1 }]);
 });

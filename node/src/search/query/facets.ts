@@ -1,11 +1,14 @@
 /** Counts the distinct pages and the facets of a list of matches. Pure over the columns. */
-import { type Dictionary, type DocColumns, yearOf } from "./doc-columns.ts";
+import type { Dictionary, DocColumns } from "./doc-columns.ts";
 import type { FacetCount, MatchResult } from "./index-query.ts";
+import type { Visibility } from "./visibility.ts";
 
 /** Facet values shown to the user. */
 export const SHOWN_VALUES = 10;
 /** Values of each facet that are given to a caller who adds up the facets of several indexes. */
 export const MERGED_FACET_VALUES = 50;
+/** A chart needs all years. */
+export const SHOWN_YEARS = MERGED_FACET_VALUES;
 const YEARS = 10_000;
 
 /** Some documents, newest first. */
@@ -42,43 +45,92 @@ function countBy(docs: Uint32Array, ids: Uint32Array, size: number): Uint32Array
   return counts;
 }
 
-function countYears(newest: Float64Array): Uint32Array {
+type YearSource = Pick<Visibility, "visitYears">;
+
+/** Counts each page once in every year in which one of its matching texts has a visible capture. */
+function countYears({ docs, newest }: FoundDocs, columns: DocColumns, visibility: YearSource): Uint32Array {
+  const { page, last, years, isOneEach } = columns;
+  if (isOneEach && years.isEmpty) return countBy(docs, columns.year, YEARS);
   const counts = new Uint32Array(YEARS);
-  for (let at = 0; at < newest.length; at += 1) {
-    const year = yearOf(newest[at] ?? 0);
+  const lastCounted = new Uint32Array(YEARS);
+  let current = 0;
+  const count = (year: number): void => {
+    if (lastCounted[year] === current) return;
+    lastCounted[year] = current;
     counts[year] = (counts[year] ?? 0) + 1;
+  };
+  const order = isOneEach ? undefined : groupedByPage(docs, columns);
+  for (let step = 0; step < docs.length; step += 1) {
+    const at = order?.[step] ?? step;
+    const doc = docs[at] ?? 0;
+    current = page[doc] ?? 0;
+    if (years.has(doc)) visibility.visitYears(doc, newest?.[at] ?? last[doc] ?? 0, count);
+    else count(columns.year[doc] ?? 0);
   }
   return counts;
 }
 
+/** The indexes of the documents, so that those of one page follow each other. */
+function groupedByPage(docs: Uint32Array, { page, maxPage }: DocColumns): Uint32Array {
+  // A linked list for each page. Indexes count from 1, so that 0 ends a list.
+  const heads = new Uint32Array(maxPage + 1);
+  const next = new Uint32Array(docs.length + 1);
+  for (let at = 0; at < docs.length; at += 1) {
+    const of = page[docs[at] ?? 0] ?? 0;
+    next[at + 1] = heads[of] ?? 0;
+    heads[of] = at + 1;
+  }
+  const order = new Uint32Array(docs.length);
+  let count = 0;
+  for (let at = 0; at < docs.length; at += 1) {
+    if (heads[page[docs[at] ?? 0] ?? 0] !== at + 1) continue;
+    for (let link = at + 1; link !== 0; link = next[link] ?? 0) {
+      order[count] = link - 1;
+      count += 1;
+    }
+  }
+  return order;
+}
+
+/** The years in which each page is counted, by its id. */
+export function yearsOfPages({ docs, newest }: FoundDocs, { page, last }: DocColumns, visibility: YearSource) {
+  const pages = new Map<number, Set<number>>();
+  for (const [at, doc] of docs.entries()) {
+    const years = pages.get(page[doc] ?? 0) ?? new Set();
+    pages.set(page[doc] ?? 0, years);
+    visibility.visitYears(doc, newest?.[at] ?? last[doc] ?? 0, (year) => void years.add(year));
+  }
+  return pages;
+}
+
 /** The newest document of each page. */
-function newestOfPages({ docs, newest }: FoundDocs, { page, maxPage }: DocColumns): FoundDocs {
+function newestOfPages(docs: Uint32Array, { page, maxPage }: DocColumns): Uint32Array {
   const seen = new Uint8Array(maxPage + 1);
-  const kept = { docs: new Uint32Array(docs.length), newest: newest && new Float64Array(docs.length) };
+  const kept = new Uint32Array(docs.length);
   let count = 0;
   for (let at = 0; at < docs.length; at += 1) {
     const doc = docs[at] ?? 0;
     const of = page[doc] ?? 0;
     if (seen[of] === 1) continue;
     seen[of] = 1;
-    kept.docs[count] = doc;
-    if (kept.newest !== undefined) kept.newest[count] = newest?.[at] ?? 0;
+    kept[count] = doc;
     count += 1;
   }
-  return { docs: kept.docs.subarray(0, count), newest: kept.newest?.subarray(0, count) };
+  return kept.subarray(0, count);
 }
 
 /**
- * Counts each page once, by its newest matching document.
+ * Counts each page once, by its newest matching document, and in all its years.
  *
- * @param values - maximum number of values per facet; the commonest are kept
+ * @param values - maximum number of values per facet other than the year; the commonest are kept
  */
 export function countFacets(
   found: FoundDocs,
   columns: DocColumns,
+  visibility: YearSource,
   values = SHOWN_VALUES,
 ): { total: number; facets: MatchResult["facets"] } {
-  const { docs, newest } = columns.isOneEach ? found : newestOfPages(found, columns);
+  const docs = columns.isOneEach ? found.docs : newestOfPages(found.docs, columns);
   const topOf = (ids: Uint32Array, names: Dictionary): FacetCount[] =>
     top(countBy(docs, ids, names.size), (id) => names.value(id), values);
   return {
@@ -87,7 +139,7 @@ export function countFacets(
       host: topOf(columns.host, columns.hosts),
       type: topOf(columns.mime, columns.mimes),
       language: topOf(columns.language, columns.languages),
-      year: top(newest === undefined ? countBy(docs, columns.year, YEARS) : countYears(newest), String, values),
+      year: top(countYears(found, columns, visibility), String, SHOWN_YEARS),
       collection: topOf(columns.collection, columns.collections),
     },
   };

@@ -93,6 +93,10 @@ export interface Candidate extends RankedDocument {
   readonly depth: number;
   /** Its values in the facets, empty where it has none; absent if they are not known. */
   readonly facets?: { readonly type: string; readonly language: string; readonly year: string } | undefined;
+  /** The capture by which it is ordered, if the hits are sorted by date. */
+  readonly timestamp?: number | undefined;
+  /** The years of its page, if they are known and all matches are candidates. */
+  readonly years?: readonly number[] | undefined;
   /** Absent for documents ranked far below the best. */
   readonly positionFeatures: PositionFeatures | undefined;
 }
@@ -100,8 +104,12 @@ export interface Candidate extends RankedDocument {
 export interface CandidateRange {
   /** Number of documents to rank. */
   readonly limit: number;
+  /** Whether `limit` counts pages, of which only the best document is returned. */
+  readonly isOnePerPage?: boolean;
   /** How many of them are presented. */
   readonly shown: number;
+  /** Tie-breakers of documents that are presented whatever their rank. */
+  readonly wanted?: readonly number[] | undefined;
   /** Whether the caller merges them with those of other indexes. Then all hits of stricter levels are presented. */
   readonly isRankedAgain: boolean;
 }
@@ -145,7 +153,7 @@ export interface MatchResult extends MatchCounts {
   readonly leftOut: readonly string[];
 }
 
-/** A matching document, with the newest capture that the query may see. */
+/** A matching document, with the capture that a hit would show. */
 export interface ListedMatch extends Pick<PresentedDocument, "collection" | "url" | "timestamp"> {
   readonly urlkey: string;
   readonly digest: string;

@@ -4,11 +4,14 @@
  */
 import type { DatabaseSync } from "node:sqlite";
 import { countOf } from "../../protocol/document-samples.ts";
+import type { DateOrder } from "../../protocol/search-messages.ts";
 import { POSITIONS } from "../index/postings.ts";
 import { bestMatches, type ScoredDocument } from "./best-matches.ts";
-import { DocColumns, yearOf } from "./doc-columns.ts";
+import { yearOf } from "./capture-years.ts";
+import { firstByDate } from "./date-order.ts";
+import { DocColumns } from "./doc-columns.ts";
 import { docFilters } from "./doc-filter.ts";
-import { countFacets, MERGED_FACET_VALUES, SHOWN_VALUES } from "./facets.ts";
+import { countFacets, MERGED_FACET_VALUES, SHOWN_VALUES, yearsOfPages } from "./facets.ts";
 import { PositionFeatureReader } from "./features.ts";
 import { type ProfileResult, profileOf } from "./index-profile.ts";
 import type {
@@ -37,10 +40,12 @@ import {
   type RankedHit,
   type RankingSource,
   rankHits,
+  roughScore,
+  type Statistics,
   WINDOW,
   weightsOf,
 } from "./ranking.ts";
-import { type LoadedQuery, loadQuery, QUERY_MEMORY_BYTES } from "./resolve.ts";
+import { type LoadedQuery, loadQuery, QUERY_MEMORY_BYTES, type Unit } from "./resolve.ts";
 import { chooseShown, diversify, matchesVisibleText } from "./shown-hits.ts";
 import { misspeltWords, nearestWord } from "./spelling.ts";
 import { TermLists, termStatements } from "./term-lists.ts";
@@ -49,6 +54,10 @@ import { VisibleStatistics } from "./visible-statistics.ts";
 
 /** Maximum number of ranked documents returned: 50 pages of 20. */
 const MAX_RANKED = 1_000;
+/** Documents that are ranked for each wanted page, where pages have several texts. */
+const TEXTS_PER_PAGE = 10;
+/** Years of hits are listed for up to this many matching documents. */
+const MAX_LISTED_YEARS = 5_000;
 /** Matches in one part of a list. Each part runs the query again. */
 const LISTED = 5_000;
 /** Lists up to this size stay in memory for the next queries. */
@@ -117,10 +126,13 @@ export class Matcher {
     return this.#inTransaction(() => {
       // When pages have several texts, it is not known beforehand how many documents make up the wanted pages.
       const wanted = this.columns.isOneEach ? Math.max(WINDOW, offset + limit) : MAX_RANKED;
-      const evaluated = this.#evaluate(query, wanted, deadlineMs);
+      const evaluated = this.#evaluate(query, query.order === undefined ? wanted : offset + limit, deadlineMs);
       const { last, ranked, reader, statistics } = evaluated;
       const pages = onePerPage(ranked, this.columns).map((hit) => reader.document(hit));
-      const shown = diversify(pages, offset + limit).slice(offset, offset + limit);
+      const shown = (query.order === undefined ? diversify(pages, offset + limit) : pages).slice(
+        offset,
+        offset + limit,
+      );
       const scores = new Map(shown.map(({ doc, score, simhash }) => [doc, { score, simhash }]));
       return {
         hits: this.#presenter
@@ -142,18 +154,27 @@ export class Matcher {
    */
   candidates(query: IndexQuery, range: CandidateRange, deadlineMs: number): CandidateResult {
     return this.#inTransaction(() => {
-      const evaluated = this.#evaluate(query, range.limit, deadlineMs);
-      const { tried, statistics, ranked, reader, features, rest, isCut, leftOut } = evaluated;
+      const evaluated = this.#evaluateRange(query, range, deadlineMs);
+      const { tried, statistics, ranked, reader, features, visibility, rest, isCut, leftOut } = evaluated;
       const levelOf = levelsByDocument(tried);
       const last = tried.at(-1)?.level ?? 0;
-      const candidates = ranked
-        .filter(({ hit }) => matchesVisibleText(hit))
-        .map((hit): Candidate => reader.candidate(hit, levelOf.get(hit.hit.doc) ?? last, evaluated.visibility));
       const levels = tried.map((matches) => ({
         level: matches.level,
         ...this.#counts(matches, evaluated, MERGED_FACET_VALUES),
       }));
-      const chosen = chooseShown({ candidates, levels }, range).map(({ doc }) => doc);
+      const isFew = (levels.at(-1)?.total ?? 0) <= range.limit && evaluated.last.docs.length <= MAX_LISTED_YEARS;
+      const years = isFew ? yearsOfPages(evaluated.last, this.columns, visibility) : undefined;
+      const candidates = ranked
+        .filter(({ hit }) => matchesVisibleText(hit))
+        .map((hit): Candidate => {
+          const { doc } = hit.hit;
+          const candidate = reader.candidate(hit, levelOf.get(doc) ?? last, visibility);
+          if (query.order === undefined && years === undefined) return candidate;
+          const ofPage = years?.get(candidate.page);
+          const timestamp = query.order && visibility[query.order](doc);
+          return { ...candidate, timestamp, years: ofPage && [...ofPage].sort((a, b) => a - b) };
+        });
+      const chosen = chooseShown({ candidates, levels }, range, query.order).map(({ doc }) => doc);
       const shown = this.#presenter.present(query, features, chosen);
       return { candidates, shown, levels, statistics, rest, isCut, leftOut };
     });
@@ -182,7 +203,7 @@ export class Matcher {
       return {
         matches: Array.from(rest.subarray(0, LISTED), (doc) => ({
           ...(this.#sql.listed.get(doc) as Omit<ListedMatch, "timestamp">),
-          timestamp: visibility.newest(doc),
+          timestamp: visibility[query.order ?? "newest"](doc),
         })),
         next: last === undefined ? undefined : { index, level, doc: last },
         isCut: isCut || leftOut.length > 0,
@@ -249,12 +270,25 @@ export class Matcher {
     const { resolved, leftOut } = this.#read(query, isLate);
     const lists = this.#lists;
     const units = resolved.groups.flatMap((group) => group.units);
-    const wanted = { ...resolved, groups: resolved.groups.filter(({ isUnread }) => !isUnread) };
+    // In an order by date, pages that lack words would be mixed with the others.
+    const groups = resolved.groups
+      .filter(({ isUnread }) => !isUnread)
+      .map((group) => (query.order === undefined ? group : { ...group, relaxable: false }));
+    const wanted = { ...resolved, groups };
     const filters = docFilters(query, columns, (urlkey) =>
       query.scopes.flatMap(({ name }) => this.#sql.page.all(name, urlkey).map((row) => Number(row["id"]))),
     );
     const tried = matchLevels(wanted, { lists, columns, visibility, filters, isLate });
     return { tried, units, filters, leftOut };
+  }
+
+  #evaluateRange(query: IndexQuery, { limit, isOnePerPage }: CandidateRange, deadlineMs: number): Evaluated {
+    if (isOnePerPage !== true || this.columns.isOneEach || query.order !== undefined) {
+      return this.#evaluate(query, limit, deadlineMs);
+    }
+    const evaluated = this.#evaluate(query, TEXTS_PER_PAGE * limit, deadlineMs);
+    const ranked = onePerPage(evaluated.ranked, this.columns).slice(0, limit);
+    return { ...evaluated, ranked, rest: ranked.length === evaluated.ranked.length ? evaluated.rest : undefined };
   }
 
   #evaluate(query: IndexQuery, limit: number, deadlineMs: number): Evaluated {
@@ -273,10 +307,6 @@ export class Matcher {
     const statistics = this.#statistics.of(query.scopes, units, isLate);
     const { documents, units: samples } = statistics.samples;
     const ranking = { documents: countOf(documents), frequencies: samples.map(countOf) };
-    // Matches of a stricter level are few, or no looser one would have been tried.
-    const strict = tried.slice(0, -1).flatMap(({ docs }) => [...docs]);
-    const weights = weightsOf(ranking);
-    const chosen = bestMatches(last.docs, units, { weights, limit, columns, always: strict, isLate });
     const features = new PositionFeatureReader(units, lists);
     const isOver = (): boolean => {
       const isTooLate = this.#nowMs() > deadlineMs + RESCORING_MS;
@@ -284,7 +314,9 @@ export class Matcher {
       return isTooLate;
     };
     const reader = new CandidateReader(this.#sql.key, columns, { features, isLate: isOver });
-    const ranked = rankHits(chosen.best, ranking, reader);
+    const selection = { tried, units, ranking, limit, columns, isLate };
+    const { ranked, ...chosen } =
+      query.order === undefined ? byRelevance(selection, reader) : inDateOrder(selection, query.order, visibility);
     const rest = isCut || leftOut.length > 0 || visibility.undecided > 0 ? undefined : chosen.rest;
     return { tried, features, last, visibility, statistics, ranked, rest, reader, isSeen, isCut, leftOut };
   }
@@ -327,7 +359,7 @@ export class Matcher {
     { visibility, isCut, leftOut }: Pick<Evaluated, "visibility" | "isCut" | "leftOut">,
     values: number,
   ): MatchCounts {
-    const { total, facets } = countFacets(matches, this.columns, values);
+    const { total, facets } = countFacets(matches, this.columns, visibility, values);
     return { total, totalIsLowerBound: isCut || leftOut.length > 0 || visibility.undecided > 0, facets };
   }
 }
@@ -339,6 +371,46 @@ export class Matcher {
 const PAGES_PER_SPELLING = 4;
 const UNRANKED = { score: 0, simhash: [0, 0] } as const;
 const NO_MATCHES: Matches = { level: 0, docs: new Uint32Array(), newest: undefined };
+
+interface Selection {
+  readonly tried: readonly Matches[];
+  readonly units: readonly Unit[];
+  readonly ranking: Statistics;
+  readonly limit: number;
+  readonly columns: DocColumns;
+  readonly isLate: () => boolean;
+}
+
+type Selected = Pick<Evaluated, "ranked" | "rest">;
+
+function byRelevance({ tried, units, ranking, ...options }: Selection, reader: CandidateReader): Selected {
+  // Matches of a stricter level are few, or no looser one would have been tried.
+  const always = tried.slice(0, -1).flatMap(({ docs }) => [...docs]);
+  const { docs } = tried.at(-1) ?? NO_MATCHES;
+  const { best, rest } = bestMatches(docs, units, { ...options, weights: weightsOf(ranking), always });
+  return { ranked: rankHits(best, ranking, reader), rest };
+}
+
+/** One document of each page. Only the chosen ones are scored, and only roughly. */
+function inDateOrder(
+  { tried, units, ranking, ...options }: Selection,
+  order: DateOrder,
+  visibility: Visibility,
+): Selected {
+  const { docs, newest } = tried.at(-1) ?? NO_MATCHES;
+  const { columns, limit } = options;
+  const timeAt =
+    order === "oldest"
+      ? (at: number) => visibility.oldest(docs[at] ?? 0)
+      : (at: number) => newest?.[at] ?? columns.last[docs[at] ?? 0] ?? 0;
+  const always = firstByDate(docs, { order, limit, columns, timeAt });
+  const weights = weightsOf(ranking);
+  const { best } = bestMatches(NO_MATCHES.docs, units, { ...options, weights, always });
+  return {
+    ranked: best.map((hit) => ({ hit, score: roughScore(hit.impacts, weights) })),
+    rest: always.length < limit ? 0 : undefined,
+  };
+}
 
 /** The strictest level at which each document matches. Documents that match only at the last level are not listed. */
 function levelsByDocument(tried: readonly Matches[]): ReadonlyMap<number, Level> {

@@ -18,9 +18,10 @@ const CAPTURED = "iif(text < 2, timestamp, NULL)";
 /** Excludes hidden captures, which are rare. `:hidden` is a list of time ranges. */
 const IS_SHOWN = `(:hidden IS NULL
   OR NOT EXISTS (SELECT 1 FROM json_each(:hidden) h WHERE timestamp BETWEEN h.value ->> 0 AND h.value ->> 1))`;
+const MATCHING = "CASE WHEN doc = :doc AND timestamp BETWEEN :from AND :to THEN timestamp END";
 const TIMELINE = `SELECT max(1, count(DISTINCT ${CAPTURED})) AS count, coalesce(min(${CAPTURED}), min(timestamp)) AS first,
   coalesce(max(${CAPTURED}), max(timestamp)) AS last,
-  max(CASE WHEN doc = :doc AND timestamp BETWEEN :from AND :to THEN timestamp END) AS matching
+  max(${MATCHING}) AS newest, min(${MATCHING}) AS oldest
   FROM sightings WHERE page = :page AND timestamp <= :cutoff AND ${IS_SHOWN}`;
 const CAPTURES = `SELECT DISTINCT timestamp FROM sightings WHERE page = :page AND timestamp <= :cutoff AND ${IS_SHOWN}
   ORDER BY timestamp`;
@@ -127,7 +128,7 @@ export class Presenter {
   }
 
   #times(
-    { scopes, from = 0, to = LAST_TIME }: IndexQuery,
+    { scopes, from = 0, to = LAST_TIME, order = "newest" }: IndexQuery,
     doc: number,
     hiddenPages: HiddenPages | undefined,
   ): Times | undefined {
@@ -143,7 +144,7 @@ export class Presenter {
     const hiddenTimes = hiddenPages?.times.get(page);
     const hidden = hiddenTimes === undefined ? null : JSON.stringify(hiddenTimes);
     const timeline = this.#sql.timeline.get({ doc, from, to, page, cutoff, hidden });
-    if (timeline?.["matching"] === null || timeline?.["matching"] === undefined) return undefined;
+    if (typeof timeline?.[order] !== "number") return undefined;
     const count = Number(timeline["count"]);
     const isShort = count <= SEARCH_LIMITS.captureTimes;
     const captures = {
@@ -154,7 +155,7 @@ export class Presenter {
         ? this.#sql.captures.all({ page, cutoff, hidden }).map((row) => Number(row["timestamp"]))
         : undefined,
     };
-    return { timestamp: Number(timeline["matching"]), captures };
+    return { timestamp: Number(timeline[order]), captures };
   }
 
   #snippets(shown: readonly { readonly doc: number; readonly marks: readonly Occurrence[] }[]): readonly string[] {

@@ -2,7 +2,8 @@
  * Decides which ranked hits are shown, and in which order. `diversify` keeps one host or copies of one text from filling
  * the first page, and `chooseShown` selects the hits that are sent to a peer with title and snippet. Pure.
  */
-import { SEARCH_LIMITS } from "../../protocol/search-messages.ts";
+import { type DateOrder, SEARCH_LIMITS } from "../../protocol/search-messages.ts";
+import { tieBreakerOf } from "../index/tie-breaker.ts";
 import type { Candidate, CandidateRange, CandidateResult } from "./index-query.ts";
 import { WINDOW } from "./ranking.ts";
 
@@ -101,14 +102,19 @@ export function matchesVisibleText({ impacts }: Pick<Candidate, "impacts">): boo
  */
 export function chooseShown(
   { candidates, levels }: Pick<CandidateResult, "candidates" | "levels">,
-  { shown, isRankedAgain }: Pick<CandidateRange, "shown" | "isRankedAgain">,
+  range: Pick<CandidateRange, "shown" | "isRankedAgain" | "wanted">,
+  order: DateOrder | undefined,
 ): readonly Candidate[] {
+  const { shown, isRankedAgain } = range;
   const pages = new Set<number>();
   const best = candidates.filter(({ page }) => !pages.has(page) && pages.add(page));
-  const ordered = diversify(best, shown);
+  const ordered = order === undefined ? diversify(best, shown) : best;
   if (!isRankedAgain) return ordered.slice(0, shown);
   const last = levels.at(-1)?.level ?? 0;
   const strict = ordered.filter(({ level }) => level < last);
-  const wanted = new Set([...strict, ...ordered].slice(0, Math.max(shown, strict.length)).slice(0, SEARCH_LIMITS.size));
-  return ordered.filter((candidate) => wanted.has(candidate));
+  const ties = new Set(range.wanted);
+  const wanted = ties.size === 0 ? [] : candidates.filter((candidate) => ties.has(tieBreakerOf(candidate)));
+  const count = Math.min(SEARCH_LIMITS.size, Math.max(shown, strict.length));
+  const chosen = new Set([...new Set([...wanted, ...strict, ...ordered])].slice(0, count));
+  return [...new Set([...ordered, ...wanted])].filter((candidate) => chosen.has(candidate));
 }

@@ -6,12 +6,14 @@ import type { DatabaseSync, StatementSync } from "node:sqlite";
 import { surt } from "../../archive/captures/surt.ts";
 import { prepared } from "../../archive/storage/database.ts";
 import { hasBorrowedTexts } from "../index/schema.ts";
+import { yearOf } from "./capture-years.ts";
 import type { DocColumns } from "./doc-columns.ts";
 import type { CollectionScope, HiddenRange, IndexQuery } from "./index-query.ts";
 
 /** Maximum look-ups per query for documents whose first and last capture do not decide visibility; 5 µs each. */
 const MAX_LOOK_UPS = 10_000;
-// The next two statements use positional parameters, which bind faster: they run once per document.
+// The next statements use positional parameters, which bind faster: they run once per document.
+const OLDEST_FROM = "SELECT min(timestamp) AS oldest FROM sightings WHERE page = ? AND timestamp >= ? AND doc = ?";
 const NEWEST_BETWEEN =
   "SELECT max(timestamp) AS newest FROM sightings WHERE page = ? AND timestamp BETWEEN ? AND ? AND doc = ?";
 const TIMES_BETWEEN = `SELECT DISTINCT timestamp FROM sightings WHERE page = ? AND timestamp BETWEEN ? AND ? AND doc = ?
@@ -175,9 +177,12 @@ export class Visibility {
   readonly #database: DatabaseSync;
   /** Prepared on the first lookup, because most queries need none. */
   #newestBetween: StatementSync | undefined;
+  #oldestFrom: StatementSync | undefined;
   #timesBetween: StatementSync | undefined;
   #payloadTimes: StatementSync | undefined;
   readonly #lookedUp = new Map<number, number>();
+  /** The visible captures of the documents that also have hidden ones between them, newest first. */
+  readonly #shownTimes = new Map<number, readonly number[]>();
   /** Whether all captures are visible, so that no document needs checking. This is the usual case. */
   readonly isEveryCapture: boolean;
   /** Documents that were treated as hidden because all allowed look-ups had been used. */
@@ -213,7 +218,37 @@ export class Visibility {
     if (hidden !== 0 && this.#meetsHiddenTime(page, doc)) return this.#newestBeside(page, doc, to);
     // Most documents have one capture, or none after the bound.
     if (last <= to) return last;
-    return this.#lookUp(doc, () => this.#newestUntil(page, doc, to));
+    return this.#newestBefore(page, doc, to);
+  }
+
+  /** Oldest capture that the query may see of a document for which {@link newest} found one; 0 = undecided. */
+  oldest(doc: number): number {
+    const shown = this.#hidden && this.#shownTimes.get(doc);
+    if (shown !== undefined) return shown.at(-1) ?? 0;
+    const first = this.#columns.first[doc] ?? 0;
+    if (first >= this.#from) return first;
+    // The negative key keeps it apart from the look-up of the newest capture.
+    return this.#columns.years.firstFrom(doc, this.#from) ?? this.#lookUp(-doc, () => this.#oldestInPeriod(doc));
+  }
+
+  /** Visits each year in which the query may see a capture, at least once. @param newest - from {@link newest} */
+  visitYears(doc: number, newest: number, visit: (year: number) => void): void {
+    const { years } = this.#columns;
+    const shown = this.#hidden && this.#shownTimes.get(doc);
+    if (shown !== undefined) for (const time of shown) visit(yearOf(time));
+    else if (years.has(doc)) years.visit(doc, this.#from, newest, visit);
+    else visit(yearOf(newest));
+  }
+
+  #newestBefore(page: number, doc: number, to: number): number {
+    const known = this.#columns.years.lastUntil(doc, to);
+    if (known === undefined) return this.#lookUp(doc, () => this.#newestUntil(page, doc, to));
+    return known >= this.#from ? known : 0;
+  }
+
+  #oldestInPeriod(doc: number): number {
+    this.#oldestFrom ??= this.#database.prepare(OLDEST_FROM);
+    return Number(this.#oldestFrom.get(this.#columns.page[doc] ?? 0, this.#from, doc)?.["oldest"] ?? 0);
   }
 
   /** Whether any time from a document's first to its last capture is hidden. */
@@ -255,10 +290,9 @@ export class Visibility {
     this.#payloadTimes ??= this.#database.prepare(PAYLOAD_TIMES);
     const payloads = this.#payloadTimes.all(page, doc);
     if (payloads.length > 0 && payloads.every((row) => isHidden(Number(row["timestamp"])))) return 0;
-    for (const row of this.#timesBetween.iterate(page, this.#from, to, doc)) {
-      const time = Number(row["timestamp"]);
-      if (!isHidden(time)) return time;
-    }
-    return 0;
+    const times = this.#timesBetween.all(page, this.#from, to, doc).map((row) => Number(row["timestamp"]));
+    const shown = times.filter((time) => !isHidden(time));
+    this.#shownTimes.set(doc, shown);
+    return shown[0] ?? 0;
   }
 }

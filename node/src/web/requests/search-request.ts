@@ -6,6 +6,7 @@ import type { Caller } from "../../archive/caller.ts";
 import { AccessError } from "../../archive/errors.ts";
 import { withoutFullText } from "../../contract/indexing.ts";
 import { canonicalQuery } from "../../protocol/canonical-query.ts";
+import { SEARCH_LIMITS, SORT_ORDERS, type SortOrder } from "../../protocol/search-messages.ts";
 import { CollectionName } from "../responses/schemas.ts";
 import { periodIn, typedDate } from "./typed-date.ts";
 
@@ -24,8 +25,21 @@ export const SearchQuery = Type.Object(
       }),
     ),
     limit: Type.Integer({ minimum: 1, maximum: 100, default: 20, description: "Number of hits" }),
-    /** With the largest `limit`, the thousandth hit is the last that can be paged to. */
-    offset: Type.Integer({ minimum: 0, maximum: 900, default: 0, description: "Hits to skip" }),
+    offset: Type.Integer({
+      minimum: 0,
+      maximum: SEARCH_LIMITS.depth - 1,
+      default: 0,
+      description: `Hits to skip; with \`limit\` at most ${SEARCH_LIMITS.depth}`,
+    }),
+    sort: Type.Optional(
+      Type.Unsafe<SortOrder>({
+        type: "string",
+        enum: [...SORT_ORDERS],
+        description:
+          "`newest` and `oldest` order pages by their last or first matching capture, and find only pages with all " +
+          "words. Absent: `relevance`",
+      }),
+    ),
     from: Type.Optional(typedDate("Only captures from this time on")),
     to: Type.Optional(typedDate("Only captures up to this time, inclusive")),
     snapshot: Type.Optional(
@@ -40,7 +54,7 @@ export const SearchQuery = Type.Object(
       type: "string",
       enum: ["federation", "local"],
       default: "federation",
-      description: "`federation` also queries the node's peers; `offset` plus `limit` may then be at most 100",
+      description: "`federation` also queries the node's peers",
     }),
     collapse: Type.Unsafe<"similar" | "none">({
       type: "string",

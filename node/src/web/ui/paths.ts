@@ -74,6 +74,7 @@ export interface SearchLink {
   readonly collection?: readonly string[] | undefined;
   readonly from?: string | undefined;
   readonly to?: string | undefined;
+  readonly sort?: "relevance" | "newest" | "oldest" | undefined;
   readonly scope?: "federation" | "local" | undefined;
   readonly collapse?: "similar" | "none" | undefined;
   readonly offset?: number | undefined;
@@ -84,9 +85,9 @@ export interface SearchLink {
 export function searchPath(link: SearchLink): string {
   const params = new URLSearchParams({ q: link.q });
   for (const collection of link.collection ?? []) params.append("collection", collection);
-  for (const name of ["from", "to", "scope", "collapse", "snapshot"] as const) {
+  for (const name of ["from", "to", "sort", "scope", "collapse", "snapshot"] as const) {
     const value = link[name];
-    if (value !== undefined && value !== "federation" && value !== "similar") params.set(name, value);
+    if (value !== undefined && !["relevance", "federation", "similar"].includes(value)) params.set(name, value);
   }
   if (link.offset !== undefined && link.offset > 0) params.set("offset", String(link.offset));
   return `/search?${params.toString()}`;

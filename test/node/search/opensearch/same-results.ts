@@ -65,6 +65,14 @@ export function sameResultsCases({ newIndex }: OpenSearchUnderTest): void {
       expect(listed, q).toEqual(all);
     }
 
+    for (const sort of ["newest", "oldest"] as const) {
+      const [expected, found] = await both(async (archive) => {
+        const { hits, total, facets } = await archive.ask(`${common} ${usual}`, { collections, sort, offset: 5 });
+        return { hits, total, facets };
+      });
+      expect(found, sort).toEqual(expected);
+    }
+
     const ask = (archive: FullTextArchive, query: string) =>
       archive.leaf.ask(
         { query: parseQuery(query), collections, size: 10, features: true, stats: true, budgetMs: 60_000 },

@@ -5,6 +5,7 @@ import Type from "typebox";
 import { AccessError } from "../../../archive/errors.ts";
 import type { ExportBatch, ExportContent } from "../../../archive/services/export-service.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
+import type { DateOrder } from "../../../protocol/search-messages.ts";
 import { takeSlot } from "../../limits/caller-slots.ts";
 import { COSTLY } from "../../limits/limit-untrusted.ts";
 import { PUBLIC } from "../../requests/declarations.ts";
@@ -35,8 +36,15 @@ const Rows = {
   ),
 };
 const { q, collection, from, to } = SearchQuery.properties;
+const sort = Type.Optional(
+  Type.Unsafe<DateOrder>({
+    type: "string",
+    enum: ["newest", "oldest"],
+    description: "Orders the rows by date, as in a search. Absent: no particular order",
+  }),
+);
 const CollectionQuery = Type.Object(Rows, { additionalProperties: false });
-const MatchesQuery = Type.Object({ q, collection, from, to, ...Rows }, { additionalProperties: false });
+const MatchesQuery = Type.Object({ q, collection, from, to, sort, ...Rows }, { additionalProperties: false });
 const response = { 200: textReply("One JSON object per line, streamed", JSON_LINES), ...ProblemReplies };
 const description =
   "The last line has the `kind` `end`, and says whether the export is `complete`. If a failure or the limit for " +

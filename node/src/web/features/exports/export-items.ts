@@ -16,8 +16,8 @@ export function collectionExports(name: string, maxRows: number | undefined, lan
 
 /** @param maxRows - `undefined`: the reader may export all rows */
 export function searchExports(link: SearchLink, maxRows: number | undefined, language: Language): Html {
-  const { q, collection, from, to } = link;
-  const path = searchPath({ q, collection, from, to }).replace("/search?", "/api/v1/search/export?");
+  const { q, collection, from, to, sort } = link;
+  const path = searchPath({ q, collection, from, to, sort }).replace("/search?", "/api/v1/search/export?");
   return offer("ofSearch", `${path}&`, maxRows, language);
 }
 

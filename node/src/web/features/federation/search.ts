@@ -11,6 +11,7 @@ import { FEDERATION_PATH } from "../../../contract/federation-url.ts";
 import { unlessAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { TokenBuckets } from "../../../platform/limits/token-buckets.ts";
 import {
+  dateOrderOf,
   LOAD_HEADER,
   SEARCH_LIMITS,
   type SearchRequestMessage,
@@ -182,7 +183,9 @@ async function runSearch(
   const collections = named === undefined ? readable : readable.filter((name) => named.includes(name));
   const found = await leaf.ask(
     {
-      query: leaf.parse(query, filters),
+      query: { ...leaf.parse(query, filters), order: dateOrderOf(message.sort) },
+      depth: message.depth,
+      show: message.show,
       languages,
       collections,
       size,

@@ -36,7 +36,9 @@ const Facets = Type.Array(
 const Hit = Type.Object({
   url: Type.String({ description: "URL of the page" }),
   collection: CollectionName,
-  timestamp: Type.String({ description: "Time of the capture, 14 digits" }),
+  timestamp: Type.String({
+    description: "Time of the last matching capture, 14 digits; of the first with `sort=oldest`",
+  }),
   title: Type.String({ description: "Title of the page" }),
   snippet: Type.String({ description: "HTML: escaped text with <mark> around matches" }),
   host: Type.String({ description: "Host of the URL" }),
@@ -110,7 +112,8 @@ const Reply = Type.Object({
       collection: Type.Optional(Facets),
     },
     {
-      description: "The ten most frequent values of each; `collection` only if no other archive responded",
+      description:
+        "The ten most frequent values of each, and up to 50 years. A page counts in every year in which a matching text was captured",
     },
   ),
   snapshot: Type.Optional(

@@ -1,0 +1,99 @@
+/**
+ * The first and last capture in each year, for documents that were captured in several years. With them, filters and
+ * counts by year need no look-ups in the database. A year of a document takes 16 bytes.
+ */
+
+/** A year is the leading four of fourteen digits. */
+export const YEAR_UNIT = 10_000_000_000;
+
+export const yearOf = (time: number): number => Math.floor(time / YEAR_UNIT);
+
+const FIRST_CAPACITY = 4096;
+
+export class CaptureYears {
+  /** For each document the number of its years, and then the first and last time of each, ascending. */
+  #times = new Float64Array(FIRST_CAPACITY);
+  #used = 1;
+  /** By document: where its entry starts; 0 = it has none. */
+  #starts = new Uint32Array(FIRST_CAPACITY);
+
+  /** Whether no document ever had an entry. */
+  get isEmpty(): boolean {
+    return this.#used === 1;
+  }
+
+  has(doc: number): boolean {
+    return (this.#starts[doc] ?? 0) !== 0;
+  }
+
+  /** @param captures - all times of the document, separated by commas; `null` if they are in one year */
+  set(doc: number, captures: string | null): void {
+    if (captures === null) {
+      if (this.has(doc)) this.#starts[doc] = 0;
+      return;
+    }
+    const spans: number[] = [];
+    for (const time of Float64Array.from(captures.split(","), Number).sort()) {
+      if (yearOf(spans.at(-1) ?? -1) === yearOf(time)) spans[spans.length - 1] = time;
+      else spans.push(time, time);
+    }
+    // An entry moves only when it gains a year.
+    const start =
+      this.#endOf(doc) - this.#firstOf(doc) >= spans.length
+        ? this.#firstOf(doc) - 1
+        : this.#allocate(doc, spans.length);
+    this.#times[start] = spans.length / 2;
+    this.#times.set(spans, start + 1);
+  }
+
+  /** The last capture up to a time; 0 = none. `undefined` if only the list of all captures can tell. */
+  lastUntil(doc: number, to: number): number | undefined {
+    for (let at = this.#endOf(doc) - 2; at >= this.#firstOf(doc); at -= 2) {
+      const last = this.#times[at + 1] ?? 0;
+      if ((this.#times[at] ?? 0) <= to) return last <= to ? last : undefined;
+    }
+    return this.has(doc) ? 0 : undefined;
+  }
+
+  /** The first capture from a time on. `undefined` if there is none, or only the list of all captures can tell. */
+  firstFrom(doc: number, from: number): number | undefined {
+    for (let at = this.#firstOf(doc); at < this.#endOf(doc); at += 2) {
+      const first = this.#times[at] ?? 0;
+      if ((this.#times[at + 1] ?? 0) >= from) return first >= from ? first : undefined;
+    }
+    return undefined;
+  }
+
+  /** Visits the years with a capture in a period. @param newest - the last capture in that period */
+  visit(doc: number, from: number, newest: number, visit: (year: number) => void): void {
+    const times = this.#times;
+    const end = this.#endOf(doc);
+    for (let at = this.#firstOf(doc); at < end; at += 2) {
+      const first = times[at] ?? 0;
+      if (first <= newest && (times[at + 1] ?? 0) >= from) visit(yearOf(first));
+    }
+  }
+
+  #firstOf(doc: number): number {
+    return (this.#starts[doc] ?? 0) + 1;
+  }
+
+  #endOf(doc: number): number {
+    const start = this.#starts[doc] ?? 0;
+    return start + 1 + 2 * (this.#times[start] ?? 0);
+  }
+
+  #allocate(doc: number, length: number): number {
+    const start = this.#used;
+    this.#used += 1 + length;
+    if (this.#used > this.#times.length) this.#times = grown(this.#times, new Float64Array(2 * this.#used));
+    if (doc >= this.#starts.length) this.#starts = grown(this.#starts, new Uint32Array(2 * doc));
+    this.#starts[doc] = start;
+    return start;
+  }
+}
+
+export function grown<A extends Float64Array | Uint32Array | Uint8Array>(old: A, fresh: A): A {
+  fresh.set(old);
+  return fresh;
+}
