@@ -12,6 +12,7 @@ import { READ_RULES } from "./read-rules.ts";
 import { RECORD_RULES } from "./record-rules.ts";
 import { REVERSE_RULES } from "./reverse-rules.ts";
 import { NotApplicable, type Rule, type Subject, Visit, type Wait } from "./rule.ts";
+import { SEARCH_RULES } from "./search-rules.ts";
 import { SELECTION_RULES } from "./selection-rules.ts";
 import { SIGNATURE_RULES } from "./signature-rules.ts";
 import { TUNNEL_RULES } from "./tunnel-rules.ts";
@@ -29,6 +30,7 @@ export const RULES: readonly Rule[] = [
   ...COLLECTION_RULES,
   ...CAMPAIGN_RULES,
   ...READ_RULES,
+  ...SEARCH_RULES,
   ...COVERAGE_RULES,
   // The last rule checks what happened during the others.
   ...CALL_RULES,

@@ -35,6 +35,7 @@ import { sampleCollection } from "./collection-vectors.ts";
 import { type CopyListVector, copyListVectors } from "./copy-list-vectors.ts";
 import { type InvitationVector, invitationVectors } from "./invitation-vectors.ts";
 import { type LookupVector, lookupVectors } from "./read-vectors.ts";
+import { type DateOrderVector, dateOrderVector } from "./search-vectors.ts";
 
 /** PKCS #8 of an Ed25519 key up to its 32 bytes (RFC 8410). */
 const PKCS8_HEAD = "302e020100300506032b657004220420";
@@ -86,6 +87,7 @@ export interface Vectors {
   /** For an address of a peer: where its tunnel is opened, and the base URL of the requests inside. */
   readonly tunnels: readonly { readonly address: string; readonly url: string; readonly inner: string }[];
   readonly lookups: readonly LookupVector[];
+  readonly date_order: DateOrderVector;
   /** For a line of a control connection: its message, or why it has none. */
   readonly control: readonly { readonly line: string; readonly result: ControlMessage | "unknown" | "invalid" }[];
 }
@@ -361,6 +363,7 @@ export async function makeVectors(): Promise<Vectors> {
     copy_lists: copyListVectors(),
     tunnels: WEB_ADDRESSES.map((address) => ({ address, url: tunnelUrl(address), inner: innerBaseUrl(address) })),
     lookups: await lookupVectors(),
+    date_order: dateOrderVector(),
     control: CONTROL_LINES.map((line) => ({ line, result: decodeControlMessage(line) })),
   };
 }

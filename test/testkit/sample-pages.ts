@@ -31,6 +31,7 @@ export const SAMPLE_PAGES: readonly string[] = [
   "/",
   "/search?q=council",
   "/search?q=council+year:2014&collection=town",
+  "/search?q=council&sort=oldest&from=2010",
   "/search?q=town.example.org",
   "/search?q=zebra",
   "/search?q=%22%22",

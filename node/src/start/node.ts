@@ -603,6 +603,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
       otherArchives,
       archiveCopies,
       quality: { comparisons, missingFetches },
+      search: { federated: routes.federated, access: routes.access },
       free: (...call) => sync.keeping.free(...call),
       verify: (signal) => verifyAll(services.stored, signal),
       freed: async (signal) => freedRows(await sync.keeping.freed(signal)),

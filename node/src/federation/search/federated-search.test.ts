@@ -262,7 +262,7 @@ test("an invalid query is rejected before any archive is queried", async () => {
   const federation = federationOf(localServices, { peers: { never } });
   const signal = new AbortController().signal;
   await expect(federation.search(federatedRequest('""'), signal)).rejects.toMatchObject({ code: "BAD_QUERY" });
-  await expect(federation.search(federatedRequest("word", { offset: 995 }), signal)).rejects.toThrow("scope=local");
+  await expect(federation.search(federatedRequest("word", { offset: 995 }), signal)).rejects.toThrow("first 1000");
 });
 
 test("a hit that this archive has names its own collection, not that of a peer's mirror", async () => {

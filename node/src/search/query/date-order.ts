@@ -37,6 +37,8 @@ interface Entry {
  */
 export function firstByDate(docs: Uint32Array, { order, limit, columns, timeAt }: DateSelection): number[] {
   const sign = SIGN[order];
+  // Ids mostly rise with time, so the first hits are met early.
+  const indexAt = (step: number): number => (order === "newest" ? step : docs.length - 1 - step);
   let kept: Entry[] = [];
   let last: Omit<Entry, "doc"> = { position: Number.POSITIVE_INFINITY, tie: 0 };
   const cutBack = (): void => {
@@ -48,8 +50,7 @@ export function firstByDate(docs: Uint32Array, { order, limit, columns, timeAt }
     last = kept[limit - 1] ?? last;
   };
   for (let step = 0; step < docs.length; step += 1) {
-    // Ids mostly rise with time, so the first hits are met early.
-    const at = order === "newest" ? step : docs.length - 1 - step;
+    const at = indexAt(step);
     const position = sign * timeAt(at);
     if (position === 0 || position > last.position) continue;
     const doc = docs[at] ?? 0;

@@ -2,6 +2,7 @@ import { DatabaseSync } from "node:sqlite";
 import { expect, test } from "vitest";
 import { hiddenKeys } from "../../../../test/testkit/hidden-keys.ts";
 import { hiddenCaptures } from "../../archive/withdrawals/hidden-captures.ts";
+import { CaptureYears } from "./capture-years.ts";
 import type { DocColumns } from "./doc-columns.ts";
 import type { IndexQuery } from "./index-query.ts";
 import { ExcludedPages, Visibility } from "./visibility.ts";
@@ -24,7 +25,13 @@ test("beyond 10,000 look-ups a document counts as hidden and undecided, never as
   for (let doc = 1; doc <= docs; doc += 1) for (const time of [OLD, NEW]) add.run(doc, time, doc);
   database.exec("COMMIT");
   const filled = (value: number | undefined) => Float64Array.from({ length: docs + 1 }, (_none, doc) => value ?? doc);
-  const columns = { maxPage: docs, page: filled(undefined), first: filled(OLD), last: filled(NEW) };
+  const columns = {
+    maxPage: docs,
+    page: filled(undefined),
+    first: filled(OLD),
+    last: filled(NEW),
+    years: new CaptureYears(),
+  };
   const query: IndexQuery = {
     groups: [],
     excluded: [],

@@ -63,6 +63,7 @@ import {
 } from "./other-archive-commands.ts";
 import { QUALITY_COMMANDS, QUALITY_SCHEMAS, type QualityContext, type QualityResults } from "./quality-commands.ts";
 import type { FreedRow } from "./reports.ts";
+import { SEARCH_COMMANDS, SEARCH_SCHEMAS, type SearchContext, type SearchResults } from "./search-commands.ts";
 import { SOURCE_COMMANDS, SOURCE_SCHEMAS, type SourceContext, type SourceResults } from "./source-commands.ts";
 import { WATCH_COMMANDS, WATCH_SCHEMAS, type WatchContext, type WatchResults } from "./watch-commands.ts";
 
@@ -79,6 +80,7 @@ export interface CommandContext
     CopyContext,
     CoverageContext,
     QualityContext,
+    SearchContext,
     SourceContext,
     WatchContext,
     OtherArchiveContext,
@@ -192,6 +194,7 @@ export const COMMAND_SCHEMAS = {
   ...COPY_SCHEMAS,
   ...COVERAGE_SCHEMAS,
   ...QUALITY_SCHEMAS,
+  ...SEARCH_SCHEMAS,
   ...OTHER_ARCHIVE_SCHEMAS,
 } as const satisfies Readonly<Record<string, TSchema>>;
 
@@ -205,6 +208,7 @@ export interface CommandResults
     CopyResults,
     CoverageResults,
     QualityResults,
+    SearchResults,
     SourceResults,
     WatchResults,
     OtherArchiveResults,
@@ -297,6 +301,7 @@ const COMMANDS: { readonly [C in CommandName]: Run<C> } = {
   ...COPY_COMMANDS,
   ...COVERAGE_COMMANDS,
   ...QUALITY_COMMANDS,
+  ...SEARCH_COMMANDS,
   ...OTHER_ARCHIVE_COMMANDS,
 };
 
@@ -337,6 +342,7 @@ export const READING: ReadonlySet<CommandName> = new Set([
   "coverage-status",
   "coverage-sites",
   "coverage-remove",
+  "search",
   "check-start",
   "check-status",
   "peer-list-all",

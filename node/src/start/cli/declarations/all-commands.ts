@@ -17,6 +17,7 @@ import { MIRROR_COMMANDS } from "./mirror-commands.ts";
 import { PEER_COMMANDS } from "./peer-commands.ts";
 import { QUALITY_COMMANDS } from "./quality-commands.ts";
 import { RELAY_COMMANDS } from "./relay-commands.ts";
+import { SEARCH_COMMANDS } from "./search-commands.ts";
 import { SERVE_COMMANDS } from "./serve-commands.ts";
 import { SOURCE_COMMANDS } from "./source-commands.ts";
 import { TOKEN_COMMANDS } from "./token-commands.ts";
@@ -27,6 +28,7 @@ export const COMMANDS = {
   ...CRAWL_COMMANDS,
   ...CAMPAIGN_COMMANDS,
   ...QUALITY_COMMANDS,
+  ...SEARCH_COMMANDS,
   ...COVERAGE_COMMANDS,
   ...ARCHIVE_COPY_COMMANDS,
   ...BACKUP_COMMANDS,

@@ -5,7 +5,7 @@ export const de: typeof en = {
   title: (collection) => `Statistik von ${collection}`,
   heading: (collection) => html`Statistik von ${collection}`,
   years: {
-    title: "Seiten nach Jahr ihrer neuesten Fassung",
+    title: "Aufgenommene Seiten je Jahr",
     label: "Jahr",
   },
   types: {

@@ -4,7 +4,7 @@ export const en = {
   title: (collection: string) => `Statistics of ${collection}`,
   heading: (collection: Html) => html`Statistics of ${collection}`,
   years: {
-    title: "Pages by year of their latest version",
+    title: "Pages captured in each year",
     label: "Year",
   },
   types: {

@@ -6,20 +6,19 @@ import type {
   FederatedResponse,
 } from "../../../archive/services/search-services.ts";
 import { ALL_ARCHIVES } from "../../../contract/replay-path.ts";
+import { SEARCH_LIMITS } from "../../../protocol/search-messages.ts";
 import { errorNotice, joined } from "../../ui/elements.ts";
 import { FORMATS } from "../../ui/formats.ts";
 import { type Html, html, markedText } from "../../ui/html.ts";
-import { type Catalog, inEnglish, type Language } from "../../ui/language.ts";
+import { inEnglish, type Language } from "../../ui/language.ts";
 import { pageOf } from "../../ui/layout.ts";
 import { calendarPath, pagePath, type SearchLink, searchPath } from "../../ui/paths.ts";
 import { searchExports } from "../exports/export-items.ts";
 import { fileLink, type TaggedFile } from "../tags/pages.ts";
 import { feedOf, watchLink } from "../watches/watch-items.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
+import { activeFilters, facetLinks, firstPagePath, sortLinks, TEXTS } from "./filters.ts";
 import { spanOf, timeline } from "./timeline.ts";
-
-const TEXTS: Catalog<typeof en> = { en, de };
+import { yearChart } from "./year-chart.ts";
 
 /** Hits per page. */
 export const HITS = 20;
@@ -53,8 +52,8 @@ export interface SearchPage {
   /** This archive's id. */
   readonly self: string;
   readonly peerName: (nodeId: string) => string;
-  /** How many hits can be paged to in a federated search. */
-  readonly reach: number;
+  /** Matching pages by year, without the query's filter by year. */
+  readonly years: readonly Facet[];
 }
 
 export function searchPage(page: SearchPage, language: Language): string {
@@ -95,18 +94,33 @@ function fileBox({ files, moreFiles }: SearchPage, language: Language): Html {
 
 function results(page: SearchPage, response: FederatedResponse, language: Language): Html {
   const { link } = page;
+  const understood = { ...link, q: page.understood };
   const span = spanOf(page.captured.flat());
   const hits = response.hits.map((hit, at) => hitItem(hit, page, timelineOf(page.captured[at] ?? [], span), language));
+  // An order by date needs all words, so the reader must be able to leave it when nothing is found.
+  const isSortable = response.total > 1 || (link.sort ?? "relevance") !== "relevance";
   return html`<div class="results">
-<div>
-${summary(page, response, language)}
-${switchedOff(response, language)}${stillIndexing(response, language)}${activeFilters({ ...link, q: page.understood }, language)}
+<div class="results-head">
+<div class="results-bar">${summary(page, response, language)}${isSortable ? sortLinks(link, language) : undefined}</div>
+${switchedOff(response, language)}${stillIndexing(response, language)}${unsorted(link, response, language)}${activeFilters(understood, language)}
+${yearChart(understood, page.years, language)}
+</div>
+${facetLinks(link, response, language)}
+<div class="results-list">
 ${suggestion(link, response, language)}
 ${response.hits.length === 0 ? noResults(link, response, language) : html`<ol class="hits" start="${(link.offset ?? 0) + 1}">${hits}</ol>`}
 ${paging(page, response, language)}${downloads(page, response, language)}
 </div>
-${facets(link, response, language)}
 </div>`;
+}
+
+function unsorted(
+  { sort = "relevance" }: SearchLink,
+  { peers }: FederatedResponse,
+  language: Language,
+): Html | undefined {
+  if (sort === "relevance" || !peers.some(({ status }) => status === "partial")) return undefined;
+  return html`<p class="notice">${TEXTS[language].partlySorted}</p>`;
 }
 
 function switchedOff({ withoutFullText }: FederatedResponse, language: Language): Html | undefined {
@@ -121,7 +135,7 @@ function stillIndexing({ indexing }: FederatedResponse, language: Language): Htm
 
 function suggestion(link: SearchLink, { suggestion: q }: FederatedResponse, language: Language): Html | undefined {
   if (q === undefined) return undefined;
-  const path = searchPath({ ...link, q, offset: 0, snapshot: undefined });
+  const path = firstPagePath({ ...link, q });
   return html`<p>${TEXTS[language].suggestion(html`<a href="${path}">${q}</a>`)}</p>`;
 }
 
@@ -202,7 +216,7 @@ function hitItem(hit: FederatedHit, page: SearchPage, times: Html | undefined, l
   const title = hit.title.trim() === "" ? hit.url : hit.title;
   const captures = capturesOf(hit, language);
   const facts = [
-    FORMATS[language].date(hit.timestamp),
+    html`<strong>${FORMATS[language].date(hit.timestamp)}</strong>`,
     [hit.isOutOfReach ? captures : html`<a href="${calendarPath(collection, url)}">${captures}</a>`, times],
     isHere ? t.inCollection(collection) : undefined,
     holdersOf(hit, page, language),
@@ -242,62 +256,6 @@ function readable(url: string): string {
   }
 }
 
-const FIELDS = { host: "host", year: "year", type: "type", language: "lang" } as const;
-const CHOICE = /(?:^|\s)((?:host|site|type|lang|year):[^\s"]+)/gi;
-
-/** Each with a link that removes it. */
-function activeFilters(link: SearchLink, language: Language): Html | undefined {
-  const t = TEXTS[language];
-  const inText = [...link.q.matchAll(CHOICE)].map(([whole, choice = ""]) => ({
-    label: choice,
-    to: { ...link, q: link.q.replace(whole, "").trim() },
-  }));
-  const collections = (link.collection ?? []).map((name) => ({
-    label: t.inCollection(name),
-    to: { ...link, collection: link.collection?.filter((other) => other !== name) },
-  }));
-  const all = [...inText, ...collections].filter(({ to }) => to.q !== "");
-  if (all.length === 0) return undefined;
-  const items = all.map(({ label, to }) => {
-    const path = searchPath({ ...to, offset: 0, snapshot: undefined });
-    return html`<li><a href="${path}" aria-label="${t.removeFilter(label)}">${label} <span aria-hidden="true">×</span></a></li>`;
-  });
-  return html`<ul class="chosen" aria-label="${t.activeFilters}">${items}</ul>`;
-}
-
-function facets(link: SearchLink, { facets: found }: FederatedResponse, language: Language): Html | undefined {
-  const t = TEXTS[language];
-  const first = { ...link, offset: 0, snapshot: undefined };
-  const inText = (["host", "year", "type", "language"] as const).map((kind) => {
-    const values = kind === "year" ? found.year.toSorted((a, b) => (a.value < b.value ? 1 : -1)) : found[kind];
-    const usable = values.filter(({ value }) => !/[\s"]/.test(value));
-    return facet(t.facets[kind], usable, language, (value) => ({ ...first, q: `${link.q} ${FIELDS[kind]}:${value}` }));
-  });
-  const ofCollections = facet(t.facets.collection, found.collection ?? [], language, (value) => ({
-    ...first,
-    collection: [value],
-  }));
-  const shown = [...inText, ofCollections].filter((each) => each !== undefined);
-  if (shown.length === 0) return undefined;
-  return html`<nav class="facets" aria-label="${t.filters}">${shown}</nav>`;
-}
-
-/** One value for all hits narrows nothing. */
-function facet(
-  title: string,
-  values: readonly Facet[],
-  language: Language,
-  linkOf: (value: string) => SearchLink,
-): Html | undefined {
-  if (values.length < 2) return undefined;
-  const items = values.map(({ value, count, isEstimate }) => {
-    const number = FORMATS[language].number(count);
-    const shown = isEstimate === true ? TEXTS[language].estimate(number) : number;
-    return html`<li><a href="${searchPath(linkOf(value))}">${value}</a> <span class="count">${shown}</span></li>`;
-  });
-  return html`<details open><summary>${title}</summary><ul>${items}</ul></details>`;
-}
-
 function downloads(
   { link, downloadLimits: { csv, warc }, exportRows }: SearchPage,
   { hits, total, totalEstimate = total }: FederatedResponse,
@@ -307,25 +265,33 @@ function downloads(
   const t = TEXTS[language];
   const { number } = FORMATS[language];
   const path = (suffix: string, scope = link.scope): string =>
-    searchPath({ ...link, scope, offset: 0, snapshot: undefined }).replace("/search?", `/search.${suffix}?`);
+    firstPagePath({ ...link, scope }).replace("/search?", `/search.${suffix}?`);
   const limits = csv < warc ? t.jointLimit(number(csv), number(warc), path("csv", "local")) : t.limit(number(csv));
-  return html`<p class="facts">${t.downloads(path("csv"), path("warc.gz"))}</p>
+  return html`<div class="results-downloads"><p class="facts">${t.downloads(path("csv"), path("warc.gz"))}</p>
 ${totalEstimate > csv ? html`<p class="facts">${limits}</p>` : undefined}
-${searchExports(link, exportRows, language)}`;
+${searchExports(link, exportRows, language)}</div>`;
 }
 
-function paging({ link, reach }: SearchPage, response: FederatedResponse, language: Language): Html | undefined {
+function paging({ link }: SearchPage, response: FederatedResponse, language: Language): Html | undefined {
   const t = TEXTS[language];
+  const { number } = FORMATS[language];
+  const { hits } = response;
   const offset = link.offset ?? 0;
   const next = { ...link, snapshot: response.snapshot, offset: offset + HITS };
-  const isMore = response.hits.length > 0 && response.total > offset + HITS;
-  const isJoint = response.coverage.peers.selected > 0;
-  const isBeyond = isJoint && offset + 2 * HITS > reach;
+  const shown = hits.reduce((sum, { similar = 0 }) => sum + 1 + similar, 0);
+  const isMore = hasMore(response, next.offset, shown);
+  const isBeyond = next.offset + HITS > SEARCH_LIMITS.depth;
   const earlier = offset === 0 ? undefined : searchPath({ ...link, offset: Math.max(0, offset - HITS) });
   if (earlier === undefined && !isMore) return undefined;
   return html`<nav class="paging" aria-label="${t.paging}">
 ${earlier === undefined ? undefined : html`<a rel="prev" href="${earlier}">← ${t.previous}</a>`}
+${shown === 0 ? undefined : html`<span class="facts">${t.range(number(offset + 1), number(offset + shown))}</span>`}
 ${isMore && !isBeyond ? html`<a rel="next" href="${searchPath(next)}">${t.next} →</a>` : undefined}
-${isMore && isBeyond ? html`<a href="${searchPath({ ...link, scope: "local", offset: 0 })}">${t.allLocal}</a>` : undefined}
-</nav>`;
+</nav>${isMore && isBeyond ? html`<p class="facts">${t.lastPage(number(SEARCH_LIMITS.depth))}</p>` : undefined}`;
+}
+
+/** An estimate may be too low, so a full page then always leads on. */
+function hasMore({ total, totalEstimate }: FederatedResponse, nextOffset: number, shown: number): boolean {
+  if (shown === 0) return false;
+  return totalEstimate === undefined ? total > nextOffset : totalEstimate > nextOffset || shown === HITS;
 }

@@ -2,10 +2,9 @@
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import type { FederatedRequest, FederatedResponse } from "../../../archive/archive.ts";
+import type { Facet, FederatedRequest, FederatedResponse } from "../../../archive/archive.ts";
 import type { Caller } from "../../../archive/caller.ts";
 import { canonicalQuery } from "../../../protocol/canonical-query.ts";
-import { SEARCH_LIMITS } from "../../../protocol/search-messages.ts";
 import { COSTLY } from "../../limits/limit-untrusted.ts";
 import { withScheme } from "../../requests/archived-url.ts";
 import { PUBLIC_SEARCH } from "../../requests/declarations.ts";
@@ -20,6 +19,7 @@ import { rowLimitOf } from "../exports/row-limit.ts";
 import type { ConsoleRoutesOptions } from "../options.ts";
 import { taggedFiles } from "../tags/tagged-files.ts";
 import { type AddressFound, HITS, type SearchPage, searchPage } from "./pages.ts";
+import { withoutYears, yearsIn } from "./year-filter.ts";
 
 /** An empty field is not an error, and external links may have additional parameters. */
 const Query = Type.Object({ ...SearchQuery.properties, q: Type.String({ maxLength: 1024, default: "" }) });
@@ -41,7 +41,10 @@ export const resultsRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = as
       addressesOf(searchQuery, options, signal),
       filesOf(searchQuery, options.callerOf(request), options, signal),
     ]);
-    const captured = await timesOf(found.answer, options, signal);
+    const [captured, years] = await Promise.all([
+      timesOf(found.answer, options, signal),
+      yearsOf(searchQuery, found.answer, options, signal),
+    ]);
     const shown = { ...found, refusal: addresses.length > 0 ? undefined : found.refusal };
     if (shown.refusal !== undefined) reply.code(400);
     const understood = canonicalQuery(asked.q);
@@ -56,7 +59,7 @@ export const resultsRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = as
       captured,
       self: options.nodeId(),
       peerName: options.peerName,
-      reach: SEARCH_LIMITS.size,
+      years,
     };
     return sendPage(reply, (language) => searchPage({ ...page, link: { ...asked, collection } }, language));
   });
@@ -75,6 +78,22 @@ async function runSearch(
     if (problem.code !== "bad-query") throw error;
     return { answer: undefined, refusal: problem.message };
   }
+}
+
+/** With a filter by year, a second search counts the other years. The chart is left out if it fails. */
+async function yearsOf(
+  search: FederatedRequest,
+  response: FederatedResponse | undefined,
+  { federated }: ConsoleRoutesOptions,
+  signal: AbortSignal,
+): Promise<readonly Facet[]> {
+  if (response === undefined) return [];
+  const understood = canonicalQuery(search.q);
+  const q = withoutYears(understood);
+  // Excluded words alone would be searched for.
+  if (yearsIn(understood) === undefined || !/(?:^|\s)[^-\s]/.test(q)) return response.facets.year;
+  const all = await federated.search({ ...search, q, offset: 0, limit: 1 }, signal).catch(() => undefined);
+  return all?.facets.year ?? [];
 }
 
 async function addressesOf(

@@ -50,7 +50,6 @@ export const de: typeof en = {
   filters: "Ergebnisse filtern",
   facets: {
     host: "Website",
-    year: "Jahr",
     type: "Typ",
     language: "Sprache",
     collection: "Sammlung",
@@ -64,5 +63,15 @@ export const de: typeof en = {
   paging: "Weitere Ergebnisse",
   previous: "Vorherige Ergebnisse",
   next: "Nächste Ergebnisse",
-  allLocal: "Alle Ergebnisse nur aus diesem Archiv",
+  range: (first, last) => `Ergebnisse ${first} bis ${last}`,
+  lastPage: (hits) =>
+    `Nur die ersten ${hits} Ergebnisse sind abrufbar. Wählen Sie ein Jahr oder einen anderen Filter, um weitere zu sehen.`,
+  order: "Reihenfolge der Ergebnisse",
+  orders: { relevance: "Relevanz", newest: "Neueste", oldest: "Älteste" },
+  partlySorted:
+    "Einige Archive haben nur einen Teil ihrer Ergebnisse gesendet oder können nicht nach Datum sortieren. In dieser Reihenfolge können Seiten fehlen.",
+  byYear: "Passende Seiten nach Jahr",
+  chooseYear: "Wählen Sie ein Jahr, um seine Aufnahmen zu sehen",
+  inYear: (year, pages) => `${year}: ${pages}`,
+  bounds: { from: (date) => `ab ${date}`, to: (date) => `bis ${date}` },
 };

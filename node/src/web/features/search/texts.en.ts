@@ -48,7 +48,6 @@ export const en = {
   filters: "Filter results",
   facets: {
     host: "Site",
-    year: "Year",
     type: "Type",
     language: "Language",
     collection: "Collection",
@@ -61,5 +60,15 @@ export const en = {
   paging: "More results",
   previous: "Previous results",
   next: "Next results",
-  allLocal: "All results from this archive only",
+  range: (first: string, last: string) => `Results ${first} to ${last}`,
+  lastPage: (hits: string) =>
+    `Only the first ${hits} results can be shown. Choose a year or another filter to see others.`,
+  order: "Order of results",
+  orders: { relevance: "Best match", newest: "Newest", oldest: "Oldest" },
+  partlySorted:
+    "Some archives sent only a part of their results, or cannot sort by date. Pages may be missing from this order.",
+  byYear: "Matching pages by year",
+  chooseYear: "Choose a year to see its captures",
+  inYear: (year: string, pages: string) => `${year}: ${pages}`,
+  bounds: { from: (date: string) => `from ${date}`, to: (date: string) => `until ${date}` },
 };

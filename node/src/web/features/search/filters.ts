@@ -1,0 +1,98 @@
+/** The controls of the results page: order, facets and active filters. All are links. Pure. */
+import type { Facet, FederatedResponse } from "../../../archive/services/search-services.ts";
+import { SORT_ORDERS } from "../../../protocol/search-messages.ts";
+import { FORMATS } from "../../ui/formats.ts";
+import { type Html, html } from "../../ui/html.ts";
+import type { Catalog, Language } from "../../ui/language.ts";
+import { type SearchLink, searchPath } from "../../ui/paths.ts";
+import { de } from "./texts.de.ts";
+import { en } from "./texts.en.ts";
+
+export const TEXTS: Catalog<typeof en> = { en, de };
+
+/** A changed search starts on its first page. */
+export function firstPagePath(link: SearchLink): string {
+  return searchPath({ ...link, offset: 0, snapshot: undefined });
+}
+
+export function sortLinks(link: SearchLink, language: Language): Html {
+  const t = TEXTS[language];
+  const items = SORT_ORDERS.map((sort) => {
+    const current = sort === (link.sort ?? "relevance") ? html` aria-current="true"` : undefined;
+    return html`<a href="${firstPagePath({ ...link, sort })}" rel="nofollow"${current}>${t.orders[sort]}</a>`;
+  });
+  return html`<nav class="sort-order" aria-label="${t.order}">${items}</nav>`;
+}
+
+const CHOICE = /(?:^|\s)((?:host|site|type|lang|year):[^\s"]+)/gi;
+
+/** Each with a link that removes it. */
+export function activeFilters(link: SearchLink, language: Language): Html | undefined {
+  const t = TEXTS[language];
+  const inText = [...link.q.matchAll(CHOICE)].map(([whole, choice = ""]) => ({
+    label: choice,
+    to: { ...link, q: link.q.replace(whole, "").trim() },
+  }));
+  const collections = (link.collection ?? []).map((name) => ({
+    label: t.inCollection(name),
+    to: { ...link, collection: link.collection?.filter((other) => other !== name) },
+  }));
+  const bounds = (["from", "to"] as const).flatMap((name) => {
+    const date = link[name];
+    return date === undefined || date === "" ? [] : { label: t.bounds[name](date), to: { ...link, [name]: undefined } };
+  });
+  const all = [...inText, ...collections, ...bounds].filter(({ to }) => to.q !== "");
+  if (all.length === 0) return undefined;
+  const items = all.map(
+    ({ label, to }) =>
+      html`<li><a href="${firstPagePath(to)}" aria-label="${t.removeFilter(label)}">${label} <span aria-hidden="true">×</span></a></li>`,
+  );
+  return html`<ul class="chosen" aria-label="${t.activeFilters}">${items}</ul>`;
+}
+
+const FIELDS = { host: "host", type: "type", language: "lang" } as const;
+
+export function facetLinks(link: SearchLink, { facets }: FederatedResponse, language: Language): Html | undefined {
+  const t = TEXTS[language];
+  const inText = (["host", "type", "language"] as const).map((kind) => {
+    const usable = facets[kind].filter(({ value }) => !/[\s"]/.test(value));
+    return facet(kind, usable, language, (value) => ({ ...link, q: `${link.q} ${FIELDS[kind]}:${value}` }));
+  });
+  const collections = facet("collection", facets.collection ?? [], language, (value) => ({
+    ...link,
+    collection: [value],
+  }));
+  const shown = [collections, ...inText].filter((each) => each !== undefined);
+  if (shown.length === 0) return undefined;
+  return html`<nav class="facets" aria-label="${t.filters}">${shown}</nav>`;
+}
+
+type Kind = keyof (typeof en)["facets"];
+
+/** One value for all hits narrows nothing. */
+function facet(
+  kind: Kind,
+  values: readonly Facet[],
+  language: Language,
+  linkOf: (value: string) => SearchLink,
+): Html | undefined {
+  if (values.length < 2) return undefined;
+  const t = TEXTS[language];
+  const items = values.map(({ value, count, isEstimate }) => {
+    const number = FORMATS[language].number(count);
+    const shown = isEstimate === true ? t.estimate(number) : number;
+    const label = kind === "language" ? languageName(value, language) : value;
+    return html`<li><a href="${firstPagePath(linkOf(value))}" rel="nofollow"><bdi>${label}</bdi> <span class="count">${shown}</span></a></li>`;
+  });
+  return html`<div><p id="facet-${kind}">${t.facets[kind]}</p><ul aria-labelledby="facet-${kind}">${items}</ul></div>`;
+}
+
+const LANGUAGE_NAMES: Catalog<Intl.DisplayNames> = {
+  en: new Intl.DisplayNames("en", { type: "language" }),
+  de: new Intl.DisplayNames("de", { type: "language" }),
+};
+
+/** Peers can send any text as a code. */
+function languageName(code: string, language: Language): string {
+  return (/^[a-z]{2,3}$/.test(code) && LANGUAGE_NAMES[language].of(code)) || code;
+}

@@ -1,0 +1,28 @@
+/** Test vectors of searches: the tie-breakers of hits, and their order by date. */
+import { tieBreakerOf } from "../../node/src/search/index/tie-breaker.ts";
+import { byDate } from "../../node/src/search/query/date-order.ts";
+
+export interface DateOrderVector {
+  readonly hits: readonly {
+    readonly urlkey: string;
+    readonly digest: string;
+    readonly timestamp: string;
+    readonly tie_breaker: number;
+  }[];
+  /** Indexes of the hits. */
+  readonly newest: readonly number[];
+  readonly oldest: readonly number[];
+}
+
+const HITS = ["20150601000000", "20200101000000", "20150601000000", "19991231235959", "20150601000000"].map(
+  (timestamp, at) => ({ urlkey: `org,example)/${at}`, digest: "sha1:WCFOQPLA2TBIGTTFC6IE57K5M6XB4GSK", timestamp }),
+);
+
+export function dateOrderVector(): DateOrderVector {
+  const dated = HITS.map((hit, at) => ({ ...hit, at, timestamp: Number(hit.timestamp) }));
+  return {
+    hits: HITS.map((hit) => ({ ...hit, tie_breaker: tieBreakerOf(hit) })),
+    newest: dated.toSorted(byDate("newest")).map(({ at }) => at),
+    oldest: dated.toSorted(byDate("oldest")).map(({ at }) => at),
+  };
+}
