@@ -85,6 +85,13 @@ test.each(SORT_ORDERS)("pages by %s reach the thousandth hit without repeats or 
   }
 });
 
+test("one archive reaches the thousandth hit although pages have several texts", async () => {
+  const ask = (offset: number, limit: number) =>
+    whole.search.search(federatedRequest("fern", { offset, limit }), SIGNAL);
+  const hits = [...(await ask(0, 500)).hits, ...(await ask(500, 500)).hits];
+  expect(new Set(hits.map(({ url }) => url)).size).toBe(1_000);
+});
+
 test("the hit after the thousandth is refused", async () => {
   const request = federatedRequest("fern", { offset: 991 });
   await expect(federation().search(request, SIGNAL)).rejects.toThrow("only the first 1000 hits");

@@ -52,7 +52,7 @@ import { TermLists, termStatements } from "./term-lists.ts";
 import { ExcludedPages, Visibility } from "./visibility.ts";
 import { VisibleStatistics } from "./visible-statistics.ts";
 
-/** Maximum number of ranked documents returned: 50 pages of 20. */
+/** Documents that are ranked at first, where pages have several texts. */
 const MAX_RANKED = 1_000;
 /** Documents that are ranked for each wanted page, where pages have several texts. */
 const TEXTS_PER_PAGE = 10;
@@ -124,9 +124,7 @@ export class Matcher {
   /** A page of hits, one for each page of the archive, with total and facets. */
   match(query: IndexQuery, { offset, limit }: PageRange, deadlineMs: number): MatchResult {
     return this.#inTransaction(() => {
-      // When pages have several texts, it is not known beforehand how many documents make up the wanted pages.
-      const wanted = this.columns.isOneEach ? Math.max(WINDOW, offset + limit) : MAX_RANKED;
-      const evaluated = this.#evaluate(query, query.order === undefined ? wanted : offset + limit, deadlineMs);
+      const evaluated = this.#evaluatePages(query, offset + limit, deadlineMs);
       const { last, ranked, reader, statistics } = evaluated;
       const pages = onePerPage(ranked, this.columns).map((hit) => reader.document(hit));
       const shown = (query.order === undefined ? diversify(pages, offset + limit) : pages).slice(
@@ -280,6 +278,17 @@ export class Matcher {
     );
     const tried = matchLevels(wanted, { lists, columns, visibility, filters, isLate });
     return { tried, units, filters, leftOut };
+  }
+
+  /** When pages have several texts, it is not known beforehand how many documents make up the wanted pages. */
+  #evaluatePages(query: IndexQuery, pages: number, deadlineMs: number): Evaluated {
+    if (query.order !== undefined) return this.#evaluate(query, pages, deadlineMs);
+    if (this.columns.isOneEach) return this.#evaluate(query, Math.max(WINDOW, pages), deadlineMs);
+    const first = this.#evaluate(query, MAX_RANKED, deadlineMs);
+    const isShort = first.last.docs.length > MAX_RANKED && onePerPage(first.ranked, this.columns).length < pages;
+    if (!isShort || first.isCut) return first;
+    const second = this.#evaluate(query, TEXTS_PER_PAGE * MAX_RANKED, deadlineMs);
+    return second.isCut ? { ...first, isCut: true } : second;
   }
 
   #evaluateRange(query: IndexQuery, { limit, isOnePerPage }: CandidateRange, deadlineMs: number): Evaluated {

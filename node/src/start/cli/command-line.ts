@@ -48,7 +48,7 @@ const LOADERS: { readonly [N in Name]: () => Promise<Command<Input<N>>> } = {
   freed: async () => (await import("./free.ts")).freed,
   verify: async () => (await import("./verify.ts")).verify,
   check: async () => interruptible((await import("./check.ts")).check),
-  search: async () => (await import("./search.ts")).search,
+  search: async () => interruptible((await import("./search.ts")).search),
   coverage: async () => interruptible((await import("./coverage.ts")).coverage),
   copies: async () => interruptible((await import("./copies.ts")).copies),
   "copies verify": async () => interruptible((await import("./copies.ts")).verifyCopies),

@@ -87,6 +87,27 @@ test("when all matches are sent, each count is the number of results that it lea
   }
 });
 
+test("the chart keeps all years when one is chosen, and its links keep the order", async () => {
+  const { body } = await get("/search?q=ivy+year:2021&sort=oldest", {});
+  const bars = [...body.matchAll(/<a href="([^"]+)" title="(\d{4}: [^"]+)"[^>]*?( aria-current="true")?>/g)];
+  expect(bars.map(([, path, label, current]) => [path, label, current !== undefined])).toEqual([
+    ["/search?q=ivy+year%3A2020&amp;sort=oldest", "2020: 84 pages", false],
+    ["/search?q=ivy&amp;sort=oldest", "2021: 83 pages", true],
+    ["/search?q=ivy+year%3A2022&amp;sort=oldest", "2022: 83 pages", false],
+  ]);
+  expect(body).toContain("/api/v1/search/export?q=ivy+year%3A2021&amp;sort=oldest");
+});
+
+test("a CSV of several batches is in the order by date", async () => {
+  const { body } = await get("/search.csv?q=ivy&sort=newest", {});
+  const years = body
+    .trim()
+    .split("\r\n")
+    .slice(1)
+    .map((line) => line.slice(1, 5));
+  expect([years.length, years]).toEqual([250, years.toSorted().toReversed()]);
+});
+
 test("otherwise the total is a true lower bound, and estimates are marked", async () => {
   const found = await search("fern");
   expect(found).toMatchObject({ total: 1_300, totalIsLowerBound: true });

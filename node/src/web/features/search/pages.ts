@@ -217,7 +217,7 @@ function hitItem(hit: FederatedHit, page: SearchPage, times: Html | undefined, l
   const captures = capturesOf(hit, language);
   const facts = [
     html`<strong>${FORMATS[language].date(hit.timestamp)}</strong>`,
-    [hit.isOutOfReach ? captures : html`<a href="${calendarPath(collection, url)}">${captures}</a>`, times],
+    hit.isOutOfReach ? captures : html`<a href="${calendarPath(collection, url)}">${captures}</a>`,
     isHere ? t.inCollection(collection) : undefined,
     holdersOf(hit, page, language),
     hit.isOutOfReach ? t.outOfReach : undefined,
@@ -227,7 +227,7 @@ function hitItem(hit: FederatedHit, page: SearchPage, times: Html | undefined, l
 <h2>${hit.isOutOfReach ? title : html`<a href="${pagePath(collection, timestamp, url)}">${title}</a>`}</h2>
 <p class="address">${readable(hit.url)}</p>
 <p class="snippet">${markedText(hit.snippet)}</p>
-<p class="facts">${joined(facts)}</p>
+<p class="facts"><span>${joined(facts)}</span>${times}</p>
 </li>`;
 }
 

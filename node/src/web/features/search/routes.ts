@@ -36,15 +36,13 @@ export const resultsRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = as
     if (asked.q.trim() === "") return reply.redirect("/");
     const signal = deadlineSignal(request, options.deadlineMs);
     const searchQuery = searchRequestOf({ ...request.query, limit: HITS }, options.callerOf(request), options.access);
-    const [found, addresses, tagged] = await Promise.all([
+    const [found, allYears, addresses, tagged] = await Promise.all([
       runSearch(searchQuery, options, signal),
+      unfilteredYears(searchQuery, options, signal),
       addressesOf(searchQuery, options, signal),
       filesOf(searchQuery, options.callerOf(request), options, signal),
     ]);
-    const [captured, years] = await Promise.all([
-      timesOf(found.answer, options, signal),
-      yearsOf(searchQuery, found.answer, options, signal),
-    ]);
+    const captured = await timesOf(found.answer, options, signal);
     const shown = { ...found, refusal: addresses.length > 0 ? undefined : found.refusal };
     if (shown.refusal !== undefined) reply.code(400);
     const understood = canonicalQuery(asked.q);
@@ -59,7 +57,7 @@ export const resultsRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = as
       captured,
       self: options.nodeId(),
       peerName: options.peerName,
-      years,
+      years: allYears ?? found.answer?.facets.year ?? [],
     };
     return sendPage(reply, (language) => searchPage({ ...page, link: { ...asked, collection } }, language));
   });
@@ -80,20 +78,18 @@ async function runSearch(
   }
 }
 
-/** With a filter by year, a second search counts the other years. The chart is left out if it fails. */
-async function yearsOf(
+/** With a filter by year, a second search counts all years for the chart. `undefined`: there is none, or it failed. */
+async function unfilteredYears(
   search: FederatedRequest,
-  response: FederatedResponse | undefined,
   { federated }: ConsoleRoutesOptions,
   signal: AbortSignal,
-): Promise<readonly Facet[]> {
-  if (response === undefined) return [];
+): Promise<readonly Facet[] | undefined> {
   const understood = canonicalQuery(search.q);
   const q = withoutYears(understood);
   // Excluded words alone would be searched for.
-  if (yearsIn(understood) === undefined || !/(?:^|\s)[^-\s]/.test(q)) return response.facets.year;
+  if (yearsIn(understood) === undefined || !/(?:^|\s)[^-\s]/.test(q)) return undefined;
   const all = await federated.search({ ...search, q, offset: 0, limit: 1 }, signal).catch(() => undefined);
-  return all?.facets.year ?? [];
+  return all?.facets.year.map((year) => (all.notice === undefined ? year : { ...year, isEstimate: true }));
 }
 
 async function addressesOf(
