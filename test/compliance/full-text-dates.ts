@@ -64,15 +64,11 @@ export function fullTextDatesCompliance(
     expect(yearsOf(await archive.ask("fern", { from: "201512", to: "201902" }))).toEqual({ 2018: 1, 2019: 1 });
 
     const search = { q: "fern", collections: ["web"], from: "2012", to: undefined, sort: "oldest" } as const;
-    const parts = await Array.fromAsync(
-      createMatchListing({ ...archive, scopeOf })(search, AbortSignal.timeout(60_000)),
-    );
-    expect(parts.flatMap(({ matches }) => matches.map(dated))).toEqual([
-      "often 201202",
-      "changed 201501",
-      "changed 201507",
-      "gap 202003",
-    ]);
+    const listed: string[] = [];
+    for await (const { matches } of createMatchListing({ ...archive, scopeOf })(search, AbortSignal.timeout(60_000))) {
+      listed.push(...matches.map(dated));
+    }
+    expect(listed).toEqual(["often 201202", "changed 201501", "changed 201507", "gap 202003"]);
 
     rules = { cutoff: 20180101000000 };
     expect((await sorted("fern"))[0]).toEqual(["often 201511", "changed 201507", "gap 201003"]);

@@ -51,4 +51,11 @@ test("a collection without full text is found by URL, searches say so, and its t
   for (const { word, urls } of [before, during]) expect((await archive.search(word, "large")).toSorted()).toEqual(urls);
   expect(await archive.search(withdrawn.word, "large")).toEqual([]);
   expect((await archive.get(`/api/v1/search?q=${during.word}`)).json).not.toHaveProperty("withoutFullText");
+
+  const search = (...args: string[]) => runCommandInProcess("search", during.word, ...args, "--data", place.dataDir);
+  const { stdout, stderr } = await search("--sort", "oldest", "--collection", "large");
+  for (const url of during.urls) expect(stdout).toContain(url);
+  expect(stderr).toMatch(/^pages: 2 \(\d{4}: 2\)/);
+  expect(JSON.parse((await search("--to", "1995", "--json")).stdout)).toMatchObject({ total: 0, hits: [] });
+  expect((await search("--sort", "best")).stderr).toContain("--sort is one of relevance, newest, oldest");
 });

@@ -64,7 +64,7 @@ export function partlyHidden(scopes: readonly CollectionScope[]): Query {
     [...groups.values()].flatMap((same) => {
       const ranges = same[0]?.hidden?.filter((range) => !isAlways(range)) ?? [];
       const inCollections = { terms: { collection: same.map(({ name }) => name) } };
-      return ranges.length === 0 ? [] : all([inCollections, any(keyQueries(ranges))]);
+      return ranges.length === 0 ? [] : [all([inCollections, any(keyQueries(ranges))])];
     }),
   );
 }
