@@ -122,7 +122,10 @@ test("hits of a peer that cannot sort are put in their places, and the response 
   expect(hits.some(({ sources }) => sources.join() === "large")).toBe(true);
   for (const page of pages) {
     expect(statuses(page)).toEqual({ large: "partial", small: "ok" });
-    expect(page).toMatchObject({ ranking: "approximate", notice: expect.stringContaining("cannot sort by date") });
+    expect(page).toMatchObject({
+      ranking: "approximate",
+      notice: expect.stringContaining("cannot sort by date") as string,
+    });
   }
 });
 

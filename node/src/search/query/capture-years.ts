@@ -17,20 +17,18 @@ export class CaptureYears {
   /** By document: where its entry starts; 0 = it has none. */
   #starts = new Uint32Array(FIRST_CAPACITY);
 
-  /** Whether no document ever had an entry. */
-  get isEmpty(): boolean {
-    return this.#used === 1;
-  }
-
   has(doc: number): boolean {
     return (this.#starts[doc] ?? 0) !== 0;
   }
 
-  /** @param captures - all times of the document, separated by commas; `null` if they are in one year */
-  set(doc: number, captures: string | null): void {
+  /**
+   * @param captures - all times of the document, separated by commas; `null` if they are in one year
+   * @returns its years; `undefined` if they are in one
+   */
+  set(doc: number, captures: string | null): readonly number[] | undefined {
     if (captures === null) {
       if (this.has(doc)) this.#starts[doc] = 0;
-      return;
+      return undefined;
     }
     const spans: number[] = [];
     for (const time of Float64Array.from(captures.split(","), Number).sort()) {
@@ -44,6 +42,7 @@ export class CaptureYears {
         : this.#allocate(doc, spans.length);
     this.#times[start] = spans.length / 2;
     this.#times.set(spans, start + 1);
+    return spans.filter((_time, at) => at % 2 === 0).map(yearOf);
   }
 
   /** The last capture up to a time; 0 = none. `undefined` if only the list of all captures can tell. */
@@ -90,6 +89,19 @@ export class CaptureYears {
     if (doc >= this.#starts.length) this.#starts = grown(this.#starts, new Uint32Array(2 * doc));
     this.#starts[doc] = start;
     return start;
+  }
+}
+
+/** Numbers the combinations of years. Documents share few of them, so they are counted by these numbers. */
+export class YearSets {
+  readonly #ids = new Map<string, number>();
+  readonly years: (readonly number[])[] = [];
+
+  id(years: readonly number[]): number {
+    const key = years.join();
+    const id = this.#ids.get(key) ?? this.years.push(years) - 1;
+    this.#ids.set(key, id);
+    return id;
   }
 }
 

@@ -4,7 +4,7 @@
  * kept current by following `rev`.
  */
 import type { DatabaseSync } from "node:sqlite";
-import { CaptureYears, grown, YEAR_UNIT, yearOf } from "./capture-years.ts";
+import { CaptureYears, grown, YEAR_UNIT, YearSets, yearOf } from "./capture-years.ts";
 
 /** Maps strings to small numbers; 0 = none. */
 export class Dictionary {
@@ -79,8 +79,9 @@ export class DocColumns {
   /** First and last capture, 14 digits as a number. */
   first = new Float64Array(FIRST_CAPACITY);
   last = new Float64Array(FIRST_CAPACITY);
-  /** Year of the last capture. */
-  year = new Uint32Array(FIRST_CAPACITY);
+  readonly yearSets = new YearSets();
+  /** The years of all captures. */
+  yearSet = new Uint32Array(FIRST_CAPACITY);
   readonly years = new CaptureYears();
   depth = new Uint8Array(FIRST_CAPACITY);
   simhashA = new Uint32Array(FIRST_CAPACITY);
@@ -159,8 +160,7 @@ export class DocColumns {
     this.language[id] = languageId;
     this.first[id] = first;
     this.last[id] = last;
-    this.year[id] = yearOf(last);
-    this.years.set(id, captures);
+    this.yearSet[id] = this.yearSets.id(this.years.set(id, captures) ?? [yearOf(last)]);
     this.depth[id] = Math.min(255, depth);
     this.simhashA[id] = simhashA;
     this.simhashB[id] = simhashB;
@@ -208,7 +208,7 @@ export class DocColumns {
     this.language = grown(this.language, new Uint32Array(size));
     this.first = grown(this.first, new Float64Array(size));
     this.last = grown(this.last, new Float64Array(size));
-    this.year = grown(this.year, new Uint32Array(size));
+    this.yearSet = grown(this.yearSet, new Uint32Array(size));
     this.depth = grown(this.depth, new Uint8Array(size));
     this.simhashA = grown(this.simhashA, new Uint32Array(size));
     this.simhashB = grown(this.simhashB, new Uint32Array(size));

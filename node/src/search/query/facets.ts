@@ -45,13 +45,36 @@ function countBy(docs: Uint32Array, ids: Uint32Array, size: number): Uint32Array
   return counts;
 }
 
-type YearSource = Pick<Visibility, "visitYears">;
+type YearSource = Pick<Visibility, "visitYears" | "seesAll">;
 
 /** Counts each page once in every year in which one of its matching texts has a visible capture. */
-function countYears({ docs, newest }: FoundDocs, columns: DocColumns, visibility: YearSource): Uint32Array {
-  const { page, last, years, isOneEach } = columns;
-  if (isOneEach && years.isEmpty) return countBy(docs, columns.year, YEARS);
+function countYears(found: FoundDocs, columns: DocColumns, visibility: YearSource): Uint32Array {
+  const { docs, newest } = found;
+  const { yearSet, yearSets, isOneEach } = columns;
   const counts = new Uint32Array(YEARS);
+  const isPlain = isOneEach && newest === undefined;
+  const bySet = isPlain
+    ? countBy(docs, yearSet, yearSets.years.length)
+    : countSingly(found, columns, visibility, counts);
+  for (const [set, years] of yearSets.years.entries()) {
+    for (const year of years) counts[year] = (counts[year] ?? 0) + (bySet[set] ?? 0);
+  }
+  return counts;
+}
+
+/**
+ * Adds the pages with several texts or hidden captures to `counts`.
+ *
+ * @returns the number of the other pages for each set of years
+ */
+function countSingly(
+  { docs, newest }: FoundDocs,
+  columns: DocColumns,
+  visibility: YearSource,
+  counts: Uint32Array,
+): Uint32Array {
+  const { page, yearSet, yearSets } = columns;
+  const bySet = new Uint32Array(yearSets.years.length);
   const lastCounted = new Uint32Array(YEARS);
   let current = 0;
   const count = (year: number): void => {
@@ -59,15 +82,20 @@ function countYears({ docs, newest }: FoundDocs, columns: DocColumns, visibility
     lastCounted[year] = current;
     counts[year] = (counts[year] ?? 0) + 1;
   };
-  const order = isOneEach ? undefined : groupedByPage(docs, columns);
+  const order = columns.isOneEach ? undefined : groupedByPage(docs, columns);
+  const countWhole = (set: number): void => {
+    if (order === undefined) bySet[set] = (bySet[set] ?? 0) + 1;
+    else for (const year of yearSets.years[set] ?? []) count(year);
+  };
   for (let step = 0; step < docs.length; step += 1) {
     const at = order?.[step] ?? step;
     const doc = docs[at] ?? 0;
+    const time = newest?.[at];
     current = page[doc] ?? 0;
-    if (years.has(doc)) visibility.visitYears(doc, newest?.[at] ?? last[doc] ?? 0, count);
-    else count(columns.year[doc] ?? 0);
+    if (time === undefined || visibility.seesAll(doc, time)) countWhole(yearSet[doc] ?? 0);
+    else visibility.visitYears(doc, time, count);
   }
-  return counts;
+  return bySet;
 }
 
 /** The indexes of the documents, so that those of one page follow each other. */

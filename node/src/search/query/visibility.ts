@@ -231,6 +231,13 @@ export class Visibility {
     return this.#columns.years.firstFrom(doc, this.#from) ?? this.#lookUp(-doc, () => this.#oldestInPeriod(doc));
   }
 
+  /** Whether the query may see all captures of a document. @param newest - from {@link newest} */
+  seesAll(doc: number, newest: number): boolean {
+    const { first, last } = this.#columns;
+    const hasGaps = this.#shownTimes.size > 0 && this.#shownTimes.has(doc);
+    return newest === last[doc] && (first[doc] ?? 0) >= this.#from && !hasGaps;
+  }
+
   /** Visits each year in which the query may see a capture, at least once. @param newest - from {@link newest} */
   visitYears(doc: number, newest: number, visit: (year: number) => void): void {
     const { years } = this.#columns;
