@@ -90,7 +90,7 @@ test("administrators feature collections, and visitors see only the public ones"
   await sendNodeCommand(node.dataDir, "collection-set", { name: "closed", fields: {}, featured: true });
   expect(await featured(admin.cookie)).toEqual(["closed", "town"]);
   expect(await featured()).toEqual(["town"]);
-  expect(await textOf("/")).not.toContain("/closed/");
+  expect(await textOf("/")).not.toMatch(/\/closed\/|\/default\//);
 
   const other = await cookieOf("administrator", "town");
   expect((await post("/collection", other, { name: "town", title: "Our town" })).status).toBe(303);

@@ -173,7 +173,8 @@ function imageForm({ name, imageHash, formToken }: CollectionSettingsPage, langu
 <button>${t.upload}</button></form></section>`;
 }
 
-function rulesFields({ name, isNew, description, rules, preview }: CollectionSettingsPage, language: Language): Html {
+function rulesFields(page: CollectionSettingsPage, language: Language): Html {
+  const { name, isNew, description, rules, preview, error } = page;
   const { access: t, readers } = TEXTS[language];
   const options = Object.entries(readers).map(
     ([access, text]) =>
@@ -191,9 +192,7 @@ function rulesFields({ name, isNew, description, rules, preview }: CollectionSet
       html`<option value="${state}"${state === fields.fullText ? html` selected` : undefined}>${text}</option>`,
   );
   const hidden = preview && hiddenCaptures(preview, language);
-  return html`${nameField}
-<label for="access">${t.readers}</label><select id="access" name="access">${options}</select>
-<label for="networks">${t.networks}</label><textarea id="networks" name="networks" rows="2" spellcheck="false" aria-describedby="networks-hint">${fields.networks}</textarea>
+  const further = html`<label for="networks">${t.networks}</label><textarea id="networks" name="networks" rows="2" spellcheck="false" aria-describedby="networks-hint">${fields.networks}</textarea>
 <p class="hint" id="networks-hint">${t.networksHint}</p>
 <label for="embargo">${t.embargo}</label><input id="embargo" name="embargo" type="number" min="0" max="36500" required value="${fields.embargo}">
 <label for="exclude">${t.exclude}</label><textarea id="exclude" name="exclude" rows="5" spellcheck="false" aria-describedby="exclude-hint">${fields.exclude}</textarea>
@@ -201,7 +200,11 @@ function rulesFields({ name, isNew, description, rules, preview }: CollectionSet
 <label for="visibility-rules">${t.rules}</label><textarea id="visibility-rules" name="rules" rows="5" spellcheck="false" autocapitalize="none" aria-describedby="rules-hint">${fields.rules}</textarea>
 <p class="hint" id="rules-hint">${t.rulesHint}</p>
 <label for="full-text">${t.fullText}</label><select id="full-text" name="fullText" aria-describedby="full-text-hint">${states}</select>
-<p class="hint" id="full-text-hint">${t.fullTextHint}</p>
+<p class="hint" id="full-text-hint">${t.fullTextHint}</p>`;
+  const folded = html`<details${error === undefined ? undefined : html` open`}><summary>${t.further}</summary><div class="fields">${further}</div></details>`;
+  return html`${nameField}
+<label for="access">${t.readers}</label><select id="access" name="access">${options}</select>
+${isNew ? folded : further}
 ${hidden && html`<div id="preview" role="status"><h3>${hidden.heading}</h3>${hidden.list}</div>`}
 <p class="actions">${isNew ? undefined : html`<button class="minor" name="do" value="preview" formaction="${COLLECTION_SETTINGS_PATH}#preview">${t.preview}</button>`}<button name="do" value="save">${isNew ? t.create : t.save}</button></p>`;
 }

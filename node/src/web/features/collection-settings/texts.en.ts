@@ -50,6 +50,7 @@ export const en = {
     fullText: "Full-text search",
     fullTextStates: { on: "On", off: "Off: captures are found by URL only" },
     fullTextHint: "Off saves space and processor time. If you switch it on later, the missing text is indexed then.",
+    further: "Restrictions and full-text search",
     networks: "Reading rooms, one network per line",
     networksHint: "Anyone in these networks may read the collection without logging in, for example 192.0.2.0/24",
     exclude: "Excluded URLs, one per line",

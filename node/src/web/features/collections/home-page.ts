@@ -3,6 +3,7 @@ import type { CollectionTotals } from "../../../archive/collections/collection-t
 import type { NamedCapture } from "../../../archive/services/raw-capture-service.ts";
 import type { CollectionDescription } from "../../../contract/collection-settings.ts";
 import type { Appearance } from "../../ui/appearance.ts";
+import { DEFAULT_COLLECTION } from "../../../contract/settings/collections.ts";
 import { joined } from "../../ui/elements.ts";
 import { FORMATS } from "../../ui/formats.ts";
 import { type Html, html } from "../../ui/html.ts";
@@ -65,7 +66,11 @@ function collectionSections(page: HomePage, language: Language): Html {
     return section("collections", t.collections, html`<p class="empty">${t.noCollections}</p>`);
   const featured = page.collections.filter(isFeatured);
   const isEmpty = ({ totals }: ShownCollection) => Number(totals?.files === 0);
-  const others = page.collections.filter((one) => !isFeatured(one)).toSorted((a, b) => isEmpty(a) - isEmpty(b));
+  const isUnused = (one: ShownCollection) =>
+    one.name === DEFAULT_COLLECTION.name && isEmpty(one) === 1 && one.description.title === "" && page.collections.length > 1;
+  const others = page.collections
+    .filter((one) => !isFeatured(one) && !isUnused(one))
+    .toSorted((a, b) => isEmpty(a) - isEmpty(b));
   if (featured.length === 0) return section("collections", t.collections, list("shelf", others));
   return html`${section("featured", t.featured, list("showcase", featured))}
 ${others.length === 0 ? undefined : section("collections", t.moreCollections, list("shelf", others))}`;
