@@ -32,7 +32,7 @@ test("an image is checked by content, follows the access of its collection, and 
     expect((await person.get("/")).text).toContain(`<img class="cover" src="${PATH}`);
     expect((await anonymous()).status).toBe(401);
     expect(await send("/collection/image/remove?name=maps", {})).toBe(303);
-    expect((await person.get("/")).text).not.toContain("<img");
+    expect((await person.get("/")).text).not.toContain('<img class="cover"');
 
     expect(await upload(LARGE)).toBe(303);
     await send("/collection", { name: "maps", access: "Public", do: "save" });

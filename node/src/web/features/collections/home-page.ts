@@ -2,8 +2,8 @@
 import type { CollectionTotals } from "../../../archive/collections/collection-totals.ts";
 import type { NamedCapture } from "../../../archive/services/raw-capture-service.ts";
 import type { CollectionDescription } from "../../../contract/collection-settings.ts";
-import type { Appearance } from "../../ui/appearance.ts";
 import { DEFAULT_COLLECTION } from "../../../contract/settings/collections.ts";
+import type { Appearance } from "../../ui/appearance.ts";
 import { joined } from "../../ui/elements.ts";
 import { FORMATS } from "../../ui/formats.ts";
 import { type Html, html } from "../../ui/html.ts";
@@ -67,7 +67,10 @@ function collectionSections(page: HomePage, language: Language): Html {
   const featured = page.collections.filter(isFeatured);
   const isEmpty = ({ totals }: ShownCollection) => Number(totals?.files === 0);
   const isUnused = (one: ShownCollection) =>
-    one.name === DEFAULT_COLLECTION.name && isEmpty(one) === 1 && one.description.title === "" && page.collections.length > 1;
+    one.name === DEFAULT_COLLECTION.name &&
+    isEmpty(one) === 1 &&
+    one.description.title === "" &&
+    page.collections.length > 1;
   const others = page.collections
     .filter((one) => !isFeatured(one) && !isUnused(one))
     .toSorted((a, b) => isEmpty(a) - isEmpty(b));
