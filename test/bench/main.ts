@@ -27,6 +27,7 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly run: () => Promi
   holdings: () => import("./federation/holdings.ts"),
   "copy-map": () => import("./federation/copy-map.ts"),
   coverage: () => import("./federation/coverage.ts"),
+  sites: () => import("./sites.ts"),
   node: () => import("./node.ts"),
   start: async () => ({ run: (await import("./node.ts")).runStarts }),
   reconcile: () => import("./reconcile.ts"),

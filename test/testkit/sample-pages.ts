@@ -36,6 +36,12 @@ export const SAMPLE_PAGES: readonly string[] = [
   "/search?q=zebra",
   "/search?q=%22%22",
   "/town/",
+  "/town/?q=zebra&sort=title",
+  "/_files?collection=town",
+  "/_site?collection=town&host=town.example.org",
+  "/_site?collection=town&host=unknown.example.org",
+  "/_site/notes?collection=town",
+  "/_site/notes?collection=town&host=town.example.org",
   "/charts?collection=town",
   `/town/2014*/${HOME}`,
   `/town/*/${HOME}*`,
@@ -128,11 +134,13 @@ export async function addSampleContent(node: ArchiveNodeProcess, person: LoggedI
   await send("/collection/image?name=town", { image: new Blob([pngImage(64, 32, stripes)]) });
   await archive.upload(FILE, "town");
   await send("/tags", { collection: "town", url: HOME, tags: "politics\nauthor: Jane Smith" });
+  await send("/_site/notes", { collection: "town", host: HOME, description: "Minutes since 2012.", show: "featured" });
   await send("/withdraw-page", { collection: "town", address: WITHDRAWN, reason: "Privacy", tell: "on", ask: "on" });
   await send("/tokens", { name: "Reading room", role: "reader", collection: "town", days: "30" });
   // Without capacity, nothing is fetched.
   await send("/campaigns/new", { name: "rescue", collection: "town", seeds: HOME, capacity: "0" });
   const shows = (path: string, text: string) => async () => (await person.get(path)).text.includes(text);
-  await waitUntil("the file to be searchable", shows("/town/", "Searchable"), { deadlineMs: 60_000 });
+  await waitUntil("the file to be searchable", shows("/_files?collection=town", "Searchable"), { deadlineMs: 60_000 });
+  await waitUntil("the sites to be listed", shows("/town/", "2 sites"), { deadlineMs: 60_000 });
   await waitUntil("the peer to fail", shows("/state", "Connection failed"), { deadlineMs: 60_000 });
 }

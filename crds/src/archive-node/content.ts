@@ -119,6 +119,35 @@ const collectionDescription = object(
   },
 );
 
+const sites = mapList(
+  {
+    description: "Titles and descriptions of its sites, and which of them are featured. Others are set in the browser.",
+    absent: "None.",
+  },
+  "host",
+  object(
+    { description: "One site." },
+    {
+      required: {
+        host: string(
+          { description: "Host in lower case, with the port if its URLs have one. `www.` makes no difference." },
+          { maxLength: 260, pattern: "^([-_.a-z0-9]+|\\[[.:0-9a-f]+\\])(:[0-9]{1,5})?$" },
+        ),
+      },
+      optional: {
+        title: string({ description: "Title of the site.", absent: "That of its front page." }, { maxLength: 200 }),
+        description: string({ description: "Shown on its card and its page.", absent: "None." }, { maxLength: 2_000 }),
+        featured: boolean({ description: "List it first.", absent: "`false`." }),
+        unlisted: boolean({
+          description: "Leave it out of the list of sites. Its captures can still be found and read.",
+          absent: "`false`.",
+        }),
+      },
+    },
+  ),
+  { maxItems: 256 },
+);
+
 export const collections = mapList(
   {
     description:
@@ -170,6 +199,7 @@ export const collections = mapList(
           ["Start", "End"],
         ),
         description: collectionDescription,
+        sites,
       },
     },
   ),

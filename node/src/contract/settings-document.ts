@@ -42,6 +42,7 @@ export const SettingsDocumentSchema = Type.Object({
     crawls: Entries,
     participations: Type.Optional(Entries),
     otherArchives: Type.Optional(Entries),
+    sites: Type.Optional(Entries),
     sources: Entries,
     notifications: Entries,
     watches: Type.Optional(Entries),

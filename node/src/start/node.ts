@@ -588,6 +588,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
       ownCollections: () => publishing.ownCollections,
       issued: async () => invitations.issued,
       mirrors: () => mirrors.service,
+      sites: () => ({ ...services, changes }),
       sources: () => sources.service,
       watches: () => ({ service: staffWatches, settings: services.settings }),
       mirrorFiles: sync.mirrors.filesOf,

@@ -58,10 +58,10 @@ test(
 
       expect(originsIn((await app.inject({ url: FILES, headers: CALLERS.token })).json())).toEqual(recorded);
       expect(originsIn((await app.inject({ url: FILES, headers: ann })).json())[0]).toEqual({ kind: "upload" });
-      expect((await app.inject({ url: "/default/", headers: CALLERS.token })).body).toMatch(
+      expect((await app.inject({ url: "/_files?collection=default", headers: CALLERS.token })).body).toMatch(
         /Uploaded by token \(&(lt|#60);Ann.*Copied from abab.*Origin unknown/s,
       );
-      expect((await app.inject("/default/")).body).not.toContain("Ann");
+      expect((await app.inject("/_files?collection=default")).body).not.toContain("Ann");
     }
     // Released nodes find the time of a line at its end.
     expect(await readFile(join(dir.path, "journal.ndjson"), "utf8")).toMatch(/"via":"policy"},"receivedAt":"[^"]+"}\n/);

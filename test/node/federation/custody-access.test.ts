@@ -186,7 +186,7 @@ const ROUTES: Readonly<Record<string, Route>> = {
   download: ["downloads", (c) => `${api(c)}/warcs/${c.hash}/content`, text],
   WACZ: ["downloads", (c) => `${api(c)}/wacz`],
   WASAPI: ["lists", () => "/wasapi/v1/webdata", filename],
-  "files on the page": ["lists", ({ name }) => `/${name}/`, filename],
+  "files on the page": ["lists", ({ name }) => `/_files?collection=${name}`, filename],
   "offers to policies": ["lists", () => `${PEERS}/collections`, ({ name }) => `"${name}"`],
   changes: ["compares", ({ name }) => `${PEERS}/sync/changes?collection=${name}`, filename],
   blob: ["copies", ({ hash }) => `${PEERS}/blob/${hash}`, text],

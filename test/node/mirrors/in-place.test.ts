@@ -40,7 +40,7 @@ afterAll(() => cleanUp.disposeAsync());
 test("a partner mirrors them, and both copies count as verified", async () => {
   const user = await owner.user();
   expect((await user.get("/sources")).text).toMatch(/5 files \(.+\) served in place/);
-  expect((await user.get("/city/")).text).toContain("Stays in place at source old");
+  expect((await user.get("/_files?collection=city")).text).toContain("Stays in place at source old");
   expect(await infoOf(kept)).toMatchObject({ inPlaceAt: "old" });
   await partner.addMirror("city", owner);
   for (const file of ALL) await partner.until(`a copy of ${file.word}`, () => partner.stores(file));

@@ -86,11 +86,11 @@ describe.skipIf(!hasBrowser())("in Chromium", () => {
   test("a file is withdrawn after a prompt for the reason", async () => {
     await using archive = new NodeArchive(node);
     await archive.upload(gzipEach([pageRecord("http://old.example.org/")]), "default", "?filename=old.warc.gz");
-    await page.goto(`${node.webUrl}/default/`);
+    await page.goto(`${node.webUrl}/_files?collection=default`);
     await page.getByRole("row", { name: "old.warc.gz" }).getByRole("link", { name: "Withdraw" }).click();
     await page.getByLabel("Reason").fill("asked by its author");
     await page.getByRole("button", { name: "Withdraw", exact: true }).click();
-    await page.waitForURL(`${node.webUrl}/default/`);
+    await page.waitForURL(`${node.webUrl}/_files?collection=default`);
     expect(await archive.cdx("http://old.example.org/")).toEqual([]);
     await page.goto(`${node.webUrl}/changes`);
     await page.getByRole("listitem").filter({ hasText: "Withdrawn: old.warc.gz: asked by its author" }).waitFor();

@@ -215,7 +215,7 @@ test("readers without a login run two exports at a time, and one who leaves free
 });
 
 test("the pages of a collection and of results offer the exports", async () => {
-  expect((await person.get("/default/")).text).toContain(`href="${COLLECTION}?rows=texts"`);
+  expect((await person.get("/_files?collection=default")).text).toContain(`href="${COLLECTION}?rows=texts"`);
   const results = await fetch(`${node.webUrl}/search?q=fern`, { headers: { accept: "text/html" } });
   expect(await results.text()).toContain(`href="${SEARCH}?q=fern&amp;rows=links&amp;limit=1000"`);
 });

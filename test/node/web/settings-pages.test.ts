@@ -120,13 +120,13 @@ test("a source fills a collection of users, and stops when its folder is no long
     expect(await save({ new: "true", ...mistake })).toBe(400);
   expect(await save({ new: "true", subfolder: "2026", schedule: "daily" })).toBe(303);
   await shown("/sources", "1 file imported");
-  await shown("/scans/", "first.warc.gz");
+  await shown("/_files?collection=scans", "first.warc.gz");
   await addScan("second");
   expect(await admin.send("/sources", "/sources", { key: "inbox", do: "check" })).toBe(303);
   await shown("/sources", "2 files imported");
   expect((await admin.get("/source?name=inbox")).text).toMatch(/value="2026".*value="daily" selected/s);
   expect(await save({ collection: "default" })).toBe(303);
-  await shown("/default/", "second.warc.gz");
+  await shown("/_files?collection=default", "second.warc.gz");
   await configure({ allowInBrowser: { hosts: [new URL(site.url).host, mailHost] } });
   await shown("/state", "is not in one of allowInBrowser.folders");
   expect(await admin.send("/sources", "/sources", { key: "inbox", do: "remove" })).toBe(303);

@@ -45,7 +45,7 @@ test("a tagged page is found by its tag, and results are downloaded as CSV and W
   ]) {
     expect((await read(path)).toString(), path).toContain(`/warcs/${file.file}/content`);
   }
-  expect((await read("/default/")).toString()).toContain(">donor: Botanical society<");
+  expect((await read("/_files?collection=default")).toString()).toContain(">donor: Botanical society<");
   // Anonymous readers cannot have the whole files of a collection with exclusions.
   await person.send("/tokens", "/collection", { name: "partial", access: "Public", exclude: MOSS, do: "save" });
   await archive.upload(FILE, "partial");

@@ -2,7 +2,7 @@
  * Brings the stored state in line with the list of collections, on the primary. It decides only by what is stored, so it
  * continues after a crash or a promotion. Read replicas and buckets follow the withdrawals.
  *
- * - The files, tags, description and image of a deleted collection are removed.
+ * - The files, tags, notes on sites, description and image of a deleted collection are removed.
  * - The restrictions of a declared collection are added to the entry that would take its place without the declaration.
  */
 import { setTimeout as pause } from "node:timers/promises";
@@ -79,7 +79,10 @@ export class CollectionUpkeep implements Component {
     }
     if (this.#cleared.has(name)) return;
     await this.#withdrawFreed(name, signal);
-    const { tags, collectionList } = this.#parts.services;
+    const { tags, collectionList, settings } = this.#parts.services;
+    for (const { key, value, owner } of settings.entries("sites")) {
+      if (value.collection === name && owner === "user") await settings.remove("sites", key, "");
+    }
     await tags.removeAll(name);
     await collectionList.removeDescription(name);
     this.#cleared.add(name);

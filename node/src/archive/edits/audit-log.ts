@@ -76,6 +76,8 @@ export type ChangeAction =
   | "remove-session"
   | "save-source"
   | "remove-source"
+  | "describe-site"
+  | "reset-site"
   | "save-notification"
   | "remove-notification"
   | "save-watch"

@@ -75,6 +75,7 @@ async function stoppedNode(dataDir: string, name: CommandName, opened: AsyncDisp
     invitations: { invite: needsNode, accept: needsNode },
     issued: async () => (await import("./stopped-invitations.ts")).openStoppedInvitations(dataDir, opened),
     mirrors: needsNode,
+    sites: needsNode,
     sources: needsNode,
     watches: needsNode,
     mirrorFiles: needsNode,

@@ -64,6 +64,7 @@ import {
 import { QUALITY_COMMANDS, QUALITY_SCHEMAS, type QualityContext, type QualityResults } from "./quality-commands.ts";
 import type { FreedRow } from "./reports.ts";
 import { SEARCH_COMMANDS, SEARCH_SCHEMAS, type SearchContext, type SearchResults } from "./search-commands.ts";
+import { SITE_COMMANDS, SITE_SCHEMAS, type SiteContext, type SiteResults } from "./site-commands.ts";
 import { SOURCE_COMMANDS, SOURCE_SCHEMAS, type SourceContext, type SourceResults } from "./source-commands.ts";
 import { WATCH_COMMANDS, WATCH_SCHEMAS, type WatchContext, type WatchResults } from "./watch-commands.ts";
 
@@ -81,6 +82,7 @@ export interface CommandContext
     CoverageContext,
     QualityContext,
     SearchContext,
+    SiteContext,
     SourceContext,
     WatchContext,
     OtherArchiveContext,
@@ -170,6 +172,7 @@ export const COMMAND_SCHEMAS = {
   ...FEDERATION_SCHEMAS,
   ...INVITATION_SCHEMAS,
   ...MIRROR_SCHEMAS,
+  ...SITE_SCHEMAS,
   ...SOURCE_SCHEMAS,
   ...WATCH_SCHEMAS,
   ...CAMPAIGN_SCHEMAS,
@@ -209,6 +212,7 @@ export interface CommandResults
     CoverageResults,
     QualityResults,
     SearchResults,
+    SiteResults,
     SourceResults,
     WatchResults,
     OtherArchiveResults,
@@ -246,6 +250,7 @@ const COMMANDS: { readonly [C in CommandName]: Run<C> } = {
   ...FEDERATION_COMMANDS,
   ...INVITATION_COMMANDS,
   ...MIRROR_COMMANDS,
+  ...SITE_COMMANDS,
   ...SOURCE_COMMANDS,
   ...WATCH_COMMANDS,
   ...CAMPAIGN_COMMANDS,
@@ -314,6 +319,7 @@ export const READING: ReadonlySet<CommandName> = new Set([
   "mirror-offers",
   "mirror-list",
   "mirror-show",
+  "site-list",
   "source-list",
   "source-show",
   "source-check",
@@ -363,8 +369,8 @@ export async function runControlCommand<C extends CommandName>(
   // A peer has a name only after it is added, and until it is removed.
   const before = context.withNames?.(typed) ?? typed;
   const result = await COMMANDS[name](context, params, signal);
-  // Commands about invitations, mirrors and campaigns write their own entries, without the secret of an invitation.
-  if ([INVITATION_SCHEMAS, MIRROR_SCHEMAS, CAMPAIGN_SCHEMAS].some((group) => Object.hasOwn(group, name))) return result;
+  // Commands about invitations, mirrors, campaigns and sites write their own entries, without the secret of an invitation.
+  if ([INVITATION_SCHEMAS, MIRROR_SCHEMAS, CAMPAIGN_SCHEMAS, SITE_SCHEMAS].some((group) => Object.hasOwn(group, name))) return result;
   if (!READING.has(name)) await context.record(before === typed ? (context.withNames?.(typed) ?? typed) : before);
   return result;
 }

@@ -159,6 +159,7 @@ export class DeliveredSettings {
       crawls,
       participations,
       otherArchives: entries.otherArchives,
+      sites: entries.sites,
       sources,
       notifications,
       watches: entries.watches,

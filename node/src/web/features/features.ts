@@ -56,6 +56,8 @@ import { restorePageRoutes } from "./restore/routes.ts";
 import { searchRoutes } from "./search/api.ts";
 import { resultsFilesRoutes } from "./search/download-routes.ts";
 import { resultsRoutes } from "./search/routes.ts";
+import { siteListRoutes } from "./site-list/api.ts";
+import { siteListPageRoutes } from "./site-list/routes.ts";
 import { sourceApiRoutes } from "./sources/api.ts";
 import { sourcePageRoutes } from "./sources/routes.ts";
 import { statePageRoutes } from "./status/routes.ts";
@@ -117,6 +119,7 @@ const PAGES: readonly Routes[] = [
   languageRoutes,
   homeRoutes,
   collectionPageRoutes,
+  siteListPageRoutes,
   tagPageRoutes,
   resultsRoutes,
   resultsFilesRoutes,
@@ -143,6 +146,7 @@ const APIS: readonly Routes[] = [
   archiveCopyRoutes,
   invitationApiRoutes,
   sourceApiRoutes,
+  siteListRoutes,
   searchRoutes,
   exportRoutes,
   cdxRoutes,

@@ -55,6 +55,12 @@ export function collectionPath(collection: string): string {
   return `/${collection}/`;
 }
 
+export const FILES_PATH = "/_files";
+
+export function filesPath(collection: string): string {
+  return `${FILES_PATH}?collection=${collection}`;
+}
+
 export const COLLECTION_IMAGE_PATH = "/collection/image";
 
 /** @param hash - makes browsers load a replaced image again */

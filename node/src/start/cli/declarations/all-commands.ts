@@ -19,6 +19,7 @@ import { QUALITY_COMMANDS } from "./quality-commands.ts";
 import { RELAY_COMMANDS } from "./relay-commands.ts";
 import { SEARCH_COMMANDS } from "./search-commands.ts";
 import { SERVE_COMMANDS } from "./serve-commands.ts";
+import { SITE_COMMANDS } from "./site-commands.ts";
 import { SOURCE_COMMANDS } from "./source-commands.ts";
 import { TOKEN_COMMANDS } from "./token-commands.ts";
 import { WATCH_COMMANDS } from "./watch-commands.ts";
@@ -38,6 +39,7 @@ export const COMMANDS = {
   ...MIRROR_COMMANDS,
   ...SOURCE_COMMANDS,
   ...COLLECTION_COMMANDS,
+  ...SITE_COMMANDS,
   ...IMPORT_COMMANDS,
   ...COPY_COMMANDS,
   ...RELAY_COMMANDS,

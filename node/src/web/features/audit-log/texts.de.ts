@@ -60,6 +60,8 @@ export const de: typeof en = {
     "save-session": "Website-Anmeldung gespeichert",
     "remove-session": "Website-Anmeldung gelöscht",
     "save-source": "Quelle gespeichert",
+    "describe-site": "Website beschrieben",
+    "reset-site": "Beschreibung einer Website entfernt",
     "remove-source": "Quelle entfernt",
     "save-notification": "Benachrichtigungsziel gespeichert",
     "save-watch": "Beobachtung gespeichert",

@@ -58,6 +58,8 @@ export const en = {
     "save-session": "Site login saved",
     "remove-session": "Site login deleted",
     "save-source": "Source saved",
+    "describe-site": "Site described",
+    "reset-site": "Description of a site removed",
     "remove-source": "Source removed",
     "save-notification": "Notification destination saved",
     "save-watch": "Watch saved",

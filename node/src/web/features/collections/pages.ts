@@ -1,19 +1,16 @@
-/** The page of a collection: look-up of an address, search, and its files. Pure. */
-import type { BlobInfo } from "../../../archive/archive.ts";
+/** The page of a collection: its description, the look-up of an address, and its sites. Pure. */
 import type { CollectionTotals } from "../../../archive/collections/collection-totals.ts";
 import type { CollectionDescription } from "../../../contract/collection-settings.ts";
-import type { FileOrigin } from "../../../contract/file-origin.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
-import { joined, table } from "../../ui/elements.ts";
-import { FORMATS } from "../../ui/formats.ts";
 import { type Html, html } from "../../ui/html.ts";
-import { type Catalog, inEnglish, type Language } from "../../ui/language.ts";
+import type { Catalog, Language } from "../../ui/language.ts";
 import { pageOf } from "../../ui/layout.ts";
-import { collectionPath, copiesPath, mirrorPath } from "../../ui/paths.ts";
+import { collectionPath, copiesPath, filesPath, mirrorPath } from "../../ui/paths.ts";
 import { chartsPath } from "../charts/pages.ts";
 import { collectionSettingsPath } from "../collection-settings/pages.ts";
-import { collectionExports } from "../exports/export-items.ts";
-import { tagList, tagsPath } from "../tags/pages.ts";
+import { notesPath } from "../site-list/paths.ts";
+import { SITE_TEXTS, type ShownSites, siteCards } from "../site-list/site-cards.ts";
+import { tagsPath } from "../tags/pages.ts";
 import { withdrawnPagesPath } from "../withdrawn-pages/pages.ts";
 import {
   accessMark,
@@ -23,16 +20,10 @@ import {
   type ShownCollection,
   summary,
 } from "./home-page.ts";
-import { originText } from "./origin-items.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
 
-const TEXTS: Catalog<typeof en> = { en, de };
-
-interface ListedFile extends BlobInfo {
-  readonly tags: readonly string[];
-  readonly origin: FileOrigin;
-}
+export const TEXTS: Catalog<typeof en> = { en, de };
 
 interface Ownership {
   readonly name: string;
@@ -40,44 +31,50 @@ interface Ownership {
   readonly peerName: (nodeId: string) => string;
 }
 
-export interface CollectionPage extends ShownCollection, Ownership {
-  readonly totals: CollectionTotals | undefined;
-  /** Newest first. Absent if the reader may not download whole files. */
-  readonly files: readonly ListedFile[] | undefined;
-  /** Cursor of the next page of the list. */
-  readonly next: string | undefined;
-  /** Rows that the reader may export; absent: all. */
-  readonly exportRows: number | undefined;
-  readonly isFirst: boolean;
+export interface CollectionHead extends ShownCollection, Ownership {
   /** Whether the reader may change the collection. */
   readonly isWritable: boolean;
   readonly isManageable: boolean;
   readonly isOverseeable: boolean;
 }
 
-export function collectionPage(page: CollectionPage, language: Language): string {
+export function collectionPage(head: CollectionHead, sites: ShownSites, language: Language): string {
+  const { name, description } = head;
+  const main = html`${collectionHead(head, "sites", language)}${siteCards(sites, language)}`;
+  return pageOf({ language, title: description.title || name, main, query: "", collections: [name] });
+}
+
+export function collectionHead(head: CollectionHead, shown: "sites" | "files", language: Language): Html {
   const t = TEXTS[language];
-  const { name, access, totals, files, description, isWritable, isManageable } = page;
-  const links = [
-    html`<a href="${chartsPath(name)}">${t.statistics}</a>`,
-    html`<a href="${tagsPath(name)}">${t.tags}</a>`,
-    page.isOverseeable ? html`<a href="${copiesPath(name)}">${t.copies}</a>` : undefined,
-    page.isOverseeable && page.mirror ? html`<a href="${mirrorPath(name)}">${t.mirror}</a>` : undefined,
-    isWritable ? html`<a href="/upload?collection=${name}">${t.upload}</a>` : undefined,
-    isManageable ? html`<a href="${withdrawnPagesPath(name)}">${t.withdrawPages}</a>` : undefined,
-    isWritable ? html`<a href="${collectionSettingsPath(name)}">${t.settings}</a>` : undefined,
-  ];
-  const main = html`<div class="introduction"><div><h1>${collectionTitle(page)}${accessMark(access, language)}</h1>
-${descriptionOf(description, language)}${mirrorNote(page, language)}
-${totals === undefined ? undefined : summary(totals, language)}
+  const { name, access, totals, description } = head;
+  const current = (tab: typeof shown) => (tab === shown ? html` aria-current="page"` : undefined);
+  // Readers are only told about files if some are lost.
+  const hasTotals = totals !== undefined && (shown === "files" || totals.lostFiles > 0);
+  return html`<div class="introduction"><div><h1>${collectionTitle(head)}${accessMark(access, language)}</h1>
+${descriptionOf(description, language)}${mirrorNote(head, language)}
+${hasTotals ? summary(totals, language) : undefined}
 <form class="search" action="${collectionPath(name)}"><label for="url">${t.lookUpLabel}</label>
 <input id="url" name="url" type="text" inputmode="url" required maxlength="8192" placeholder="example.org/*" autocapitalize="none" spellcheck="false">
-<button>${t.lookUp}</button></form></div>${collectionImage(page)}</div>
-<p class="actions">${links}</p>
-${totals?.captures === 0 ? undefined : collectionExports(name, page.exportRows, language)}
-${files === undefined ? undefined : fileList(page, files, language)}`;
-  const title = description.title === "" ? name : description.title;
-  return pageOf({ language, title, main, query: "", collections: [name] });
+<button class="minor">${t.lookUp}</button></form></div>${collectionImage(head)}</div>
+${staffLinks(head, language)}
+<nav class="collection-tabs" aria-label="${t.views}"><a href="${collectionPath(name)}"${current("sites")}>${SITE_TEXTS[language].sites}</a>
+<a href="${chartsPath(name)}">${t.statistics}</a><a href="${tagsPath(name)}">${t.tags}</a>
+<a href="${filesPath(name)}"${current("files")}>${t.filesAndExports}</a></nav>`;
+}
+
+function staffLinks(head: CollectionHead, language: Language): Html | undefined {
+  const t = TEXTS[language];
+  const { name, isWritable, isManageable, isOverseeable, mirror } = head;
+  const links = [
+    [isWritable, `/upload?collection=${name}`, t.upload],
+    [isWritable, notesPath(name), t.describeSites],
+    [isManageable, withdrawnPagesPath(name), t.withdrawPages],
+    [isOverseeable, copiesPath(name), t.copies],
+    [isOverseeable && mirror !== undefined, mirrorPath(name), t.mirror],
+    [isWritable, collectionSettingsPath(name), t.settings],
+  ] as const;
+  const shown = links.flatMap(([isShown, path, text]) => (isShown ? html`<a href="${path}">${text}</a>` : []));
+  return shown.length === 0 ? undefined : html`<p class="collection-tools">${shown}</p>`;
 }
 
 /** What administrators see of a mirror that nobody may read. */
@@ -105,44 +102,4 @@ function contactLink(contact: string): Html {
   if (/^[^\s@]+@[^\s@]+$/.test(contact)) return html`<a href="mailto:${contact}">${contact}</a>`;
   const isPage = /^https?:$/.test(URL.parse(contact)?.protocol ?? "");
   return isPage ? html`<a href="${contact}" rel="noreferrer">${contact}</a>` : html`${contact}`;
-}
-
-function fileList(page: CollectionPage, files: readonly ListedFile[], language: Language): Html {
-  const t = TEXTS[language];
-  if (files.length === 0) return html`<p class="empty">${page.isFirst ? t.noFiles : t.noMoreFiles}</p>`;
-  const { file, received, captures, size, state, actions } = t.columns;
-  const headings = [file, received, captures, size, state, ...(page.isWritable ? [actions] : [])];
-  const rows = files.map((each) => fileRow(page, each, language));
-  return html`<section aria-labelledby="files"><h2 id="files">${t.files}</h2>
-<p><a href="/api/v1/collections/${page.name}/wacz" download>${t.downloadAll}</a></p>
-${table(t.files, headings, rows)}
-${paging(page, language)}</section>`;
-}
-
-function paging({ name, next, isFirst }: CollectionPage, language: Language): Html | undefined {
-  if (isFirst && next === undefined) return undefined;
-  const t = TEXTS[language];
-  const path = collectionPath(name);
-  return html`<nav class="paging" aria-label="${t.paging}">
-${isFirst ? undefined : html`<a href="${path}#files">← ${t.newest}</a>`}
-${next === undefined ? undefined : html`<a rel="next" href="${path}?after=${next}#files">${t.older} →</a>`}</nav>`;
-}
-
-function fileRow(page: CollectionPage, file: ListedFile, language: Language): Html {
-  const { name, isWritable, isManageable, peerName } = page;
-  const t = TEXTS[language];
-  const { date, number, size } = FORMATS[language];
-  const { hash, filename, state, reason, damagedRanges } = file;
-  const status = [
-    t.states[state],
-    damagedRanges > 0 ? t.damagedParts(damagedRanges) : undefined,
-    reason === undefined ? undefined : inEnglish(reason),
-  ];
-  const actions = [
-    html`<a href="${tagsPath(name, { file: hash })}">${t.tags}</a>`,
-    isManageable ? html`<a href="/withdraw?collection=${name}&amp;hash=${hash}">${t.withdraw}</a>` : undefined,
-  ];
-  return html`<tr><td class="url"><a href="/api/v1/collections/${name}/warcs/${hash}/content" download title="SHA-256 ${hash}">${filename ?? `${hash.slice(0, 16)}…`}</a>${tagList(name, file.tags, language)}</td>
-<td>${date(file.receivedAt)}<br><span class="facts">${file.inPlaceAt === undefined ? originText(file.origin, peerName, language) : t.origins.inPlace(file.inPlaceAt)}</span></td><td>${number(file.captures)}</td><td class="nowrap">${size(file.size)}</td>
-<td class="${state}">${joined(status)}</td>${isWritable ? html`<td class="nowrap">${joined(actions)}</td>` : undefined}</tr>`;
 }

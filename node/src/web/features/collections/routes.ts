@@ -1,25 +1,33 @@
-/**
- * `GET /{collection}/`: a collection, with its files.
- */
+/** `GET /{collection}/`: a collection, with its sites. `GET /_files`: its files. */
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { originFor, placeFor } from "../../../archive/access.ts";
+import type { Caller } from "../../../archive/caller.ts";
+import { SITE_ORDERS } from "../../../archive/services/site-list.ts";
 import { isViewOfArchives } from "../../../contract/replay-path.ts";
 import { withScheme } from "../../requests/archived-url.ts";
-import { PUBLIC_VIEW } from "../../requests/declarations.ts";
+import { PUBLIC, PUBLIC_VIEW } from "../../requests/declarations.ts";
 import { pageRoute } from "../../requests/page-routes.ts";
 import { deadlineSignal } from "../../requests/request-signal.ts";
 import { CollectionName, Hash } from "../../responses/schemas.ts";
 import { sendPage } from "../../responses/send-page.ts";
 import { sendRedirect } from "../../responses/send-redirect.ts";
-import { calendarPath, pagePath, searchPath } from "../../ui/paths.ts";
+import { calendarPath, FILES_PATH, filesPath, pagePath, searchPath } from "../../ui/paths.ts";
 import { rowLimitOf } from "../exports/row-limit.ts";
 import type { ConsoleRoutesOptions } from "../options.ts";
-import { collectionPage, darkCopyPage } from "./pages.ts";
+import { SITES_PER_PAGE } from "../site-list/site-cards.ts";
+import { filesPage } from "./files-page.ts";
+import { type CollectionHead, collectionPage, darkCopyPage } from "./pages.ts";
 
 const FILES = 50;
+const FilesQuery = Type.Object({ collection: CollectionName, after: Type.Optional(Hash) });
 const Query = Type.Object({
+  q: Type.Optional(Type.String({ maxLength: 200 })),
+  year: Type.Optional(Type.String({ pattern: "^([0-9]{4})?$" })),
+  sort: Type.Optional(Type.Enum(SITE_ORDERS)),
+  page: Type.Optional(Type.Integer({ minimum: 1, maximum: 1e7 })),
+  /** In links to the list of files, which earlier releases had on this page. */
   after: Type.Optional(Hash),
   /** What the reader typed into a field for addresses. */
   url: Type.Optional(Type.String({ minLength: 1, maxLength: 8192 })),
@@ -29,6 +37,21 @@ const Query = Type.Object({
 export const collectionPageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = async (app, options) => {
   const { access, callerOf, services, peerName, deadlineMs } = options;
   const totalsOf = async (name: string) => (await services.collections.totals()).get(name) ?? NOTHING;
+  const headOf = async (caller: Caller, name: string): Promise<CollectionHead> => {
+    const collection = access.readable(caller, name);
+    return {
+      name,
+      access: collection.access,
+      mirror: collection.mirror,
+      peerName,
+      description: services.collectionList.descriptionOf(name),
+      imageHash: services.collectionList.images.hashOf(name),
+      isWritable: access.isWritable(caller, name),
+      isManageable: access.isManageable(caller, name),
+      isOverseeable: access.isOverseeable(caller, name),
+      totals: access.isDownloadable(caller, name) ? await totalsOf(name) : undefined,
+    };
+  };
 
   app.get(
     "/:collection/",
@@ -48,44 +71,34 @@ export const collectionPageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOption
       const { name } = access.view(caller, asked);
       if (url !== undefined) return sendRedirect(reply, placeOf(name, url.trim(), at));
       if (access.spansArchives(name)) return reply.redirect("/");
-      const collection = access.readable(caller, name);
-      const isWritable = access.isWritable(caller, name);
-      const isManageable = access.isManageable(caller, name);
-      const isWhole = access.allDownloadable(caller).includes(collection);
-      const description = services.collectionList.descriptionOf(name);
-      const imageHash = services.collectionList.images.hashOf(name);
-      const isFirst = after === undefined;
-      const shown = {
-        name: collection.name,
-        access: collection.access,
-        mirror: collection.mirror,
-        peerName,
-        isFirst,
-        exportRows: rowLimitOf(caller),
-        description,
-        imageHash,
-        isWritable,
-        isManageable,
-        isOverseeable: access.isOverseeable(caller, name),
-      };
-      if (!isWhole)
-        return sendPage(reply, (language) =>
-          collectionPage({ ...shown, totals: undefined, files: undefined, next: undefined }, language),
-        );
-      const signal = deadlineSignal(request, deadlineMs);
-      const page = await services.blobs.blobs(collection.name, { limit: FILES, after }, signal);
-      if (page === undefined) return reply.redirect(`/${collection.name}/`);
-      const { blobs, next } = page;
-      const files = blobs.map((file) => ({
-        ...file,
-        origin: originFor(caller, file.origin),
-        ...placeFor(caller, file),
-        tags: services.tags.of(name, { file: file.hash }),
-      }));
-      const totals = await totalsOf(name);
-      return sendPage(reply, (language) => collectionPage({ ...shown, totals, files, next }, language));
+      const head = await headOf(caller, name);
+      if (after !== undefined) return reply.redirect(`${filesPath(name)}&after=${after}`);
+      const { q, sort, page = 1 } = request.query;
+      const link = { q: q?.trim(), sort, page, year: request.query.year ? Number(request.query.year) : undefined };
+      const query = { ...link, offset: (page - 1) * SITES_PER_PAGE, limit: SITES_PER_PAGE };
+      const listing = await services.siteList
+        .list(name, query, deadlineSignal(request, deadlineMs))
+        .catch((err: unknown) => void request.log.warn({ err }, "cannot list the sites of a collection"));
+      return sendPage(reply, (language) => collectionPage(head, { collection: name, link, listing }, language));
     },
   );
+
+  app.get(FILES_PATH, pageRoute(PUBLIC, { querystring: FilesQuery }), async (request, reply) => {
+    const caller = callerOf(request);
+    const { collection: name, after } = request.query;
+    const head = { ...(await headOf(caller, name)), isFirst: after === undefined, exportRows: rowLimitOf(caller) };
+    if (!access.isDownloadable(caller, name))
+      return sendPage(reply, (language) => filesPage({ ...head, files: undefined, next: undefined }, language));
+    const page = await services.blobs.blobs(name, { limit: FILES, after }, deadlineSignal(request, deadlineMs));
+    if (page === undefined) return reply.redirect(filesPath(name));
+    const files = page.blobs.map((file) => ({
+      ...file,
+      origin: originFor(caller, file.origin),
+      ...placeFor(caller, file),
+      tags: services.tags.of(name, { file: file.hash }),
+    }));
+    return sendPage(reply, (language) => filesPage({ ...head, files, next: page.next }, language));
+  });
 };
 
 const NOTHING = { files: 0, lostFiles: 0, captures: 0, bytes: 0, from: undefined, to: undefined };

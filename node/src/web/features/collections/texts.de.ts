@@ -7,6 +7,10 @@ const { count } = FORMATS.de;
 export const de: typeof en = {
   lookUpLabel: "URL oder URL-Anfang mit * am Ende",
   lookUp: "Aufnahmen anzeigen",
+  views: "Ansichten der Sammlung",
+  filesAndExports: "Dateien und Exporte",
+  describeSites: "Websites beschreiben",
+  noDownloads: "Teile dieser Sammlung sind gesperrt. Ihre Dateien lassen sich deshalb nicht herunterladen.",
   copies: "Kopien",
   statistics: "Statistik",
   upload: "Dateien hochladen",

@@ -6,6 +6,10 @@ const { count } = FORMATS.en;
 export const en = {
   lookUpLabel: "URL, or URL prefix ending in *",
   lookUp: "Show captures",
+  views: "Views of the collection",
+  filesAndExports: "Files and exports",
+  describeSites: "Describe sites",
+  noDownloads: "Parts of this collection are restricted, so its files cannot be downloaded.",
   copies: "Copies",
   statistics: "Statistics",
   upload: "Upload files",

@@ -73,7 +73,7 @@ export const withdrawPageRoutes: FastifyPluginAsyncTypebox<WithdrawPagesOptions>
       const subject = `${file?.filename ?? hash}: ${reason}${remainsNote(withdrawn)}${ask === undefined ? "" : PEERS_ASKED}`;
       await changes.record(authorOf(caller), { action: "withdraw", collection, subject });
       if (ask !== undefined) await withdrawalRequests.sent.send({ file: hash, reason }, authorOf(caller));
-      return reply.redirect(`/${collection}/`, 303);
+      return reply.redirect(filesPath(collection), 303);
     },
   );
 };

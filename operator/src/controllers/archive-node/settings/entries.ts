@@ -19,8 +19,12 @@ export function entriesOf({ spec, collections, capabilities }: EffectiveNode, pa
   // A node runs every crawl that it gets.
   const crawls = capabilities.includes("crawl") ? (spec.crawl ?? []) : [];
   const notifications = notificationsOf(spec, paths);
+  const sites = (spec.collections ?? []).flatMap(({ name, sites = [] }) =>
+    sites.map((site) => ({ collection: name, ...site })),
+  );
   return {
     collections: [...collections],
+    ...(sites.length > 0 && { sites }),
     crawls: crawls.map((crawl) => crawlOf(crawl, first, paths)),
     sources: (spec.ingest ?? []).flatMap((source) => sourceOf(source, first, paths) ?? []),
     notifications: notifications === undefined ? [] : [{ name: "default", ...notifications }],

@@ -39,6 +39,9 @@ export function fileEntries(node: EffectiveNode) {
   const indexed = collections
     .filter(({ fullText }) => fullText === false)
     .map(({ name }) => `spec.collections[${name}].fullText has no effect`);
+  const described = (node.spec.collections ?? [])
+    .filter(({ sites = [] }) => sites.length > 0)
+    .map(({ name }) => `spec.collections[${name}].sites has no effect`);
   const isInAzure = node.spec.storage?.objectStore?.provider === "Azure";
   const storage = isInAzure ? ["spec.storage.objectStore cannot be in Azure"] : [];
   return {
@@ -57,6 +60,7 @@ export function fileEntries(node: EffectiveNode) {
       ...stricter,
       ...custody,
       ...indexed,
+      ...described,
       ...[...crawls, ...sources].flatMap((entry) => whyOmitted(entry) ?? []),
     ],
   };
