@@ -72,9 +72,9 @@ export async function run(): Promise<void> {
     const withdrawal = { address: `http://${host}/about`, reason: "bench" };
     await archive.send("POST", "/api/v1/collections/default/withdrawn-pages", withdrawal);
   }
-  const embargoDays = String(Math.floor((Date.now() - Date.UTC(2023, 0)) / 86_400_000));
+  const embargo = String(Math.floor((Date.now() - Date.UTC(2023, 0)) / 86_400_000));
   const exclude = hosts.map((_host, at) => hostOf(100 * at + 3)).slice(0, 200);
-  const rules = { name: "default", access: "Public", embargoDays, exclude: exclude.join("\n"), do: "save" };
+  const rules = { name: "default", access: "Public", embargo, exclude: exclude.join("\n"), do: "save" };
   if ((await person.send("/tokens", "/collection", rules)) !== 303) throw new Error("the rules were refused");
   await update(`an embargo, ${exclude.length} exclusions and ${hosts.length} withdrawn pages`);
 }

@@ -77,7 +77,7 @@ async function textOf(path: string, headers: Record<string, string> = {}) {
   return { status: answer.status, headers: answer.headers, text };
 }
 
-test.each(["/", "/search?q=shelf", "/books/", "/fresh/"])(
+test.each(["/", "/search?q=shelf", "/books/", "/fresh/", "/_files?collection=fresh"])(
   "%s reveals nothing of private and embargoed captures to an anonymous reader",
   async (path) => {
     const { status, text } = await textOf(path);
@@ -102,13 +102,14 @@ test.each([
 });
 
 test("a collection shows the years of all its captures, also of those in one file", async () => {
-  for (const path of ["/", "/books/"]) expect((await textOf(path)).text).toContain("collected 2019 to 2021");
+  for (const path of ["/", "/_files?collection=books"])
+    expect((await textOf(path)).text).toContain("collected 2019 to 2021");
 });
 
 test("a holder of the token sees them", async () => {
   expect((await textOf("/", CALLERS.token)).text).toMatch(/hidden<\/a> <span class="mark">private/);
   expect((await textOf("/search?q=shelf", CALLERS.token)).text).toContain("secret.example.org");
-  expect((await textOf("/fresh/", CALLERS.token)).text).toContain("embargo.warc.gz");
+  expect((await textOf("/_files?collection=fresh", CALLERS.token)).text).toContain("embargo.warc.gz");
 });
 
 test("a private collection is refused with a page that leads to the login", async () => {
@@ -214,7 +215,7 @@ describe.skipIf(!hasBrowser())("in a browser", () => {
     expect(await page.getByRole("textbox", { name: "Address" }).inputValue()).toBe(EVIL);
     await page.getByRole("link", { name: "1 January 2020" }).click();
     expect(await page.locator("h1 .url").textContent()).toBe(EVIL);
-    await page.goto("/books/");
+    await page.goto("/_files?collection=books");
     await expect.poll(() => page.getByRole("link", { name: 'a "named" <file>.warc.gz' }).count()).toBe(1);
     expect(said).toEqual([]);
   });

@@ -79,7 +79,9 @@ async function listed(collection = "default", query = ""): Promise<readonly stri
     },
     WAIT,
   );
-  return sites.map((one) => `${one.host} ${one.title} ${one.first.slice(0, 4)}-${one.last.slice(0, 4)} ${one.captures}`);
+  return sites.map(
+    (one) => `${one.host} ${one.title} ${one.first.slice(0, 4)}-${one.last.slice(0, 4)} ${one.captures}`,
+  );
 }
 const initials = async (query: string) => (await listed("default", query)).map((line) => line[0]).join("");
 
@@ -154,10 +156,10 @@ test("restrictions apply to the first request after them, and lifting them bring
     expect((await read("/_site?collection=ruled&host=zoo.example")).status).toBe(404);
     expect(await listed("ruled")).toEqual(WITHOUT_NEW);
   };
-  const embargoDays = String(Math.floor((Date.now() - Date.UTC(2018, 0)) / 86_400_000));
-  for (const rules of [{ embargoDays }, { visibilityRules: "exclude * from 2019" }]) {
+  const embargo = String(Math.floor((Date.now() - Date.UTC(2018, 0)) / 86_400_000));
+  for (const rules of [{ embargo }, { rules: "exclude * from=2019" }]) {
     await hidesNew(() => setRules("ruled", rules));
-    await setRules("ruled", { embargoDays: "0", visibilityRules: "" });
+    await setRules("ruled", { embargo: "0", rules: "" });
   }
   const ids: string[] = [];
   await hidesNew(async () => {
@@ -170,7 +172,11 @@ test("restrictions apply to the first request after them, and lifting them bring
   await hidesNew(() => archive.withdraw(sha256Of(NEW), "ruled"));
 
   await setRules("ruled", { access: "Private" });
-  const paths = ["/api/v1/collections/ruled/sites", "/_site?collection=ruled&host=town.example", "/_files?collection=ruled"];
+  const paths = [
+    "/api/v1/collections/ruled/sites",
+    "/_site?collection=ruled&host=town.example",
+    "/_files?collection=ruled",
+  ];
   for (const path of paths) expect((await read(path)).status).toBe(401);
 });
 

@@ -370,7 +370,8 @@ export async function runControlCommand<C extends CommandName>(
   const before = context.withNames?.(typed) ?? typed;
   const result = await COMMANDS[name](context, params, signal);
   // Commands about invitations, mirrors, campaigns and sites write their own entries, without the secret of an invitation.
-  if ([INVITATION_SCHEMAS, MIRROR_SCHEMAS, CAMPAIGN_SCHEMAS, SITE_SCHEMAS].some((group) => Object.hasOwn(group, name))) return result;
+  if ([INVITATION_SCHEMAS, MIRROR_SCHEMAS, CAMPAIGN_SCHEMAS, SITE_SCHEMAS].some((group) => Object.hasOwn(group, name)))
+    return result;
   if (!READING.has(name)) await context.record(before === typed ? (context.withNames?.(typed) ?? typed) : before);
   return result;
 }

@@ -49,7 +49,8 @@ export function noteFormPage(page: NoteForm, language: Language): string {
   const { note, owner } = page;
   const title = t.heading(shownHost(note.host));
   const options = SHOWN.map(
-    (how) => html`<option value="${how}"${how === shownAs(note) ? html` selected` : undefined}>${t.shown[how]}</option>`,
+    (how) =>
+      html`<option value="${how}"${how === shownAs(note) ? html` selected` : undefined}>${t.shown[how]}</option>`,
   );
   const form = html`<form class="fields" method="post" action="${NOTES_PATH}">${formTokenField(page.formToken)}
 <input type="hidden" name="collection" value="${note.collection}"><input type="hidden" name="host" value="${note.host}">

@@ -44,21 +44,25 @@ export const siteListPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asy
     return sendPage(reply, (language) => noteFormPage(page, language));
   };
 
-  app.get(SITE_PATH, pageRoute(PUBLIC, { querystring: SiteQuery }), async (request, reply) => {
-    const caller = callerOf(request);
-    const { name } = access.readable(caller, request.query.collection);
-    const [host, { q }] = [typedHost(request.query.host), request.query];
-    if (q !== undefined) {
-      const filter = `host:${plainHost(host).replace(/:\d+$/, "")}`;
-      return sendRedirect(reply, searchPath({ q: `${filter} ${q}`, collection: [name] }));
-    }
-    const { site, isUpdating } = await services.siteList.find(name, host, deadlineSignal(request, deadlineMs));
-    if (site === undefined)
-      return sendPage(reply.code(404), (language) => unknownSitePage(placeOf(name), isUpdating, language));
-    const titles = await pageTitles(services, name, site.mainPages);
-    const page = { ...placeOf(name), site, titles, isWritable: access.isWritable(caller, name) };
-    return sendPage(reply, (language) => sitePage(page, language));
-  });
+  app.get(
+    SITE_PATH,
+    pageRoute({ ...PUBLIC, isDescription: true }, { querystring: SiteQuery }),
+    async (request, reply) => {
+      const caller = callerOf(request);
+      const { name } = access.readable(caller, request.query.collection);
+      const [host, { q }] = [typedHost(request.query.host), request.query];
+      if (q !== undefined) {
+        const filter = `host:${plainHost(host).replace(/:\d+$/, "")}`;
+        return sendRedirect(reply, searchPath({ q: `${filter} ${q}`, collection: [name] }));
+      }
+      const { site, isUpdating } = await services.siteList.find(name, host, deadlineSignal(request, deadlineMs));
+      if (site === undefined)
+        return sendPage(reply.code(404), (language) => unknownSitePage(placeOf(name), isUpdating, language));
+      const titles = await pageTitles(services, name, site.mainPages);
+      const page = { ...placeOf(name), site, titles, isWritable: access.isWritable(caller, name) };
+      return sendPage(reply, (language) => sitePage(page, language));
+    },
+  );
 
   const curating = { role: "contributor", runsOn: "primary" } as const;
   const listing = pageRoute({ ...curating, in: "query.collection" }, { querystring: NotesQuery });

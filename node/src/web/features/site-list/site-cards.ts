@@ -57,7 +57,8 @@ function results(collection: string, link: SitesLink, listing: SiteListing, lang
   if (period === undefined) return isUpdating ? undefined : html`<p class="sites-empty">${t.none}</p>`;
   const { q = "", year, page } = link;
   const all = html`<a href="${sitesPath(collection, { sort: link.sort, page: 1 })}">${t.showAll}</a>`;
-  const inText = q === "" ? undefined : html`<a href="${searchPath({ q, collection: [collection] })}">${t.searchText(q)}</a>`;
+  const inText =
+    q === "" ? undefined : html`<a href="${searchPath({ q, collection: [collection] })}">${t.searchText(q)}</a>`;
   if (sites.length === 0) return html`<p class="sites-empty"><span>${t.noMatch}</span> ${inText} ${all}</p>`;
   const before = (page - 1) * SITES_PER_PAGE;
   const count = total > sites.length ? t.range(before + 1, before + sites.length, total) : t.total(total);

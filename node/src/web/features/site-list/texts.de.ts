@@ -46,7 +46,8 @@ export const de: typeof en = {
   },
   notes: {
     title: "Beschriebene und empfohlene Websites",
-    introduction: "Um eine Website zu beschreiben, öffnen Sie ihre Seite in der Sammlung oder geben Sie hier ihre Adresse ein.",
+    introduction:
+      "Um eine Website zu beschreiben, öffnen Sie ihre Seite in der Sammlung oder geben Sie hier ihre Adresse ein.",
     host: "Adresse der Website",
     next: "Beschreiben",
     none: "Noch ist keine Website beschrieben oder empfohlen.",

@@ -56,7 +56,8 @@ export const en = {
     description: "Description",
     show: "In the list of sites",
     shown: { featured: "Featured", listed: "Listed", unlisted: "Not listed" },
-    showHint: "The captures of a site that is not listed can still be found and read. To hide them, withdraw its pages.",
+    showHint:
+      "The captures of a site that is not listed can still be found and read. To hide them, withdraw its pages.",
     save: "Save",
     reset: "Reset",
   },

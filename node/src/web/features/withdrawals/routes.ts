@@ -14,6 +14,7 @@ import { requestSignal } from "../../requests/request-signal.ts";
 import { HttpProblem } from "../../responses/problem.ts";
 import { CollectionName, Hash } from "../../responses/schemas.ts";
 import { sendPage } from "../../responses/send-page.ts";
+import { filesPath } from "../../ui/paths.ts";
 import type { WithdrawalRequestPagesOptions } from "../withdrawal-requests/routes.ts";
 import { PEERS_ASKED } from "../withdrawn-pages/api.ts";
 import { withdrawPage } from "./pages.ts";
