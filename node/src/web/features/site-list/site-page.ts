@@ -37,7 +37,7 @@ export function sitePage(page: ShownSite, language: Language): string {
 <p class="site-host">${shownHost(host)}${site.featured ? html` <span class="site-featured">${SITE_TEXTS[language].featured}</span>` : undefined}</p>
 ${paragraphs.map((text) => html`<p dir="auto">${text}</p>`)}
 <dl class="site-facts">${figure(t.first, date(site.first))}${figure(t.last, date(site.last))}${figure(t.pages, number(site.pages))}${figure(t.captures, number(site.captures))}</dl>
-<p class="actions"><a class="site-open" href="${latest}">${t.open}</a>${page.isWritable ? html`<a href="${notesPath(collection, host)}">${t.edit}</a>` : undefined}</p>
+<p class="actions"><a class="button" href="${latest}">${t.open}</a>${page.isWritable ? html`<a href="${notesPath(collection, host)}">${t.edit}</a>` : undefined}</p>
 <form class="search" action="${SITE_PATH}" role="search" aria-label="${t.searchLabel}"><label for="in-site">${t.searchLabel}</label>
 <input type="hidden" name="collection" value="${collection}"><input type="hidden" name="host" value="${host}">
 <input id="in-site" name="q" type="search" required maxlength="700"><button class="minor">${t.search}</button></form></div>
