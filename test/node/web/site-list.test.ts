@@ -3,6 +3,7 @@ import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { ListedSite } from "../../../node/src/archive/services/site-list.ts";
+import { archiveMembers } from "../../testkit/archive-members.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { type LoggedIn, logIn } from "../../testkit/logged-in.ts";
 import { runCommandInProcess } from "../../testkit/node-command.ts";
@@ -178,6 +179,23 @@ test("restrictions apply to the first request after them, and lifting them bring
     "/_files?collection=ruled",
   ];
   for (const path of paths) expect((await read(path)).status).toBe(401);
+});
+
+test("a read replica lists the sites with the notes of the configuration, and follows withdrawals", { tags: ["full"] }, async () => {
+  const sites = [{ collection: "default", host: "zoo.example", title: "Animals", featured: true }];
+  await using members = await archiveMembers(2, { sites });
+  await using primary = new NodeArchive(await members.startNewPrimary());
+  for (const file of [OLD, NEW]) await primary.upload(file);
+  const [, place] = members.places;
+  if (place === undefined) throw new Error("no replica");
+  await using replica = new NodeArchive(await place.start());
+  const titles = async () => {
+    const listing = (await replica.get("/api/v1/collections/default/sites")).json as { sites?: ListedSite[] };
+    return listing.sites?.map(({ title }) => title).join();
+  };
+  await waitUntil("the sites", async () => (await titles()) === "Animals,Scandal,Ärger <b>", WAIT);
+  await primary.withdraw(sha256Of(NEW));
+  await waitUntil("the withdrawal", async () => (await titles()) === "Town hall,Ärger <b>", WAIT);
 });
 
 test("a folder without a usable list of sites gets one", async () => {

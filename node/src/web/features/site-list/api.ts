@@ -4,7 +4,7 @@ import Type from "typebox";
 import { authorOf } from "../../../archive/caller.ts";
 import { removeSiteNote, saveSiteNote } from "../../../archive/collections/site-notes.ts";
 import { SITE_ORDERS } from "../../../archive/services/site-list.ts";
-import { SITE_HOST, SiteNoteSchema, SiteSettingSchema } from "../../../contract/settings/sites.ts";
+import { SITE_HOST, SITE_LIMITS } from "../../../contract/settings/sites.ts";
 import { COSTLY } from "../../limits/limit-untrusted.ts";
 import { PUBLIC } from "../../requests/declarations.ts";
 import { deadlineSignal } from "../../requests/request-signal.ts";
@@ -47,6 +47,12 @@ const querystring = Type.Object({
   sort: Type.Optional(Type.Enum(SITE_ORDERS, { description: "Default: `featured` first, then by captures" })),
   offset: Type.Integer({ minimum: 0, maximum: 1e9, default: 0, description: "Sites to skip" }),
   limit: Type.Integer({ minimum: 1, maximum: 1_000, default: 100, description: "Sites to list" }),
+});
+const Note = Type.Object({
+  title: Type.Optional(Type.String({ ...SITE_LIMITS.title, description: "Replaces the title of its front page" })),
+  description: Type.Optional(Type.String({ ...SITE_LIMITS.description, description: "Shown on its card and page" })),
+  featured: Type.Optional(Type.Boolean({ description: "List it first" })),
+  unlisted: Type.Optional(Type.Boolean({ description: "Leave it out of the list. Its captures stay visible" })),
 });
 const params = Type.Object({
   collection: CollectionName,
@@ -99,8 +105,8 @@ export const siteListRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (
         description: "Replaces the note. The site is listed once the collection shows a page of it.",
         security,
         params,
-        body: SiteNoteSchema,
-        response: { 200: SiteSettingSchema, ...ProblemReplies },
+        body: Note,
+        response: { 200: Type.Object({ ...params.properties, ...Note.properties }), ...ProblemReplies },
       },
     },
     async (request) => {
