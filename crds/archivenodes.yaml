@@ -402,6 +402,38 @@ spec:
                           silent:
                             type: boolean
                             description: "Report hidden pages to readers as not archived. Absent: `false`."
+                      sites:
+                        type: array
+                        maxItems: 256
+                        x-kubernetes-list-type: map
+                        x-kubernetes-list-map-keys:
+                          - host
+                        description: "Titles and descriptions of its sites, and which of them are featured. Others are set in the browser. Absent: None."
+                        items:
+                          type: object
+                          required:
+                            - host
+                          description: One site.
+                          properties:
+                            host:
+                              type: string
+                              maxLength: 260
+                              pattern: ^([-_.a-z0-9]+|\[[.:0-9a-f]+\])(:[0-9]{1,5})?$
+                              description: Host in lower case, with the port if its URLs have one. `www.` makes no difference.
+                            title:
+                              type: string
+                              maxLength: 200
+                              description: "Title of the site. Absent: That of its front page."
+                            description:
+                              type: string
+                              maxLength: 2000
+                              description: "Shown on its card and its page. Absent: None."
+                            featured:
+                              type: boolean
+                              description: "List it first. Absent: `false`."
+                            unlisted:
+                              type: boolean
+                              description: "Leave it out of the list of sites. Its captures can still be found and read. Absent: `false`."
                 ingest:
                   type: array
                   maxItems: 64
