@@ -181,7 +181,9 @@ test("restrictions apply to the first request after them, and lifting them bring
   for (const path of paths) expect((await read(path)).status).toBe(401);
 });
 
-test("a read replica lists the sites with the notes of the configuration, and follows withdrawals", { tags: ["full"] }, async () => {
+test("a read replica lists the sites with the notes of the configuration, and follows withdrawals", {
+  tags: "full",
+}, async () => {
   const sites = [{ collection: "default", host: "zoo.example", title: "Animals", featured: true }];
   await using members = await archiveMembers(2, { sites });
   await using primary = new NodeArchive(await members.startNewPrimary());

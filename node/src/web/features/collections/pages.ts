@@ -40,7 +40,7 @@ export interface CollectionHead extends ShownCollection, Ownership {
 
 export function collectionPage(head: CollectionHead, sites: ShownSites, language: Language): string {
   const { name, description } = head;
-  const main = html`${collectionHead(head, "sites", language)}${siteCards(sites, language)}`;
+  const main = html`${collectionHead(head, "sites", language)}${siteCards(sites, language)}${lookUp(name, language)}`;
   return pageOf({ language, title: description.title || name, main, query: "", collections: [name] });
 }
 
@@ -52,14 +52,19 @@ export function collectionHead(head: CollectionHead, shown: "sites" | "files", l
   const hasTotals = totals !== undefined && (shown === "files" || totals.lostFiles > 0);
   return html`<div class="introduction"><div><h1>${collectionTitle(head)}${accessMark(access, language)}</h1>
 ${descriptionOf(description, language)}${mirrorNote(head, language)}
-${hasTotals ? summary(totals, language) : undefined}
-<form class="search" action="${collectionPath(name)}"><label for="url">${t.lookUpLabel}</label>
-<input id="url" name="url" type="text" inputmode="url" required maxlength="8192" placeholder="example.org/*" autocapitalize="none" spellcheck="false">
-<button class="minor">${t.lookUp}</button></form></div>${collectionImage(head)}</div>
+${hasTotals ? summary(totals, language) : undefined}</div>${collectionImage(head)}</div>
 ${staffLinks(head, language)}
 <nav class="collection-tabs" aria-label="${t.views}"><a href="${collectionPath(name)}"${current("sites")}>${SITE_TEXTS[language].sites}</a>
 <a href="${chartsPath(name)}">${t.statistics}</a><a href="${tagsPath(name)}">${t.tags}</a>
 <a href="${filesPath(name)}"${current("files")}>${t.filesAndExports}</a></nav>`;
+}
+
+function lookUp(name: string, language: Language): Html {
+  const t = TEXTS[language];
+  return html`<section aria-labelledby="look-up"><h2 id="look-up">${t.lookUpHeading}</h2>
+<form class="search" action="${collectionPath(name)}"><label for="url">${t.lookUpLabel}</label>
+<input id="url" name="url" type="text" inputmode="url" required maxlength="8192" placeholder="example.org/*" autocapitalize="none" spellcheck="false">
+<button class="minor">${t.lookUp}</button></form></section>`;
 }
 
 function staffLinks(head: CollectionHead, language: Language): Html | undefined {

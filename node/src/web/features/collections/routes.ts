@@ -18,7 +18,6 @@ import { rowLimitOf } from "../exports/row-limit.ts";
 import type { ConsoleRoutesOptions } from "../options.ts";
 import { SITES_PER_PAGE } from "../site-list/site-cards.ts";
 import { filesPage } from "./files-page.ts";
-import { homePage } from "./home-page.ts";
 import { type CollectionHead, collectionPage, darkCopyPage } from "./pages.ts";
 
 const FILES = 50;

@@ -5,10 +5,11 @@ import type { en } from "./texts.en.ts";
 const { count } = FORMATS.de;
 
 export const de: typeof en = {
+  lookUpHeading: "Adresse nachschlagen",
   lookUpLabel: "URL oder URL-Anfang mit * am Ende",
   lookUp: "Aufnahmen anzeigen",
   views: "Ansichten der Sammlung",
-  filesAndExports: "Dateien und Exporte",
+  filesAndExports: "Dateien",
   describeSites: "Websites beschreiben",
   noDownloads: "Teile dieser Sammlung sind gesperrt. Ihre Dateien lassen sich deshalb nicht herunterladen.",
   copies: "Kopien",

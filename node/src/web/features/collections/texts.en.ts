@@ -4,6 +4,7 @@ import { type Html, html } from "../../ui/html.ts";
 const { count } = FORMATS.en;
 
 export const en = {
+  lookUpHeading: "Look up an address",
   lookUpLabel: "URL, or URL prefix ending in *",
   lookUp: "Show captures",
   views: "Views of the collection",

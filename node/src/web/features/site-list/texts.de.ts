@@ -12,7 +12,7 @@ export const de: typeof en = {
   filter: { label: "Websites filtern", words: "Titel oder Adresse", year: "Aufgenommen", anyYear: "Alle Jahre" },
   sort: "Reihenfolge",
   orders: {
-    featured: "Empfohlene zuerst",
+    featured: "Empfehlung",
     title: "Titel, A bis Z",
     captures: "Meiste Aufnahmen",
     newest: "Neueste Aufnahme",
