@@ -12,7 +12,8 @@ const ORDERS: Readonly<Record<SiteOrder, string>> = {
   newest: "last DESC",
   oldest: "first",
 };
-const MAX_WORDS = 6;
+const MAX_WORDS = 4;
+const MAX_TOTALS = 1_000;
 
 const listedIn = (order: SiteOrder): string =>
   `FROM sites INDEXED BY sites_by_${order} WHERE collection = ? AND listed = 1`;
@@ -28,16 +29,56 @@ export function listSites(
   const filters = [...words.map(() => " AND instr(words, ?)"), ...years.map(() => " AND instr(years, ?)")];
   const from = listedIn(sort) + filters.join("");
   const values = [collection, ...words, ...years];
-  const keys = prepared(database, `SELECT site ${from} ORDER BY ${ORDERS[sort]}, site LIMIT ? OFFSET ?`)
-    .all(...values, limit, offset)
-    .map((row) => String(row["site"]));
-  const isLastPage = keys.length < limit && (keys.length > 0 || offset === 0);
-  const count = () => Number(prepared(database, `SELECT count(*) AS total ${from}`).get(...values)?.["total"]);
+  const { keys, total } = pageOf(database, { from, values, order: `${ORDERS[sort]}, site`, offset, limit });
   const sites = keys.flatMap((site) => {
     const summary = summaryOf(database, { collection, site });
     return summary === undefined ? [] : listedSite(summary, notes.get(site));
   });
-  return { sites, total: isLastPage ? offset + keys.length : count(), period: periodOf(database, collection) };
+  return { sites, total, period: periodOf(database, collection) };
+}
+
+interface Selection {
+  readonly from: string;
+  readonly values: readonly string[];
+  readonly order: string;
+  readonly offset: number;
+  readonly limit: number;
+}
+
+/** Skipping rows costs as much as counting them, so a page is read from the nearer end of the list. */
+function pageOf(database: DatabaseSync, selection: Selection): { keys: readonly string[]; total: number } {
+  const { from, values, order, offset, limit } = selection;
+  const read = (by: string, count: number, skipped: number) =>
+    prepared(database, `SELECT site ${from} ORDER BY ${by} LIMIT ? OFFSET ?`)
+      .all(...values, count, skipped)
+      .map((row) => String(row["site"]));
+  if (offset === 0) {
+    const keys = read(order, limit, 0);
+    return { keys, total: keys.length < limit ? keys.length : totalOf(database, selection) };
+  }
+  const total = totalOf(database, selection);
+  const count = Math.max(0, Math.min(limit, total - offset));
+  const after = total - offset - count;
+  if (offset <= after) return { keys: read(order, count, offset), total };
+  const reversed = order.replace(/(\w+)( DESC)?/g, (_term, column: string, desc?: string) =>
+    desc === undefined ? `${column} DESC` : column,
+  );
+  return { keys: read(reversed, count, after).reverse(), total };
+}
+
+const totals = new WeakMap<DatabaseSync, { readonly changes: unknown; readonly known: Map<string, number> }>();
+
+/** Cached until a row changes. */
+function totalOf(database: DatabaseSync, { from, values }: Selection): number {
+  const changes = prepared(database, "SELECT total_changes() AS changes").get()?.["changes"];
+  const cached = totals.get(database);
+  const isCurrent = cached !== undefined && cached.changes === changes && cached.known.size < MAX_TOTALS;
+  const known = isCurrent ? cached.known : new Map<string, number>();
+  totals.set(database, { changes, known });
+  const key = JSON.stringify([from, values]);
+  const total = known.get(key) ?? Number(prepared(database, `SELECT count(*) AS n ${from}`).get(...values)?.["n"]);
+  known.set(key, total);
+  return total;
 }
 
 /** The longest first, because they exclude most. Of a URL, only the host counts. */
