@@ -27,7 +27,7 @@ function neighbours(): readonly [Buffer, Buffer] {
 
 /** SQLite flushes a new log twice, and the folder between; the node writes its peer record when its listener is up. */
 function isOther(call: string): boolean {
-  return call.includes("fulltext.db") || call.includes("peer-record.json");
+  return ["fulltext.db", "sites.db", "peer-record.json"].some((name) => call.includes(name));
 }
 
 /** System calls made while a file is stored or another action runs; paths are relative to the data folder. */
