@@ -30,7 +30,7 @@ const STYLE = `
   @media print { :host { display: none !important; } }
 `;
 const NARROW_PX = 700;
-const pathHere = () => location.pathname + location.search;
+const toolbarPath = () => location.pathname + location.search;
 /**
  * The index ignores case and session ids. Compared now, before the page's scripts change its location.
  * @param {URL} url
@@ -65,12 +65,12 @@ const toolbarTargets = () => {
   const { collection, capturedAt: time, toolbar } = page;
   const archive = page.space.archive + page.space.pathPrefix;
   const isLoaded = location.pathname === loadedPathname;
-  const url = isLoaded ? page.url : recordedOrigin(location.origin) + pathHere();
+  const url = isLoaded ? page.url : recordedOrigin(location.origin) + toolbarPath();
   /** @type {(path: string, query?: Record<string, string>) => string} */
   const tool = (path, query) => `${archive}${path}?${new URLSearchParams({ collection, url, ...query })}`;
   /** @type {(to: string, isEnd: boolean | undefined) => string | undefined} */
   const step = (to, isEnd) => (isLoaded && isEnd ? undefined : tool("/_compare/step", { time, to }));
-  const named = encodeURIComponent(isShared ? `${OWN}open/${page.site}${pathHere()}` : pathHere());
+  const named = encodeURIComponent(isShared ? `${OWN}open/${page.site}${toolbarPath()}` : toolbarPath());
   return {
     url,
     home: `${archive}/`,

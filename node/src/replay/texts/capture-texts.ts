@@ -22,7 +22,7 @@ import { ThreadError } from "../../platform/threads/errors.ts";
 import { ThreadPool } from "../../platform/threads/thread-pool.ts";
 import { isDocument } from "../../search/documents/document-types.ts";
 import { DocumentError } from "../../search/documents/errors.ts";
-import { type ExtractionInput, hasReadableBody } from "../../search/text/text-extractor.ts";
+import type { ExtractionInput } from "../../search/text/text-extractor.ts";
 import { RecentValues } from "./recent-values.ts";
 import type { TextBody } from "./text-body.ts";
 import { type FoldedText, HistoryCache, PageHistory } from "./text-history.ts";
@@ -143,9 +143,10 @@ export class CaptureTexts implements CaptureTextService {
 }
 
 async function bodyOf(origin: TextOrigin, wanted: WantedText, signal: AbortSignal): Promise<TextBody | TextGap> {
-  const { textBodyOf } = await import("./text-body.ts");
+  // Loaded on demand, with the parsers that it needs.
+  const { hasText, textBodyOf } = await import("./text-body.ts");
   await using raw = await origin.captures.nearest(origin.view, wanted.timestamp, wanted.url, signal, "record");
   if (raw?.timestamp !== wanted.timestamp) return "unavailable";
   const body = await unlessAborted(textBodyOf(raw, raw.url), signal);
-  return body !== undefined && (hasReadableBody(body.input.mime) || isDocument(body.input.mime)) ? body : "no-text";
+  return body !== undefined && hasText(body) ? body : "no-text";
 }

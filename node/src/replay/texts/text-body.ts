@@ -3,8 +3,9 @@ import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
 import { decodeContent } from "../../archive/warc/payload.ts";
 import { fieldOf } from "../../contract/header-field.ts";
 import { isTruncated } from "../../contract/truncation.ts";
+import { isDocument } from "../../search/documents/document-types.ts";
 import { isSearchable, readBody } from "../../search/index/capture-body.ts";
-import type { ExtractionInput } from "../../search/text/text-extractor.ts";
+import { type ExtractionInput, hasReadableBody } from "../../search/text/text-extractor.ts";
 
 export interface TextBody {
   readonly input: ExtractionInput;
@@ -31,6 +32,8 @@ export async function textBodyOf(raw: RawCapture, url: string): Promise<TextBody
   const input = { url, mime: found.mime, contentType, body: found.body };
   return { input, status: raw.status, isLong, isRecordedInPart: isTruncated(raw) };
 }
+
+export const hasText = ({ input }: TextBody): boolean => hasReadableBody(input.mime) || isDocument(input.mime);
 
 /** Stops after the first chunk that exceeds the cap. */
 async function startOf({ headers, body }: RawCapture, capBytes: number): Promise<Buffer> {
