@@ -211,13 +211,6 @@ test("the primary tests the operator's CDX archives by itself, and reports what 
   expect(removal.stderr).toContain("managed externally");
 });
 
-test("commands list the peers of a stopped node, but do not change them", async () => {
-  await primary.place.kill();
-  const run = (...args: readonly string[]) => runCommandInProcess("peer", ...args, "--data", primary.place.dataDir);
-  expect(await run("list")).toMatchObject({ exitCode: 0 });
-  expect((await run("block", FILE.sha256)).stderr).toContain("managed externally");
-});
-
 test("every member shows the operator's name of the archive, and the colour that an administrator has chosen", async () => {
   const document = documentOf(20, { appearance: [{ name: "Town library" }] }, { uid: "second" });
   for (const member of [primary, replica]) expect(await put(member, ADMIN_PATHS.settings, document)).toBe(200);
@@ -227,4 +220,11 @@ test("every member shows the operator's name of the archive, and the colour that
   const shown = async () => (await fetch(`${replica.webUrl}/`, { headers: { accept: "text/html" } })).text();
   await waitUntil("the replica to have the colour", async () => (await shown()).includes("--brand:#8a1538"), WAIT);
   expect(await shown()).toContain("<title>Town library</title>");
+});
+
+test("commands list the peers of a stopped node, but do not change them", async () => {
+  await primary.place.kill();
+  const run = (...args: readonly string[]) => runCommandInProcess("peer", ...args, "--data", primary.place.dataDir);
+  expect(await run("list")).toMatchObject({ exitCode: 0 });
+  expect((await run("block", FILE.sha256)).stderr).toContain("managed externally");
 });
