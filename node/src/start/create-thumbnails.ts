@@ -17,7 +17,11 @@ export function createThumbnails({ routes, crawls, ...parts }: Parts): Thumbnail
     ...parts,
     openReplay: () => {
       // What other holders withdraw is not known here, so their captures are left out.
-      const mementos = { ...services.captures, holderOutcomes: () => [], listAll: routes().mementos.listAll };
+      const mementos: PublicAppOptions["mementos"] = {
+        ...services.captures,
+        holderOutcomes: () => [],
+        listAll: (...lookup) => routes().mementos.listAll(...lookup),
+      };
       // On the shared replay host, a page could show another collection in a frame.
       return openReplaySource({ ...routes(), services, mementos }, () => "SiteHosts");
     },

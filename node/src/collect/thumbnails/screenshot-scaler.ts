@@ -27,12 +27,14 @@ export class ScreenshotScaler {
   /** Runs the job after those before it, unless one with this key is waiting, or too many are. */
   async run(key: string, job: (scale: Scale) => Promise<void>): Promise<void> {
     if (this.#waiting.has(key) || this.#waiting.size >= MAX_WAITING) return this.#waiting.get(key);
-    const done = this.#last
-      .then(() => (this.#lifetime.aborted ? undefined : job(this.#scale)))
-      .finally(async () => {
+    const done = this.#last.then(async () => {
+      try {
+        if (!this.#lifetime.aborted) await job(this.#scale);
+      } finally {
         this.#waiting.delete(key);
         if (this.#waiting.size === 0) await this.#thread.abandon();
-      });
+      }
+    });
     this.#waiting.set(key, done);
     this.#last = done.catch(() => undefined);
     return done;
