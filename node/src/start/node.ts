@@ -580,6 +580,11 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
   const peerListeners = await createPeerListeners(peerParts, routes, recognised);
   const { federation, mtls } = peerListeners;
   bound = peerListeners;
+  const research = {
+    ...{ services, access: admitted.access, mementos: search.mementos, logger },
+    readers: new ReportReaders(),
+    stopped: state.draining,
+  };
   const handleCommand: CommandHandler = createCommandHandler(
     {
       nodeId,
@@ -590,6 +595,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
       mirrors: () => mirrors.service,
       sites: () => ({ ...services, changes }),
       sources: () => sources.service,
+      research: () => research,
       watches: () => ({ service: staffWatches, settings: services.settings }),
       mirrorFiles: sync.mirrors.filesOf,
       progress: sync.list,

@@ -78,6 +78,7 @@ async function stoppedNode(dataDir: string, name: CommandName, opened: AsyncDisp
     sites: needsNode,
     sources: needsNode,
     watches: needsNode,
+    research: needsNode,
     mirrorFiles: needsNode,
     ownCollections: needsNode,
     appearance: needsNode,

@@ -63,6 +63,12 @@ import {
 } from "./other-archive-commands.ts";
 import { QUALITY_COMMANDS, QUALITY_SCHEMAS, type QualityContext, type QualityResults } from "./quality-commands.ts";
 import type { FreedRow } from "./reports.ts";
+import {
+  RESEARCH_COMMANDS,
+  RESEARCH_SCHEMAS,
+  type ResearchContext,
+  type ResearchResults,
+} from "./research-commands.ts";
 import { SEARCH_COMMANDS, SEARCH_SCHEMAS, type SearchContext, type SearchResults } from "./search-commands.ts";
 import { SITE_COMMANDS, SITE_SCHEMAS, type SiteContext, type SiteResults } from "./site-commands.ts";
 import { SOURCE_COMMANDS, SOURCE_SCHEMAS, type SourceContext, type SourceResults } from "./source-commands.ts";
@@ -85,6 +91,7 @@ export interface CommandContext
     SiteContext,
     SourceContext,
     WatchContext,
+    ResearchContext,
     OtherArchiveContext,
     FederationContext,
     InvitationContext,
@@ -175,6 +182,7 @@ export const COMMAND_SCHEMAS = {
   ...SITE_SCHEMAS,
   ...SOURCE_SCHEMAS,
   ...WATCH_SCHEMAS,
+  ...RESEARCH_SCHEMAS,
   ...CAMPAIGN_SCHEMAS,
   withdraw: FileParams,
   "withdraw-page": PageParams,
@@ -215,6 +223,7 @@ export interface CommandResults
     SiteResults,
     SourceResults,
     WatchResults,
+    ResearchResults,
     OtherArchiveResults,
     FederationResults,
     InvitationResults,
@@ -253,6 +262,7 @@ const COMMANDS: { readonly [C in CommandName]: Run<C> } = {
   ...SITE_COMMANDS,
   ...SOURCE_COMMANDS,
   ...WATCH_COMMANDS,
+  ...RESEARCH_COMMANDS,
   ...CAMPAIGN_COMMANDS,
   withdraw: async (context, { collection, hash }, signal) => {
     const withdrawn = await context.withdraw(collection, hash, signal);
@@ -325,6 +335,10 @@ export const READING: ReadonlySet<CommandName> = new Set([
   "source-check",
   "watch-list",
   "watch-check",
+  "cite",
+  "cite-verify",
+  "export-start",
+  "export-read",
   "policy-list",
   "policy-show",
   "relay-status",

@@ -22,6 +22,13 @@ function written(part: Part): string {
   return typeof part === "object" ? part.map(written).join("") : escapeUTF8(String(part));
 }
 
+const ESCAPED: Readonly<Record<string, string>> = { amp: "&", lt: "<", gt: ">", quot: '"', apos: "'" };
+
+/** The text of a template's result, without its tags. */
+export function plainText({ text }: Html): string {
+  return text.replace(/<[^>]*>/g, "").replace(/&(\w+);/g, (entity, name: string) => ESCAPED[name] ?? entity);
+}
+
 /** Escaped text with `<mark>` around matches, as returned by searches; nothing else in it becomes an element. */
 export function markedText(snippet: string): Html {
   const parts = snippet.split(/(<\/?mark>)/);

@@ -17,6 +17,7 @@ import { MIRROR_COMMANDS } from "./mirror-commands.ts";
 import { PEER_COMMANDS } from "./peer-commands.ts";
 import { QUALITY_COMMANDS } from "./quality-commands.ts";
 import { RELAY_COMMANDS } from "./relay-commands.ts";
+import { RESEARCH_COMMANDS } from "./research-commands.ts";
 import { SEARCH_COMMANDS } from "./search-commands.ts";
 import { SERVE_COMMANDS } from "./serve-commands.ts";
 import { SITE_COMMANDS } from "./site-commands.ts";
@@ -45,6 +46,7 @@ export const COMMANDS = {
   ...RELAY_COMMANDS,
   ...APPEARANCE_COMMANDS,
   ...WATCH_COMMANDS,
+  ...RESEARCH_COMMANDS,
   ...TOKEN_COMMANDS,
   ...FILE_COMMANDS,
 } as const;

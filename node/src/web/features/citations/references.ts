@@ -3,7 +3,7 @@
  * so each format escapes them in its own way. The link comes last in each, where `citationIn` looks for it. Pure.
  */
 import { clockOf, FORMATS } from "../../ui/formats.ts";
-import { type Html, html } from "../../ui/html.ts";
+import { type Html, html, plainText } from "../../ui/html.ts";
 import type { Language } from "../../ui/language.ts";
 import type { Citation } from "./link.ts";
 import { CITATION_TEXTS, type References } from "./pages.ts";
@@ -50,6 +50,11 @@ export function referencesOf(cited: Cited, language: Language): References {
     bibtex: bibtex(parts),
     ris: ris(parts),
   };
+}
+
+/** For the command line. */
+export function plainReferences({ link, title, apa, chicago, bibtex, ris }: References) {
+  return { title, link, apa: plainText(apa), chicago: plainText(chicago), bibtex, ris };
 }
 
 function partsOf(cited: Cited, language: Language): Parts {

@@ -2,8 +2,7 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
-import { AccessError } from "../../../archive/errors.ts";
-import type { ExportBatch, ExportContent } from "../../../archive/services/export-service.ts";
+import type { ExportContent } from "../../../archive/services/export-service.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import type { DateOrder } from "../../../protocol/search-messages.ts";
 import { takeSlot } from "../../limits/caller-slots.ts";
@@ -11,13 +10,14 @@ import { COSTLY } from "../../limits/limit-untrusted.ts";
 import { PUBLIC } from "../../requests/declarations.ts";
 import { withoutIdleLimit } from "../../requests/idle-limit.ts";
 import { isClientGone, requestSignal } from "../../requests/request-signal.ts";
-import { SearchQuery, searchRequestOf } from "../../requests/search-request.ts";
+import { SearchQuery } from "../../requests/search-request.ts";
 import { toProblem } from "../../responses/error-mapping.ts";
 import { isStillAllowed, whileAllowed } from "../../responses/running-permission.ts";
 import { CollectionName, ProblemReplies, textReply } from "../../responses/schemas.ts";
 import { sendBytes, sendHeadOnly } from "../../responses/stream-reply.ts";
 import type { FeatureOptions } from "../options.ts";
-import { jsonLines, type Shortfall } from "./json-lines.ts";
+import { type Exported, exportedCollection, exportedSearch } from "./exported.ts";
+import { jsonLines } from "./json-lines.ts";
 import { ANONYMOUS_ROWS, rowLimitOf } from "./row-limit.ts";
 
 const JSON_LINES = "application/jsonl";
@@ -51,21 +51,24 @@ const description =
   "readers without a token cuts it off, the transfer fails too.";
 const config = { ...PUBLIC, ...COSTLY };
 
-interface Export {
-  /** The start of the file name. */
-  readonly name: string;
-  readonly collections: readonly string[];
-  readonly query: { readonly rows: ExportContent; readonly limit?: number };
-  readonly batches: AsyncIterable<ExportBatch>;
-  readonly shortfalls: readonly Shortfall[];
-}
-
 export const exportRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
   const { access, callerOf, services } = options;
   const slots = { peers: new Semaphore(CONCURRENT_EXPORTS), untrusted: options.untrusted.packages };
 
-  const send = async (request: FastifyRequest, reply: FastifyReply, exported: Export): Promise<FastifyReply> => {
-    const { name, collections, query, batches } = exported;
+  const sourceOf = (request: FastifyRequest) => ({
+    access,
+    services,
+    caller: callerOf(request),
+    signal: requestSignal(request),
+  });
+
+  const send = async (
+    reply: FastifyReply,
+    query: { readonly rows: ExportContent; readonly limit?: number },
+    exported: Exported,
+  ): Promise<FastifyReply> => {
+    const { request } = reply;
+    const { name, collections, batches, shortfalls } = exported;
     const caller = callerOf(request);
     whileAllowed(request, { access, callerOf, collections });
     takeSlot(request, reply, caller, slots);
@@ -73,12 +76,10 @@ export const exportRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (ap
     const allowedRows = rowLimitOf(caller) ?? Number.POSITIVE_INFINITY;
     const maxRows = Math.min(requestedRows, allowedRows);
     const file = `${name}-${query.rows}${Number.isFinite(maxRows) ? `-at-most-${maxRows}` : ""}.jsonl`;
-    const mirrors = services.settings.list("mirrors").filter(({ divided }) => divided === true);
-    const divided = collections.filter((one) => mirrors.some((mirror) => mirror.name === one));
     const lines = jsonLines(batches, {
       requestedRows,
       allowedRows,
-      shortfalls: [...exported.shortfalls, ...shortfall("divided", "other archives hold parts of", divided)],
+      shortfalls,
       describe: (error) => {
         if (!isClientGone(request, error)) request.log.error({ err: error }, "an export failed");
         return toProblem(error).message;
@@ -107,9 +108,7 @@ export const exportRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (ap
     },
     async (request, reply) => {
       const { query } = request;
-      const { name } = access.readable(callerOf(request), request.params.name);
-      const batches = services.exports.ofCollection(name, query.rows, requestSignal(request));
-      return send(request, reply, { name, collections: [name], query, batches, shortfalls: [] });
+      return send(reply, query, exportedCollection(sourceOf(request), request.params.name, query.rows));
     },
   );
 
@@ -126,25 +125,10 @@ export const exportRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (ap
     },
     async (request, reply) => {
       const { query } = request;
-      const signal = requestSignal(request);
-      const local = { ...query, limit: 1, offset: 0, scope: "local", collapse: "none" } as const;
-      const search = searchRequestOf(local, callerOf(request), access);
-      const { collections, named = [], withoutFullText = [] } = search;
-      const unknown = named.find((name) => !collections.includes(name));
-      if (unknown !== undefined) throw new AccessError("COLLECTION_UNKNOWN", { collection: unknown });
-      const shortfalls = [
-        ...shortfall("without-full-text", "full text is switched off for", withoutFullText),
-        ...shortfall("indexing", "text is still being indexed in", await services.pendingText(collections, signal)),
-      ];
-      const batches = services.exports.ofSearch(search, query.rows, signal);
-      return send(request, reply, { name: "search", collections, query, batches, shortfalls });
+      return send(reply, query, await exportedSearch(sourceOf(request), query, query.rows));
     },
   );
 };
-
-function shortfall(code: Shortfall["code"], detail: string, collections: readonly string[]): readonly Shortfall[] {
-  return collections.length === 0 ? [] : [{ code, detail: `${detail} ${collections.join(", ")}` }];
-}
 
 /**
  * Many captures in a row may have no rows. So the idle timeout applies only while the export waits for the client, and

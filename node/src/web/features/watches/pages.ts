@@ -1,7 +1,7 @@
 /** The list of watches, and the form for one. Pure. */
 import type { Entry } from "../../../archive/settings/settings.ts";
 import { DEFAULT_PAUSE_MINUTES, type WatchEntry } from "../../../contract/settings/watches.ts";
-import { formTokenField, pageHeading, urlText } from "../../ui/elements.ts";
+import { formTokenField, urlText } from "../../ui/elements.ts";
 import {
   ENTRY_TEXTS,
   entryActions,
@@ -104,7 +104,7 @@ export function watchFormPage(form: WatchForm, language: Language): string {
       : { name: "query", label: t.query, hint: t.queryHint, attributes: html`required maxlength="1024"` };
   const pauses = new Set([...PAUSES, Number(values["pause"]) || 0].sort((a, b) => a - b));
   const options = [...pauses].map((minutes) => [String(minutes), t.pause(minutes)] as const);
-  const main = html`${pageHeading(title, { path: WATCHES_PATH, label: t.card.title })}${notSavedNotice(form.refusal, language)}
+  const main = html`<h1>${title}</h1>${notSavedNotice(form.refusal, language)}
 <form class="fields" method="post" action="${WATCH_FORM_PATH}">${formTokenField(form.formToken)}${name}
 ${inputField(subject, values)}
 ${selectField({ name: "pause", label: t.pauseLabel, hint: t.pauseHint }, options, values)}
