@@ -29,11 +29,12 @@ export function feedPage(page: FeedPage, language: Language): string {
   const feed = feedOf(subject, language);
   const item = (finding: Finding) =>
     html`<li><h3><a href="${findingPath(finding)}">${findingTitle(finding, language)}</a></h3>${findingBody(finding, (path) => path, language)}</li>`;
+  const nothing = isComplete ? html`<p class="empty">${t.nothing[kind]}</p>` : undefined;
   const main = html`<h1>${t.heading[kind]}</h1>
 <p class="watched">${subjectLine(subject, language)}</p>
 <div class="watch"><div class="watch-offers">${offers(page, feed.path, language)}</div>
 <section aria-labelledby="latest"><h2 id="latest">${t.latest[kind]}</h2>
-${findings.length === 0 ? html`<p class="empty">${t.nothing[kind]}</p>` : html`<ol class="findings">${findings.map(item)}</ol>`}
+${findings.length === 0 ? nothing : html`<ol class="findings">${findings.map(item)}</ol>`}
 ${isComplete ? undefined : html`<p class="hint">${t.incomplete}</p>`}</section></div>`;
   return pageOf({ language, title: feed.title, main, query: "", feed });
 }
