@@ -103,13 +103,19 @@ async function respond(
   return found && { ...toMessage(request, found), timed_out: found.isCut };
 }
 
+/** A request of the original protocol gets no further member. */
+function sortOf({ query: { order }, features }: LeafQuery): Pick<SearchResponseMessage, "sort"> {
+  return order === undefined && !features ? {} : { sort: order ?? "relevance" };
+}
+
 /** An empty result: nothing is visible, or time ran out. */
-function emptyResponse({ stats, query }: LeafQuery): SearchResponseMessage {
+function emptyResponse(request: LeafQuery): SearchResponseMessage {
+  const { stats } = request;
   const samples = { docs: "", units: [] };
   const none = { epoch: "", docs: 0, units: [], samples, analyzer: ANALYZER, scorer: SCORER };
   return {
     total: { value: 0, relation: "gte" },
-    sort: query.order ?? "relevance",
+    ...sortOf(request),
     ...(stats ? { stats: none } : {}),
     levels: [],
     results: [],
@@ -148,7 +154,7 @@ function toMessage(request: LeafQuery, found: CandidateResult): SearchResponseMe
   const isAll = sent.results.length + sent.others.length === results.length + others.length;
   return {
     total: { value: last?.total ?? 0, relation: last?.totalIsLowerBound === false ? "eq" : "gte" },
-    sort: request.query.order ?? "relevance",
+    ...sortOf(request),
     ...(request.stats ? { stats: statsOf(found) } : {}),
     ...(request.features ? { levels: found.levels.map(toLevel) } : {}),
     ...(found.leftOut.length === 0 ? {} : { left_out: [...found.leftOut] }),
