@@ -112,7 +112,8 @@ test("the feed of a page has an entry for each change of its text, with stable i
 
   const { headers } = await get(`/_feed?url=${url}`);
   expect(headers["content-type"]).toBe("application/atom+xml; charset=utf-8");
-  const statusNow = async () => (await get(`/_feed?url=${url}`, { "if-none-match": `W/${headers["etag"]}` })).status;
+  const statusNow = async () =>
+    (await get(`/_feed?url=${url}`, { "if-none-match": `W/${String(headers["etag"])}` })).status;
   await upload([capture(url, "2020-04-01", "The ferry &lt;b&gt; is closed.\u0001", "<!-- again -->")]);
   expect(await statusNow()).toBe(304);
   const file = await upload([capture(url, "2020-05-01", "The bridge is open.")]);

@@ -104,7 +104,8 @@ export const RESEARCH_COMMANDS: { readonly [C in keyof ResearchResults]: Run<C> 
 function rowOf({ research, webUrl }: ResearchContext, found: Resolution) {
   if (found.kind !== "found") throw refused(CITATION_TEXTS.en.problems[found.kind].text);
   const { url, timestamp, digest, heldBy, isRestricted } = found.copy;
-  const { name, isNamed } = shownAppearance(Object.assign({}, ...research().services.settings.list("appearance")));
+  const fields = research().services.settings.list("appearance");
+  const { name, isNamed } = shownAppearance(fields.reduce((all, one) => Object.assign(all, one), {}));
   const cited = { ...found.copy, archive: isNamed ? name.en : undefined, link: webUrl() + citationPath(found.copy) };
   return { url, timestamp, digest, heldBy, isRestricted, ...plainReferences(referencesOf(cited, "en")) };
 }
