@@ -11,6 +11,10 @@ spec:
   storage:
     # One volume of the cluster's default StorageClass. It can grow later, never shrink.
     size: 2Gi
+  appearance:
+    name: Ferndale Library Web Archive
+    introduction: We keep the websites of free software, so that you can read, compare and cite them as they were.
+    accentColor: "#1d5c4d"
   collections:
     # Uploads name the collection they go to; a public one can be read without a token.
     - name: manuals
@@ -21,11 +25,13 @@ spec:
       description:
         title: The Python community
         text: The manuals of well-known Python projects, and how they changed over the years.
+        featured: true
     - name: servers
       access: Public
       description:
         title: Servers and databases
         text: The sites of free software on which much of the web is built.
+        featured: true
   discovery:
     # Archives that prove their identity become FederationPeers, which an administrator approves or blocks.
     mode: Propose

@@ -1,0 +1,70 @@
+/** `npm run screenshots`: replaces the pictures in `docs/images` with those of the current pages. */
+import { mkdir, writeFile } from "node:fs/promises";
+import type { Browser, Page } from "playwright-core";
+import { runScript } from "../../run/script.mjs";
+import { PlainError, step } from "../../run/steps.mjs";
+import { startArchiveNode } from "../../testkit/archive-node-process.ts";
+import { hasBrowser, openBrowser } from "../../testkit/browser.ts";
+import { tempDir } from "../../testkit/temp-dir.ts";
+import { waitUntil } from "../../testkit/wait-until.ts";
+import { startDemoLibrary } from "./demo-library.ts";
+
+const IMAGES = new URL("../../../docs/images/", import.meta.url);
+const WIDTH_PX = 1200;
+const THUMBNAILS = { deadlineMs: 300_000, everyMs: 3_000 };
+
+const VISITED = [
+  { name: "collection", heightPx: 1000, path: "/python/" },
+  { name: "site", heightPx: 800, path: "/_site?collection=python&host=docs.pytest.org" },
+  {
+    name: "compare",
+    heightPx: 800,
+    path: "/_compare?collection=python&url=https://flask.palletsprojects.com/&after=20230610090000",
+  },
+];
+
+/** An archive renders thumbnails after they were first requested, and serves a single pixel until then. */
+async function hasThumbnails(page: Page): Promise<boolean> {
+  await page.reload({ waitUntil: "networkidle" });
+  return await page.evaluate("[...document.images].every((image) => image.naturalWidth > 1)");
+}
+
+/** Playwright writes only PNG and JPEG, which are several times as large. */
+async function save(page: Page, name: string): Promise<string> {
+  const session = await page.context().newCDPSession(page);
+  const { data } = await session.send("Page.captureScreenshot", { format: "webp", quality: 85 });
+  const bytes = Buffer.from(data, "base64");
+  await writeFile(new URL(`${name}.webp`, IMAGES), bytes);
+  return `${Math.round(bytes.length / 1000)} kB`;
+}
+
+async function showNewArchive(browser: Browser): Promise<void> {
+  await using node = await startArchiveNode({ web: true });
+  const page = await browser.newPage({ locale: "en", viewport: { width: WIDTH_PX, height: 720 } });
+  await page.goto(`${node.webUrl}/login?next=/manage`);
+  await page.getByLabel("Access token").fill(node.token);
+  await page.getByRole("button", { name: "Log in", exact: true }).click();
+  await page.waitForURL("**/manage");
+  await step("first-steps", () => save(page, "first-steps"));
+}
+
+async function showLibrary(browser: Browser): Promise<void> {
+  await using folder = await tempDir("screenshots");
+  await using node = await startDemoLibrary(folder.path);
+  const page = await browser.newPage({ baseURL: node.webUrl ?? "", locale: "en" });
+  for (const { name, heightPx, path } of VISITED)
+    await step(name, async () => {
+      await page.setViewportSize({ width: WIDTH_PX, height: heightPx });
+      await waitUntil(path, async () => (await page.goto(path))?.ok(), THUMBNAILS);
+      await waitUntil(`the thumbnails of ${path}`, () => hasThumbnails(page), THUMBNAILS);
+      return await save(page, name);
+    });
+}
+
+await runScript(async () => {
+  if (!hasBrowser()) throw new PlainError("The screenshots need Chromium: apt-get install chromium");
+  await mkdir(IMAGES, { recursive: true });
+  await using browser = await openBrowser();
+  await showNewArchive(browser);
+  await showLibrary(browser);
+});
