@@ -26,6 +26,18 @@ spec:
         title: The Python community
         text: The manuals of well-known Python projects, and how they changed over the years.
         featured: true
+      sites:
+        - {
+            host: docs.djangoproject.com,
+            title: Django,
+            description: A framework for web applications.,
+            featured: true,
+          }
+        - { host: flask.palletsprojects.com, title: Flask, description: A small web framework. }
+        - { host: docs.pytest.org, title: pytest, description: A tool for testing programs. }
+        - { host: requests.readthedocs.io, title: Requests, description: A client for HTTP. }
+        - { host: sphinx-doc.org, title: Sphinx, description: A generator of manuals. }
+        - { host: mkdocs.org, title: MkDocs, description: Web sites from Markdown files. }
     - name: servers
       access: Public
       description:

@@ -8,10 +8,10 @@ import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
 
 const FEDERATION = new URL("../../demo/federation.yaml", import.meta.url);
 
-/** The fields that an ArchiveNode and a configuration file have in common. */
+/** The fields of an ArchiveNode that visitors see. */
 interface LibrarySpec {
   readonly appearance: object;
-  readonly collections: readonly { readonly name: string }[];
+  readonly collections: readonly { readonly name: string; readonly sites?: readonly object[] }[];
 }
 
 /** @param folder - empty; gets the configuration and the data */
@@ -19,10 +19,12 @@ export async function startDemoLibrary(folder: string): Promise<ArchiveNodeProce
   const files = await sampleSites();
   const [library] = parseAllDocuments(await readFile(FEDERATION, "utf8"));
   const { spec } = (library?.toJS() ?? {}) as { spec: LibrarySpec };
+  const filled = spec.collections.filter(({ name }) => files.some(({ collection }) => collection === name));
   const config = {
     // Also as root: only pages from Debian's packages are rendered.
     appearance: { ...spec.appearance, renderThumbnails: "Always" },
-    collections: spec.collections.filter(({ name }) => files.some(({ collection }) => collection === name)),
+    collections: filled.map(({ sites: _, ...collection }) => collection),
+    sites: filled.flatMap(({ name, sites = [] }) => sites.map((site) => ({ ...site, collection: name }))),
   };
   const file = join(folder, "library.json");
   await writeFile(file, JSON.stringify(config));

@@ -14,11 +14,11 @@ const WIDTH_PX = 1200;
 const THUMBNAILS = { deadlineMs: 300_000, everyMs: 3_000 };
 
 const VISITED = [
-  { name: "collection", heightPx: 1000, path: "/python/" },
-  { name: "site", heightPx: 800, path: "/_site?collection=python&host=docs.pytest.org" },
+  { name: "collection", heightPx: 1060, path: "/python/" },
+  { name: "site", heightPx: 735, path: "/_site?collection=python&host=docs.pytest.org" },
   {
     name: "compare",
-    heightPx: 800,
+    heightPx: 1100,
     path: "/_compare?collection=python&url=https://flask.palletsprojects.com/&after=20230610090000",
   },
 ];
