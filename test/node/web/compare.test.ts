@@ -112,7 +112,10 @@ test("captures of different archives are compared", { timeout: SLOW_MS }, async 
     const answer = await get(path);
     return answer.status === 200 && answer.json;
   });
-  expect(json).toMatchObject({ after: { held_by: expect.any(String) }, amount: { added_words: 3, removed_words: 0 } });
+  expect(json).toMatchObject({
+    after: { held_by: expect.any(String) as string },
+    amount: { added_words: 3, removed_words: 0 },
+  });
 });
 
 test("what staff have compared stays private", async () => {

@@ -24,7 +24,8 @@ const SIGNS = { present: "✓", absent: "✕", unknown: "?", pending: "…" } as
 export function phrasePage(page: PhrasePage, language: Language): string {
   const t = COMPARE_TEXTS[language].phrase;
   const { url, phrase, periods } = page;
-  const pathIn = (collection: string) => `${PHRASE_PATH}?${new URLSearchParams({ collection, url, phrase })}`;
+  const pathIn = (collection: string) =>
+    `${PHRASE_PATH}?${new URLSearchParams({ collection, url, phrase }).toString()}`;
   const isPending = periods.some(({ state }) => state === "pending");
   const shown = periods.slice(-MAX_PERIODS);
   const result = html`<div id="live">${isPending ? pendingNote(pathIn(page.collection), page.isAdvancing, language) : answer(page, language)}
