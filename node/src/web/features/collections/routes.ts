@@ -78,7 +78,10 @@ export const collectionPageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOption
       const query = { ...link, offset: (page - 1) * SITES_PER_PAGE, limit: SITES_PER_PAGE };
       const listing = await services.siteList
         .list(name, query, deadlineSignal(request, deadlineMs))
-        .catch((err: unknown) => void request.log.warn({ err }, "cannot list the sites of a collection"));
+        .catch((err: unknown) => {
+          request.log.warn({ err }, "cannot list the sites of a collection");
+          return undefined;
+        });
       return sendPage(reply, (language) => collectionPage(head, { collection: name, link, listing }, language));
     },
   );

@@ -27,5 +27,5 @@ async function titleOf(services: Services, collection: string, page: SitePage, s
     length += part.length;
     if (length >= START_BYTES) break;
   }
-  return services.pages.title(capture.headers, Buffer.concat(parts));
+  return await services.pages.title(capture.headers, Buffer.concat(parts));
 }
