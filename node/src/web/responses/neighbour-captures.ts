@@ -1,6 +1,5 @@
 /** Finds the captures before and after the one that a toolbar describes. */
 import type { CdxService } from "../../archive/services/cdx-service.ts";
-import type { SharedCaptureService } from "../../archive/services/raw-capture-service.ts";
 import type { View } from "../../archive/services/view.ts";
 import { allCaptures } from "./listed-captures.ts";
 
@@ -13,14 +12,14 @@ export interface Neighbours {
   readonly next: string | undefined;
 }
 
-/** @returns `undefined` if other archives would have to be asked. That waits until the reader follows the link. */
+/** @returns `undefined` for a view of all archives. They are asked only when the reader follows the link. */
 export async function neighboursOf(
-  { cdx, captures }: { readonly cdx: CdxService; readonly captures: Pick<SharedCaptureService, "holderOutcomes"> },
+  cdx: CdxService,
   view: View,
   { url, timestamp }: { readonly url: string; readonly timestamp: string },
   signal: AbortSignal,
 ): Promise<Neighbours | undefined> {
-  if (view.audience !== undefined || captures.holderOutcomes(view).length > 0) return undefined;
+  if (view.audience !== undefined) return undefined;
   const query = { url, matchType: "exact", fields: "timestamp", limit: CANDIDATES } as const;
   const [before, after] = await Promise.all([
     allCaptures(cdx, view, { ...query, to: timestamp, sort: "reverse" }, signal),

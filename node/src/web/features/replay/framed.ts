@@ -35,7 +35,7 @@ export async function sendFramed(
   const collection = view.name;
   // Redirect, so that the browser's URL always identifies the capture shown, for example when it is bookmarked.
   if (timestamp !== asked) return sendRedirect(reply, pagePath(collection, timestamp, address));
-  const neighbours = await neighboursOf(services, view, capture, signal);
+  const neighbours = await neighboursOf(services.cdx, view, capture, signal);
   const holder = heldBy === undefined ? undefined : options.peerName(heldBy);
   const isIncomplete = reportHolders(reply, options.mementos, view);
   const shown = {

@@ -15,7 +15,9 @@ export async function siteToolbar(
   signal: AbortSignal,
 ): Promise<SiteToolbar> {
   const { name, color } = appearanceOf(request);
-  const beside = isFramed ? undefined : await neighboursOf(options, view, capture, signal).catch(() => undefined);
+  // The page must not wait for the other holders of a divided collection.
+  const isSkipped = isFramed || options.captures.holderOutcomes(view).length > 0;
+  const beside = isSkipped ? undefined : await neighboursOf(options.cdx, view, capture, signal).catch(() => undefined);
   return {
     name,
     color,
