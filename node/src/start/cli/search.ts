@@ -10,7 +10,7 @@ import { printable } from "./printable.ts";
 import { tableOf } from "./table.ts";
 
 export async function search(input: Input<"search">, io: CommandIo): Promise<number> {
-  const { query: q, from, to, collection = [] } = input;
+  const { query: q, from, to, collection } = input;
   const sort = SORT_ORDERS.find((order) => order === (input.sort ?? "relevance"));
   if (sort === undefined) throw badUsage(`--sort is one of ${SORT_ORDERS.join(", ")}`);
   const response = await commandOn(dataFolderOf(input.data), "search", {
