@@ -161,11 +161,16 @@ describe.runIf(hasBrowser())("the tutorial for archivists", () => {
     await use(partner, "button", "Continue");
     await use(partner, "button", "Accept invitation");
     await reloadUntil(partner, "Keep a mirror");
-    await use(partner, "button", "Keep a mirror");
+    await partner.getByRole("button", { name: `${named("Keep a mirror").name}: town` }).click();
+    await partner.waitForURL(/\/mirror\b/);
     const mirrored = () => partner.goto("/").then(() => textOf(partner));
     await expect.poll(mirrored, SOON).toContain("Our town");
+    await partner.getByRole("link", { name: "Our town" }).first().click();
+    await partner.waitForURL(/town\/$/);
+    await reloadUntil(partner, "4 captures");
     await archive.stop();
 
+    await partner.goto("/");
     await use(partner, "link", "Open a citation from another archive");
     await partner.getByLabel("Link, or the whole reference").fill(citation);
     await use(partner, "button", "Find and verify");
