@@ -23,7 +23,7 @@ export async function startDemoLibrary(folder: string): Promise<ArchiveNodeProce
   const config = {
     // Also as root: only pages from Debian's packages are rendered.
     appearance: { ...spec.appearance, renderThumbnails: "Always" },
-    collections: filled.map(({ sites: _, ...collection }) => collection),
+    collections: filled.map((collection) => ({ ...collection, sites: undefined })),
     sites: filled.flatMap(({ name, sites = [] }) => sites.map((site) => ({ ...site, collection: name }))),
   };
   const file = join(folder, "library.json");

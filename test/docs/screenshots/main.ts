@@ -14,7 +14,7 @@ const WIDTH_PX = 1200;
 const THUMBNAILS = { deadlineMs: 300_000, everyMs: 3_000 };
 
 const VISITED = [
-  { name: "collection", heightPx: 1060, path: "/python/" },
+  { name: "collection", heightPx: 1035, path: "/python/" },
   { name: "site", heightPx: 735, path: "/_site?collection=python&host=docs.pytest.org" },
   {
     name: "compare",
@@ -26,7 +26,7 @@ const VISITED = [
 /** An archive renders thumbnails after they were first requested, and serves a single pixel until then. */
 async function hasThumbnails(page: Page): Promise<boolean> {
   await page.reload({ waitUntil: "networkidle" });
-  return await page.evaluate("[...document.images].every((image) => image.naturalWidth > 1)");
+  return page.evaluate("[...document.images].every((image) => image.naturalWidth > 1)");
 }
 
 /** Playwright writes only PNG and JPEG, which are several times as large. */
@@ -57,7 +57,7 @@ async function showLibrary(browser: Browser): Promise<void> {
       await page.setViewportSize({ width: WIDTH_PX, height: heightPx });
       await waitUntil(path, async () => (await page.goto(path))?.ok(), THUMBNAILS);
       await waitUntil(`the thumbnails of ${path}`, () => hasThumbnails(page), THUMBNAILS);
-      return await save(page, name);
+      return save(page, name);
     });
 }
 
