@@ -53,11 +53,18 @@ export function countPages(leaves: readonly Leaf[], merged: MergedHits): PageCou
   const isDisjoint = total === sum(counts) && shares.every(({ isReliable, isAllSent }) => isReliable || isAllSent);
   const isKnown = isAllSent || isDisjoint;
   const overlap = { isDisjoint, novelty: isDisjoint ? 1 : noveltyOf(shares, sent, isAllSent) };
-  const facet = (name: FacetName): readonly Facet[] =>
-    commonest(
-      (isAllSent ? countedFacet(shares, name) : undefined) ?? addedFacet(shares, name, overlap),
-      name === "year" ? SHOWN_YEARS : SHOWN_VALUES,
+  const values = (name: FacetName): readonly Facet[] =>
+    (isAllSent ? countedFacet(shares, name) : undefined) ?? addedFacet(shares, name, overlap);
+  const facet = (name: FacetName): readonly Facet[] => commonest(values(name), SHOWN_VALUES);
+  // Invented values of an untrusted archive must not displace those by which a reader gets away from its hits.
+  const trustedFirst = (name: FacetName, max: number): readonly Facet[] => {
+    const trusted = leaves.filter(({ nodeId }) => !merged.untrusted.has(nodeId));
+    const known = new Set(
+      trusted.flatMap((leaf) => entryOf(leaf, merged.level)?.facets[name] ?? []).map(({ value }) => value),
     );
+    const all = commonest(values(name), Number.POSITIVE_INFINITY);
+    return commonest(all.sort((a, b) => Number(known.has(b.value)) - Number(known.has(a.value))).slice(0, max), max);
+  };
   return {
     total,
     totalIsLowerBound: !isKnown || !isAllFound,
@@ -66,8 +73,8 @@ export function countPages(leaves: readonly Leaf[], merged: MergedHits): PageCou
       host: facet("host"),
       type: facet("type"),
       language: facet("language"),
-      year: facet("year"),
-      collection: facet("collection"),
+      year: trustedFirst("year", SHOWN_YEARS),
+      collection: trustedFirst("collection", SHOWN_VALUES),
     },
   };
 }

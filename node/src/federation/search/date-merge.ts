@@ -4,7 +4,16 @@ import { byDate, type Dated } from "../../search/query/date-order.ts";
 import { roughScore, weightsOf } from "../../search/query/ranking.ts";
 import { countPages, hasMoreMatches } from "./counts.ts";
 import type { Leaf, LeafHit } from "./leaf-response.ts";
-import { joinCaptures, joinStatistics, keyOf, type Merged, type MergedPage, parseSimhash, shownHits } from "./merge.ts";
+import {
+  joinCaptures,
+  joinStatistics,
+  keyOf,
+  type Merged,
+  type MergedPage,
+  parseSimhash,
+  shownHits,
+  UNTRUSTED_SHARE,
+} from "./merge.ts";
 
 interface DatedHit extends Dated {
   readonly hit: LeafHit;
@@ -22,29 +31,57 @@ export function mergeByDate(unordered: readonly Leaf[], order: DateOrder, untrus
   const hits = all.filter((one) => !isUntrusted(one) || !trustedKeys.has(one.urlkey));
   const weights = weightsOf(joinStatistics(leaves.flatMap(({ stats }) => stats ?? [])));
   const byPage = [...Map.groupBy(hits, ({ urlkey }) => urlkey).values()];
-  const pages = byPage.flatMap((same) => pageOf(same, weights) ?? []);
-  // An archive may have further matches right after the last one that it sent.
-  const [horizon] = leaves
-    .filter((leaf) => leaf.sort === order && hasMoreMatches(leaf, 0))
-    .map((leaf) => datedHits(leaf).sort(compare).at(-1))
-    .sort((a, b) => (a && b ? compare(a, b) : 0));
+  const found = byPage.flatMap((same) => (same[0] ? { ...same[0], page: pageOf(same, weights) } : []));
+  const queueOf = (kind: number): readonly Place[] => {
+    const horizons = leaves
+      .filter((leaf) => isUntrusted(leaf) === kind && leaf.sort === order && hasMoreMatches(leaf, 0))
+      .flatMap((leaf) => datedHits(leaf).sort(compare).at(-1) ?? []);
+    return [...found.filter((one) => isUntrusted(one) === kind), ...horizons.sort(compare).slice(0, 1)].sort(compare);
+  };
+  const places = interleave(queueOf(0), queueOf(1), compare);
+  const pages = places.flatMap(({ page }) => page ?? []);
+  const horizon = places.findIndex(({ page }) => page === undefined);
   const used = new Set(hits.map(({ hit }) => keyOf(hit)));
   return {
     pages,
     hits: shownHits(pages),
-    settled: settledBefore(byPage, horizon, compare),
+    settled: horizon < 0 ? Number.POSITIVE_INFINITY : horizon,
     ...countPages(leaves, { level: 0, untrusted, isUsed: (hit) => used.has(keyOf(hit)) }),
-    isExact: hits.length === all.length,
+    isExact: hits.length === all.length && pages.every((page, at) => page === found[at]?.page),
   };
 }
 
-function settledBefore(
-  pages: readonly (readonly Dated[])[],
-  horizon: Dated | undefined,
+/** Without a page it is a horizon: from here on, an archive may have matches that it did not send. */
+interface Place extends Dated {
+  readonly page?: MergedPage | undefined;
+}
+
+const BLOCK = 10;
+
+/**
+ * A time is only a claim, and new identities cost nothing. So all untrusted archives together take only their share of
+ * each block of places, as long as trusted ones have hits.
+ */
+function interleave(
+  trusted: readonly Place[],
+  untrusted: readonly Place[],
   compare: (a: Dated, b: Dated) => number,
-): number {
-  if (horizon === undefined) return Number.POSITIVE_INFINITY;
-  return pages.filter(([first]) => first !== undefined && compare(first, horizon) <= 0).length;
+): readonly Place[] {
+  const places: Place[] = [];
+  let next = 0;
+  let inBlock = 0;
+  const add = (place: Place, counted: number): void => {
+    inBlock = places.push(place) % BLOCK === 0 ? 0 : inBlock + counted;
+    next += counted;
+  };
+  for (const place of trusted) {
+    for (let other = untrusted[next]; other !== undefined; other = untrusted[next]) {
+      if (inBlock >= UNTRUSTED_SHARE * BLOCK || compare(other, place) >= 0) break;
+      add(other, 1);
+    }
+    add(place, 0);
+  }
+  return [...places, ...untrusted.slice(next)];
 }
 
 function datedHits({ nodeId, hits }: Leaf): DatedHit[] {

@@ -330,7 +330,7 @@ function sumStatistics(stats: readonly StatsMessage[], units: number): JointStat
 // Share of untrusted archives
 
 /** Fraction of the first page that hits of a single untrusted archive may take. */
-const UNTRUSTED_SHARE = 0.4;
+export const UNTRUSTED_SHARE = 0.4;
 
 interface Sourced {
   /** Node ids. */

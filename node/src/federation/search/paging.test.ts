@@ -5,6 +5,7 @@ import {
   federationOf,
   leafPeer,
   type PeerHandler,
+  SELF,
 } from "../../../../test/testkit/federation-in-process.ts";
 import { type IndexInProcess, openIndexInProcess } from "../../../../test/testkit/index-in-process.ts";
 import { statuses } from "../../../../test/testkit/one-page-archives.ts";
@@ -83,6 +84,54 @@ test.each(SORT_ORDERS)("pages by %s reach the thousandth hit without repeats or 
     const single = await whole.search.search(federatedRequest("fern", { sort, limit: 1_000 }), SIGNAL);
     expect(hits.map(dated)).toEqual(single.hits.map(dated));
   }
+});
+
+test.each([
+  ["newest", 2099],
+  ["oldest", 1970],
+] as const)("untrusted peers that forge times take two fifths of each page by %s", async (sort, year) => {
+  const forger =
+    ({ leaf }: IndexInProcess): PeerHandler =>
+    async (message, signal) => {
+      const body = (await leafPeer(leaf)(message, signal)).body as SearchResponseMessage;
+      // The forged times keep the order of the list.
+      const forge = <H extends { timestamp?: string }>(hit: H): H => ({
+        ...hit,
+        timestamp: `${year}0101${hit.timestamp?.slice(2, 6)}00`,
+      });
+      return { status: 200, body: { ...body, results: body.results.map(forge), others: body.others?.map(forge) } };
+    };
+  const service = federationOf(own, {
+    peers: { large: forger(large), small: forger(small) },
+    known: { large: { isTrusted: false }, small: { isTrusted: false } },
+  });
+  const ask = (offset: number) => service.search(federatedRequest("fern", { sort, offset, limit: 20 }), SIGNAL);
+  for (const page of [await ask(0), await ask(20), await ask(400)]) {
+    expect(page.hits.filter(({ sources }) => sources.includes(SELF))).toHaveLength(12);
+    expect([page.hits.length, page.ranking, page.notice]).toEqual([20, "approximate", undefined]);
+  }
+});
+
+test("invented years and collections of an untrusted peer do not displace those of this archive", async () => {
+  const invented = Array.from({ length: 50 }, (_none, n) => ({ value: `${3000 + n}`, count: 800 }));
+  const inventor: PeerHandler = async (message, signal) => {
+    const body = (await leafPeer(large.leaf)(message, signal)).body as SearchResponseMessage;
+    const levels = body.levels?.map((one) => ({
+      ...one,
+      facets: { ...one.facets, year: invented, collection: invented },
+    }));
+    return { status: 200, body: { ...body, levels } };
+  };
+  const service = federationOf(own, { peers: { inventor }, known: { inventor: { isTrusted: false } } });
+  const { facets } = await service.search(federatedRequest("fern"), SIGNAL);
+  expect(facets.year.map(({ value }) => value)).toEqual(expect.arrayContaining(["2001", "2017", "3000"]));
+  expect(facets.collection?.map(({ value }) => value)).toContain("web");
+});
+
+test("pages by date have no repeats or gaps when an untrusted peer's hits are held back", async () => {
+  const service = federationOf(small, { peers: { own: leafPeer(own.leaf) }, known: { own: { isTrusted: false } } });
+  const hits = await paged(service, { sort: "newest" }, [20, 20, 60, 100, 100, 50]);
+  expect(new Set(hits.map(({ url }) => url)).size).toBe(350);
 });
 
 test("one archive reaches the thousandth hit although pages have several texts", async () => {
