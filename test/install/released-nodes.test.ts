@@ -220,6 +220,12 @@ test.each(["6c026ec4", "d9011c4e"])(
       expect(await search()).toMatchObject({ total: 140, peers: [{ status: "ok" }] });
     }
     expect((await currentArchive.get(`${path}absent`)).status).toBe(404);
+    // The former version cannot sort, and takes part with its most relevant hits.
+    expect((await currentArchive.get(`${path}default&sort=oldest&offset=120&collapse=none`)).json).toMatchObject({
+      hits: { length: 20 },
+      notice: expect.stringContaining("cannot sort by date") as string,
+      peers: [{ status: "partial", returned: 100 }],
+    });
   },
   TEST_MS,
 );

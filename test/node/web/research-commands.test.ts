@@ -45,7 +45,11 @@ test("exports leave out what is excluded or withdrawn, on the primary, on a repl
   };
   await waitUntil("the replica to catch up", isCurrent, { deadlineMs: 90_000 });
   for (const rows of ["captures", "texts", "links"]) {
-    for (const [path, ...args] of [["collections/default/export?"], ["search/export?q=fern&", "--query", "fern"]]) {
+    for (const [path, ...args] of [
+      ["collections/default/export?"],
+      ["search/export?q=fern&", "--query", "fern"],
+      ["search/export?q=fern&sort=oldest&", "--query", "fern", "--sort", "oldest"],
+    ]) {
       const { text } = await ofPrimary.get(`/api/v1/${path}rows=${rows}`);
       expect(urlsIn(text)).toBe("http://a.example/kept");
       expect((await ofReplica.get(`/api/v1/${path}rows=${rows}`)).text).toBe(text);
@@ -64,6 +68,8 @@ test("an export that cannot begin prints no rows", async () => {
     ["--query", '""'],
     ["--rows", "all"],
     ["--from", "2020"],
+    ["--sort", "oldest"],
+    ["--query", "fern", "--sort", "best"],
   ]) {
     const { exitCode, stdout } = await command(primary, "export", ...args);
     expect([exitCode === 0, stdout], args.join(" ")).toEqual([false, ""]);

@@ -1,6 +1,7 @@
 /** `archive-node export`: prints the rows of a collection or a search, as fast as they are read. */
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { badUsage } from "../../platform/config/errors.ts";
+import { dateOrderOf } from "../../protocol/search-messages.ts";
 import type { Shortfall } from "../../web/features/exports/json-lines.ts";
 import type { CommandParams } from "../control/commands.ts";
 import { type CommandIo, print } from "./command-io.ts";
@@ -31,8 +32,15 @@ export async function exportRows(input: Input<"export">, io: CommandIo): Promise
 function paramsOf({ collection, query, from, to, ...input }: Input<"export">): CommandParams<"export-start"> {
   const rows = ROWS.find((one) => one === (input.rows ?? "captures"));
   if (rows === undefined) throw badUsage(`--rows is one of ${ROWS.join(", ")}`);
-  if (query === undefined && (collection.length > 1 || (from ?? to) !== undefined))
-    throw badUsage("--from, --to and several collections need --query");
+  if (query === undefined && (collection.length > 1 || (from ?? to ?? input.sort) !== undefined))
+    throw badUsage("--from, --to, --sort and several collections need --query");
   const search = { ...(query !== undefined && { q: query }), ...(from && { from }), ...(to && { to }) };
-  return { rows, collections: [...collection], ...search };
+  return { rows, collections: [...collection], ...search, ...orderOf(input.sort) };
+}
+
+function orderOf(typed: string | undefined): Pick<CommandParams<"export-start">, "sort"> {
+  if (typed === undefined) return {};
+  const sort = dateOrderOf(typed);
+  if (sort === undefined) throw badUsage("--sort is newest or oldest");
+  return { sort };
 }

@@ -40,6 +40,7 @@ export const RESEARCH_SCHEMAS = {
     q: Text,
     from: Text,
     to: Text,
+    sort: Type.Optional(Type.Enum(["newest", "oldest"])),
   }),
   "export-read": Type.Object({ id: Type.String() }),
 } as const;
@@ -85,13 +86,13 @@ export const RESEARCH_COMMANDS: { readonly [C in keyof ResearchResults]: Run<C> 
     const all = research.access.view(caller, ALL_ARCHIVES);
     return rowOf(context, await resolveCitation({ ...research, signal }, all, cited));
   },
-  "export-start": async (context, { rows, collections: named, q, ...period }) => {
+  "export-start": async (context, { rows, collections: named, q, ...search }) => {
     const { access, services, readers, stopped: signal } = context.research();
     const source = { access, services, caller, signal };
     const { collections, batches, shortfalls } =
       q === undefined
         ? exportedCollection(source, named[0] ?? "default", rows)
-        : await exportedSearch(source, { q, ...period, ...(named.length > 0 && { collection: named }) }, rows);
+        : await exportedSearch(source, { q, ...search, ...(named.length > 0 && { collection: named }) }, rows);
     const hasNewRestriction = access.watchRestrictions(collections);
     const all = { requestedRows: Number.POSITIVE_INFINITY, allowedRows: Number.POSITIVE_INFINITY };
     const lines = jsonLines(batches, { ...all, shortfalls, describe: messageOf, breakOff: () => {} });

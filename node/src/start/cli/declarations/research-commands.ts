@@ -28,6 +28,7 @@ export const RESEARCH_COMMANDS = {
       "--query TEXT": "Export what this search finds.",
       "--from TIME": "With `--query`: only captures from this time on.",
       "--to TIME": "With `--query`: only captures up to this time.",
+      "--sort ORDER": "With `--query`: `newest` or `oldest`. Default: no particular order.",
       "--rows KIND": "`captures`, `texts` or `links`. Default: `captures`.",
     },
   },

@@ -26,15 +26,18 @@ export function sortLinks(link: SearchLink, language: Language): Html {
 
 const CHOICE = /(?:^|\s)((?:host|site|type|lang|year):[^\s"]+)/gi;
 
+/** The titles of collections by name. One without a title, or of another archive, is shown by its name. */
+export type CollectionTitles = ReadonlyMap<string, string>;
+
 /** Each with a link that removes it. */
-export function activeFilters(link: SearchLink, language: Language): Html | undefined {
+export function activeFilters(link: SearchLink, titles: CollectionTitles, language: Language): Html | undefined {
   const t = TEXTS[language];
   const inText = [...link.q.matchAll(CHOICE)].map(([whole, choice = ""]) => ({
     label: choice,
     to: { ...link, q: link.q.replace(whole, "").trim() },
   }));
   const collections = (link.collection ?? []).map((name) => ({
-    label: t.inCollection(name),
+    label: t.inCollection(titles.get(name) || name),
     to: { ...link, collection: link.collection?.filter((other) => other !== name) },
   }));
   const bounds = (["from", "to"] as const).flatMap((name) => {
@@ -52,15 +55,23 @@ export function activeFilters(link: SearchLink, language: Language): Html | unde
 
 const FIELDS = { host: "host", type: "type", language: "lang" } as const;
 
-export function facetLinks(link: SearchLink, { facets }: FederatedResponse, language: Language): Html | undefined {
+export function facetLinks(
+  link: SearchLink,
+  { facets }: FederatedResponse,
+  titles: CollectionTitles,
+  language: Language,
+): Html | undefined {
   const t = TEXTS[language];
   const inText = (["host", "type", "language"] as const).map((kind) => {
     const usable = facets[kind].filter(({ value }) => !/[\s"]/.test(value));
-    return facet(kind, usable, language, (value) => ({ ...link, q: `${link.q} ${FIELDS[kind]}:${value}` }));
+    return facet(kind, usable, language, (value) => ({
+      label: kind === "language" ? languageName(value, language) : value,
+      to: { ...link, q: `${link.q} ${FIELDS[kind]}:${value}` },
+    }));
   });
   const collections = facet("collection", facets.collection ?? [], language, (value) => ({
-    ...link,
-    collection: [value],
+    label: titles.get(value) || value,
+    to: { ...link, collection: [value] },
   }));
   const shown = [collections, ...inText].filter((each) => each !== undefined);
   if (shown.length === 0) return undefined;
@@ -74,15 +85,15 @@ function facet(
   kind: Kind,
   values: readonly Facet[],
   language: Language,
-  linkOf: (value: string) => SearchLink,
+  choiceOf: (value: string) => { readonly label: string; readonly to: SearchLink },
 ): Html | undefined {
   if (values.length < 2) return undefined;
   const t = TEXTS[language];
   const items = values.map(({ value, count, isEstimate }) => {
     const number = FORMATS[language].number(count);
     const shown = isEstimate === true ? t.estimate(number) : number;
-    const label = kind === "language" ? languageName(value, language) : value;
-    return html`<li><a href="${firstPagePath(linkOf(value))}" rel="nofollow"><bdi>${label}</bdi> <span class="count">${shown}</span></a></li>`;
+    const { label, to } = choiceOf(value);
+    return html`<li><a href="${firstPagePath(to)}" rel="nofollow"><bdi>${label}</bdi> <span class="count">${shown}</span></a></li>`;
   });
   return html`<div><p id="facet-${kind}">${t.facets[kind]}</p><ul aria-labelledby="facet-${kind}">${items}</ul></div>`;
 }

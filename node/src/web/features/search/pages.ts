@@ -16,7 +16,7 @@ import { calendarPath, pagePath, type SearchLink, searchPath } from "../../ui/pa
 import { searchExports } from "../exports/export-items.ts";
 import { fileLink, type TaggedFile } from "../tags/pages.ts";
 import { feedOf, watchLink } from "../watches/watch-items.ts";
-import { activeFilters, facetLinks, firstPagePath, sortLinks, TEXTS } from "./filters.ts";
+import { activeFilters, type CollectionTitles, facetLinks, firstPagePath, sortLinks, TEXTS } from "./filters.ts";
 import { spanOf, timeline } from "./timeline.ts";
 import { yearChart } from "./year-chart.ts";
 
@@ -54,6 +54,7 @@ export interface SearchPage {
   readonly peerName: (nodeId: string) => string;
   /** Matching pages by year, without the query's filter by year. */
   readonly years: readonly Facet[];
+  readonly titles: CollectionTitles;
 }
 
 export function searchPage(page: SearchPage, language: Language): string {
@@ -102,10 +103,10 @@ function results(page: SearchPage, response: FederatedResponse, language: Langua
   return html`<div class="results">
 <div class="results-head">
 <div class="results-bar">${summary(page, response, language)}${isSortable ? sortLinks(link, language) : undefined}</div>
-${switchedOff(response, language)}${stillIndexing(response, language)}${unsorted(link, response, language)}${activeFilters(understood, language)}
+${switchedOff(response, language)}${stillIndexing(response, language)}${unsorted(link, response, language)}${activeFilters(understood, page.titles, language)}
 ${yearChart(understood, page.years, language)}
 </div>
-${facetLinks(link, response, language)}
+${facetLinks(link, response, page.titles, language)}
 <div class="results-list">
 ${suggestion(link, response, language)}
 ${response.hits.length === 0 ? noResults(link, response, language) : html`<ol class="hits" start="${(link.offset ?? 0) + 1}">${hits}</ol>`}
@@ -116,11 +117,17 @@ ${paging(page, response, language)}${downloads(page, response, language)}
 
 function unsorted(
   { sort = "relevance" }: SearchLink,
-  { peers }: FederatedResponse,
+  { peers, hits }: FederatedResponse,
   language: Language,
 ): Html | undefined {
-  if (sort === "relevance" || !peers.some(({ status }) => status === "partial")) return undefined;
-  return html`<p class="notice">${TEXTS[language].partlySorted}</p>`;
+  if (sort === "relevance") return undefined;
+  const t = TEXTS[language];
+  const times = (sort === "oldest" ? hits : hits.toReversed()).map(({ timestamp }) => timestamp);
+  const notes = [
+    peers.some(({ status }) => status === "partial") && t.partlySorted,
+    times.join() !== times.toSorted().join() && t.heldBack,
+  ].filter(Boolean);
+  return notes.length === 0 ? undefined : html`<p class="notice">${notes.join(" ")}</p>`;
 }
 
 function switchedOff({ withoutFullText }: FederatedResponse, language: Language): Html | undefined {
@@ -218,7 +225,7 @@ function hitItem(hit: FederatedHit, page: SearchPage, times: Html | undefined, l
   const facts = [
     html`<strong>${FORMATS[language].date(hit.timestamp)}</strong>`,
     hit.isOutOfReach ? captures : html`<a href="${calendarPath(collection, url)}">${captures}</a>`,
-    isHere ? t.inCollection(collection) : undefined,
+    isHere ? t.inCollection(page.titles.get(collection) || collection) : undefined,
     holdersOf(hit, page, language),
     hit.isOutOfReach ? t.outOfReach : undefined,
     hit.similar === undefined ? undefined : t.similar(hit.similar),
@@ -256,6 +263,9 @@ function readable(url: string): string {
   }
 }
 
+/** An export sorts at most 50,000 versions of pages. With more pages than this, its link asks for no order. */
+const SORTED_EXPORT_PAGES = 5_000;
+
 function downloads(
   { link, downloadLimits: { csv, warc }, exportRows }: SearchPage,
   { hits, total, totalEstimate = total }: FederatedResponse,
@@ -269,7 +279,7 @@ function downloads(
   const limits = csv < warc ? t.jointLimit(number(csv), number(warc), path("csv", "local")) : t.limit(number(csv));
   return html`<div class="results-downloads"><p class="facts">${t.downloads(path("csv"), path("warc.gz"))}</p>
 ${totalEstimate > csv ? html`<p class="facts">${limits}</p>` : undefined}
-${searchExports(link, exportRows, language)}</div>`;
+${searchExports(totalEstimate > SORTED_EXPORT_PAGES ? { ...link, sort: "relevance" } : link, exportRows, language)}</div>`;
 }
 
 function paging({ link }: SearchPage, response: FederatedResponse, language: Language): Html | undefined {

@@ -21,6 +21,7 @@ async function ask(path: string, options: FederationOptions): Promise<string> {
   await using app = createApp({ logger: createLogger("error", "test"), metrics, listener: "test" });
   const services = {
     cdx: { query: async () => ({ contentType: "text/x-ndjson", lines: (async function* () {})() }) },
+    collectionList: { descriptionOf: () => ({ title: "Ferns & mosses" }) },
   } as unknown as ConsoleRoutesOptions["services"];
   await app.register(resultsRoutes, {
     services,
@@ -59,6 +60,12 @@ test("a page that only another archive has is shown as that one has it", async (
   expect(page).toMatch(
     /<h2><a href="\/memento\/20240101000000\/https:\/\/quick\.example\/">quick<\/a><\/h2>[\s\S]*held by <bdi title="quick">&lt;quick&gt;/,
   );
+});
+
+test("hits and filters show the title of a collection", async () => {
+  const page = await ask("/search?q=word&collection=web", { peers: { quick: fastPeer } });
+  expect(page).toContain('aria-label="Remove filter in Ferns &amp; mosses"');
+  expect(page).toContain("· in Ferns &amp; mosses");
 });
 
 test("a page of an archive that does not show its pages to others has no dead link", async () => {

@@ -57,6 +57,9 @@ export const resultsRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = as
       captured,
       self: options.nodeId(),
       peerName: options.peerName,
+      titles: new Map(
+        searchQuery.collections.map((name) => [name, options.services.collectionList.descriptionOf(name).title]),
+      ),
       years: allYears ?? found.answer?.facets.year ?? [],
     };
     return sendPage(reply, (language) => searchPage({ ...page, link: { ...asked, collection } }, language));

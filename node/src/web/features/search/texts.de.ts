@@ -70,6 +70,8 @@ export const de: typeof en = {
   orders: { relevance: "Relevanz", newest: "Neueste", oldest: "Älteste" },
   partlySorted:
     "Einige Archive haben nur einen Teil ihrer Ergebnisse gesendet oder können nicht nach Datum sortieren. In dieser Reihenfolge können Seiten fehlen.",
+  heldBack:
+    "Unbekannte Archive erhalten höchstens vier von zehn Plätzen. Einige ihrer Seiten stehen daher weiter hinten.",
   byYear: "Passende Seiten nach Jahr",
   chooseYear: "Wählen Sie ein Jahr, um seine Aufnahmen zu sehen",
   inYear: (year, pages) => `${year}: ${pages}`,

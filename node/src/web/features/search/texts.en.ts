@@ -67,6 +67,7 @@ export const en = {
   orders: { relevance: "Best match", newest: "Newest", oldest: "Oldest" },
   partlySorted:
     "Some archives sent only a part of their results, or cannot sort by date. Pages may be missing from this order.",
+  heldBack: "Unknown archives take at most four of ten places, so some of their pages are not in order.",
   byYear: "Matching pages by year",
   chooseYear: "Choose a year to see its captures",
   inYear: (year: string, pages: string) => `${year}: ${pages}`,
