@@ -125,6 +125,21 @@ test("the page of a site has its timeline and main pages, and searches within it
   expect((await read("/_site?collection=default&host=cdn.example")).status).toBe(404);
 });
 
+test("a page that only redirects is the front page only if there is no other", async () => {
+  await setRules("moved", { new: "true" });
+  const redirect = (uri: string, markup: string) => record(uri, 2020, { body: `<title>Redirecting</title>${markup}` });
+  const records = [
+    redirect("http://meta.example/", '<meta http-equiv="refresh" content="0; url=/en/">'),
+    page("http://meta.example/en/", 2020, "English"),
+    redirect("http://script.example/", '<script>location.href = "/start"</script>Wait a moment'),
+    page("http://script.example/start", 2020, "Start"),
+    redirect("http://alone.example/", '<meta http-equiv="refresh" content="0; url=http://other.example/">'),
+  ];
+  await archive.upload(gzipEach(records), "moved");
+  const titles = (await listed("moved", "sort=title")).map((line) => line.split(" ")[1]);
+  expect(titles).toEqual(["English", "Redirecting", "Start"]);
+});
+
 test("earlier links to the list of files lead to its page", async () => {
   expect(await textOf(`/default/?after=${sha256Of(NEW)}`)).toContain(`SHA-256 ${sha256Of(OLD)}`);
 });

@@ -22,6 +22,8 @@ export interface FrontPage {
 export interface PageStart {
   readonly title: string;
   readonly hasText: boolean;
+  /** It only sends the browser to another page. */
+  readonly isRedirect: boolean;
 }
 
 const CANDIDATES = 3;
@@ -31,6 +33,9 @@ const START_BYTES = 256 * 1024;
 const READ_MS = 10_000;
 const CAPS = { ...DEFAULT_CAPS, bodyChars: 200 };
 const TITLE_CHARS = 200;
+/** Longer pages have content of their own, and redirect only some readers. */
+const MAX_REDIRECT_CHARS = 2_000;
+const REDIRECT = /http-equiv=["']?refresh\b|\blocation(?:\.href)?\s*=\s*["']|\blocation\.replace\(/i;
 
 /** @param read - gives `undefined` for a capture that cannot be read */
 export async function frontPageOf(
@@ -42,13 +47,21 @@ export async function frontPageOf(
   const isLarge = pages >= PAGES_OF_APPLICATION;
   const basis = JSON.stringify([isLarge, ...candidates.map(({ id, digest }) => (digest === "-" ? id : digest))]);
   if (known?.basis === basis) return known;
+  let redirect: FrontPage | undefined;
   for (const [at, capture] of candidates.entries()) {
     const start = await read(capture);
     const isTitleEnough = isLarge || isRoot(capture.urlkey);
-    if (start === undefined) return { at, title: "", isSite: isTitleEnough, basis: "" };
-    if (start.hasText || (isTitleEnough && start.title !== "")) return { at, title: start.title, isSite: true, basis };
+    if (start === undefined) return { at, title: "", isSite: isTitleEnough, ...redirect, basis: "" };
+    if (!hasContent(start, isTitleEnough)) continue;
+    const front = { at, title: start.title, isSite: true, basis };
+    if (!start.isRedirect) return front;
+    redirect ??= front;
   }
-  return { at: 0, title: "", isSite: false, basis };
+  return redirect ?? { at: 0, title: "", isSite: false, basis };
+}
+
+function hasContent({ hasText, title }: PageStart, isTitleEnough: boolean): boolean {
+  return hasText || (isTitleEnough && title !== "");
 }
 
 /** @throws whatever reading the file throws */
@@ -58,8 +71,13 @@ export async function readPageStart(files: FileLocations, hash: string, place: R
   const payload = await openPayload(opened.record);
   const type = payload.http === undefined ? opened.record.contentType : fieldOf(payload.http.headers, "content-type");
   const bytes = await startOf(decodeContent(payload, Number.MAX_SAFE_INTEGER));
-  const { title, body, headings } = extractHtml(decodeText(bytes, type, true).text, CAPS, () => performance.now());
-  return { title: title.slice(0, TITLE_CHARS).toWellFormed(), hasText: /[\p{L}\p{N}]{3}/u.test(`${headings} ${body}`) };
+  const { text } = decodeText(bytes, type, true);
+  const { title, body, headings } = extractHtml(text, CAPS, () => performance.now());
+  return {
+    title: title.slice(0, TITLE_CHARS).toWellFormed(),
+    hasText: /[\p{L}\p{N}]{3}/u.test(`${headings} ${body}`),
+    isRedirect: text.length <= MAX_REDIRECT_CHARS && REDIRECT.test(text),
+  };
 }
 
 async function startOf(chunks: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
