@@ -90,7 +90,10 @@ export const ArchiveNodeSpecSchema = object(
         { maxLength: 63, pattern: "^([a-z0-9]([-a-z0-9]*[a-z0-9])?)?$" },
       ),
       displayName: displayName(
-        { description: "The name that it announces to peers, and in invitations.", absent: "The name of this object." },
+        {
+          description: "The name that it announces to peers, and in invitations.",
+          absent: "`appearance.name`, else the name of this object.",
+        },
         64,
       ),
       version: string(

@@ -112,7 +112,7 @@ spec:
                   minLength: 1
                   maxLength: 64
                   pattern: ^[^\x00-\x1f\x7f-\x9f]*$
-                  description: "The name that it announces to peers, and in invitations. Absent: The name of this object."
+                  description: "The name that it announces to peers, and in invitations. Absent: `appearance.name`, else the name of this object."
                 version:
                   type: string
                   maxLength: 32

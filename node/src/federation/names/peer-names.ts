@@ -7,7 +7,10 @@ import type { FederationSettings } from "../settings/federation-settings.ts";
 import { displayName, type NameFacts, namesInUse, skeletonOf } from "./display-name.ts";
 
 export interface PeerNamesParts {
-  readonly settings: Pick<FederationSettings, "current" | "peers" | "nameOf" | "ownName" | "namesVersion">;
+  readonly settings: Pick<
+    FederationSettings,
+    "current" | "peers" | "nameOf" | "ownName" | "publicName" | "namesVersion"
+  >;
   readonly table: Pick<PeerTable, "get" | "version">;
   readonly successions: Pick<Successions, "current" | "writtenAs">;
   readonly nodeId: () => string;
@@ -38,12 +41,15 @@ export class PeerNames {
 
   /** Changes whenever a name may have changed, except by a change of the documents. */
   get version(): string {
-    return `${this.#parts.table.version} ${this.#parts.settings.namesVersion}`;
+    const { table, settings } = this.#parts;
+    return `${table.version} ${settings.namesVersion} ${settings.publicName ?? ""}`;
   }
 
   /** The name that this archive announces, if it has one. */
-  readonly announced = (): string | undefined =>
-    cleanName(this.#parts.settings.ownName.value) ?? this.#parts.defaultName;
+  readonly announced = (): string | undefined => {
+    const { settings, defaultName } = this.#parts;
+    return cleanName(settings.ownName.value) ?? cleanName(settings.publicName) ?? defaultName;
+  };
 
   /** The name by which this archive is shown. */
   readonly own = (): string => this.announced() ?? shortId(this.#parts.nodeId());

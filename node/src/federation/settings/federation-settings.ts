@@ -94,6 +94,11 @@ export class FederationSettings implements Component {
     return { key, value: ids.flatMap((id) => services.peerMarks.nameOf(id) ?? [])[0], owner: "user" };
   }
 
+  /** The name on the pages of this archive. */
+  get publicName(): string | undefined {
+    return this.#parts.services.settings.get("appearance", "name")?.value.name;
+  }
+
   /** Incremented when administrators change a name. */
   get namesVersion(): number {
     return this.#parts.services.peerMarks.namesVersion;
