@@ -70,7 +70,8 @@ describe.skipIf(!hasBrowser())("in Chromium", () => {
       });
       await rows.first().getByRole("link").click();
       for (const name of ["During the crawl", "In the archive"]) await page.getByRole("img", { name }).waitFor();
-      expect(await page.evaluate("Array.from(document.images, (image) => image.naturalWidth)")).toEqual([1280, 1280]);
+      const widths = 'Array.from(document.querySelectorAll("main img"), (image) => image.naturalWidth)';
+      expect(await page.evaluate(widths)).toEqual([1280, 1280]);
       // The replayed page sends requests only to the archive.
       expect(site.asked.slice(asked)).toEqual([]);
     },
