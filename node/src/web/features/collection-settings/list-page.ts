@@ -1,5 +1,5 @@
 /** The list of collections for staff. Pure. */
-import { joined, pageHeading, table } from "../../ui/elements.ts";
+import { pageHeading } from "../../ui/elements.ts";
 import { type Html, html } from "../../ui/html.ts";
 import type { Language } from "../../ui/language.ts";
 import { pageOf } from "../../ui/layout.ts";
@@ -22,7 +22,7 @@ export function collectionListPage({ collections, canCreate }: CollectionListPag
   const rows = collections.map((collection) => row(collection, language));
   const create = canCreate ? { path: COLLECTION_SETTINGS_PATH, label: newCollection } : undefined;
   const main = html`${pageHeading(card.title, create)}
-${rows.length === 0 ? html`<p class="empty">${list.empty}</p>` : table(card.title, list.headings, rows)}`;
+${rows.length === 0 ? html`<p class="empty">${list.empty}</p>` : html`<ul class="plain changes">${rows}</ul>`}`;
   return pageOf({ language, title: card.title, main, query: "" });
 }
 
@@ -30,11 +30,12 @@ function row(collection: ListedCollection, language: Language): Html {
   const t = TEXTS[language].list;
   const { name, access, description, totals, isWritable, isOverseeable } = collection;
   const featured = description.isFeatured === true ? html` <span class="mark good">${t.featured}</span>` : undefined;
-  const link = (path: string, label: string) => html`<a href="${path}" aria-label="${label}: ${name}">${label}</a>`;
+  const link = (path: string, label: string) =>
+    html`<a class="button minor" href="${path}" aria-label="${label}: ${name}">${label}</a>`;
   const links = [
     isWritable ? link(collectionSettingsPath(name), t.edit) : undefined,
     isOverseeable ? link(copiesPath(name), t.copies) : undefined,
   ];
-  return html`<tr><th scope="row"><a href="${collectionPath(name)}">${collectionTitle(collection)}</a>${accessMark(access, language)}${featured}</th>
-<td><code>${name}</code></td><td>${totals && summary(totals, language)}</td><td class="nowrap">${joined(links)}</td></tr>`;
+  return html`<li class="item"><div><p><a href="${collectionPath(name)}"><b>${collectionTitle(collection)}</b></a> <code>${name}</code>${accessMark(access, language)}${featured}</p>
+${totals && summary(totals, language)}</div><p class="actions">${links}</p></li>`;
 }

@@ -8,7 +8,6 @@ const { number } = FORMATS.de;
 export const de: typeof en = {
   card: { title: "Alle Sammlungen", text: "Sammlungen anlegen, beschreiben, hervorheben und den Zugang regeln" },
   list: {
-    headings: ["Sammlung", "Name in Links", "Inhalt", "Aktionen"],
     empty: "Es gibt noch keine Sammlungen.",
     featured: "hervorgehoben",
     edit: "Bearbeiten",

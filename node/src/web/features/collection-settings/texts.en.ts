@@ -7,7 +7,6 @@ const { number } = FORMATS.en;
 export const en = {
   card: { title: "All collections", text: "Create, describe and feature collections, and decide who may read them" },
   list: {
-    headings: ["Collection", "Name in links", "Contents", "Actions"],
     empty: "There are no collections yet.",
     featured: "featured",
     edit: "Edit",

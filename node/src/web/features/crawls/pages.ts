@@ -45,10 +45,11 @@ export function crawlsPage({ all, maySaveLogins, campaigns }: CrawlsPage, langua
     crawls.length === 0
       ? undefined
       : html`<h2>${heading}</h2><ul class="transfers">${crawls.map((crawl) => item(crawl, language))}</ul>`;
+  const isEmpty = all.length === 0 && campaigns.section === undefined;
   const main = html`${pageHeading(t.list.title, { path: "/crawls/new", label: t.create.title })}
 <p class="crawl-actions"><a class="button minor" href="/save">${t.save.title}</a> ${maySaveLogins ? html`<a class="button minor" href="/crawls/sessions">${t.list.sessions}</a>` : undefined}</p>
 <p role="status" id="status">${t.list.running(all.filter(isActive).length + campaigns.running)}</p>
-<div id="live">${campaigns.section}${section(t.list.started, started)}${section(t.list.configured, configured)}</div>
+<div id="live">${isEmpty ? html`<p class="empty">${t.list.empty}</p>` : campaigns.section}${section(t.list.started, started)}${section(t.list.configured, configured)}</div>
 ${LIVE_SCRIPT}`;
   return pageOf({ language, title: t.list.title, main, query: "" });
 }

@@ -208,6 +208,7 @@ export const de: typeof en = {
     title: "Crawls",
     sessions: "Gespeicherte Anmeldungen",
     running: (crawls) => (crawls === 0 ? "Es läuft kein Crawl." : `${count(crawls, "Crawl läuft", "Crawls laufen")}.`),
+    empty: "Noch keine Crawls. Ein Crawl nimmt ganze Websites auf, einmal oder nach Zeitplan.",
     started: "In diesem Archiv angelegt",
     configured: "In der Konfiguration festgelegt",
   },

@@ -215,6 +215,7 @@ export const en = {
     sessions: "Saved logins",
     running: (crawls: number) =>
       crawls === 0 ? "No crawl is running." : `${count(crawls, "crawl is", "crawls are")} running.`,
+    empty: "No crawls yet. A crawl captures whole sites, once or on a schedule.",
     started: "Created in this archive",
     configured: "Defined in the configuration",
   },
