@@ -329,6 +329,11 @@ function refusal(caller: Caller, required: Role, collection?: string): AccessErr
   return new AccessError("ROLE_TOO_LOW", { required, collection });
 }
 
+/** A mirror that nobody may read. */
+export function isDarkCopy({ mirror, access }: CollectionConfig): boolean {
+  return mirror !== undefined && access !== "Public";
+}
+
 function mayRead(caller: Caller, collection: CollectionConfig): boolean {
   const { access, name } = collection;
   if (access === "Public") return true;

@@ -1,6 +1,7 @@
 /** Connects thumbnails to replay, to the crawls that share their browsers, and to their setting. */
 import type { ArchiveServices } from "../archive/archive.ts";
 import type { CrawlService } from "../collect/crawl/crawl-service.ts";
+import { FrontPageThumbnails } from "../collect/thumbnails/front-page-thumbnails.ts";
 import { Thumbnails, type ThumbnailsParts } from "../collect/thumbnails/thumbnails.ts";
 import type { PublicAppOptions } from "../web/public-app.ts";
 import { openReplaySource } from "../web/replay-source.ts";
@@ -11,10 +12,16 @@ interface Parts extends Pick<ThumbnailsParts, "config" | "browsers" | "registry"
   readonly crawls: CrawlService["all"];
 }
 
-export function createThumbnails({ routes, crawls, ...parts }: Parts): Thumbnails {
-  const { services, browsers } = parts;
-  return new Thumbnails({
+export function createThumbnails({ routes, crawls, ...parts }: Parts) {
+  const { services, browsers, logger } = parts;
+  const mayRender = async () => {
+    const mode = services.settings.get("appearance", "renderThumbnails")?.value.renderThumbnails ?? "Automatic";
+    const isAllowed = mode === "Always" || (mode === "Automatic" && browsers.isIsolated);
+    return isAllowed && (await browsers.canGetBrowser());
+  };
+  const service = new Thumbnails({
     ...parts,
+    mayRender,
     openReplay: () => {
       // What other holders withdraw is not known here, so their captures are left out.
       const mementos: PublicAppOptions["mementos"] = {
@@ -26,10 +33,7 @@ export function createThumbnails({ routes, crawls, ...parts }: Parts): Thumbnail
       return openReplaySource({ ...routes(), services, mementos }, () => "SiteHosts");
     },
     isBrowserWanted: async () => (await crawls()).some(({ obstacle }) => obstacle?.kind === "browser"),
-    mayRender: async () => {
-      const mode = services.settings.get("appearance", "renderThumbnails")?.value.renderThumbnails ?? "Automatic";
-      const isAllowed = mode === "Always" || (mode === "Automatic" && browsers.isIsolated);
-      return isAllowed && (await browsers.canGetBrowser());
-    },
   });
+  const frontPages = new FrontPageThumbnails({ services, thumbnails: service, browsers, mayRender, logger });
+  return { service, components: [service, frontPages] };
 }

@@ -47,6 +47,7 @@ import { adminListener, admission, probeListener, readerListeners } from "./list
 import { nodeStatus } from "./node-status.ts";
 import { openOperatorSettings } from "./operator-settings/operator-settings.ts";
 import { replicaCaptures } from "./replica-captures.ts";
+import { partnersOfPrimary } from "./replica-partners.ts";
 import { ResponseCache } from "./response-cache.ts";
 import { connectToPrimary, memberStatus, setUpRejoin } from "./role.ts";
 import { createLogins, lockComponent, type Node, tokenReporter } from "./running-node.ts";
@@ -238,6 +239,7 @@ async function publicListeners({
       ),
     ),
     ...replicaCaptures(services, identity, parts.primary),
+    partnerNames: partnersOfPrimary(parts.primary, SYSTEM_CLOCK.monotonicMs),
     ...admission(config, work, services, counter),
     // Peers have their sessions with the primary.
     callerOf: createAuthentication({

@@ -83,8 +83,8 @@ export interface PublicAppOptions extends AppOptions, MemberCheck {
   readonly nodeId: () => string;
   /** The name of a peer, for readers. A read replica has no connections to peers, and does not know their names. */
   readonly peerName?: (nodeId: string) => string;
-  /** For the home page. Absent on a read replica too. */
-  readonly partnerNames?: () => readonly string[];
+  /** For the home page. */
+  readonly partnerNames?: () => Promise<readonly string[]>;
   readonly access: AccessPolicy;
   readonly callerOf: CallerOf;
   readonly logins: Logins;
@@ -257,7 +257,7 @@ async function limitedRoutes(app: FastifyInstance, options: PublicAppOptions): P
     ...{ services, federated, mementos, nodeId, logins, openId, sites, logger, body, slots },
     ...(primaryOnly ?? ON_REPLICA),
     peerName: options.peerName ?? shortId,
-    partnerNames: options.partnerNames ?? (() => []),
+    partnerNames: options.partnerNames ?? (async () => []),
     isMemberProof: options.isMemberProof,
     isPrimary: primaryOnly !== undefined,
     isDraining: () => state.phase === "Draining",

@@ -44,12 +44,13 @@ test("a dark copy is closed on every member of the custodian", { tags: "full", t
     expect(await place.storedFile(file.sha256)).toEqual(file.bytes);
     const paths = [
       `/dark/2026id_/${file.urls[0]}`,
+      `/_thumbnails/dark/20260102030405?url=${file.urls[0]}`,
       `/api/v1/collections/dark/warcs/${file.sha256}/content`,
       `/api/v1/federation/blob/${file.sha256}`,
       `/api/v1/members/files/${file.sha256}`,
     ];
     const statuses = await Promise.all(paths.map(async (path) => (await archive.get(path)).status));
-    expect(statuses).toEqual([404, 404, 404, 401]);
+    expect(statuses).toEqual([404, 404, 404, 404, 401]);
   }
 
   const target = { collection: "dark", hash: file.sha256 };

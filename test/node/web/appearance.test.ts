@@ -149,4 +149,7 @@ test("under a path prefix the rules and the logo have it", async () => {
     /Allow: \/wayback\/news\/\$\n.*Disallow: \/wayback\/\n$/s,
   );
   expect([await tagOf("/wayback/"), await tagOf(`/wayback/news/2030id_/${PAGE}`)]).toEqual([undefined, NO_INDEX]);
+  await homeShows('src="/wayback/_thumbnails/news/');
+  const thumbnail = /\/wayback\/_thumbnails[^"]+/.exec(await home())?.[0] ?? "";
+  expect((await web.call(thumbnail)).headers["content-type"]).toMatch(/^image\//);
 });

@@ -1,8 +1,13 @@
 /** The home page, the navigation for staff and the first steps, in a new archive. The tests build on each other. */
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { archiveMembers } from "../../testkit/archive-members.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { freePort } from "../../testkit/free-port.ts";
 import { type LoggedIn, logIn } from "../../testkit/logged-in.ts";
+import { nodeClient } from "../../testkit/node-client.ts";
+import { runCommandInProcess } from "../../testkit/node-command.ts";
 import { addPeer, sendNodeCommand } from "../../testkit/running-node.ts";
 import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
@@ -52,6 +57,28 @@ test("the first steps follow the state of the archive", { timeout: DEADLINE_MS }
   await addPeer(node, { url: `https://127.0.0.1:${await freePort()}`, nodeId: PARTNER });
   await waitUntil("two more steps", async () => (await doneSteps()).length === 3, { deadlineMs: DEADLINE_MS });
   expect(await doneSteps()).toEqual(["Create a collection", "Add websites", "Invite a partner"]);
+});
+
+test("a name and an exported key complete their steps", { timeout: DEADLINE_MS }, async () => {
+  await admin.send("/_appearance", "/_appearance", { name: "Town library" });
+  const [key, passphrase] = [join(node.dataDir, "exported.pem"), join(node.dataDir, "passphrase")];
+  await writeFile(passphrase, "a long enough passphrase");
+  await runCommandInProcess("identity", "export", key, "--passphrase-file", passphrase, "--data", node.dataDir);
+  const expected = expect.arrayContaining(["Name your archive", "Keep the identity key safe"]) as string[];
+  await expect.poll(doneSteps, { timeout: 30_000 }).toEqual(expected);
+  expect((await admin.get("/manage")).text).toContain('<details class="first-steps">');
+});
+
+test("the name on the pages is announced to peers, until another one is chosen", async () => {
+  const announced = async () => matches((await admin.get("/peers")).text, /name="ownName"[^>]* value="([^"]*)"/g);
+  expect(await announced()).toEqual(["Town library"]);
+  await runCommandInProcess("peer", "set", "self", "--name", "Town", "--data", node.dataDir);
+  expect(await announced()).toEqual(["Town"]);
+});
+
+test("a card counts sites, not files", async () => {
+  const facts = async () => matches(await textOf("/"), /<p class="facts">(.*?)<\/p>/g);
+  await expect.poll(facts, { timeout: 30_000 }).toEqual(["1 site · 1 capture · collected in 2026"]);
 });
 
 test("visitors get a login link, and pages with a navigation are not stored", async () => {
@@ -110,4 +137,25 @@ test("the home page names a partner as text, until it is blocked", { timeout: DE
   expect(await partners()).toEqual(["&lt;b&gt;City&lt;/b&gt; &amp; Co"]);
   await admin.send("/manage", "/peers/decide", { nodeId: PARTNER, do: "block" });
   await waitUntil("no partner", async () => (await partners()).length === 0, { deadlineMs: 30_000 });
+});
+
+test("the login link is absent while no token is accepted", { timeout: DEADLINE_MS }, async () => {
+  await writeFile(join(node.dataDir, "access-token"), "");
+  await expect.poll(() => textOf("/"), { timeout: 60_000 }).not.toContain('href="/login"');
+});
+
+test("a read replica names the partners of its primary", { tags: "full", timeout: 3 * DEADLINE_MS }, async () => {
+  const peer = {
+    nodeID: PARTNER,
+    name: "City",
+    endpoints: [`https://127.0.0.1:${await freePort()}/api/v1/federation`],
+  };
+  await using members = await archiveMembers(2, { peers: [peer] });
+  await members.startNewPrimary();
+  const replica = await (members.places[1] ?? expect.unreachable()).start();
+  await using visitor = nodeClient(replica.url, { ca: replica.caPem });
+  const home = async () => (await visitor.call("/", { headers: { accept: "text/html" } })).text;
+  await expect.poll(home, { timeout: DEADLINE_MS }).toContain("<bdi>City</bdi>");
+  await members.places[0]?.kill();
+  await expect.poll(home, { timeout: DEADLINE_MS }).not.toContain("<bdi>City</bdi>");
 });

@@ -8,6 +8,7 @@ import { archiveMembers } from "../../testkit/archive-members.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { hasBrowser } from "../../testkit/browser.ts";
 import { nodeClient } from "../../testkit/node-client.ts";
+import { runNodeCommand } from "../../testkit/node-command.ts";
 import { pngImage } from "../../testkit/png-image.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
@@ -42,7 +43,9 @@ let archive: NodeArchive;
 let configFile: string;
 
 async function configure(renderThumbnails: string, changes: Readonly<Record<string, object>> = {}): Promise<void> {
-  const collections = COLLECTIONS.map((name) => ({
+  // Otherwise the front pages of earlier tests would be rendered too.
+  const names = renderThumbnails === "Always" ? ["drawn"] : COLLECTIONS;
+  const collections = names.map((name) => ({
     name,
     access: name === "staff" ? "Private" : "Public",
     ...changes[name],
@@ -75,8 +78,7 @@ async function withdrawPage(collection: string, address: string): Promise<void> 
 }
 
 /** What a visitor gets: the gray value in the middle, rounded to tens; `none`; or the status of an error. */
-async function shown(...page: Parameters<typeof pathOf>): Promise<number | string> {
-  const answer = await fetch(`${node.webUrl}${pathOf(...page)}`);
+async function grayOf(answer: Response): Promise<number | string> {
   const bytes = await answer.arrayBuffer();
   if (!answer.ok) return `status ${answer.status}`;
   if (answer.headers.get("content-type") === "image/gif") return "none";
@@ -84,6 +86,7 @@ async function shown(...page: Parameters<typeof pathOf>): Promise<number | strin
   return Math.round(data.readUInt8(((height / 2) * width + width / 2) * 4) / 10) * 10;
 }
 
+const shown = async (...page: Parameters<typeof pathOf>) => grayOf(await fetch(`${node.webUrl}${pathOf(...page)}`));
 const eventually = (...page: Parameters<typeof pathOf>) => expect.poll(() => shown(...page), WAIT);
 
 async function metric(series: string): Promise<number> {
@@ -219,4 +222,24 @@ test("a read replica serves the thumbnails of its primary, and placeholders with
   await expect.poll(type, WAIT).toBe("image/jpeg");
   await members.places[0]?.kill();
   await expect.poll(type, WAIT).toBe("image/gif");
+});
+
+test.skipIf(!hasBrowser())("the first reader gets the thumbnails of front pages, also of a crawl", FULL, async () => {
+  const html = (gray: number) => `<title>Front</title><body style="background:rgb(${gray},${gray},${gray})">Welcome`;
+  await using live = await startWebsite(() => `${html(100)}<script>document.body.append("!")</script>`);
+  await using folder = await tempDir("thumbnails");
+  const file = join(folder.path, "archive.json");
+  await writeFile(file, JSON.stringify({ appearance: { renderThumbnails: "Always" } }));
+  await using own = await startArchiveNode({ args: ["--config", file], metrics: true });
+  await using writer = new NodeArchive(own);
+  await writer.upload(gzipEach([response("https://ahead.example/", html(50))]));
+  await runNodeCommand("crawl", `${live.url}/`, "--browser", "--data", own.dataDir);
+  const made = async () =>
+    (await (await fetch(`${own.metricsUrl}/metrics`)).text()).match(/(?<=^archivestream_thumbnails_total).*/gm)?.sort();
+  await expect
+    .poll(made, { ...WAIT, timeout: 3 * WAIT.timeout })
+    .toEqual(['{source="recorded",outcome="made"} 1', '{source="rendered",outcome="made"} 1']);
+  const paths = (await (await fetch(`${own.webUrl}/default/`)).text()).match(/\/_thumbnails\/[^"]+/g) ?? [];
+  const grays = await Promise.all(paths.map(async (path) => grayOf(await fetch(`${own.webUrl}${path}`))));
+  expect(new Set(grays)).toEqual(new Set([50, 100]));
 });

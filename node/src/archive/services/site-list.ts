@@ -64,8 +64,16 @@ export interface FoundSite {
   readonly isUpdating: boolean;
 }
 
+export interface FrontPages {
+  readonly collection: string;
+  /** In the default order of sites. */
+  readonly pages: readonly SitePage[];
+}
+
 /** Its methods throw `ThreadError` and `StorageError`. */
 export interface SiteListService {
   list(collection: string, query: SiteQuery, signal: AbortSignal): Promise<SiteListing>;
   find(collection: string, host: string, signal: AbortSignal): Promise<FoundSite>;
+  /** For background work: the front pages of the first sites, once the list is up to date. */
+  frontPages(collections: readonly string[], limit: number, signal: AbortSignal): Promise<readonly FrontPages[]>;
 }

@@ -1,6 +1,6 @@
 /**
- * Provides the thumbnails of captures. Each is made when it is first requested: at once from a recorded screenshot, or
- * else in the background with a browser. Nothing runs while nobody asks.
+ * Provides the thumbnails of captures. Each is made when it is first requested or prepared: at once from a recorded
+ * screenshot, or else in the background with a browser.
  */
 import type { Registry } from "prom-client";
 import type { ListedCapture } from "../../archive/archive.ts";
@@ -9,7 +9,7 @@ import { DAY_MS } from "../../contract/time-units.ts";
 import { epochSecondsOf } from "../../contract/timestamp.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
-import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
+import { unlessAborted, untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { type PageRef, pageKey, viewOf } from "../quality/page-ref.ts";
 import { createThumbnailMetrics, type ThumbnailMetrics } from "./metrics.ts";
 import { readScreenshot, type ScreenshotServices, screenshotOf } from "./recorded-screenshots.ts";
@@ -86,19 +86,35 @@ export class Thumbnails implements ThumbnailService, Component {
   }
 
   async of(wanted: PageRef, signal: AbortSignal, onWait: () => void): Promise<Buffer | undefined> {
+    const found = await this.#find(wanted, signal);
+    if (found === undefined) return undefined;
+    const { key, page, restrictions } = found;
+    const recorded = await this.#recorded({ ...key, source: "recorded" }, { page, restrictions, onWait }, signal);
+    if (recorded === "pending") return undefined;
+    const image = recorded ?? (await this.#rendered({ ...key, source: "rendered" }));
+    // Restrictions may have changed during the wait.
+    return image !== undefined && (await this.#stampOf(key.collection)) === key.stamp ? image : undefined;
+  }
+
+  /** Makes the thumbnails of those pages that have not been tried yet, and waits for the browser. */
+  async prepare(pages: readonly PageRef[], signal: AbortSignal): Promise<void> {
+    for (const page of pages) {
+      const found = await this.#find(page, signal);
+      if (found === undefined || (await this.#store.read({ ...found.key, source: "rendered" })) !== undefined) continue;
+      await this.of(page, signal, () => {});
+    }
+    await unlessAborted(this.#queue.idle(), signal);
+  }
+
+  /** @returns `undefined` unless the collection shows exactly this capture, and it is a page */
+  async #find({ collection, url, timestamp }: PageRef, signal: AbortSignal) {
     const { services } = this.#parts;
-    const { collection, url, timestamp } = wanted;
     const restrictions = await restrictionsOf(services, collection, new Date(), signal);
     if (restrictions === undefined) return undefined;
     const found = await services.captureLists.best(viewOf(collection), url, timestamp, signal);
     if (found?.url !== url || found.timestamp !== timestamp || !isPage(found)) return undefined;
     const key = { collection, url, timestamp, digest: found.digest, stamp: restrictions.stamp };
-    const page = { ...found, collection };
-    const recorded = await this.#recorded({ ...key, source: "recorded" }, { page, restrictions, onWait }, signal);
-    if (recorded === "pending") return undefined;
-    const image = recorded ?? (await this.#rendered({ ...key, source: "rendered" }));
-    // Restrictions may have changed during the wait.
-    return image !== undefined && (await this.#stampOf(collection)) === key.stamp ? image : undefined;
+    return { key, page: { ...found, collection }, restrictions };
   }
 
   async #recorded(

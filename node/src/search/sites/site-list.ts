@@ -3,8 +3,15 @@
  * have arrived for a moment, and whenever a reader asks. The thread ends when there is nothing to do.
  */
 import { setTimeout as pause } from "node:timers/promises";
+import { isDarkCopy } from "../../archive/access.ts";
 import type { LocationSettings } from "../../archive/locations/file-locations.ts";
-import type { FoundSite, SiteListing, SiteListService, SiteQuery } from "../../archive/services/site-list.ts";
+import type {
+  FoundSite,
+  FrontPages,
+  SiteListing,
+  SiteListService,
+  SiteQuery,
+} from "../../archive/services/site-list.ts";
 import type { SettingsView } from "../../archive/settings/settings.ts";
 import { StorageError } from "../../archive/storage/errors.ts";
 import type { Hiding } from "../../archive/withdrawals/hidden-captures.ts";
@@ -57,7 +64,8 @@ export class SiteList implements SiteListService {
   /** Calls wait for it, so that they do not reach a thread that is ending. */
   #ending: Promise<void> = Promise.resolve();
   #idleTimer: NodeJS.Timeout | undefined;
-  #isUpdating = false;
+  /** Background work that uses the thread. */
+  #jobs = 0;
 
   constructor(parts: SiteListParts) {
     this.#parts = parts;
@@ -84,6 +92,19 @@ export class SiteList implements SiteListService {
   async find(collection: string, host: string, signal: AbortSignal): Promise<FoundSite> {
     const found = await this.#read(collection, (view) => this.#thread.call("find", { view, host }, signal));
     return found ?? { site: undefined, isUpdating: false };
+  }
+
+  async frontPages(collections: readonly string[], limit: number, signal: AbortSignal): Promise<readonly FrontPages[]> {
+    using _job = this.#beginJob();
+    await this.#update(signal);
+    const found: FrontPages[] = [];
+    for (const collection of collections) {
+      const config = this.#parts.settings.get("collections", collection)?.value;
+      if (config === undefined) continue;
+      const { sites } = await this.#thread.call("list", { view: this.#viewOf(config), query: { limit } }, signal);
+      found.push({ collection, pages: sites.map(({ front }) => front) });
+    }
+    return found;
   }
 
   async #read<T>(collection: string, call: (view: ViewInput) => Promise<T>): Promise<T | undefined> {
@@ -147,23 +168,29 @@ export class SiteList implements SiteListService {
   }
 
   async #update(signal: AbortSignal): Promise<void> {
-    this.#isUpdating = true;
-    try {
-      await this.#ending;
-      const all = this.#parts.settings.list("collections");
-      // Nobody reads a dark copy.
-      const readable = all.filter(({ mirror, access }) => mirror === undefined || access === "Public");
-      const views = readable.map((config) => this.#viewOf(config));
-      await this.#thread.call("update", views, signal);
-      while (await this.#thread.call("isRunning", undefined, signal)) await pause(POLL_MS, undefined, { signal });
-    } finally {
-      this.#isUpdating = false;
-      this.#endIfIdle();
-    }
+    using _job = this.#beginJob();
+    await this.#ending;
+    const views = this.#parts.settings
+      .list("collections")
+      .filter((config) => !isDarkCopy(config))
+      .map((config) => this.#viewOf(config));
+    await this.#thread.call("update", views, signal);
+    while (await this.#thread.call("isRunning", undefined, signal)) await pause(POLL_MS, undefined, { signal });
+  }
+
+  /** Unlike a reader, a job does not keep the thread running after its end. */
+  #beginJob(): Disposable {
+    this.#jobs += 1;
+    return {
+      [Symbol.dispose]: () => {
+        this.#jobs -= 1;
+        this.#endIfIdle();
+      },
+    };
   }
 
   #endIfIdle(): void {
-    if (!this.#isUpdating && this.#idleTimer === undefined) this.#ending = this.#thread.abandon();
+    if (this.#jobs === 0 && this.#idleTimer === undefined) this.#ending = this.#thread.abandon();
   }
 
   #discardIfDamaged(error: unknown): void {

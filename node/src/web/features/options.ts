@@ -36,7 +36,7 @@ export interface FeatureOptions extends ConsoleRoutesOptions, ArchiveServices, P
   /** Whether `PrimaryServices` can be used. They always can in a route that runs on the primary. */
   readonly isPrimary: boolean;
   /** The partner archives that every reader may know. */
-  readonly partnerNames: () => readonly string[];
+  readonly partnerNames: () => Promise<readonly string[]>;
   readonly isDraining: () => boolean;
   readonly untrusted: UntrustedLimits;
   readonly body: BodyLimits;

@@ -1,6 +1,6 @@
 /** The home page: the introduction, a search field, the collections and the partner archives. Pure. */
 import type { CollectionTotals } from "../../../archive/collections/collection-totals.ts";
-import type { NamedCapture } from "../../../archive/services/raw-capture-service.ts";
+import type { SiteListing } from "../../../archive/services/site-list.ts";
 import type { CollectionDescription } from "../../../contract/collection-settings.ts";
 import { DEFAULT_COLLECTION } from "../../../contract/settings/collections.ts";
 import type { Appearance } from "../../ui/appearance.ts";
@@ -30,8 +30,8 @@ export interface ShownCollection {
 export interface HomePage {
   readonly appearance: Pick<Appearance, "introduction">;
   readonly collections: readonly ShownCollection[];
-  /** Front pages of sites, by collection. Their thumbnails stand in for a missing image. */
-  readonly previews: ReadonlyMap<string, readonly Pick<NamedCapture, "url" | "timestamp">[]>;
+  /** The first sites, by collection. Their thumbnails stand in for a missing image. */
+  readonly previews: ReadonlyMap<string, SiteListing>;
   /** Names, which the peers may have chosen. */
   readonly partners: readonly string[];
 }
@@ -82,17 +82,25 @@ ${others.length === 0 ? undefined : section("collections", t.moreCollections, li
 function card(collection: ShownCollection, { previews }: HomePage, language: Language): Html {
   const { name, access, totals, description } = collection;
   const text = excerptOf(description.text, EXCERPT_CHARS[isFeatured(collection) ? "featured" : "other"]);
-  const facts =
-    totals === undefined ? html`<p class="facts">${TEXTS[language].partlyRestricted}</p>` : summary(totals, language);
+  const facts = cardFacts(totals, previews.get(name), language);
   return html`<li class="collection-card"><div class="collection-picture">${picture(collection, previews)}</div>
 <div class="about"><h3><a href="${collectionPath(name)}">${collectionTitle(collection)}</a>${accessMark(access, language)}</h3>
-${text === "" ? undefined : html`<p${languageMark(description.language)}>${text}</p>`}${facts}</div></li>`;
+${text === "" ? undefined : html`<p${languageMark(description.language)}>${text}</p>`}<p class="facts">${joined(facts)}</p></div></li>`;
+}
+
+/** Files and sizes are left to the pages for staff and researchers. */
+function cardFacts(totals: ShownCollection["totals"], preview: SiteListing | undefined, language: Language) {
+  const t = TEXTS[language];
+  if (totals?.files === 0) return [t.empty];
+  const sites = preview === undefined || preview.total === 0 ? undefined : t.sites(preview.total);
+  if (totals === undefined) return [sites, t.partlyRestricted];
+  return [sites, t.captures(totals.captures), periodOf(totals, language)];
 }
 
 /** The collection's image, else one or three thumbnails, else a placeholder. */
 function picture(collection: ShownCollection, previews: HomePage["previews"]): Html {
   const { name, description } = collection;
-  const pages = previews.get(name) ?? [];
+  const pages = previews.get(name)?.sites.map(({ front }) => front) ?? [];
   const shown = pages.slice(0, pages.length < 3 ? 1 : 3).map((page) => thumbnail({ ...page, collection: name }));
   return (
     collectionImage(collection) ?? (shown.length > 0 ? html`${shown}` : thumbnail({ url: description.title || name }))
@@ -137,12 +145,16 @@ export function accessMark(access: ShownCollection["access"], language: Language
   return access === "Public" ? undefined : html` <span class="mark">${TEXTS[language].access[access]}</span>`;
 }
 
-export function summary({ files, lostFiles, captures, bytes, from, to }: CollectionTotals, language: Language): Html {
+export function summary(totals: CollectionTotals, language: Language): Html {
+  const { files, lostFiles, captures, bytes } = totals;
   const t = TEXTS[language];
   if (files === 0) return html`<p class="facts">${t.empty}</p>`;
   const facts = [t.captures(captures), t.files(files), FORMATS[language].size(bytes)];
   if (lostFiles > 0) facts.push(t.lost(t.files(lostFiles)));
-  if (from !== undefined && to !== undefined)
-    facts.push(from === to ? t.collectedIn(from) : t.collectedBetween(from, to));
-  return html`<p class="facts">${joined(facts)}</p>`;
+  return html`<p class="facts">${joined([...facts, periodOf(totals, language)])}</p>`;
+}
+
+function periodOf({ from, to }: CollectionTotals, language: Language): string | undefined {
+  if (from === undefined || to === undefined) return undefined;
+  return from === to ? TEXTS[language].collectedIn(from) : TEXTS[language].collectedBetween(from, to);
 }

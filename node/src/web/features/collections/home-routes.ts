@@ -17,7 +17,8 @@ const CALLS = {
 } as const;
 
 const PREVIEWED_COLLECTIONS = 24;
-const PREVIEW_DEADLINE_MS = 500;
+/** Enough to start the thread that lists sites. */
+const PREVIEW_DEADLINE_MS = 2_000;
 
 const NO_FILES = { files: 0, lostFiles: 0, captures: 0, bytes: 0, from: undefined, to: undefined };
 
@@ -25,16 +26,17 @@ export const homeRoutes: FastifyPluginAsync<FeatureOptions> = async (app, option
   const { access, callerOf } = options;
   // A read replica does not forward it, because the primary could not tell that a reader is in a reading room.
   app.get("/", pageRoute({ ...PUBLIC, isDescription: true }), async (request, reply) => {
+    const partners = await options.partnerNames();
     const caller = callerOf(request);
     reply.header("vary", "Accept");
     if (request.headers.accept?.includes("text/html") !== true) {
       const lookUps = access.allReadable(caller).map(({ name }) => linkTo(request, `/${name}/cdx?url=example.org`));
       const calls = Object.entries(CALLS).map(([name, path]) => [name, linkTo(request, path)] as const);
-      return reply.send({ title: "A web archive", ...Object.fromEntries(calls), lookUps });
+      return reply.send({ title: "A web archive", ...Object.fromEntries(calls), lookUps, partners });
     }
     const collections = await shownCollections(options, caller);
     const previews = await previewsOf(collections, options, deadlineSignal(request, PREVIEW_DEADLINE_MS));
-    const page = { collections, previews, partners: options.partnerNames(), appearance: appearanceOf(request) };
+    const page = { collections, previews, partners, appearance: appearanceOf(request) };
     return sendPage(reply, (language) => homePage(page, language));
   });
 };
@@ -46,19 +48,19 @@ async function previewsOf(
   signal: AbortSignal,
 ): Promise<HomePage["previews"]> {
   const wanted = collections
-    .filter(({ imageHash, totals }) => imageHash === undefined && totals?.files !== 0)
+    .filter(({ totals }) => totals?.files !== 0)
     .toSorted((a, b) => Number(isFeatured(b)) - Number(isFeatured(a)))
     .slice(0, PREVIEWED_COLLECTIONS);
-  const frontPagesOf = async (collection: ShownCollection) => {
+  const previewOf = async (collection: ShownCollection) => {
     try {
-      const query = { limit: isFeatured(collection) ? 3 : 1 };
-      return (await services.siteList.list(collection.name, query, signal)).sites.map(({ front }) => front);
+      const listing = await services.siteList.list(collection.name, { limit: isFeatured(collection) ? 3 : 1 }, signal);
+      return [[collection.name, listing] as const];
     } catch (error) {
       logger.debug({ err: error, collection: collection.name }, "the home page has no preview of a collection");
       return [];
     }
   };
-  return new Map(await Promise.all(wanted.map(async (one) => [one.name, await frontPagesOf(one)] as const)));
+  return new Map((await Promise.all(wanted.map(previewOf))).flat());
 }
 
 /** The collections that the caller may read. */

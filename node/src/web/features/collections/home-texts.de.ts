@@ -22,6 +22,7 @@ export const de: typeof en = {
     Federation: "nur Partnerarchive",
   },
   empty: "Noch keine Dateien",
+  sites: (sites) => count(sites, "Website", "Websites"),
   captures: (captures) => count(captures, "Aufnahme", "Aufnahmen"),
   files: (files) => count(files, "Datei", "Dateien"),
   lost: (files) => `${files} verloren oder beschädigt`,

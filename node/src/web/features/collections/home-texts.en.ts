@@ -20,6 +20,7 @@ export const en = {
     Federation: "peers only",
   },
   empty: "No files yet",
+  sites: (sites: number) => count(sites, "site", "sites"),
   captures: (captures: number) => count(captures, "capture", "captures"),
   files: (files: number) => count(files, "file", "files"),
   lost: (files: string) => `${files} missing or damaged`,
