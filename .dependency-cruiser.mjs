@@ -20,7 +20,7 @@ const forbid = (name, comment, from, to) => ({ name, severity: "error", comment,
 const TESTS = "\\.(test|bench)\\.ts$";
 /** The files that render pages. */
 const WEB_PAGES =
-  "^node/src/web/(ui/|features/[^/]+/(pages|forms|timeline|commands|archive-state|.*-(page|items|forms)|.*texts\\.(en|de))\\.ts$)";
+  "^node/src/web/(ui/|features/[^/]+/(pages|paths|forms|timeline|commands|archive-state|.*-(page|items|forms)|.*texts\\.(en|de))\\.ts$)";
 
 /** One rule per folder: it cannot import from the folders that come after it. */
 function layerRules(program, layers, pathOf) {
@@ -122,9 +122,9 @@ export default {
     ),
     forbid(
       "sqlite-in-storage",
-      "only storage, the index workers, the list of wanted files and the database of a crawl may import SQLite",
+      "only storage, the indexes and the stores that have a database of their own may import SQLite",
       {
-        path: "^node/src/(?!archive/(storage|catalog)|search/(index|query)|federation/(sync/wanted|copy-map/store)|collect/crawl/frontier)",
+        path: "^node/src/(?!archive/(storage|catalog)|search/(index|query|sites)|federation/(sync/wanted|copy-map/store)|collect/(crawl/frontier|watches/watch-store))",
         pathNot: TESTS,
       },
       { path: "^node:sqlite$" },
