@@ -54,6 +54,7 @@ export function withValidEntries(node: EffectiveNode, previous?: SettingsDocumen
   const ofDestination = destination && entryProblem("notifications", { name: "default", ...destination });
   const notified = isValid("notifications", 0, ofDestination) ? notifications : before.notifications;
   const roles = (login?.roles ?? []).filter((rule, index) => isValid("roles", index, entryProblem("roles", rule)));
+  const watches = validWatches(node.spec, previous, (index, found) => isValid("watches", index, found));
   const appearance = validAppearance(node.spec, previous);
   invalid.push(...appearance.problems);
 
@@ -64,9 +65,25 @@ export function withValidEntries(node: EffectiveNode, previous?: SettingsDocumen
     ingest: sources,
     ...(notified && { notifications: notified }),
     ...(login && { login: { ...login, roles } }),
+    ...watches,
     ...(node.spec.appearance && { appearance: appearance.fields }),
   };
   return { ...node, spec, collections: [...collections.values.values()], invalidEntries: invalid };
+}
+
+function validWatches(
+  { watches }: Spec,
+  previous: SettingsDocument | undefined,
+  isValid: (index: number, found: Problem | undefined) => boolean,
+): Pick<Spec, "watches"> {
+  if (watches === undefined) return {};
+  const before = (previous?.entries.watches ?? []) as typeof watches;
+  const lastValid = (name: string) => before.find((one) => one.name === name) ?? [];
+  return {
+    watches: watches.flatMap((one, index) =>
+      isValid(index, entryProblem("watches", one)) ? one : lastValid(one.name),
+    ),
+  };
 }
 
 function validAppearance({ appearance }: Spec, previous: SettingsDocument | undefined) {

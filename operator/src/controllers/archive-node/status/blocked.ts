@@ -15,7 +15,7 @@ export interface Blocked {
 /** Where values of the spec end up in a document, if the path differs from that in the spec. */
 const FIELDS: readonly (readonly [written: RegExp, field: string])[] = [
   [/^config\.collections(\[\d+\])?\.embargoSeconds$/, "spec.collections$1.embargo"],
-  [/^config\.(collections|capabilities)/, "spec.$1"],
+  [/^config\.(collections|capabilities|watches)/, "spec.$1"],
   [/^config\.objectStore/, "spec.storage.objectStore"],
   [/^config\.openSearch/, "spec.index.openSearch"],
   [/^config\.crawls/, "spec.crawl"],
