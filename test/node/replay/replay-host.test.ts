@@ -236,10 +236,16 @@ describe.skipIf(!hasBrowser())("in a browser", { timeout: 90_000 }, () => {
     await inner(tab).getByRole("button").click();
     await notesOf(frameOf(tab)).toMatchObject({ popup: widget });
 
-    const named = `/.archivestream/open/default/${TIME}/https://app.example/docs/?v=1`;
-    await frameOf(tab).goto(`${replayHost}/.archivestream/missing?page=${encodeURIComponent(named)}`);
+    const choose = async (name: string) => {
+      await tab.getByText("Options").click();
+      await tab.getByRole("button", { name }).click();
+    };
+    expect(await inner(tab).locator("archive-toolbar").count()).toBe(0);
+    await choose("Missing resources");
+    await inner(tab).locator("li").waitFor();
     expect(await inner(tab).locator("li").allTextContents()).toEqual(["https://app.example/lost.txt"]);
-    await frameOf(tab).goto(`${replayHost}/.archivestream/clock?is=present&page=${encodeURIComponent(named)}`);
+    await inner(tab).getByRole("link", { name: "Back to the page" }).click();
+    await choose("Use today's clock");
     await notesOf(frameOf(tab)).toMatchObject({ year: new Date().getFullYear() });
     await context.clearCookies();
   });

@@ -22,11 +22,12 @@ const STYLE = `
   .menu { display: none; border-top: 1px solid #8884; }
   .open .menu { display: flex; }
   p { max-height: 66px; margin: 0; padding: 4px 10px; overflow: auto; overflow-wrap: anywhere; border-top: 1px solid #8884; font-size: 13px; }
-  .framed:not(.open) { opacity: 0.8; }
+  .framed { display: flex; align-items: center; }
+  .framed p { border: 0; }
   .menu .wide { display: none; }
   .narrow .wide, .narrow .clock { display: none; }
   .narrow .menu .wide { display: block; }
-  .narrow:not(.framed) { width: 100vw; max-width: 100%; }
+  .narrow { width: 100vw; max-width: 100%; }
   @media print { :host { display: none !important; } }
 `;
 const NARROW_PX = 700;
@@ -121,7 +122,7 @@ const toolbarNotes = (texts) => {
  */
 const fitToolbar = (bar) => {
   const pagePx = document.documentElement.clientWidth;
-  const isShrunk = window === top && matchMedia("(pointer: coarse)").matches && pagePx > browserScreen.width;
+  const isShrunk = matchMedia("(pointer: coarse)").matches && pagePx > browserScreen.width;
   const zoom = isShrunk ? pagePx / browserScreen.width : 1;
   bar.style.zoom = String(zoom);
   bar.classList.toggle("narrow", pagePx / zoom < NARROW_PX);
@@ -139,13 +140,45 @@ const pointLinks = (links, targets) => {
   }
 };
 
-const showToolbar = () => {
+const newToolbar = () => {
   const host = document.createElement("archive-toolbar");
   const root = host.attachShadow({ mode: "closed" });
   const lang = navigator.languages.map((tag) => tag.slice(0, 2)).find((code) => code in page.texts) ?? "en";
   const texts = /** @type {ToolbarTexts} */ (page.texts[lang]);
   addPart(root, "style", { textContent: STYLE });
   const bar = addPart(root, "nav", { lang, ariaLabel: texts.label });
+  // It may cover controls of the page.
+  const closing = { ...signed("\u00d7", texts.hide), onclick: () => host.remove() };
+  return { host, bar, lang, texts, closing };
+};
+
+/** On the replay host, the archive's page around the frame has the toolbar. It asks for the tools of this host. */
+const joinOuterToolbar = () => {
+  /** @param {"capture" | "present"} [clock] - absent: the page is being left */
+  const report = (clock) => top?.postMessage({ archivestream: "tools", clock }, page.space.archive);
+  const offer = () => report(isAtPresent ? "present" : "capture");
+  offer();
+  addEventListener("pageshow", offer);
+  addEventListener("pagehide", () => report());
+  addEventListener(
+    "message",
+    (event) => {
+      if (event.data?.archivestream !== "tool" || event.origin !== page.space.archive) return;
+      event.stopImmediatePropagation();
+      location.assign(toolbarTargets()[event.data.tool === "clock" ? "clock" : "missing"]);
+    },
+    true,
+  );
+  const { host, bar, texts, closing } = newToolbar();
+  const notes = toolbarNotes(texts);
+  bar.className = "framed";
+  for (const textContent of notes) addPart(bar, "p", { textContent });
+  addPart(bar, "button", closing);
+  if (notes.length > 0) document.documentElement.append(host);
+};
+
+const showToolbar = () => {
+  const { host, bar, lang, texts, closing } = newToolbar();
   /** @type {ToolbarLinks} */
   const links = [];
   /** @type {AddLink} */
@@ -160,18 +193,10 @@ const showToolbar = () => {
   head.style.setProperty("--color", page.toolbar?.color ?? "#1f5f8b");
   link(head, "home", { className: "name", textContent: page.toolbar?.name[lang] ?? texts.label });
   const address = addPart(head, "span", { className: "address" });
-  // It may cover controls of the page.
-  const close = addPart(head, "button", { ...signed("\u00d7", texts.hide), onclick: () => host.remove() });
-  if (window === top) {
-    addCaptureLinks(row, link, lang);
-    for (const target of /** @type {const} */ (["compare", "cite", "watch"])) {
-      for (const parent of [row, menu]) link(parent, target, { className: "wide", textContent: texts[target] });
-    }
-  } else {
-    // The archive's page around the frame has all that does not need this host.
-    bar.className = "framed";
-    head.remove();
-    menu.append(close);
+  addPart(head, "button", closing);
+  addCaptureLinks(row, link, lang);
+  for (const target of /** @type {const} */ (["compare", "cite", "watch"])) {
+    for (const parent of [row, menu]) link(parent, target, { className: "wide", textContent: texts[target] });
   }
   link(menu, "missing", { textContent: texts.missing });
   link(menu, "clock", { textContent: isAtPresent ? texts.captureClock : texts.presentClock });
@@ -194,4 +219,5 @@ const showToolbar = () => {
   document.documentElement.append(host);
 };
 // Only the top-level page has a toolbar.
-if (window === outermost && page.isBlank !== true) addEventListener("DOMContentLoaded", showToolbar);
+if (window === outermost && page.isBlank !== true)
+  addEventListener("DOMContentLoaded", window === top ? showToolbar : joinOuterToolbar);

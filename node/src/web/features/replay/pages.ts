@@ -111,7 +111,10 @@ ${steps(page, language)}
 <a href="${citePath(collection, timestamp, url)}" rel="nofollow">${t.cite}</a>
 <a href="${watchPath({ url, collection: [collection] })}" rel="nofollow">${t.watch}</a>
 <a class="raw" href="${replayPath(collection, timestamp, url)}" download title="${t.downloadHint}">${t.download}</a>
-<details class="limits"><summary>${t.limited}</summary><p>${t.limits}</p></details></div>
+<details class="limits"><summary>${t.limited}</summary><p>${t.limits}</p></details>
+<details class="host-tools"><summary>${t.options}</summary><p><button name="tool" value="missing">${t.missing}</button>
+<button name="tool" value="clock" class="to-present">${t.presentClock}</button>
+<button name="tool" value="clock" class="to-capture">${t.captureClock}</button></p></details></div>
 ${holder === undefined ? undefined : html`<span class="facts">${t.heldBy} <bdi>${holder}</bdi></span>`}
 ${page.address.includes("?") && !url.includes("?") ? html`<span role="status">${t.withoutQuery}</span>` : undefined}
 ${page.isTruncated ? html`<span role="status">${t.truncated}</span>` : undefined}

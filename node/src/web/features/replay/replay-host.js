@@ -1,4 +1,4 @@
-// Switches the frame from the replay host to the rewritten page, if this browser cannot use that host.
+// Connects the page to its frame on the replay host, and shows the rewritten page if this browser cannot use that host.
 (() => {
   const { archive } = /** @type {ScriptWith<{ archive: string }>} */ (document.currentScript).dataset;
   const frame = /** @type {HTMLIFrameElement} */ (document.getElementById("archived"));
@@ -30,6 +30,16 @@
     if (event.source !== frame.contentWindow || event.data?.archivestream !== "page") return;
     clearTimeout(timer);
     frame.classList.toggle("on-host", event.origin === origin);
+  });
+  // The toolbar offers the tools that only a page on the replay host can open.
+  addEventListener("message", ({ origin: sender, data }) => {
+    if (sender === origin && data?.archivestream === "tools") frame.dataset["clock"] = String(data.clock);
+  });
+  addEventListener("click", ({ target }) => {
+    if (!(target instanceof HTMLButtonElement) || target.name !== "tool") return;
+    frame.contentWindow?.postMessage({ archivestream: "tool", tool: target.value }, origin);
+    target.closest("details")?.removeAttribute("open");
+    target.closest("div")?.hidePopover();
   });
   // Keys go to the archived page, as on the live site.
   frame.addEventListener("load", () => document.activeElement === document.body && frame.focus());
