@@ -1,6 +1,7 @@
 /** Readers find out when and how the text of a page changed, and learn nothing about captures that they may not see. */
 import { createHash } from "node:crypto";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { pdfFile } from "../../testkit/document-builder.ts";
 import { MirrorArchive } from "../../testkit/mirror-archives.ts";
 import { nodeClient } from "../../testkit/node-client.ts";
 import { sha256Of } from "../../testkit/uploads.ts";
@@ -139,4 +140,32 @@ test("a revisit loses its text with its withdrawn original", async () => {
   expect(await settled(path)).toContain('"contains":true');
   await library.api.withdraw(hash, "town");
   expect(await settled(path)).toContain('"unknown":"unavailable"');
+});
+
+test("a second with two captures has one amount, and loses the text of the one that is withdrawn", async () => {
+  const { library } = archives;
+  const url = `${HOME}twice`;
+  await store(library, "town", capture(2010, "<p>Start", url), capture(2011, "<p>Kept", url));
+  const hash = await store(library, "town", capture(2011, "<p>Retracted", url));
+  const path = `/api/v1/collections/town/text-changes?url=${url}&phrase=retracted`;
+  expect(await settled(path)).toContain('"contains":true');
+  expect(await settled(`/_feed?url=${url}`)).toContain("Retracted");
+  expect((await settled(`/town/*/${url}`)).match(/\+1 −1 words/g)).toHaveLength(1);
+  await library.api.withdraw(hash, "town");
+  expect(await settled(path)).not.toContain('"contains":true');
+  expect(await settled(`/_feed?url=${url}`)).not.toContain("Retracted");
+});
+
+test("PDF files are compared as text, and are not put into frames", async () => {
+  const url = `${HOME}rules.pdf`;
+  const pdf = (year: number, line: string) =>
+    warcRecord({
+      uri: url,
+      date: `${year}-01-01T00:00:00Z`,
+      block: httpResponse({ headers: { "Content-Type": "application/pdf" }, body: pdfFile({ pages: [[line]] }) }),
+    });
+  await store(archives.library, "town", pdf(2010, "Entry costs 4 euros."), pdf(2011, "Entry costs 5 euros."));
+  expect((await get(`/_compare?${query({ url })}`)).text).toContain("<del>4</del><ins>5</ins>");
+  const { text } = await get(`/_compare?${query({ url, show: "pages" })}`);
+  expect([text.includes("<iframe"), text.includes("A document cannot be shown here.")]).toEqual([false, true]);
 });

@@ -106,7 +106,7 @@ test("the feed of a page has an entry for each change of its text, with stable i
   expect(before.map(({ link }) => link)).toEqual([`/default/20200301000000/${url}`, `/default/20200101000000/${url}`]);
   const compare = "/_compare?collection=default&amp;url=http%3A%2F%2Ftown.example%2F&amp;before=20200201000000";
   expect(before[0]?.entry).toContain(`href="${PUBLIC_URL}${compare}&amp;after=20200301000000"`);
-  expect(before[0]?.entry).toContain("<title>Changed by 1 March 2020: Town &amp; river</title>");
+  expect(before[0]?.entry).toContain("<title>New version of 1 March 2020: Town &amp; river</title>");
   expect(before[0]?.entry).toMatch(/del&gt;The ferry runs daily.*ins&gt;The ferry &amp;lt;b&amp;gt; is closed/);
   expect(before[0]?.entry).not.toContain("\u0001");
 
@@ -258,3 +258,26 @@ test("what could not be sent survives a restart, is sent once, and omits what wa
   expect((await checked("otters")).sent).toHaveLength(1);
   expect((await checked("lock")).sent).toHaveLength(3);
 }, 240_000);
+
+test("a feed that takes long to compare is refused until it is complete", {
+  tags: "full",
+  timeout: 300_000,
+}, async () => {
+  const url = "http://long.example/";
+  const dayOf = (at: number) => new Date(Date.UTC(2020, 0, 1 + at)).toISOString().slice(0, 10);
+  const markup = "<i></i>".repeat(10_000);
+  await upload(
+    Array.from({ length: 300 }, (_none, at) =>
+      capture(url, dayOf(at), at === 0 ? "old" : "new", `<!--${at}-->${markup}`),
+    ),
+  );
+  const answer = await waitUntil(
+    "the feed",
+    async () => {
+      const { status, headers, text } = await get(`/_feed?url=${url}`);
+      return status === 503 && headers["retry-after"] !== undefined ? undefined : text;
+    },
+    { deadlineMs: 200_000 },
+  );
+  expect(answer.match(/<entry>/g)).toHaveLength(2);
+});

@@ -48,6 +48,8 @@ export interface PageChanges {
   readonly changes: readonly Finding[];
   /** False if time ran out, or a capture cannot be read at the moment. */
   readonly isComplete: boolean;
+  /** Time ran out. Another attempt continues from there. */
+  readonly isPending: boolean;
 }
 
 export interface MatchedPages {
@@ -58,6 +60,8 @@ export interface MatchedPages {
 
 /** Reads only this archive, and only visible captures. Searches throw `SearchError`. */
 export interface WatchService {
+  /** The same for all spellings of the address of a page. */
+  urlkeyOf(url: string): string;
   /** The newest captures of a page, newest first. No text is read. */
   captures(page: WatchedPage, signal: AbortSignal): Promise<readonly WatchedItem[]>;
   /** Those of them whose text differs from that of the capture before, newest first. */

@@ -61,25 +61,26 @@ export class PageChangeReader {
     for (const at of selected.reverse()) {
       const step = await stepAt(history, at, held.hasOlder);
       if (step === "same") continue;
-      if (step === "pending") return { changes, isComplete: false };
-      const finding = step === "unknown" ? undefined : await this.#finding(step, monotonicMs() > endMs, signal);
-      if (finding === undefined) isComplete = false;
+      const finding = typeof step === "string" ? step : await this.#finding(step, monotonicMs() > endMs, signal);
+      if (finding === "pending") return { changes, isComplete: false, isPending: true };
+      if (finding === "unknown") isComplete = false;
       else if (changes.push(finding) === MAX_CHANGES) break;
     }
-    return { changes, isComplete };
+    return { changes, isComplete, isPending: false };
   }
 
   async #finding(
     { before, after }: Exclude<Step, string>,
     isLate: boolean,
     signal: AbortSignal,
-  ): Promise<Finding | undefined> {
-    const sources = [before, after].map((one) => one && [one.collection, one.file, one.url, one.timestamp]);
+  ): Promise<Finding | "unknown" | "pending"> {
+    const sources = [before, after].map((one) => one && [one.collection, one.file, one.url, one.timestamp, one.digest]);
     const key = hash("sha256", JSON.stringify(sources), "base64");
     // A first capture was not compared, so it may be a revisit whose original has been hidden since.
     const cached = before === undefined ? undefined : this.#summaries.get(key);
-    const summary = cached ?? (isLate ? undefined : await this.#summary(before, after, signal));
-    if (summary === undefined) return undefined;
+    if (isLate && before !== undefined && cached === undefined) return "pending";
+    const summary = cached ?? (await this.#summary(before, after, signal));
+    if (summary === undefined) return "unknown";
     this.#summaries.set(key, summary, 2 * JSON.stringify(summary).length);
     const availableAt = await this.#parts.availableAt({ ...after, hash: after.file ?? "" }, signal);
     const kind = before === undefined ? "first" : "change";

@@ -1,5 +1,6 @@
 /** Lists the newest visible captures of a page. */
 import { joinCaptures } from "../../replay/cdx/joined-captures.ts";
+import { withSibling } from "../../replay/texts/versions.ts";
 import type { HeldCapture, WatchParts } from "./parts.ts";
 
 /** A year and a half of daily captures. */
@@ -24,12 +25,16 @@ export async function historyOf(
   const captures: HeldCapture[] = [];
   for await (const batch of joinCaptures(index, scopes).scan("", range, signal)) {
     for (const { collection = "", ...capture } of batch) {
-      if (!isVersion(capture) || capture.timestamp === captures.at(-1)?.timestamp) continue;
-      if (captures.length === MAX_CAPTURES) return { captures, hasOlder: true };
-      captures.push({ ...capture, collection });
+      if (isVersion(capture)) add(captures, { ...capture, collection });
+      if (captures.length > MAX_CAPTURES) return { captures: captures.slice(0, -1), hasOlder: true };
     }
   }
   return { captures, hasOlder: false };
+}
+
+function add(captures: HeldCapture[], capture: HeldCapture): void {
+  const known = captures.at(-1)?.timestamp === capture.timestamp ? captures.pop() : undefined;
+  captures.push(known === undefined ? capture : withSibling(known, capture));
 }
 
 function isVersion({ status = 200, type }: Omit<HeldCapture, "collection">): boolean {

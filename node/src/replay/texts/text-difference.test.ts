@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
+import { foldedWords } from "../../contract/text-words.ts";
 import { blocksOfPage } from "./text-blocks.ts";
 import { differenceOf } from "./text-difference.ts";
-import { foldedWords } from "./words.ts";
 
 const read = (page: string) =>
   blocksOfPage({ url: "", mime: "text/html", contentType: "text/html; charset=utf-8", body: Buffer.from(page) });

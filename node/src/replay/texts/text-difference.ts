@@ -10,7 +10,7 @@ import type {
   TextDifference,
   TextPart,
 } from "../../archive/services/capture-text-service.ts";
-import { isWord, unitsOf } from "./words.ts";
+import { isWord, unitsOf } from "../../contract/text-words.ts";
 
 /** The time of Myers' algorithm grows with the square of these. */
 const MAX_MOVED_BLOCKS = 1_500;

@@ -15,10 +15,10 @@ import type {
 } from "../../archive/services/capture-text-service.ts";
 import type { ListedCapture } from "../../archive/services/raw-capture-service.ts";
 import type { View } from "../../archive/services/view.ts";
+import { foldedWords } from "../../contract/text-words.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { RecentValues } from "./recent-values.ts";
 import { comparedCaptures, isRevisit, sourcesOf } from "./versions.ts";
-import { foldedWords } from "./words.ts";
 
 export interface FoldedText extends CaptureText {
   /** Its words, for finding phrases. */

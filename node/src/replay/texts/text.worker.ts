@@ -1,12 +1,12 @@
 /** The thread that extracts and compares the texts of captures. */
 import { hash } from "node:crypto";
+import { foldedWords } from "../../contract/text-words.ts";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import { createDocumentReader } from "../../search/documents/document-reader.ts";
 import { isDocument } from "../../search/documents/document-types.ts";
 import type { TextCalls } from "./capture-texts.ts";
 import { blocksOfLines, blocksOfPage } from "./text-blocks.ts";
 import { differenceOf } from "./text-difference.ts";
-import { foldedWords } from "./words.ts";
 
 const documents = createDocumentReader();
 

@@ -1,4 +1,5 @@
 /** Decides which captures of a page are compared, and which of them have the same content. Pure. */
+import { hash } from "node:crypto";
 import type { WantedText } from "../../archive/services/capture-text-service.ts";
 import type { ListedCapture } from "../../archive/services/raw-capture-service.ts";
 import type { View } from "../../archive/services/view.ts";
@@ -11,12 +12,22 @@ const isRedirect = ({ status = 200 }: ListedCapture): boolean => status >= 300 &
 /** One capture for each second, as in replay: from this archive if it has one. */
 export function comparedCaptures(listed: readonly ListedCapture[]): readonly ListedCapture[] {
   const bySecond = new Map<string, ListedCapture>();
-  for (const capture of listed) {
+  for (const capture of listed.filter((one) => !isRedirect(one))) {
     const known = bySecond.get(capture.timestamp);
     const isBetter = known === undefined || (known.heldBy !== undefined && capture.heldBy === undefined);
-    if (isBetter && !isRedirect(capture)) bySecond.set(capture.timestamp, capture);
+    bySecond.set(capture.timestamp, isBetter ? capture : withSibling(known, capture));
   }
   return [...bySecond.values()];
+}
+
+/**
+ * Replay decides which of two captures of one second is read. A digest of both keeps that text from being taken for the text
+ * of another second, and from staying in the cache when one of the two is withdrawn.
+ */
+export function withSibling<T extends Pick<ListedCapture, "collection" | "digest" | "heldBy">>(known: T, other: T): T {
+  const isSibling = known.collection === other.collection && known.heldBy === other.heldBy;
+  if (!isSibling || digestKey(known.digest) === digestKey(other.digest)) return known;
+  return { ...known, digest: hash("sha256", `${known.digest} ${other.digest}`) };
 }
 
 /**

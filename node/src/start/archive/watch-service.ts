@@ -1,4 +1,5 @@
 /** Creates the service that feeds and watches read. */
+import { surt } from "../../archive/captures/surt.ts";
 import type { CaptureIndex } from "../../archive/catalog/capture-index.ts";
 import type { WatchService } from "../../archive/services/watch-service.ts";
 import type { SettingsView } from "../../archive/settings/settings.ts";
@@ -25,6 +26,7 @@ export function createWatchService(given: Given): WatchService {
   const parts = { ...given, availableAt, monotonicMs: () => performance.now() };
   const pages = new PageChangeReader(parts);
   return {
+    urlkeyOf: surt,
     captures: (...page) => pages.captures(...page),
     changes: (...page) => pages.changes(...page),
     matches: (...search) => matchedPages(parts, ...search),

@@ -59,7 +59,8 @@ function pageSubject({ watch, service, access, signal }: Check, url: string): Su
     parts: parts(),
     noticeOf: async (captures) => {
       const keys = new Set(captures.map(({ key }) => key));
-      const { changes, isComplete } = await service.changes(page(), { keys, budgetMs: TEXTS_MS }, signal);
+      const { changes, isComplete, isPending } = await service.changes(page(), { keys, budgetMs: TEXTS_MS }, signal);
+      if (isPending) throw new Error("the new captures are still being compared");
       // A capture that is lost for good must not hold back the later ones.
       if (!isComplete && changes.length === 0) throw new Error("the text of a new capture cannot be read");
       return changeNotice(watch.name, changes, (name) => access.isPublic({ collections: [name] }));

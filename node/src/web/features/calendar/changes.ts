@@ -10,15 +10,45 @@ export interface CaptureChange {
 export interface CalendarChanges {
   /** By time. The first capture and redirects have none. */
   readonly byTime: ReadonlyMap<string, CaptureChange>;
+  readonly isPending: boolean;
   readonly isAdvancing: boolean;
 }
 
-/** The page is sent after this time, and then loads the remaining amounts. */
-export const MEASURING_MS = 400;
+/** Opens the history of the page, with this much time for reading texts. */
+type OpenHistory = (budgetMs: number, signal: AbortSignal) => TextHistory;
+
+const BUDGET_MS = {
+  /** The page is sent after this time, and then loads the remaining amounts. */
+  page: 30,
+  /** Revisits without a listed original are never cached, so only the request itself can read them. */
+  revisits: 400,
+  background: 5_000,
+} as const;
+/** Pages that are measured in the background at a time. Others get their turn when their calendar is loaded again. */
+const MAX_RUNNING = 2;
 /** More than two captures a day for a year. */
 export const MEASURED = 1_000;
 
-export async function changesDuring(history: TextHistory, period: string): Promise<CalendarChanges> {
+export class ChangeMeter {
+  readonly #running = new Set<string>();
+
+  /** Returns what is cached or quickly read, and measures the rest for the next request. @param page - identifies it */
+  async measure(page: string, open: OpenHistory, period: string, signal: AbortSignal): Promise<CalendarChanges> {
+    const quick = await changesDuring(open(BUDGET_MS.page, signal), period);
+    if (!quick.isPending) return quick;
+    if (!quick.isAdvancing) return changesDuring(open(BUDGET_MS.revisits, signal), period);
+    const key = `${period} ${page}`;
+    if (this.#running.size < MAX_RUNNING && !this.#running.has(key)) {
+      this.#running.add(key);
+      // Its budget ends it, and what fails stays pending.
+      const history = open(BUDGET_MS.background, new AbortController().signal);
+      void changesDuring(history, period).finally(() => this.#running.delete(key));
+    }
+    return quick;
+  }
+}
+
+async function changesDuring(history: TextHistory, period: string): Promise<CalendarChanges> {
   const byTime = new Map<string, CaptureChange>();
   for (const [at, { timestamp }] of history.captures.entries()) {
     const previous = history.captures[at - 1]?.timestamp;
@@ -27,5 +57,6 @@ export async function changesDuring(history: TextHistory, period: string): Promi
       byTime.set(timestamp, { previous, amount: await history.change(at) });
     }
   }
-  return { byTime, isAdvancing: history.isAdvancing };
+  const isPending = [...byTime.values()].some(({ amount }) => amount === "pending");
+  return { byTime, isPending, isAdvancing: history.isAdvancing };
 }

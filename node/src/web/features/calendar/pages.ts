@@ -9,7 +9,7 @@ import type { Catalog, Language } from "../../ui/language.ts";
 import { LIVE_SCRIPT, pageOf } from "../../ui/layout.ts";
 import { COMPARE_PATH, calendarPath, comparePath, pagePath } from "../../ui/paths.ts";
 import { holdersNotice, placeName } from "../../ui/problem-page.ts";
-import { COMPARE_TEXTS, pendingNote, phraseForm, shareBar, shareText } from "../compare/items.ts";
+import { COMPARE_TEXTS, pendingNote, phraseForm, shareBar, shareText } from "../compare/compare-items.ts";
 import { tagList, tagsPath } from "../tags/pages.ts";
 import { feedOf, watchLink } from "../watches/watch-items.ts";
 import { withdrawnPagesPath } from "../withdrawn-pages/pages.ts";
@@ -101,7 +101,7 @@ function overview(page: CalendarPage, language: Language): Html {
 ${years(page, period.slice(0, 4), language)}
 <div class="months">${months}</div>`;
   const parts = listedPeriod === "" ? [list(page, language), calendar] : [calendar, list(page, language)];
-  const isPending = [...changes.byTime.values()].some(({ amount }) => amount === "pending");
+  const { isPending } = changes;
   const note = isPending
     ? pendingNote(calendarPath(collection, url, period), changes.isAdvancing, language)
     : undefined;
@@ -221,13 +221,20 @@ function list(page: CalendarPage, language: Language): Html {
   const { day } = FORMATS[language];
   const inPeriod = timestamps.reduce((count, timestamp) => count + (timestamp.startsWith(period) ? 1 : 0), 0);
   const hasPeers = listed.some(({ holder }) => holder !== undefined);
+  // A second has one amount. As in replay, it is that of a page rather than of an error.
+  const pages = listed.filter((capture) => !isRedirect(capture));
+  const measured = new Map(
+    [...pages, ...pages.filter(({ status = "" }) => status < "400")].map((one) => [one.timestamp, one]),
+  );
   const rows = listed.map((capture, at) => {
+    const change =
+      measured.get(capture.timestamp) === capture ? changeOf(page, capture, listed[at - 1], language) : undefined;
     return html`<tr><td><a href="${capturePath(page, capture.timestamp, capture.url)}">${day(capture.timestamp)}, ${clockOf(capture.timestamp)}</a></td>
-<td>${changeOf(page, capture, listed[at - 1], language)}</td><td>${statusOf(capture, language)}</td><td>${capture.mime === REVISIT ? t.revisit : capture.mime}</td>${hasPeers ? html`<td><bdi>${capture.holder ?? t.thisArchive}</bdi></td>` : undefined}</tr>`;
+<td>${change}</td><td>${statusOf(capture, language)}</td><td>${capture.mime === REVISIT ? t.revisit : capture.mime}</td>${hasPeers ? html`<td><bdi>${capture.holder ?? t.thisArchive}</bdi></td>` : undefined}</tr>`;
   });
   const title = period.length === 8 ? day(period) : period || t.all;
   const { captured, status, type, content, archive } = t.columns;
-  return html`<section id="list" aria-labelledby="list-title"><h2 id="list-title">${title}</h2>
+  return html`<section id="list" class="capture-list" aria-labelledby="list-title"><h2 id="list-title">${title}</h2>
 ${inPeriod > listed.length ? html`<p>${t.truncated(listed.length, inPeriod)}</p>` : undefined}
 ${table(title, [captured, content, status, type, ...(hasPeers ? [archive] : [])], rows)}</section>`;
 }
@@ -242,7 +249,7 @@ function changeOf(
 ): Part {
   const t = TEXTS[language];
   const change = page.changes.byTime.get(capture.timestamp);
-  if (change === undefined || isRedirect(capture)) return undefined;
+  if (change === undefined) return undefined;
   const { amount, previous } = change;
   const path = comparePath(page.collection, page.url, previous, capture.timestamp);
   // Of an image, other bytes are the change. TimeMaps have no digests.

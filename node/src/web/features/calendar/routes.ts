@@ -9,7 +9,7 @@ import { sendPage } from "../../responses/send-page.ts";
 import type { ConsoleRoutesOptions } from "../options.ts";
 import { sendNotArchived } from "../replay/not-archived.ts";
 import { addressesPage } from "./addresses-page.ts";
-import { changesDuring, MEASURED, MEASURING_MS } from "./changes.ts";
+import { type ChangeMeter, MEASURED } from "./changes.ts";
 import { calendarPage, type ListedCapture, type OtherArchivesPart } from "./pages.ts";
 
 export interface CalendarRequest {
@@ -17,6 +17,10 @@ export interface CalendarRequest {
   readonly url: string;
   /** Timestamp digits; may be empty. */
   readonly asked: string;
+}
+
+interface CalendarOptions extends ConsoleRoutesOptions {
+  readonly meter: ChangeMeter;
 }
 
 /** Maximum captures that a calendar counts: one every five minutes for a year. */
@@ -34,7 +38,7 @@ const LIST_OPTIONS = /\*\?(show=all)?&?(?:from=(\d{1,9}))?$/;
 export async function sendCaptures(
   reply: FastifyReply,
   { view, url, asked }: CalendarRequest,
-  options: ConsoleRoutesOptions,
+  options: CalendarOptions,
   signal: AbortSignal,
 ): Promise<FastifyReply> {
   const [, all, from = "0"] = LIST_OPTIONS.exec(url) ?? [];
@@ -49,7 +53,7 @@ export async function sendCaptures(
 async function sendCalendar(
   reply: FastifyReply,
   { view, url, asked }: CalendarRequest,
-  options: ConsoleRoutesOptions,
+  options: CalendarOptions,
   signal: AbortSignal,
 ): Promise<FastifyReply> {
   const found =
@@ -62,8 +66,12 @@ async function sendCalendar(
   const period = periodOf(asked, timestamps) ?? latest.slice(0, 4);
   const listedPeriod = timestamps.length <= FEW && period.length === 4 ? "" : period;
   const { listed, measured } = await found.during(listedPeriod);
-  const history = options.services.texts.history({ captures: options.mementos, view }, measured, MEASURING_MS, signal);
-  const changes = await changesDuring(history, listedPeriod);
+  const changes = await options.meter.measure(
+    `${view.name} ${url}`,
+    (...limits) => options.services.texts.history({ captures: options.mementos, view }, measured, ...limits),
+    listedPeriod,
+    signal,
+  );
   // The URL as recorded, which may differ from what was typed.
   const recorded = listed.at(-1)?.url ?? url;
   const { access, callerOf, services } = options;
@@ -104,9 +112,10 @@ async function listHere(
   const listing = { ...exact, fields: "url,timestamp,status,mime,digest", limit: String(LISTED) };
   const during = async (period: string) => {
     const from = timestamps[Math.max(0, timestamps.findIndex((time) => time.startsWith(period)) - PRECEDING)];
+    const inPeriod = timestamps.filter((time) => time >= (from ?? "") && time.slice(0, period.length) <= period);
     const [listed, measured] = await Promise.all([
       allCaptures(cdx, view, { ...listing, ...(period !== "" && { from: period, to: period }) }, signal),
-      captureLists.list(view, url, { from, limit: MEASURED + PRECEDING }, signal),
+      captureLists.list(view, url, { from, limit: Math.min(inPeriod.length, MEASURED + PRECEDING) }, signal),
     ]);
     return { listed, measured };
   };

@@ -3,13 +3,13 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type, { type Static } from "typebox";
 import type { ChangeAmount, TextHistory } from "../../../archive/services/capture-text-service.ts";
 import type { ListedCapture } from "../../../archive/services/raw-capture-service.ts";
+import { MAX_PHRASE_CHARS } from "../../../contract/text-words.ts";
 import { COSTLY } from "../../limits/limit-untrusted.ts";
 import { PUBLIC_VIEW } from "../../requests/declarations.ts";
 import { CollectionName, ProblemReplies } from "../../responses/schemas.ts";
 import type { ConsoleRoutesOptions } from "../options.ts";
 import { chosenPair, compareTexts } from "./comparison.ts";
 import { LATEST, pageCaptures } from "./page-captures.ts";
-import { MAX_PHRASE_CHARS } from "./phrase-periods.ts";
 
 const BUDGET_MS = 10_000;
 const MAX_LISTED = 1_000;

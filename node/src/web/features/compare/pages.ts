@@ -7,11 +7,20 @@ import { type Html, html } from "../../ui/html.ts";
 import type { Language } from "../../ui/language.ts";
 import { pageOf } from "../../ui/layout.ts";
 import { COMPARE_PATH, citePath, comparePath, pagePath, type Step, stepPath } from "../../ui/paths.ts";
+import type { NoFrame } from "../replay/framed.ts";
 import { type Frame, rewrittenFrame } from "../replay/pages.ts";
+import {
+  COMPARE_TEXTS,
+  capturePath,
+  pageFields,
+  pageHeader,
+  type ShownPage,
+  shareBar,
+  shareText,
+} from "./compare-items.ts";
 import type { Comparison, Pair } from "./comparison.ts";
-import { COMPARE_TEXTS, capturePath, pageFields, pageHeader, type ShownPage, shareBar, shareText } from "./items.ts";
-import { changesIn, markedText, stretchesOf } from "./marked-text.ts";
 import type { StepResult } from "./steps.ts";
+import { changesIn, markedText, stretchesOf } from "./text-items.ts";
 
 export const DISPLAYS = ["changes", "text", "pages"] as const;
 const SIDES = ["before", "after"] as const;
@@ -26,7 +35,7 @@ interface ComparePage extends ShownPage {
   readonly show: (typeof DISPLAYS)[number];
   /** The change that concerns it can be linked to. */
   readonly phrase: string | undefined;
-  readonly content: Comparison | { readonly frames: Pair<Frame | undefined> };
+  readonly content: Comparison | { readonly frames: Pair<Frame | NoFrame> };
 }
 
 export function comparePage(page: ComparePage, language: Language): string {
@@ -88,8 +97,9 @@ function content(page: ComparePage, language: Language): Html {
   const figures = SIDES.map((side) => {
     const name = captureName(page.pair[side], page, language);
     const frame = shown.frames[side];
+    const link = html`<a href="${capturePath(page.collection, page.pair[side])}">${t.open}</a>`;
     return html`<figure><figcaption><b>${t[side]}</b> <bdi>${name}</bdi></figcaption>
-${frame === undefined ? html`<p class="empty">${t.notShown}</p>` : rewrittenFrame(frame, `${side}-page`, `${t[side]}: ${name}`)}</figure>`;
+${typeof frame === "string" ? html`<p class="empty">${t.notShown[frame]} ${link}</p>` : rewrittenFrame(frame, `${side}-page`, `${t[side]}: ${name}`)}</figure>`;
   });
   return html`<div class="side-by-side">${figures}</div>`;
 }

@@ -6,9 +6,9 @@ import { type Html, html } from "../../ui/html.ts";
 import type { Language } from "../../ui/language.ts";
 import { LIVE_SCRIPT, pageOf } from "../../ui/layout.ts";
 import { citePath, comparePath, PHRASE_PATH } from "../../ui/paths.ts";
-import { COMPARE_TEXTS, capturePath, pageHeader, pendingNote, phraseForm, type ShownPage } from "./items.ts";
-import { PHRASE_ID } from "./marked-text.ts";
+import { COMPARE_TEXTS, capturePath, pageHeader, pendingNote, phraseForm, type ShownPage } from "./compare-items.ts";
 import type { PhrasePeriod } from "./phrase-periods.ts";
+import { PHRASE_ID } from "./text-items.ts";
 
 interface PhrasePage extends ShownPage {
   readonly phrase: string;

@@ -2,8 +2,6 @@
 import type { TextHistory, UnknownText } from "../../../archive/services/capture-text-service.ts";
 import type { ListedCapture } from "../../../archive/services/raw-capture-service.ts";
 
-export const MAX_PHRASE_CHARS = 1_000;
-
 /** Successive captures with the same result. */
 export interface PhrasePeriod {
   readonly state: "present" | "absent" | "unknown" | "pending";

@@ -3,6 +3,7 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyRequest } from "fastify";
 import Type from "typebox";
 import type { ListedCapture } from "../../../archive/services/raw-capture-service.ts";
+import { MAX_PHRASE_CHARS } from "../../../contract/text-words.ts";
 import { COSTLY } from "../../limits/limit-untrusted.ts";
 import { PUBLIC_VIEW_IN_QUERY } from "../../requests/declarations.ts";
 import { pageRoute } from "../../requests/page-routes.ts";
@@ -17,7 +18,7 @@ import { chosenPair, compareTexts, type Pair } from "./comparison.ts";
 import { LATEST, type PageCaptures, pageCaptures } from "./page-captures.ts";
 import { comparePage, DISPLAYS, stepPage } from "./pages.ts";
 import { phrasePage } from "./phrase-page.ts";
-import { MAX_PHRASE_CHARS, phrasePeriods } from "./phrase-periods.ts";
+import { phrasePeriods } from "./phrase-periods.ts";
 import { stepFrom } from "./steps.ts";
 
 const Time = Type.String({ pattern: "^\\d{14}$" });

@@ -23,7 +23,10 @@ export const de: typeof en = {
   sameText: "Beide Aufnahmen haben denselben Text. Bilder oder Layout können sich unterscheiden.",
   empty: "Keine der Aufnahmen enthält Text. Falls Skripte ihn laden, wählen Sie „Beide Seiten“.",
   cut: "Eine der Aufnahmen ist unvollständig oder sehr lang. Nur der erste Teil ihres Textes wird verglichen.",
-  notShown: "Diese Aufnahme ist zurzeit nicht verfügbar.",
+  notShown: {
+    unavailable: "Diese Aufnahme ist zurzeit nicht verfügbar.",
+    document: "Ein Dokument lässt sich hier nicht anzeigen.",
+  },
   gaps: {
     "no-text": (time) => html`Die Aufnahme vom ${time} enthält keinen Text. Wählen Sie „Beide Seiten“.`,
     unreadable: (time) => html`Der Text der Aufnahme vom ${time} ist nicht lesbar.`,

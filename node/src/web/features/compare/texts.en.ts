@@ -22,7 +22,7 @@ export const en = {
   sameText: "Both captures have the same text. Their images or layout may differ.",
   empty: "Neither capture has text. If scripts load it, compare the pages side by side.",
   cut: "One of the captures is incomplete or very long. Only the first part of its text is compared.",
-  notShown: "This capture is not available now.",
+  notShown: { unavailable: "This capture is not available now.", document: "A document cannot be shown here." },
   gaps: {
     "no-text": (time: Html) => html`The capture of ${time} has no text. Compare the pages side by side.`,
     unreadable: (time: Html) => html`The text of the capture of ${time} cannot be read.`,

@@ -3,9 +3,11 @@ import type { FastifyReply, FastifyRequest } from "fastify";
 import { hasRole } from "../../../archive/caller.ts";
 import type { RawCapture } from "../../../archive/services/raw-capture-service.ts";
 import type { View } from "../../../archive/services/view.ts";
+import { fieldOf } from "../../../contract/header-field.ts";
 import { PEER_ARCHIVES } from "../../../contract/replay-path.ts";
 import { policySource } from "../../../contract/site-host.ts";
 import { isTruncated } from "../../../contract/truncation.ts";
+import { DOCUMENT_SUFFIXES } from "../../../protocol/file-suffixes.ts";
 import { findInView } from "../../responses/find-requested-capture.ts";
 import { reportHolders } from "../../responses/holder-coverage.ts";
 import { neighboursOf } from "../../responses/neighbour-captures.ts";
@@ -17,6 +19,8 @@ import type { CalendarRequest } from "../calendar/routes.ts";
 import type { ConsoleRoutesOptions } from "../options.ts";
 import { sendNotArchived } from "./not-archived.ts";
 import { type Frame, replayPage, type SiteHost } from "./pages.ts";
+
+const DOCUMENT_TYPES: ReadonlySet<string> = new Set(DOCUMENT_SUFFIXES.values());
 
 export async function sendFramed(
   reply: FastifyReply,
@@ -70,17 +74,22 @@ export async function sendFramed(
   return sendPage(reply, (language) => replayPage({ ...shown, site, replayHost }, language), siteHosts, frameSources);
 }
 
-/** The frame of the capture with exactly this time, for another page of the archive. `undefined` if it is not available. */
+/** `document`: browsers show no PDF or office file in a sandboxed frame. */
+export type NoFrame = "unavailable" | "document";
+
+/** The frame of the capture with exactly this time, for another page of the archive. */
 export async function frameOf(
   request: FastifyRequest,
   requested: View,
   { url, timestamp }: Pick<RawCapture, "url" | "timestamp">,
   options: ConsoleRoutesOptions,
   signal: AbortSignal,
-): Promise<Frame | undefined> {
+): Promise<Frame | NoFrame> {
   const capture = await options.mementos.nearest(requested, timestamp, url, signal);
   await capture?.[Symbol.asyncDispose]();
-  if (capture?.timestamp !== timestamp) return undefined;
+  if (capture?.timestamp !== timestamp) return "unavailable";
+  const [type = ""] = fieldOf(capture.headers, "content-type")?.split(";", 1) ?? [];
+  if (DOCUMENT_TYPES.has(type.trim().toLowerCase())) return "document";
   const view = await viewOfPage(request, requested, capture, options, signal);
   const restricted = await restrictedCollection(view, capture, options, signal);
   const place = restricted === undefined ? view.name : options.logins.ticketFor(restricted);

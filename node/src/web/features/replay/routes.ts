@@ -12,6 +12,7 @@ import { pageRoute } from "../../requests/page-routes.ts";
 import { deadlineSignal } from "../../requests/request-signal.ts";
 import { requestedView } from "../../requests/requested-view.ts";
 import { CollectionName } from "../../responses/schemas.ts";
+import { ChangeMeter } from "../calendar/changes.ts";
 import { sendCaptures } from "../calendar/routes.ts";
 import type { ConsoleRoutesOptions } from "../options.ts";
 import { sendFramed } from "./framed.ts";
@@ -19,6 +20,7 @@ import { sendFramed } from "./framed.ts";
 const Params = Type.Object({ collection: CollectionName, time: Type.String(), "*": Type.String() });
 
 export const capturePageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = async (app, options) => {
+  const calendarOptions = { ...options, meter: new ChangeMeter() };
   app.get(
     "/:collection/:time(^\\d{1,14}[*]?|[*]$)/*",
     pageRoute(
@@ -31,7 +33,7 @@ export const capturePageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> 
       const requested = { view, url: archivedUrl(request.originalUrl, 3), asked: time.replace("*", "") };
       const signal = deadlineSignal(request, options.deadlineMs);
       return isList(request.params)
-        ? sendCaptures(reply, requested, options, signal)
+        ? sendCaptures(reply, requested, calendarOptions, signal)
         : sendFramed(reply, requested, options, signal);
     },
   );

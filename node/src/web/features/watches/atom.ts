@@ -1,6 +1,5 @@
 /** Writes findings as an Atom feed (RFC 4287). The same findings give the same bytes. Pure. */
 import { hash } from "node:crypto";
-import { surt } from "../../../archive/captures/surt.ts";
 import type { Finding } from "../../../archive/services/watch-service.ts";
 import { type Html, html } from "../../ui/html.ts";
 import type { Language } from "../../ui/language.ts";
@@ -10,6 +9,8 @@ import { feedOf, TEXTS } from "./watch-items.ts";
 
 export interface Feed {
   readonly subject: Subject;
+  /** Of a page. The ids of entries do not depend on how its address is spelled. */
+  readonly urlkey: string | undefined;
   readonly findings: readonly Finding[];
   readonly archiveName: string;
   /** Precedes every path. */
@@ -38,10 +39,10 @@ ${findings.map((finding) => entry(feed, finding, language))}</feed>
 }
 
 /** `updated` is when the capture became available: readers would hide or skip an entry that is dated years ago. */
-function entry({ subject, origin }: Feed, finding: Finding, language: Language): Html {
+function entry({ subject, urlkey, origin }: Feed, finding: Finding, language: Language): Html {
   const compare = comparePathOf(finding);
   const absolute = (path: string) => origin + asUri(path);
-  const ofSubject = subjectQuery({ ...subject, url: subject.url && surt(subject.url) });
+  const ofSubject = subjectQuery({ ...subject, url: urlkey });
   return html`<entry>
 <id>${idOf([ofSubject, finding.key])}</id>
 <title>${findingTitle(finding, language)}</title>

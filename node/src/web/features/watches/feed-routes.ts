@@ -33,7 +33,8 @@ const querystring = Type.Object({
 });
 
 /** For reading the texts of a page. What was read is cached, so the next request gets further. */
-const TEXTS_MS = 3_000;
+const TEXTS_MS = { feed: 8_000, page: 3_000 } as const;
+const COMPLETE = { isComplete: true, isPending: false } as const;
 
 interface Found extends PageChanges {
   readonly subject: Subject;
@@ -45,9 +46,12 @@ export const feedRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app,
 
   app.get(FEED_PATH, route, async (request, reply) => {
     const { lang: language = "en" } = request.query;
-    const { subject, changes: findings } = await find(request, request.query, options);
+    const { subject, changes: findings, isPending } = await find(request, request.query, TEXTS_MS.feed, options);
+    // A feed reader would take a part for the whole, and report the older changes as news when they follow.
+    if (isPending) throw new HttpProblem("overloaded", "the captures of this page are still being compared; try again");
     const archiveName = appearanceOf(request).name[language];
-    const feed = atomFeed({ subject, findings, archiveName, origin: originOf(request) }, language);
+    const urlkey = subject.url && options.services.watches.urlkeyOf(subject.url);
+    const feed = atomFeed({ subject, urlkey, findings, archiveName, origin: originOf(request) }, language);
     // There is no `Last-Modified`: a withdrawal changes the feed, but none of its dates.
     const etag = `"${hash("sha256", feed, "base64url")}"`;
     reply.headers({ etag, "cache-control": "private, no-cache" });
@@ -57,7 +61,7 @@ export const feedRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app,
   });
 
   app.get(WATCH_PATH, route, async (request, reply) => {
-    const { changes: findings, ...found } = await find(request, request.query, options);
+    const { changes: findings, ...found } = await find(request, request.query, TEXTS_MS.page, options);
     const mayNotify = hasRole(options.callerOf(request), "administrator");
     return sendPage(reply, (language) =>
       feedPage({ ...found, findings, mayNotify, origin: originOf(request) }, language),
@@ -69,6 +73,7 @@ export const feedRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app,
 async function find(
   request: FastifyRequest,
   query: Static<typeof querystring>,
+  budgetMs: number,
   { access, callerOf, services, deadlineMs }: FeatureOptions,
 ): Promise<Found> {
   const { url, q = "" } = query;
@@ -85,8 +90,8 @@ async function find(
   const period = { from: periodIn("from", query.from)?.from, to: periodIn("to", query.to)?.to };
   const found =
     url === undefined
-      ? { changes: await services.watches.newMatches({ q, collections, ...period }, signal), isComplete: true }
-      : await services.watches.changes({ url, collections }, { budgetMs: TEXTS_MS }, signal);
+      ? { changes: await services.watches.newMatches({ q, collections, ...period }, signal), ...COMPLETE }
+      : await services.watches.changes({ url, collections }, { budgetMs }, signal);
   if (hasNewRestriction() || readable().join() !== collections.join())
     throw new HttpProblem("overloaded", "the access rules have just changed; try again");
   const subject = { collection: named, ...(url === undefined ? { q, from: query.from, to: query.to } : { url }) };

@@ -28,7 +28,7 @@ export const de: typeof en = {
     search: "Noch keine Seite dieses Archivs passt. Sie können den Feed trotzdem abonnieren.",
   },
   incomplete: "Einige Aufnahmen konnten noch nicht verglichen werden. Laden Sie die Seite neu, um mehr zu sehen.",
-  happened: { first: (day) => `Erstmals aufgenommen am ${day}`, change: (day) => `Geändert bis zum ${day}` },
+  happened: { first: (day) => `Erstmals aufgenommen am ${day}`, change: (day) => `Neue Fassung vom ${day}` },
   added: "Neu",
   removed: "Entfernt",
   capture: (time) => html`Aufnahme vom ${time}`,

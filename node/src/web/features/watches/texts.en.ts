@@ -27,7 +27,7 @@ export const en = {
     search: "No page of this archive matches yet. You can subscribe all the same.",
   },
   incomplete: "Some captures could not be compared yet. Reload the page to see more.",
-  happened: { first: (day: string) => `First captured on ${day}`, change: (day: string) => `Changed by ${day}` },
+  happened: { first: (day: string) => `First captured on ${day}`, change: (day: string) => `New version of ${day}` },
   added: "Added",
   removed: "Removed",
   capture: (time: Html) => html`Capture of ${time}`,

@@ -2,12 +2,12 @@
 import type { ChangeAmount } from "../../../archive/services/capture-text-service.ts";
 import type { ListedCapture } from "../../../archive/services/raw-capture-service.ts";
 import { ALL_ARCHIVES } from "../../../contract/replay-path.ts";
+import { MAX_PHRASE_CHARS } from "../../../contract/text-words.ts";
 import { urlText } from "../../ui/elements.ts";
 import { FORMATS } from "../../ui/formats.ts";
 import { type Html, html } from "../../ui/html.ts";
 import type { Catalog, Language } from "../../ui/language.ts";
 import { calendarPath, PHRASE_PATH, pagePath } from "../../ui/paths.ts";
-import { MAX_PHRASE_CHARS } from "./phrase-periods.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
 

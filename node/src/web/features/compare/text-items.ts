@@ -1,9 +1,9 @@
 /** Renders a comparison as one text, with the changes marked in their place. Pure. */
 import type { BlockKind, ComparedBlock, TextPart } from "../../../archive/services/capture-text-service.ts";
-import { foldedWords } from "../../../replay/texts/words.ts";
+import { foldedWords } from "../../../contract/text-words.ts";
 import { type Html, html, type Part } from "../../ui/html.ts";
 import type { Language } from "../../ui/language.ts";
-import { COMPARE_TEXTS } from "./items.ts";
+import { COMPARE_TEXTS } from "./compare-items.ts";
 
 /** Successive blocks that are all changed, or all unchanged. */
 export interface Stretch {

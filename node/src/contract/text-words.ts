@@ -1,5 +1,7 @@
 /** Divides a text into the units that a comparison marks, and folds it for finding phrases. Pure. */
 
+export const MAX_PHRASE_CHARS = 1_000;
+
 const UNSPACED = "\\p{sc=Han}\\p{sc=Hiragana}\\p{sc=Katakana}\\p{sc=Thai}\\p{sc=Lao}\\p{sc=Khmer}\\p{sc=Myanmar}ー";
 const LETTER = `[[\\p{L}\\p{N}\\p{M}]--[${UNSPACED}]]`;
 /**
