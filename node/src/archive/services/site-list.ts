@@ -35,8 +35,8 @@ export interface SiteDetails {
   readonly years: readonly { readonly year: number; readonly captures: number }[];
   /** Captures of the front page with different content, spread over its period; oldest first. */
   readonly versions: readonly SitePage[];
-  /** The latest full captures of the pages that are nearest to the root. */
-  readonly mainPages: readonly (SitePage & { readonly captures: number })[];
+  /** The latest full captures of the pages that are nearest to the root. A title is empty if it is unknown. */
+  readonly mainPages: readonly (SitePage & { readonly title: string; readonly captures: number })[];
 }
 
 export interface SiteQuery {

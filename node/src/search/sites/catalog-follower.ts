@@ -4,7 +4,7 @@
  */
 import type { DatabaseSync } from "node:sqlite";
 import { inTransaction, prepared } from "../../archive/storage/database.ts";
-import type { RecordPlace } from "../../archive/warc/record.ts";
+import type { StoredPage } from "./page-starts.ts";
 import { DUE } from "./schema.ts";
 import type { SiteId } from "./site-rows.ts";
 import type { TalliedCapture } from "./site-tally.ts";
@@ -130,7 +130,7 @@ export class CatalogFollower {
   }
 
   /** @returns `undefined` if the file has been withdrawn */
-  placeOf({ id }: TalliedCapture): { readonly hash: string; readonly place: RecordPlace } | undefined {
+  placeOf({ id }: Pick<TalliedCapture, "id">): StoredPage | undefined {
     const sql = "SELECT hash, offset, length, skip FROM captures t JOIN blobs b ON b.sequence = t.blob WHERE id = ?";
     const row = prepared(this.#catalog, sql).get(id);
     if (row === undefined) return undefined;

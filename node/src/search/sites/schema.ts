@@ -30,7 +30,7 @@ const MIGRATIONS = [
    CREATE TABLE summaries (collection TEXT NOT NULL, site TEXT NOT NULL, json TEXT NOT NULL, UNIQUE (collection, site));
    CREATE TRIGGER clear_summary AFTER UPDATE OF due ON sites WHEN new.due = ${DUE.cleared}
      BEGIN DELETE FROM summaries WHERE collection = new.collection AND site = new.site; END;
-   CREATE INDEX sites_due ON sites (collection, due) WHERE due > 0;
+   CREATE INDEX sites_due ON sites (collection, due DESC, featured DESC, captures DESC) WHERE due > 0;
    CREATE INDEX sites_unread ON sites (is_unread) WHERE is_unread = 1;
    CREATE INDEX sites_embargoed ON sites (collection, embargoed) WHERE embargoed IS NOT NULL;
    ${listIndex("featured", "featured DESC, captures DESC")};

@@ -4,17 +4,24 @@ import { setImmediate as nextTurn, setTimeout as pause } from "node:timers/promi
 import type { FileLocations } from "../../archive/locations/file-locations.ts";
 import { inTransaction, prepared } from "../../archive/storage/database.ts";
 import type { CatalogFollower } from "./catalog-follower.ts";
-import { frontPageOf, type PageStart, readPageStart } from "./front-page.ts";
+import { frontPageOf } from "./front-page.ts";
+import { PageStarts } from "./page-starts.ts";
 import { DUE } from "./schema.ts";
-import { applyNote, type SiteId, storeSummary, summaryOf } from "./site-rows.ts";
-import { SiteTally, type TalliedCapture } from "./site-tally.ts";
+import { type CountedSite, type SiteId, storeSummary, summaryOf } from "./site-rows.ts";
+import { SiteTally } from "./site-tally.ts";
 import type { SiteView } from "./site-view.ts";
 
 const SLICE_MS = 5;
 /** While files keep arriving, the builder pauses this long after each slice. */
 const BUSY = { pauseMs: 45, forMs: 2_000 };
-const NEXT_DUE =
-  "SELECT site FROM sites INDEXED BY sites_due WHERE collection = ? AND due > 0 ORDER BY due DESC LIMIT 1";
+/** Sites that are stored together, unless counting them takes longer than this. */
+const BATCH = { sites: 64, ms: 250 };
+/** Sites whose front pages are read at the same time. */
+const AT_ONCE = 8;
+/** In the order of the collection's page, so that its start is the first to be complete again. */
+const NEXT_DUE = `SELECT site FROM sites INDEXED BY sites_due WHERE collection = ? AND due > 0
+  ORDER BY due DESC, featured DESC, captures DESC LIMIT ?`;
+const IS_DUE = "SELECT 1 FROM sites WHERE collection = :collection AND site = :site AND due > 0";
 
 export interface BuilderParts {
   readonly database: DatabaseSync;
@@ -29,6 +36,8 @@ export class SiteBuilder {
   /** Why the last run ended early. */
   failure: Error | undefined;
   readonly #parts: BuilderParts;
+  /** Due sites for which readers wait, by collection. */
+  readonly #wanted = new Map<string, Set<string>>();
   #sliceEndMs = 0;
   #busyUntilMs = 0;
   #lastFile = 0;
@@ -44,7 +53,15 @@ export class SiteBuilder {
   }
 
   hasWork(collection: string): boolean {
-    return this.#nextOf(collection) !== undefined || this.#parts.follower.hasFilesOf(collection);
+    return this.#dueIn(collection, 1).length > 0 || this.#parts.follower.hasFilesOf(collection);
+  }
+
+  /** Has the site counted before the others. @returns whether it is due */
+  prefer(id: SiteId): boolean {
+    if (prepared(this.#parts.database, IS_DUE).get(id) === undefined) return false;
+    const wanted = this.#wanted.get(id.collection) ?? new Set();
+    if (wanted.size < BATCH.sites) this.#wanted.set(id.collection, wanted.add(id.site));
+    return true;
   }
 
   /** Never rejects. */
@@ -73,38 +90,51 @@ export class SiteBuilder {
     }
   }
 
-  #nextOf(collection: string): SiteId | undefined {
-    const row = prepared(this.#parts.database, NEXT_DUE).get(collection);
-    return row && { collection, site: String(row["site"]) };
+  #dueIn(collection: string, limit: number): string[] {
+    return prepared(this.#parts.database, NEXT_DUE)
+      .all(collection, limit)
+      .map((row) => String(row["site"]));
   }
 
   /** @returns whether a site was due */
   async #sumUpNext(collection: string, view: SiteView): Promise<boolean> {
-    const { database, follower } = this.#parts;
-    const id = this.#nextOf(collection);
-    if (id === undefined) return false;
-    const [version, withdrawal] = [view.version, follower.withdrawal];
-    const tally = new SiteTally(view.scope);
-    for (const captures of follower.capturesOf(id)) {
-      for (const capture of captures) tally.add(capture);
-      await this.#giveWay();
-    }
-    tally.finish();
-    const front = await frontPageOf(tally, summaryOf(database, id)?.frontPage, (capture) => this.#read(capture));
-    // Otherwise the site stays due, and is summed up under the new restrictions.
+    const { database, follower, files } = this.#parts;
+    const due = [...(this.#wanted.get(collection) ?? this.#dueIn(collection, BATCH.sites))];
+    this.#wanted.delete(collection);
+    if (due.length === 0) return false;
+    const [version, withdrawal, endMs] = [view.version, follower.withdrawal, performance.now() + BATCH.ms];
+    const counted: CountedSite[] = [];
+    await using starts = new PageStarts(files);
+    do {
+      const ids = due.splice(0, AT_ONCE).map((site) => ({ collection, site }));
+      counted.push(...(await this.#count(ids, view, starts)));
+    } while (due.length > 0 && performance.now() < endMs && this.#wanted.size === 0);
+    // Otherwise the sites stay due, and are summed up under the new restrictions.
     if (version === view.version && withdrawal === follower.withdrawal) {
       inTransaction(database, () => {
-        storeSummary(database, id, tally, front);
-        applyNote(database, id, view.notes.get(id.site));
+        for (const one of counted) storeSummary(database, one, view.notes.get(one.id.site));
       });
     }
     return true;
   }
 
-  async #read(capture: TalliedCapture): Promise<PageStart | undefined> {
-    const found = this.#parts.follower.placeOf(capture);
-    // Missing and damaged files are reported elsewhere.
-    return found && readPageStart(this.#parts.files, found.hash, found.place).catch(() => undefined);
+  async #count(ids: readonly SiteId[], view: SiteView, starts: PageStarts): Promise<CountedSite[]> {
+    const { database, follower } = this.#parts;
+    const tallied: Omit<CountedSite, "frontPage">[] = [];
+    for (const id of ids) {
+      const tally = new SiteTally(view.scope);
+      for (const captures of follower.capturesOf(id)) {
+        for (const capture of captures) tally.add(capture);
+        await this.#giveWay();
+      }
+      tally.finish();
+      tallied.push({ id, tally });
+    }
+    const withFrontPages = tallied.map(async ({ id, tally }) => {
+      const known = summaryOf(database, id)?.frontPage;
+      return { id, tally, frontPage: await frontPageOf(tally, known, (page) => starts.read(follower.placeOf(page))) };
+    });
+    return Promise.all(withFrontPages);
   }
 
   async #giveWay(): Promise<void> {

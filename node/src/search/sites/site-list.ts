@@ -28,10 +28,15 @@ export interface SiteListFiles {
   readonly locations: LocationSettings;
 }
 
+interface FoundSoFar extends FoundSite {
+  /** The site is being counted, or the titles of its pages are being read. */
+  readonly isPending: boolean;
+}
+
 // A type, not an interface: it must fit the index signature of the calls.
 export type SiteListCalls = {
   readonly list: (input: { readonly view: ViewInput; readonly query: SiteQuery }) => Promise<SiteListing>;
-  readonly find: (input: { readonly view: ViewInput; readonly host: string }) => Promise<FoundSite>;
+  readonly find: (input: { readonly view: ViewInput; readonly host: string }) => Promise<FoundSoFar>;
   readonly update: (views: readonly ViewInput[]) => void;
   readonly isRunning: (input: undefined) => boolean;
 };
@@ -52,6 +57,8 @@ const MAX_CHECKS = 60;
 const POLL_MS = 500;
 /** Readers get a running thread for this long after the last one. */
 const IDLE_MS = 30 * 60_000;
+/** A slow bucket or a large site must not hold up its page for longer. */
+const PENDING_MS = 1_000;
 const NO_SITES = { sites: [], total: 0, period: undefined, isUpdating: false };
 
 export class SiteList implements SiteListService {
@@ -90,8 +97,14 @@ export class SiteList implements SiteListService {
   }
 
   async find(collection: string, host: string, signal: AbortSignal): Promise<FoundSite> {
-    const found = await this.#read(collection, (view) => this.#thread.call("find", { view, host }, signal));
-    return found ?? { site: undefined, isUpdating: false };
+    // The thread answers one call at a time, so the waiting is done here.
+    for (let waitedMs = 0; ; ) {
+      const found = await this.#read(collection, (view) => this.#thread.call("find", { view, host }, signal));
+      if (!found?.isPending || waitedMs >= PENDING_MS) return { site: found?.site, isUpdating: !!found?.isUpdating };
+      const delayMs = 3 + waitedMs / 2;
+      await pause(delayMs, undefined, { signal });
+      waitedMs += delayMs;
+    }
   }
 
   async frontPages(collections: readonly string[], limit: number, signal: AbortSignal): Promise<readonly FrontPages[]> {

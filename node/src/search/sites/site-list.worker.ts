@@ -6,10 +6,12 @@ import { openForReading } from "../../archive/storage/database.ts";
 import { storageErrorOf } from "../../archive/storage/errors.ts";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import { CatalogFollower, followsCatalog } from "./catalog-follower.ts";
+import { PageTitles } from "./page-titles.ts";
 import { openSiteDatabase } from "./schema.ts";
 import { SiteBuilder } from "./site-builder.ts";
 import type { SiteListCalls, SiteListFiles } from "./site-list.ts";
-import { findSite, listSites } from "./site-queries.ts";
+import { listedSummary, listSites } from "./site-queries.ts";
+import { listedSite } from "./site-rows.ts";
 import { SiteView, siteOfHost, type ViewInput } from "./site-view.ts";
 
 /** A query that finds changes waits this long for them, which is enough for a few sites. */
@@ -23,7 +25,9 @@ function open(): SiteListCalls {
   const database = openSiteDatabase(paths.sites, (opened) => followsCatalog(opened, catalog));
   const follower = new CatalogFollower(database, catalog);
   const views = new Map<string, SiteView>();
-  const builder = new SiteBuilder({ database, follower, views, files: new FileLocations(paths.locations) });
+  const files = new FileLocations(paths.locations);
+  const builder = new SiteBuilder({ database, follower, views, files });
+  const pageTitles = new PageTitles(files);
 
   const restricted = (input: ViewInput): SiteView => {
     const view = views.get(input.collection) ?? new SiteView(database, input.collection);
@@ -45,12 +49,14 @@ function open(): SiteListCalls {
     },
     find: async ({ view, host }) => {
       const { notes } = await current(view);
-      const { collection } = view;
-      const site = siteOfHost(host);
-      return {
-        site: findSite(database, { collection, site }, notes.get(site)),
-        isUpdating: builder.hasWork(collection),
-      };
+      const id = { collection: view.collection, site: siteOfHost(host) };
+      const [isDue, isUpdating] = [builder.prefer(id), builder.hasWork(view.collection)];
+      const summary = listedSummary(database, id);
+      if (summary === undefined) return { site: undefined, isUpdating, isPending: isDue };
+      const titles = pageTitles.of(summary.mainPages.map((page) => follower.placeOf(page)));
+      const mainPages = summary.mainPages.map(({ id: _id, ...page }, at) => ({ ...page, title: titles[at] ?? "" }));
+      const site = { ...listedSite(summary, notes.get(id.site)), ...summary.details, mainPages };
+      return { site, isUpdating, isPending: titles.includes(undefined) };
     },
     update: (inputs) => {
       for (const input of inputs) restricted(input);

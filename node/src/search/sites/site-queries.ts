@@ -1,9 +1,9 @@
 /** Sorts, filters and pages through the stored sites of a collection. */
 import type { DatabaseSync } from "node:sqlite";
-import type { FoundSite, SiteListing, SiteOrder, SiteQuery } from "../../archive/services/site-list.ts";
+import type { SiteListing, SiteOrder, SiteQuery } from "../../archive/services/site-list.ts";
 import { prepared } from "../../archive/storage/database.ts";
 import { plainHost, type SiteNote } from "../../contract/settings/sites.ts";
-import { folded, listedSite, type SiteId, summaryOf } from "./site-rows.ts";
+import { folded, listedSite, type SiteId, type StoredSummary, summaryOf } from "./site-rows.ts";
 
 const ORDERS: Readonly<Record<SiteOrder, string>> = {
   featured: "featured DESC, captures DESC",
@@ -101,8 +101,7 @@ function periodOf(database: DatabaseSync, collection: string): SiteListing["peri
   return from === undefined ? undefined : { from: Number(from), to: Number(yearOf("last", "newest")) };
 }
 
-export function findSite(database: DatabaseSync, id: SiteId, note: SiteNote | undefined): FoundSite["site"] {
+export function listedSummary(database: DatabaseSync, id: SiteId): StoredSummary | undefined {
   const sql = "SELECT 1 FROM sites WHERE collection = :collection AND site = :site AND listed = 1";
-  const summary = prepared(database, sql).get(id) && summaryOf(database, id);
-  return summary && { ...listedSite(summary, note), ...summary.details };
+  return prepared(database, sql).get(id) && summaryOf(database, id);
 }

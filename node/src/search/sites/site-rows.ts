@@ -1,7 +1,7 @@
 /** Stores the summary of a site, and derives from it and from the curator's note what lists sort and filter by. */
 import type { DatabaseSync } from "node:sqlite";
 import { domainToUnicode } from "node:url";
-import type { ListedSite, SiteDetails } from "../../archive/services/site-list.ts";
+import type { ListedSite, SiteDetails, SitePage } from "../../archive/services/site-list.ts";
 import { prepared } from "../../archive/storage/database.ts";
 import { plainHost, type SiteNote } from "../../contract/settings/sites.ts";
 import { timestampText } from "../../contract/timestamp.ts";
@@ -14,11 +14,15 @@ export type SiteId = { readonly collection: string; readonly site: string };
 
 export interface StoredSummary {
   readonly listed: Omit<ListedSite, "title" | "description" | "featured">;
-  readonly details: SiteDetails;
+  readonly details: Omit<SiteDetails, "mainPages">;
+  /** `id` is that of the capture in the catalog. */
+  readonly mainPages: readonly (SitePage & { readonly id: number; readonly captures: number })[];
   readonly frontPage: FrontPage;
 }
 
 const IS_SITE = "collection = :collection AND site = :site";
+const SET_LISTING = "listed = :listed, featured = :featured, name = :name, words = :words";
+const UNLISTED = { listed: 0, featured: null, name: null, words: null };
 /** Bounds the time that a filter takes. */
 const WORD_CHARS = 600;
 
@@ -39,8 +43,15 @@ export function listedSite({ listed, frontPage }: StoredSummary, note: SiteNote 
   return { ...listed, title: title === "" ? frontPage.title : title, description, featured };
 }
 
-/** Call it in a transaction, and `applyNote` after it. */
-export function storeSummary(database: DatabaseSync, id: SiteId, tally: SiteTally, frontPage: FrontPage): void {
+export interface CountedSite {
+  readonly id: SiteId;
+  readonly tally: SiteTally;
+  readonly frontPage: FrontPage;
+}
+
+/** Call it in a transaction. */
+export function storeSummary(database: DatabaseSync, counted: CountedSite, note: SiteNote | undefined): void {
+  const { id, tally, frontPage } = counted;
   const summary = summarised(tally, frontPage);
   if (summary === undefined) prepared(database, `DELETE FROM summaries WHERE ${IS_SITE}`).run(id);
   else {
@@ -49,12 +60,13 @@ export function storeSummary(database: DatabaseSync, id: SiteId, tally: SiteTall
   }
   prepared(
     database,
-    `UPDATE sites SET due = ${DUE.no}, is_unread = :isUnread, listed = 0, years = :years, captures = :captures,
+    `UPDATE sites SET due = ${DUE.no}, is_unread = :isUnread, ${SET_LISTING}, years = :years, captures = :captures,
      first = :first, last = :last, hidden_first = :hiddenFirst, hidden_last = :hiddenLast, embargoed = :embargoed
      WHERE ${IS_SITE}`,
   ).run({
     ...id,
     ...tally.shown,
+    ...(summary === undefined ? UNLISTED : listingOf(summary, note)),
     isUnread: Number(frontPage.basis === ""),
     years: tally.years.map(({ year }) => year).join(" "),
     captures: tally.captures,
@@ -72,31 +84,28 @@ function summarised(tally: SiteTally, frontPage: FrontPage): StoredSummary | und
   const period = { first: timestampText(shown.first ?? 0), last: timestampText(shown.last ?? 0) };
   return {
     listed: { host, front: pageOf(front.latest), ...period, pages, captures },
-    details: {
-      years,
-      versions: front.versions,
-      mainPages: mainPages.map((page) => ({ ...pageOf(page.latest), captures: page.captures })),
-    },
+    details: { years, versions: front.versions },
+    mainPages: mainPages.map(({ latest, captures }) => ({ ...pageOf(latest), id: latest.id, captures })),
     frontPage,
   };
 }
 
-/** A host with a note is a site, whatever its pages look like. Without a visible page it never is. */
 export function applyNote(database: DatabaseSync, id: SiteId, note: SiteNote | undefined): void {
   const summary = summaryOf(database, id);
   if (summary === undefined) return;
+  prepared(database, `UPDATE sites SET ${SET_LISTING} WHERE ${IS_SITE}`).run({ ...id, ...listingOf(summary, note) });
+}
+
+/** A host with a note is a site, whatever its pages look like. Without a visible page it has no summary. */
+function listingOf(summary: StoredSummary, note: SiteNote | undefined) {
   const { host, title, description, featured } = listedSite(summary, note);
   const unicode = host.includes("xn--") ? domainToUnicode(host) : "";
-  prepared(
-    database,
-    `UPDATE sites SET listed = :listed, featured = :featured, name = :name, words = :words WHERE ${IS_SITE}`,
-  ).run({
-    ...id,
+  return {
     listed: Number(note === undefined ? summary.frontPage.isSite : note.unlisted !== true),
     featured: Number(featured),
     name: folded(title === "" ? plainHost(host) : title)
       .replace(/^[^\p{L}\p{N}]+/u, "")
       .slice(0, 40),
     words: folded(`${plainHost(host)} ${unicode} ${title} ${description}`).slice(0, WORD_CHARS),
-  });
+  };
 }

@@ -11,6 +11,7 @@ import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { SiteNote, SiteSetting } from "../../contract/settings/sites.ts";
 import { DUE } from "./schema.ts";
 import { applyNote } from "./site-rows.ts";
+import { uncovered } from "./uncovered-ranges.ts";
 
 /** Members are JSON, which is cheaper to send to a thread and to compare than objects. */
 export interface ViewInput {
@@ -110,27 +111,6 @@ export class SiteView {
   #run(sql: string, values: Readonly<Record<string, string | number>>): void {
     prepared(this.#database, sql).run(values);
   }
-}
-
-/**
- * At least those parts of the ranges that the others do not cover. Of a period that moves with the hour, only that hour
- * remains.
- */
-function uncovered(ranges: readonly HiddenCaptures[], others: readonly HiddenCaptures[]): readonly HiddenCaptures[] {
-  const keysOf = ({ keyFrom, keyTo }: HiddenCaptures): string => `${keyFrom}\n${keyTo}`;
-  const byKeys = Map.groupBy(others, keysOf);
-  return ranges.flatMap((range) => withoutTimesOf(range, byKeys.get(keysOf(range)) ?? []) ?? []);
-}
-
-function withoutTimesOf(range: HiddenCaptures, others: readonly HiddenCaptures[]): HiddenCaptures | undefined {
-  let { timeFrom, timeTo } = range;
-  for (const other of others) {
-    const covers = (time: string): boolean => other.timeFrom <= time && time <= other.timeTo;
-    if (covers(timeFrom) && covers(timeTo)) return undefined;
-    if (covers(timeFrom)) timeFrom = other.timeTo;
-    else if (covers(timeTo)) timeTo = other.timeFrom;
-  }
-  return { ...range, timeFrom, timeTo };
 }
 
 function notesIn(json: string): ReadonlyMap<string, SiteNote> {

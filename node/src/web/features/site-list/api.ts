@@ -33,13 +33,16 @@ const Listing = Type.Object({
   updating: Type.Boolean({ description: "Sites may be missing, or have more captures than listed" }),
 });
 const captures = Type.Integer({ description: "Successful captures" });
+const title = Type.String({ description: "Empty if the page has none, or could not be read in time" });
 const Details = Type.Object({
   ...Site,
   years: Type.Array(Type.Object({ year: Type.Integer({ description: "In UTC" }), captures }), {
     description: "The years with captures",
   }),
   versions: Type.Array(Type.Object(Page), { description: "Up to 12 different captures of the front page" }),
-  mainPages: Type.Array(Type.Object({ ...Page, captures }), { description: "Up to 12 pages, from the root down" }),
+  mainPages: Type.Array(Type.Object({ ...Page, title, captures }), {
+    description: "Up to 12 pages, from the root down",
+  }),
 });
 const querystring = Type.Object({
   q: Type.Optional(Type.String({ maxLength: 200, description: "Words in the host, title or description" })),

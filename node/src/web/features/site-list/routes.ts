@@ -15,7 +15,6 @@ import { sendRedirect } from "../../responses/send-redirect.ts";
 import { searchPath } from "../../ui/paths.ts";
 import type { FeatureOptions } from "../options.ts";
 import { noteFormPage, notesPage, SHOWN } from "./note-pages.ts";
-import { pageTitles } from "./page-titles.ts";
 import { NOTES_PATH, notesPath, SITE_PATH, sitePath } from "./paths.ts";
 import { sitePage, unknownSitePage } from "./site-page.ts";
 
@@ -58,8 +57,7 @@ export const siteListPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asy
       const { site, isUpdating } = await services.siteList.find(name, host, deadlineSignal(request, deadlineMs));
       if (site === undefined)
         return sendPage(reply.code(404), (language) => unknownSitePage(placeOf(name), isUpdating, language));
-      const titles = await pageTitles(services, name, site.mainPages);
-      const page = { ...placeOf(name), site, titles, isWritable: access.isWritable(caller, name) };
+      const page = { ...placeOf(name), site, isWritable: access.isWritable(caller, name) };
       return sendPage(reply, (language) => sitePage(page, language));
     },
   );

@@ -17,8 +17,6 @@ export interface SitePlace {
 
 export interface ShownSite extends SitePlace {
   readonly site: ListedSite & SiteDetails;
-  /** Of the main pages, in their order; empty where it is unknown. */
-  readonly titles: readonly string[];
   readonly isWritable: boolean;
 }
 
@@ -73,11 +71,11 @@ function timeline({ collection, site }: ShownSite, language: Language): Html {
 <ol class="site-timeline">${items}</ol></section>`;
 }
 
-function mainPages({ collection, site, titles }: ShownSite, language: Language): Html {
+function mainPages({ collection, site }: ShownSite, language: Language): Html {
   const t = SITE_TEXTS[language];
-  const items = site.mainPages.map(({ url, timestamp, captures }, at) => {
+  const items = site.mainPages.map(({ url, timestamp, title, captures }) => {
     const path = readablePath(url);
-    return html`<li><div><a href="${pagePath(collection, timestamp, url)}" dir="auto">${titles[at] || path}</a><span class="site-host">${path}</span></div>
+    return html`<li><div><a href="${pagePath(collection, timestamp, url)}" dir="auto">${title || path}</a><span class="site-host">${path}</span></div>
 <a class="facts" href="${calendarPath(collection, url)}">${t.captures(captures)}</a></li>`;
   });
   const all = calendarPath(collection, `${URL.parse(site.front.url)?.origin ?? plainHost(site.host)}/*`);

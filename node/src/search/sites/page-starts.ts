@@ -1,0 +1,93 @@
+/** Reads the title of captured pages, and whether they have text. A file is opened once for all its captures. */
+import type { FileLocations } from "../../archive/locations/file-locations.ts";
+import { type FileSource, memorySource } from "../../archive/warc/byte-source.ts";
+import { WarcError } from "../../archive/warc/errors.ts";
+import { ONE_RECORD } from "../../archive/warc/members.ts";
+import { decodeContent, openPayload } from "../../archive/warc/payload.ts";
+import type { RecordPlace } from "../../archive/warc/record.ts";
+import { type OpenedRecord, readRecordAt } from "../../archive/warc/record-reader.ts";
+import { looksLikeZstd } from "../../archive/warc/zstd-frames.ts";
+import { fieldOf } from "../../contract/header-field.ts";
+import { decodeText } from "../text/charset.ts";
+import { DEFAULT_CAPS } from "../text/extraction-caps.ts";
+import { extractHtml } from "../text/html-text.ts";
+
+export interface PageStart {
+  readonly title: string;
+  readonly hasText: boolean;
+  /** It only sends the browser to another page. */
+  readonly isRedirect: boolean;
+}
+
+export interface StoredPage {
+  readonly hash: string;
+  readonly place: RecordPlace;
+}
+
+const START_BYTES = 256 * 1024;
+const READ_MS = 10_000;
+const CAPS = { ...DEFAULT_CAPS, bodyChars: 200 };
+const TITLE_CHARS = 200;
+/** Longer pages have content of their own, and redirect only some readers. */
+const MAX_REDIRECT_CHARS = 2_000;
+const REDIRECT = /http-equiv=["']?refresh\b|\blocation(?:\.href)?\s*=\s*["']|\blocation\.replace\(/i;
+
+export class PageStarts implements AsyncDisposable {
+  readonly #files: FileLocations;
+  readonly #opened = new Map<string, Promise<FileSource>>();
+
+  constructor(files: FileLocations) {
+    this.#files = files;
+  }
+
+  /** @returns `undefined` if the page cannot be read. Missing and damaged files are reported elsewhere. */
+  async read(page: StoredPage | undefined): Promise<PageStart | undefined> {
+    return page && (await this.#read(page).catch(() => undefined));
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.allSettled([...this.#opened.values()].map(async (source) => (await source)[Symbol.asyncDispose]()));
+  }
+
+  async #read({ hash, place }: StoredPage): Promise<PageStart> {
+    const source = this.#opened.get(hash) ?? this.#files.open(hash);
+    this.#opened.set(hash, source);
+    await using opened = await recordAt(await source, place);
+    const payload = await openPayload(opened.record);
+    const type = payload.http === undefined ? opened.record.contentType : fieldOf(payload.http.headers, "content-type");
+    const bytes = await startOf(decodeContent(payload, Number.MAX_SAFE_INTEGER));
+    const { text } = decodeText(bytes, type, true);
+    const { title, body, headings } = extractHtml(text, CAPS, () => performance.now());
+    return {
+      title: title.slice(0, TITLE_CHARS).toWellFormed(),
+      hasText: /[\p{L}\p{N}]{3}/u.test(`${headings} ${body}`),
+      isRedirect: text.length <= MAX_REDIRECT_CHARS && REDIRECT.test(text),
+    };
+  }
+}
+
+/** Of a small record, only its own bytes are read, which is much less than the reader's window. */
+async function recordAt(source: FileSource, place: RecordPlace): Promise<OpenedRecord> {
+  if (place.skip === 0 && place.length > 0 && place.length <= ONE_RECORD.stored) {
+    const bytes = await source.read(place.offset, place.length);
+    // A zstd frame may need the dictionary at the start of its file.
+    if (!looksLikeZstd(bytes)) return readRecordAt(memorySource(bytes), { ...place, offset: 0 });
+  }
+  return readRecordAt(source, place, AbortSignal.timeout(READ_MS));
+}
+
+async function startOf(chunks: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
+  const parts: Uint8Array[] = [];
+  let length = 0;
+  try {
+    for await (const part of chunks) {
+      parts.push(Buffer.from(part));
+      length += part.length;
+      if (length >= START_BYTES) break;
+    }
+  } catch (error) {
+    // The part before the damage usually has the title.
+    if (!(error instanceof WarcError)) throw error;
+  }
+  return Buffer.concat(parts, Math.min(length, START_BYTES));
+}
