@@ -13,6 +13,7 @@ import { NodeIdSchema } from "../contract/documents.ts";
 import { DOMAINS, type Domain } from "../contract/domains.ts";
 import { exclusionProblem } from "../contract/exclusions.ts";
 import { NAME } from "../contract/settings/fields.ts";
+import { SITE_HOST, SiteNoteSchema, type SiteSetting } from "../contract/settings/sites.ts";
 import { Sha256Hex } from "../contract/sha256.ts";
 import { signValue } from "../contract/signature.ts";
 import { rulesProblem } from "../contract/visibility-rule.ts";
@@ -22,6 +23,9 @@ import { ownerStatementFlaw } from "./owner-statement.ts";
 
 /** The longest lists of exclusions and visibility rules fit. */
 export const RECORD_BYTES = 6 * 1024 * 1024;
+
+/** The notes on sites in one record. An owner leaves out those that do not fit. */
+export const RECORD_SITES = { count: 256, bytes: 256 * 1024 } as const;
 
 /** A collection on the wire. */
 export interface CollectionRef {
@@ -71,6 +75,12 @@ const CollectionRecordSchema = Type.Object({
   silent: Type.Boolean(),
   /** SHA-256 of the image. */
   image: Type.Optional(Sha256Hex),
+  /** What curators say about its sites. */
+  sites: Type.Optional(
+    Type.Array(Type.Object({ host: Type.String(SITE_HOST), ...SiteNoteSchema.properties }), {
+      maxItems: RECORD_SITES.count,
+    }),
+  ),
   /** See `recordRules`. */
   rules: Type.Record(Type.String(), Type.Unknown()),
   /** Names of later additions, outside `rules`, without which a reader would show too much. */
@@ -149,6 +159,14 @@ export function recordDescription({ description, silent }: CollectionRecord): Co
   return { title, text, language, contact, ...(licence !== "" && { licence }), ...(silent && { isSilent: true }) };
 }
 
+/** Without the members that this version does not know. @param collection - its name at this archive */
+export function recordSiteNotes({ sites = [] }: CollectionRecord, collection: string): readonly SiteSetting[] {
+  return sites.map(({ host, title, description, featured, unlisted }) => {
+    const texts = { ...(title && { title }), ...(description && { description }) };
+    return { collection, host, ...texts, ...(featured && { featured }), ...(unlisted && { unlisted }) };
+  });
+}
+
 /** Whether only custodians may hold a collection with these rules. Their copies are dark. */
 export function needsCustody(rules: CollectionRules | undefined): boolean {
   return rules === undefined || rules.access === "Private" || hidesCaptures(rules);
@@ -174,7 +192,7 @@ export function admittedBy(record: CollectionRecord): readonly string[] | undefi
  * apply withdrawals that it does not know, so it shows nothing while there are any.
  */
 export function excerptOf(record: CollectionRecord, hasWithdrawals: boolean): CollectionRecord {
-  const { feed: _feed, image: _image, networks: _networks, ...rest } = record;
+  const { feed: _feed, image: _image, networks: _networks, sites: _sites, ...rest } = record;
   const rules = hasWithdrawals ? { ...record.rules, access: "Private" } : record.rules;
   return { ...rest, rules, mirrors: [], excerpt: true };
 }

@@ -166,6 +166,7 @@ test("a lost owner is rebuilt from its key and one mirror", { tags: "full", time
     address: withdrawn,
     reason: "a complaint",
   });
+  await owner.api.send("PUT", "/api/v1/collections/news/sites/town.example/note", { title: "Town hall" });
   const settings = await owner.place.ask("collection-list", {});
   await writeFile(join(safe.path, "passphrase"), "correct horse battery staple\n");
   await identity("export");
@@ -201,6 +202,7 @@ test("a lost owner is rebuilt from its key and one mirror", { tags: "full", time
   }
   expect(await owner.place.ask("collection-list", {})).toEqual(settings);
   expect((await (await owner.user()).get("/tags?collection=news")).text).toContain("election");
+  expect((await (await owner.user()).get("/_site/notes?collection=news")).text).toContain("Town hall");
   expect([await owner.shows("news", tagged), await owner.shows("news", withdrawn)]).toEqual([true, false]);
   await untilMapIsTrue(owner, true, [owner, ...survivors], "Enough");
 

@@ -1,8 +1,10 @@
 /** Mirrors follow their owner, and wait for consent where a stolen key could do harm. The tests share three archives. */
 import { afterAll, beforeAll, expect, test } from "vitest";
+import type { SiteListing } from "../../../node/src/archive/services/site-list.ts";
 import { MirrorArchive } from "../../testkit/mirror-archives.ts";
 import { pngImage } from "../../testkit/png-image.ts";
 import { type SampleFile, sampleFile } from "../../testkit/uploads.ts";
+import { httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
 
 const cleanUp = new AsyncDisposableStack();
 let owner: MirrorArchive;
@@ -29,7 +31,7 @@ async function tag(collection: string, url = "", tags: string): Promise<void> {
 beforeAll(async () => {
   ({ owner, holder, other } = await MirrorArchive.startAll(cleanUp, "owner", "holder", "other"));
   await owner.declare(
-    ...["news", "files", "merged", "orphan"].map((name) => ({ name })),
+    ...["news", "files", "merged", "orphan", "town"].map((name) => ({ name })),
     { name: "rules", custodians: [holder.id] },
     { name: "secret", access: "Private", custodians: [holder.id] },
   );
@@ -62,6 +64,39 @@ test("a mirror has its own name, and follows description, image, tags and page w
   await holder.consent("their-news", change);
   expect(await holder.shows("their-news", file.urls[1])).toBe(true);
   expect(await holder.mirror("their-news")).toMatchObject({ state: "Following", pending: [] });
+});
+
+test("a mirror lists sites with the owner's notes and rules, and a dark copy lists none", async () => {
+  const page = (host: string) =>
+    warcRecord({ uri: `http://${host}/`, block: httpResponse({ body: `<title>${host}</title><p>News` }) });
+  const note = (host: string) => `/api/v1/collections/town/sites/${host}/note`;
+  const untilListed = (expected: string) =>
+    holder.until(`the sites ${expected}`, async () => {
+      const { sites } = (await holder.api.get("/api/v1/collections/their-town/sites")).json as Partial<SiteListing>;
+      return sites?.map(({ title }) => title).join() === expected;
+    });
+  await owner.declare({ name: "town", custodians: [holder.id] });
+  await owner.api.upload(Buffer.concat(["a.example", "b.example", "c.example"].map(page)), "town");
+  await owner.api.send("PUT", note("c.example"), { title: "Choir", featured: true });
+  await owner.api.send("PUT", note("b.example"), { unlisted: true });
+  await holder.addMirror("their-town", owner, { collection: "town" });
+  await untilListed("Choir,a.example");
+  const ownNote = await holder.api.send("PUT", "/api/v1/collections/their-town/sites/a.example/note", { title: "A" });
+  expect(ownNote.status).toBeGreaterThanOrEqual(400);
+
+  await owner.api.send("DELETE", note("b.example"));
+  await untilListed("Choir,a.example,b.example");
+  await owner.declare({ name: "town", custodians: [holder.id], exclude: ["c.example"] });
+  await untilListed("a.example,b.example");
+  await owner.declare({ name: "town", custodians: [holder.id], access: "Private" });
+  await holder.untilShown("their-town", "http://a.example/", false);
+  for (const path of [
+    "/their-town/",
+    "/_site?collection=their-town&host=a.example",
+    "/_site/notes?collection=their-town",
+  ])
+    expect(await pageText(holder, path)).not.toMatch(/Choir|[bc]\.example|class="site-timeline/);
+  expect((await holder.api.get("/api/v1/collections/their-town/sites")).status).toBeGreaterThanOrEqual(400);
 });
 
 test("a withdrawn file is hidden at once, and deleted only with consent to exactly that deletion", async () => {

@@ -118,8 +118,8 @@ test.each([
 test("the page of a site has its timeline and main pages, and searches within it", async () => {
   await listed();
   const path = "/_site?collection=default&host=www.town.example";
-  const shown = await textOf(path);
-  expect(shown).toMatch(/site-timeline.*20120304050607.*20200304050607.*site-pages.*>Minutes</s);
+  await waitUntil("the titles of its pages", async () => (await textOf(path)).includes(">Minutes<"), WAIT);
+  expect(await textOf(path)).toMatch(/site-timeline.*20120304050607.*20200304050607.*site-pages.*>Minutes</s);
   const searched = await fetch(`${node.webUrl}${path}&q=news`, { redirect: "manual" });
   expect(searched.headers.get("location")).toBe("/search?q=host%3Atown.example+news&collection=default");
   expect((await read("/_site?collection=default&host=cdn.example")).status).toBe(404);
@@ -138,6 +138,14 @@ test("a page that only redirects is the front page only if there is no other", a
   await archive.upload(gzipEach(records), "moved");
   const titles = (await listed("moved", "sort=title")).map((line) => line.split(" ")[1]);
   expect(titles).toEqual(["English", "Redirecting", "Start"]);
+});
+
+test("without a root page, the start page of the highest folder is the front page", async () => {
+  await setRules("manuals", {});
+  const pages = { "a.html": "Appendix", "index.de.html": "Handbuch" };
+  const records = Object.entries(pages).map(([name, title]) => page(`http://os.example/doc/${name}`, 2020, title));
+  await archive.upload(Buffer.concat(records), "manuals");
+  expect(await listed("manuals")).toEqual(["os.example Handbuch 2020-2020 2"]);
 });
 
 test("earlier links to the list of files lead to its page", async () => {

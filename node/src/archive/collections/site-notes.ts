@@ -9,7 +9,7 @@ export interface SiteNoteParts {
   readonly changes: Pick<AuditLogService, "record">;
 }
 
-/** Of all collections. They are kept in memory. */
+/** Of all collections but mirrors, whose owners must not use them up. They are kept in memory. */
 const MAX_NOTES = 2_000;
 
 /** The host of a typed URL or host. Anything else is returned as it is, and refused when it is saved. */
@@ -29,7 +29,8 @@ export async function saveSiteNote(parts: SiteNoteParts, written: SiteSetting, a
   const { collection, host, featured, unlisted } = written;
   const [title, description] = [written.title?.trim(), written.description?.replaceAll("\r\n", "\n").trim()];
   const isNew = settings.get("sites", siteEntryKey(collection, host)) === undefined;
-  if (isNew && settings.list("sites").length >= MAX_NOTES)
+  const isOwn = (one: SiteSetting) => settings.get("collections", one.collection)?.value.mirror === undefined;
+  if (isNew && settings.list("sites").filter(isOwn).length >= MAX_NOTES)
     throw new SettingsError("INVALID", { kind: "sites", path: "", problem: `at most ${MAX_NOTES} are allowed` });
   const texts = { ...(title && { title }), ...(description && { description }) };
   const note = { collection, host, ...texts, ...(featured && { featured }), ...(unlisted && { unlisted }) };

@@ -31,7 +31,8 @@ const VERSIONS = 12;
 /** Frames that other sites embed, and what servers answer to requests for files that crawlers try everywhere. */
 const NOT_A_PAGE =
   /\)\/(?:robots\.txt|favicon\.ico|sitemap\.xml|ns\.html)(?:$|\?)|\)(?:\/[^?]*)?\/(?:embed(?:ded)?|i?frame|recaptcha|pagead|safeframe|cdn-cgi)(?:$|[/?.])|\)\/(?:v[\d.]+\/)?(?:plugins|widgets)\/[^?]*\?/;
-const START_PAGE = /\)\/(?:index|default|home)\.\w+$/;
+/** Such as `/index.html` or `/index.de.html`. It stands for its folder. */
+const START_PAGE = /\/(?:index|default|home)(?:\.[\w-]+){1,2}$/;
 
 export class SiteTally {
   readonly shown: Period = { first: null, last: null };
@@ -128,12 +129,12 @@ class PageTally {
 
 export const pageOf = ({ url, time }: TalliedCapture): SitePage => ({ url, timestamp: timestampText(time) });
 
-export const isRoot = (urlkey: string): boolean => urlkey.endsWith(")/") || START_PAGE.test(urlkey);
+export const isRoot = (urlkey: string): boolean => /^[^)]*\)\/?$/.test(urlkey.replace(START_PAGE, ""));
 
 /** By depth, with a query counting as two levels; then the most captures; then the shortest. */
 function rankOf(urlkey: string, captures: number): number {
   const [path = "", query] = urlkey.split("?", 2);
-  const depth = isRoot(urlkey) ? 0 : path.split("/").length + (query === undefined ? 0 : 2);
+  const depth = isRoot(urlkey) ? 0 : path.replace(START_PAGE, "").split("/").length + (query === undefined ? 0 : 2);
   return depth * 1e9 - Math.min(captures, 99_999) * 1e4 + Math.min(urlkey.length, 9_999);
 }
 

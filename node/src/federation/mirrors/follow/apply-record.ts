@@ -10,6 +10,7 @@ import { type CollectionChange, subjectOf } from "../../../protocol/collection-f
 import { type CollectionRecord, type CollectionRef, recordDescription } from "../../../protocol/collection-record.ts";
 import type { CollectionRecords, StoredRecord } from "../records/interfaces.ts";
 import { termsInForce, termsOf } from "./consent.ts";
+import { followSiteNotes } from "./follow-site-notes.ts";
 import type { OwnerWithdrawals } from "./owner-withdrawals.ts";
 import { moveOwnFiles, type TakeOverParts } from "./take-over.ts";
 
@@ -141,7 +142,7 @@ async function applyTags({ tags }: Pick<ArchiveServices, "tags">, name: string, 
 
 /** The description of a deleted collection stays for as long as its files do. */
 async function describe(
-  { services: { collectionList }, records }: ApplyParts,
+  { services: { collectionList, settings }, records }: ApplyParts,
   name: string,
   ref: CollectionRef,
   record: CollectionRecord,
@@ -152,6 +153,7 @@ async function describe(
   if (!isDeepStrictEqual(description, collectionList.descriptionOf(name))) {
     await collectionList.describe(name, description, "");
   }
+  await followSiteNotes(settings, name, record);
   const { images } = collectionList;
   if (images.hashOf(name) === record.image) return;
   const image = record.image === undefined ? undefined : await records.image(ref, signal);

@@ -78,7 +78,7 @@ export class Publisher implements Component {
       });
     }
     for (const kind of [DESCRIPTION, COLLECTION_IMAGE]) edits.cached(kind).onChange(this.wake);
-    for (const kind of ["collections", "policies", "crawls"] as const) settings.onChange(kind, this.wake);
+    for (const kind of ["collections", "policies", "crawls", "sites"] as const) settings.onChange(kind, this.wake);
   }
 
   readonly wake = (): void => this.#changed.resolve();
@@ -172,6 +172,7 @@ export class Publisher implements Component {
       entry,
       description: collectionList.descriptionOf(name),
       image: collectionList.images.hashOf(name),
+      siteNotes: settings.list("sites"),
       policies: settings.list("policies"),
       contributors: contributorsOf(settings, name),
       mirrors: mirror === undefined ? mirrors : [...mirrors, { ...mirror, addresses }],

@@ -5,10 +5,12 @@ import type { CollectionDescription } from "../../../contract/collection-setting
 import { MAX_HOLDERS } from "../../../contract/custody.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import { copyCountsOf, type PolicySetting } from "../../../contract/settings/policies.ts";
+import type { SiteSetting } from "../../../contract/settings/sites.ts";
 import {
   type CollectionRecord,
   type KnownMirror,
   needsCustody,
+  RECORD_SITES,
   wireRules,
 } from "../../../protocol/collection-record.ts";
 import { ASFP_LIMITS } from "../../../protocol/limits.ts";
@@ -26,6 +28,8 @@ export interface CollectionState {
   readonly entry: CollectionConfig;
   readonly description: CollectionDescription;
   readonly image: string | undefined;
+  /** Of all collections. */
+  readonly siteNotes?: readonly SiteSetting[];
   readonly policies: readonly PolicySetting[];
   /** The archives that campaigns invite to write to it. */
   readonly contributors?: readonly string[];
@@ -55,6 +59,7 @@ export function recordContent(state: CollectionState, peers: OwnerPeers): Record
     },
     silent: isSilent,
     ...(image !== undefined && { image }),
+    ...wireSites(state),
     rules: wireRules(entry),
     ...(entry.networks && { networks: entry.networks }),
     custodians,
@@ -69,6 +74,26 @@ export function recordContent(state: CollectionState, peers: OwnerPeers): Record
         return { node_id: id, collection, addresses: (known.length > 0 ? known : addresses).slice(0, MAX_ADDRESSES) };
       }),
   };
+}
+
+/** Notes that unlist or feature a site are the last to be left out. */
+function wireSites({ entry, siteNotes = [] }: CollectionState): Pick<RecordContent, "sites"> {
+  const rankOf = ({ unlisted, featured }: SiteSetting) => 2 * Number(unlisted === true) + Number(featured === true);
+  let bytes = 0;
+  const sites = siteNotes
+    .filter(({ collection }) => collection === entry.name)
+    .sort((a, b) => rankOf(b) - rankOf(a) || (a.host < b.host ? -1 : 1))
+    .slice(0, RECORD_SITES.count)
+    .map(({ collection: _collection, title, description, ...rest }) => ({
+      ...rest,
+      ...(title && { title: title.toWellFormed() }),
+      ...(description && { description: description.toWellFormed() }),
+    }))
+    .filter((note) => {
+      bytes += Buffer.byteLength(JSON.stringify(note));
+      return bytes <= RECORD_SITES.bytes;
+    });
+  return sites.length === 0 ? {} : { sites };
 }
 
 /** The archives that the campaigns of this archive invite to write to a collection. */

@@ -17,8 +17,14 @@ import {
 import { narrowerCustody } from "../../../contract/custody.ts";
 import { indexingOf } from "../../../contract/indexing.ts";
 import { COLLECTIONS, type CollectionConfig } from "../../../contract/settings/collections.ts";
+import { siteEntryKey } from "../../../contract/settings/sites.ts";
 import type { CollectionChange } from "../../../protocol/collection-feed.ts";
-import { type CollectionRecord, recordCustody, recordDescription } from "../../../protocol/collection-record.ts";
+import {
+  type CollectionRecord,
+  recordCustody,
+  recordDescription,
+  recordSiteNotes,
+} from "../../../protocol/collection-record.ts";
 import { WITHOUT_WAITING } from "../follow/stored-files.ts";
 import { createWithdrawnCollection, type WithdrawnParts } from "../follow/withdrawn-collection.ts";
 import { editOfChange } from "../owner/change-edits.ts";
@@ -67,7 +73,10 @@ export async function applyRecord(
     await edits.writeReturned(returned.slice(at, at + PAGE).map((edit) => ({ ...edit, editedAt })));
   }
   await withdrawFiles(parts, collection, changes, signal);
-  await edits.writeReturned([{ ...description, editedAt }]);
+  const notes = recordSiteNotes(record, collection).map((note) =>
+    editOf("sites", siteEntryKey(collection, note.host), note, ""),
+  );
+  await edits.writeReturned([description, ...notes].map((edit) => ({ ...edit, editedAt })));
 }
 
 /** The record may be signed with a stolen key, so files that are still here are moved instead of deleted. */

@@ -76,7 +76,7 @@ function card(collection: string, site: ListedSite, language: Language): Html {
   return html`<li>${thumbnail({ collection, ...front })}<div>
 <h3><a href="${sitePath(collection, host)}" dir="auto">${siteTitle(site)}</a></h3>
 ${featured ? html`<span class="site-featured">${t.featured}</span>` : undefined}
-<p class="site-host">${shownHost(host)}</p>
+${site.title === "" ? undefined : html`<p class="site-host">${shownHost(host)}</p>`}
 ${description === "" ? undefined : html`<p class="site-description" dir="auto">${description}</p>`}
 <p class="site-figures"><span>${period}</span> <span>${t.captures(captures)}</span></p></div></li>`;
 }

@@ -8,6 +8,7 @@ import { pageOf } from "../../ui/layout.ts";
 import { calendarPath, collectionPath, pagePath } from "../../ui/paths.ts";
 import { thumbnail } from "../thumbnails/pages.ts";
 import { notesPath, SITE_PATH } from "./paths.ts";
+import { shortTitles } from "./short-titles.ts";
 import { SITE_TEXTS, shownHost, siteTitle } from "./site-cards.ts";
 
 export interface SitePlace {
@@ -73,9 +74,10 @@ function timeline({ collection, site }: ShownSite, language: Language): Html {
 
 function mainPages({ collection, site }: ShownSite, language: Language): Html {
   const t = SITE_TEXTS[language];
-  const items = site.mainPages.map(({ url, timestamp, title, captures }) => {
+  const titles = shortTitles(site.mainPages.map(({ title }) => title));
+  const items = site.mainPages.map(({ url, timestamp, captures }, at) => {
     const path = readablePath(url);
-    return html`<li><div><a href="${pagePath(collection, timestamp, url)}" dir="auto">${title || path}</a><span class="site-host">${path}</span></div>
+    return html`<li><div><a href="${pagePath(collection, timestamp, url)}" dir="auto">${titles[at] || path}</a><span class="site-host">${path}</span></div>
 <a class="facts" href="${calendarPath(collection, url)}">${t.captures(captures)}</a></li>`;
   });
   const all = calendarPath(collection, `${URL.parse(site.front.url)?.origin ?? plainHost(site.host)}/*`);
