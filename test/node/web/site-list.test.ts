@@ -207,6 +207,24 @@ test("restrictions apply to the first request after them, and lifting them bring
   for (const path of paths) expect((await read(path)).status).toBe(401);
 });
 
+test("a restriction of many sites shows none of its captures while they are counted again", async () => {
+  await setRules("many", {});
+  const records = Array.from({ length: 600 }, (_none, at) => [
+    page(`http://s${at}.example/`, 2010, "Early"),
+    page(`http://s${at}.example/`, 2020, "Late"),
+  ]);
+  await archive.upload(Buffer.concat(records.flat()), "many");
+  const count = async (title: string) => (await listed("many", `q=${title}&limit=1000`)).length;
+  const embargo = String(Math.floor((Date.now() - Date.UTC(2018, 0)) / 86_400_000));
+  for (const rules of [{ embargo }, { rules: "exclude * from=2019" }]) {
+    expect(await count("late")).toBe(600);
+    await setRules("many", rules);
+    expect(await textOf("/api/v1/collections/many/sites?limit=1000")).not.toMatch(/Late|"2020/);
+    expect(await count("early")).toBe(600);
+    await setRules("many", { embargo: "0", rules: "" });
+  }
+});
+
 test("a read replica lists the sites with the notes of the configuration, and follows withdrawals", {
   tags: "full",
 }, async () => {

@@ -53,6 +53,7 @@ export class SiteBuilder {
   }
 
   hasWork(collection: string): boolean {
+    if (this.#parts.views.get(collection)?.isClearing === true) return true;
     return this.#dueIn(collection, 1).length > 0 || this.#parts.follower.hasFilesOf(collection);
   }
 
@@ -99,6 +100,10 @@ export class SiteBuilder {
   /** @returns whether a site was due */
   async #sumUpNext(collection: string, view: SiteView): Promise<boolean> {
     const { database, follower, files } = this.#parts;
+    if (view.isClearing) {
+      await this.#giveWay(true);
+      return true;
+    }
     const due = [...(this.#wanted.get(collection) ?? this.#dueIn(collection, BATCH.sites))];
     this.#wanted.delete(collection);
     if (due.length === 0) return false;
@@ -110,7 +115,7 @@ export class SiteBuilder {
       counted.push(...(await this.#count(ids, view, starts)));
     } while (due.length > 0 && performance.now() < endMs && this.#wanted.size === 0);
     // Otherwise the sites stay due, and are summed up under the new restrictions.
-    if (version === view.version && withdrawal === follower.withdrawal) {
+    if (version === view.version && !view.isClearing && withdrawal === follower.withdrawal) {
       inTransaction(database, () => {
         for (const one of counted) storeSummary(database, one, view.notes.get(one.id.site));
       });
@@ -137,13 +142,15 @@ export class SiteBuilder {
     return Promise.all(withFrontPages);
   }
 
-  async #giveWay(): Promise<void> {
+  async #giveWay(isSliceOver = false): Promise<void> {
     const nowMs = performance.now();
-    if (nowMs < this.#sliceEndMs) return;
+    if (nowMs < this.#sliceEndMs && !isSliceOver) return;
     const { lastFile } = this.#parts.follower;
     if (lastFile !== this.#lastFile) this.#busyUntilMs = nowMs + BUSY.forMs;
     this.#lastFile = lastFile;
     await (nowMs < this.#busyUntilMs ? pause(BUSY.pauseMs) : nextTurn());
+    // Their lists are empty meanwhile, so this does not wait for a large site or file.
+    for (const view of this.#parts.views.values()) if (view.isClearing) view.clearSome();
     this.#sliceEndMs = performance.now() + SLICE_MS;
   }
 }

@@ -44,11 +44,13 @@ function open(): SiteListCalls {
   };
   return {
     list: async ({ view, query }) => {
-      const { notes } = await current(view);
+      const { notes, isClearing } = await current(view);
+      if (isClearing) return { sites: [], total: 0, period: undefined, isUpdating: true };
       return { ...listSites(database, view.collection, query, notes), isUpdating: builder.hasWork(view.collection) };
     },
     find: async ({ view, host }) => {
-      const { notes } = await current(view);
+      const { notes, isClearing } = await current(view);
+      if (isClearing) return { site: undefined, isUpdating: true, isPending: true };
       const id = { collection: view.collection, site: siteOfHost(host) };
       const [isDue, isUpdating] = [builder.prefer(id), builder.hasWork(view.collection)];
       const summary = listedSummary(database, id);

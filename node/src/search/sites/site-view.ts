@@ -26,7 +26,31 @@ export interface ViewInput {
 
 export const CLEAR = `SET due = ${DUE.cleared}, listed = 0, name = NULL, words = NULL, first = NULL, last = NULL`;
 const OUTDATE = `SET due = max(due, ${DUE.outdated})`;
+/** Sites that are cleared without a break. */
+const CLEAR_STEP = 250;
 const IN_KEYS = "collection = :collection AND site >= :keyFrom AND site < :keyTo";
+const clearWhere = (source: string, condition: string): string =>
+  `UPDATE sites ${CLEAR} WHERE collection = :collection AND site IN (SELECT site FROM ${source} WHERE ${condition})
+   RETURNING site`;
+const CLEAR_RANGE = clearWhere(
+  "sites",
+  `${IN_KEYS} AND +first <= :timeTo AND +last >= :timeFrom ORDER BY site LIMIT :limit`,
+);
+const CLEAR_EMBARGOED = clearWhere(
+  "sites INDEXED BY sites_by_newest",
+  "collection = :collection AND listed = 1 AND last > :cutoff LIMIT :limit",
+);
+
+/** What differs from the restrictions and notes in the table `applied`. */
+interface Change {
+  /** Newly hidden, as far as their sites have not been cleared yet. */
+  readonly hidden: readonly HiddenCaptures[];
+  readonly shown: readonly HiddenCaptures[];
+  /** JSON. */
+  readonly ranges: string;
+  readonly notes: string;
+  readonly notesBefore: string;
+}
 
 /** The start of a key, up to the end of its host. */
 const hostPart = (key: string): string => key.replace(/\).*/s, ")");
@@ -39,6 +63,9 @@ export class SiteView {
   scope: AccessScope;
   /** Changes when a summary that is being made could no longer be stored. */
   version = 0;
+  /** Stored sites may still describe hidden captures, so none may be read. `clearSome` continues the work. */
+  isClearing = false;
+  #change: Change | undefined;
   readonly #database: DatabaseSync;
   readonly #collection: string;
   readonly #config = parsedOnce((json) => JSON.parse(json) as CollectionConfig);
@@ -56,56 +83,73 @@ export class SiteView {
     const { hidings = [] } = scope;
     const before = this.#applied;
     const isSame = before?.hidings.length === hidings.length && hidings.every((one, at) => one === before.hidings[at]);
-    if (!isSame || before.notes !== notes) {
-      const ranges = hidings.flatMap((hiding) => hiding.ranges());
-      inTransaction(this.#database, () => this.#store(ranges, notes));
+    const isChanged = !isSame || before.notes !== notes;
+    if (isChanged) {
+      this.#change = this.#changeTo(hidings, notes);
       this.#applied = { hidings, notes };
       this.notes = notesIn(notes);
       if (!isSame) this.version += 1;
     }
     this.scope = scope;
-    this.#applyEmbargo(Number(scope.cutoff ?? ALL_TIMES.timeTo));
+    if (isChanged || !this.isClearing) this.clearSome();
   }
 
-  #applyEmbargo(cutoff: number): void {
-    const values = { collection: this.#collection, cutoff };
-    const newest = "sites INDEXED BY sites_by_newest";
-    this.#run(`UPDATE ${newest} ${CLEAR} WHERE collection = :collection AND listed = 1 AND last > :cutoff`, values);
+  clearSome(): void {
+    this.isClearing = true;
+    const change = this.#change;
+    if (change !== undefined) this.#change = inTransaction(this.#database, () => this.#advance(change));
+    if (this.#change !== undefined) return;
+    const values = { collection: this.#collection, cutoff: Number(this.scope.cutoff ?? ALL_TIMES.timeTo) };
     this.#run(
       `UPDATE sites INDEXED BY sites_embargoed ${OUTDATE}, embargoed = NULL WHERE collection = :collection AND embargoed <= :cutoff`,
       values,
     );
+    const cleared = prepared(this.#database, CLEAR_EMBARGOED).all({ ...values, limit: CLEAR_STEP });
+    this.isClearing = cleared.length === CLEAR_STEP;
   }
 
-  #store(ranges: readonly HiddenCaptures[], notes: string): void {
-    const collection = this.#collection;
-    const stored = prepared(this.#database, "SELECT * FROM applied WHERE collection = ?").get(collection);
-    const rangesJson = JSON.stringify(ranges);
+  #changeTo(hidings: readonly Hiding[], notes: string): Change | undefined {
+    const stored = prepared(this.#database, "SELECT * FROM applied WHERE collection = ?").get(this.#collection);
     const [rangesBefore, notesBefore] = [String(stored?.["ranges"] ?? "[]"), String(stored?.["notes"] ?? "[]")];
-    if (rangesBefore === rangesJson && notesBefore === notes) return;
-    this.#applyRanges(JSON.parse(rangesBefore) as HiddenCaptures[], ranges);
+    const after = hidings.flatMap((hiding) => hiding.ranges());
+    const ranges = JSON.stringify(after);
+    if (rangesBefore === ranges && notesBefore === notes) return undefined;
+    const before = JSON.parse(rangesBefore) as HiddenCaptures[];
+    return { hidden: uncovered(after, before), shown: uncovered(before, after), ranges, notes, notesBefore };
+  }
+
+  /** The change is recorded last, so an interrupted one starts again. @returns what is left of it */
+  #advance(change: Change): Change | undefined {
+    let limit = CLEAR_STEP;
+    for (const [at, range] of change.hidden.entries()) {
+      const cleared = prepared(this.#database, CLEAR_RANGE).all({ ...this.#valuesOf(range), limit });
+      limit -= cleared.length;
+      if (limit > 0) continue;
+      const sites = cleared.map((row) => String(row["site"])).sort();
+      return { ...change, hidden: [{ ...range, keyFrom: sites.at(-1) ?? "" }, ...change.hidden.slice(at + 1)] };
+    }
+    this.#finish(change);
+    return undefined;
+  }
+
+  #finish({ shown, ranges, notes, notesBefore }: Change): void {
+    const collection = this.#collection;
+    for (const range of shown) {
+      const hadHidden = "hidden_first <= :timeTo AND hidden_last >= :timeFrom";
+      this.#run(`UPDATE sites ${OUTDATE} WHERE ${IN_KEYS} AND ${hadHidden}`, this.#valuesOf(range));
+    }
     const [before, after] = [notesIn(notesBefore), notesIn(notes)];
     for (const site of new Set([...before.keys(), ...after.keys()])) {
       const note = after.get(site);
       if (JSON.stringify(before.get(site)) !== JSON.stringify(note))
         applyNote(this.#database, { collection, site }, note);
     }
-    const values = { collection, ranges: rangesJson, notes };
-    this.#run("INSERT OR REPLACE INTO applied VALUES (:collection, :ranges, :notes)", values);
+    this.#run("INSERT OR REPLACE INTO applied VALUES (:collection, :ranges, :notes)", { collection, ranges, notes });
   }
 
-  #applyRanges(before: readonly HiddenCaptures[], after: readonly HiddenCaptures[]): void {
-    const valuesOf = ({ keyFrom, keyTo, timeFrom, timeTo }: HiddenCaptures) => {
-      const times = { timeFrom: Number(timeFrom), timeTo: Number(timeTo) };
-      return { collection: this.#collection, keyFrom: hostPart(keyFrom), keyTo, ...times };
-    };
-    for (const range of uncovered(after, before)) {
-      this.#run(`UPDATE sites ${CLEAR} WHERE ${IN_KEYS} AND +first <= :timeTo AND +last >= :timeFrom`, valuesOf(range));
-    }
-    for (const range of uncovered(before, after)) {
-      const hadHidden = "hidden_first <= :timeTo AND hidden_last >= :timeFrom";
-      this.#run(`UPDATE sites ${OUTDATE} WHERE ${IN_KEYS} AND ${hadHidden}`, valuesOf(range));
-    }
+  #valuesOf({ keyFrom, keyTo, timeFrom, timeTo }: HiddenCaptures) {
+    const times = { timeFrom: Number(timeFrom), timeTo: Number(timeTo) };
+    return { collection: this.#collection, keyFrom: hostPart(keyFrom), keyTo, ...times };
   }
 
   #run(sql: string, values: Readonly<Record<string, string | number>>): void {
