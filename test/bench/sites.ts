@@ -2,8 +2,8 @@
 import { stat } from "node:fs/promises";
 import { loadavg } from "node:os";
 import { join } from "node:path";
-import { SITE_ORDERS } from "../../node/src/archive/services/site-list.ts";
-import { SITES_PER_PAGE } from "../../node/src/web/features/site-list/site-cards.ts";
+import { SITE_ORDERS } from "../../node/src/contract/site-orders.ts";
+import { SITES_PER_PAGE } from "../../node/src/web/features/site-list/site-items.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "../testkit/archive-node-process.ts";
 import { logIn } from "../testkit/logged-in.ts";
 import { sendNodeCommand } from "../testkit/running-node.ts";

@@ -14,6 +14,7 @@ import type { CollectionList } from "./collections/collection-list.ts";
 import type { TotalsService } from "./collections/collection-totals.ts";
 import type { MirrorStates } from "./collections/mirror-states.ts";
 import type { NameCheck } from "./collections/new-collection.ts";
+import type { SiteNoteService } from "./collections/site-notes.ts";
 import type { EditService } from "./edits/edits.ts";
 import type { Tags } from "./edits/tags.ts";
 import type { InPlaceReceipt, InPlaceRequest } from "./ingest/ingest-in-place.ts";
@@ -305,6 +306,7 @@ export interface ArchiveServices {
   readonly fileSelection: FileSelectionService;
   readonly origins: OriginService;
   readonly siteList: SiteListService;
+  readonly siteNotes: SiteNoteService;
   readonly missingResources: MissingResourceService;
   readonly search: SearchService;
   /** Those of these collections that have files whose text is still to be indexed. */

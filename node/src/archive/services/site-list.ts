@@ -2,8 +2,7 @@
  * The interface for listing the sites of a collection: the hosts of which it shows pages. Results describe only visible
  * captures, and are the same for everyone who may read the collection. Callers check that permission.
  */
-export const SITE_ORDERS = ["featured", "title", "captures", "newest", "oldest"] as const;
-export type SiteOrder = (typeof SITE_ORDERS)[number];
+import type { SiteOrder } from "../../contract/site-orders.ts";
 
 export interface SitePage {
   readonly url: string;

@@ -1,8 +1,9 @@
 /** Sorts, filters and pages through the stored sites of a collection. */
 import type { DatabaseSync } from "node:sqlite";
-import type { SiteListing, SiteOrder, SiteQuery } from "../../archive/services/site-list.ts";
+import type { SiteListing, SiteQuery } from "../../archive/services/site-list.ts";
 import { prepared } from "../../archive/storage/database.ts";
 import { plainHost, type SiteNote } from "../../contract/settings/sites.ts";
+import type { SiteOrder } from "../../contract/site-orders.ts";
 import { folded, listedSite, type SiteId, type StoredSummary, summaryOf } from "./site-rows.ts";
 
 const ORDERS: Readonly<Record<SiteOrder, string>> = {

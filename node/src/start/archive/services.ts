@@ -10,6 +10,7 @@ import type { CollectionList } from "../../archive/collections/collection-list.t
 import { createTotals } from "../../archive/collections/collection-totals.ts";
 import type { MirrorStates } from "../../archive/collections/mirror-states.ts";
 import { nameCheck } from "../../archive/collections/new-collection.ts";
+import { siteNoteService } from "../../archive/collections/site-notes.ts";
 import type { Edits } from "../../archive/edits/edits.ts";
 import type { Tags } from "../../archive/edits/tags.ts";
 import { createUploads, guardWrite } from "../../archive/ingest/uploads.ts";
@@ -102,6 +103,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
     mirrorStates: engines.mirrorStates,
     tags: engines.tags,
     siteList: engines.siteList,
+    siteNotes: siteNoteService(engines.settings),
     contents: blobContents(engines),
     checksums: engines.checksums,
     packages: createPackageService({

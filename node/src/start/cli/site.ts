@@ -1,6 +1,7 @@
 /** `archive-node site`: the sites of a collection. */
-import { SITE_ORDERS } from "../../archive/services/site-list.ts";
+
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
+import { SITE_ORDERS } from "../../contract/site-orders.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { commandOn, dataFolderOf } from "./data-folder.ts";
 import type { Input } from "./declarations/all-commands.ts";

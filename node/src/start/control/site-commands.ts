@@ -1,13 +1,18 @@
 /** The commands that list, describe and feature the sites of a collection. */
 import Type, { type Static } from "typebox";
-import { removeSiteNote, type SiteNoteParts, saveSiteNote, typedHost } from "../../archive/collections/site-notes.ts";
-import { SITE_ORDERS, type SiteListing, type SiteListService } from "../../archive/services/site-list.ts";
-import { SiteNoteSchema, siteEntryKey } from "../../contract/settings/sites.ts";
+import { isDarkCopy } from "../../archive/access.ts";
+import type { ArchiveServices } from "../../archive/archive.ts";
+import type { Curator } from "../../archive/collections/site-notes.ts";
+import type { SiteListing } from "../../archive/services/site-list.ts";
+import { SiteNoteSchema, siteEntryKey, typedHost } from "../../contract/settings/sites.ts";
+import { SITE_ORDERS } from "../../contract/site-orders.ts";
 import { ControlError } from "./errors.ts";
+
+type SiteParts = Pick<ArchiveServices, "settings" | "siteList" | "siteNotes"> & Pick<Curator, "changes">;
 
 export interface SiteContext {
   /** @throws {Error} for a stopped node */
-  readonly sites: () => SiteNoteParts & { readonly siteList: SiteListService };
+  readonly sites: () => SiteParts;
 }
 
 const collection = Type.String({ minLength: 1, maxLength: 63 });
@@ -41,8 +46,7 @@ type Run<C extends keyof SiteResults> = (
 
 export const SITE_COMMANDS: { readonly [C in keyof SiteResults]: Run<C> } = {
   "site-list": ({ sites }, { collection: name, ...query }, signal) => {
-    const { mirror, access } = known(sites(), name);
-    if (mirror !== undefined && access !== "Public") throw refused(`"${name}" is a dark copy, which nobody may read`);
+    if (isDarkCopy(known(sites(), name))) throw refused(`"${name}" is a dark copy, which nobody may read`);
     return sites().siteList.list(name, query, signal);
   },
   "site-set": async ({ sites }, params, signal) => {
@@ -50,16 +54,21 @@ export const SITE_COMMANDS: { readonly [C in keyof SiteResults]: Run<C> } = {
     if (known(parts, params.collection).mirror !== undefined) throw refused("a mirror is read-only");
     const site = { collection: params.collection, host: typedHost(params.host) };
     const before = parts.settings.get("sites", siteEntryKey(site.collection, site.host))?.value;
-    await saveSiteNote(parts, { ...before, ...params.note, ...site }, "");
+    await parts.siteNotes.save({ ...before, ...params.note, ...site }, { author: "", changes: parts.changes });
     const found = await parts.siteList.find(site.collection, site.host, signal);
     return found.site !== undefined || found.isUpdating;
   },
-  "site-reset": ({ sites }, params) => removeSiteNote(sites(), { ...params, host: typedHost(params.host) }, ""),
+  "site-reset": ({ sites }, params) => {
+    const { siteNotes, changes, settings } = sites();
+    if (settings.get("collections", params.collection)?.value.mirror !== undefined)
+      throw refused("a mirror is read-only");
+    return siteNotes.remove({ ...params, host: typedHost(params.host) }, { author: "", changes });
+  },
 };
 
 const refused = (problem: string) => new ControlError("BAD_COLLECTION_CHANGE", { problem });
 
-function known({ settings }: SiteNoteParts, name: string) {
+function known({ settings }: SiteParts, name: string) {
   const entry = settings.get("collections", name);
   if (entry === undefined) throw new ControlError("COLLECTION_UNKNOWN", { collection: name });
   return entry.value;

@@ -9,7 +9,7 @@ import { collectionPath, copiesPath, filesPath, mirrorPath } from "../../ui/path
 import { chartsPath } from "../charts/pages.ts";
 import { collectionSettingsPath } from "../collection-settings/pages.ts";
 import { notesPath } from "../site-list/paths.ts";
-import { type ShownSites, SITE_TEXTS, siteCards } from "../site-list/site-cards.ts";
+import { type ShownSites, SITE_TEXTS, siteCards } from "../site-list/site-items.ts";
 import { tagsPath } from "../tags/pages.ts";
 import { withdrawnPagesPath } from "../withdrawn-pages/pages.ts";
 import {

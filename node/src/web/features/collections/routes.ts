@@ -4,8 +4,8 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { originFor, placeFor } from "../../../archive/access.ts";
 import type { Caller } from "../../../archive/caller.ts";
-import { SITE_ORDERS } from "../../../archive/services/site-list.ts";
 import { isViewOfArchives } from "../../../contract/replay-path.ts";
+import { SITE_ORDERS } from "../../../contract/site-orders.ts";
 import { withScheme } from "../../requests/archived-url.ts";
 import { PUBLIC, PUBLIC_VIEW } from "../../requests/declarations.ts";
 import { pageRoute } from "../../requests/page-routes.ts";
@@ -16,7 +16,7 @@ import { sendRedirect } from "../../responses/send-redirect.ts";
 import { calendarPath, FILES_PATH, filesPath, pagePath, searchPath } from "../../ui/paths.ts";
 import { rowLimitOf } from "../exports/row-limit.ts";
 import type { ConsoleRoutesOptions } from "../options.ts";
-import { SITES_PER_PAGE } from "../site-list/site-cards.ts";
+import { SITES_PER_PAGE } from "../site-list/site-items.ts";
 import { filesPage } from "./files-page.ts";
 import { type CollectionHead, collectionPage, darkCopyPage } from "./pages.ts";
 

@@ -2,9 +2,8 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { authorOf } from "../../../archive/caller.ts";
-import { removeSiteNote, saveSiteNote } from "../../../archive/collections/site-notes.ts";
-import { SITE_ORDERS } from "../../../archive/services/site-list.ts";
 import { SITE_HOST, SITE_LIMITS } from "../../../contract/settings/sites.ts";
+import { SITE_ORDERS } from "../../../contract/site-orders.ts";
 import { COSTLY } from "../../limits/limit-untrusted.ts";
 import { PUBLIC } from "../../requests/declarations.ts";
 import { deadlineSignal } from "../../requests/request-signal.ts";
@@ -63,7 +62,7 @@ const params = Type.Object({
 });
 
 export const siteListRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
-  const { access, callerOf, siteList, deadlineMs } = options;
+  const { access, callerOf, siteList, siteNotes, deadlineMs } = options;
   const security = [{ token: [] }];
   const curating = { role: "contributor", in: "params.collection", runsOn: "primary" } as const;
 
@@ -115,7 +114,10 @@ export const siteListRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (
     async (request) => {
       const caller = callerOf(request);
       access.writable(caller, request.params.collection);
-      return saveSiteNote(options, { ...request.body, ...request.params }, authorOf(caller));
+      return siteNotes.save(
+        { ...request.body, ...request.params },
+        { author: authorOf(caller), changes: options.changes },
+      );
     },
   );
 
@@ -133,7 +135,7 @@ export const siteListRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (
     async (request, reply) => {
       const caller = callerOf(request);
       access.writable(caller, request.params.collection);
-      await removeSiteNote(options, request.params, authorOf(caller));
+      await siteNotes.remove(request.params, { author: authorOf(caller), changes: options.changes });
       return reply.code(204).send(null);
     },
   );

@@ -1,6 +1,7 @@
 /** The page of a site: what it is, how its front page changed, and its main pages. Pure. */
 import type { ListedSite, SiteDetails } from "../../../archive/services/site-list.ts";
 import { plainHost } from "../../../contract/settings/sites.ts";
+import { shortTitles } from "../../../contract/short-titles.ts";
 import { FORMATS } from "../../ui/formats.ts";
 import { type Html, html } from "../../ui/html.ts";
 import type { Language } from "../../ui/language.ts";
@@ -8,8 +9,7 @@ import { pageOf } from "../../ui/layout.ts";
 import { calendarPath, collectionPath, pagePath } from "../../ui/paths.ts";
 import { thumbnail } from "../thumbnails/pages.ts";
 import { notesPath, SITE_PATH } from "./paths.ts";
-import { shortTitles } from "./short-titles.ts";
-import { SITE_TEXTS, shownHost, siteTitle } from "./site-cards.ts";
+import { SITE_TEXTS, shownHost, siteTitle } from "./site-items.ts";
 
 export interface SitePlace {
   readonly collection: string;

@@ -8,7 +8,7 @@ import { html } from "../../ui/html.ts";
 import type { Language } from "../../ui/language.ts";
 import { pageOf } from "../../ui/layout.ts";
 import { NOTES_PATH, notesPath } from "./paths.ts";
-import { SITE_TEXTS, shownHost } from "./site-cards.ts";
+import { SITE_TEXTS, shownHost } from "./site-items.ts";
 import { type SitePlace, trail } from "./site-page.ts";
 
 export const SHOWN = ["featured", "listed", "unlisted"] as const;

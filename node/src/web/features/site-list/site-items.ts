@@ -1,7 +1,8 @@
 /** The sites on the page of a collection: filters, cards, and links to further pages. Pure. */
 import { domainToUnicode } from "node:url";
-import { type ListedSite, SITE_ORDERS, type SiteListing } from "../../../archive/services/site-list.ts";
+import type { ListedSite, SiteListing } from "../../../archive/services/site-list.ts";
 import { plainHost } from "../../../contract/settings/sites.ts";
+import { SITE_ORDERS } from "../../../contract/site-orders.ts";
 import { FORMATS } from "../../ui/formats.ts";
 import { type Html, html } from "../../ui/html.ts";
 import type { Catalog, Language } from "../../ui/language.ts";
