@@ -4,6 +4,7 @@
  * that support only the original can take part. Unknown fields are ignored.
  */
 import Type, { type Static } from "typebox";
+import { MAX_PAGED_HITS, type SORT_ORDERS } from "../contract/search-results.ts";
 import { DOCUMENT_SAMPLE } from "./document-samples.ts";
 import { base64Chars } from "./name-filter.ts";
 
@@ -17,7 +18,7 @@ export const SEARCH_LIMITS = {
   /** Results and further hits with their features together. */
   hits: 400,
   /** Hits that can be paged to, and the largest `depth`. */
-  depth: 1_000,
+  depth: MAX_PAGED_HITS,
   /** Words per query. Scripts written without spaces yield many. */
   units: 512,
   /** Index terms that count as one word; a prefix expands to the most. */
@@ -48,7 +49,6 @@ export const CAPTURES_PATH = "/captures";
 /** Response header with the node's load as a percentage of its concurrency limit. */
 export const LOAD_HEADER = "asfp-load";
 
-export const SORT_ORDERS = ["relevance", "newest", "oldest"] as const;
 export type SortOrder = (typeof SORT_ORDERS)[number];
 export type DateOrder = Exclude<SortOrder, "relevance">;
 

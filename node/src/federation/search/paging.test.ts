@@ -12,7 +12,8 @@ import { statuses } from "../../../../test/testkit/one-page-archives.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import type { FederatedHit, FederatedRequest, FederatedSearchService } from "../../archive/archive.ts";
 import { surt } from "../../archive/captures/surt.ts";
-import { type SearchResponseMessage, SORT_ORDERS } from "../../protocol/search-messages.ts";
+import { SORT_ORDERS } from "../../contract/search-results.ts";
+import type { SearchResponseMessage } from "../../protocol/search-messages.ts";
 import { makeDocument } from "../../search/index/document.ts";
 
 const PAGES = 1_100;

@@ -8,7 +8,7 @@ export const SHOWN_VALUES = 10;
 /** Values of each facet that are given to a caller who adds up the facets of several indexes. */
 export const MERGED_FACET_VALUES = 50;
 /** A chart needs all years. */
-export const SHOWN_YEARS = MERGED_FACET_VALUES;
+export const SHOWN_YEARS = 50;
 const YEARS = 10_000;
 
 /** Some documents, newest first. */

@@ -1,8 +1,9 @@
 /** `archive-node search`: prints the hits of a search in a running node. */
 import type { FederatedResponse } from "../../archive/archive.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
+import { SORT_ORDERS } from "../../contract/search-results.ts";
 import { badUsage } from "../../platform/config/errors.ts";
-import { SEARCH_LIMITS, SORT_ORDERS } from "../../protocol/search-messages.ts";
+import { SEARCH_LIMITS } from "../../protocol/search-messages.ts";
 import { type CommandIo, print } from "./command-io.ts";
 import { commandOn, dataFolderOf } from "./data-folder.ts";
 import type { Input } from "./declarations/all-commands.ts";

@@ -5,8 +5,9 @@ import type { FederatedRequest, FederatedResponse, FederatedSearchService } from
 import type { Caller } from "../../archive/caller.ts";
 import { AccessError } from "../../archive/errors.ts";
 import { withoutFullText } from "../../contract/indexing.ts";
+import { SORT_ORDERS } from "../../contract/search-results.ts";
 import { canonicalQuery } from "../../protocol/canonical-query.ts";
-import { SEARCH_LIMITS, SORT_ORDERS, type SortOrder } from "../../protocol/search-messages.ts";
+import { SEARCH_LIMITS, type SortOrder } from "../../protocol/search-messages.ts";
 import { CollectionName } from "../responses/schemas.ts";
 import { periodIn, typedDate } from "./typed-date.ts";
 

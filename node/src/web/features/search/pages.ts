@@ -6,7 +6,7 @@ import type {
   FederatedResponse,
 } from "../../../archive/services/search-services.ts";
 import { ALL_ARCHIVES } from "../../../contract/replay-path.ts";
-import { SEARCH_LIMITS } from "../../../protocol/search-messages.ts";
+import { MAX_PAGED_HITS } from "../../../contract/search-results.ts";
 import { errorNotice, joined } from "../../ui/elements.ts";
 import { FORMATS } from "../../ui/formats.ts";
 import { type Html, html, markedText } from "../../ui/html.ts";
@@ -16,9 +16,9 @@ import { calendarPath, pagePath, type SearchLink, searchPath } from "../../ui/pa
 import { searchExports } from "../exports/export-items.ts";
 import { fileLink, type TaggedFile } from "../tags/pages.ts";
 import { feedOf, watchLink } from "../watches/watch-items.ts";
-import { activeFilters, type CollectionTitles, facetLinks, firstPagePath, sortLinks, TEXTS } from "./filters.ts";
+import { activeFilters, type CollectionTitles, facetLinks, firstPagePath, sortLinks, TEXTS } from "./filter-items.ts";
 import { spanOf, timeline } from "./timeline.ts";
-import { yearChart } from "./year-chart.ts";
+import { yearChart } from "./year-chart-items.ts";
 
 /** Hits per page. */
 export const HITS = 20;
@@ -290,14 +290,14 @@ function paging({ link }: SearchPage, response: FederatedResponse, language: Lan
   const next = { ...link, snapshot: response.snapshot, offset: offset + HITS };
   const shown = hits.reduce((sum, { similar = 0 }) => sum + 1 + similar, 0);
   const isMore = hasMore(response, next.offset, shown);
-  const isBeyond = next.offset + HITS > SEARCH_LIMITS.depth;
+  const isBeyond = next.offset + HITS > MAX_PAGED_HITS;
   const earlier = offset === 0 ? undefined : searchPath({ ...link, offset: Math.max(0, offset - HITS) });
   if (earlier === undefined && !isMore) return undefined;
   return html`<nav class="paging" aria-label="${t.paging}">
 ${earlier === undefined ? undefined : html`<a rel="prev" href="${earlier}">← ${t.previous}</a>`}
 ${shown === 0 ? undefined : html`<span class="facts">${t.range(number(offset + 1), number(offset + shown))}</span>`}
 ${isMore && !isBeyond ? html`<a rel="next" href="${searchPath(next)}">${t.next} →</a>` : undefined}
-</nav>${isMore && isBeyond ? html`<p class="facts">${t.lastPage(number(SEARCH_LIMITS.depth))}</p>` : undefined}`;
+</nav>${isMore && isBeyond ? html`<p class="facts">${t.lastPage(number(MAX_PAGED_HITS))}</p>` : undefined}`;
 }
 
 /** An estimate may be too low, so a full page then always leads on. */

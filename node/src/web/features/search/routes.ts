@@ -4,6 +4,7 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import type { Facet, FederatedRequest, FederatedResponse } from "../../../archive/archive.ts";
 import type { Caller } from "../../../archive/caller.ts";
+import { withoutYears, yearsIn } from "../../../contract/year-filter.ts";
 import { canonicalQuery } from "../../../protocol/canonical-query.ts";
 import { COSTLY } from "../../limits/limit-untrusted.ts";
 import { withScheme } from "../../requests/archived-url.ts";
@@ -19,7 +20,6 @@ import { rowLimitOf } from "../exports/row-limit.ts";
 import type { ConsoleRoutesOptions } from "../options.ts";
 import { taggedFiles } from "../tags/tagged-files.ts";
 import { type AddressFound, HITS, type SearchPage, searchPage } from "./pages.ts";
-import { withoutYears, yearsIn } from "./year-filter.ts";
 
 /** An empty field is not an error, and external links may have additional parameters. */
 const Query = Type.Object({ ...SearchQuery.properties, q: Type.String({ maxLength: 1024, default: "" }) });

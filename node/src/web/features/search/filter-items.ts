@@ -1,6 +1,6 @@
 /** The controls of the results page: order, facets and active filters. All are links. Pure. */
 import type { Facet, FederatedResponse } from "../../../archive/services/search-services.ts";
-import { SORT_ORDERS } from "../../../protocol/search-messages.ts";
+import { SORT_ORDERS } from "../../../contract/search-results.ts";
 import { FORMATS } from "../../ui/formats.ts";
 import { type Html, html } from "../../ui/html.ts";
 import type { Catalog, Language } from "../../ui/language.ts";

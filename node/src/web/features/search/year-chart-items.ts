@@ -1,11 +1,11 @@
 /** The chart of matching pages by year. It is a list of links: each bar filters by its year. Pure. */
 import type { Facet } from "../../../archive/services/search-services.ts";
+import { withoutYears, yearsIn } from "../../../contract/year-filter.ts";
 import { FORMATS } from "../../ui/formats.ts";
 import { type Html, html } from "../../ui/html.ts";
 import type { Language } from "../../ui/language.ts";
 import type { SearchLink } from "../../ui/paths.ts";
-import { firstPagePath, TEXTS } from "./filters.ts";
-import { withoutYears, yearsIn } from "./year-filter.ts";
+import { firstPagePath, TEXTS } from "./filter-items.ts";
 
 /** In a longer span, years without matches get no column. */
 const MAX_COLUMNS = 50;

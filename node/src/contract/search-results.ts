@@ -1,0 +1,5 @@
+/** The orders of search results, and how far they can be paged. */
+
+export const SORT_ORDERS = ["relevance", "newest", "oldest"] as const;
+
+export const MAX_PAGED_HITS = 1_000;
