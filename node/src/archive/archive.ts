@@ -43,6 +43,7 @@ import type { SiteListService } from "./services/site-list.ts";
 import type { StoredFiles } from "./services/stored-files.ts";
 import type { WatchService } from "./services/watch-service.ts";
 import type { PageWithdrawalService, WithdrawalService } from "./services/withdrawal-service.ts";
+import type { AppearanceService } from "./settings/appearance-fields.ts";
 import type { InvitationStore } from "./settings/invitation-store.ts";
 import type { PeerMarks } from "./settings/peer-marks.ts";
 import type { Settings } from "./settings/settings.ts";
@@ -285,6 +286,7 @@ export interface ArchiveServices {
   readonly blobs: BlobQueries;
   readonly collections: TotalsService;
   readonly settings: Settings;
+  readonly appearance: AppearanceService;
   readonly peerMarks: PeerMarks;
   readonly invitationStore: InvitationStore;
   readonly collectionList: CollectionList;

@@ -637,7 +637,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
       crawls: crawls.service,
       campaigns: { console: campaignConsole, lists: new ReportReaders() },
       tokens: logins.tokens,
-      appearance: () => services.settings,
+      appearance: () => services.appearance,
       withNames: peers.names.inText,
       record: (subject) => changes.record("", { action: "command", subject }),
       webUrl: () => {

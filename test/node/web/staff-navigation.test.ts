@@ -54,17 +54,19 @@ test("the first steps follow the state of the archive", { timeout: DEADLINE_MS }
   expect(await doneSteps()).toEqual(["Create a collection"]);
   await using archive = new NodeArchive(node);
   await archive.upload(sampleFile({ name: "pages", pages: 1 }).bytes, "town");
-  await addPeer(node, { url: `https://127.0.0.1:${await freePort()}`, nodeId: PARTNER });
-  await waitUntil("two more steps", async () => (await doneSteps()).length === 3, { deadlineMs: DEADLINE_MS });
-  expect(await doneSteps()).toEqual(["Create a collection", "Add websites", "Invite a partner"]);
+  await admin.send("/_appearance", "/_appearance", { name: "Town library" });
+  await expect
+    .poll(doneSteps, { timeout: 30_000 })
+    .toEqual(["Name your archive", "Create a collection", "Add websites"]);
+  expect((await admin.get("/manage")).text).toContain('<details class="first-steps" open>');
 });
 
-test("a name and an exported key complete their steps", { timeout: DEADLINE_MS }, async () => {
-  await admin.send("/_appearance", "/_appearance", { name: "Town library" });
+test("a partner and an exported key complete their steps", { timeout: DEADLINE_MS }, async () => {
+  await addPeer(node, { url: `https://127.0.0.1:${await freePort()}`, nodeId: PARTNER });
   const [key, passphrase] = [join(node.dataDir, "exported.pem"), join(node.dataDir, "passphrase")];
   await writeFile(passphrase, "a long enough passphrase");
   await runCommandInProcess("identity", "export", key, "--passphrase-file", passphrase, "--data", node.dataDir);
-  const expected = expect.arrayContaining(["Name your archive", "Keep the identity key safe"]) as string[];
+  const expected = expect.arrayContaining(["Invite a partner", "Keep the identity key safe"]) as string[];
   await expect.poll(doneSteps, { timeout: 30_000 }).toEqual(expected);
   expect((await admin.get("/manage")).text).toContain('<details class="first-steps">');
 });

@@ -5,7 +5,7 @@ import type { SettingOwner } from "../../contract/settings/kinds.ts";
 import { SettingsError } from "../errors.ts";
 import type { Settings } from "./settings.ts";
 
-export type AppearanceSettings = Pick<Settings, "get" | "save" | "remove">;
+type AppearanceSettings = Pick<Settings, "get" | "save" | "remove">;
 /** As typed. An absent field stays as it is, and an empty one returns to its default. */
 export type TypedAppearance = { readonly [F in AppearanceField]?: string | undefined };
 
@@ -16,21 +16,30 @@ export interface AppearanceRow {
   readonly owner: SettingOwner;
 }
 
-export function appearanceRows(settings: Pick<Settings, "get">): readonly AppearanceRow[] {
+export interface AppearanceService {
+  rows(): readonly AppearanceRow[];
+  /**
+   * Saves nothing if one of the fields is refused.
+   *
+   * @returns the fields that have changed
+   * @throws {SettingsError}
+   * @throws {StorageError}
+   */
+  change(typed: TypedAppearance, author: string): Promise<readonly AppearanceField[]>;
+}
+
+export function createAppearance(settings: AppearanceSettings): AppearanceService {
+  return { rows: () => appearanceRows(settings), change: (typed, author) => changeAppearance(settings, typed, author) };
+}
+
+function appearanceRows(settings: Pick<Settings, "get">): readonly AppearanceRow[] {
   return APPEARANCE_FIELDS.map((field) => {
     const entry = settings.get("appearance", field);
     return { field, value: entry?.value[field] ?? "", owner: entry?.owner ?? "user" };
   });
 }
 
-/**
- * Saves nothing if one of the fields is refused.
- *
- * @returns the fields that have changed
- * @throws {SettingsError}
- * @throws {StorageError}
- */
-export async function changeAppearance(
+async function changeAppearance(
   settings: AppearanceSettings,
   typed: TypedAppearance,
   author: string,

@@ -77,7 +77,8 @@ function withEntries(config: Members, isKept: (kind: SettingKind, entry: unknown
     if (!Array.isArray(list)) continue;
     const kept = list.filter((entry) => isKept(kind, entry));
     if (kind === "roles") result["login"] = { ...membersOf(config["login"]), roles: kept };
-    else if (kind === "appearance") result[kind] = Object.assign({}, ...kept);
+    else if (kind === "appearance")
+      result[kind] = Object.fromEntries(kept.flatMap((one) => Object.entries(membersOf(one))));
     else if (!isOneEntry(config, kind)) result[kind] = kept;
     else if (kept.length === 0) Reflect.deleteProperty(result, kind);
   }

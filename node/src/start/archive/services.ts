@@ -18,6 +18,7 @@ import { forgetReleased, releasedHashes } from "../../archive/locations/in-place
 import type { OffloadService } from "../../archive/services/offload-service.ts";
 import type { PageService } from "../../archive/services/page-service.ts";
 import type { PageWithdrawalService, WithdrawalService } from "../../archive/services/withdrawal-service.ts";
+import { createAppearance } from "../../archive/settings/appearance-fields.ts";
 import type { InvitationStore } from "../../archive/settings/invitation-store.ts";
 import type { PeerMarks } from "../../archive/settings/peer-marks.ts";
 import type { Settings } from "../../archive/settings/settings.ts";
@@ -93,6 +94,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
       () => performance.now(),
     ),
     settings: engines.settings,
+    appearance: createAppearance(engines.settings),
     peerMarks: engines.peerMarks,
     invitationStore: engines.invitationStore,
     collectionList: engines.collectionList,

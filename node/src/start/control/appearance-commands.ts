@@ -1,16 +1,11 @@
 /** The commands of the control socket for the archive's name, logo, colour and links. */
 import Type, { type Static } from "typebox";
-import {
-  type AppearanceRow,
-  type AppearanceSettings,
-  appearanceRows,
-  changeAppearance,
-} from "../../archive/settings/appearance-fields.ts";
+import type { AppearanceRow, AppearanceService } from "../../archive/settings/appearance-fields.ts";
 import type { AppearanceField } from "../../contract/settings/appearance.ts";
 
 export interface AppearanceContext {
   /** Throws if no node runs. */
-  readonly appearance: () => AppearanceSettings;
+  readonly appearance: () => AppearanceService;
 }
 
 export const APPEARANCE_SCHEMAS = {
@@ -32,6 +27,6 @@ type Commands = {
 };
 
 export const APPEARANCE_COMMANDS: Commands = {
-  "appearance-set": ({ appearance }, { fields }) => changeAppearance(appearance(), fields, ""),
-  "appearance-show": async ({ appearance }) => appearanceRows(appearance()),
+  "appearance-set": ({ appearance }, { fields }) => appearance().change(fields, ""),
+  "appearance-show": async ({ appearance }) => appearance().rows(),
 };

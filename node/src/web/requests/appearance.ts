@@ -20,7 +20,7 @@ export function addAppearance(app: FastifyInstance, settings: Pick<SettingsView,
     getter: () => {
       if (entries !== settings.list("appearance")) {
         entries = settings.list("appearance");
-        shown = shownAppearance(Object.assign({}, ...entries));
+        shown = shownAppearance(Object.assign({}, ...entries) as AppearanceSetting);
       }
       return shown;
     },

@@ -19,7 +19,9 @@ const PAIRS = [
 /** The variables of the first two `:root` rules: those of the light theme, and what the dark theme replaces. */
 function variablesOf(css: string): readonly Record<string, string>[] {
   return [...css.matchAll(/:root ?\{([^}]*)\}/g)].slice(0, 2).map(([, rule = ""]) => {
-    return Object.fromEntries([...rule.matchAll(/--([\w-]+): ?(#\w+)/g)].map(([, name, value]) => [name, value]));
+    return Object.fromEntries(
+      [...rule.matchAll(/--([\w-]+): ?(#\w+)/g)].map(([, name = "", value = ""]) => [name, value] as const),
+    );
   });
 }
 const [BASE_LIGHT, BASE_DARK] = variablesOf(BASE);
@@ -67,5 +69,8 @@ test("extreme and random colours are readable in both themes", () => {
 
 test("a colour with enough contrast is used as it is, and a pale one keeps its hue", () => {
   expect(themesOf("#8A1538").light).toMatchObject({ brand: "#8a1538", accent: "#8a1538", link: "#8a1538" });
-  expect(themesOf("#ffff00").light).toMatchObject({ brand: "#ffff00", accent: expect.stringMatching(/^#(..)\1(00)$/) });
+  expect(themesOf("#ffff00").light).toMatchObject({
+    brand: "#ffff00",
+    accent: expect.stringMatching(/^#(..)\1(00)$/) as string,
+  });
 });

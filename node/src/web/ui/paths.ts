@@ -4,6 +4,8 @@ import { type Html, html } from "./html.ts";
 import type { Language } from "./language.ts";
 import { LAYOUT_TEXTS } from "./layout.ts";
 
+export const ROBOTS_PATH = "/robots.txt";
+
 /** An archived page with the bar above it. */
 export function pagePath(collection: string, timestamp: string, url: string): string {
   return archivedPath(collection, timestamp, url);

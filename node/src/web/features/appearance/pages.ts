@@ -16,8 +16,8 @@ import { ownerNote } from "../../ui/entries.ts";
 import { type Html, html, type Part } from "../../ui/html.ts";
 import type { Catalog, Language } from "../../ui/language.ts";
 import { LAYOUT_TEXTS, pageOf } from "../../ui/layout.ts";
+import { ROBOTS_PATH } from "../../ui/paths.ts";
 import { checkboxField, inputField } from "../crawls/forms.ts";
-import { ROBOTS_PATH } from "../robots/rules.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
 

@@ -4,7 +4,7 @@ import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import { authorOf } from "../../../archive/caller.ts";
 import { SettingsError } from "../../../archive/errors.ts";
-import { appearanceRows, changeAppearance, type TypedAppearance } from "../../../archive/settings/appearance-fields.ts";
+import type { TypedAppearance } from "../../../archive/settings/appearance-fields.ts";
 import { membersOf } from "../../../contract/settings/accept-entries.ts";
 import { APPEARANCE_DEFAULTS, APPEARANCE_FIELDS } from "../../../contract/settings/appearance.ts";
 import { appearanceOf } from "../../requests/appearance.ts";
@@ -21,10 +21,10 @@ const Query = Type.Object({ saved: Type.Optional(Type.String()) });
 const FORM_BYTES = 16 * 1024 ** 2;
 
 export const appearancePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
-  const { settings, changes, callerOf } = options;
+  const { appearance, changes, callerOf } = options;
   const show = (reply: FastifyReply, result: Pick<AppearancePage, "isSaved" | "refused">) => {
     const { request } = reply;
-    const rows = appearanceRows(settings).map((row) => ({ ...row, owner: shownOwner(row.owner, options.owner) }));
+    const rows = appearance.rows().map((row) => ({ ...row, owner: shownOwner(row.owner, options.owner) }));
     const page = { ...result, rows, logo: appearanceOf(request).logo, formToken: request.formToken };
     return sendPage(reply, (language) => appearancePage(page, language));
   };
@@ -40,7 +40,7 @@ export const appearancePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = a
     const typed = await typedIn(membersOf(request.body));
     const author = authorOf(callerOf(request));
     try {
-      const changed = await changeAppearance(settings, typed, author);
+      const changed = await appearance.change(typed, author);
       if (changed.length > 0)
         await changes.record(author, { action: "change-appearance", subject: changed.join(", ") });
     } catch (error) {

@@ -49,13 +49,15 @@ ${account(page, language)}`;
   return pageOf({ language, title: t.title, main, query: "" });
 }
 
-/** Collapsed when only optional steps remain, and absent when all are done. */
+/** Collapsed once the required steps and an optional one are done, and absent when all are. */
 function stepList(steps: readonly FirstStep[], language: Language): Html | undefined {
   const t = TEXTS[language];
   const remaining = steps.filter(({ isDone }) => !isDone);
   if (remaining.length === 0) return undefined;
   const done = steps.length - remaining.length;
-  return html`<details class="first-steps"${remaining.every(({ isOptional }) => isOptional) ? undefined : html` open`}>
+  const isCollapsed =
+    remaining.every((step) => step.isOptional) && steps.some((step) => step.isOptional && step.isDone);
+  return html`<details class="first-steps"${isCollapsed ? undefined : html` open`}>
 <summary><b>${t.firstSteps}</b> <span class="facts">${t.stepsDone(done, steps.length)}</span> <progress value="${done}" max="${steps.length}" aria-hidden="true"></progress></summary>
 <ol>${steps.map((step) => stepItem(step, step === remaining[0], language))}</ol></details>`;
 }

@@ -8,7 +8,8 @@ import type { AccessPolicy } from "../../../archive/access.ts";
 import { ANONYMOUS } from "../../../archive/caller.ts";
 import { appearanceOf } from "../../requests/appearance.ts";
 import { PUBLIC } from "../../requests/declarations.ts";
-import { isIndexable, NO_ROBOTS, ROBOTS_PATH, robotsText } from "./rules.ts";
+import { ROBOTS_PATH } from "../../ui/paths.ts";
+import { isIndexable, NO_ROBOTS, robotsText } from "./rules.ts";
 
 const ROUTE = { config: PUBLIC, schema: { hide: true } as object };
 

@@ -1,7 +1,6 @@
 /** What search engines may fetch and index, as `robots.txt` (RFC 9309) and for each response. Pure. */
 import type { SearchEngineMode } from "../../../contract/settings/appearance.ts";
 
-export const ROBOTS_PATH = "/robots.txt";
 export const NO_ROBOTS = "User-agent: *\nDisallow: /\n";
 
 /** Archived pages with and without the toolbar, their parts, and their calendars. */
