@@ -75,7 +75,7 @@ async function deriveAndRestrict(dataDir: string): Promise<void> {
     const form = { name: "default", access: "Public", do: "save", ...fields };
     if ((await person.send("/tokens", "/collection", form)) !== 303) throw new Error("the rules were refused");
   };
-  await printPageTimes(node, await update("first derivation"));
+  await printPageTimes(node, await update("the rest of the first derivation"));
   console.log(`sites.db: ${Math.round((await stat(join(dataDir, "sites.db"))).size / 1e6)} MB\n`);
 
   const hosts = Array.from({ length: RESTRICTED }, (_none, at) => hostOf(100 * at + 2));

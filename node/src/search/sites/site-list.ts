@@ -1,6 +1,6 @@
 /**
  * Lists the sites of collections. Each member of an archive derives them from its catalog: in the background once no files
- * have arrived for a moment, and whenever a reader asks. The thread ends when there is nothing to do.
+ * have arrived for a moment, and whenever a reader asks. Until the first reader, the thread ends with its work.
  */
 import { setTimeout as pause } from "node:timers/promises";
 import { isDarkCopy } from "../../archive/access.ts";
@@ -55,8 +55,6 @@ const QUIET_MS = 5_000;
 /** Under a constant stream of files, an update starts after this many checks. */
 const MAX_CHECKS = 60;
 const POLL_MS = 500;
-/** Readers get a running thread for this long after the last one. */
-const IDLE_MS = 30 * 60_000;
 /** A slow bucket or a large site must not hold up its page for longer. */
 const PENDING_MS = 1_000;
 const NO_SITES = { sites: [], total: 0, period: undefined, isUpdating: false };
@@ -70,7 +68,8 @@ export class SiteList implements SiteListService {
   #following: Promise<void> = Promise.resolve();
   /** Calls wait for it, so that they do not reach a thread that is ending. */
   #ending: Promise<void> = Promise.resolve();
-  #idleTimer: NodeJS.Timeout | undefined;
+  /** Starting the thread takes several times as long as a page may, so it keeps running for readers. */
+  #hasReaders = false;
   /** Background work that uses the thread. */
   #jobs = 0;
 
@@ -86,7 +85,6 @@ export class SiteList implements SiteListService {
 
   async stop(): Promise<void> {
     this.#lifetime.abort();
-    clearTimeout(this.#idleTimer);
     await this.#following;
     await this.#thread.abandon();
     await this.#thread.close();
@@ -121,11 +119,7 @@ export class SiteList implements SiteListService {
   }
 
   async #read<T>(collection: string, call: (view: ViewInput) => Promise<T>): Promise<T | undefined> {
-    clearTimeout(this.#idleTimer);
-    this.#idleTimer = setTimeout(() => {
-      this.#idleTimer = undefined;
-      this.#endIfIdle();
-    }, IDLE_MS).unref();
+    this.#hasReaders = true;
     await this.#ending;
     const config = this.#parts.settings.get("collections", collection)?.value;
     if (config === undefined) return undefined;
@@ -203,7 +197,7 @@ export class SiteList implements SiteListService {
   }
 
   #endIfIdle(): void {
-    if (this.#jobs === 0 && this.#idleTimer === undefined) this.#ending = this.#thread.abandon();
+    if (this.#jobs === 0 && !this.#hasReaders) this.#ending = this.#thread.abandon();
   }
 
   #discardIfDamaged(error: unknown): void {
