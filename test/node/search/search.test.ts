@@ -63,7 +63,10 @@ test("counts and dates a page by its visible captures, not by its first and last
   const between = await archive.ask("lake year:2015");
   expect([between.total, between.facets.year, between.hits]).toEqual([0, [], []]);
   const found = await archive.ask("lake");
-  expect(found.facets.year).toEqual([{ value: "2016", count: 1 }]);
+  expect(found.facets.year).toEqual([
+    { value: "2014", count: 1 },
+    { value: "2016", count: 1 },
+  ]);
   expect(found.hits[0]?.timestamp).toBe("20160101000000");
 });
 

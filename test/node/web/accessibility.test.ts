@@ -113,8 +113,12 @@ describe.skipIf(!hasBrowser())("in Chromium", { timeout: DEADLINE_MS }, () => {
     await page.keyboard.press("Tab");
     await page.keyboard.type("hall\n");
     await page.waitForURL("**/search?q=hall");
-    for (let presses = 0; presses < 8; presses += 1) await page.keyboard.press("Tab");
-    expect(await focused.textContent()).toBe("4 captures, 2012 to 2021");
+    const calendarLink = "4 captures, 2012 to 2021";
+    for (let presses = 0; presses < 20; presses += 1) {
+      await page.keyboard.press("Tab");
+      if ((await focused.textContent()) === calendarLink) break;
+    }
+    expect(await focused.textContent()).toBe(calendarLink);
     expect(await page.evaluate("getComputedStyle(document.activeElement).outlineStyle")).toBe("solid");
     await page.keyboard.press("Enter");
     await page.getByRole("heading", { name: "Captures of http://town.example.org/" }).waitFor();

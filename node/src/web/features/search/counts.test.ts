@@ -52,7 +52,7 @@ const peerWith =
 async function get(
   path: string | { readonly url: string; readonly headers: Record<string, string> },
   peers: Readonly<Record<string, PeerHandler>> = { peer: peerWith("web") },
-  more: object = {},
+  { services, ...more }: Readonly<Record<string, object>> = {},
 ) {
   const metrics = createHttpMetrics(createRegistry());
   await using app = createApp({ logger: createLogger("error", "test"), metrics, listener: "test" });
@@ -64,6 +64,7 @@ async function get(
     peerName: (nodeId: string) => nodeId,
     deadlineMs: 120_000,
     untrusted: {},
+    services: { collectionList: { descriptionOf: () => ({ title: "" }) }, ...services },
     ...more,
   } as unknown as ResultsFilesOptions;
   await app.register(searchRoutes, options);
