@@ -26,11 +26,11 @@ export function yearChart(link: SearchLink, counts: readonly Facet[], language: 
     const isChosen = chosen !== undefined && value >= chosen.from && value <= chosen.to;
     const isOnly = isChosen && chosen.from === chosen.to && rest !== "";
     const path = firstPagePath({ ...link, q: isOnly ? rest : `${rest} year:${value}`.trim() });
-    const label = t.inYear(value, isEstimate === true ? t.estimate(t.pages(count)) : t.pages(count));
+    const pages = isEstimate === true ? t.estimate(t.pages(count)) : t.pages(count);
     const number = `${isEstimate === true ? "≈" : ""}${FORMATS[language].number(count)}`;
     const percent = Math.max(MIN_PERCENT, Math.round((100 * count) / largest));
-    return html`<li><a href="${path}" title="${label}" aria-label="${label}" rel="nofollow"${isChosen ? html` aria-current="true"` : undefined}>
-<svg aria-hidden="true"><rect y="${100 - percent}%" width="100%" height="${percent}%" rx="2"/><text x="50%" y="${100 - percent}%" dy="-5">${number}</text></svg><span>${value}</span></a></li>`;
+    return html`<li><a href="${path}" title="${t.inYear(value, pages)}" rel="nofollow"${isChosen ? html` aria-current="true"` : undefined}>
+<svg role="img" aria-label="${pages}"><rect y="${100 - percent}%" width="100%" height="${percent}%" rx="2"/><text x="50%" y="${100 - percent}%" dy="-5">${number}</text></svg><span>${value}</span></a></li>`;
   };
   const columns = columnsOf(years);
   const classes = ["year-chart", columns.length > MAX_LABELLED && "dense", chosen && "filtered"].filter(Boolean);
