@@ -219,7 +219,8 @@ describe.skipIf(!hasBrowser())("in Chromium", { timeout: DEADLINE_MS }, () => {
     const buffer = Buffer.from(sampleFile({ name: "pages", pages: 1 }).bytes);
     await tab.locator("input[multiple]").setInputFiles([{ name: "pages.warc.gz", mimeType: "", buffer }]);
     await tab.locator("#result").click();
+    await tab.waitForURL(`${base}/default/`);
+    await tab.getByRole("link", { name: "Files and exports" }).click();
     await tab.getByText("pages.warc.gz").first().waitFor();
-    expect(tab.url()).toBe(`${base}/default/`);
   });
 });
