@@ -6,6 +6,7 @@ import type { Coordination } from "../../node/src/federation/coordination/coordi
 import { InMemoryStore } from "../../node/src/federation/coordination/in-memory-store.ts";
 import type { KnownPeer, PeerCalls } from "../../node/src/federation/peers/peer-calls.ts";
 import { createFederatedSearch, type FederatedSettings } from "../../node/src/federation/search/federated-search.ts";
+import { PeerInventories } from "../../node/src/federation/search/holders/peer-inventories.ts";
 import { createFederatedMetrics } from "../../node/src/federation/search/metrics.ts";
 import { PeerClient } from "../../node/src/federation/search/peer-client.ts";
 import { PeerHealth } from "../../node/src/federation/search/peer-health.ts";
@@ -14,6 +15,7 @@ import { SearchCache } from "../../node/src/federation/search/search-cache.ts";
 import { SpotChecks } from "../../node/src/federation/search/spot-checks.ts";
 import { StatisticsCache } from "../../node/src/federation/search/statistics-cache.ts";
 import { type Clock, SYSTEM_CLOCK } from "../../node/src/platform/lifecycle/deadline.ts";
+import { INVENTORY, type InventoryMessage } from "../../node/src/protocol/inventory.ts";
 import { PROFILE, type ProfileMessage } from "../../node/src/protocol/profile.ts";
 import { dateOrderOf, type SearchRequestMessage } from "../../node/src/protocol/search-messages.ts";
 import { scorePage } from "../../node/src/search/query/score-page.ts";
@@ -37,6 +39,8 @@ export interface FederationOptions {
   readonly peers?: Readonly<Record<string, PeerHandler>>;
   /** Summaries of the peers' holdings; a peer without an entry has none. */
   readonly profiles?: Readonly<Record<string, () => ProfileMessage | Promise<ProfileMessage>>>;
+  /** A peer with an entry announces the feature. */
+  readonly inventories?: Readonly<Record<string, () => Promise<InventoryMessage>>>;
   /** The pages that peers serve, by request path. Default: none. */
   readonly captures?: (nodeId: string, path: string, signal: AbortSignal) => Promise<ShownPage | undefined>;
   /** Overrides for a peer that is alive and connected. */
@@ -85,6 +89,8 @@ export function federationOf(
         const profile = options.profiles?.[nodeId]?.();
         return { status: profile === undefined ? 404 : 200, headers: {}, body: await profile };
       }
+      if (path.startsWith(INVENTORY.path))
+        return { status: 200, headers: {}, body: await options.inventories?.[nodeId]?.() };
       const answers = peers[nodeId];
       if (answers === undefined) throw new Error("no such peer");
       const message = JSON.parse(JSON.stringify(body)) as SearchRequestMessage;
@@ -93,7 +99,10 @@ export function federationOf(
     },
   };
   const health = new PeerHealth(clock.monotonicMs);
-  const directory = { known: () => Object.keys(peers).map((nodeId) => ({ ...healthy(nodeId), ...known[nodeId] })) };
+  const featuresOf = (nodeId: string) => options.inventories?.[nodeId] && { features: [INVENTORY.feature] };
+  const directory = {
+    known: () => Object.keys(peers).map((nodeId) => ({ ...healthy(nodeId), ...featuresOf(nodeId), ...known[nodeId] })),
+  };
   const statistics = new StatisticsCache(clock.monotonicMs);
   const profiles = new PeerProfiles({ calls, directory, clock, onProfile: statistics.noteProfile });
   const metrics = createFederatedMetrics(options.registry ?? new Registry(), () => health.openBreakers);
@@ -122,6 +131,7 @@ export function federationOf(
     }),
     directory,
     profiles,
+    inventories: new PeerInventories({ calls, directory, leaf, self: () => SELF, clock }),
     self: SELF,
     settings: () => ({ maxPeers, ...options.settings }),
     mayAskAnonymously: options.mayAskAnonymously ?? (() => true),

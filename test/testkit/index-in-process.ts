@@ -20,7 +20,7 @@ export interface IndexInProcess extends Disposable {
   readonly search: SearchService;
   readonly leaf: LeafSearchService;
   /** Adds captures as one blob of a collection. */
-  readonly add: (entries: readonly BatchEntry[], collection?: string) => void;
+  readonly add: (entries: readonly BatchEntry[], collection?: string, hash?: string) => void;
 }
 
 const openToAll = (name: string): CollectionScope => ({ name, cutoff: undefined });
@@ -38,6 +38,7 @@ export function openIndexInProcess(file: string, scopeOf = openToAll): IndexInPr
       matcher.candidates(question, range, NO_DEADLINE_MS),
     profile: async (scopes: readonly CollectionScope[], known: string | undefined) =>
       matcher.profile(scopes, known, NO_DEADLINE_MS),
+    inventory: async (scope: CollectionScope, known: string) => matcher.inventory(scope, known, NO_DEADLINE_MS),
   };
   let sequence = 0;
   return {
@@ -48,9 +49,9 @@ export function openIndexInProcess(file: string, scopeOf = openToAll): IndexInPr
       nowMs: () => performance.now(),
     }),
     leaf: createLeafSearch({ index, scopeOf, clock: SYSTEM_CLOCK }),
-    add: (entries, collection = "web") => {
+    add: (entries, collection = "web", hash = String(sequence + 1)) => {
       sequence += 1;
-      writer.commit({ sequence, hash: String(sequence), collection }, entries, { sequence, ordinal: 0 });
+      writer.commit({ sequence, hash, collection }, entries, { sequence, ordinal: 0 });
     },
     [Symbol.dispose]: () => {
       reader.close();

@@ -68,7 +68,7 @@ export function searchRepeatedly(url: string, token: string): RepeatedSearches {
     const answer = await fetch(question, { headers: { authorization: `Bearer ${token}` } });
     if (answer.status !== 200) throw new Error(`status ${answer.status}`);
     for (const { node_id, status } of ((await answer.json()) as FederatedResponse).peers) {
-      if (status === "ok") answered.add(node_id);
+      if (status === "ok" || status === "covered") answered.add(node_id);
       else failures.push(`question ${at} to ${url}: ${node_id} ${status}`);
     }
   };

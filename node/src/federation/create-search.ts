@@ -32,6 +32,7 @@ import { nearestOfOtherArchives, withOtherArchives } from "./other-archives/othe
 import { ReaderLookups } from "./other-archives/reader-lookups.ts";
 import type { PeerCalls, PeerDirectory } from "./peers/peer-calls.ts";
 import { createFederatedSearch } from "./search/federated-search.ts";
+import { PeerInventories } from "./search/holders/peer-inventories.ts";
 import { createFederatedMetrics } from "./search/metrics.ts";
 import { type AlternateAddresses, PeerClient } from "./search/peer-client.ts";
 import { PeerHealth } from "./search/peer-health.ts";
@@ -105,6 +106,8 @@ export function createSearch(parts: SearchParts): SearchComponents {
   const anonymous = new TokenBuckets(ANONYMOUS_RATE, clock.monotonicMs);
   const statistics = new StatisticsCache(clock.monotonicMs);
   const profiles = new PeerProfiles({ calls, directory, clock, onProfile: statistics.noteProfile });
+  const self = () => identity.keys().nodeId;
+  const inventories = new PeerInventories({ calls, directory, leaf: services.leaf, self, clock });
   const metrics = createFederatedMetrics(registry, () => health.openBreakers);
   const checks = new SpotChecks({ calls, directory, scorePage, clock, random: Math.random, metrics, logger });
   const withheld = createWithheld(parts.collections, services.holdings, parts.leftToPeers, services.withdrawnPages);
@@ -114,6 +117,7 @@ export function createSearch(parts: SearchParts): SearchComponents {
   const stop = async () => {
     reads.close();
     profiles.close();
+    inventories.close();
     checks.close();
     await otherArchives.close();
   };
@@ -132,13 +136,14 @@ export function createSearch(parts: SearchParts): SearchComponents {
     directory,
     // Read for each query, because the node may move to another identity while it runs.
     get self() {
-      return identity.keys().nodeId;
+      return self();
     },
     settings: () => identity.federation.current?.search ?? {},
     mayAskAnonymously: () => anonymous.take("anonymous") === 0,
     health,
     statistics,
     profiles,
+    inventories,
     checks,
     dividedOf: parts.dividedOf,
     cache: parts.cache,

@@ -1,7 +1,9 @@
 /** Limits of the protocol for handshakes and for every call between peers. Sizes are in bytes, times in milliseconds. */
+
 import { CERTIFICATE_PROFILE } from "./certificate-profile.ts";
 import { COPY_LISTS } from "./copy-lists.ts";
 import { COVERAGE } from "./coverage-messages.ts";
+import { INVENTORY } from "./inventory.ts";
 import { INVITATION_PROTOCOL } from "./invitation-messages.ts";
 import { READ } from "./read-messages.ts";
 import { REVERSE } from "./reverse.ts";
@@ -50,6 +52,7 @@ export const ASFP_FEATURES: readonly string[] = [
   INVITATION_PROTOCOL.feature,
   REVERSE.feature,
   COPY_LISTS.feature,
+  INVENTORY.feature,
   READ.feature,
   COVERAGE.feature,
   MIRRORS_FEATURE,

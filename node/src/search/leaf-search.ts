@@ -21,6 +21,7 @@ import {
   type StatsMessage,
 } from "../protocol/search-messages.ts";
 import { toSearchError } from "./errors.ts";
+import { OwnInventory } from "./own-inventory.ts";
 import { OwnProfile } from "./own-profile.ts";
 import {
   type Candidate,
@@ -37,7 +38,7 @@ import { parsePeerQuery } from "./query-parser.ts";
 import { ANALYZER } from "./text/analyzer.ts";
 
 export interface LeafSearchDeps {
-  readonly index: Pick<FullTextIndex, "candidates" | "profile">;
+  readonly index: Pick<FullTextIndex, "candidates" | "profile" | "inventory">;
   /** The current visibility rules of a collection; `undefined` if it does not exist. */
   readonly scopeOf: (collection: string) => CollectionScope | undefined;
   readonly clock: Clock;
@@ -58,10 +59,12 @@ const isOtherHit = lazyValidator(OtherHitSchema);
 export function createLeafSearch(deps: LeafSearchDeps): LeafSearchService {
   const { clock, scopeOf } = deps;
   const profile = new OwnProfile(deps.index, clock.monotonicMs);
+  const inventory = new OwnInventory(deps.index, clock.monotonicMs);
   const scopesOf = (collections: readonly string[]) => collections.flatMap((name) => scopeOf(name) ?? []);
   return {
     parse: parsePeerQuery,
     profile: (collections, signal) => profile.of(scopesOf(collections), signal),
+    inventory: (collections, signal) => inventory.of(scopesOf(collections), signal),
     ask: async (request, signal) => {
       const startedMs = clock.monotonicMs();
       const took = () => ({ took_ms: Math.round(clock.monotonicMs() - startedMs) });

@@ -77,6 +77,6 @@ export class OwnProfile {
 }
 
 /** An embargo cutoff moves every second. Rounded down, it reveals nothing early and changes the summary only hourly. */
-function toTheHour({ cutoff, ...scope }: CollectionScope): CollectionScope {
+export function toTheHour({ cutoff, ...scope }: CollectionScope): CollectionScope {
   return { ...scope, cutoff: cutoff === undefined ? undefined : Math.floor(cutoff / HOUR) * HOUR };
 }

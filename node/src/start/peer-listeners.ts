@@ -90,6 +90,7 @@ export async function createPeerListeners(
     campaignReports: parts.campaignReports,
     mirrorRecords: parts.mirrorRecords,
     copyLists: copyListRoutes(parts),
+    holdersOf: (collection: string) => parts.copyLists.holdersOf(collection),
     tls: parts.identity.keys().tls,
   };
   const forwardedBy = forwardersOf(parts.loaded.config).federation;

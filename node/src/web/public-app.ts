@@ -21,6 +21,7 @@ import { type CopyListRoutesOptions, copyListRoutes } from "./features/federatio
 import { type SiteSummaryRoutesOptions, siteSummaryRoutes } from "./features/federation/coverage.ts";
 import { type CrawlRoutesOptions, crawlRoutes } from "./features/federation/crawls.ts";
 import { type HandshakeResponder, handshakeRoutes } from "./features/federation/handshake.ts";
+import { type InventoryRoutesOptions, inventoryRoutes } from "./features/federation/inventory.ts";
 import { type InvitationRouteOptions, invitationRoute } from "./features/federation/invitation.ts";
 import { type MirrorRecordRoutesOptions, mirrorRecordRoutes } from "./features/federation/mirrors.ts";
 import { type PeersRoutesOptions, peersRoutes } from "./features/federation/peers.ts";
@@ -127,6 +128,7 @@ export interface PublicAppOptions extends AppOptions, MemberCheck {
   readonly campaignDefinitions?: Omit<CampaignDefinitionRoutesOptions, "callerOf">;
   readonly campaignReports?: Omit<CampaignReportRoutesOptions, "callerOf">;
   readonly mirrorRecords?: Omit<MirrorRecordRoutesOptions, "callerOf">;
+  readonly holdersOf?: InventoryRoutesOptions["holdersOf"];
   readonly copyLists?: Omit<CopyListRoutesOptions, "access" | "callerOf">;
   readonly copies?: Pick<CopiesRoutesOptions, "keeping" | "monotonicMs" | "hasStore">;
   readonly sync?: Pick<
@@ -287,6 +289,7 @@ async function lookupRoutes(app: FastifyInstance, options: PublicAppOptions): Pr
   const leafSearch = { ...services, access, callerOf, ...options.leafSearch };
   await app.register(leafSearchRoutes, leafSearch);
   await app.register(profileRoutes, leafSearch);
+  await app.register(inventoryRoutes, { ...leafSearch, holdersOf: options.holdersOf ?? (() => []) });
   await app.register(captureListRoutes, { ...leafSearch, draining: options.state.draining });
   if (siteSummaries !== undefined) await app.register(siteSummaryRoutes, { ...leafSearch, siteSummaries });
 }

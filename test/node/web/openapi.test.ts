@@ -185,6 +185,7 @@ test("documents every path, with problem responses for errors", async () => {
     "/api/v1/federation/coverage",
     "/api/v1/federation/crawls/{campaign}",
     "/api/v1/federation/handshake",
+    "/api/v1/federation/inventory",
     "/api/v1/federation/invitation",
     "/api/v1/federation/mirrors/changes",
     "/api/v1/federation/mirrors/image",

@@ -1,4 +1,5 @@
 /** The searches of the archive: of its own index, of the federation, and of this index for peers. Types only. */
+import type { CollectionInventory } from "../../protocol/inventory.ts";
 import type { DateOrder, SearchFilters, SearchResponseMessage, SortOrder } from "../../protocol/search-messages.ts";
 
 export interface Clause {
@@ -140,6 +141,14 @@ export interface ArchiveReport {
   readonly reason?: string;
 }
 
+/** A collection that was searched completely, in its own archive or in copies. */
+export interface CoveredCollection {
+  readonly node_id: string;
+  readonly name: string;
+  /** Ids of the nodes that searched it. */
+  readonly answered_by: string[];
+}
+
 /** A hit of one or several archives. */
 export interface FederatedHit extends SearchHit {
   /** Ids of the nodes that have the page. */
@@ -167,6 +176,8 @@ export interface FederatedResponse extends Omit<SearchResult, "hits" | "leftOut"
       readonly partial: number;
       readonly failed: number;
     };
+    /** Of the archives whose inventories are known. */
+    readonly collections?: CoveredCollection[];
   };
   /** `exact`: the hits and their order are the same as from a single index of all archives. */
   readonly ranking: "exact" | "approximate";
@@ -220,4 +231,6 @@ export interface LeafSearchService {
   ask(query: LeafQuery, signal: AbortSignal): Promise<SearchResponseMessage>;
   /** @param collections - those that the caller may read */
   profile(collections: readonly string[], signal: AbortSignal): Promise<ProfileDocument>;
+  /** Omits collections without full text. An inventory stays the same object until it changes. */
+  inventory(collections: readonly string[], signal: AbortSignal): Promise<readonly CollectionInventory[]>;
 }

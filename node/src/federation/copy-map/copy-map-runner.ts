@@ -74,6 +74,12 @@ export class CopyMapRunner implements Component {
       return summary.minCopies === undefined ? { ...summary, state: "NoMinimum" } : summary;
     });
 
+  /** The other archives whose copies of a collection count. This does not start the mapping. */
+  holdersOf(collection: string): readonly string[] {
+    const states = this.#mapping?.get(collection)?.states() ?? [];
+    return states.flatMap(({ holder, state }) => (state === "current" ? holder.peer : [])).sort();
+  }
+
   readonly subscribe = (listener: () => void): (() => void) => {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);

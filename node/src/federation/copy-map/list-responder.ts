@@ -23,9 +23,9 @@ type Found = NonNullable<ReturnType<typeof resolve>>;
 
 export class ListResponder {
   readonly #parts: CopyMapParts;
-  readonly #runner: Pick<CopyMapRunner, "mapping">;
+  readonly #runner: Pick<CopyMapRunner, "mapping" | "holdersOf">;
 
-  constructor(parts: CopyMapParts, runner: Pick<CopyMapRunner, "mapping">) {
+  constructor(parts: CopyMapParts, runner: Pick<CopyMapRunner, "mapping" | "holdersOf">) {
     this.#parts = parts;
     this.#runner = runner;
   }
@@ -56,6 +56,11 @@ export class ListResponder {
     const mapping = await this.#runner.mapping(signal);
     const collection = mapping?.get(match.name);
     return (collection && mapping?.verifier.request(collection, "peer")) ?? "pending";
+  }
+
+  /** The archives that may answer searches for a collection of this one. */
+  holdersOf(collection: string): readonly string[] {
+    return this.#runner.holdersOf(collection);
   }
 
   #find(caller: ListCaller, ref: CollectionRef): Found | undefined {

@@ -26,6 +26,8 @@ import {
   hitsPerArchive,
   MAX_FIRST_SIZE,
 } from "./follow-ups.ts";
+import { withCover } from "./holders/covered-response.ts";
+import type { HolderSearch } from "./holders/holder-search.ts";
 import { type Leaf, validateResponse } from "./leaf-response.ts";
 import { type AnalyzedQuery, wordsInProfile, wordsOf } from "./may-match.ts";
 import { type Merged, type MergeOptions, mergeLeaves, missedLanguages } from "./merge.ts";
@@ -68,6 +70,8 @@ export interface SearchPlan extends Pick<Selection, "asked" | "tried"> {
   readonly skipped: readonly ArchiveReport[];
   /** Set if the request names mirrors. */
   readonly mirrors?: MirrorSearch | undefined;
+  /** Set if some of `asked` may answer for others. */
+  readonly holders?: HolderSearch | undefined;
   readonly budgetMs: number;
   readonly signal: AbortSignal;
 }
@@ -82,6 +86,8 @@ interface Round extends Pick<SearchPlan, "asked" | "tried" | "budgetMs">, Extent
   /** Languages whose word forms every archive searches for, in addition to its own. */
   readonly languages: readonly string[];
   readonly isWithoutLocal?: boolean;
+  /** In the first round, it decides which of `asked` get a request. */
+  readonly holders?: HolderSearch | undefined;
 }
 
 type Merging = Pick<Round, "languages"> & Pick<MergeOptions, "front">;
@@ -109,7 +115,8 @@ const MIN_FOLLOW_UP_MS = 50;
 export async function fanOut(deps: FanOutDeps, plan: SearchPlan): Promise<FederatedResponse> {
   // This also fixes the node id for the whole search.
   const search: Search = { ...deps, ...plan, words: wordsOf(plan.query.groups) };
-  const { self, health, statistics, clock, request, asked, tried, budgetMs } = search;
+  const { self, health, statistics, clock, request, tried, holders, budgetMs } = search;
+  const asked = holders?.asked ?? search.asked;
   const startedMs = clock.monotonicMs();
   const tookMs = (): number => Math.round(clock.monotonicMs() - startedMs);
 
@@ -124,20 +131,31 @@ export async function fanOut(deps: FanOutDeps, plan: SearchPlan): Promise<Federa
   const knownBefore = new Set(nodeIds.filter((nodeId) => statistics.documentsOf(request, nodeId) !== undefined));
   // Deep pages cannot be filled without further rounds, so a slow peer must not use up all the time.
   const isDeep = request.offset + request.limit > SEARCH_LIMITS.size;
-  const round = { asked, tried, budgetMs: isDeep ? budgetMs / 2 : budgetMs, languages, size };
+  const round = { asked, tried, budgetMs: isDeep ? budgetMs / 2 : budgetMs, languages, size, holders };
   let results = merge(search, await queryAll(search, round), { languages });
   if (!isSingleRound || request.offset > 0 || size < hitsPerArchive(request, 1)) {
     results = await followUps(search, results, { round, knownBefore, leftMs: () => budgetMs - tookMs() });
   }
   search.signal.throwIfAborted();
+  return { ...respond(search, results, languages), tookMs: tookMs() };
+}
 
+/** Builds the response, and starts the checks of peers that follow from it. */
+function respond(search: Search, results: Results, languages: readonly string[]): Omit<FederatedResponse, "tookMs"> {
+  const { self, health, statistics, request, holders } = search;
   const { outcomes, leaves, merged, skipped } = results;
   const limitations = new Map(leaves.map((leaf) => [leaf.nodeId, limitationOf(leaf, search.query, request)]));
   const response = buildResponse(request, merged, { self, ...outcomes, skipped, statistics, limitations });
   recordUsefulness(health, outcomes, response);
   // Hits of holders no longer have the names by which they could be fetched.
   if (search.mirrors === undefined) search.checks.offer(search.query, languages, peerOnlyHits(outcomes, response));
-  return { ...(search.mirrors?.marked(response) ?? response), tookMs: tookMs() };
+  if (holders === undefined) return search.mirrors?.marked(response) ?? response;
+  void holders.check(() => peerQuery(search, { languages, size: 1 }), leaves);
+  return withCover(response, holders.cover, leaves);
+}
+
+function peerQuery({ request, queryId, words }: Search, round: Pick<Round, "languages" | keyof Extent>): PeerQuery {
+  return { message: requestMessage(request, queryId(), round), units: words.length };
 }
 
 /** The request for peers, without its time budget. */
@@ -169,15 +187,12 @@ export function requestMessage(
 /** Sends the requests of one round, and waits for the responses until the deadline. */
 async function queryAll(search: Search, round: Round): Promise<Outcomes> {
   const { self, client, profiles, clock } = search;
-  const { asked, tried, budgetMs } = round;
+  const { tried, holders, budgetMs } = round;
   const startedMs = clock.monotonicMs();
   const tookMs = (): number => Math.round(clock.monotonicMs() - startedMs);
   using deadline = new Deadline(clock, budgetMs, search.signal, noLongerNeeded);
-  const query: PeerQuery = {
-    message: requestMessage(search.request, search.queryId(), round),
-    units: search.words.length,
-  };
-  const queryFor = (peer: KnownPeer): PeerQuery => search.mirrors?.queryFor(peer, query) ?? query;
+  const query = peerQuery(search, round);
+  const queryFor = (peer: KnownPeer): PeerQuery => (search.mirrors ?? search.holders)?.queryFor(peer, query) ?? query;
   const outcomes = new Map<string, Outcome>();
   let localError: Error | undefined;
 
@@ -191,7 +206,12 @@ async function queryAll(search: Search, round: Round): Promise<Outcomes> {
           outcomes.set(self, { status, tookMs: tookMs() });
         },
       );
-  const requests = asked.map(async (peer) => {
+  const ofHolders = holders?.ask(
+    query,
+    Promise.resolve(local).then(() => outcomes.get(self)),
+    deadline,
+  );
+  const requests = (holders === undefined ? round.asked : []).map(async (peer) => {
     outcomes.set(peer.nodeId, await client.search(peer, queryFor(peer), deadline));
   });
   const trials = tried.map(async ({ peer, status }) => {
@@ -204,11 +224,12 @@ async function queryAll(search: Search, round: Round): Promise<Outcomes> {
   // Do not wait for a peer that failed repeatedly, or whose summary shows no hits.
   const awaitedTrials = trials.filter((_trial, at) => tried[at]?.status === "not_selected");
   await untilAborted(Promise.all([local, ...requests, waitBriefly(clock, deadline, awaitedTrials)]), deadline.signal);
+  const sent = (await ofHolders) ?? new Map(round.asked.map(({ nodeId }) => [nodeId, outcomes.get(nodeId)]));
 
   // Responses that come later are ignored.
   const timeout: Outcome = { status: "timeout", tookMs: tookMs() };
-  const peers = new Map(asked.map(({ nodeId }) => [nodeId, outcomes.get(nodeId) ?? timeout]));
-  for (const [nodeId, outcome] of peers) client.record(nodeId, outcome, budgetMs);
+  const peers = new Map((holders ?? round).asked.map(({ nodeId }) => [nodeId, sent.get(nodeId) ?? timeout]));
+  for (const [nodeId, outcome] of sent) client.record(nodeId, outcome ?? timeout, budgetMs);
   for (const { peer } of tried) {
     const outcome = outcomes.get(peer.nodeId);
     if (outcome !== undefined) peers.set(peer.nodeId, outcome);
@@ -262,7 +283,11 @@ function merge(search: Search, outcomes: Outcomes, merging: Merging): Results {
   const responses = [...outcomes.peers.values(), outcomes.local].flatMap(({ leaf }) => leaf ?? []);
   const leaves = responses.map((leaf) => withOrder(withFilters(leaf, query, request), query));
   if (leaves.length === 0 && outcomes.localError !== undefined) throw outcomes.localError;
-  for (const { nodeId, stats } of leaves) if (stats !== undefined) statistics.note(request, nodeId, stats, words);
+  for (const { nodeId, stats } of leaves) {
+    // The numbers of some collections do not replace those of the whole archive.
+    const isKept = search.holders?.isNarrowed(nodeId) && statistics.documentsOf(request, nodeId) !== undefined;
+    if (stats !== undefined && !isKept) statistics.note(request, nodeId, stats, words);
+  }
 
   const pendingTrials = tried
     .filter(({ peer }) => !outcomes.peers.has(peer.nodeId))
@@ -287,7 +312,14 @@ function merge(search: Search, outcomes: Outcomes, merging: Merging): Results {
       : mergeByDate(leaves, query.order, untrusted);
   // After the request for long lists there is nothing more to ask for.
   const settled = merging.front === undefined ? merged.settled : Number.POSITIVE_INFINITY;
-  return { outcomes, leaves, merged: { ...merged, settled }, skipped };
+  return { outcomes, leaves, merged: { ...merged, settled }, skipped: [...skipped, ...coveredPeers(search)] };
+}
+
+/** Their documents are already in the statistics of those that answered for them. */
+function coveredPeers({ holders, statistics, request }: Search): readonly ArchiveReport[] {
+  return (holders?.covered ?? []).map(({ nodeId }) =>
+    archiveReport({ nodeId, status: "covered", documents: statistics.documentsOf(request, nodeId) }),
+  );
 }
 
 interface FirstRound {

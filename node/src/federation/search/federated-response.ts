@@ -56,7 +56,7 @@ export function buildResponse(
   const partial = queried.filter(({ status }) => status === "partial").length;
   const failed = queried.length - answered;
   // A peer whose summary shows no hits may have added a page since.
-  const isIncomplete = skipped.length > 0 || [local, ...queried].some(({ status }) => status !== "ok");
+  const isIncomplete = [local, ...peers].some(({ status }) => status !== "ok" && status !== "covered");
   const missing = missingHitsNotice(request, merged, archives, hits.length);
   const notice = localNotice(archives) ?? missing ?? noResultsNotice(merged.total, answered, failed);
   return {
@@ -140,6 +140,7 @@ const REASONS: Readonly<Record<Exclude<PeerSearchStatus, "ok">, string>> = {
   incompatible: "its response cannot be used, or is ranked by other rules: its hits come last",
   not_selected: "other peers were preferred, up to the number that this archive is configured to query",
   not_needed: "its summary shows no matches, but may lack pages of the last few minutes",
+  covered: "other archives answered for it, from copies that may lack pages of the last few minutes",
 };
 
 interface ArchiveResult {
@@ -186,9 +187,9 @@ export function documentsCovered(
   return Math.floor((count(withCounts.filter(isCovered)) / known) * COVERAGE_STEPS) / COVERAGE_STEPS;
 }
 
-/** An archive is also covered if it was skipped because it has no matches. */
+/** An archive is also covered if it was skipped because it has no matches, or because others answered for it. */
 function isCovered({ status }: ArchiveReport): boolean {
-  return status === "ok" || status === "partial" || status === "not_needed";
+  return status === "ok" || status === "partial" || status === "not_needed" || status === "covered";
 }
 
 export const NOTICES = {

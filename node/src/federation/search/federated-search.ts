@@ -19,6 +19,7 @@ import { parseQuery } from "../../search/query-parser.ts";
 import type { PeerDirectory } from "../peers/peer-calls.ts";
 import { type FanOutDeps, fanOut, requestMessage, type SearchPlan } from "./fan-out.ts";
 import { archiveReport, collapseSimilar, NOTICES } from "./federated-response.ts";
+import { HolderSearch, type HolderSearchDeps } from "./holders/holder-search.ts";
 import { type LocalOnlyDeps, searchLocalOnly } from "./local-only-search.ts";
 import { analyzeQuery, mayMatch } from "./may-match.ts";
 import type { FederatedMetrics } from "./metrics.ts";
@@ -36,7 +37,7 @@ export interface FederatedSettings {
   readonly cacheMs?: number | undefined;
 }
 
-export interface FederatedSearchDeps extends FanOutDeps, LocalOnlyDeps {
+export interface FederatedSearchDeps extends FanOutDeps, LocalOnlyDeps, HolderSearchDeps {
   readonly directory: PeerDirectory;
   readonly checks: Pick<SpotChecks, "offer" | "withDemotions">;
   readonly profiles: Pick<PeerProfiles, "want" | "of" | "disproved">;
@@ -48,8 +49,6 @@ export interface FederatedSearchDeps extends FanOutDeps, LocalOnlyDeps {
   readonly dividedOf?: DividedOf;
   readonly cache: SearchCache;
   readonly metrics: FederatedMetrics;
-  /** Returns a random number from 0 to 1. */
-  readonly random: () => number;
 }
 
 const MAX_CONCURRENT = 64;
@@ -141,7 +140,8 @@ async function search(
   if (notice !== undefined) return searchLocalOnly(deps, request, { query, notice, signal });
 
   const budgetMs = request.timeoutMs ?? settings().timeoutMs ?? SEARCH_LIMITS.defaultTimeoutMs;
-  const plan = { request, query, analyzed, asked, tried, skipped, mirrors, budgetMs, signal };
+  const holders = HolderSearch.of(deps, request, asked);
+  const plan = { request, query, analyzed, asked, tried, skipped, mirrors, holders, budgetMs, signal };
   const response = await fanOut(deps, plan);
   return !hasPeers && response.total === 0 ? withSuggestion(deps, plan, response) : response;
 }
@@ -230,7 +230,7 @@ function collapse(
 }
 
 /** The statuses of peers that do not make a search count as partial. */
-const HEALTHY_STATUSES: ReadonlySet<string> = new Set(["ok", "not_selected", "not_needed"]);
+const HEALTHY_STATUSES: ReadonlySet<string> = new Set(["ok", "not_selected", "not_needed", "covered"]);
 
 function outcomeOf({ coverage, peers }: FederatedResponse): "ok" | "partial" | "local" {
   if (coverage.local.status !== "ok") return "partial";

@@ -19,7 +19,9 @@ export type PeerSearchStatus =
   | "incompatible"
   | "not_selected"
   /** Its summary shows that it has no hits. */
-  | "not_needed";
+  | "not_needed"
+  /** Other archives answered for all its collections. */
+  | "covered";
 
 interface SkippedPeer {
   readonly peer: KnownPeer;

@@ -44,7 +44,7 @@ export class SearchCache {
   }
 }
 
-const COMPLETE_STATUSES: ReadonlySet<string> = new Set(["ok", "not_needed"]);
+const COMPLETE_STATUSES: ReadonlySet<string> = new Set(["ok", "not_needed", "covered"]);
 
 /** True if all archives that may have hits were queried and responded in full. */
 function isComplete({ coverage, peers, notice }: FederatedResponse): boolean {

@@ -21,6 +21,8 @@ const calls = {
   candidates: ({ query, range, softMs }) => searcher.candidates(session(softMs), query, range),
   list: ({ query, after, softMs }) => searcher.list(session(softMs), query, after),
   profile: ({ scopes, known }) => searcher.profile(session(), scopes, known),
+  // OpenSearch cannot list the captures of each file cheaply, so the parts stay unknown.
+  inventory: async ({ scope }) => ({ epoch: "", inventory: { name: scope.name, documents: 0 } }),
   titles: (input) => searcher.titles(session(), input),
 } satisfies {
   [Name in keyof ReaderCalls]: (...input: Parameters<ReaderCalls[Name]>) => Promise<ReturnType<ReaderCalls[Name]>>;

@@ -59,6 +59,7 @@ export function switchingIndex(parts: SwitchingParts): FullTextIndex {
         return isPartial(index) ? { ...found, isCut: true } : found;
       }),
     profile: (requested, known, signal) => route(requested, (index, scopes) => index.profile(scopes, known, signal)),
+    inventory: (scope, known, signal) => (parts.activeEmbedded() ?? remote).inventory(scope, known, signal),
     titles: (collection, urlkeys, signal) =>
       route([{ name: collection, cutoff: undefined }], (index, [scope]) =>
         index === remote

@@ -13,6 +13,7 @@ import { DocColumns } from "./doc-columns.ts";
 import { docFilters } from "./doc-filter.ts";
 import { countFacets, MERGED_FACET_VALUES, SHOWN_VALUES, yearsOfPages } from "./facets.ts";
 import { PositionFeatureReader } from "./features.ts";
+import { type InventoryResult, inventoryOf } from "./index-inventory.ts";
 import { type ProfileResult, profileOf } from "./index-profile.ts";
 import type {
   Candidate,
@@ -227,6 +228,18 @@ export class Matcher {
       const pages = this.#sql.allPages.iterate();
       const blocks = this.#sql.allBlocks.iterate();
       return { epoch, profile: profileOf({ columns, seen, visibility, pages, blocks, isLate }) };
+    });
+  }
+
+  /** What a search of one collection sees. @param known - as for {@link profile} */
+  inventory(scope: CollectionScope, known: string, deadlineMs: number): InventoryResult {
+    return this.#inTransaction(() => {
+      const { columns } = this;
+      const epoch = JSON.stringify([columns.rev, columns.count, scope]);
+      if (epoch === known) return { epoch, inventory: undefined };
+      const isLate = (): boolean => this.#nowMs() > deadlineMs;
+      const source = { database: this.#database, columns, excluded: this.#excluded, isLate };
+      return { epoch, inventory: inventoryOf(source, scope) };
     });
   }
 

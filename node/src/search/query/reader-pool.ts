@@ -2,6 +2,7 @@
 import { ThreadError } from "../../platform/threads/errors.ts";
 import { ThreadPool } from "../../platform/threads/thread-pool.ts";
 import { FullTextError } from "../index/errors.ts";
+import type { InventoryResult } from "./index-inventory.ts";
 import type { ProfileResult } from "./index-profile.ts";
 import type {
   CandidateRange,
@@ -37,6 +38,11 @@ export type ReaderCalls = {
     readonly known: string | undefined;
     readonly softMs: number;
   }) => ProfileResult;
+  readonly inventory: (input: {
+    readonly scope: CollectionScope;
+    readonly known: string;
+    readonly softMs: number;
+  }) => InventoryResult;
   readonly titles: (input: {
     readonly collection: string;
     readonly urlkeys: readonly string[];
@@ -82,6 +88,8 @@ export interface FullTextIndex {
     known: string | undefined,
     signal: AbortSignal,
   ) => Promise<ProfileResult>;
+  /** What a search of one collection sees. @param known - `epoch` of the inventory that the caller has */
+  readonly inventory: (scope: CollectionScope, known: string, signal: AbortSignal) => Promise<InventoryResult>;
   /** Page titles at their first capture, by key. Pages that are not indexed are left out. */
   readonly titles: (
     collection: string,
@@ -129,6 +137,8 @@ export function pooledIndex(
       withSearchErrors(pool.run("list", { query, after, softMs: hardMs * SCORING_SHARE }, limits(signal))),
     profile: (scopes, known, signal) =>
       withSearchErrors(pool.run("profile", { scopes, known, softMs }, limits(signal))),
+    inventory: (scope, known, signal) =>
+      withSearchErrors(pool.run("inventory", { scope, known, softMs }, limits(signal))),
     titles: (collection, urlkeys, signal) =>
       withSearchErrors(pool.run("titles", { collection, urlkeys }, limits(signal))),
     close: () => pool.close(),

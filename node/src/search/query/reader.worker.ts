@@ -96,6 +96,7 @@ const calls = {
     const { matcher } = current();
     return matcher.profile(scopes, known, performance.now() + softMs);
   },
+  inventory: ({ scope, known, softMs }) => current().matcher.inventory(scope, known, performance.now() + softMs),
   titles: ({ collection, urlkeys }) => pageTitles(current().database, collection, urlkeys),
 } satisfies { [Name in keyof ReaderCalls]: (...input: Parameters<ReaderCalls[Name]>) => unknown };
 

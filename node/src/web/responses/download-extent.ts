@@ -10,7 +10,7 @@ export function maxHitsOf({ peers }: FederatedResponse): number {
   return peers.some(({ returned }) => returned > 0) ? SEARCH_LIMITS.size : MAX_LOCAL_HITS;
 }
 
-const COMPLETE_STATUSES: ReadonlySet<string> = new Set(["ok", "not_needed"]);
+const COMPLETE_STATUSES: ReadonlySet<string> = new Set(["ok", "not_needed", "covered"]);
 
 /**
  * A note within the file would be taken for a result. So people are told by the file's name, and programs by a header.

@@ -9,24 +9,24 @@ import { HttpProblem } from "../../responses/problem.ts";
 import { ProblemReplies } from "../../responses/schemas.ts";
 import { admitSearch, type LeafSearchRoutesOptions, readableFor, searcherOf } from "./search.ts";
 
-/** A peer requests it twice a minute for each audience. */
-const PROFILE_RATE = { perSecond: 1, burst: 10 };
+/** A peer requests a summary a few times a minute for each audience. */
+export const SUMMARY_RATE = { perSecond: 1, burst: 10 };
 
-const Query = Type.Object({
+export const AudienceQuery = Type.Object({
   audience: Type.Optional(
     Type.String({ maxLength: 32, description: "As in `POST /search`: `member` or, if absent or unknown, `public`" }),
   ),
 });
 
 export const profileRoutes: FastifyPluginAsyncTypebox<LeafSearchRoutesOptions> = async (app, options) => {
-  const rates = new TokenBuckets(PROFILE_RATE, options.monotonicMs);
+  const rates = new TokenBuckets(SUMMARY_RATE, options.monotonicMs);
   app.get(
     `${FEDERATION_PATH}${PROFILE.path}`,
     {
       config: { role: "anyone", runsOn: "primary" },
       schema: {
         summary: "Summary of this node's own index, for other nodes",
-        querystring: Query,
+        querystring: AudienceQuery,
         response: { 200: ProfileSchema, 304: Type.Null(), ...ProblemReplies },
       },
     },

@@ -71,7 +71,7 @@ const Archive = Type.Object({
     description:
       "ok, partial, timeout, unreachable, breaker_open (too many recent failures), dead, refused, incompatible " +
       "(no response, or hits that can only be ranked in its own order: they come last), not_selected, not_needed " +
-      "(its profile shows that it has no matches)",
+      "(its profile shows that it has no matches), covered (other archives answered for it)",
   }),
   took_ms: Count,
   returned: Type.Integer({ minimum: 0, description: "Hits that it sent" }),
@@ -89,6 +89,16 @@ const Coverage = Type.Object({
   }),
   local: Type.Object(Archive.properties, { description: "The archive that received the request" }),
   peers: Type.Object({ selected: Count, answered: Count, partial: Count, failed: Count }),
+  collections: Type.Optional(
+    Type.Array(
+      Type.Object({
+        node_id: Type.String({ description: "The archive that has the collection" }),
+        name: CollectionName,
+        answered_by: Type.Array(Type.String(), { description: "Ids of the nodes that searched it, or copies of it" }),
+      }),
+      { description: "Collections that were searched completely, of the archives whose inventories are known" },
+    ),
+  ),
 });
 
 const Reply = Type.Object({

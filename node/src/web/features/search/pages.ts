@@ -179,8 +179,8 @@ function totalOf({ total, totalIsLowerBound, totalEstimate = total }: FederatedR
 }
 
 /** With any other status, an archive may have matching pages although it sent none. */
-const CONCLUSIVE: ReadonlySet<string> = new Set(["ok", "not_needed"]);
-const RESPONDED: ReadonlySet<string> = new Set(["ok", "partial", "not_needed"]);
+const CONCLUSIVE: ReadonlySet<string> = new Set(["ok", "not_needed", "covered"]);
+const RESPONDED: ReadonlySet<string> = new Set(["ok", "partial", "not_needed", "covered"]);
 
 function coverageOf({ scope }: SearchLink, { peers, coverage, notice }: FederatedResponse, language: Language): string {
   const t = TEXTS[language];
@@ -203,8 +203,24 @@ function archiveRow(
 ): Html {
   const t = TEXTS[language];
   const size = documents === undefined ? undefined : t.indexed(t.pages(documents));
-  const outcome = reason === undefined ? joined([t.resultsHere(used), size], ", ") : inEnglish(reason);
-  return html`<li class="${RESPONDED.has(status) ? "well" : "away"}">${node_id === page.self ? t.selfLabel : archiveName(node_id, page)}: ${outcome}</li>`;
+  const isExplained = reason === undefined || status === "covered";
+  const outcome = isExplained
+    ? joined([status === "ok" ? t.resultsHere(used) : t.covered, size], ", ")
+    : inEnglish(reason);
+  return html`<li class="${RESPONDED.has(status) ? "well" : "away"}">${node_id === page.self ? t.selfLabel : archiveName(node_id, page)}: ${outcome}${coveredCollections(node_id, page, language)}</li>`;
+}
+
+/** An archive's collections, grouped by the archives that answered for them. */
+function coveredCollections(nodeId: string, page: SearchPage, language: Language): readonly Html[] {
+  const t = TEXTS[language];
+  const own = page.answer?.coverage.collections?.filter(({ node_id }) => node_id === nodeId) ?? [];
+  return Array.from(Map.groupBy(own, ({ answered_by }) => answered_by.join()).values(), (same) => {
+    const names = FORMATS[language].list(same.map(({ name }) => name));
+    const others = same[0]?.answered_by.filter((one) => one !== nodeId) ?? [];
+    const archives = others.map((one) => (one === page.self ? t.self : archiveName(one, page)));
+    const text = others.length === 0 ? t.searchedCollections(names) : t.searchedCopies(names, joined(archives, ", "));
+    return html`<br><span class="facts">${text}</span>`;
+  });
 }
 
 function archiveName(nodeId: string, { peerName }: SearchPage): Html {

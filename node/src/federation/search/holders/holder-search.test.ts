@@ -1,0 +1,191 @@
+/** Searches of real indexes that hold copies of each other's files, compared with asking every archive. */
+import { hash } from "node:crypto";
+import { join } from "node:path";
+import { setImmediate } from "node:timers/promises";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { randomNumbers } from "../../../../../test/bench/synthetic-pages.ts";
+import {
+  type FederationOptions,
+  federatedRequest,
+  federationOf,
+  leafPeer,
+  type PeerHandler,
+} from "../../../../../test/testkit/federation-in-process.ts";
+import { type IndexInProcess, openIndexInProcess } from "../../../../../test/testkit/index-in-process.ts";
+import { statuses } from "../../../../../test/testkit/one-page-archives.ts";
+import { pageEntry } from "../../../../../test/testkit/page-entry.ts";
+import { tempDir } from "../../../../../test/testkit/temp-dir.ts";
+import type { FederatedRequest, FederatedResponse } from "../../../archive/archive.ts";
+import { aborted } from "../../../platform/lifecycle/unless-aborted.ts";
+import type { CollectionScope } from "../../../search/query/index-query.ts";
+
+const SIGNAL = new AbortController().signal;
+const COLLECTIONS = ["web", "news"];
+const WORDS = ["fern", "moss", "lichen", "heather", "gorse"];
+const open = new AsyncDisposableStack();
+let folder = "";
+let opened = 0;
+
+beforeAll(async () => {
+  folder = open.use(await tempDir("holders")).path;
+});
+afterAll(() => open.disposeAsync());
+
+interface Holding {
+  /** Even files are in `web`, odd ones in `news`. Each has one site. */
+  readonly files: readonly number[];
+  /** Of each file. */
+  readonly pages?: number;
+  readonly rules?: Partial<CollectionScope>;
+}
+
+function archiveOf({ files, pages = 6, rules }: Holding): IndexInProcess {
+  opened += 1;
+  const scopeOf = (name: string) => ({ name, cutoff: undefined, ...rules });
+  const index = open.use(openIndexInProcess(join(folder, `${opened}.db`), scopeOf));
+  for (const file of files) {
+    const random = randomNumbers(file + 1);
+    const entries = Array.from({ length: pages }, (_none, page) => {
+      const words = Array.from({ length: 4 + page }, () => WORDS[Math.floor(random() * WORDS.length)]);
+      const text = { body: `plant ${words.join(" ")}`, language: "en", timestamp: `${2000 + (page % 6)}0101000000` };
+      return pageEntry(`https://site${file}.example/${page}`, text);
+    });
+    index.add(entries, COLLECTIONS[file % 2], hash("sha256", `${file}`));
+  }
+  return index;
+}
+
+function handlerOf({ leaf }: IndexInProcess): PeerHandler {
+  return (message, signal) => leafPeer(leaf, message.filters?.collections ?? COLLECTIONS)(message, signal);
+}
+
+interface Scenario extends FederationOptions {
+  readonly own?: Holding;
+  /** Whom all peers name as holders. Default: each other. */
+  readonly holders?: readonly string[];
+}
+
+async function federation(holdings: Readonly<Record<string, Holding>>, scenario: Scenario = {}) {
+  const own = archiveOf(scenario.own ?? { files: [] });
+  const archives = Object.entries(holdings).map(([name, holding]) => [name, archiveOf(holding)] as const);
+  const holders = [...(scenario.holders ?? Object.keys(holdings))];
+  const inventoryOf = async ({ leaf }: IndexInProcess) => ({
+    collections: (await leaf.inventory(COLLECTIONS, SIGNAL)).map((one) => ({ ...one, holders })),
+  });
+  const honest = Object.fromEntries(archives.map(([name, index]) => [name, handlerOf(index)]));
+  const peers = { ...honest };
+  const inventories = Object.fromEntries(archives.map(([name, index]) => [name, () => inventoryOf(index)]));
+  const searchOf = (options: FederationOptions) => {
+    const service = federationOf(own, options);
+    return (q = "plant", more: Partial<FederatedRequest> = {}) =>
+      service.search(federatedRequest(q, { collections: COLLECTIONS, ...more }), SIGNAL);
+  };
+  const search = searchOf({ ...scenario, peers, inventories });
+  const searchAll = searchOf({ peers: honest });
+  // The first search fetches the inventories, which needs no timers here.
+  await Promise.all([search(), searchAll()]);
+  await setImmediate();
+  return { search, searchAll, peers };
+}
+
+const resultOf = ({ hits, total }: FederatedResponse) => ({
+  total,
+  hits: hits.map(({ url, score, sources, captures }) => ({ url, score, sources, captures })),
+});
+const withoutSources = ({ hits, total }: FederatedResponse) => ({ total, urls: hits.map(({ url }) => url) });
+
+test.each([1, 2, 3, 4, 5, 6])("the results are those of asking every archive: seed %i", async (seed) => {
+  const random = randomNumbers(seed);
+  const holding = (): Holding => ({
+    files: [0, 1, 2, 3].filter(() => random() < 0.6),
+    ...(random() < 0.15 && { pages: 3 }),
+    ...(random() < 0.15 && { rules: { cutoff: 20030601000000 } }),
+  });
+  const holdings = { a: holding(), b: holding(), c: holding(), d: holding() };
+  const { search, searchAll } = await federation(holdings, { own: holding(), random: () => 0.9 * random() });
+  for (const q of ["plant", "fern moss", "gorse -heather"]) {
+    for (const more of [{}, { offset: 10 }, { sort: "oldest" }] as const) {
+      const found = await search(q, more);
+      expect(withoutSources(found)).toEqual(withoutSources(await searchAll(q, more)));
+      expect(Object.values(statuses(found))).toContain("covered");
+    }
+  }
+});
+
+test("each collection is searched once, so counts are exact, and hits still name all holders", async () => {
+  const [a, b] = [
+    [0, 1],
+    [1, 2],
+  ].map((files) => ({ files, pages: 170 })) as [Holding, Holding];
+  const { search, searchAll } = await federation({ a, b, c: b });
+  const [found, ofAll] = [await search(), await searchAll()];
+  expect(statuses(found)).toEqual({ a: "ok", b: "ok", c: "covered" });
+  expect(found).toMatchObject({ total: 510, totalIsLowerBound: false, coverage: { documents: 1 } });
+  expect(ofAll.totalIsLowerBound).toBe(true);
+  expect(resultOf(found).hits).toEqual(resultOf(ofAll).hits);
+  expect(found.coverage.collections).toContainEqual({ node_id: "c", name: "news", answered_by: ["a"] });
+});
+
+const HIDDEN = { keyFrom: "example,site0)/1", keyTo: "example,site0)/2", timeFrom: "0", timeTo: "99999999999999" };
+
+test.each<[string, Holding]>([
+  ["other files under the same name", { files: [4, 6] }],
+  ["a part of the files", { files: [0] }],
+  ["an index that lags", { files: [0, 2], pages: 5 }],
+  ["a longer embargo", { files: [0, 2], rules: { cutoff: 20030601000000 } }],
+  ["an exclusion", { files: [0, 2], rules: { hidden: [HIDDEN] } }],
+  ["nothing to show", { files: [0, 2], rules: { cutoff: 0 } }],
+])("an archive with %s does not answer for the owner", async (_what, holding) => {
+  const known = { holder: { roles: ["search", "index"] } };
+  const { search } = await federation({ holder: holding, owner: { files: [0, 2] } }, { own: holding, known });
+  expect(statuses(await search())).toMatchObject({ owner: "ok" });
+});
+
+const FILES = { files: [0, 1] };
+
+test("this archive answers for peers only from collections that the user may read", async () => {
+  const { search } = await federation({ owner: FILES }, { own: FILES });
+  expect(statuses(await search())).toEqual({ owner: "covered" });
+  const found = await search("plant", { collections: ["web"] });
+  expect([statuses(found), found.total]).toEqual([{ owner: "ok" }, 12]);
+});
+
+test("a peer that claims the files of another answers for it only if that one names it, or by the role index", async () => {
+  const holdings = { claimant: FILES, owner: FILES };
+  const unnamed = await federation(holdings, { holders: [] });
+  expect(statuses(await unnamed.search())).toEqual({ claimant: "ok", owner: "ok" });
+  const byRole = await federation(holdings, { holders: [], known: { claimant: { roles: ["search", "index"] } } });
+  expect(statuses(await byRole.search())).toEqual({ claimant: "ok", owner: "covered" });
+  const untrusted = await federation(holdings, { known: { claimant: { isTrusted: false } } });
+  expect(statuses(await untrusted.search())).toMatchObject({ owner: "ok" });
+});
+
+const PREFERRED = { known: { first: { roles: ["search", "index"] } } };
+
+test.each<[string, () => PeerHandler]>([
+  ["fails", () => async () => ({ status: 500, body: undefined })],
+  ["does not respond", () => (_message, signal) => aborted(signal).then(() => ({ status: 504, body: undefined }))],
+  ["has lost a file", () => handlerOf(archiveOf({ files: [0] }))],
+])("another holder answers when the chosen one %s", async (_what, handler) => {
+  const { search, searchAll, peers } = await federation({ first: FILES, second: FILES }, PREFERRED);
+  peers["first"] = handler();
+  const found = await search("plant", { timeoutMs: 6_000 });
+  expect(statuses(found)).toEqual({ first: "covered", second: "ok" });
+  expect(resultOf(found)).toEqual(resultOf(await searchAll()));
+});
+
+test("when all holders fail, nothing counts as covered", async () => {
+  const { search, peers } = await federation({ first: FILES, second: FILES });
+  for (const name of ["first", "second"]) peers[name] = async () => ({ status: 500, body: undefined });
+  const found = await search();
+  expect(Object.values(statuses(found))).toEqual(["unreachable", "unreachable"]);
+  expect(found).toMatchObject({ totalIsLowerBound: true, coverage: { collections: [] } });
+});
+
+test("a holder that withholds matches is found out, and the other archive is asked again", async () => {
+  const { search, peers } = await federation({ first: FILES, second: FILES }, { ...PREFERRED, random: () => 0.99 });
+  const honest = handlerOf(archiveOf(FILES));
+  peers["first"] = (message, signal) => honest({ ...message, query: "absent" }, signal);
+  expect((await search()).total).toBe(0);
+  await expect.poll(async () => (await search()).total, { timeout: 20_000 }).toBe(12);
+});

@@ -1,0 +1,243 @@
+/**
+ * Sends the first requests of one search to as few of the selected peers as possible. If an archive that answers for
+ * others fails, is slow, or has fewer documents than it listed, the holders are chosen again without it.
+ */
+import type { FederatedRequest } from "../../../archive/archive.ts";
+import { type Clock, Deadline } from "../../../platform/lifecycle/deadline.ts";
+import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
+import { SEARCH_LIMITS } from "../../../protocol/search-messages.ts";
+import type { KnownPeer } from "../../peers/peer-calls.ts";
+import type { Leaf } from "../leaf-response.ts";
+import { noLongerNeeded, type Outcome, type PeerClient, type PeerQuery } from "../peer-client.ts";
+import type { PeerHealth } from "../peer-health.ts";
+import { type Cover, chooseHolders, type Standing } from "./choose-holders.ts";
+import type { PeerInventories } from "./peer-inventories.ts";
+import type { Share } from "./shares.ts";
+
+export interface HolderSearchDeps {
+  readonly self: string;
+  readonly client: PeerClient;
+  readonly health: PeerHealth;
+  readonly inventories: Pick<PeerInventories, "sharesFor" | "disproved">;
+  readonly clock: Clock;
+  /** Returns a random number from 0 to 1. */
+  readonly random: () => number;
+}
+
+interface Request {
+  /** `undefined`: all. */
+  readonly collections: readonly string[] | undefined;
+  readonly done: Promise<void>;
+  outcome?: Outcome;
+}
+
+/** An archive that answers for others is replaced after this share of the time limit. */
+const PATIENCE = 0.25;
+/** Fraction of searches that also go to one peer for which others answered. */
+const CHECK_RATE = 0.05;
+/** Of the limit for a request, what is left for the members that are added later. */
+const SPARE_BYTES = 1_500;
+const MAX_NAMED = 64;
+
+export class HolderSearch {
+  readonly #deps: HolderSearchDeps;
+  readonly #peers: ReadonlyMap<string, KnownPeer>;
+  readonly #shares: readonly Share[];
+  readonly #byArchive: ReadonlyMap<string, readonly Share[]>;
+  readonly #order: ReadonlyMap<string, number>;
+  readonly #failed = new Set<string>();
+  readonly #requests = new Map<string, Request>();
+  #cover: Cover;
+
+  private constructor(deps: HolderSearchDeps, peers: ReadonlyMap<string, KnownPeer>, shares: readonly Share[]) {
+    this.#deps = deps;
+    this.#peers = peers;
+    this.#shares = shares;
+    this.#byArchive = Map.groupBy(shares, ({ nodeId }) => nodeId);
+    this.#order = new Map(Array.from(this.#byArchive.keys(), (nodeId) => [nodeId, deps.random()]));
+    this.#cover = this.#choose();
+  }
+
+  /** @returns `undefined` if nothing is known about the selected peers, or the request names collections */
+  static of(deps: HolderSearchDeps, request: FederatedRequest, selected: readonly KnownPeer[]) {
+    if (request.named !== undefined) return undefined;
+    const peers = new Map(selected.map((peer) => [peer.nodeId, peer]));
+    const readable = new Set(request.collections);
+    const shares = deps.inventories
+      .sharesFor(request)
+      .filter(({ nodeId, collection }) => (nodeId === deps.self ? readable.has(collection) : peers.has(nodeId)));
+    const isUseful = shares.some(({ nodeId, groups }) => nodeId !== deps.self && groups.length > 0);
+    return isUseful ? new HolderSearch(deps, peers, shares) : undefined;
+  }
+
+  get cover(): Cover {
+    return this.#cover;
+  }
+
+  get asked(): readonly KnownPeer[] {
+    return [...this.#peers.values()].filter(({ nodeId }) => !this.#isCovered(nodeId));
+  }
+
+  /** The peers for which others answer. */
+  get covered(): readonly KnownPeer[] {
+    return [...this.#peers.values()].filter(({ nodeId }) => this.#isCovered(nodeId));
+  }
+
+  /** Whether a peer was asked for only some of its collections. */
+  isNarrowed(nodeId: string): boolean {
+    return this.#requests.get(nodeId)?.collections !== undefined;
+  }
+
+  /** For follow-up requests. */
+  queryFor({ nodeId }: KnownPeer, query: PeerQuery): PeerQuery {
+    return narrowed(query, this.#requests.get(nodeId)?.collections);
+  }
+
+  /**
+   * Waits for the responses until the deadline, and records the outcomes of the peers that were replaced.
+   *
+   * @param local - the search of this archive's index; it never throws
+   * @returns the outcomes so far of the peers in {@link asked} that were sent the query
+   */
+  async ask(
+    query: PeerQuery,
+    local: Promise<Outcome | undefined>,
+    limit: Deadline,
+  ): Promise<Map<string, Outcome | undefined>> {
+    const { self, client, clock } = this.#deps;
+    const patienceMs = PATIENCE * limit.leftMs;
+    const finished = new AbortController();
+    using deadline = new Deadline(
+      clock,
+      limit.leftMs,
+      AbortSignal.any([limit.signal, finished.signal]),
+      noLongerNeeded,
+    );
+    this.#track(self, undefined, local);
+    for (;;) {
+      if (!deadline.signal.aborted) for (const peer of this.asked) this.#send(peer, query, deadline);
+      const unfit = await this.#unfitHolders(patienceMs, deadline.signal);
+      if (unfit.length === 0) break;
+      for (const nodeId of unfit) this.#failed.add(nodeId);
+      this.#cover = this.#choose();
+    }
+    const sent = this.asked.filter(({ nodeId }) => this.#isSent(nodeId));
+    await untilAborted(Promise.all(sent.map(({ nodeId }) => this.#requests.get(nodeId)?.done)), deadline.signal);
+    for (const { nodeId } of this.covered.filter((peer) => this.#failed.has(peer.nodeId))) {
+      const request = this.#requests.get(nodeId);
+      if (request) client.record(nodeId, request.outcome ?? { status: "timeout", tookMs: patienceMs }, patienceMs);
+    }
+    finished.abort(noLongerNeeded());
+    return new Map(sent.map(({ nodeId }) => [nodeId, this.#requests.get(nodeId)?.outcome]));
+  }
+
+  /** Sometimes asks a covered peer in the background. Otherwise a holder that withholds matches would never be noticed. */
+  async check(queryOf: () => PeerQuery, leaves: readonly Leaf[]): Promise<void> {
+    const { client, inventories, random } = this.#deps;
+    if (random() < 1 - CHECK_RATE) return;
+    const { covered } = this;
+    const peer = covered[Math.floor(random() * covered.length)];
+    if (peer === undefined) return;
+    const shares = this.#byArchive.get(peer.nodeId) ?? [];
+    const holders = new Set(shares.flatMap((share) => [...(this.#cover.answeredBy.get(share) ?? [])]));
+    const found = leaves.filter(({ nodeId }) => holders.has(nodeId)).map(({ levels }) => levels[0]?.total.value ?? 0);
+    const own = (await client.trial(peer, queryOf()))?.leaf?.levels[0];
+    const pages = Math.min(own?.urls ?? 0, own?.total.value ?? 0);
+    if (pages > found.reduce((sum, one) => sum + one, 0)) inventories.disproved(peer.nodeId);
+  }
+
+  #choose(): Cover {
+    const standings = new Map(Array.from(this.#byArchive.keys(), (nodeId) => [nodeId, this.#standingOf(nodeId)]));
+    return chooseHolders(this.#shares, {
+      self: this.#deps.self,
+      standingOf: (nodeId) => standings.get(nodeId) ?? "none",
+      // Requests that are under way cost nothing more, and busy peers come last.
+      orderOf: (nodeId) =>
+        (this.#order.get(nodeId) ?? 0) -
+        2 * Number(this.#requests.has(nodeId)) +
+        Number(this.#deps.health.isBusy(nodeId)),
+    });
+  }
+
+  #standingOf(nodeId: string): Standing {
+    if (this.#failed.has(nodeId)) return "none";
+    const peer = this.#peers.get(nodeId);
+    if (peer === undefined) return "holder";
+    if (!peer.isTrusted || peer.state === "suspect" || this.#deps.health.missesOf(nodeId) > 0) return "none";
+    return peer.roles?.includes("index") === true ? "index" : "holder";
+  }
+
+  /** A peer without parts is asked as if it had no inventory: it may be receiving its first files. */
+  #isCovered(nodeId: string): boolean {
+    const shares = this.#byArchive.get(nodeId) ?? [];
+    return shares.some(({ groups }) => groups.length > 0) && !shares.some((share) => this.#cover.searched.has(share));
+  }
+
+  /** `undefined`: all. */
+  #collectionsOf(nodeId: string): readonly string[] | undefined {
+    const shares = this.#byArchive.get(nodeId) ?? [];
+    const wanted = shares.filter((share) => this.#cover.searched.has(share) || share.groups.length === 0);
+    return wanted.length === shares.length ? undefined : wanted.map(({ collection }) => collection);
+  }
+
+  /** Whether an archive was sent a request that includes everything that it must search now. */
+  #isSent(nodeId: string): boolean {
+    const request = this.#requests.get(nodeId);
+    if (request?.collections === undefined) return request !== undefined;
+    return this.#collectionsOf(nodeId)?.every((name) => request.collections?.includes(name)) === true;
+  }
+
+  #send(peer: KnownPeer, query: PeerQuery, deadline: Deadline): void {
+    if (this.#isSent(peer.nodeId)) return;
+    const wanted = this.#collectionsOf(peer.nodeId);
+    const collections = wanted !== undefined && fitsRequest(query, wanted) ? wanted : undefined;
+    this.#track(peer.nodeId, collections, this.#deps.client.search(peer, narrowed(query, collections), deadline));
+  }
+
+  #track(nodeId: string, collections: Request["collections"], response: Promise<Outcome | undefined>): void {
+    const request: Request = {
+      collections,
+      done: response.then((outcome) => {
+        request.outcome = outcome ?? { status: "unreachable", tookMs: 0 };
+      }),
+    };
+    this.#requests.set(nodeId, request);
+  }
+
+  /** Waits for the archives that answer for others. @returns the first that fail, or all that are too slow */
+  async #unfitHolders(patienceMs: number, signal: AbortSignal): Promise<readonly string[]> {
+    const others = [...this.#cover.answeredBy].flatMap(([share, nodeIds]) =>
+      [...nodeIds].filter((nodeId) => nodeId !== share.nodeId),
+    );
+    const holders = [...new Set(others)];
+    const unsent = holders.filter((nodeId) => !this.#isSent(nodeId));
+    if (unsent.length > 0) return unsent;
+    using patience = new Deadline(this.#deps.clock, patienceMs, signal, noLongerNeeded);
+    for (;;) {
+      const pending = holders.filter((nodeId) => this.#requests.get(nodeId)?.outcome === undefined);
+      const failed = holders.filter((nodeId) => !pending.includes(nodeId) && !this.#isComplete(nodeId));
+      if (failed.length > 0 || pending.length === 0) return failed;
+      if (patience.signal.aborted) return pending;
+      await untilAborted(Promise.race(pending.map((nodeId) => this.#requests.get(nodeId)?.done)), patience.signal);
+    }
+  }
+
+  /** Fewer documents than listed mean that an index is being rebuilt, or that rules have become stricter. */
+  #isComplete(nodeId: string): boolean {
+    const { outcome, collections } = this.#requests.get(nodeId) ?? {};
+    const searched = this.#byArchive.get(nodeId)?.filter(({ collection }) => collections?.includes(collection) ?? true);
+    const listed = searched?.reduce((sum, { documents }) => sum + documents, 0) ?? 0;
+    return outcome?.status === "ok" && (outcome.leaf?.stats?.docs ?? 0) >= listed;
+  }
+}
+
+function narrowed(query: PeerQuery, collections: readonly string[] | undefined): PeerQuery {
+  if (collections === undefined) return query;
+  const { message } = query;
+  return { ...query, message: { ...message, filters: { ...message.filters, collections: [...collections] } } };
+}
+
+function fitsRequest(query: PeerQuery, collections: readonly string[]): boolean {
+  const bytes = Buffer.byteLength(JSON.stringify(narrowed(query, collections).message));
+  return collections.length <= MAX_NAMED && bytes <= SEARCH_LIMITS.requestBytes - SPARE_BYTES;
+}

@@ -1,0 +1,98 @@
+/**
+ * Lists the parts of a collection: for each file, a checksum of the captures that a search sees in it. Two indexes with
+ * the same part find the same in that file. Hidden captures leave no trace.
+ */
+import { hash } from "node:crypto";
+import type { DatabaseSync } from "node:sqlite";
+import { ALL_FILES, type CollectionInventory, fileKeyOf, INVENTORY } from "../../protocol/inventory.ts";
+import { ANALYZER } from "../text/analyzer.ts";
+import type { DocColumns } from "./doc-columns.ts";
+import type { CollectionScope } from "./index-query.ts";
+import type { ExcludedPages } from "./visibility.ts";
+import { wholeDay } from "./visible-statistics.ts";
+
+export interface InventoryResult {
+  /** Changes whenever the inventory may. */
+  readonly epoch: string;
+  /** Absent if the caller's inventory is still current. */
+  readonly inventory: CollectionInventory | undefined;
+}
+
+interface InventorySource {
+  readonly database: DatabaseSync;
+  readonly columns: DocColumns;
+  readonly excluded: ExcludedPages;
+  /** Whether the deadline has passed. The inventory then has no parts. */
+  readonly isLate: () => boolean;
+}
+
+type Sighting = [doc: number, timestamp: number, blob: number];
+/** Sums, so that the order of indexing does not matter. */
+type Checksum = [low: number, high: number];
+
+const SIGHTINGS =
+  "SELECT s.doc, s.timestamp, s.blob FROM pages p CROSS JOIN sightings s ON s.page = p.id WHERE p.collection = ?";
+const HASH = "SELECT hash FROM blob_stats WHERE blob = ?";
+/** Rows between two looks at the clock. */
+const ROWS_PER_CHECK = 4_096;
+/** Splits a 14-digit timestamp into two 32-bit numbers. */
+const DAY_UNIT = 1_000_000;
+
+export function inventoryOf(source: InventorySource, scope: CollectionScope): CollectionInventory {
+  const { database, columns, isLate } = source;
+  const isVisible = visibleIn(source, scope);
+  // As in the statistics of a search.
+  const countedUntil = wholeDay(scope.cutoff) ?? Number.POSITIVE_INFINITY;
+  const isCounted = new Uint8Array(columns.maxDoc + 1);
+  const checksums = new Map<number, Checksum>();
+  const statement = database.prepare(SIGHTINGS);
+  statement.setReturnArrays(true);
+  let rows = 0;
+  // node:sqlite types rows as objects; setReturnArrays makes them arrays in column order.
+  for (const [doc, timestamp, blob] of statement.iterate(scope.name) as unknown as Iterable<Sighting>) {
+    rows += 1;
+    if (rows % ROWS_PER_CHECK === 0 && isLate()) return { name: scope.name, documents: 0 };
+    if (!isVisible(doc, timestamp)) continue;
+    if (timestamp <= countedUntil) isCounted[doc] = 1;
+    checksums.set(blob, added(checksums.get(blob), columns.tie[doc] ?? 0, timestamp));
+  }
+  const documents = isCounted.reduce((sum, one) => sum + one, 0);
+  return { name: scope.name, documents, parts: partsOf(database, checksums) };
+}
+
+function visibleIn({ columns, excluded }: InventorySource, scope: CollectionScope) {
+  const { cutoff = Number.POSITIVE_INFINITY } = scope;
+  const visibility = excluded.visibility([scope], columns);
+  const hiddenTimes = excluded.of([scope])?.times;
+  return (doc: number, timestamp: number): boolean => {
+    if (timestamp > cutoff || visibility.newest(doc) === 0) return false;
+    const hidden = hiddenTimes?.get(columns.page[doc] ?? 0);
+    return hidden?.some(([from, to]) => timestamp >= from && timestamp <= to) !== true;
+  };
+}
+
+function added([low, high]: Checksum = [0, 0], tie: number, timestamp: number): Checksum {
+  const day = Math.floor(timestamp / DAY_UNIT);
+  const time = timestamp % DAY_UNIT;
+  return [(low + mix(mix(tie ^ day) ^ time)) >>> 0, (high + mix(mix(~tie ^ time) ^ day)) >>> 0];
+}
+
+/** The finaliser of MurmurHash3. */
+function mix(value: number): number {
+  const first = Math.imul(value ^ (value >>> 16), 0x85ebca6b);
+  const second = Math.imul(first ^ (first >>> 13), 0xc2b2ae35);
+  return (second ^ (second >>> 16)) >>> 0;
+}
+
+function partsOf(database: DatabaseSync, checksums: ReadonlyMap<number, Checksum>): string[] {
+  const statement = database.prepare(HASH);
+  const parts = Array.from(checksums, ([blob, checksum]) => {
+    const file = String(statement.get(blob)?.["hash"]);
+    return partOf(fileKeyOf(file), `${ANALYZER} ${file} ${checksum.join(" ")}`);
+  }).sort();
+  return parts.length > INVENTORY.files ? [partOf(ALL_FILES, parts.join(""))] : [...new Set(parts)];
+}
+
+function partOf(fileKey: string, content: string): string {
+  return `${fileKey}${hash("sha256", content).slice(0, fileKey.length)}`;
+}

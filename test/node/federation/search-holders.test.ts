@@ -1,0 +1,59 @@
+/** Real nodes: a reader's archive asks only one of an owner and its mirror, and says so. */
+import { expect, test } from "vitest";
+import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
+import { startArchiveNode } from "../../testkit/archive-node-process.ts";
+import { runCommandInProcess } from "../../testkit/node-command.ts";
+import { addPeer } from "../../testkit/running-node.ts";
+import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
+import { waitUntil } from "../../testkit/wait-until.ts";
+
+const SOON = { deadlineMs: 180_000, everyMs: 500 };
+
+test("one holder answers for the other, until it fails", { tags: "full", timeout: 400_000 }, async () => {
+  await using open = new AsyncDisposableStack();
+  const start = async () => open.use(await startArchiveNode());
+  const nodes = await Promise.all([start(), start(), start()]);
+  const [owner, mirror, reader] = nodes;
+  const file = sampleFile({ name: "minutes", pages: 2 });
+  await open.use(new NodeArchive(owner)).upload(file.bytes);
+  for (const one of nodes) for (const other of nodes) if (one !== other) await addPeer(one, other);
+  const options = ["--peer", owner.nodeId, "--collection", "default", "--data", mirror.dataDir];
+  await waitUntil(
+    "the mirror",
+    async () => (await runCommandInProcess("mirror", "add", "kept", ...options)).exitCode === 0,
+    SOON,
+  );
+
+  const atReader = open.use(new NodeArchive(reader));
+  const query = `q=${file.word}&timeout_ms=10000`;
+  const search = async () => (await atReader.get(`/api/v1/search?${query}`)).json as FederatedResponse;
+  const covering = ({ nodeId }: typeof owner) =>
+    waitUntil(
+      "a search that leaves the archive out",
+      async () => {
+        const found = await search();
+        return found.peers.some(({ node_id, status }) => node_id === nodeId && status === "covered") && found;
+      },
+      SOON,
+    );
+  await covering(mirror);
+  const found = await covering(owner);
+  expect(found).toMatchObject({
+    total: 2,
+    totalIsLowerBound: false,
+    coverage: { documents: 1, peers: { selected: 1 } },
+  });
+  expect(found.hits[0]?.sources).toEqual([owner.nodeId, mirror.nodeId].sort());
+  expect(found.coverage.collections).toContainEqual({
+    node_id: owner.nodeId,
+    name: "default",
+    answered_by: [mirror.nodeId],
+  });
+  const page = await (await fetch(`${reader.webUrl}/search?q=${file.word}`)).text();
+  expect(page).toContain("searched through copies");
+  expect(page).toContain("Answered by");
+  expect((await fetch(`${owner.webUrl}/api/v1/federation/inventory`)).ok).toBe(false);
+
+  await mirror.kill();
+  for (let round = 0; round < 5; round += 1) expect((await search()).total).toBe(2);
+});
