@@ -28,7 +28,7 @@ it("names what a spec sets, and only that", () => {
 });
 
 it("names one value of a field whose others work", () => {
-  expect(notImplementedFields("FederationPeer", { roles: ["store", "index"] })).toEqual(["spec.roles[1]=index"]);
+  expect(fieldsSet({ roles: ["store", "index"] }, ["spec.roles[]=index"])).toEqual(["spec.roles[1]=index"]);
 });
 
 it("does not name empty fields", () => {

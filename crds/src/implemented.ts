@@ -9,7 +9,7 @@ import type { KindName } from "./kinds.ts";
 
 export const NOT_IMPLEMENTED: Readonly<Record<KindName, readonly string[]>> = {
   ArchiveNode: ["spec.updateStrategy.maxUnavailable"],
-  FederationPeer: ["spec.roles[]=index"],
+  FederationPeer: [],
   SyncPolicy: [],
   Crawl: [],
 };

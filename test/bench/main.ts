@@ -22,6 +22,7 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly run: () => Promi
   federation: () => import("./federation.ts"),
   "federated-search": () => import("./federation/federated-search.ts"),
   "search-holders": () => import("./federation/holders.ts"),
+  "many-peers": () => import("./federation/many-peers.ts"),
   "small-files": () => import("./federation/small-files.ts"),
   tunnel: () => import("./federation/tunnel.ts"),
   "peer-page": () => import("./federation/peer-page.ts"),

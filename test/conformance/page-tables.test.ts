@@ -29,6 +29,7 @@ import {
   PresentedCertificateSchema,
   SessionSchema,
 } from "../../node/src/protocol/handshake.ts";
+import { InventorySchema } from "../../node/src/protocol/inventory.ts";
 import { InvitationRequestSchema, InvitationResponseSchema } from "../../node/src/protocol/invitation-messages.ts";
 import { ASFP_FEATURES } from "../../node/src/protocol/limits.ts";
 import { PeerRecordSchema } from "../../node/src/protocol/peer-record.ts";
@@ -105,6 +106,7 @@ const MESSAGES: Readonly<Record<string, TSchema>> = {
   "search answer": SearchResponseSchema,
   "search result": SearchResultSchema,
   summary: ProfileSchema,
+  inventory: InventorySchema.properties.collections.items,
   level: LevelSchema,
   features: FeaturesSchema,
   statistics: StatsSchema,
@@ -194,6 +196,7 @@ const tables = [
   "copy-lists",
   "copies",
   "search",
+  "inventories",
   "ranking",
   "captures",
   "coverage",

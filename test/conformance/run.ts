@@ -4,6 +4,7 @@ import { CALL_RULES } from "./call-rules.ts";
 import { CAMPAIGN_RULES } from "./campaign-rules.ts";
 import { COLLECTION_RULES } from "./collection-rules.ts";
 import { COPY_LIST_RULES } from "./copy-list-rules.ts";
+import { INVENTORY_RULES } from "./inventory-rules.ts";
 import { COVERAGE_RULES } from "./coverage-rules.ts";
 import { HANDSHAKE_RULES } from "./handshake-rules.ts";
 import { INVITATION_RULES } from "./invitation-rules.ts";
@@ -32,6 +33,7 @@ export const RULES: readonly Rule[] = [
   ...READ_RULES,
   ...SEARCH_RULES,
   ...COVERAGE_RULES,
+  ...INVENTORY_RULES,
   // The last rule checks what happened during the others.
   ...CALL_RULES,
 ];

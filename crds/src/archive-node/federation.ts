@@ -248,7 +248,7 @@ export const search = object(
       maxPeers: integer(
         {
           description: "Maximum number of peers per query, among those that may have results.",
-          absent: "16, plus further trusted peers that respond, up to 64.",
+          absent: "16, plus further trusted peers that respond, up to 256.",
         },
         { minimum: 1, maximum: 64 },
       ),

@@ -248,7 +248,7 @@ export const FederationDocumentSchema = Type.Object({
   ),
   search: Type.Optional(
     Type.Object({
-      /** Peers per query; absent: 16, plus other responsive trusted peers, up to 64. */
+      /** Peers per query; absent: 16, plus other responsive trusted peers, up to 256. */
       maxPeers: Type.Optional(Type.Integer({ minimum: 1, maximum: 64 })),
       /** Absent: 2,000. */
       timeoutMs: Type.Optional(Type.Integer({ minimum: 50, maximum: 10_000 })),

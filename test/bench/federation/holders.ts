@@ -4,7 +4,6 @@
  */
 import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
 import { addPeer, sendNodeCommand } from "../../testkit/running-node.ts";
 import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
@@ -16,7 +15,7 @@ import { table } from "../table.ts";
 const ARCHIVES = 5;
 const PAGES = Number(process.env["BENCH_FEDERATION_PAGES"] ?? 2_700);
 const QUERIES = Number(process.env["BENCH_FEDERATION_QUERIES"] ?? 100);
-const ROUNDS = 3;
+const ROUNDS = 2;
 const SOON = { deadlineMs: 300_000, everyMs: 1_000 };
 
 /** For each file, the archives that hold it. */
@@ -34,8 +33,6 @@ interface Member {
 }
 
 export async function run(): Promise<void> {
-  const rows = [];
-  for (const layout of Object.keys(LAYOUTS) as Layout[]) rows.push(...(await measure(layout)));
   const head = [
     "copies",
     "asked",
@@ -45,7 +42,7 @@ export async function run(): Promise<void> {
     "first ten as one archive",
     "exact totals",
   ];
-  console.log(table(head, rows));
+  for (const layout of Object.keys(LAYOUTS) as Layout[]) console.log(`${table(head, await measure(layout))}\n`);
 }
 
 async function measure(layout: Layout): Promise<(string | number)[][]> {
@@ -119,7 +116,7 @@ async function fill(layout: Layout, whole: Member, members: readonly Member[]): 
 
 async function store({ node, archive }: Member, file: Buffer, collection: string): Promise<void> {
   if (collection !== "default")
-    await runCommandInProcess("collection", "add", collection, "--access", "Public", "--data", node.dataDir);
+    await sendNodeCommand(node.dataDir, "collection-add", { name: collection, access: "Public" });
   const { status, text } = await archive.upload(file, collection);
   if (status !== 201) throw new Error(`upload got status ${status}: ${text}`);
   await archive.searchable(sha256Of(file), collection);

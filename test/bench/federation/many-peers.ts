@@ -1,5 +1,5 @@
 /**
- * One query to 1, 8 and 50 peers, all healthy or a quarter of them faulty, compared with one index of all their pages. The peers
+ * One query to 1, 8, 50 and 200 peers, all healthy or a quarter of them faulty, compared with one index of all their pages. The peers
  * speak the whole protocol and search real indexes, but share one thread: more of them cost more here than on separate machines.
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
@@ -26,9 +26,11 @@ const SCENARIOS = [
   { healthy: 6, faulty: 2 },
   { healthy: 50, faulty: 0 },
   { healthy: 38, faulty: 12 },
+  { healthy: 200, faulty: 0 },
 ] as const;
 const PAGES = Number(process.env["BENCH_FEDERATION_PAGES"] ?? 2_700);
 const QUERIES = Number(process.env["BENCH_FEDERATION_QUERIES"] ?? 100);
+const MIN_PEERS = Number(process.env["BENCH_FEDERATION_MIN_PEERS"] ?? 0);
 const SHOWN = 10;
 const CONNECT_MS = 120_000;
 
@@ -36,7 +38,7 @@ type Scenario = (typeof SCENARIOS)[number];
 
 export async function run(): Promise<void> {
   const rows = [];
-  for (const scenario of SCENARIOS) rows.push(await measure(scenario));
+  for (const scenario of SCENARIOS.filter(({ healthy }) => healthy >= MIN_PEERS)) rows.push(await measure(scenario));
   const head = [
     "peers",
     "of them faulty",

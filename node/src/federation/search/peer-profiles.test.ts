@@ -192,7 +192,7 @@ test("a summary that was in flight when the archive was proved wrong is discarde
 });
 
 test("more than sixteen archives are queried if they are trusted and responsive", async () => {
-  const names = Array.from({ length: 40 }, (_none, n) => `archive-${n}`);
+  const names = Array.from({ length: 200 }, (_none, n) => `archive-${n}`);
   const peers = Object.fromEntries(names.map((name) => [name, fastPeer]));
   const selected = async (options: Partial<FederationOptions>) => {
     const found = await federationOf(localServices, { peers, ...options }).search(
@@ -203,6 +203,6 @@ test("more than sixteen archives are queried if they are trusted and responsive"
   };
   const untrusted = Object.fromEntries(names.map((name) => [name, { isTrusted: false }]));
   expect([await selected({}), await selected({ known: untrusted }), await selected({ maxPeers: 20 })]).toEqual([
-    40, 16, 20,
+    200, 16, 20,
   ]);
 });

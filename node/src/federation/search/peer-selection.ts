@@ -40,7 +40,7 @@ export interface Selection {
 
 export interface SelectionRules {
   readonly self: string;
-  /** From the settings. Absent: 16, plus all others that are trusted and responsive, up to 64. */
+  /** From the settings. Absent: 16, plus all others that are trusted and responsive, up to 256. */
   readonly maxPeers: number | undefined;
   readonly isBreakerOpen: (nodeId: string) => boolean;
   /** Whether a peer that failed may be tried again. */
@@ -118,7 +118,7 @@ function chooseSummaryCheck(unneeded: readonly KnownPeer[], rules: SelectionRule
 /** Default number of peers queried, trusted or not. */
 const DEFAULT_PEERS = 16;
 /** The default maximum if the additional peers are trusted and responsive. */
-const MAX_PEERS = 64;
+const MAX_PEERS = 256;
 /**
  * Maximum number of peers that missed a query and are retried with the next. A peer may have missed it because this
  * node was busy, and its pages would otherwise be missing for minutes.

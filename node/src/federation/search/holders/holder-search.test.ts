@@ -117,7 +117,7 @@ test("each collection is searched once, so counts are exact, and hits still name
     [0, 1],
     [1, 2],
   ].map((files) => ({ files, pages: 170 })) as [Holding, Holding];
-  const { search, searchAll } = await federation({ a, b, c: b });
+  const { search, searchAll } = await federation({ a, b, c: b }, { known: { c: { state: "suspect" } } });
   const [found, ofAll] = [await search(), await searchAll()];
   expect(statuses(found)).toEqual({ a: "ok", b: "ok", c: "covered" });
   expect(found).toMatchObject({ total: 510, totalIsLowerBound: false, coverage: { documents: 1 } });

@@ -104,7 +104,7 @@ export class HolderSearch {
     local: Promise<Outcome | undefined>,
     limit: Deadline,
   ): Promise<Map<string, Outcome | undefined>> {
-    const { self, client, clock } = this.#deps;
+    const { self, clock } = this.#deps;
     const patienceMs = PATIENCE * limit.leftMs;
     const finished = new AbortController();
     using deadline = new Deadline(
@@ -123,10 +123,7 @@ export class HolderSearch {
     }
     const sent = this.asked.filter(({ nodeId }) => this.#isSent(nodeId));
     await untilAborted(Promise.all(sent.map(({ nodeId }) => this.#requests.get(nodeId)?.done)), deadline.signal);
-    for (const { nodeId } of this.covered.filter((peer) => this.#failed.has(peer.nodeId))) {
-      const request = this.#requests.get(nodeId);
-      if (request) client.record(nodeId, request.outcome ?? { status: "timeout", tookMs: patienceMs }, patienceMs);
-    }
+    this.#recordReplaced(patienceMs);
     finished.abort(noLongerNeeded());
     return new Map(sent.map(({ nodeId }) => [nodeId, this.#requests.get(nodeId)?.outcome]));
   }
@@ -144,6 +141,14 @@ export class HolderSearch {
     const own = (await client.trial(peer, queryOf()))?.leaf?.levels[0];
     const pages = Math.min(own?.urls ?? 0, own?.total.value ?? 0);
     if (pages > found.reduce((sum, one) => sum + one, 0)) inventories.disproved(peer.nodeId);
+  }
+
+  #recordReplaced(patienceMs: number): void {
+    const { client } = this.#deps;
+    for (const { nodeId } of this.covered.filter((peer) => this.#failed.has(peer.nodeId))) {
+      const request = this.#requests.get(nodeId);
+      if (request) client.record(nodeId, request.outcome ?? { status: "timeout", tookMs: patienceMs }, patienceMs);
+    }
   }
 
   #choose(): Cover {
