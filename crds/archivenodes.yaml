@@ -2284,7 +2284,7 @@ spec:
                       format: int32
                       minimum: 1
                       maximum: 64
-                      description: "Maximum number of peers per query, among those that may have results. Absent: 16, plus further trusted peers that respond, up to 64."
+                      description: "Maximum number of peers per query, among those that may have results. Absent: 16, plus further trusted peers that respond, up to 256."
                     maxConcurrent:
                       type: integer
                       format: int32

@@ -366,7 +366,7 @@ spec:
                   type: array
                   maxItems: 8
                   x-kubernetes-list-type: set
-                  description: "What the peer is used for: `search` sends it queries, `store` lets policies copy files from it, `crawl` shares crawls with it. Absent: All capabilities that it advertises."
+                  description: "What the peer is used for: `search` sends it queries, `store` lets policies copy files from it, `crawl` shares crawls with it. With `search` and `index`, it is preferred for searches, and answers for all peers whose pages it has. Absent: All capabilities that it advertises."
                   items:
                     type: string
                     enum:

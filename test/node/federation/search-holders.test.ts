@@ -49,9 +49,8 @@ test("one holder answers for the other, until it fails", { tags: "full", timeout
     name: "default",
     answered_by: [mirror.nodeId],
   });
-  const page = await (await fetch(`${reader.webUrl}/search?q=${file.word}`)).text();
-  expect(page).toContain("searched through copies");
-  expect(page).toContain("Answered by");
+  const page = async () => (await fetch(`${reader.webUrl}/search?q=${file.word}`)).text();
+  await expect.poll(page, { timeout: SOON.deadlineMs, interval: 500 }).toMatch(/searched through copies.*Answered by/s);
   expect((await fetch(`${owner.webUrl}/api/v1/federation/inventory`)).ok).toBe(false);
 
   await mirror.kill();
