@@ -258,13 +258,19 @@ function urlsAmong(total: number, collections: readonly FacetCount[]): number {
   );
 }
 
-function toLevel({ level, total, totalIsLowerBound, facets }: CandidateResult["levels"][number]): LevelMessage {
+function toLevel({
+  level,
+  total,
+  totalIsLowerBound,
+  facets,
+  isDistinct,
+}: CandidateResult["levels"][number]): LevelMessage {
   const short = (values: readonly FacetCount[]) =>
     values.flatMap(({ value, count }) => (value.length <= SEARCH_LIMITS.valueChars ? { value, count } : []));
   return {
     level,
     total: { value: total, relation: totalIsLowerBound ? "gte" : "eq" },
-    urls: urlsAmong(total, facets.collection),
+    urls: isDistinct === true ? total : urlsAmong(total, facets.collection),
     facets: {
       host: short(facets.host),
       type: short(facets.type),

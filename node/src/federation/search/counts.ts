@@ -3,13 +3,13 @@
  * pages and send only their best hits, so the numbers are exact only if all matches were sent, or no two archives have
  * matches of the same site. Otherwise there is a lower bound and an estimate. Pure.
  */
-import { domainToASCII } from "node:url";
 import type { Facet, SearchResult } from "../../archive/archive.ts";
 import { countOf, joinSamples, unpackSample } from "../../protocol/document-samples.ts";
 import { type LevelMessage, SEARCH_LIMITS, type StatsMessage } from "../../protocol/search-messages.ts";
 import { commonest, SHOWN_VALUES, SHOWN_YEARS } from "../../search/query/facets.ts";
 import type { Level } from "../../search/query/index-query.ts";
 import { MIN_MATCHES } from "../../search/query/relaxation.ts";
+import { siteOfHost } from "../../search/query/site-overlap.ts";
 import { type FacetName, hitsByValue, type Leaf, type LeafHit } from "./leaf-response.ts";
 
 export type PageCounts = Pick<SearchResult, "total" | "totalIsLowerBound" | "totalEstimate" | "facets">;
@@ -111,12 +111,6 @@ function lowerBoundOf(shares: readonly Share[], sent: number): number {
     }
   }
   return Math.max(sent, sum([...bySite.values()]), ...shares.map(({ minimum }) => minimum));
-}
-
-/** Hosts whose pages can have the same keys are one site. */
-function siteOfHost(host: string): string {
-  const ascii = /^[a-z0-9.-]*$/.test(host) ? host : domainToASCII(host);
-  return ascii.replace(/^(?:www\d*\.)+|\.$/g, "");
 }
 
 function shareOf(leaf: Leaf, { level, isUsed, untrusted }: MergedHits): Share {

@@ -119,8 +119,8 @@ export interface CandidateResult {
   readonly shown: readonly PresentedDocument[];
   /** Best first; a page may have several. Matches of stricter levels than the last one are all included. */
   readonly candidates: readonly Candidate[];
-  /** The counts of each level that was tried, strictest first. */
-  readonly levels: readonly (MatchCounts & { readonly level: Level })[];
+  /** The counts of each level that was tried, strictest first. `isDistinct`: no URL is counted in two collections. */
+  readonly levels: readonly (MatchCounts & { readonly level: Level; readonly isDistinct?: boolean })[];
   readonly statistics: UnitFrequencies;
   /**
    * Highest rough score that any other match can have; 0 when there is none. `undefined`: not all matches were found.

@@ -48,6 +48,7 @@ import {
 } from "./ranking.ts";
 import { type LoadedQuery, loadQuery, QUERY_MEMORY_BYTES, type Unit } from "./resolve.ts";
 import { chooseShown, diversify, matchesVisibleText } from "./shown-hits.ts";
+import { hasSeparateSites } from "./site-overlap.ts";
 import { misspeltWords, nearestWord } from "./spelling.ts";
 import { TermLists, termStatements } from "./term-lists.ts";
 import { ExcludedPages, Visibility } from "./visibility.ts";
@@ -157,10 +158,11 @@ export class Matcher {
       const { tried, statistics, ranked, reader, features, visibility, rest, isCut, leftOut } = evaluated;
       const levelOf = levelsByDocument(tried);
       const last = tried.at(-1)?.level ?? 0;
-      const levels = tried.map((matches) => ({
-        level: matches.level,
-        ...this.#counts(matches, evaluated, MERGED_FACET_VALUES),
-      }));
+      const levels = tried.map((matches) => {
+        const counts = this.#counts(matches, evaluated, MERGED_FACET_VALUES);
+        const isDistinct = counts.facets.collection.length > 1 && hasSeparateSites(matches.docs, this.columns);
+        return { level: matches.level, ...counts, ...(isDistinct && { isDistinct }) };
+      });
       const isFew = (levels.at(-1)?.total ?? 0) <= range.limit && evaluated.last.docs.length <= MAX_LISTED_YEARS;
       const years = isFew ? yearsOfPages(evaluated.last, this.columns, visibility) : undefined;
       const candidates = ranked

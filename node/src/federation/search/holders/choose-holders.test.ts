@@ -1,6 +1,6 @@
 /** Properties of the choice of holders, for seeded random federations. */
 import { expect, test } from "vitest";
-import { randomNumbers } from "../../../../../test/bench/synthetic-pages.ts";
+import { randomFrom } from "../../../../../test/testkit/seeded-random.ts";
 import type { CollectionInventory } from "../../../protocol/inventory.ts";
 import { chooseHolders, type Standing } from "./choose-holders.ts";
 import { type Share, sharesOf } from "./shares.ts";
@@ -31,7 +31,7 @@ function randomFederation(random: () => number) {
 
 test("every part is searched by an archive that may answer for it, and nothing is searched without need", () => {
   for (let seed = 1; seed <= 500; seed += 1) {
-    const random = randomNumbers(seed);
+    const random = randomFrom(seed);
     const { shares, standingOf, isAnswered } = randomFederation(random);
     const searched = [...chooseHolders(shares, { self: "self", standingOf, orderOf: () => 0 }).searched];
     const isEnough = (some: readonly Share[]) => shares.every((share) => isAnswered(share, some));
@@ -53,7 +53,7 @@ test("equal holders take turns, unless one has the role index", () => {
   const shares = sharesOf(
     new Map(holders.map((id) => [id, [{ name: id, documents: 1, holders, parts: [partOf(1)] }]])),
   );
-  const random = randomNumbers(1);
+  const random = randomFrom(1);
   const chosen = (index?: string) =>
     Array.from({ length: 300 }, () => {
       const order = new Map(holders.map((id) => [id, random()]));

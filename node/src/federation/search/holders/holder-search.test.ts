@@ -3,7 +3,6 @@ import { hash } from "node:crypto";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { randomNumbers } from "../../../../../test/bench/synthetic-pages.ts";
 import {
   type FederationOptions,
   federatedRequest,
@@ -14,6 +13,7 @@ import {
 import { type IndexInProcess, openIndexInProcess } from "../../../../../test/testkit/index-in-process.ts";
 import { statuses } from "../../../../../test/testkit/one-page-archives.ts";
 import { pageEntry } from "../../../../../test/testkit/page-entry.ts";
+import { randomFrom } from "../../../../../test/testkit/seeded-random.ts";
 import { tempDir } from "../../../../../test/testkit/temp-dir.ts";
 import type { FederatedRequest, FederatedResponse } from "../../../archive/archive.ts";
 import { aborted } from "../../../platform/lifecycle/unless-aborted.ts";
@@ -44,7 +44,7 @@ function archiveOf({ files, pages = 6, rules }: Holding): IndexInProcess {
   const scopeOf = (name: string) => ({ name, cutoff: undefined, ...rules });
   const index = open.use(openIndexInProcess(join(folder, `${opened}.db`), scopeOf));
   for (const file of files) {
-    const random = randomNumbers(file + 1);
+    const random = randomFrom(file + 1);
     const entries = Array.from({ length: pages }, (_none, page) => {
       const words = Array.from({ length: 4 + page }, () => WORDS[Math.floor(random() * WORDS.length)]);
       const text = { body: `plant ${words.join(" ")}`, language: "en", timestamp: `${2000 + (page % 6)}0101000000` };
@@ -95,7 +95,7 @@ const resultOf = ({ hits, total }: FederatedResponse) => ({
 const withoutSources = ({ hits, total }: FederatedResponse) => ({ total, urls: hits.map(({ url }) => url) });
 
 test.each([1, 2, 3, 4, 5, 6])("the results are those of asking every archive: seed %i", async (seed) => {
-  const random = randomNumbers(seed);
+  const random = randomFrom(seed);
   const holding = (): Holding => ({
     files: [0, 1, 2, 3].filter(() => random() < 0.6),
     ...(random() < 0.15 && { pages: 3 }),

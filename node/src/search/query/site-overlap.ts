@@ -1,0 +1,26 @@
+/** Finds out cheaply that matches of several collections are different pages: pages of different sites are. Pure. */
+import { domainToASCII } from "node:url";
+import type { DocColumns } from "./doc-columns.ts";
+
+/** Hosts whose pages can have the same keys are one site. */
+export function siteOfHost(host: string): string {
+  const ascii = /^[a-z0-9.-]*$/.test(host) ? host : domainToASCII(host);
+  return ascii.replace(/^(?:www\d*\.)+|\.$/g, "");
+}
+
+/** With more hosts, the check would slow the query down. */
+const MAX_HOSTS = 2_000;
+
+/** Whether it is certain that no site has documents in two collections. */
+export function hasSeparateSites(docs: Uint32Array, { host, hosts, collection }: DocColumns): boolean {
+  const byHost = new Map<number, number | undefined>();
+  for (const doc of docs) {
+    const id = host[doc] ?? 0;
+    const known = byHost.get(id);
+    if (known === undefined) byHost.set(id, collection[doc]);
+    else if (known !== collection[doc]) return false;
+    if (byHost.size > MAX_HOSTS) return false;
+  }
+  const bySite = Map.groupBy(byHost, ([id]) => siteOfHost(hosts.value(id)));
+  return [...bySite.values()].every((same) => new Set(same.map(([, name]) => name)).size === 1);
+}
