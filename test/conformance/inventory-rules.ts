@@ -1,6 +1,7 @@
 /** Rules for inventories. They are skipped at a node that does not trust the visitor. */
 import Value from "typebox/value";
 import { INVENTORY, InventorySchema } from "../../node/src/protocol/inventory.ts";
+import { PROFILE } from "../../node/src/protocol/profile.ts";
 import { SearchResponseSchema } from "../../node/src/protocol/search-messages.ts";
 import { must, NotApplicable, type Rule } from "./rule.ts";
 
@@ -10,9 +11,8 @@ export const INVENTORY_RULES: readonly Rule[] = [
     says: "An inventory is valid, and a search reports at least the documents that it lists",
     check: async (visit) => {
       const headers = await visit.authorization();
-      const { features, capabilities } = (await visit.session()).answer.record.record;
-      if (!features.includes(INVENTORY.feature) || !capabilities.includes("search"))
-        throw new NotApplicable("the node has no inventory");
+      const summary = await (await visit.connect()).get(PROFILE.path, headers);
+      if (summary.headers[INVENTORY.header] === undefined) throw new NotApplicable("the node announces no inventory");
       const { status, body } = await (await visit.connect()).get(INVENTORY.path, headers);
       if (status === 401 || status === 403) throw new NotApplicable("the node does not trust the visitor");
       must(status === 200, `it is answered with ${status} instead of 200`);

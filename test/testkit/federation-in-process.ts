@@ -39,7 +39,7 @@ export interface FederationOptions {
   readonly peers?: Readonly<Record<string, PeerHandler>>;
   /** Summaries of the peers' holdings; a peer without an entry has none. */
   readonly profiles?: Readonly<Record<string, () => ProfileMessage | Promise<ProfileMessage>>>;
-  /** A peer with an entry announces the feature. */
+  /** A peer with an entry announces it. */
   readonly inventories?: Readonly<Record<string, () => Promise<InventoryMessage>>>;
   /** The pages that peers serve, by request path. Default: none. */
   readonly captures?: (nodeId: string, path: string, signal: AbortSignal) => Promise<ShownPage | undefined>;
@@ -99,10 +99,8 @@ export function federationOf(
     },
   };
   const health = new PeerHealth(clock.monotonicMs);
-  const featuresOf = (nodeId: string) => options.inventories?.[nodeId] && { features: [INVENTORY.feature] };
-  const directory = {
-    known: () => Object.keys(peers).map((nodeId) => ({ ...healthy(nodeId), ...featuresOf(nodeId), ...known[nodeId] })),
-  };
+  const hasInventory = (_audience: string, nodeId: string) => options.inventories?.[nodeId] !== undefined;
+  const directory = { known: () => Object.keys(peers).map((nodeId) => ({ ...healthy(nodeId), ...known[nodeId] })) };
   const statistics = new StatisticsCache(clock.monotonicMs);
   const profiles = new PeerProfiles({ calls, directory, clock, onProfile: statistics.noteProfile });
   const metrics = createFederatedMetrics(options.registry ?? new Registry(), () => health.openBreakers);
@@ -131,7 +129,7 @@ export function federationOf(
     }),
     directory,
     profiles,
-    inventories: new PeerInventories({ calls, directory, leaf, self: () => SELF, clock }),
+    inventories: new PeerInventories({ calls, directory, leaf, hasInventory, self: () => SELF, clock }),
     self: SELF,
     settings: () => ({ maxPeers, ...options.settings }),
     mayAskAnonymously: options.mayAskAnonymously ?? (() => true),

@@ -107,7 +107,8 @@ export function createSearch(parts: SearchParts): SearchComponents {
   const statistics = new StatisticsCache(clock.monotonicMs);
   const profiles = new PeerProfiles({ calls, directory, clock, onProfile: statistics.noteProfile });
   const self = () => identity.keys().nodeId;
-  const inventories = new PeerInventories({ calls, directory, leaf: services.leaf, self, clock });
+  const { hasInventory } = profiles;
+  const inventories = new PeerInventories({ calls, directory, leaf: services.leaf, hasInventory, self, clock });
   const metrics = createFederatedMetrics(registry, () => health.openBreakers);
   const checks = new SpotChecks({ calls, directory, scorePage, clock, random: Math.random, metrics, logger });
   const withheld = createWithheld(parts.collections, services.holdings, parts.leftToPeers, services.withdrawnPages);

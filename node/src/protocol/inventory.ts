@@ -6,7 +6,8 @@ import Type, { type Static } from "typebox";
 import { Count } from "./search-messages.ts";
 
 export const INVENTORY = {
-  feature: "inventory",
+  /** In responses of `GET /profile`: the node has this call. */
+  header: "asfp-inventory",
   path: "/inventory",
   bytes: 1024 * 1024,
   collections: 256,

@@ -1,9 +1,7 @@
 /** Limits of the protocol for handshakes and for every call between peers. Sizes are in bytes, times in milliseconds. */
-
 import { CERTIFICATE_PROFILE } from "./certificate-profile.ts";
 import { COPY_LISTS } from "./copy-lists.ts";
 import { COVERAGE } from "./coverage-messages.ts";
-import { INVENTORY } from "./inventory.ts";
 import { INVITATION_PROTOCOL } from "./invitation-messages.ts";
 import { READ } from "./read-messages.ts";
 import { REVERSE } from "./reverse.ts";
@@ -53,7 +51,6 @@ export const ASFP_FEATURES: readonly string[] = [
   REVERSE.feature,
   COPY_LISTS.feature,
   READ.feature,
-  INVENTORY.feature,
   COVERAGE.feature,
   MIRRORS_FEATURE,
   CAMPAIGNS_FEATURE,

@@ -4,6 +4,7 @@
  */
 import type { FederatedRequest } from "../../archive/archive.ts";
 import { type Clock, Deadline } from "../../platform/lifecycle/deadline.ts";
+import { INVENTORY } from "../../protocol/inventory.ts";
 import { PROFILE, type Profile, readProfile } from "../../protocol/profile.ts";
 import { ANALYZER } from "../../search/text/analyzer.ts";
 import { type KnownPeer, maySearch, type PeerCalls, type PeerDirectory } from "../peers/peer-calls.ts";
@@ -36,6 +37,7 @@ export interface PeerProfilesDeps {
 interface CachedProfile {
   readonly profile: Profile;
   readonly etag: string | undefined;
+  readonly hasInventory: boolean;
   readonly atMs: number;
 }
 
@@ -60,6 +62,10 @@ export class PeerProfiles {
     const cached = this.#profiles.get(keyOf(audience, nodeId));
     return cached === undefined || this.#nowMs - cached.atMs > TTL_MS ? undefined : cached.profile;
   }
+
+  /** Whether a peer announced its inventory with its summary. */
+  readonly hasInventory = (audience: Audience, nodeId: string): boolean =>
+    this.#profiles.get(keyOf(audience, nodeId))?.hasInventory === true;
 
   /** Call for each query: starts fetching summaries for this audience, immediately for new peers. */
   want(audience: Audience): void {
@@ -139,8 +145,9 @@ export class PeerProfiles {
     // The last summary of an overloaded peer stays valid until it expires; without it the peer would get even more
     // queries. A summary requested before the peer was proved wrong is discarded.
     if (response === undefined || OVERLOAD_STATUSES.has(response.status) || this.#isUnavailable(nodeId)) return;
+    const hasInventory = response.headers[INVENTORY.header] !== undefined;
     if (response.status === 304 && known !== undefined) {
-      this.#profiles.set(key, { ...known, atMs: this.#nowMs });
+      this.#profiles.set(key, { ...known, hasInventory, atMs: this.#nowMs });
       return;
     }
     const profile = response.status === 200 ? readProfile(response.body, ANALYZER) : undefined;
@@ -149,7 +156,7 @@ export class PeerProfiles {
       if (isUnsupported(response.status)) this.#unavailableUntilMs.set(nodeId, this.#nowMs + UNAVAILABLE_RETRY_MS);
       return;
     }
-    this.#profiles.set(key, { profile, etag: response.headers["etag"], atMs: this.#nowMs });
+    this.#profiles.set(key, { profile, etag: response.headers["etag"], hasInventory, atMs: this.#nowMs });
     onProfile(audience, nodeId, profile);
   }
 

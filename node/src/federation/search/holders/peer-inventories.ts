@@ -29,6 +29,8 @@ export interface PeerInventoriesDeps {
   readonly calls: Pick<PeerCalls, "json">;
   readonly directory: PeerDirectory;
   readonly leaf: Pick<LeafSearchService, "inventory">;
+  /** Whether a peer has announced the call. */
+  readonly hasInventory: (audience: Audience, nodeId: string) => boolean;
   readonly self: () => string;
   readonly clock: Clock;
 }
@@ -81,8 +83,10 @@ export class PeerInventories {
   }
 
   async #refresh(audience: Audience): Promise<void> {
-    const { directory, leaf, self, clock } = this.#deps;
-    const peers = directory.known().filter(hasInventory);
+    const { directory, leaf, self, hasInventory, clock } = this.#deps;
+    const peers = directory
+      .known()
+      .filter((peer) => peer.isTrusted && peer.isConnected && maySearch(peer) && hasInventory(audience, peer.nodeId));
     if (peers.length === 0) return;
     const atMs = clock.monotonicMs();
     const before = this.#comparisons.get(audience);
@@ -128,10 +132,6 @@ export class PeerInventories {
     if (response?.status !== 200 || !isInventory(response.body)) return undefined;
     return { collections: withinPartLimit(response.body.collections), etag: response.headers["etag"] };
   }
-}
-
-function hasInventory(peer: KnownPeer): boolean {
-  return peer.isTrusted && peer.isConnected && maySearch(peer) && peer.features?.includes(INVENTORY.feature) === true;
 }
 
 /** An inventory that has not changed is still the same object. */

@@ -3,6 +3,7 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { FEDERATION_PATH } from "../../../contract/federation-url.ts";
 import { TokenBuckets } from "../../../platform/limits/token-buckets.ts";
+import { INVENTORY } from "../../../protocol/inventory.ts";
 import { PROFILE, ProfileSchema } from "../../../protocol/profile.ts";
 import { requestSignal } from "../../requests/request-signal.ts";
 import { HttpProblem } from "../../responses/problem.ts";
@@ -38,7 +39,7 @@ export const profileRoutes: FastifyPluginAsyncTypebox<LeafSearchRoutesOptions> =
       const collections = readableFor(request.query.audience, caller, options.access);
       const { text, etag } = await options.leaf.profile(collections, requestSignal(request));
       const tag = `"${etag}"`;
-      reply.header("etag", tag).header("cache-control", "no-cache");
+      reply.header("etag", tag).header("cache-control", "no-cache").header(INVENTORY.header, "1");
       if (request.headers["if-none-match"] === tag) return reply.code(304).send(null);
       // The text is JSON already.
       return reply.type("application/json").send(text as never);
