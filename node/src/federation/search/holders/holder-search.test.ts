@@ -123,7 +123,9 @@ test("each collection is searched once, so counts are exact, and hits still name
   expect(found).toMatchObject({ total: 510, totalIsLowerBound: false, coverage: { documents: 1 } });
   expect(ofAll.totalIsLowerBound).toBe(true);
   expect(resultOf(found).hits).toEqual(resultOf(ofAll).hits);
-  expect(found.coverage.collections).toContainEqual({ node_id: "c", name: "news", answered_by: ["a"] });
+  const news = found.coverage.collections?.filter(({ name }) => name === "news") ?? [];
+  expect(news.map(({ node_id }) => node_id).sort()).toEqual(["a", "b", "c"]);
+  expect(new Set(news.flatMap(({ answered_by }) => answered_by)).size).toBe(1);
 });
 
 const HIDDEN = { keyFrom: "example,site0)/1", keyTo: "example,site0)/2", timeFrom: "0", timeTo: "99999999999999" };
