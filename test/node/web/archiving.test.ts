@@ -47,7 +47,7 @@ describe.skipIf(!hasBrowser())("in Chromium", () => {
     await page.getByRole("button", { name: "Archive", exact: true }).waitFor();
     await page.goto(`${node.webUrl}/crawls`);
     // Opening the address alone starts nothing.
-    expect(await page.getByRole("listitem").count()).toBe(0);
+    expect(await page.getByRole("main").getByRole("listitem").count()).toBe(0);
     await page.goto(`${node.webUrl}/save/${live}`);
     await page.getByLabel("private network").check();
     await page.getByRole("button", { name: "Archive", exact: true }).click();
