@@ -254,6 +254,9 @@ spec:
                     divided:
                       type: boolean
                       description: "Divides the files among the holders by the owner's numbers of copies, instead of copying all. Absent: false."
+                    indexOnly:
+                      type: boolean
+                      description: "Keeps only the captures and texts, answers searches, and replays from the holders. It does not count as a copy. Absent: false."
                     rules:
                       type: object
                       description: "Restrictions that apply here in addition to those of the owner. Absent: Only the owner's rules apply."
@@ -314,6 +317,12 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.name == oldSelf.name && self.collection == oldSelf.collection
                       message: "mirror.name and mirror.collection cannot change: create another SyncPolicy"
+                      reason: FieldValueForbidden
+                    - rule: (has(self.indexOnly) && self.indexOnly) == (has(oldSelf.indexOnly) && oldSelf.indexOnly)
+                      message: "mirror.indexOnly cannot change: remove the mirror with its files, and create another SyncPolicy"
+                      reason: FieldValueForbidden
+                    - rule: "!has(self.indexOnly) || !self.indexOnly || !(has(self.sites) || has(self.from) || has(self.to) || has(self.divided) || has(self.takeOver))"
+                      message: "an index-only mirror covers the whole collection: remove sites, from, to, divided, takeOver"
                       reason: FieldValueForbidden
                 direction:
                   type: string

@@ -20,6 +20,7 @@ import {
   VerificationSchema,
 } from "../../node/src/protocol/copy-lists.ts";
 import { CoverageRequestSchema, CoverageResponseSchema } from "../../node/src/protocol/coverage-messages.ts";
+import { FileIndexPageSchema, IndexedCaptureSchema } from "../../node/src/protocol/file-index.ts";
 import { OriginalsRequestSchema, SelectRequestSchema } from "../../node/src/protocol/file-selection.ts";
 import {
   AcceptedSchema,
@@ -69,6 +70,8 @@ const FOLDER = resolve(import.meta.dirname, "../../docs/reference/protocol");
 
 /** By the name in the comment before the table. */
 const MESSAGES: Readonly<Record<string, TSchema>> = {
+  "file index": FileIndexPageSchema,
+  "indexed capture": IndexedCaptureSchema,
   delegation: DelegationSchema.properties.delegation,
   record: PeerRecordSchema,
   succession: SignedSuccessionSchema.properties.succession,
@@ -192,6 +195,7 @@ const tables = [
   "membership",
   "file-lists",
   "choosing-files",
+  "file-index",
   "file-transfer",
   "copy-lists",
   "copies",

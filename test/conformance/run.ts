@@ -5,6 +5,7 @@ import { CAMPAIGN_RULES } from "./campaign-rules.ts";
 import { COLLECTION_RULES } from "./collection-rules.ts";
 import { COPY_LIST_RULES } from "./copy-list-rules.ts";
 import { COVERAGE_RULES } from "./coverage-rules.ts";
+import { FILE_INDEX_RULES } from "./file-index-rules.ts";
 import { HANDSHAKE_RULES } from "./handshake-rules.ts";
 import { INVENTORY_RULES } from "./inventory-rules.ts";
 import { INVITATION_RULES } from "./invitation-rules.ts";
@@ -23,6 +24,7 @@ export const RULES: readonly Rule[] = [
   ...RECORD_RULES,
   ...MEMBERSHIP_RULES,
   ...SELECTION_RULES,
+  ...FILE_INDEX_RULES,
   ...SIGNATURE_RULES,
   ...TUNNEL_RULES,
   ...INVITATION_RULES,

@@ -31,6 +31,12 @@ export const SAMPLE_COPY_MAP: CopyMap = {
     holder("dd".repeat(32), "University Library", 1012, { verified: of(1000) }),
     holder(STATE, "State Archive", 640, { state: "unreachable", lastContactAt: "2030-01-02T00:00:00Z" }),
   ],
+  indexes: [
+    {
+      ...{ nodeId: "ee".repeat(32), name: "Consortium Search", collection: "library-news" },
+      ...{ isSelf: false, isReachable: true, version: 7, files: 1180, missingFiles: 24 },
+    },
+  ],
 };
 
 export const sampleFileCopies = (number: number, filename: string): FileCopies => ({

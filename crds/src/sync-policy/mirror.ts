@@ -20,6 +20,7 @@ const POLICY_FIELDS = [
   "mode",
 ] as const;
 const POLICY_LIMITS = ["dailyQuota", "concurrency", "maxItemSize"] as const;
+const NOT_WITH_INDEX = ["sites", "from", "to", "divided", "takeOver"] as const;
 
 const anyOf = (parent: string, fields: readonly string[]) =>
   fields.map((field) => `has(${parent}.${field})`).join(" || ");
@@ -92,6 +93,18 @@ export const mirror = object(
         message: "mirror.name and mirror.collection cannot change: create another SyncPolicy",
         reason: "FieldValueForbidden",
       }),
+      cel({
+        id: "mirror-index-only-immutable",
+        rule: "(has(self.indexOnly) && self.indexOnly) == (has(oldSelf.indexOnly) && oldSelf.indexOnly)",
+        message: "mirror.indexOnly cannot change: remove the mirror with its files, and create another SyncPolicy",
+        reason: "FieldValueForbidden",
+      }),
+      cel({
+        id: "mirror-index-only-whole",
+        rule: `!has(self.indexOnly) || !self.indexOnly || !(${anyOf("self", NOT_WITH_INDEX)})`,
+        message: `an index-only mirror covers the whole collection: remove ${NOT_WITH_INDEX.join(", ")}`,
+        reason: "FieldValueForbidden",
+      }),
     ],
   },
   {
@@ -112,6 +125,9 @@ export const mirror = object(
       from: date('Copies only files with captures from this year, month or day on, such as `"2014"` or `"2014-05"`.'),
       to: date("Copies only files with captures up to this year, month or day, inclusive."),
       divided: flag("Divides the files among the holders by the owner's numbers of copies, instead of copying all."),
+      indexOnly: flag(
+        "Keeps only the captures and texts, answers searches, and replays from the holders. It does not count as a copy.",
+      ),
       rules,
       consent,
       takeOver: flag(

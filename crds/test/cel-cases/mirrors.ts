@@ -61,6 +61,22 @@ export const MIRROR_CASES: Readonly<Record<string, RuleCases>> = {
       { why: "the owner's name", old: mirror(), spec: mirror({ collection: "other" }) },
     ],
   },
+  "mirror-index-only-immutable": {
+    kind: "SyncPolicy",
+    accepts: [{ why: "the default written out", old: mirror(), spec: mirror({ indexOnly: false }) }],
+    refuses: [
+      { why: "to an index", old: mirror(), spec: mirror({ indexOnly: true }) },
+      { why: "to a copy", old: mirror({ indexOnly: true }), spec: mirror() },
+    ],
+  },
+  "mirror-index-only-whole": {
+    kind: "SyncPolicy",
+    accepts: [{ why: "with rules", spec: mirror({ indexOnly: true, rules: { exclude: ["example.net"] } }) }],
+    refuses: [
+      { why: "with sites", spec: mirror({ indexOnly: true, sites: ["example.org"] }) },
+      { why: "divided", spec: mirror({ indexOnly: true, divided: true }) },
+    ],
+  },
   "mirror-name-form": texts("SyncPolicy", named, { good: ["their_news-2"], bad: ["News", "news-"] }),
   "mirror-name-reserved": texts("SyncPolicy", named, { good: ["apis"], bad: ["api"] }),
   "collection-custodians-one-of": archives("custodians"),

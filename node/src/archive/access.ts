@@ -94,6 +94,12 @@ export class AccessPolicy {
     return collection !== undefined && mayCopy(caller, collection, this.#presentId);
   }
 
+  /** Whether the caller may hold a copy of the collection, even if this archive has only its index. */
+  isPossibleHolder(caller: Caller, name: string): boolean {
+    const collection = this.#collections.get(name);
+    return collection !== undefined && mayHold(caller, collection, this.#presentId);
+  }
+
   /** Whether the caller may also have the files that contain withdrawn pages. */
   isUnrestricted(caller: Caller, name: string): boolean {
     const collection = this.#collections.get(name);
@@ -372,6 +378,15 @@ function familyOf(address: string): "ipv4" | "ipv6" {
 
 /** The `reader` role does not give access to hidden captures. */
 function mayDownload(caller: Caller, collection: CollectionConfig): boolean {
+  return hasFiles(collection) && maySeeWholeFiles(caller, collection);
+}
+
+/** The index files of an index-only mirror are given to nobody, so they never count as copies. */
+function hasFiles({ mirror }: CollectionConfig): boolean {
+  return mirror?.isIndexOnly !== true;
+}
+
+function maySeeWholeFiles(caller: Caller, collection: CollectionConfig): boolean {
   return isContributor(caller, collection) || !hidesCaptures(collection);
 }
 
@@ -402,10 +417,14 @@ function isCustodian(caller: Caller, { custodians, mirror }: CollectionConfig, p
 }
 
 function mayCopy(caller: Caller, collection: CollectionConfig, presentId: PresentId): boolean {
+  return hasFiles(collection) && mayHold(caller, collection, presentId);
+}
+
+function mayHold(caller: Caller, collection: CollectionConfig, presentId: PresentId): boolean {
   if (isCustodian(caller, collection, presentId)) return true;
   if (caller.kind === "peer" && caller.policyCopy === "public" && collection.access !== "Public") return false;
   const isAdmitted = mayRead(caller, collection) || isFellowHolder(caller, collection, presentId);
-  return isAdmitted && mayDownload(caller, collection);
+  return isAdmitted && maySeeWholeFiles(caller, collection);
 }
 
 /** The owner of a collection for trusted peers lists those of them that hold it. They may copy from each other. */

@@ -27,6 +27,7 @@ import type { SiteFile } from "./locations/in-place/place.ts";
 import type { CaptureTextService } from "./services/capture-text-service.ts";
 import type { CdxService } from "./services/cdx-service.ts";
 import type { ExportService } from "./services/export-service.ts";
+import type { FileIndexService } from "./services/file-index.ts";
 import type { FileSelectionService } from "./services/file-selection.ts";
 import type { JournalService } from "./services/journal-service.ts";
 import type { MissingResourceService } from "./services/missing-resources.ts";
@@ -306,6 +307,7 @@ export interface ArchiveServices {
   readonly watches: WatchService;
   readonly fileCaptures: FileCaptureService;
   readonly fileSelection: FileSelectionService;
+  readonly fileIndex: FileIndexService;
   readonly origins: OriginService;
   readonly siteList: SiteListService;
   readonly siteNotes: SiteNoteService;

@@ -120,7 +120,8 @@ async function readResource(
     await (isRead ? wanted.read(capture, { url, level }) : capture[Symbol.asyncDispose]());
     return true;
   } catch (error) {
-    if (isFileFault(error) || (error instanceof ReplayError && error.code === "ORIGINAL_MISSING")) return false;
+    if (error instanceof ReplayError) return error.code === "HELD_ELSEWHERE";
+    if (isFileFault(error)) return false;
     throw error;
   }
 }

@@ -119,6 +119,24 @@ export function isVerifying({ state, verification }: CopyHolder): boolean {
   return isOpen && (state === "current" || state === "reading");
 }
 
+/** How far an index-only mirror is. With no missing files, it covers all that this version of the record lists. */
+export interface IndexProgress {
+  readonly version: number;
+  readonly files: number;
+  readonly missingFiles: number;
+}
+
+/** An archive with an index-only mirror. It has no copy. The counts are its own, and absent while it has none. */
+export interface CopyIndex extends Partial<IndexProgress> {
+  readonly nodeId: string;
+  /** For display. It may come from the peer. */
+  readonly name: string;
+  readonly isSelf: boolean;
+  /** Its own name for the collection. */
+  readonly collection: string;
+  readonly isReachable: boolean;
+}
+
 export interface CopyMap {
   readonly summary: CopySummary;
   /** RFC 3339. */
@@ -129,8 +147,10 @@ export interface CopyMap {
   readonly verified: readonly CopyLevel[];
   /** The same, including copies that responding holders claim but have not verified. */
   readonly claimed: readonly CopyLevel[];
-  /** This archive first. */
+  /** This archive first, unless it has only an index. */
   readonly holders: readonly CopyHolder[];
+  /** Absent if there are none. */
+  readonly indexes?: readonly CopyIndex[];
 }
 
 /** One file. The lists contain node ids. */

@@ -15,6 +15,7 @@ export const FileOriginSchema = Type.Object(
     source: text("The name of the source"),
     peer: text("The node id of the archive from which it was copied"),
     archive: text("The name of the archive from which its captures were copied over Memento or CDX"),
+    original: text("Of an index file: the hash of the file whose captures and texts it has"),
     via: Type.Optional(Type.Enum(WAYS, { description: "Why it was copied from the peer" })),
   },
   { description: "How the file came into the collection" },
@@ -32,7 +33,7 @@ export function readOrigin(stored: unknown): FileOrigin | undefined {
   const kind = KINDS.find((known) => known === members["kind"]);
   if (kind === undefined) return undefined;
   const via = WAYS.find((known) => known === members["via"]);
-  const texts = ["author", "crawl", "campaign", "source", "peer", "archive"].flatMap((name) => {
+  const texts = ["author", "crawl", "campaign", "source", "peer", "archive", "original"].flatMap((name) => {
     const value = members[name];
     return typeof value === "string" ? [[name, value] as const] : [];
   });

@@ -61,6 +61,8 @@ export const MirrorStatusSchema = Type.Object({
   suspended: Type.Boolean(),
   /** Whether it keeps content that the public may not see. */
   dark: Type.Boolean(),
+  /** Present if it keeps only captures and texts. `files` and `bytes` are then those of its index files. */
+  indexOnly: Type.Optional(Type.Boolean()),
   /** Of the record in force. */
   version: Type.Optional(Count),
   /** RFC 3339: when the owner or a holder last confirmed it, since this node started. */

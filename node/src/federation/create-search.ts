@@ -20,7 +20,7 @@ import type { Logger } from "../platform/observability/logging.ts";
 import { mayHold } from "../protocol/host-filter.ts";
 import { SEARCH_LIMITS } from "../protocol/search-messages.ts";
 import { scorePage } from "../search/query/score-page.ts";
-import { createFederatedCaptures, nearestOfTrustedPeers } from "./captures/federated-captures.ts";
+import { createFederatedCaptures, nearestOfTrustedPeers, withContentOfHolders } from "./captures/federated-captures.ts";
 import { scanHolders } from "./captures/holder-index.ts";
 import { PeerCaptures } from "./captures/peer-capture.ts";
 import { PeerReads } from "./captures/peer-reads.ts";
@@ -78,6 +78,8 @@ const ANONYMOUS_RATE = { perSecond: SEARCH_LIMITS.perSecond, burst: SEARCH_LIMIT
 
 export interface SearchComponents {
   readonly service: FederatedSearchService;
+  /** Only the captures of this archive, including those of its index-only mirrors. */
+  readonly ownCaptures: ArchiveServices["captures"];
   readonly mementos: CaptureSearchService;
   /** The archives that speak Memento or CDX. */
   readonly otherArchives: OtherArchives;
@@ -179,7 +181,7 @@ function createCaptureSearch(
     withheld,
     reads,
   }: { readonly profiles: PeerProfiles; readonly withheld: Withheld; readonly reads: PeerReads },
-): Pick<SearchComponents, "mementos" | "ofTrustedPeers" | "scanHolders"> {
+): Pick<SearchComponents, "mementos" | "ownCaptures" | "ofTrustedPeers" | "scanHolders"> {
   const anonymous = new TokenBuckets(ANONYMOUS_LOOKUPS, SYSTEM_CLOCK.monotonicMs);
   const deps = {
     captures: services.captures,
@@ -200,8 +202,10 @@ function createCaptureSearch(
     remote: new PeerCaptures(peers.calls),
     mayAskAnonymously: () => anonymous.take("anonymous") === 0,
   };
+  const ownCaptures = withContentOfHolders(deps);
   return {
-    mementos: createFederatedCaptures(deps),
+    ownCaptures,
+    mementos: createFederatedCaptures({ ...deps, captures: ownCaptures }),
     scanHolders: (...scan) => scanHolders(deps, ...scan),
     ofTrustedPeers: (audience, capture, signal) => nearestOfTrustedPeers(deps, audience, capture, signal),
   };

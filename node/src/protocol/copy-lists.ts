@@ -88,8 +88,20 @@ const ListPageSchema = Type.Object({
 });
 export type ListPage = Static<typeof ListPageSchema>;
 
+const IndexSchema = Type.Object({
+  /** The server's own name for the collection. */
+  name: Name,
+  /** Absent while its record is not current. */
+  progress: Type.Optional(Type.Object({ version: Whole, files: Whole, missing_files: Whole })),
+});
+export type ListedIndex = Static<typeof IndexSchema>;
+
 /** `absent`: no such collection, or the caller may not copy it. `pending`: the server has no current list yet. */
-const NoListSchema = Type.Object({ status: Type.Enum(["absent", "pending"]) });
+const NoListSchema = Type.Object({
+  status: Type.Enum(["absent", "pending"]),
+  /** With `absent`: the server has an index-only mirror, and no files. */
+  index: Type.Optional(IndexSchema),
+});
 export type ListResult = ListPage | Static<typeof NoListSchema>;
 
 /** One result for each collection of the request, in its order. */

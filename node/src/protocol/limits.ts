@@ -2,6 +2,7 @@
 import { CERTIFICATE_PROFILE } from "./certificate-profile.ts";
 import { COPY_LISTS } from "./copy-lists.ts";
 import { COVERAGE } from "./coverage-messages.ts";
+import { FILE_INDEX } from "./file-index.ts";
 import { INVITATION_PROTOCOL } from "./invitation-messages.ts";
 import { READ } from "./read-messages.ts";
 import { REVERSE } from "./reverse.ts";
@@ -54,6 +55,7 @@ export const ASFP_FEATURES: readonly string[] = [
   COVERAGE.feature,
   MIRRORS_FEATURE,
   CAMPAIGNS_FEATURE,
+  FILE_INDEX.feature,
 ];
 
 /** Whether a peer supports this node's major version. */

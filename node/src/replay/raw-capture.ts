@@ -4,6 +4,7 @@
  * a complete one.
  */
 
+import { isIndexRecord } from "../archive/captures/index-records.ts";
 import { recordTimestamp } from "../archive/captures/record-date.ts";
 import { surt } from "../archive/captures/surt.ts";
 import type { AccessScope } from "../archive/catalog/access.ts";
@@ -46,7 +47,7 @@ export const EMPTY_DIGEST = "sha1:3I42H3S6NNFQ2MSVX7XZKYAYSCX5QBYJ";
 /**
  * @param signal - aborts the search; the body remains readable afterwards
  * @returns `undefined` when the URL is not held, or hidden
- * @throws {ReplayError} `ORIGINAL_MISSING`
+ * @throws {ReplayError} `ORIGINAL_MISSING`, `HELD_ELSEWHERE`
  */
 export async function nearestCapture(
   deps: RawCaptureDeps,
@@ -72,7 +73,7 @@ export async function nearestCapture(
   return opened;
 }
 
-/** Opens exactly this capture. The caller has checked that it is visible. @throws {ReplayError} `ORIGINAL_MISSING` */
+/** Opens exactly this capture. The caller has checked that it is visible. @throws as `nearestCapture` */
 export async function openCapture(
   deps: RecordDeps,
   scope: AccessScope,
@@ -82,6 +83,9 @@ export async function openCapture(
   const { url, timestamp } = capture;
   await using files = new AsyncDisposableStack();
   const { record } = files.use(await openRecord(deps, capture, signal));
+  if (isIndexRecord(record)) {
+    throw new ReplayError("HELD_ELSEWHERE", { collection: capture.collection ?? scope.name, timestamp });
+  }
   const original = capture.type === "revisit" ? await originalOf(deps, scope, { capture, record }, signal) : undefined;
   const payload = await openPayload(record);
   const source = original === undefined ? record : files.use(original).record;

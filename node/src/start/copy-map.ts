@@ -15,7 +15,7 @@ import { auditPeer, challengeOf } from "../federation/sync/replication/audit-pee
 import { dataFiles } from "../platform/config/data-files.ts";
 import { COPY_LISTS } from "../protocol/copy-lists.ts";
 
-interface Parts extends Pick<CopyMapParts, "nodeId" | "leftToPeers" | "logger"> {
+interface Parts extends Pick<CopyMapParts, "nodeId" | "indexOf" | "leftToPeers" | "logger"> {
   readonly dataDir: string;
   readonly services: ArchiveServices;
   readonly peers: Peering;
@@ -38,7 +38,7 @@ export function connectCopyMap({
   const currentId = (nodeId: string) => peers.successions.current(nodeId);
   const access = new AccessPolicy(collections, undefined, currentId);
   const isCopyable = (nodeId: string, name: string) =>
-    access.isCopyable({ kind: "peer", nodeId, isTrusted: true }, name);
+    access.isPossibleHolder({ kind: "peer", nodeId, isTrusted: true }, name);
   // They hold what they have crawled, even if they may not copy the collection.
   const contributorsOf = (name: string) => records().own(name)?.contributors?.map(currentId) ?? [];
   const sites = copySites(peers, gossip);

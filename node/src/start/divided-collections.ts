@@ -29,11 +29,12 @@ export function dividedCollections(parts: DividedParts): DividedOf {
     const collection = parts.services.collectionList.all().find((one) => one.name === name);
     const division = collection && (collection.mirror ? ofMirror(parts, name) : byPolicy(parts, collection));
     if (collection === undefined || division === undefined) return undefined;
-    const { kind, holders, limit } = division;
+    const { kind, holders, contentHolders, limit } = division;
     return {
       name,
       kind,
       holders,
+      ...(contentHolders && { contentHolders }),
       audience: collection.access === "Public" ? "public" : "member",
       period: periodOf(currentScope(parts, collection), limit),
       hasSites: limit.sites !== undefined,
@@ -42,16 +43,17 @@ export function dividedCollections(parts: DividedParts): DividedOf {
   };
 }
 
-interface Division extends Pick<DividedCollection, "kind" | "holders"> {
+interface Division extends Pick<DividedCollection, "kind" | "holders" | "contentHolders"> {
   readonly limit: MirrorLimit;
 }
 
 function ofMirror({ mirrors }: DividedParts, name: string): Division {
   const mirror = mirrors.get(name);
-  const holders = mirror?.setting.divided === true ? mirror.holders : [];
+  const holders = mirror?.holders.map(({ nodeID, collection }) => ({ nodeId: nodeID, collection })) ?? [];
   return {
     kind: "mirror",
-    holders: holders.map(({ nodeID, collection }) => ({ nodeId: nodeID, collection })),
+    holders: mirror?.setting.divided === true ? holders : [],
+    ...(mirror?.isIndexOnly === true && { contentHolders: holders }),
     limit: mirror?.setting ?? {},
   };
 }

@@ -27,6 +27,7 @@ import { Reviews } from "../collect/quality/reviews.ts";
 import { SavedSecrets } from "../collect/sessions/saved-secrets.ts";
 import { createSourceMetrics } from "../collect/sources/metrics.ts";
 import { createSources } from "../collect/sources/sources.ts";
+import type { IndexProgress } from "../contract/copy-map.ts";
 import { endsOf } from "../contract/moves.ts";
 import { createCoordination } from "../federation/coordination/create-coordination.ts";
 import { copySites } from "../federation/copy-sites.ts";
@@ -206,6 +207,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
     nodeId,
     leftToPeers: sync.keeping.leftToPeers,
     records: () => recordStore,
+    indexOf: (name): IndexProgress | undefined => mirrors.service.indexOf(name),
     logger,
   });
   const copies = createCopyReporting({ copyMap, transfers: sync.transfers, identity, config, registry, logger });
@@ -253,6 +255,9 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
     services,
     records: recordStore,
     client: recordClient,
+    calls: peers.links,
+    spoolFolder: dataFiles(config.dataDir).incoming,
+    maxBytes: config.limits.uploadBytes,
     federation: peerSettings,
     directory: gossip.directory,
     withdraw: sync.keeping.withdraw,
@@ -277,6 +282,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
     logger,
   });
   sync.mirrors.add(mirrors.files);
+  const mirrorFiles = async (name: string) => mirrors.indexFilesOf(name) ?? sync.mirrors.filesOf(name);
   const mirrorStatuses = async () => (await mirrors.service.list(state.draining)).map((one) => one.status);
   sync.mirrors.add(publishing.returning);
   const dividedOf = dividedCollections({
@@ -462,6 +468,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
     services: {
       ...services,
       ...owned,
+      captures: search.ownCaptures,
       cdx: cdxWithHolders(services, dividedOf, search.scanHolders),
       withdrawals: { ...services.withdrawals, withdraw: sync.keeping.withdraw },
     },
@@ -514,7 +521,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
       reviews: new Reviews(services.edits),
       invitations,
       mirrors: mirrors.service,
-      mirrorFiles: sync.mirrors.filesOf,
+      mirrorFiles,
       federation: { ...editors, identify, checkPeer, address: peers.address, tunnelAddress: peers.tunnelAddress },
       archiveState: async () => ({
         status: status(),
@@ -526,7 +533,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
         copies: await sync.list(),
         transfers: await sync.transfers(),
         mirrors: await Promise.all(
-          (await mirrorStatuses()).map(async (one) => ({ status: one, files: await sync.mirrors.filesOf(one.name) })),
+          (await mirrorStatuses()).map(async (one) => ({ status: one, files: await mirrorFiles(one.name) })),
         ),
         damaged: sync.damaged.hashes,
         configProblems: loaded.problems(),
@@ -540,7 +547,8 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
     {
       status,
       settings: ofOperator.delivered,
-      collections: () => collectionsReport({ copyMap, mirrors: mirrors.service, sync }),
+      collections: () =>
+        collectionsReport({ copyMap, mirrors: mirrors.service, sync: { ...sync, mirrors: { filesOf: mirrorFiles } } }),
       crawls: () =>
         crawlsReport({
           state,
@@ -597,7 +605,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
       sources: () => sources.service,
       research: () => research,
       watches: () => ({ service: staffWatches, settings: services.settings }),
-      mirrorFiles: sync.mirrors.filesOf,
+      mirrorFiles,
       progress: sync.list,
       stoppedPeers: () => sync.stopped.all(),
       relayedPeers,
@@ -707,7 +715,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
       campaigns.component,
       campaignReports.component,
       // Before sync, which discards the partial downloads that its first plan does not want.
-      mirrors.component,
+      ...mirrors.components,
       sync,
       ...publishing.components,
       copyMapParts.component,

@@ -25,7 +25,8 @@ export function replicaCaptures(
   primary: Primary,
 ): Pick<PublicAppOptions, "mementos" | "siteCaptures" | "isDividedMirror"> {
   const isDividedMirror = (name: string | undefined): boolean =>
-    settings.list("mirrors").some((mirror) => mirror.divided === true && mirror.name === (name ?? mirror.name));
+    settings.list("mirrors").some((mirror) => mirror.divided === true && mirror.name === (name ?? mirror.name)) ||
+    collectionList.all().some((one) => one.mirror?.isIndexOnly === true && one.name === (name ?? one.name));
   const divisionOf: ReplicaCapturesDeps["divisionOf"] = (name) => {
     if (isDividedMirror(name)) return "mirror";
     const policies = [...settings.list("policies"), ...(identity.federation.current?.policies ?? [])];

@@ -12,6 +12,7 @@ const MIRROR = {
   from: "2014",
   to: "2015-06",
   divided: true,
+  indexOnly: false,
   rules: { access: "Federation", embargo: "1h" },
   consent: { deletions: true },
   takeOver: true,

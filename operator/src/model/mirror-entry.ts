@@ -25,8 +25,14 @@ const ANY_PEER = "0".repeat(64);
 
 /** An invalid mirror copies nothing and consents to nothing. If its rules are invalid, it also shows nothing. */
 export function resolveMirror(mirror: MirrorSpec, { limits, suspend }: Spec): ResolvedMirror {
-  const { name, collection, sites, divided, consent, takeOver } = mirror;
-  const restricted = { name, collection, ...given("rules", mirror.rules && rulesOf(mirror.rules)) };
+  const { name, collection, sites, divided, indexOnly, consent, takeOver } = mirror;
+  // Even a stopped mirror is bound to its kind.
+  const restricted = {
+    name,
+    collection,
+    ...given("indexOnly", indexOnly || undefined),
+    ...given("rules", mirror.rules && rulesOf(mirror.rules)),
+  };
   const stopped = { ...restricted, suspend: true };
   const ofRules = entryProblem("mirrors", { ...restricted, peer: ANY_PEER });
   if (ofRules !== undefined)
@@ -45,6 +51,7 @@ export function resolveMirror(mirror: MirrorSpec, { limits, suspend }: Spec): Re
     ...period,
     ...given("sites", sites?.toSorted()),
     ...given("divided", divided),
+    ...given("indexOnly", indexOnly),
     ...given("consent", consent),
     ...given("bandwidth", bytesOf(limits?.bandwidth)),
     ...given("suspend", suspend),

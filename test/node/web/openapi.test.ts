@@ -204,6 +204,7 @@ test("documents every path, with problem responses for errors", async () => {
     "/api/v1/federation/search",
     "/api/v1/federation/sync",
     "/api/v1/federation/sync/changes",
+    "/api/v1/federation/sync/index",
     "/api/v1/federation/sync/originals",
     "/api/v1/federation/sync/reconcile",
     "/api/v1/federation/sync/select",

@@ -27,8 +27,12 @@ export function appendRequest(url: string, http: HttpHead, body: Uint8Array): Ap
   const sent = bodyBytes(http, body);
   const isBare = method === "DELETE" && sent.length === 0;
   const query = isBare ? "" : canonicalBody(fieldOf(http.headers, "content-type") ?? "", sent);
-  const joint = url.includes("?") ? "&" : "?";
-  return { method, query, url: `${url}${joint}__wb_method=${method}${query === "" ? "" : `&${query}`}` };
+  return { method, query, url: appendedUrl(url, method, query) };
+}
+
+/** @param query - the canonical body */
+export function appendedUrl(url: string, method: string, query: string): string {
+  return `${url}${url.includes("?") ? "&" : "?"}__wb_method=${method}${query === "" ? "" : `&${query}`}`;
 }
 
 function bodyBytes(http: HttpHead, body: Uint8Array): Buffer {

@@ -25,6 +25,7 @@ import {
   printable,
   type RecordMetadata,
 } from "./archive-report.ts";
+import { indexRowOf, isIndexRecord } from "./index-records.ts";
 import { type AppendedRequest, appendRequest } from "./post-append.ts";
 import { NO_TIMESTAMP, recordTimestamp } from "./record-date.ts";
 import { surt } from "./surt.ts";
@@ -138,6 +139,7 @@ const CAPTURE_TYPES: ReadonlySet<string> = new Set(["response", "revisit", "reso
 
 function captureRow(item: Inspected, request: Inspected | undefined): CaptureRow | undefined {
   const { record, found } = item;
+  if (isIndexRecord(record)) return indexRowOf(record);
   const { targetUri, type } = record;
   if (targetUri === undefined || targetUri === "" || !isCapture(record)) return undefined;
   const appended = request === undefined ? undefined : appendedTo(targetUri, request);

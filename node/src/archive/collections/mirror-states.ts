@@ -40,6 +40,8 @@ const MirrorStateSchema = Type.Object({
   copies: MirrorStatusSchema.properties.copies,
   /** As in the entry. */
   isDivided: Type.Optional(Type.Boolean()),
+  /** As in the entry when the first record arrived. */
+  isIndexOnly: Type.Optional(Type.Boolean()),
   /** Closes the collection while many withdrawals are applied. */
   isHiding: Type.Optional(Type.Boolean()),
   /** The rules of the local collection, until the files that the owner lacks have left it. */
@@ -134,6 +136,7 @@ function mirroredCollection(name: string, state: MirrorState, entry: MirrorSetti
     mirror: {
       owner: movedTo,
       collection,
+      ...(state.isIndexOnly === true && { isIndexOnly: true }),
       custodians: state.takingOver === undefined ? custodians : [],
       ...(holders && { holders }),
       ...(contributors && { contributors }),

@@ -40,7 +40,7 @@ interface LinkRow extends OfCapture {
   readonly target: string;
 }
 
-export type GapReason = "truncated" | "too-large" | "original-missing" | "damaged" | "unreadable";
+export type GapReason = "truncated" | "too-large" | "original-missing" | "index-only" | "damaged" | "unreadable";
 
 /** A capture whose text or links are missing from the export, wholly or in part. */
 interface GapRow extends OfCapture {

@@ -25,6 +25,9 @@ export interface RawCapture extends AsyncDisposable {
   readonly bytesInMemory?: number;
 }
 
+/** The details of the error `HELD_ELSEWHERE`: the chosen capture belongs to an index-only mirror. */
+export type HeldElsewhere = Pick<NamedCapture, "collection" | "timestamp">;
+
 export interface RawCaptureService {
   /**
    * The capture nearest to `timestamp` (1 to 14 digits); `undefined` when the URL is not held.

@@ -88,7 +88,7 @@ const FAULTS_OF_CONTENT: ReadonlySet<string> = new Set(["TOO_LONG", "WORKER_LOST
 
 /** `undefined` for a failure that is not that of one capture, such as an unreachable bucket. It ends the export. */
 function gapReasonOf(error: unknown): GapReason | undefined {
-  if (error instanceof ReplayError && error.code === "ORIGINAL_MISSING") return "original-missing";
+  if (error instanceof ReplayError) return error.code === "ORIGINAL_MISSING" ? "original-missing" : "index-only";
   if (error instanceof WarcError || isFileFault(error)) return "damaged";
   const isContent = error instanceof ThreadError && FAULTS_OF_CONTENT.has(error.code);
   return isContent || error instanceof DocumentError ? "unreadable" : undefined;

@@ -76,6 +76,8 @@ export interface MirrorOrigin {
   readonly owner: string;
   /** The owner's name for the collection. */
   readonly collection: string;
+  /** The collection has index files in place of the owner's files. */
+  readonly isIndexOnly?: boolean;
   readonly custodians: readonly string[];
   /** Absent: whoever may copy the files. */
   readonly holders?: readonly string[];

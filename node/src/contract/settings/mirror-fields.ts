@@ -30,7 +30,7 @@ const itemsOf = (text: string, separator: RegExp): string[] => [
 ];
 const linesOf = (text: string): string[] => itemsOf(text, /[\r\n]/);
 
-function flag(member: "divided" | "suspend" | "takeOver"): Field {
+function flag(member: "divided" | "indexOnly" | "suspend" | "takeOver"): Field {
   return {
     path: [member],
     parse: (text) => {
@@ -94,6 +94,7 @@ const FIELDS = {
   from: bound("from"),
   to: bound("to"),
   divided: flag("divided"),
+  indexOnly: flag("indexOnly"),
   access: { path: ["rules", "access"], parse: accessOf, format: ({ rules }) => rules?.access },
   embargo: {
     path: ["rules", "embargoSeconds"],

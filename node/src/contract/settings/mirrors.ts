@@ -42,6 +42,10 @@ export const MirrorSettingSchema = Type.Object({
   from: bound("Copies only files with captures from this time on: year, month, day and so on, as digits."),
   to: bound("Copies only files with captures up to this time, inclusive."),
   divided: flag("Divides the files among the holders by the owner's numbers of copies, instead of copying all."),
+  indexOnly: flag(
+    "Keeps only the captures and texts, and replays from the holders. It is not a copy. It cannot change later, or be " +
+      "combined with `sites`, `from`, `to`, `divided` or `takeOver`.",
+  ),
   rules: Type.Optional(LocalRulesSchema),
   consent: Type.Optional(
     Type.Object(
@@ -92,6 +96,10 @@ export function localRulesOf({ rules }: Pick<MirrorSetting, "rules">): Collectio
 function mirrorProblem(mirror: MirrorSetting): FieldProblem | undefined {
   const { name, from = "", to = "" } = mirror;
   if (from.padEnd(14, "0") > to.padEnd(14, "9")) return { path: "/to", problem: "the period ends before it begins" };
+  const other = (["sites", "from", "to", "divided", "takeOver"] as const).find((member) => mirror[member]);
+  if (mirror.indexOnly === true && other !== undefined) {
+    return { path: `/${other}`, problem: "not possible for an index-only mirror, which covers the whole collection" };
+  }
   const found = COLLECTIONS.problemOf?.({ name, ...localRulesOf(mirror) });
   return found === undefined || found.path === "/name" ? found : { ...found, path: `/rules${found.path}` };
 }

@@ -10,6 +10,7 @@ import type {
   CaptureListService,
   CaptureSearch,
   CaptureSearchService,
+  HeldElsewhere,
   ListedCapture,
   ListPage,
   RawCapture,
@@ -72,6 +73,34 @@ export function createFederatedCaptures(deps: FederatedCapturesDeps): CaptureSea
 }
 
 /**
+ * Opens the captures of this archive, and fetches the content of those of index-only mirrors from their holders. Holders
+ * have the bytes themselves, so requests cannot loop.
+ */
+export function withContentOfHolders(
+  deps: PeerDeps & Pick<FederatedCapturesDeps, "captures" | "dividedOf">,
+): RawCaptureService {
+  return {
+    nearest: async (where, time, url, signal, use = "page") => {
+      try {
+        return await deps.captures.nearest(where, time, url, signal, use);
+      } catch (error) {
+        if (!(error instanceof CodedError) || error.code !== "HELD_ELSEWHERE") throw error;
+        const { collection, timestamp } = error.details as HeldElsewhere;
+        const mirror = deps.dividedOf(collection);
+        if (mirror?.contentHolders === undefined) throw error;
+        const divided = { ...mirror, holders: mirror.contentHolders };
+        const wanted = { timestamp, url, use, audience: divided.audience, divided };
+        const found = await candidates(deps, wanted, HOLDER_TIMEOUT_MS, signal);
+        const exact = found.filter(({ capture }) => capture.timestamp === timestamp);
+        const opened = await openFirst(deps, exact, wanted, signal);
+        if (opened === undefined) throw error;
+        return opened;
+      }
+    },
+  };
+}
+
+/**
  * Opens the capture of a resource nearest to a time at a trusted peer, in order to store it in this archive.
  *
  * @param audience - who will be able to read it here; peers return only what they show to the same audience
@@ -85,7 +114,16 @@ export async function nearestOfTrustedPeers(
   const wanted: Wanted = { ...resource, use: "resource", audience };
   const found = await candidates(deps, wanted, TIMEOUTS_MS.withoutLocal, signal);
   const trusted = found.filter(({ isTrusted }) => isTrusted);
-  for (const { from, capture } of bestFirst(trusted, wanted).slice(0, MAX_TRIES)) {
+  return openFirst(deps, trusted, wanted, signal);
+}
+
+async function openFirst(
+  deps: PeerDeps,
+  found: readonly Candidate[],
+  wanted: Wanted,
+  signal: AbortSignal,
+): Promise<RawCapture | undefined> {
+  for (const { from, capture } of bestFirst(found, wanted).slice(0, MAX_TRIES)) {
     const opened = await unlessFailed(async () => from && openAtPeer(deps, from, capture, wanted, signal), [], signal);
     if (opened !== undefined) return opened;
   }

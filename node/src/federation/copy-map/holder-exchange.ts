@@ -102,6 +102,7 @@ export class HolderExchange {
 
   async #apply({ collection, holder }: Holding, result: ListResult, isReleased: boolean): Promise<void> {
     const { monotonicMs } = this.#parts;
+    if (result.status !== "pending") holder.index = result.status === "held" ? undefined : result.index;
     if (result.status !== "held") {
       holder.noList(result.status, monotonicMs());
       if (holder.isAbsent) await collection.dropList(holder);

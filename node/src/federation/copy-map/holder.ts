@@ -1,7 +1,7 @@
 /** What this archive knows about one other holder of one collection, and when it asks again. Times are monotonic. */
 import type { HolderState } from "../../contract/copy-map.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";
-import { COPY_LISTS, type ListPage, type Verification } from "../../protocol/copy-lists.ts";
+import { COPY_LISTS, type ListedIndex, type ListPage, type Verification } from "../../protocol/copy-lists.ts";
 import { AuditStanding } from "./audit-standing.ts";
 import type { HolderReport, StoredHolder } from "./store/calls.ts";
 
@@ -33,6 +33,8 @@ export class Holder {
   dueMs = 0;
   /** It said that it does not have the collection. */
   isAbsent = false;
+  /** It said that it has an index-only mirror instead. */
+  index: ListedIndex | undefined;
   #state: Exclude<HolderState, "untrusted" | "unproven"> = "reading";
   /** When it entered the state `reading`, or else when it last responded. */
   #sinceMs: number;

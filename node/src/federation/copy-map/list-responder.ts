@@ -40,6 +40,7 @@ export class ListResponder {
       const collection = mapping?.get(match.name);
       if (mapping === undefined || collection === undefined) return { status: "pending" };
       if (caller.isTrusted) noteHolder(mapping, collection, caller.nodeId, { ...match, head: query.head });
+      if (collection.index !== undefined) return { status: "absent", index: collection.index };
       return collection.isReady ? pageOf(collection, match, query.since, limit) : { status: "pending" };
     };
     return Promise.all(queries.map((query, at) => resultOf(query, found[at])));
@@ -55,6 +56,7 @@ export class ListResponder {
     if (match === undefined) return "absent";
     const mapping = await this.#runner.mapping(signal);
     const collection = mapping?.get(match.name);
+    if (collection?.index !== undefined) return "absent";
     return (collection && mapping?.verifier.request(collection, "peer")) ?? "pending";
   }
 

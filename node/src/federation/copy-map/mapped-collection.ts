@@ -1,7 +1,7 @@
 /** The state of one collection of the copy map in memory, and its holders. */
 import type { HolderState } from "../../contract/copy-map.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
-import type { CollectionRef, Verification } from "../../protocol/copy-lists.ts";
+import type { CollectionRef, ListedIndex, Verification } from "../../protocol/copy-lists.ts";
 import { type CountingRule, OWN_SLOT, type Standing } from "./counting.ts";
 import { Holder } from "./holder.ts";
 import type { CopyMapParts } from "./parts.ts";
@@ -77,7 +77,20 @@ export class MappedCollection {
     return minCopies === 0 ? undefined : { minCopies, targetCopies: minCopies };
   }
 
+  /** What this archive reports instead of a list, if it has an index-only mirror. */
+  get index(): ListedIndex | undefined {
+    if (this.#config.mirror?.isIndexOnly !== true) return undefined;
+    const { name } = this;
+    const known = this.#parts.indexOf?.(name);
+    return {
+      name,
+      ...(known && { progress: { version: known.version, files: known.files, missing_files: known.missingFiles } }),
+    };
+  }
+
   get head(): string {
+    const { index } = this;
+    if (index !== undefined) return `index.${Object.values(index.progress ?? {}).join(".")}`;
     return `${this.end}.${this.#verificationRevision}.${this.#plan.wanted?.minCopies ?? 0}`;
   }
 
@@ -123,8 +136,8 @@ export class MappedCollection {
   }
 
   /** Whether the holder has left, and nothing says that it might return. */
-  isObsolete({ peer, isAbsent }: Holder): boolean {
-    return !this.#candidates.has(peer) && (isAbsent || !this.#parts.peerOf(peer).isConfigured);
+  isObsolete({ peer, isAbsent, index }: Holder): boolean {
+    return !this.#candidates.has(peer) && ((isAbsent && index === undefined) || !this.#parts.peerOf(peer).isConfigured);
   }
 
   /** A request names the collection, so only those are asked that may know it. */
@@ -142,6 +155,16 @@ export class MappedCollection {
   /** The archives that have the collection, or may have it. */
   states(): readonly HolderWithState[] {
     return this.#present().map((holder) => ({ holder, state: this.#stateOf(holder) }));
+  }
+
+  /** The other archives that have an index-only mirror. */
+  indexes(): readonly { readonly peer: string; readonly index: ListedIndex; readonly isReachable: boolean }[] {
+    return [...this.holders.values()].flatMap((holder) => {
+      const { peer, index } = holder;
+      return index !== undefined && this.mayAsk(holder)
+        ? { peer, index, isReachable: this.#parts.peerOf(peer).answers }
+        : [];
+    });
   }
 
   ruleOf(states: readonly HolderWithState[]): CountingRule {

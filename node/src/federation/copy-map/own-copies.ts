@@ -89,7 +89,7 @@ export class OwnCopies {
       }),
     );
     // The catalog lists only files that it holds now, so these come after any withdrawal of the same file.
-    const changes = [...(await this.#removed(name, page.withdrawn)), ...held];
+    const changes = collection.index === undefined ? [...(await this.#removed(name, page.withdrawn)), ...held] : [];
     const cursor = formatCursor({ epoch: page.epoch, seq: page.next });
     if (cursor !== collection.cursor)
       this.#note(await call("applyOwn", { ...this.#validity, collection: name, changes, cursor }), name);

@@ -1,6 +1,7 @@
 /** What the copy map needs from the rest of the node. */
 import type { HoldingQueries, StoredFiles } from "../../archive/archive.ts";
 import type { LeftToPeers } from "../../archive/withdrawals/withheld.ts";
+import type { IndexProgress } from "../../contract/copy-map.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { PeerCalls } from "../peers/peer-calls.ts";
@@ -35,6 +36,8 @@ export interface CopyMapParts {
   readonly onPlanChange: (listener: () => void) => void;
   /** Whether a trusted peer may have the files of a collection. */
   readonly mayCopy: (peer: string, collection: string) => boolean;
+  /** Of an index-only mirror whose record is current. */
+  readonly indexOf?: (collection: string) => IndexProgress | undefined;
   readonly nodeId: () => string;
   /** Follows the moves of this node and of peers to other identities. */
   readonly currentId: (nodeId: string) => string;

@@ -42,7 +42,9 @@ export function uncountedSummary({ name, mirror }: CollectionConfig, wanted: Wan
 export function summaryOf({ collection, states, counts, isReady }: Census): CopySummary {
   const { wanted } = collection;
   const uncounted = uncountedSummary(collection.config, wanted);
-  const holders = 1 + states.filter(({ state }) => state !== "untrusted" && state !== "refused").length;
+  const holders =
+    (collection.index === undefined ? 1 : 0) +
+    states.filter(({ state }) => state !== "untrusted" && state !== "refused").length;
   const isReading = states.some(({ state }) => state === "reading");
   // Without the owner's list, a mirror does not know which files the collection has.
   const lacksOwner = states.some(({ holder, state }) => state === "reading" && holder.peer === collection.owner);
@@ -102,8 +104,18 @@ export function mapOf(census: Census, { nodeId, nameOf }: Names, nowMs: number):
     mirrorOf: config.mirror && { owner, collection: config.mirror.collection },
     verified: isKnown ? counts.verified : [],
     claimed: isKnown ? counts.claimed : [],
-    holders: [self, ...others],
+    holders: collection.index === undefined ? [self, ...others] : others,
+    ...indexesOf(collection, { nodeId, nameOf }),
   };
+}
+
+function indexesOf(collection: MappedCollection, { nodeId, nameOf }: Names): Pick<CopyMap, "indexes"> {
+  const own = collection.index === undefined ? [] : [{ peer: nodeId, index: collection.index, isReachable: true }];
+  const indexes = [...own, ...collection.indexes()].map(({ peer, index: { name, progress }, isReachable }) => ({
+    ...{ nodeId: peer, name: nameOf(peer), isSelf: peer === nodeId, collection: name, isReachable },
+    ...(progress && { version: progress.version, files: progress.files, missingFiles: progress.missing_files }),
+  }));
+  return indexes.length === 0 ? {} : { indexes };
 }
 
 /** @param slots - the node id at each slot */

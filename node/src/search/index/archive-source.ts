@@ -9,6 +9,7 @@ import { createWriteStream } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
+import { indexRowOf, indexTextOf, isIndexRecord, parseIndexFileName } from "../../archive/captures/index-records.ts";
 import { surt } from "../../archive/captures/surt.ts";
 import type { CatalogReads } from "../../archive/catalog/calls.ts";
 import { catalogQueries } from "../../archive/catalog/queries.ts";
@@ -25,7 +26,15 @@ import type { ArchiveRecord, RecordPlace } from "../../archive/warc/record.ts";
 import { readArchive, readRecordAt } from "../../archive/warc/record-reader.ts";
 import { fieldOf } from "../../contract/header-field.ts";
 import { PAGE_URL, RENDERED_TEXT_URL } from "./capture-body.ts";
-import type { CaptureKey, IndexSource, LongPayload, SourceBlob, SourceCapture, SourcePayload } from "./source.ts";
+import type {
+  CaptureKey,
+  IndexSource,
+  LongPayload,
+  SourceBlob,
+  SourceCapture,
+  SourcePayload,
+  TypedText,
+} from "./source.ts";
 
 export interface ArchiveSourceOptions {
   /** Path of the catalog's database. */
@@ -75,10 +84,8 @@ async function* capturesOf(
   await using source = await open(hash);
   for await (const entry of readArchive(source, signal)) {
     if (entry.kind === "damage" || !isAt(row.value, entry.record.place)) continue;
-    const renderedUrl = RENDERED_TEXT_URL.exec(row.value.url)?.[1];
-    if (renderedUrl !== undefined)
-      yield { ...sourceCapture(row.value, entry.record, spoolFolder), ...renderedText(renderedUrl) };
-    else if (PAGE_URL.test(row.value.url)) yield sourceCapture(row.value, entry.record, spoolFolder);
+    const capture = searchedCapture(row.value, entry.record, spoolFolder);
+    if (capture !== undefined) yield capture;
     row = rows.next();
     if (row.done === true) return;
   }
@@ -95,8 +102,10 @@ async function* capturesAt(
 ): AsyncGenerator<SourceCapture, void> {
   const range = { keyFrom: urlkey, keyTo: undefined, timeFrom: timestamp, timeTo: timestamp, descending: false };
   const { captures } = queries.scan({ collection, range, after: undefined, limit: ROWS_PER_CALL });
-  for (const row of captures.filter((capture) => capture.hash === hash)) {
-    await using source = await open(hash);
+  for (const row of captures.filter(
+    (one) => one.hash === hash || parseIndexFileName(one.filename)?.original === hash,
+  )) {
+    await using source = await open(row.hash);
     await using opened = await readRecordAt(source, row.place, signal);
     yield sourceCapture(row, opened.record, spoolFolder);
   }
@@ -114,6 +123,22 @@ function isAt({ place }: StoredCapture, { offset, skip }: RecordPlace): boolean 
   return place.offset === offset && place.skip === skip;
 }
 
+/** `undefined` if its address is not searchable. */
+export function searchedCapture(
+  row: StoredCapture,
+  record: ArchiveRecord,
+  spoolFolder: string,
+): SourceCapture | undefined {
+  const renderedUrl = RENDERED_TEXT_URL.exec(row.url)?.[1];
+  if (renderedUrl !== undefined) return { ...sourceCapture(row, record, spoolFolder), ...renderedText(renderedUrl) };
+  return PAGE_URL.test(row.url) ? sourceCapture(row, record, spoolFolder) : undefined;
+}
+
+async function extractedText(record: ArchiveRecord): Promise<TypedText | undefined> {
+  const [text, { receivedText }] = await Promise.all([indexTextOf(record), import("../text/text-extractor.ts")]);
+  return text && { mime: text.mime, text: receivedText(text) };
+}
+
 function sourceCapture(row: StoredCapture, record: ArchiveRecord, spoolFolder: string): SourceCapture {
   return {
     urlkey: row.urlkey,
@@ -124,12 +149,15 @@ function sourceCapture(row: StoredCapture, record: ArchiveRecord, spoolFolder: s
     digest: digestKey(row.digest),
     revisit: row.type === "revisit",
     refersTo: row.type === "revisit" && row.digest !== "-" ? targetOf(record) : undefined,
+    ...(isIndexRecord(record) && { extracted: () => extractedText(record) }),
     payload: (capBytes, wantsAll) => payloadOf(record, capBytes, { spoolFolder, wantsAll: wantsAll ?? (() => false) }),
   };
 }
 
-function targetOf({ headers }: ArchiveRecord): string | undefined {
-  const url = fieldOf(headers, "warc-refers-to-target-uri");
+function targetOf(record: ArchiveRecord): string | undefined {
+  const url = isIndexRecord(record)
+    ? indexRowOf(record)?.refersTo
+    : fieldOf(record.headers, "warc-refers-to-target-uri");
   return url === undefined ? undefined : surt(url);
 }
 

@@ -210,7 +210,12 @@ export class IndexWriter {
     this.#inBatch(() => {
       const lengths = entries.flatMap((entry) => this.#addEntry(blob, entry) ?? []);
       const totalLength = lengths.reduce((sum, length) => sum + length, 0);
-      this.#sql.addBlob.run({ blob: blob.sequence, hash: blob.hash, docs: lengths.length, totalLength });
+      this.#sql.addBlob.run({
+        blob: blob.sequence,
+        hash: blob.origin?.original ?? blob.hash,
+        docs: lengths.length,
+        totalLength,
+      });
       this.#sql.moveCursor.run({ sequence: cursor.sequence, ordinal: cursor.ordinal });
     });
   }

@@ -1,10 +1,13 @@
 /** What the indexer needs from the archive: blobs in the order they were committed, and the captures of each. */
+import type { PageText } from "../text/text-extractor.ts";
 
 export interface SourceBlob {
   /** Position in the order of commits; positive and increasing. */
   readonly sequence: number;
   readonly hash: string;
   readonly collection: string;
+  /** An index file is indexed under the hash of its original, which peers know. */
+  readonly origin?: { readonly original?: string } | undefined;
 }
 
 /** A blob that was removed from the archive. */
@@ -31,6 +34,12 @@ export interface SourcePayload {
   readonly long?: LongPayload;
 }
 
+export interface TypedText {
+  /** The media type that the content really has. */
+  readonly mime: string;
+  readonly text: PageText;
+}
+
 export interface SourceCapture {
   readonly urlkey: string;
   readonly url: string;
@@ -51,6 +60,8 @@ export interface SourceCapture {
    * pages have no words in their recorded bytes.
    */
   readonly isShownText?: boolean;
+  /** Set for a capture of an index file, which has its text instead of a payload. */
+  readonly extracted?: () => Promise<TypedText | undefined>;
   /**
    * @param wantsAll - decides from the start of the payload whether the rest beyond the cap is needed; by default it is
    * not

@@ -1,4 +1,6 @@
 /** Reads the title of captured pages, and whether they have text. A file is opened once for all its captures. */
+
+import { indexTextOf, isIndexRecord } from "../../archive/captures/index-records.ts";
 import type { FileLocations } from "../../archive/locations/file-locations.ts";
 import { type FileSource, memorySource } from "../../archive/warc/byte-source.ts";
 import { WarcError } from "../../archive/warc/errors.ts";
@@ -53,17 +55,20 @@ export class PageStarts implements AsyncDisposable {
     const source = this.#opened.get(hash) ?? this.#files.open(hash);
     this.#opened.set(hash, source);
     await using opened = await recordAt(await source, place);
+    if (isIndexRecord(opened.record)) return { ...titleAndText(await indexTextOf(opened.record)), isRedirect: false };
     const payload = await openPayload(opened.record);
     const type = payload.http === undefined ? opened.record.contentType : fieldOf(payload.http.headers, "content-type");
     const bytes = await startOf(decodeContent(payload, Number.MAX_SAFE_INTEGER));
     const { text } = decodeText(bytes, type, true);
-    const { title, body, headings } = extractHtml(text, CAPS, () => performance.now());
     return {
-      title: title.slice(0, TITLE_CHARS).toWellFormed(),
-      hasText: /[\p{L}\p{N}]{3}/u.test(`${headings} ${body}`),
+      ...titleAndText(extractHtml(text, CAPS, () => performance.now())),
       isRedirect: text.length <= MAX_REDIRECT_CHARS && REDIRECT.test(text),
     };
   }
+}
+
+function titleAndText({ title = "", headings = "", body = "" } = {}): Pick<PageStart, "title" | "hasText"> {
+  return { title: title.slice(0, TITLE_CHARS).toWellFormed(), hasText: /[\p{L}\p{N}]{3}/u.test(`${headings} ${body}`) };
 }
 
 /** Of a small record, only its own bytes are read, which is much less than the reader's window. */

@@ -3,9 +3,11 @@
  * PDFs are read elsewhere (`../documents`). Every other type gives only the words of its URL, so that a picture can at least
  * be found by its name.
  */
+
+import type { IndexedText } from "../../protocol/file-index.ts";
 import type { DocumentText } from "../documents/document-text.ts";
 import { decodeText } from "./charset.ts";
-import type { ExtractionCaps } from "./extraction-caps.ts";
+import { DEFAULT_CAPS, type ExtractionCaps } from "./extraction-caps.ts";
 import { fileName } from "./file-name.ts";
 import { extractHtml, type Markup } from "./html-text.ts";
 import { withoutInvisible } from "./tokens.ts";
@@ -74,6 +76,18 @@ export function extractText(input: ExtractionInput, caps: ExtractionCaps, nowMs:
     body: normal(page.body),
     concealed: normal(page.concealed),
     declaredLanguage: page.declaredLanguage,
+  };
+}
+
+/** A text that another archive has extracted, in the form that `extractText` guarantees. */
+export function receivedText({ title, headings, body, concealed = "", language }: IndexedText): PageText {
+  const { titleChars, headingChars, bodyChars } = DEFAULT_CAPS;
+  return {
+    title: normal(title.slice(0, titleChars)),
+    headings: normal(headings.slice(0, headingChars)),
+    body: normal(body.slice(0, bodyChars)),
+    concealed: normal(concealed.slice(0, bodyChars)),
+    declaredLanguage: /^[a-z]{2,8}$/.test(language ?? "") ? language : undefined,
   };
 }
 

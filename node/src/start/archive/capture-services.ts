@@ -3,6 +3,7 @@
 import type { ArchiveServices } from "../../archive/archive.ts";
 import { isError } from "../../archive/captures/capture-choice.ts";
 import { originsStartingWith } from "../../archive/captures/captured-origins.ts";
+import { parseIndexFileName } from "../../archive/captures/index-records.ts";
 import { surt } from "../../archive/captures/surt.ts";
 import { type AccessScope, isVisible } from "../../archive/catalog/access.ts";
 import type { CaptureIndex } from "../../archive/catalog/capture-index.ts";
@@ -187,8 +188,17 @@ function listService(index: CaptureIndex, reading: (where: string | View) => Rea
   };
 }
 
-function listed({ collection = "", timestamp, url, mime, status, digest, hash }: StoredCapture): ListedCapture {
-  return { collection, timestamp, url, mime, status, digest, file: hash };
+function listed({
+  collection = "",
+  timestamp,
+  url,
+  mime,
+  status,
+  digest,
+  hash,
+  filename,
+}: StoredCapture): ListedCapture {
+  return { collection, timestamp, url, mime, status, digest, file: parseIndexFileName(filename)?.original ?? hash };
 }
 
 function captureService({ integrity }: Parts, reading: (where: string | View) => Reading): RawCaptureService {

@@ -46,6 +46,7 @@ import type { Logger } from "../../platform/observability/logging.ts";
 import type { PackageSigner } from "../../protocol/package-signature.ts";
 import { PageRewriter } from "../../replay/page-rewriter.ts";
 import { CaptureTexts } from "../../replay/texts/capture-texts.ts";
+import { FileIndex } from "../../search/file-index/file-index.ts";
 import { SiteList } from "../../search/sites/site-list.ts";
 import { ENDED_LOGIN_KIND } from "../../web/login/ended-logins.ts";
 import { TOKEN_KIND } from "../../web/login/personal-tokens.ts";
@@ -151,6 +152,14 @@ export function openArchive(parts: ArchiveParts): Archive {
     () => collectionList.all(),
     (collection) => withdrawnPages.hiddenIn(collection),
   );
+  const fileIndex = new FileIndex({
+    index,
+    locations: locationSettings,
+    spoolFolder: dataFiles(dataDir).incoming,
+    isDamaged: (hash) => integrity.damaged.has(hash),
+    publicScopeOf: (name) =>
+      collectionList.all().some((one) => one.name === name && one.access === "Public") ? scopes(name) : undefined,
+  });
   const switchedOff = {
     list: () => withoutFullText(collectionList.all()),
     onChange: (call: () => void) => settings.onChange("collections", call),
@@ -207,6 +216,7 @@ export function openArchive(parts: ArchiveParts): Archive {
     await parser.close();
     await pages.close();
     await texts.close();
+    await fileIndex.close();
     await exportReader.close();
     await checksums.close();
     await blobs.stop();
@@ -278,6 +288,7 @@ export function openArchive(parts: ArchiveParts): Archive {
       siteList,
       pages,
       texts,
+      fileIndex,
       exportReader,
       signer: parts.signer,
       logger,

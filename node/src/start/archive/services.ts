@@ -67,6 +67,7 @@ export interface Engines extends FileEngines {
   readonly mirrorStates: MirrorStates;
   readonly pages: PageService;
   readonly texts: ArchiveServices["texts"];
+  readonly fileIndex: ArchiveServices["fileIndex"];
   readonly exportReader: ContentReader;
   readonly signer: (() => PackageSigner) | undefined;
   readonly logger: Logger;
@@ -122,6 +123,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
     edits: engines.edits,
     holdings: holdingQueries(engines),
     fileSelection: fileSelection(engines),
+    fileIndex: engines.fileIndex,
     ...ofCaptures,
     watches: createWatchService({
       ...{ index, scopeOf, captures: ofCaptures.captures, texts: engines.texts, settings: engines.settings },

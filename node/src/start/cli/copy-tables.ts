@@ -1,6 +1,12 @@
 /** Formats the copy map for a terminal. Pure. */
 
-import { COPY_STATES, type CopyHolder, type CopyLevel, type FileCopies } from "../../contract/copy-map.ts";
+import {
+  COPY_STATES,
+  type CopyHolder,
+  type CopyIndex,
+  type CopyLevel,
+  type FileCopies,
+} from "../../contract/copy-map.ts";
 import type { CollectionCopies } from "../../web/features/copies/service.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { printable } from "./printable.ts";
@@ -11,7 +17,7 @@ const { size } = FORMATS.en;
 const known = (value: number | string | undefined): string => String(value ?? "-");
 const minute = (time: string | undefined): string => known(time && `${time.slice(0, 16)}Z`);
 
-export const holderName = ({ name, nodeId, isSelf }: CopyHolder): string =>
+export const holderName = ({ name, nodeId, isSelf }: CopyHolder | CopyIndex): string =>
   `${isSelf ? "this archive" : printable(name)} [${nodeId.slice(0, 8)}]`;
 
 export function overviewText(maps: readonly CollectionCopies[]): string {
@@ -29,7 +35,7 @@ export function overviewText(maps: readonly CollectionCopies[]): string {
   });
 }
 
-export function mapText({ summary, verified, holders, transfers }: CollectionCopies): string {
+export function mapText({ summary, verified, holders, indexes, transfers }: CollectionCopies): string {
   const { collection, state, minCopies, filesAtRisk } = summary;
   const heading = `${collection}: ${COPY_STATES[state]}\nminimum: ${known(minCopies)}, files at risk: ${known(filesAtRisk)}\n`;
   const levels = tableOf<CopyLevel>(verified, {
@@ -45,7 +51,13 @@ export function mapText({ summary, verified, holders, transfers }: CollectionCop
     "TIME LEFT": ({ remainingSeconds }) =>
       remainingSeconds === undefined ? "-" : `about ${Math.ceil(remainingSeconds / 60)} min`,
   });
-  const parts = [heading, verified.length > 0 && levels, holderTable(holders), transfers.length > 0 && running];
+  const parts = [
+    heading,
+    verified.length > 0 && levels,
+    holderTable(holders),
+    indexes !== undefined && indexTable(indexes),
+    transfers.length > 0 && running,
+  ];
   return parts.filter((part) => part !== false).join("\n");
 }
 
@@ -59,6 +71,15 @@ function holderTable(holders: readonly CopyHolder[]): string {
     "LAST VERIFIED": ({ lastVerifiedAt }) => minute(lastVerifiedAt),
     "AUDITS PASSED": ({ audits }) => known(audits?.confirmed.files),
     FAILED: ({ audits }) => known(audits?.failedFiles),
+  });
+}
+
+function indexTable(indexes: readonly CopyIndex[]): string {
+  return tableOf(indexes, {
+    "INDEX ONLY, NO COPY": holderName,
+    REACHABLE: ({ isReachable }) => (isReachable ? "yes" : "no"),
+    INDEXED: ({ files }) => known(files),
+    MISSING: ({ missingFiles }) => known(missingFiles),
   });
 }
 

@@ -35,10 +35,15 @@ export async function mirrorOffers({ data, peer, json }: Input<"mirror offers">)
 }
 
 export async function mirrorAdd(input: Input<"mirror add">): Promise<number> {
-  const { data, name, peer, collection = name, divided, takeOver, ...options } = input;
+  const { data, name, peer, collection = name, divided, indexOnly, takeOver, ...options } = input;
   const dataDir = dataFolderOf(data);
   const { nodeId } = await peerOperand(dataDir, peer);
-  const fields = { ...givenFields(options), divided: String(divided), takeOver: String(takeOver) };
+  const fields = {
+    ...givenFields(options),
+    divided: String(divided),
+    indexOnly: String(indexOnly),
+    takeOver: String(takeOver),
+  };
   const { status } = await commandOn(dataDir, "mirror-add", changed({ name, peer: nodeId, collection }, fields));
   if (status.message !== undefined) process.stderr.write(`${printable(status.message)}\n`);
   return printed(`mirror ${name} added; to follow its copies, run archive-node copies ${name}\n`);
@@ -128,8 +133,8 @@ function copyingText({ state, reason, missingFiles, filesElsewhere }: NonNullabl
   return `${state}${cause}; ${missingFiles} files missing, ${filesElsewhere} kept by other holders`;
 }
 
-function stateOf({ state, suspended }: MirrorStatus): string {
-  return suspended ? `${state},Suspended` : state;
+function stateOf({ state, suspended, indexOnly }: MirrorStatus): string {
+  return `${state}${suspended ? ",Suspended" : ""}${indexOnly === true ? ",IndexOnly" : ""}`;
 }
 
 function printed(text: string): number {

@@ -141,7 +141,7 @@ const PROBLEM_CODES: { readonly [Kind in keyof Codes]: Readonly<Record<Codes[Kin
     PREFIX_UNSUPPORTED: "feature-unsupported",
     NO_REPLAY: "feature-unsupported",
   },
-  ReplayError: { ORIGINAL_MISSING: "capture-unknown" },
+  ReplayError: { ORIGINAL_MISSING: "capture-unknown", HELD_ELSEWHERE: "holder-unavailable" },
   SearchError: { BAD_QUERY: "bad-query", DEADLINE_EXCEEDED: "deadline-exceeded", OVERLOADED: "overloaded" },
   SignatureRefusal: { BAD_SIGNATURE: "bad-signature", CLOCK_SKEW: "clock-skew", CANNOT_TELL: "overloaded" },
   StorageError: {

@@ -364,6 +364,14 @@ export const PROBLEMS = {
     retryable: true,
     retryAfterMs: 30_000,
   },
+  "holder-unavailable": {
+    status: 503,
+    title: "No archive that holds this capture has sent it",
+    advice: "Retry after the time in `Retry-After`. This archive has only the index of the collection.",
+    retryable: true,
+    retryAfterMs: 30_000,
+    intended: "always",
+  },
   "archive-unavailable": {
     status: 503,
     title: "The Memento or CDX archive did not answer",

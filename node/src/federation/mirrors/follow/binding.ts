@@ -29,7 +29,8 @@ export function bindingOf(setting: MirrorSetting, surroundings: Surroundings): B
   if (state !== undefined && follows(setting, state, presentId)) return "bound";
   const twin = twinOf(setting, surroundings);
   if (twin !== undefined) return new MirrorError("ALREADY_MIRRORED", { name: twin });
-  if (state?.rules !== undefined) return takeOver ? "take-over" : new MirrorError("MIRROR_EXISTS", { name });
+  if (state?.rules !== undefined)
+    return takeOver && state.isIndexOnly !== true ? "take-over" : new MirrorError("MIRROR_EXISTS", { name });
   if (!isLocal) return "free";
   return takeOver ? "take-over" : new MirrorError("MIRROR_NAME_TAKEN", { name });
 }

@@ -1,6 +1,8 @@
 /** Creates and connects the parts that follow the collections of peers, on the primary. */
 import type { Component } from "../../../platform/lifecycle/component.ts";
-import type { MirrorSource } from "../../sync/mirrors/mirror-source.ts";
+import type { MirrorFiles, MirrorSource } from "../../sync/mirrors/mirror-source.ts";
+import { IndexFiles } from "../index-only/index-files.ts";
+import { IndexMirrors, type IndexMirrorsParts } from "../index-only/index-mirrors.ts";
 import { MirrorError } from "./errors.ts";
 import { mirrorSourceOf } from "./file-plans.ts";
 import { Follower, type FollowerParts } from "./follower.ts";
@@ -11,27 +13,36 @@ import type { Mirrors } from "./mirrors.ts";
 import { OwnerWithdrawals, type OwnerWithdrawalsParts } from "./owner-withdrawals.ts";
 
 export type MirrorsParts = Omit<
-  FollowerParts & MirrorEditorParts & OwnerWithdrawalsParts,
-  "keeper" | "follower" | "withdrawals" | "entries"
+  FollowerParts & MirrorEditorParts & OwnerWithdrawalsParts & IndexMirrorsParts,
+  "indexFiles" | "keeper" | "follower" | "withdrawals" | "entries"
 >;
 
 export function createMirrors(given: MirrorsParts): {
   readonly service: Mirrors;
   readonly files: MirrorSource;
-  readonly component: Component;
+  /** The state of the transfers of an index-only mirror. */
+  readonly indexFilesOf: (name: string) => MirrorFiles | undefined;
+  readonly components: readonly Component[];
 } {
   const { services, federation, records } = given;
   const entries = () =>
     services.settings
       .entries("mirrors")
       .flatMap(({ value, owner }) => (owner !== "user" || federation.allowsUserEntries ? value : []));
-  const shared = { ...given, entries, withdrawals: new OwnerWithdrawals(given) };
+  const indexFiles = new IndexFiles(given);
+  const compare = (name: string): void => {
+    given.compare(name);
+    indexes.get(name)?.wake(true);
+  };
+  const shared = { ...given, entries, withdrawals: new OwnerWithdrawals({ ...given, indexFiles, compare }) };
   const keeper = new MirrorKeeper(shared);
   const follower = new Follower({ ...shared, keeper });
   const parts = { ...shared, keeper, follower };
+  const indexes: IndexMirrors = new IndexMirrors({ ...parts, indexFiles });
   const { add, change, remove, consent, adopt } = new MirrorEditor(parts);
   const service: Mirrors = {
     followed: follower,
+    indexOf: (name) => indexes.get(name)?.progress,
     list: () => listMirrors(parts),
     get: async (name) => {
       const found = (await listMirrors(parts)).find(({ status }) => status.name === name);
@@ -45,5 +56,10 @@ export function createMirrors(given: MirrorsParts): {
     consent,
     adopt,
   };
-  return { service, files: mirrorSourceOf(follower, services, records), component: follower };
+  return {
+    service,
+    files: mirrorSourceOf(follower, services, records),
+    indexFilesOf: (name) => indexes.get(name)?.files,
+    components: [follower, indexes],
+  };
 }

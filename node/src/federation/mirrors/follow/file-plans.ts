@@ -12,7 +12,11 @@ export function mirrorSourceOf(
   records: Pick<CollectionRecords, "signedFiles">,
 ): MirrorSource {
   return {
-    plans: () => followed.all().map(planOf),
+    plans: () =>
+      followed
+        .all()
+        .filter(({ isIndexOnly }) => !isIndexOnly)
+        .map(planOf),
     onChange: (listener) => void followed.onChange(listener),
     versionOf: (name) => {
       const mirror = followed.get(name);

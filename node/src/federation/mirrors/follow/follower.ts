@@ -123,6 +123,7 @@ export class Follower implements Component, FollowedMirrors {
       holders: holders.filter(({ nodeID }, at) => holders.findIndex((one) => one.nodeID === nodeID) === at),
       isCurrent: isApplied && watch?.confirmedMs !== undefined,
       isExcerpt: stored?.record.excerpt === true,
+      isIndexOnly: state.isIndexOnly === true,
     };
   }
 
@@ -190,7 +191,7 @@ export class Follower implements Component, FollowedMirrors {
       if (this.#parts.services.mirrorStates.all.get(name)?.isAdopted === true) ended.abort();
     };
     progress.watch = new RecordWatch({
-      pull: (from, wait, until) => client.pull(from, ref, { local: name, wait, signal: until }),
+      pull: (from, wait, until) => client.pull(from, ref, { ...this.#asHolder(name), wait, signal: until }),
       isSupportedBy: async (from, until) => (await client.offers(from, until)) !== undefined,
       owner: () => presentId(peer),
       candidates: () => this.#candidates(ref),
@@ -201,6 +202,11 @@ export class Follower implements Component, FollowedMirrors {
     await progress.watch.run(AbortSignal.any([signal, ended.signal]));
     delete progress.watch;
     this.refresh();
+  }
+
+  /** An index-only mirror does not tell its name, so that the owner does not list it among the holders. */
+  #asHolder(local: string): { readonly local?: string } {
+    return this.#parts.services.mirrorStates.all.get(local)?.isIndexOnly === true ? {} : { local };
   }
 
   async #update(setting: MirrorSetting, progress: Progress, takesOver: boolean, signal: AbortSignal): Promise<void> {

@@ -16,7 +16,7 @@ import { refOf } from "./apply-record.ts";
 import { follows } from "./binding.ts";
 import { MirrorError } from "./errors.ts";
 import type { KeeperParts } from "./mirror-keeper.ts";
-import { offersOf, type ReportParts } from "./mirror-reports.ts";
+import { KIND_IS_FIXED, offersOf, type ReportParts } from "./mirror-reports.ts";
 import type { Mirrors } from "./mirrors.ts";
 import { deleteFiles, filesOf, hasFiles, moveFile } from "./stored-files.ts";
 import { createWithdrawnCollection } from "./withdrawn-collection.ts";
@@ -55,6 +55,7 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
       const states = new Map([...mirrorStates.all].filter(([key]) => key !== name || !isAdopted));
       const binding = await keeper.bindingOf(setting, signal, states);
       if (typeof binding !== "string") throw binding;
+      if (binding === "bound") this.#checkKind(setting);
       if (isAdopted) await mirrorStates.save(name, null);
       await settings.save("mirrors", setting, author);
     }
@@ -72,6 +73,7 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
       const problem = "the owner and the collection of a mirror cannot change: remove it, and add another";
       throw new SettingsError("INVALID", { kind: "mirrors", path: "/peer", problem });
     }
+    this.#checkKind(setting);
     await services.settings.save("mirrors", setting, author);
     const accepted = Object.entries(setting.consent ?? {}).flatMap(([kind, isGiven]) => (isGiven ? kind : []));
     await this.#record(author, "change-mirror", name, accepted.length === 0 ? name : `${name}: ${accepted.join(", ")}`);
@@ -151,6 +153,12 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
       throw invalid("", `at most ${MAX_MIRRORS} are allowed`);
   }
 
+  #checkKind({ name, indexOnly = false }: MirrorSetting): void {
+    const state = this.#parts.services.mirrorStates.all.get(name);
+    if (state?.rules === undefined || indexOnly === (state.isIndexOnly === true)) return;
+    throw new SettingsError("INVALID", { kind: "mirrors", path: "/indexOnly", problem: KIND_IS_FIXED });
+  }
+
   async #checkOffered({ peer, collection }: MirrorSetting, signal: AbortSignal): Promise<void> {
     const { presentId, peerName, isKnownPeer } = this.#parts;
     const owner = presentId(peer);
@@ -179,6 +187,7 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
     const { settings, mirrorStates } = this.#parts.services;
     const state = mirrorStates.all.get(name);
     if (state?.isAdopted === true) throw new MirrorError("MIRROR_ADOPTED", { name });
+    if (state?.isIndexOnly === true) throw new MirrorError("NOT_ADOPTABLE", { name, reason: "it has only an index" });
     if (state?.version !== undefined) return state;
     if (state === undefined && settings.get("mirrors", name) === undefined)
       throw new MirrorError("MIRROR_UNKNOWN", { name });

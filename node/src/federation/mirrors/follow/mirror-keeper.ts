@@ -83,7 +83,11 @@ export class MirrorKeeper {
     using _lock = await this.lock(name, signal);
     const binding = await this.bindingOf(setting, signal);
     if (binding !== "free") return binding;
-    await this.#parts.services.mirrorStates.save(name, { owner, collection });
+    await this.#parts.services.mirrorStates.save(name, {
+      owner,
+      collection,
+      ...(setting.indexOnly && { isIndexOnly: true }),
+    });
     return "bound";
   }
 
@@ -135,6 +139,9 @@ export class MirrorKeeper {
       movedTo: owner === state.owner ? undefined : owner,
       ...(setting && { localRules: setting.rules && localRulesOf(setting), isDivided: setting.divided }),
     });
+    // It has no files before its first record.
+    if (state.rules === undefined && state.takingOver === undefined)
+      await updateState(services, name, { isIndexOnly: setting?.indexOnly || undefined });
     const accepted = new Set(CONSENT_KINDS.filter((kind) => setting?.consent?.[kind] === true));
     if (stored !== undefined) await this.#apply(name, stored, accepted, signal);
   }

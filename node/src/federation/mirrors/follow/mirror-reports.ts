@@ -18,6 +18,9 @@ export interface ReportParts extends Omit<FollowerParts, "directory" | "logger">
   readonly peerName: (nodeId: string) => string;
 }
 
+export const KIND_IS_FIXED =
+  "a mirror cannot change between index-only and copying: remove it with its files, and add another";
+
 /** Entries in their order, then the mirrors whose entry is gone. */
 export async function listMirrors(parts: ReportParts): Promise<readonly ListedMirror[]> {
   const { services, keeper } = parts;
@@ -26,7 +29,7 @@ export async function listMirrors(parts: ReportParts): Promise<readonly ListedMi
   const totals = await services.collections.totals();
   const describe = (name: string, setting: MirrorSetting | undefined, state: MirrorState | undefined) => {
     const { files = 0, bytes = 0 } = (state && totals.get(name)) ?? {};
-    return { ...statusOf(parts, name, setting, state), files, bytes };
+    return { ...kindOf(setting, state), ...statusOf(parts, name, setting, state), files, bytes };
   };
   const entered = settings
     .entries("mirrors")
@@ -35,6 +38,16 @@ export async function listMirrors(parts: ReportParts): Promise<readonly ListedMi
     .filter(([name, { isAdopted }]) => isAdopted !== true && settings.get("mirrors", name) === undefined)
     .map(([name, state]) => ({ status: describe(name, undefined, state), entry: undefined }));
   return [...entered, ...removed];
+}
+
+/** An entry that was changed in a file still applies, apart from this member. */
+function kindOf(
+  setting: MirrorSetting | undefined,
+  state: MirrorState | undefined,
+): Pick<MirrorStatus, "indexOnly" | "message"> {
+  const indexOnly = (state === undefined ? setting?.indexOnly : state.isIndexOnly) === true;
+  const isIgnored = setting !== undefined && indexOnly !== (setting.indexOnly === true);
+  return { ...(indexOnly && { indexOnly }), ...(isIgnored && { message: KIND_IS_FIXED }) };
 }
 
 function statusOf(
@@ -63,7 +76,8 @@ function statusOf(
       collection,
     }),
     suspended: setting?.suspend === true,
-    dark: state !== undefined && rules !== undefined && needsCustody(rulesInForce(state, setting)),
+    dark:
+      state !== undefined && rules !== undefined && !state.isIndexOnly && needsCustody(rulesInForce(state, setting)),
     ...(version !== undefined && { version }),
     ...(confirmedMs !== undefined && { confirmedAt: new Date(confirmedMs).toISOString() }),
     ...(copies && { copies }),

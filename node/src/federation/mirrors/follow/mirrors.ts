@@ -1,4 +1,6 @@
 /** The mirrors of this archive, as pages, commands, the admin API and other parts of the node use them. */
+
+import type { IndexProgress } from "../../../contract/copy-map.ts";
 import type { MirrorHolder, MirrorOffer, MirrorStatus } from "../../../contract/mirror-status.ts";
 import type { SettingOwner } from "../../../contract/settings/kinds.ts";
 import type { MirrorSetting } from "../../../contract/settings/mirrors.ts";
@@ -18,6 +20,8 @@ export interface FollowedMirror {
   readonly isCurrent: boolean;
   /** This archive only contributes: it knows the rules, and may not copy the owner's files. */
   readonly isExcerpt: boolean;
+  /** It keeps index files instead of the owner's files. Unlike `setting.indexOnly`, this never changes. */
+  readonly isIndexOnly: boolean;
 }
 
 /** The rules in force are in the entry of the local collection: `settings.get("collections", name)`. */
@@ -44,6 +48,8 @@ export interface ListedMirror {
  */
 export interface Mirrors {
   readonly followed: FollowedMirrors;
+  /** Of an index-only mirror whose record is current. */
+  readonly indexOf: (name: string) => IndexProgress | undefined;
   readonly list: (signal: AbortSignal) => Promise<readonly ListedMirror[]>;
   /** @throws {MirrorError} `MIRROR_UNKNOWN` */
   readonly get: (name: string, signal: AbortSignal) => Promise<ListedMirror>;

@@ -10,11 +10,16 @@ import type { Edit } from "../../../archive/edits/edits.ts";
 import { isFreed, recordFreed } from "../../../archive/withdrawals/freed-copies.ts";
 import type { WithdrawnPage } from "../../../archive/withdrawals/withdrawn-pages.ts";
 import { type CollectionChange, subjectOf } from "../../../protocol/collection-feed.ts";
+import type { IndexFiles } from "../index-only/index-files.ts";
 import type { Backlog, Backlogs } from "./consent.ts";
 import { type FileParts, filesOf, moveFile, WITHOUT_WAITING } from "./stored-files.ts";
 
 export interface OwnerWithdrawalsParts extends FileParts {
-  readonly services: Pick<ArchiveServices, "blobs" | "intake" | "edits" | "withdrawals" | "withdrawnPages">;
+  readonly services: Pick<
+    ArchiveServices,
+    "blobs" | "intake" | "edits" | "withdrawals" | "withdrawnPages" | "mirrorStates"
+  >;
+  readonly indexFiles: Pick<IndexFiles, "withdraw">;
   /** Makes a mirror compare its files with those of its sources again. */
   readonly compare: (name: string) => void;
 }
@@ -62,6 +67,7 @@ export class OwnerWithdrawals {
       // Also rejects the file if it is being copied right now.
       const absent = await withdraw(name, file, WITHOUT_WAITING, { evenIfUnknown: true, unlessHeld: true });
       if (absent === undefined) await moveFile(this.#parts, file, name, quarantineOf(name));
+      if (services.mirrorStates.all.get(name)?.isIndexOnly) await this.#parts.indexFiles.withdraw(name, file, signal);
       return;
     }
     if ((await services.withdrawals.withdrawnAt(name, file, signal)) === undefined) return;

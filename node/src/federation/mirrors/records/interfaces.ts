@@ -34,6 +34,12 @@ export interface CollectionRecords {
   ) => AsyncIterable<readonly CollectionChange[]>;
   /** Whether the feed of the stored record contains the block with this hash. */
   readonly hasBlock: (ref: CollectionRef, hash: string, signal: AbortSignal) => Promise<boolean>;
+  /** The files that the feed lists after the block `since`, withdrawn or not; all if it does not contain that block. */
+  readonly listedFiles: (
+    ref: CollectionRef,
+    since: string | undefined,
+    signal: AbortSignal,
+  ) => AsyncIterable<readonly string[]>;
   /** Those of the hashes that the stored record lists as files of the collection, and has not withdrawn. */
   readonly signedFiles: FileLookup;
   /** Those that it has withdrawn. */

@@ -194,7 +194,8 @@ export class RecordServer {
     const entry = entries.find(
       ({ mirror }) => mirror?.collection === ref.collection && current(mirror.owner) === current(ref.owner),
     );
-    if (entry === undefined) return undefined;
+    // An archive that passes on a record is taken for a holder of its files.
+    if (entry === undefined || entry.mirror?.isIndexOnly === true) return undefined;
     const { admitted, isDark } = termsOf(record);
     // For a dark copy the access policy also requires this archive's consent to the custodian.
     const isAllowed = admitted !== undefined && !isDark ? caller.isTrusted : access.isMirrorable(caller, entry.name);

@@ -4,7 +4,7 @@ import type { CachedEdits, Edit, EditService, NewEdit } from "../../../archive/e
 import { checkImage, IMAGE_LIMITS } from "../../../contract/raster-image.ts";
 import { lazyValidator } from "../../../platform/lazy-validator.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
-import { type CollectionChange, type FeedBlock, FeedBlockSchema } from "../../../protocol/collection-feed.ts";
+import { type CollectionChange, type FeedBlock, FeedBlockSchema, filesIn } from "../../../protocol/collection-feed.ts";
 import type { CollectionRecord, CollectionRef } from "../../../protocol/collection-record.ts";
 import { RecordError } from "./errors.ts";
 import { FeedState } from "./feed-state.ts";
@@ -158,6 +158,19 @@ export class RecordStore implements CollectionRecords {
     ];
     for (let at = 0; at < unused.length; at += PAGE) {
       await this.#edits.write(...unused.slice(at, at + PAGE).map((name) => below(PART, ref, name, null)));
+    }
+  }
+
+  async *listedFiles(
+    ref: CollectionRef,
+    since: string | undefined,
+    signal: AbortSignal,
+  ): AsyncGenerator<readonly string[]> {
+    const feed = await this.feed(ref, signal);
+    for (const hash of feed.chain.slice((feed.positionOf(since ?? "") ?? -1) + 1)) {
+      const block = await this.block(ref, hash, signal);
+      if (block === undefined) throw new RecordError("RECORD_INVALID", { reason: "a block of its feed is not stored" });
+      yield filesIn(block);
     }
   }
 

@@ -28,6 +28,7 @@ export const MIRROR_COMMANDS = {
       "--peer ID": { required: "The owner: its node id or name." },
       "--collection THEIRS": "The owner's name for the collection. Default: `NAME`.",
       "--divided": "Divide the files among the holders by the owner's numbers of copies, instead of copying all.",
+      "--index-only": "Keep only the captures and texts, and replay from the holders. This cannot change later.",
       "--take-over": "Turn the existing collection `NAME` into the mirror, without copying its files again.",
       ...SETTINGS,
     },

@@ -1,5 +1,13 @@
 /** The parts of a copy map that its pages and its report share. Pure. */
-import type { CopyHolder, CopyLevel, CopyMap, CopyState, CopySummary, FileCopies } from "../../../contract/copy-map.ts";
+import type {
+  CopyHolder,
+  CopyIndex,
+  CopyLevel,
+  CopyMap,
+  CopyState,
+  CopySummary,
+  FileCopies,
+} from "../../../contract/copy-map.ts";
 import { joined } from "../../ui/elements.ts";
 import { FORMATS } from "../../ui/formats.ts";
 import { type Html, html, type Part } from "../../ui/html.ts";
@@ -47,7 +55,7 @@ export function banner(level: Level, finding: Part, detail: Part): Html {
 <div><p><b>${finding}</b></p>${detail === undefined ? undefined : html`<p>${detail}</p>`}</div></div>`;
 }
 
-export function figures({ summary }: CopyMap, language: Language): Html | undefined {
+export function figures({ summary, indexes }: CopyMap, language: Language): Html | undefined {
   if (summary.files === undefined) return undefined;
   const t = COPY_TEXTS[language].figures;
   const { number, size } = FORMATS[language];
@@ -59,7 +67,7 @@ export function figures({ summary }: CopyMap, language: Language): Html | undefi
     figure(t.files, number(files), size(bytes)),
     figure(t.fewest, fewestCopies === undefined ? "–" : number(fewestCopies), t.wanted(minCopies, targetCopies)),
     figure(t.atRisk, number(filesAtRisk), size(bytesAtRisk)),
-    figure(t.holders, number(holders), t.includingThis),
+    figure(t.holders, number(holders), indexes?.some(({ isSelf }) => isSelf) ? undefined : t.includingThis),
   ]}</dl>`;
 }
 
@@ -133,6 +141,29 @@ export function holderTable(map: CopyMap, language: Language, identify?: (holder
     ];
   });
   return html`<section><h2>${t.heading}</h2>${stackedTable(t.heading, t.columns, rows)}<p class="hint">${t.hint}</p></section>`;
+}
+
+export function indexTable({ indexes }: CopyMap, language: Language): Html | undefined {
+  if (indexes === undefined) return undefined;
+  const { indexes: t, holders } = COPY_TEXTS[language];
+  const rows = indexes.map((index) => [
+    html`<bdi>${index.name}</bdi> ${indexMark(index, language)}${note(index.isSelf ? holders.self : undefined)}`,
+    indexedCell(index, language),
+  ]);
+  return html`<section><h2>${t.heading}</h2>${stackedTable(t.heading, t.columns, rows)}<p class="hint">${t.hint}</p></section>`;
+}
+
+function indexMark({ isReachable, missingFiles }: CopyIndex, language: Language): Html {
+  const { indexes: t, holders } = COPY_TEXTS[language];
+  const mark = (level: Level, text: string) => html`<span class="mark ${level}">${text}</span>`;
+  if (!isReachable) return mark("attention", holders.states.unreachable);
+  return missingFiles === 0 ? mark("good", t.complete) : mark("waiting", t.incomplete);
+}
+
+function indexedCell({ files, missingFiles = 0 }: CopyIndex, language: Language): Html {
+  const t = COPY_TEXTS[language];
+  if (files === undefined) return html`<span class="empty">–</span>`;
+  return html`${t.files(files)}${meter(files, files + missingFiles)}${note(missingFiles > 0 ? t.indexes.missing(missingFiles) : undefined)}`;
 }
 
 function claimedCell(holder: CopyHolder, { files = 0 }: CopySummary, language: Language): Html {

@@ -21,6 +21,7 @@ import {
   fileTable,
   findingOf,
   holderTable,
+  indexTable,
   levelChart,
   levelOf,
   meter,
@@ -58,7 +59,7 @@ ${banner(levelOf(summary), finding, adviceOf(summary, language))}${figures(map, 
 <form class="actions" method="post" action="/copies">${formTokenField(formToken)}<input type="hidden" name="collection" value="${collection}">
 <button>${t.verify.button}</button><a href="${report}html" download>${t.reportAsHtml}</a><a href="${report}csv" download>${t.reportAsCsv}</a></form>
 <div>${levelChart(map, language)}${verificationTable(holders, language)}${errorNotice(skipped === 0 ? undefined : t.verify.skipped(skipped))}
-${transferList(map, language)}${holderTable(map, language)}</div>
+${transferList(map, language)}${holderTable(map, language)}${indexTable(map, language)}</div>
 ${atRiskSection(page, language)}</div>${LIVE_SCRIPT}`;
   return pageOf({ language, title: t.title(collection), main, query: "" });
 }

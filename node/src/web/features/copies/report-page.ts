@@ -38,7 +38,7 @@ ${atRisk.next === undefined ? undefined : html`<p>${t.moreFiles}</p>`}`;
 <h1>${title}</h1>
 <dl class="issued">${[
     fact(t.date, FORMATS[language].dateTime(created)),
-    fact(t.archive, html`<bdi>${holders.find(({ isSelf }) => isSelf)?.name}</bdi>`),
+    fact(t.archive, html`<bdi>${[...holders, ...(map.indexes ?? [])].find(({ isSelf }) => isSelf)?.name}</bdi>`),
     fact(t.nodeId, id(nodeId)),
     map.mirrorOf && fact(t.origin, mirrorOf(map.mirrorOf.collection, map.mirrorOf.owner)),
     fact(t.software, `archive-node ${version}`),

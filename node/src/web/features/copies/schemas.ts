@@ -84,6 +84,17 @@ const Holder = Type.Object({
   verification: Type.Optional(Verification),
 });
 
+const Index = Type.Object({
+  nodeId: text("Its node id"),
+  name: text("Its name, for display"),
+  isSelf: flag("It is this archive"),
+  collection: text("Its name for the collection"),
+  isReachable: flag("It responds"),
+  version: Type.Optional(count("The version of the owner's record that the counts refer to")),
+  files: Type.Optional(count("Files whose index it has")),
+  missingFiles: Type.Optional(count("Files whose index it has yet to fetch")),
+});
+
 export const CopiesSchema = Type.Object({
   summary: SummarySchema,
   computedAt: text("When the copies were counted, RFC 3339"),
@@ -92,7 +103,8 @@ export const CopiesSchema = Type.Object({
   ),
   verified: list(Level, "Files by the number of their verified copies, ascending"),
   claimed: list(Level, "The same, including copies that holders claim but have not verified"),
-  holders: list(Holder, "This archive first"),
+  holders: list(Holder, "This archive first, unless it has only an index"),
+  indexes: Type.Optional(list(Index, "Archives with an index-only mirror, which is not a copy")),
   transfers: list(TransferProgressSchema, "What this archive is copying now"),
 });
 

@@ -63,6 +63,14 @@ export const de: typeof en = {
     tooFew: "zu wenige",
     onlyClaimed: (n) => `Mit den nur gemeldeten, ungeprüften Kopien wären es für ${files(n)} genug.`,
   },
+  indexes: {
+    heading: "Archive mit Index",
+    columns: ["Archiv", "Als indexiert gemeldet"],
+    hint: "Diese Archive speichern nur Adressen und Texte und beantworten Suchanfragen. Sie zählen nicht als Kopien.",
+    complete: "Vollständig",
+    incomplete: "Unvollständig",
+    missing: (n) => `Fehlend: ${number(n)}`,
+  },
   holders: {
     heading: "Archive mit Kopien",
     columns: ["Archiv", "Gemeldeter Bestand", "Selbst geprüft", "Durch Stichproben bestätigt"],

@@ -63,6 +63,14 @@ export const en = {
     tooFew: "too few",
     onlyClaimed: (n: number) => `${files(n)} would have enough copies if those that holders only claim were verified.`,
   },
+  indexes: {
+    heading: "Indexes",
+    columns: ["Archive", "Claims to have indexed"],
+    hint: "These archives keep only addresses and texts, and answer searches. They do not count as copies.",
+    complete: "Complete",
+    incomplete: "Incomplete",
+    missing: (n: number) => `${number(n)} missing`,
+  },
   holders: {
     heading: "Holders",
     columns: ["Archive", "Claims to hold", "Verified by itself", "Confirmed by our audits"],

@@ -42,7 +42,7 @@ export const copyListRoutes: FastifyPluginAsyncTypebox<CopyListRoutesOptions> = 
     const retryAfterMs = isTrusted ? trusted.take(nodeId) : untrusted.take("");
     if (retryAfterMs > 0) throw new HttpProblem("rate-limited", "too many requests of this kind", { retryAfterMs });
     const mayList = isTrusted || !options.isPrivate();
-    return { nodeId, isTrusted, mayCopy: (name) => mayList && access.isCopyable(caller, name) };
+    return { nodeId, isTrusted, mayCopy: (name) => mayList && access.isPossibleHolder(caller, name) };
   };
   app.post(
     `${FEDERATION_PATH}${COPY_LISTS.path}`,

@@ -3,6 +3,7 @@ import type { FastifyInstance } from "fastify";
 import type { AccessPolicy } from "../../../archive/access.ts";
 import type { BlobContents, HoldingQueries } from "../../../archive/archive.ts";
 import type { Caller } from "../../../archive/caller.ts";
+import type { FileIndexService } from "../../../archive/services/file-index.ts";
 import type { FileSelectionService } from "../../../archive/services/file-selection.ts";
 import type { PageWithdrawalService, WithdrawalService } from "../../../archive/services/withdrawal-service.ts";
 import type { SignedPieceList } from "../../../protocol/piece-list.ts";
@@ -67,6 +68,7 @@ export interface SyncRoutesOptions {
   readonly holdings: HoldingQueries;
   readonly contents: BlobContents;
   readonly fileSelection: FileSelectionService;
+  readonly fileIndex: FileIndexService;
   readonly access: AccessPolicy;
   readonly withdrawnPages: PageWithdrawalService;
   readonly withdrawals: Pick<WithdrawalService, "withdrawnAt">;

@@ -28,6 +28,7 @@ import { downloadHeaders } from "../../responses/download-headers.ts";
 import { HttpProblem } from "../../responses/problem.ts";
 import { CollectionName, Hash, ProblemReplies } from "../../responses/schemas.ts";
 import { blobRoute } from "./blob.ts";
+import { fileIndexRoute } from "./file-index.ts";
 import { fileSelectionRoutes } from "./file-selection.ts";
 import { reconcileRoute } from "./reconcile.ts";
 import { requireStore, type SyncRoutesOptions } from "./sync-options.ts";
@@ -81,6 +82,7 @@ export const syncRoutes: FastifyPluginAsyncTypebox<SyncRoutesOptions> = async (a
   const copyable = (request: FastifyRequest, name: string) => collectionFor(listReader(request, options), name, access);
   await app.register(reconcileRoute, { ...options, collectionFor: copyable });
   await app.register(fileSelectionRoutes, { ...options, collectionFor: copyable });
+  await app.register(fileIndexRoute, { ...options, collectionFor: copyable });
   await app.register(stopNoticeRoute, options);
 
   app.get(

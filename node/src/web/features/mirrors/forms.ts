@@ -24,8 +24,12 @@ export function sentFields(body: Readonly<Record<string, string>>): MirrorFields
   return { ...Object.fromEntries(MIRROR_FIELDS.map((name) => [name, body[name] ?? ""])), consent };
 }
 
-/** All inputs except the name, and those that only a new mirror has. */
-export function mirrorInputs(fields: MirrorFields, language: Language): Html {
+/**
+ * All inputs except the name, and those that only a new mirror has.
+ *
+ * @param isIndexOnly - of an existing mirror
+ */
+export function mirrorInputs(fields: MirrorFields, language: Language, isIndexOnly = false): Html {
   const { form: t, labels, hints } = MIRROR_TEXTS[language];
   const input = (name: MirrorField): Html => {
     const hint = (hints as Partial<Record<MirrorField, string>>)[name];
@@ -38,8 +42,9 @@ export function mirrorInputs(fields: MirrorFields, language: Language): Html {
   const consents = CONSENT_KINDS.map((kind) =>
     checkbox(`${CONSENT_PREFIX}${kind}`, t.consent[kind], consent.split(",").includes(kind)),
   );
-  return html`${checkbox("divided", labels.divided, fields.divided === "true")}${input("bandwidth")}
-${group(t.groups.part, site || from || to, [input("site"), input("from"), input("to")])}
+  const amount = html`${checkbox("divided", labels.divided, fields.divided === "true")}${input("bandwidth")}
+${group(t.groups.part, site || from || to, [input("site"), input("from"), input("to")])}`;
+  return html`${isIndexOnly ? html`<input type="hidden" name="indexOnly" value="true">${input("bandwidth")}` : amount}
 ${group(t.groups.rules, hasRules, [selectField({ name: "access", label: labels.access }, Object.entries(t.access), { access }), input("embargo"), input("exclude"), input("rule")])}
 ${group(t.groups.consent, consent, [...consents, html`<p class="hint">${t.consentHint}</p>`])}`;
 }

@@ -90,7 +90,7 @@ export function newMirrorPage(page: NewMirrorPage, language: Language): string {
   const { peer, collection, name, fields, refusal } = page;
   const form = html`<form class="fields" method="post" action="/mirror/new"${refusal && html` data-unsaved`}>${formTokenField(page.formToken)}${hiddenFields({ peer, collection })}
 ${textField({ name: "name", label: t.labels.name, value: name, isRequired: true })}${checkbox("takeOver", t.labels.takeOver, fields.takeOver === "true")}
-${mirrorInputs(fields, language)}<button>${t.form.create}</button></form>${unsavedInputGuard(language)}`;
+${checkbox("indexOnly", t.labels.indexOnly, fields.indexOnly === "true")}${mirrorInputs(fields, language)}<button>${t.form.create}</button></form>${unsavedInputGuard(language)}`;
   const main = html`<h1>${t.form.newMirror}</h1>${mirrorRefusalNotice(refusal, language)}
 <p>${t.follows(collection, html`<bdi>${page.peerName(peer)}</bdi>`)}</p>${page.mayAdd ? form : html`<p>${t.forbidden}</p>`}
 <p><a href="${OFFERS_PATH}">${t.offers.link}</a></p>`;

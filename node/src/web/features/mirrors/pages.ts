@@ -56,7 +56,7 @@ export function mirrorPage(page: MirrorPage, language: Language): string {
   const t = MIRROR_TEXTS[language];
   const { status } = page;
   const { name, ownFilesIn: moved } = status;
-  const state = html`<div class="entries">${summaryOf(status, page, language)}</div>${status.dark ? html`<p class="hint">${t.darkHint}</p>` : undefined}
+  const state = html`<div class="entries">${summaryOf(status, page, language)}</div>${status.dark ? html`<p class="hint">${t.darkHint}</p>` : undefined}${status.indexOnly ? html`<p class="hint">${t.indexOnlyHint}</p>` : undefined}
 ${moved === undefined ? undefined : html`<p>${t.ownFiles(html`<a href="${collectionPath(moved)}">${moved}</a>`)}</p>`}`;
   const main = html`<h1>${t.heading(name)}</h1>${mirrorRefusalNotice(page.refusal, language)}${live(state, isBusy([status], page))}
 ${consentSection(page, language)}${settingsSection(page, language)}${adoptSection(page, language)}${removeSection(page, language)}
@@ -93,6 +93,7 @@ function summaryOf(status: MirrorStatus, view: MirrorView, language: Language): 
   const marks = [
     state === "Following" ? mark(t.states[state], "good") : mark(t.states[state], isNeutral ? "" : "attention"),
     status.suspended ? mark(t.suspended) : undefined,
+    status.indexOnly ? mark(t.indexOnly) : undefined,
     status.dark ? mark(t.dark) : undefined,
     status.pending.length > 0 ? mark(t.needsConsent, "attention") : undefined,
   ];
@@ -120,7 +121,7 @@ function settingsSection(page: MirrorPage, language: Language): Html | undefined
   const fields = typed ?? mirrorFieldsOf(entry.value);
   if (entry.owner === "user") {
     return html`<section><h2>${t.settings}</h2>${formStart("/mirror", page, typed && html` data-unsaved`)}
-${mirrorInputs(fields, language)}${checkbox("suspend", labels.suspend, fields.suspend === "true")}<button>${t.save}</button></form>${unsavedInputGuard(language)}</section>`;
+${mirrorInputs(fields, language, page.status.indexOnly)}${checkbox("suspend", labels.suspend, fields.suspend === "true")}<button>${t.save}</button></form>${unsavedInputGuard(language)}</section>`;
   }
   const rows = MIRROR_FIELDS.map((name) => {
     const text = fields[name];
@@ -136,6 +137,7 @@ ${mirrorInputs(fields, language)}${checkbox("suspend", labels.suspend, fields.su
 
 function adoptSection(page: MirrorPage, language: Language): Html | undefined {
   const t = MIRROR_TEXTS[language].adopt;
+  if (page.status.indexOnly) return undefined;
   if (page.status.state !== "OwnerUnreachable" && page.status.state !== "Removed") return undefined;
   return html`<section><h2>${t.heading}</h2>${formStart("/mirror/adopt", page)}<p class="hint">${t.hint}</p>
 <label class="tick"><input type="checkbox" name="confirmed" value="true" required> <span>${t.confirm}</span></label><button class="minor">${t.submit}</button></form></section>`;

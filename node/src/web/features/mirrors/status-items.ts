@@ -21,7 +21,11 @@ export function mirrorItems(mirrors: readonly MirrorWithFiles[], language: Langu
         nextStep: html`<a href="${named.path}">${t.status.review}</a>`,
       }),
     );
-    const facts = [t.size(status.files, status.bytes), status.dark ? t.dark : undefined];
+    const facts = [
+      t.size(status.files, status.bytes),
+      status.dark ? t.dark : undefined,
+      status.indexOnly ? t.indexOnly : undefined,
+    ];
     return [{ ...named, facts, ...stateOf(status, files, language) }, ...consents];
   });
 }

@@ -16,7 +16,7 @@ export const de: typeof en = {
   heading: (name) => `Spiegel ${name}`,
   follows: (collection, owner) => html`<b class="url">${collection}</b> von ${owner}`,
   size: (number, bytes) => `${files(number)}, ${size(bytes)}`,
-  missing: (number, bytes) => `Fehlend: ${files(number)} (${size(bytes)})`,
+  missing: (number, bytes) => `Fehlend: ${files(number)}${bytes > 0 ? ` (${size(bytes)})` : ""}`,
   elsewhere: (number) => `${files(number)} bei anderen Archiven`,
   confirmed: (time) => html`Regeln bestätigt am ${time}`,
   states: {
@@ -42,6 +42,9 @@ export const de: typeof en = {
   dark: "gesperrte Kopie",
   darkHint:
     "Sie enthält beschränkte Inhalte. Leser und Personal sehen hier nur, was der Eigentümer öffentlich zeigt. Die Dateien sind nicht verschlüsselt: Wer diesen Server verwaltet, kann sie lesen.",
+  indexOnly: "nur Index",
+  indexOnlyHint:
+    "Dieses Archiv speichert Adressen und Texte und beantwortet Suchanfragen. Zum Anzeigen holt es die Seiten von den Archiven mit Kopien. Es zählt nicht als Kopie.",
   needsConsent: "braucht Ihre Zustimmung",
   ownFiles: (link) => html`Dateien, die der Eigentümer nicht hat, wurden nach ${link} verschoben.`,
   browse: "Ansehen",
@@ -58,7 +61,7 @@ export const de: typeof en = {
     ownedBy: (owner) => `gehört ${owner}`,
     mirroredAs: (link) => html`Hier gespiegelt als ${link}`,
     add: "Spiegeln",
-    options: "Name, Websites oder Zeitraum wählen",
+    options: "Name, einen Teil oder nur den Index wählen",
     more: "Weitere Partner",
   },
   consent: {
@@ -110,6 +113,7 @@ export const de: typeof en = {
     consent: "Zustimmung im Voraus",
     bandwidth: "Bandbreite",
     suspend: "Kopieren aussetzen",
+    indexOnly: "Nur Index: die Sammlung hier durchsuchen, die Dateien bei den anderen Archiven lassen",
     takeOver: "Meine Sammlung dieses Namens zum Spiegel machen, ohne ihre Dateien erneut zu kopieren",
   },
   hints: {

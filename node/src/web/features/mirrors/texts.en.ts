@@ -15,7 +15,7 @@ export const en = {
   heading: (name: string) => `Mirror ${name}`,
   follows: (collection: string, owner: Html) => html`<b class="url">${collection}</b> of ${owner}`,
   size: (number: number, bytes: number) => `${files(number)}, ${size(bytes)}`,
-  missing: (number: number, bytes: number) => `${files(number)} missing (${size(bytes)})`,
+  missing: (number: number, bytes: number) => `${files(number)} missing${bytes > 0 ? ` (${size(bytes)})` : ""}`,
   elsewhere: (number: number) => `${files(number)} kept by other holders`,
   confirmed: (time: Html) => html`rules confirmed ${time}`,
   states: {
@@ -40,6 +40,9 @@ export const en = {
   dark: "dark copy",
   darkHint:
     "It has restricted content. Readers and staff here see only what the owner shows to the public. The files are not encrypted, so whoever administers this server can read them.",
+  indexOnly: "index only",
+  indexOnlyHint:
+    "This archive keeps the addresses and texts, and answers searches. It fetches pages from the holders to show them. It does not count as a copy.",
   needsConsent: "needs your consent",
   ownFiles: (link: Html) => html`The files that the owner does not have were moved to ${link}.`,
   browse: "Browse",
@@ -56,7 +59,7 @@ export const en = {
     ownedBy: (owner: string) => `belongs to ${owner}`,
     mirroredAs: (link: Html) => html`Mirrored here as ${link}`,
     add: "Keep a mirror",
-    options: "Choose a name, sites or a period",
+    options: "Choose a name, a part, or only the index",
     more: "More peers",
   },
   consent: {
@@ -108,6 +111,7 @@ export const en = {
     consent: "Consent in advance",
     bandwidth: "Bandwidth",
     suspend: "Suspend copying",
+    indexOnly: "Index only: search the collection here, and leave its files with the holders",
     takeOver: "Turn my collection of this name into the mirror, without copying its files again",
   },
   hints: {

@@ -1,0 +1,208 @@
+/** Keeps one index-only mirror complete: fetches the index of each file that its owner has signed. */
+import { randomUUID } from "node:crypto";
+import { rm } from "node:fs/promises";
+import { join } from "node:path";
+import type { ArchiveServices } from "../../../archive/archive.ts";
+import { isFreed } from "../../../archive/withdrawals/freed-copies.ts";
+import type { IndexProgress } from "../../../contract/copy-map.ts";
+import type { MissingReason } from "../../../contract/federation-reports.ts";
+import type { MirrorHolder } from "../../../contract/mirror-status.ts";
+import { DAY_MS } from "../../../contract/time-units.ts";
+import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
+import { Throttle } from "../../../platform/limits/throttle.ts";
+import type { Logger } from "../../../platform/observability/logging.ts";
+import { backoffMs } from "../../../platform/scheduling/backoff.ts";
+import { type CollectionRef, recordRules } from "../../../protocol/collection-record.ts";
+import { FILE_INDEX } from "../../../protocol/file-index.ts";
+import type { PeerCalls, PeerDirectory } from "../../peers/peer-calls.ts";
+import { missingReasonOf } from "../../sync/errors.ts";
+import type { MirrorFiles } from "../../sync/mirrors/mirror-source.ts";
+import type { MirrorKeeper } from "../follow/mirror-keeper.ts";
+import type { FollowedMirror, FollowedMirrors } from "../follow/mirrors.ts";
+import type { CollectionRecords } from "../records/interfaces.ts";
+import { fetchIndex } from "./fetch-index.ts";
+import type { IndexFiles } from "./index-files.ts";
+
+export interface IndexRunParts {
+  readonly services: Pick<ArchiveServices, "intake" | "withdrawals" | "edits" | "withdrawnPages">;
+  readonly records: Pick<CollectionRecords, "get" | "listedFiles" | "signedFiles">;
+  readonly follower: Pick<FollowedMirrors, "get">;
+  readonly keeper: Pick<MirrorKeeper, "lock">;
+  readonly indexFiles: IndexFiles;
+  readonly calls: Pick<PeerCalls, "json">;
+  readonly directory: PeerDirectory;
+  /** Folder for temporary files. The next start removes those that a crash leaves. */
+  readonly spoolFolder: string;
+  /** Of one index. */
+  readonly maxBytes: number;
+  readonly logger: Pick<Logger, "warn">;
+}
+
+const RETRY = { firstMs: 1_000, maxMs: 60_000, jitter: 0.25 } as const;
+
+export class IndexRun {
+  readonly #parts: IndexRunParts;
+  readonly #name: string;
+  readonly #ref: CollectionRef;
+  readonly #throttle: Throttle;
+  /** Files whose index is missing, or may have more captures now. */
+  readonly #wanted = new Set<string>();
+  #stored: Awaited<ReturnType<IndexFiles["of"]>> = new Map();
+  /** The record whose files were last compared with the stored ones. */
+  #listed: { readonly version: number; readonly head: string | undefined } | undefined;
+  #restrictions = "";
+  #renewalDueMs = 0;
+  #isRecheckDue = false;
+  /** Why the last pass left files missing. */
+  #reason: MissingReason | undefined;
+  #woken = Promise.withResolvers<void>();
+
+  constructor(parts: IndexRunParts, name: string, ref: CollectionRef) {
+    this.#parts = parts;
+    this.#name = name;
+    this.#ref = ref;
+    this.#throttle = new Throttle(
+      () => parts.follower.get(name)?.setting.bandwidth,
+      () => performance.now(),
+    );
+  }
+
+  /** `undefined` until the files of the record in force are known. */
+  get progress(): IndexProgress | undefined {
+    const version = this.#listed?.version;
+    if (version === undefined || version !== this.#current?.version) return undefined;
+    return { version, files: this.#stored.size, missingFiles: this.#wanted.size };
+  }
+
+  get files(): MirrorFiles {
+    const counts = { missingFiles: this.#wanted.size, missingBytes: 0, filesElsewhere: 0, sources: [] };
+    if (this.progress === undefined) return { ...counts, state: "Pending" };
+    if (this.#wanted.size === 0) return { ...counts, state: "Synced" };
+    const reason = this.#reason;
+    return reason === undefined ? { ...counts, state: "Syncing" } : { ...counts, state: "Incomplete", reason };
+  }
+
+  /** @param isRecheckDue - compares all files again, for example because a withdrawal has ended */
+  wake(isRecheckDue = false): void {
+    this.#isRecheckDue ||= isRecheckDue;
+    this.#woken.resolve();
+  }
+
+  /** Runs until the signal aborts. Never fails. */
+  async run(signal: AbortSignal): Promise<void> {
+    for (let failures = 0; !signal.aborted; ) {
+      this.#woken = Promise.withResolvers();
+      this.#reason = await this.#pass(signal).catch((error: unknown) => {
+        if (!signal.aborted) this.#parts.logger.warn({ err: error, mirror: this.#name }, "cannot store an index");
+        return missingReasonOf(error);
+      });
+      failures = this.#reason === undefined ? 0 : failures + 1;
+      const timer = setTimeout(this.#woken.resolve, failures === 0 ? RETRY.maxMs : backoffMs(RETRY, failures));
+      await untilAborted(this.#woken.promise, signal);
+      clearTimeout(timer);
+    }
+  }
+
+  get #current(): FollowedMirror | undefined {
+    const mirror = this.#parts.follower.get(this.#name);
+    return mirror?.isCurrent === true && !mirror.isExcerpt ? mirror : undefined;
+  }
+
+  async #pass(signal: AbortSignal): Promise<MissingReason | undefined> {
+    await this.#list(signal);
+    const failed = new Set<string>();
+    for (const original of this.#wanted) {
+      const mirror = this.#current;
+      if (mirror === undefined || mirror.setting.suspend === true) return undefined;
+      const sources = this.#sourcesOf(mirror).filter(({ nodeID }) => !failed.has(nodeID));
+      if (sources.length === 0) return "holder-offline";
+      await this.#fetch(original, { owner: mirror.owner, sources, failed }, signal);
+      await this.#list(signal);
+    }
+    if (this.#wanted.size === 0) return undefined;
+    return failed.size > 0 ? "holder-offline" : "no-holder";
+  }
+
+  /** Brings the wanted files up to date with the record in force. */
+  async #list(signal: AbortSignal): Promise<void> {
+    const { records, keeper, indexFiles } = this.#parts;
+    const stored = records.get(this.#ref);
+    if (this.#current === undefined || stored === undefined) return;
+    const { version, feed } = stored.record;
+    const isRenewalDue = performance.now() >= this.#renewalDueMs;
+    if (version === this.#listed?.version && !this.#isRecheckDue && !isRenewalDue) return;
+    using _lock = await keeper.lock(this.#name, signal);
+    if (this.#isRecheckDue) this.#listed = undefined;
+    this.#isRecheckDue = false;
+    this.#stored = await indexFiles.of(this.#name, signal);
+    await this.#addListed(signal);
+    this.#renewPartial(JSON.stringify(recordRules(stored.record)), isRenewalDue);
+    const signed = await records.signedFiles(this.#ref, [...this.#wanted], signal);
+    for (const file of this.#wanted) if (!signed.has(file)) this.#wanted.delete(file);
+    this.#listed = { version, head: feed?.head };
+  }
+
+  async #addListed(signal: AbortSignal): Promise<void> {
+    for await (const files of this.#parts.records.listedFiles(this.#ref, this.#listed?.head, signal)) {
+      for (const file of files) if (!this.#stored.has(file)) this.#wanted.add(file);
+    }
+  }
+
+  /** What was hidden may be shown after a change of the rules or the withdrawn pages, and embargoes end with time. */
+  #renewPartial(rules: string, isDue: boolean): void {
+    const pages = this.#parts.services.withdrawnPages.of(this.#name).map(({ id }) => id);
+    const restrictions = `${rules} ${pages.join()}`;
+    if (restrictions === this.#restrictions && !isDue) return;
+    this.#restrictions = restrictions;
+    this.#renewalDueMs = performance.now() + DAY_MS;
+    for (const [file, { isPartial }] of this.#stored) if (isPartial) this.#wanted.add(file);
+  }
+
+  /** An index cannot be checked against the signed hash, so holders other than the owner must be trusted. */
+  #sourcesOf({ holders, owner }: FollowedMirror): readonly MirrorHolder[] {
+    const known = new Map(this.#parts.directory.known().map((peer) => [peer.nodeId, peer]));
+    return holders.filter(({ nodeID }) => {
+      const peer = known.get(nodeID);
+      return peer?.features?.includes(FILE_INDEX.feature) === true && (peer.isTrusted || nodeID === owner);
+    });
+  }
+
+  /** @param from.failed - gets the sources that are not asked again in this pass */
+  async #fetch(
+    original: string,
+    from: { readonly owner: string; readonly sources: readonly MirrorHolder[]; readonly failed: Set<string> },
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { services, keeper, indexFiles, spoolFolder, logger } = this.#parts;
+    if (!(await this.#isAccepted(original, signal))) return void this.#wanted.delete(original);
+    const parts = { ...this.#parts, throttle: this.#throttle, checkRoom: services.intake.checkRoom };
+    const path = join(spoolFolder, `${randomUUID()}.spool`);
+    await using _removed = { [Symbol.asyncDispose]: () => rm(path, { force: true }) };
+    for (const source of from.sources) {
+      const file = await fetchIndex(parts, { source, original, path }, signal).catch((error: unknown) => {
+        if (signal.aborted || !isOfPeer(error)) throw error;
+        logger.warn({ err: error, mirror: this.#name, peer: source.nodeID }, "could not fetch the index of a file");
+        from.failed.add(source.nodeID);
+        return undefined;
+      });
+      // Another holder may hide more than the owner does.
+      if (file === undefined || (file.isPartial && source.nodeID !== from.owner)) continue;
+      using _lock = await keeper.lock(this.#name, signal);
+      if (this.#current === undefined) return;
+      if (await this.#isAccepted(original, signal)) await indexFiles.store(this.#name, file, signal);
+      this.#wanted.delete(original);
+      return;
+    }
+  }
+
+  /** A withdrawal that the owner has ended still applies until the holder consents. */
+  async #isAccepted(hash: string, signal: AbortSignal): Promise<boolean> {
+    const { records, services } = this.#parts;
+    if (!(await records.signedFiles(this.#ref, [hash], signal)).has(hash)) return false;
+    if ((await services.withdrawals.withdrawnAt(this.#name, hash, signal)) === undefined) return true;
+    return (await isFreed(services.edits, { collection: this.#name, hash })) === true;
+  }
+}
+
+const isOfPeer = (error: unknown): boolean =>
+  error instanceof Error && (error.name === "PeerError" || error.name === "TimeoutError");

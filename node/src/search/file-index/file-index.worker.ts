@@ -1,0 +1,89 @@
+/** A thread that extracts the texts of captures as the indexer does, for the index-only mirrors of peers. */
+import { workerData } from "node:worker_threads";
+import type { StoredCapture } from "../../archive/catalog/stored-capture.ts";
+import { FileLocations } from "../../archive/locations/file-locations.ts";
+import { storageErrorOf } from "../../archive/storage/errors.ts";
+import type { ArchiveRecord } from "../../archive/warc/record.ts";
+import { readRecordAt } from "../../archive/warc/record-reader.ts";
+import { fieldOf } from "../../contract/header-field.ts";
+import { lazyValidator } from "../../platform/lazy-validator.ts";
+import { handleCalls } from "../../platform/threads/worker-calls.ts";
+import { FILE_INDEX, type IndexedCapture, IndexedCaptureSchema, type IndexedText } from "../../protocol/file-index.ts";
+import { createDocumentReader } from "../documents/document-reader.ts";
+import { searchedCapture } from "../index/archive-source.ts";
+import { readText, type TextDeps } from "../index/capture-text.ts";
+import type { TypedText } from "../index/source.ts";
+import type { FileIndexCalls, FileIndexOptions } from "./file-index.ts";
+
+/** A page ends with the capture that exceeds one of these. The longest capture still fits into a response. */
+const PAGE = { bytes: 2 * 1024 ** 2, ms: 5_000 } as const;
+const NEVER = new AbortController().signal;
+
+const { locations, spoolFolder } = workerData as FileIndexOptions;
+const files = new FileLocations(locations);
+const documents = createDocumentReader();
+const isSendable = lazyValidator(IndexedCaptureSchema);
+
+const deps: TextDeps = {
+  nowMs: () => {
+    const { user, system } = process.threadCpuUsage();
+    return (user + system) / 1_000;
+  },
+  readDocument: async (body) => {
+    await using _long = body instanceof Uint8Array ? undefined : body;
+    const document = body instanceof Uint8Array ? body : body.path;
+    return document === undefined ? undefined : await documents.read(document, NEVER).catch(() => undefined);
+  },
+};
+
+function textMessage({ mime, text }: TypedText): IndexedText {
+  const { chars } = FILE_INDEX;
+  const cut = (value: string, length: number) => value.slice(0, length).toWellFormed();
+  return {
+    mime: cut(mime, 255),
+    title: cut(text.title, chars.title),
+    headings: cut(text.headings, chars.headings),
+    body: cut(text.body, chars.body),
+    ...(text.concealed && { concealed: cut(text.concealed, chars.body) }),
+    ...(text.declaredLanguage && { language: cut(text.declaredLanguage, chars.language) }),
+  };
+}
+
+async function describe(row: StoredCapture, record: ArchiveRecord): Promise<IndexedCapture | undefined> {
+  const capture = searchedCapture(row, record, spoolFolder);
+  const text = capture && (await readText(capture, deps));
+  const { url, timestamp, status, type, method, requestBody, redirect } = row;
+  const refersTo = type === "revisit" ? fieldOf(record.headers, "warc-refers-to-target-uri") : undefined;
+  const message = {
+    ...{ url, timestamp, type, mime: row.mime.slice(0, 255), digest: row.digest.slice(0, 200) },
+    ...(status !== undefined && status <= 999 && { status }),
+    ...(method && { method, request_body: requestBody }),
+    ...(redirect && { redirect }),
+    ...(refersTo && { refers_to: refersTo }),
+    ...(text && { text: textMessage(text) }),
+  };
+  return isSendable(message) ? message : undefined;
+}
+
+const calls: FileIndexCalls = {
+  describe: async ({ hash, captures }) => {
+    await using source = await files.open(hash);
+    const endMs = performance.now() + PAGE.ms;
+    const described: (IndexedCapture | undefined)[] = [];
+    let bytes = 0;
+    for (const row of captures) {
+      await using opened = await readRecordAt(source, row.place, NEVER);
+      const capture = await describe(row, opened.record);
+      described.push(capture);
+      bytes += Buffer.byteLength(JSON.stringify(capture ?? null));
+      if (bytes > PAGE.bytes || performance.now() > endMs) break;
+    }
+    return described;
+  },
+};
+
+handleCalls(() => calls, {
+  name: "file index",
+  errorOf: (error) => storageErrorOf(error, ""),
+  close: () => void Promise.all([files[Symbol.asyncDispose](), documents.end()]),
+});

@@ -1,0 +1,46 @@
+/** Real nodes: the read replica of an index archive searches its index-only mirror, and replays through the primary. */
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { DOCUMENT_FILES } from "../../../node/src/contract/documents.ts";
+import { federationUrl } from "../../../node/src/contract/federation-url.ts";
+import { documentDigest } from "../../../node/src/contract/sequenced-documents.ts";
+import { archiveMembers } from "../../testkit/archive-members.ts";
+import { startArchiveNode } from "../../testkit/archive-node-process.ts";
+import { nodeClient } from "../../testkit/node-client.ts";
+import { addPeer } from "../../testkit/running-node.ts";
+import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
+
+const SOON = { timeout: 120_000, interval: 250 };
+
+function issue(path: string, content: object): Promise<void> {
+  const named = { node: "library", ...content };
+  const issued = { sequence: 1, issuedAt: "2026-01-01T00:00:00Z", digest: documentDigest(named) };
+  return writeFile(path, JSON.stringify({ ...named, ...issued }));
+}
+
+test("a read replica has the index, also without its primary", { tags: "full" }, async () => {
+  const { bytes, urls, word } = sampleFile({ name: "indexed", pages: 1 });
+  const [url = ""] = urls;
+  await using owner = await startArchiveNode();
+  await using atOwner = new NodeArchive(owner);
+  await atOwner.upload(bytes);
+  const nodeID = owner.nodeId;
+  const mirror = { name: "news", peer: nodeID, collection: "default", indexOnly: true };
+  await using members = await archiveMembers(2, { mirrors: [mirror] });
+  const trusted = { mode: "Public", require: "Key", entries: [{ nodeID, pins: [] }], revoked: [] };
+  await issue(join(members.federation, "../trust", DOCUMENT_FILES.trust), trusted);
+  const peers = [{ nodeID, endpoints: [federationUrl(owner.url)] }];
+  await issue(join(members.federation, DOCUMENT_FILES.federation), { peers, policies: [] });
+  const primary = await members.startNewPrimary();
+  await addPeer(owner, primary);
+  const replica = (await members.places[1]?.start()) ?? primary;
+  await using client = nodeClient(replica.url, { ca: replica.caPem });
+  const textOf = (path: string) => async () => (await client.call(path)).text;
+  const search = textOf(`/api/v1/search?collection=news&scope=local&q=${word}`);
+
+  await expect.poll(search, SOON).toContain(url);
+  await expect.poll(textOf(`/news/2030id_/${url}`), SOON).toContain(word);
+  await members.places[0]?.kill();
+  await expect.poll(search, SOON).toContain(url);
+});
