@@ -31,6 +31,8 @@ const CollectionSchema = Type.Object({
   parts: Type.Optional(Type.Array(Type.String({ pattern: "^[0-9a-f]{32}$" }), { maxItems: INVENTORY.files })),
   /** Node ids of the archives that may answer for it, where they have the same parts. */
   holders: Type.Optional(Type.Array(Type.String({ maxLength: 64 }), { maxItems: INVENTORY.holders })),
+  /** Of an index-only mirror: the node id of its owner. */
+  index_of: Type.Optional(Type.String({ maxLength: 64 })),
 });
 export type CollectionInventory = Static<typeof CollectionSchema>;
 

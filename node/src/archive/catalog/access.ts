@@ -12,10 +12,12 @@ export interface AccessScope {
   readonly cutoff: string | undefined;
   /** The collection's rules and withdrawn pages; absent: it has none. */
   readonly hidings?: readonly Hiding[];
+  /** Of an index-only mirror: the node id of its owner. */
+  readonly indexOf?: string;
 }
 
 export function scopeOf(collection: CollectionConfig, now: Date, withdrawn?: Hiding): AccessScope {
-  const { name, embargoSeconds } = collection;
+  const { name, embargoSeconds, mirror } = collection;
   const rules = ruleSetOf(collection, now);
   const hasCutoff = embargoSeconds > 0 && !rules.hasEmbargo;
   const cutoff = hasCutoff ? timestampOf(new Date(now.getTime() - embargoSeconds * 1000)) : undefined;
@@ -23,6 +25,7 @@ export function scopeOf(collection: CollectionConfig, now: Date, withdrawn?: Hid
     name,
     cutoff,
     hidings: [...(rules.isEmpty ? [] : [rules]), ...(withdrawn === undefined ? [] : [withdrawn])],
+    ...(mirror?.isIndexOnly === true && { indexOf: mirror.owner }),
   };
 }
 

@@ -57,7 +57,8 @@ export function inventoryOf(source: InventorySource, scope: CollectionScope): Co
     checksums.set(blob, added(checksums.get(blob), columns.tie[doc] ?? 0, timestamp));
   }
   const documents = isCounted.reduce((sum, one) => sum + one, 0);
-  return { name: scope.name, documents, parts: partsOf(database, checksums) };
+  const { name, indexOf } = scope;
+  return { name, documents, parts: partsOf(database, checksums), ...(indexOf && { index_of: indexOf }) };
 }
 
 function visibleIn({ columns, excluded }: InventorySource, scope: CollectionScope) {

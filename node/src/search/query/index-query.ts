@@ -21,6 +21,8 @@ export interface CollectionScope {
   readonly hidden?: readonly HiddenRange[];
   /** Hashes of withdrawn files whose text OpenSearch may still have. The embedded index needs none: it removes text at once. */
   readonly withdrawnFiles?: readonly string[];
+  /** Of an index-only mirror: the node id of its owner. */
+  readonly indexOf?: string;
 }
 
 /** A parsed query, with the access rules of the collections that it searches. */

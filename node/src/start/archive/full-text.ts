@@ -65,9 +65,9 @@ export function createFullText(
     scopeOf: (collection: string) => {
       const scope = scopeOf(collection);
       if (scope === undefined || isOff(collection)) return undefined;
-      const { name, cutoff, hidings = [] } = scope;
+      const { name, cutoff, hidings = [], indexOf } = scope;
       const hidden = hidings.flatMap((hiding) => hiding.ranges());
-      return { name, cutoff: cutoff === undefined ? undefined : Number(cutoff), hidden };
+      return { name, cutoff: cutoff === undefined ? undefined : Number(cutoff), hidden, ...(indexOf && { indexOf }) };
     },
   };
   return {

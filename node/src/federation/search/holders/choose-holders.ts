@@ -47,11 +47,18 @@ export function chooseHolders(shares: readonly Share[], rules: HolderRules): Cov
 }
 
 /** Anyone can copy an inventory, so having the same parts is not enough to answer for another archive. */
-function mayAnswer({ nodeId }: Share, share: Share, { self, standingOf }: HolderRules): boolean {
+function mayAnswer(provider: Share, share: Share, { self, standingOf }: HolderRules): boolean {
+  const { nodeId, indexOf } = provider;
+  if (indexOf !== undefined && !speaksFor(indexOf, share)) return false;
   if (nodeId === share.nodeId) return true;
   const standing = standingOf(nodeId);
   if (standing === "none" || share.nodeId === self) return false;
   return nodeId === self || standing === "index" || share.holders.has(nodeId);
+}
+
+/** An index has whatever its owner sent. That owner could name the files of another archive, and send other texts. */
+function speaksFor(owner: string, { nodeId, indexOf, holders }: Share): boolean {
+  return owner === nodeId || owner === indexOf || holders.has(owner);
 }
 
 /** Greedy set cover. Archives that nobody can replace come first. */

@@ -162,6 +162,21 @@ test("a peer that claims the files of another answers for it only if that one na
   expect(statuses(await untrusted.search())).toMatchObject({ owner: "ok" });
 });
 
+test("an index-only mirror answers only for its owner, and for those that name its owner", async () => {
+  const known = { index: { roles: ["search", "index"] } };
+  const indexOf = (owner: string) => ({ ...FILES, rules: { indexOf: owner } });
+  const ofOwner = await federation(
+    { index: indexOf("owner"), owner: FILES, copy: FILES },
+    { known, holders: ["owner"] },
+  );
+  expect(statuses(await ofOwner.search())).toEqual({ index: "ok", owner: "covered", copy: "covered" });
+  const ofOther = await federation(
+    { index: indexOf("claimant"), owner: FILES },
+    { known, holders: [], own: indexOf("claimant") },
+  );
+  expect(statuses(await ofOther.search())).toMatchObject({ owner: "ok" });
+});
+
 const PREFERRED = { known: { first: { roles: ["search", "index"] } } };
 
 test.each<[string, () => PeerHandler]>([

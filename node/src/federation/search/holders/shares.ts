@@ -8,6 +8,8 @@ export interface Share {
   readonly documents: number;
   /** The archives that its archive allows to answer for it. */
   readonly holders: ReadonlySet<string>;
+  /** Of an index-only mirror: its owner. */
+  readonly indexOf: string | undefined;
   /**
    * For each of its parts the shares that have it, including this one; equal groups are listed once. To search the
    * share, one of each group must be searched.
@@ -24,11 +26,19 @@ const MAX_MEMBERS = 20_000;
 export function sharesOf(inventories: ReadonlyMap<string, readonly CollectionInventory[]>): readonly Share[] {
   const byPart = new Map<string, Share[]>();
   const listed = [...inventories].flatMap(([nodeId, collections]) =>
-    collections.map(({ name, documents, holders, parts }) => {
+    collections.map(({ name, documents, holders, parts, index_of: indexOf }) => {
       const byFile = new Map(parts?.map((part) => [fileKeyOf(part), part]));
       const groups: (readonly Share[])[] = [];
       const copiesOf = (file: string) => byPart.get(byFile.get(fileKeyOf(file)) ?? byFile.get(ALL_FILES) ?? "") ?? [];
-      const share: Share = { nodeId, collection: name, documents, holders: new Set(holders), groups, copiesOf };
+      const share: Share = {
+        nodeId,
+        collection: name,
+        documents,
+        holders: new Set(holders),
+        indexOf,
+        groups,
+        copiesOf,
+      };
       return { share, groups, parts: parts && [...new Set(parts)] };
     }),
   );
