@@ -4,7 +4,7 @@
  * a complete one.
  */
 
-import { isIndexRecord } from "../archive/captures/index-records.ts";
+import { isIndexRecord, parseIndexFileName } from "../archive/captures/index-records.ts";
 import { recordTimestamp } from "../archive/captures/record-date.ts";
 import { surt } from "../archive/captures/surt.ts";
 import type { AccessScope } from "../archive/catalog/access.ts";
@@ -152,7 +152,9 @@ async function originalOf(
   signal: AbortSignal,
 ): Promise<HeldRecord> {
   for (const wanted of originals(revisit)) {
-    const found = await nearest(deps.captures, scope, wanted, signal);
+    // A view may include an index-only mirror, whose captures have no payload.
+    const fits = (other: StoredCapture) => wanted.fits(other) && parseIndexFileName(other.filename) === undefined;
+    const found = await nearest(deps.captures, scope, { ...wanted, fits }, signal);
     if (found !== undefined) return openRecord(deps, found, signal);
   }
   const { capture, record } = revisit;
