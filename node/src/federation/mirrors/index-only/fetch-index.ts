@@ -24,6 +24,8 @@ export interface FetchIndexParts {
 interface WantedIndex {
   readonly source: MirrorHolder;
   readonly original: string;
+  /** Another holder may hide more than the owner does, so only the owner's index may be partial. */
+  readonly isOwner: boolean;
   /** Of a new file, which the caller removes. */
   readonly path: string;
 }
@@ -35,7 +37,8 @@ const compress = promisify(gzip);
 const isPage = lazyValidator(FileIndexPageSchema);
 
 /**
- * @returns `undefined` if the peer does not have the file, or cannot read it
+ * @returns `undefined` if the peer does not have the file, or cannot read it; `unusable` if the index is too large, or
+ * partial although it may not be
  * @throws {PeerError}
  * @throws {StorageError} or the system's error, of the volume
  */
@@ -43,8 +46,8 @@ export async function fetchIndex(
   parts: FetchIndexParts,
   wanted: WantedIndex,
   signal: AbortSignal,
-): Promise<FetchedIndex | undefined> {
-  const { source, original, path } = wanted;
+): Promise<FetchedIndex | "unusable" | undefined> {
+  const { source, original, isOwner, path } = wanted;
   await using file = await open(path, "w", 0o600);
   const digest = createHash("sha256");
   const total = { size: 0, received: 0, captures: 0, isPartial: false };
@@ -52,10 +55,11 @@ export async function fetchIndex(
   for (let from: number | undefined = 0; from !== undefined; records = []) {
     const page = await readPage(parts, wanted, from, signal);
     if (page === undefined) return undefined;
+    if (page.partial && !isOwner) return "unusable";
     records.push(...page.captures.map((capture, at) => indexRecord(original, total.captures + at, capture)));
     const bytes = records.reduce((sum, { length }) => sum + length, 0);
     total.received += Math.max(bytes, MIN_PAGE_BYTES);
-    if (total.received > Math.max(parts.maxBytes, MIN_PAGE_BYTES)) return undefined;
+    if (total.received > Math.max(parts.maxBytes, MIN_PAGE_BYTES)) return "unusable";
     await parts.checkRoom(bytes);
     const members: Buffer[] = [];
     for (const record of records) members.push(await compress(record));

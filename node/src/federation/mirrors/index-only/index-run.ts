@@ -47,6 +47,8 @@ export class IndexRun {
   readonly #throttle: Throttle;
   /** Files whose index is missing, or may have more captures now. */
   readonly #wanted = new Set<string>();
+  /** Sources and files whose index could not be used. Each costs its sender an extraction, so they wait for a renewal. */
+  readonly #unusable = new Set<string>();
   #stored: Awaited<ReturnType<IndexFiles["of"]>> = new Map();
   /** The record whose files were last compared with the stored ones. */
   #listed: { readonly version: number; readonly head: string | undefined } | undefined;
@@ -155,6 +157,7 @@ export class IndexRun {
     if (restrictions === this.#restrictions && !isDue) return;
     this.#restrictions = restrictions;
     this.#renewalDueMs = performance.now() + DAY_MS;
+    this.#unusable.clear();
     for (const [file, { isPartial }] of this.#stored) if (isPartial) this.#wanted.add(file);
   }
 
@@ -179,14 +182,17 @@ export class IndexRun {
     const path = join(spoolFolder, `${randomUUID()}.spool`);
     await using _removed = { [Symbol.asyncDispose]: () => rm(path, { force: true }) };
     for (const source of from.sources) {
-      const file = await fetchIndex(parts, { source, original, path }, signal).catch((error: unknown) => {
+      const key = `${source.nodeID} ${original}`;
+      if (this.#unusable.has(key)) continue;
+      const wanted = { source, original, isOwner: source.nodeID === from.owner, path };
+      const file = await fetchIndex(parts, wanted, signal).catch((error: unknown) => {
         if (signal.aborted || !isOfPeer(error)) throw error;
         logger.warn({ err: error, mirror: this.#name, peer: source.nodeID }, "could not fetch the index of a file");
         from.failed.add(source.nodeID);
         return undefined;
       });
-      // Another holder may hide more than the owner does.
-      if (file === undefined || (file.isPartial && source.nodeID !== from.owner)) continue;
+      if (file === "unusable") this.#unusable.add(key);
+      if (typeof file !== "object") continue;
       using _lock = await keeper.lock(this.#name, signal);
       if (this.#current === undefined) return;
       if (await this.#isAccepted(original, signal)) await indexFiles.store(this.#name, file, signal);
