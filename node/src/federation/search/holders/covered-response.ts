@@ -13,7 +13,9 @@ export function withCover<R extends Pick<FederatedResponse, "hits" | "coverage" 
     [coverage.local, ...peers].flatMap(({ node_id, status }) => (status === "ok" ? node_id : [])),
   );
   const collections = [...cover.answeredBy].flatMap(([{ nodeId, collection }, nodeIds]): CoveredCollection[] =>
-    nodeIds.isSubsetOf(complete) ? [{ node_id: nodeId, name: collection, answered_by: [...nodeIds].sort() }] : [],
+    [...nodeIds].every((id) => complete.has(id))
+      ? [{ node_id: nodeId, name: collection, answered_by: [...nodeIds].sort() }]
+      : [],
   );
   const holders = holdersByUrl(cover, leaves);
   return {

@@ -113,10 +113,8 @@ test.each([1, 2, 3, 4, 5, 6])("the results are those of asking every archive: se
 });
 
 test("each collection is searched once, so counts are exact, and hits still name all holders", async () => {
-  const [a, b] = [
-    [0, 1],
-    [1, 2],
-  ].map((files) => ({ files, pages: 170 })) as [Holding, Holding];
+  const a: Holding = { files: [0, 1], pages: 170 };
+  const b: Holding = { files: [1, 2], pages: 170 };
   const { search, searchAll } = await federation({ a, b, c: b }, { known: { c: { state: "suspect" } } });
   const [found, ofAll] = [await search(), await searchAll()];
   expect(statuses(found)).toEqual({ a: "ok", b: "ok", c: "covered" });
