@@ -94,7 +94,7 @@ test("hosts with pages are sites, and those that only supply resources or frames
   expect(await listed()).toEqual(ALL);
   const shown = await textOf("/default/");
   expect(shown).toContain("Ärger &lt;b&gt;");
-  expect(shown).toMatch(/2012–2020.*4 captures/);
+  expect(shown).toMatch(/2012–2020.*4 page captures/);
   expect(shown).not.toContain("SHA-256");
 });
 

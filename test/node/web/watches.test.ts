@@ -146,6 +146,13 @@ test("the feed of a search lists pages by arrival, once, and only with all words
   expect(await links("q=grey+lichen&to=2000")).toHaveLength(1);
 });
 
+test("the feed of a search with a period links to captures of that period", async () => {
+  await upload(["2021", "2022", "2023"].map((year) => capture("http://fern.example/", `${year}-06-01`, "bracken")));
+  expect(await links("q=bracken")).toEqual(["/default/20210601000000/http://fern.example/"]);
+  for (const period of ["+year:2022", "+year:2022-2023", "&from=2022", "&from=2021-07&to=2022"])
+    expect(await links(`q=bracken${period}`), period).toEqual(["/default/20220601000000/http://fern.example/"]);
+});
+
 test("feeds show nothing that is private, excluded, under embargo or withdrawn", async () => {
   const url = "http://moss.example/";
   await upload([

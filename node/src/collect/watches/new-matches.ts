@@ -5,7 +5,7 @@ import type { Finding, MatchedPage, MatchedPages, WatchedSearch } from "../../ar
 import { timestampText } from "../../contract/timestamp.ts";
 import { parseQuery } from "../../search/query-parser.ts";
 import { historyOf, versionsOf } from "./page-history.ts";
-import type { WatchParts } from "./parts.ts";
+import type { HeldCapture, WatchParts } from "./parts.ts";
 
 const NEWEST = 50;
 /** Matches that are read to find them. OpenSearch lists each version of a page, and the oldest one counts. */
@@ -62,12 +62,13 @@ export async function describeMatches(
   signal: AbortSignal,
 ): Promise<readonly Finding[]> {
   const shown = await hitsOf(parts, search, pages, signal);
+  const { from = 0 } = strictQuery(search);
   const findings: Finding[] = [];
   for (const page of pages) {
     const hit = shown.get(hitKey(page));
     if (hit === undefined) continue;
     const { key, collection, url } = page;
-    const times = await timesOf(parts, page, signal);
+    const times = await timesOf(parts, page, from, signal);
     findings.push({ kind: "match", key, collection, url, title: hit.title, snippet: hit.snippet, ...times });
   }
   return findings;
@@ -97,10 +98,16 @@ async function hitsOf(
   return found;
 }
 
-/** The index names the newest capture of a version. The first one is wanted, because later crawls do not change it. */
+/**
+ * The index names the newest capture of a version in the period of the search. The first one in that period is wanted,
+ * because later crawls do not change it.
+ *
+ * @param from - start of the period, 14 digits
+ */
 async function timesOf(
   parts: WatchParts,
   { collection, urlkey, url, timestamp }: MatchedPage,
+  from: number,
   signal: AbortSignal,
 ): Promise<Pick<Finding, "timestamp" | "availableAt" | "before">> {
   const collections = [collection];
@@ -109,7 +116,8 @@ async function timesOf(
   // The text that a browser showed has a record and a time of its own.
   const rendered = async () =>
     (await historyOf(parts, { urlkey: surt(`urn:text:${url}`), collections }, signal)).captures;
-  const first = version.at(-1) ?? (await rendered()).at(-1);
+  const isInPeriod = (capture: HeldCapture) => Number(capture.timestamp) >= from;
+  const first = version.findLast(isInPeriod) ?? (await rendered()).findLast(isInPeriod);
   const availableAt = await parts.availableAt(first ?? { collection, timestamp, hash: "" }, signal);
   const before = earlier[0] && { collection, url: earlier[0].url, timestamp: earlier[0].timestamp };
   return { timestamp: first?.timestamp ?? timestamp, availableAt, before };

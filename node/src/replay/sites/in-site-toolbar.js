@@ -6,7 +6,7 @@
 const STYLE = `
   :host { all: initial !important; position: fixed !important; right: 8px !important; bottom: 8px !important; max-width: calc(100% - 16px) !important; z-index: 2147483647 !important; }
   * { box-sizing: border-box; }
-  nav { max-width: 680px; overflow: hidden; border: 1px solid #8888; border-radius: 10px; color-scheme: light dark; background: light-dark(#fff, #1d2125); color: light-dark(#1d2125, #e7e6e2); font: 14px/20px system-ui, sans-serif; box-shadow: 0 2px 12px #0005; }
+  nav { max-width: 752px; overflow: hidden; border: 1px solid #8888; border-radius: 10px; color-scheme: light dark; background: light-dark(#fff, #1d2125); color: light-dark(#1d2125, #e7e6e2); font: 14px/20px system-ui, sans-serif; box-shadow: 0 2px 12px #0005; }
   div { display: flex; flex-wrap: wrap; align-items: center; }
   a, button { padding: 8px 10px; border: 0; background: none; color: inherit; font: inherit; text-decoration: none; white-space: nowrap; }
   a[href]:hover, button:hover { background: #8883; cursor: pointer; }
@@ -30,7 +30,7 @@ const STYLE = `
   .narrow { width: 100vw; max-width: 100%; }
   @media print { :host { display: none !important; } }
 `;
-const NARROW_PX = 700;
+const NARROW_PX = 769;
 const toolbarPath = () => location.pathname + location.search;
 /**
  * The index ignores case and session ids. Compared now, before the page's scripts change its location.

@@ -70,11 +70,15 @@ export function collectionImagePath(collection: string, hash: string): string {
   return `${COLLECTION_IMAGE_PATH}?name=${collection}&version=${hash.slice(0, 16)}`;
 }
 
-/** A link to a collection, or to the home page for all archives. */
-export function viewLink(collection: string, language: Language = "en"): Html {
+/**
+ * A link to a collection, or to the home page for all archives.
+ *
+ * @param title - of the collection; empty: its name is shown
+ */
+export function viewLink(collection: string, language: Language = "en", title = ""): Html {
   return collection === ALL_ARCHIVES || collection === PEER_ARCHIVES
     ? html`<a href="/">${LAYOUT_TEXTS[language].allArchives}</a>`
-    : html`<a href="${collectionPath(collection)}">${collection}</a>`;
+    : html`<a href="${collectionPath(collection)}">${title || collection}</a>`;
 }
 
 export interface SearchLink {

@@ -19,5 +19,7 @@ export const de: typeof en = {
   },
   unsaved:
     "Diese Schaltfläche speichert Ihre Änderungen im anderen Teil der Seite nicht. Fortfahren und sie verwerfen?",
+  copy: "Kopieren",
+  copied: "Kopiert",
   allArchives: "alle Archive",
 };

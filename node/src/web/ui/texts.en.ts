@@ -17,5 +17,7 @@ export const en = {
     termsUrl: "Terms of use",
   },
   unsaved: "This button does not save your changes in the other part of the page. Continue and discard them?",
+  copy: "Copy",
+  copied: "Copied",
   allArchives: "all archives",
 };

@@ -22,6 +22,8 @@ export interface ListedAddress {
 
 export interface AddressesPage {
   readonly collection: string;
+  /** Of the collection; may be empty. */
+  readonly title: string;
   /** Ends with `*`. */
   readonly prefix: string;
   readonly addresses: readonly ListedAddress[];
@@ -43,7 +45,7 @@ export function addressesPage(page: AddressesPage, language: Language): string {
     ? html`<a href="${path}?show=all">${t.showAll}</a>`
     : html`<a href="${path}">${t.showPages}</a>`;
   const main = html`<h1>${t.heading(urlText(prefix.replace(/\*$/, "")))}</h1>
-<p class="actions">${viewLink(collection, language)}${toggle}</p>
+<p class="actions">${viewLink(collection, language, page.title)}${toggle}</p>
 ${holdersNotice(page.isIncomplete, language)}
 ${addresses.length === 0 ? html`<p class="empty">${t.empty}</p>` : addressTable(page, language)}
 ${paging(page, path, language)}`;

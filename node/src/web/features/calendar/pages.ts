@@ -44,6 +44,8 @@ export interface OtherArchivesPart {
 export interface CalendarPage {
   readonly others?: OtherArchivesPart | undefined;
   readonly collection: string;
+  /** Of the collection; may be empty. */
+  readonly title: string;
   readonly url: string;
   /** Timestamps of all captures, oldest first. */
   readonly timestamps: readonly string[];
@@ -141,13 +143,13 @@ function otherArchivesNotices({ others, url }: CalendarPage, language: Language)
   return [...notices(others?.unanswered, t.unanswered), ...notices(others?.shortened, t.shortened)];
 }
 
-function summary({ collection, timestamps, isCut, others }: CalendarPage, language: Language): Html {
+function summary({ collection, title, timestamps, isCut, others }: CalendarPage, language: Language): Html {
   const t = TEXTS[language];
   const { date } = FORMATS[language];
   const first = timestamps[0] ?? "";
   const last = timestamps.at(-1) ?? "";
   const captures = isCut ? t.moreThan(t.captures(timestamps.length)) : t.captures(timestamps.length);
-  const place = placeName(collection, others?.archives ?? [], language);
+  const place = placeName(collection, others?.archives ?? [], language, title);
   if (first.slice(0, 8) === last.slice(0, 8)) return t.onDay(captures, place, date(first));
   return t.between(captures, place, date(first), date(last));
 }
@@ -168,15 +170,25 @@ function countBy(timestamps: readonly string[], digits: number): ReadonlyMap<str
 }
 
 const BAR_HEIGHT = 32;
+/** More years without captures are shown as one gap. */
+const MAX_EMPTY_YEARS = 5;
+
+/** The years without captures between two that have some. */
+function emptyYears(before: number, after: number): readonly Html[] {
+  const length = Math.max(0, after - before - 1);
+  const labels = length > MAX_EMPTY_YEARS ? ["…"] : Array.from({ length }, (_none, at) => String(before + 1 + at));
+  return labels.map((label) => html`<li class="year-gap" aria-hidden="true">${label}</li>`);
+}
 
 function years({ collection, url, timestamps }: CalendarPage, chosen: string, language: Language): Html {
   const t = TEXTS[language];
   const counts = countBy(timestamps, 4);
   const most = Math.max(...counts.values());
-  const items = [...counts].map(([year, count]) => {
+  const items = [...counts].map(([year, count], at, all) => {
+    const gap = emptyYears(Number(all[at - 1]?.[0] ?? year), Number(year));
     const height = Math.max(2, Math.round((count / most) * BAR_HEIGHT));
     const current = year === chosen ? html` aria-current="true"` : undefined;
-    return html`<li><a href="${calendarPath(collection, url, year)}"${current} aria-label="${year}, ${t.captures(count)}"><svg viewBox="0 0 32 ${BAR_HEIGHT}" width="32" height="${BAR_HEIGHT}" aria-hidden="true"><rect x="4" width="24" rx="2" y="${BAR_HEIGHT - height}" height="${height}"/></svg>${year}</a></li>`;
+    return html`${gap}<li><a href="${calendarPath(collection, url, year)}"${current} aria-label="${year}, ${t.captures(count)}"><svg viewBox="0 0 32 ${BAR_HEIGHT}" width="32" height="${BAR_HEIGHT}" aria-hidden="true"><rect x="4" width="24" rx="2" y="${BAR_HEIGHT - height}" height="${height}"/></svg>${year}</a></li>`;
   });
   return html`<nav aria-label="${t.years}"><ol class="years">${items}</ol></nav>`;
 }

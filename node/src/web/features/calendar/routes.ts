@@ -47,7 +47,8 @@ export async function sendCaptures(
   const choice = { isPagesOnly: all === undefined, offset: Number(from) };
   const found = await listAddresses(options.services.cdx, view, prefix, choice, signal);
   const listed = { collection: view.name, prefix, isIncomplete: reportHolders(reply, options.mementos, view) };
-  return sendPage(reply, (language) => addressesPage({ ...listed, ...choice, ...found }, language));
+  const { title } = options.services.collectionList.descriptionOf(view.name);
+  return sendPage(reply, (language) => addressesPage({ title, ...listed, ...choice, ...found }, language));
 }
 
 async function sendCalendar(
@@ -76,6 +77,7 @@ async function sendCalendar(
   const recorded = listed.at(-1)?.url ?? url;
   const { access, callerOf, services } = options;
   const own = {
+    title: services.collectionList.descriptionOf(view.name).title,
     tags: services.tags.of(view.name, { url: recorded }),
     isWritable: access.isWritable(callerOf(reply.request), view.name),
     isManageable: access.isManageable(callerOf(reply.request), view.name),

@@ -5,17 +5,15 @@ import { FORMATS } from "../../ui/formats.ts";
 import { type Html, html } from "../../ui/html.ts";
 import type { Catalog, Language } from "../../ui/language.ts";
 import { pageOf } from "../../ui/layout.ts";
-import { viewLink } from "../../ui/paths.ts";
+import { type CollectionHead, collectionHead } from "../collections/pages.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
 
 const TEXTS: Catalog<typeof en> = { en, de };
 
-export const CHARTS_PATH = "/charts";
-
 export interface ChartsPage {
-  readonly collection: string;
-  /** Counts only searchable pages. */
+  readonly head: CollectionHead;
+  /** Counts only searchable addresses. */
   readonly years: readonly Facet[];
   readonly types: readonly Facet[];
   readonly hosts: readonly Facet[];
@@ -23,24 +21,22 @@ export interface ChartsPage {
   readonly growth: readonly Facet[] | undefined;
 }
 
-export function chartsPath(collection: string): string {
-  return `${CHARTS_PATH}?collection=${collection}`;
-}
-
-export function chartsPage({ collection, years, types, hosts, growth }: ChartsPage, language: Language): string {
+export function chartsPage({ head, years, types, hosts, growth }: ChartsPage, language: Language): string {
   const t = TEXTS[language];
   const { number, size } = FORMATS[language];
   const byYear = years.toSorted((one, other) => (one.value < other.value ? -1 : 1));
-  const pages = { unit: t.pages, format: number };
+  const addresses = { unit: t.addresses, format: number };
   const charts = [
-    { ...t.years, ...pages, values: byYear },
-    { ...t.types, ...pages, values: types },
-    { ...t.hosts, ...pages, values: hosts },
+    { ...t.years, ...addresses, values: byYear },
+    { ...t.types, ...addresses, values: types },
+    { ...t.hosts, ...addresses, values: hosts },
     ...(growth === undefined ? [] : [{ ...t.growth, unit: t.size, format: size, values: growth }]),
   ];
-  const main = html`<h1>${t.heading(viewLink(collection, language))}</h1>
+  const main = html`${collectionHead(head, "statistics", language)}
+<p class="hint">${t.counted}</p>
 <div class="charts">${charts.map((each) => html`<section><h2>${each.title}</h2>${chart(each, language)}</section>`)}</div>`;
-  return pageOf({ language, title: t.title(collection), main, query: "", collections: [collection] });
+  const title = t.title(head.description.title || head.name);
+  return pageOf({ language, title, main, query: "", collections: [head.name] });
 }
 
 interface Chart {

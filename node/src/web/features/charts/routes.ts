@@ -10,8 +10,10 @@ import { deadlineSignal } from "../../requests/request-signal.ts";
 import { searchRequestOf } from "../../requests/search-request.ts";
 import { CollectionName } from "../../responses/schemas.ts";
 import { sendPage } from "../../responses/send-page.ts";
+import { headOf } from "../collections/head.ts";
 import type { ConsoleRoutesOptions } from "../options.ts";
-import { CHARTS_PATH, chartsPage } from "./pages.ts";
+import { chartsPage } from "./pages.ts";
+import { CHARTS_PATH } from "./paths.ts";
 
 const Query = Type.Object({ collection: CollectionName });
 /** Finds every page. */
@@ -25,7 +27,8 @@ export const chartRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = asyn
   const { access, callerOf, federated, deadlineMs } = options;
   app.get(CHARTS_PATH, pageRoute({ ...PUBLIC, ...COSTLY }, { querystring: Query }), async (request, reply) => {
     const caller = callerOf(request);
-    const { name } = access.readable(caller, request.query.collection);
+    const head = await headOf(options, caller, request.query.collection);
+    const { name } = head;
     const signal = deadlineSignal(request, deadlineMs);
     const requested = { q: EVERYTHING, limit: 1, offset: 0, scope: "local", collapse: "none" } as const;
     const isWhole = access.allDownloadable(caller).some((collection) => collection.name === name);
@@ -34,9 +37,7 @@ export const chartRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = asyn
       isWhole ? growthOf(name, options, signal) : undefined,
     ]);
     const { year, type, host } = facets;
-    return sendPage(reply, (language) =>
-      chartsPage({ collection: name, years: year, types: type, hosts: host, growth }, language),
-    );
+    return sendPage(reply, (language) => chartsPage({ head, years: year, types: type, hosts: host, growth }, language));
   });
 };
 

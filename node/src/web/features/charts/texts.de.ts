@@ -1,26 +1,25 @@
-import { html } from "../../ui/html.ts";
 import type { en } from "./texts.en.ts";
 
 export const de: typeof en = {
   title: (collection) => `Statistik von ${collection}`,
-  heading: (collection) => html`Statistik von ${collection}`,
+  counted: "Die Diagramme zählen die Adressen, die eine Suche finden kann: Seiten, aber auch Dokumente und Bilder.",
   years: {
-    title: "Aufgenommene Seiten je Jahr",
+    title: "Aufgenommene Adressen je Jahr",
     label: "Jahr",
   },
   types: {
-    title: "Seiten nach Medientyp",
+    title: "Adressen nach Medientyp",
     label: "Medientyp",
   },
   hosts: {
-    title: "Seiten nach Host",
+    title: "Adressen nach Host",
     label: "Host",
   },
   growth: {
     title: "Eingegangene Daten nach Monat",
     label: "Monat",
   },
-  pages: "Seiten",
+  addresses: "Adressen",
   size: "Größe",
   bar: "Balkendiagramm",
   empty: "Noch keine Daten.",

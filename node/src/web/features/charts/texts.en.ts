@@ -1,25 +1,23 @@
-import { type Html, html } from "../../ui/html.ts";
-
 export const en = {
   title: (collection: string) => `Statistics of ${collection}`,
-  heading: (collection: Html) => html`Statistics of ${collection}`,
+  counted: "These charts count the addresses that a search can find: pages, and also documents and images.",
   years: {
-    title: "Pages captured in each year",
+    title: "Addresses captured in each year",
     label: "Year",
   },
   types: {
-    title: "Pages by media type",
+    title: "Addresses by media type",
     label: "Media type",
   },
   hosts: {
-    title: "Pages by host",
+    title: "Addresses by host",
     label: "Host",
   },
   growth: {
     title: "Data received by month",
     label: "Month",
   },
-  pages: "Pages",
+  addresses: "Addresses",
   size: "Size",
   bar: "Bar chart",
   empty: "No data yet.",

@@ -1,11 +1,12 @@
 /** The pages of a citation: the capture with its references, what was found in its place, and the form for a link. Pure. */
 import { ALL_ARCHIVES } from "../../../contract/replay-path.ts";
+import { COPY_SCRIPT, copyButton } from "../../ui/copy-button.ts";
 import { errorNotice, successNotice, urlText } from "../../ui/elements.ts";
 import { clockOf, FORMATS } from "../../ui/formats.ts";
 import { type Html, html, type Part } from "../../ui/html.ts";
 import type { Catalog, Language } from "../../ui/language.ts";
 import { pageOf } from "../../ui/layout.ts";
-import { CITE_PATH, calendarPath, pagePath } from "../../ui/paths.ts";
+import { CITE_PATH, calendarPath, pagePath, viewLink } from "../../ui/paths.ts";
 import type { Citation } from "./link.ts";
 import type { Copy, Resolution } from "./resolve.ts";
 import { de } from "./texts.de.ts";
@@ -28,8 +29,18 @@ export interface References {
   readonly ris: string;
 }
 
+export interface CitedCollection {
+  readonly name: string;
+  /** May be empty. */
+  readonly title: string;
+  /** The node id of its owner, if it is a mirror. */
+  readonly owner: string | undefined;
+}
+
 interface Names {
   readonly peerName: (nodeId: string) => string;
+  /** Absent if the copy is not in a collection of this archive. */
+  readonly collectionOf: (copy: Copy) => CitedCollection | undefined;
 }
 
 interface CitationPage extends Names {
@@ -47,24 +58,26 @@ export function citationPage(page: CitationPage, language: Language): string {
   const t = CITATION_TEXTS[language];
   const { copy, path, references, isVerified } = page;
   const title = isVerified ? t.citedTitle : t.citeTitle;
+  const heading = (name: string, id: string, link?: Html) =>
+    html`<div class="heading"><h2>${name}</h2>${link}${copyButton(id, language, name)}</div>`;
   const file = (name: string, format: "bibtex" | "ris") =>
-    html`<div class="heading"><h2>${name}</h2><a href="${path}&amp;format=${format}" rel="nofollow">${t.download(name)}</a></div>
-<pre class="reference">${references[format]}</pre>`;
+    html`${heading(name, format, html`<a href="${path}&amp;format=${format}" rel="nofollow">${t.download(name)}</a>`)}
+<pre class="reference" id="${format}">${references[format]}</pre>`;
   const main = html`<h1>${title}</h1>
 ${isVerified ? successNotice(t.verified) : undefined}
 <section class="box"><h2><bdi>${references.title}</bdi></h2>
 ${copyFacts(copy, page, language)}
 ${openLink(copy, t.open, language)}</section>
 ${copy.isRestricted ? html`<p class="notice">${copy.heldBy === undefined ? t.restricted : t.maybeRestricted}</p>` : undefined}
-<h2>${t.link}</h2>
-<p class="reference"><a href="${path}">${references.link}</a></p>
+${heading(t.link, "permanent-link")}
+<p class="reference" id="permanent-link"><a href="${path}">${references.link}</a></p>
 <p class="hint">${t.linkHint(CITE_PATH)}</p>
-<h2>APA</h2>
-<p class="reference">${references.apa}</p>
-<h2>Chicago</h2>
-<p class="reference">${references.chicago}</p>
+${heading("APA", "apa")}
+<p class="reference" id="apa">${references.apa}</p>
+${heading("Chicago", "chicago")}
+<p class="reference" id="chicago">${references.chicago}</p>
 ${file("BibTeX", "bibtex")}
-${file("RIS", "ris")}`;
+${file("RIS", "ris")}${COPY_SCRIPT}`;
   return framed(title, main, language);
 }
 
@@ -115,13 +128,16 @@ function openLink({ shownIn, timestamp, url }: Copy, label: string, language: La
 
 type Fact = readonly [name: string, value: Part];
 
-function copyFacts(copy: Copy, { peerName }: Names, language: Language): Html {
+function copyFacts(copy: Copy, { peerName, collectionOf }: Names, language: Language): Html {
   const t = CITATION_TEXTS[language];
   const { heldBy, status, sizeBytes, isTruncated } = copy;
   const size = FORMATS[language].size(sizeBytes);
+  const { name, title, owner } = collectionOf(copy) ?? {};
   const more: readonly Fact[] = [
     [t.size, isTruncated ? t.truncated(size) : size],
     ...(status === 200 ? [] : [[t.status, status] as const]),
+    ...(name === undefined ? [] : [[t.collection, viewLink(name, language, title)] as const]),
+    ...(owner === undefined ? [] : [[t.owner, html`<bdi>${peerName(owner)}</bdi>`] as const]),
     [t.heldBy, heldBy === undefined ? t.here : html`<bdi>${peerName(heldBy)}</bdi>`],
   ];
   return facts(copy, more, language);

@@ -17,9 +17,9 @@ import { sendRedirect } from "../../responses/send-redirect.ts";
 import { CITE_PATH } from "../../ui/paths.ts";
 import type { FeatureOptions } from "../options.ts";
 import { citationIn, citationOf, citationPath, MAX_URL_CHARS } from "./link.ts";
-import { type Asked, citationPage, pastePage, unresolvedPage } from "./pages.ts";
+import { type Asked, type CitedCollection, citationPage, pastePage, unresolvedPage } from "./pages.ts";
 import { referencesOf } from "./references.ts";
-import { findShown, type Resolution, resolveCitation } from "./resolve.ts";
+import { type Copy, findShown, type Resolution, resolveCitation } from "./resolve.ts";
 
 const Query = Type.Object({
   url: Type.Optional(Type.String({ maxLength: MAX_URL_CHARS })),
@@ -78,11 +78,18 @@ function sendResolution(
   asked: Asked,
   found: Resolution,
   format: Query["format"],
-  { peerName }: FeatureOptions,
+  { access, callerOf, services, peerName }: FeatureOptions,
 ): FastifyReply {
+  const caller = callerOf(reply.request);
+  const collectionOf = ({ shownIn: name }: Copy): CitedCollection | undefined => {
+    if (name === undefined || !access.isReadable(caller, name)) return undefined;
+    const { title } = services.collectionList.descriptionOf(name);
+    return { name, title, owner: access.readable(caller, name).mirror?.owner };
+  };
+  const names = { peerName, collectionOf };
   const language = languageOf(reply.request);
   if (found.kind !== "found") {
-    return sendPage(reply.code(STATUS[found.kind]), unresolvedPage({ asked, ...found, peerName }, language));
+    return sendPage(reply.code(STATUS[found.kind]), unresolvedPage({ asked, ...found, ...names }, language));
   }
   const { copy } = found;
   const path = citationPath(copy);
@@ -91,7 +98,7 @@ function sendResolution(
   const references = referencesOf({ ...copy, archive, link: originOf(reply.request) + path }, language);
   if (format === undefined) {
     const isVerified = asked.digest !== undefined;
-    return sendPage(reply, citationPage({ copy, path, references, isVerified, peerName }, language));
+    return sendPage(reply, citationPage({ copy, path, references, isVerified, ...names }, language));
   }
   const { type, extension } = DOWNLOADS[format];
   return reply

@@ -12,6 +12,8 @@ export const de: typeof en = {
   size: "Größe",
   truncated: (size) => `${size}, nur teilweise erfasst`,
   status: "HTTP-Status",
+  collection: "Sammlung",
+  owner: "Sammlung von",
   heldBy: "Bestand",
   here: "Dieses Archiv",
   open: "Aufnahme öffnen",

@@ -11,6 +11,8 @@ export const en = {
   size: "Size",
   truncated: (size: string) => `${size}, captured only in part`,
   status: "HTTP status",
+  collection: "Collection",
+  owner: "Collection owner",
   heldBy: "Held by",
   here: "This archive",
   open: "Open the capture",

@@ -23,7 +23,7 @@ export const de: typeof en = {
   },
   empty: "Noch keine Dateien",
   sites: (sites) => count(sites, "Website", "Websites"),
-  captures: (captures) => count(captures, "Aufnahme", "Aufnahmen"),
+  captures: (captures) => count(captures, "Aufnahme", "Aufnahmen von Seiten und Medien"),
   files: (files) => count(files, "Datei", "Dateien"),
   lost: (files) => `${files} verloren oder beschädigt`,
   collectedIn: (year) => `gesammelt ${year}`,

@@ -21,7 +21,7 @@ export const en = {
   },
   empty: "No files yet",
   sites: (sites: number) => count(sites, "site", "sites"),
-  captures: (captures: number) => count(captures, "capture", "captures"),
+  captures: (captures: number) => count(captures, "capture", "captures of pages and media"),
   files: (files: number) => count(files, "file", "files"),
   lost: (files: string) => `${files} missing or damaged`,
   collectedIn: (year: string) => `collected in ${year}`,

@@ -6,7 +6,7 @@ import { type Html, html } from "../../ui/html.ts";
 import type { Catalog, Language } from "../../ui/language.ts";
 import { pageOf } from "../../ui/layout.ts";
 import { collectionPath, copiesPath, filesPath, mirrorPath } from "../../ui/paths.ts";
-import { chartsPath } from "../charts/pages.ts";
+import { chartsPath } from "../charts/paths.ts";
 import { collectionSettingsPath } from "../collection-settings/pages.ts";
 import { notesPath } from "../site-list/paths.ts";
 import { type ShownSites, SITE_TEXTS, siteCards } from "../site-list/site-items.ts";
@@ -44,10 +44,12 @@ export function collectionPage(head: CollectionHead, sites: ShownSites, language
   return pageOf({ language, title: description.title || name, main, query: "", collections: [name] });
 }
 
-export function collectionHead(head: CollectionHead, shown: "sites" | "files", language: Language): Html {
+type Tab = "sites" | "statistics" | "tags" | "files";
+
+export function collectionHead(head: CollectionHead, shown: Tab, language: Language): Html {
   const t = TEXTS[language];
   const { name, access, totals, description } = head;
-  const current = (tab: typeof shown) => (tab === shown ? html` aria-current="page"` : undefined);
+  const current = (tab: Tab) => (tab === shown ? html` aria-current="page"` : undefined);
   // Readers are only told about files if some are lost.
   const hasTotals = totals !== undefined && (shown === "files" || totals.lostFiles > 0);
   return html`<div class="introduction"><div><h1>${collectionTitle(head)}${accessMark(access, language)}</h1>
@@ -55,7 +57,7 @@ ${descriptionOf(description, language)}${mirrorNote(head, language)}
 ${hasTotals ? summary(totals, language) : undefined}</div>${collectionImage(head)}</div>
 ${staffLinks(head, language)}
 <nav class="collection-tabs" aria-label="${t.views}"><a href="${collectionPath(name)}"${current("sites")}>${SITE_TEXTS[language].sites}</a>
-<a href="${chartsPath(name)}">${t.statistics}</a><a href="${tagsPath(name)}">${t.tags}</a>
+<a href="${chartsPath(name)}"${current("statistics")}>${t.statistics}</a><a href="${tagsPath(name)}"${current("tags")}>${t.tags}</a>
 <a href="${filesPath(name)}"${current("files")}>${t.filesAndExports}</a></nav>`;
 }
 

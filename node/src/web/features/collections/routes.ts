@@ -3,7 +3,6 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { originFor, placeFor } from "../../../archive/access.ts";
-import type { Caller } from "../../../archive/caller.ts";
 import { isViewOfArchives } from "../../../contract/replay-path.ts";
 import { SITE_ORDERS } from "../../../contract/site-orders.ts";
 import { withScheme } from "../../requests/archived-url.ts";
@@ -18,7 +17,8 @@ import { rowLimitOf } from "../exports/row-limit.ts";
 import type { ConsoleRoutesOptions } from "../options.ts";
 import { SITES_PER_PAGE } from "../site-list/site-items.ts";
 import { filesPage } from "./files-page.ts";
-import { type CollectionHead, collectionPage, darkCopyPage } from "./pages.ts";
+import { headOf, totalsOf } from "./head.ts";
+import { collectionPage, darkCopyPage } from "./pages.ts";
 
 const FILES = 50;
 const FilesQuery = Type.Object({ collection: CollectionName, after: Type.Optional(Hash) });
@@ -36,22 +36,6 @@ const Query = Type.Object({
 
 export const collectionPageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = async (app, options) => {
   const { access, callerOf, services, peerName, deadlineMs } = options;
-  const totalsOf = async (name: string) => (await services.collections.totals()).get(name) ?? NOTHING;
-  const headOf = async (caller: Caller, name: string): Promise<CollectionHead> => {
-    const collection = access.readable(caller, name);
-    return {
-      name,
-      access: collection.access,
-      mirror: collection.mirror,
-      peerName,
-      description: services.collectionList.descriptionOf(name),
-      imageHash: services.collectionList.images.hashOf(name),
-      isWritable: access.isWritable(caller, name),
-      isManageable: access.isManageable(caller, name),
-      isOverseeable: access.isOverseeable(caller, name),
-      totals: access.isDownloadable(caller, name) ? await totalsOf(name) : undefined,
-    };
-  };
 
   app.get(
     "/:collection/",
@@ -65,13 +49,13 @@ export const collectionPageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOption
       const asked = request.params.collection;
       if (access.isOverseeable(caller, asked) && !access.isReadable(caller, asked)) {
         const dark = { name: asked, mirror: access.overseeable(caller, asked).mirror, peerName };
-        const size = await totalsOf(asked);
+        const size = await totalsOf(options, asked);
         return sendPage(reply, (language) => darkCopyPage(dark, size, language));
       }
       const { name } = access.view(caller, asked);
       if (url !== undefined) return sendRedirect(reply, placeOf(name, url.trim(), at));
       if (access.spansArchives(name)) return reply.redirect("/");
-      const head = await headOf(caller, name);
+      const head = await headOf(options, caller, name);
       if (after !== undefined) return reply.redirect(`${filesPath(name)}&after=${after}`);
       const { q, sort, page = 1 } = request.query;
       const link = { q: q?.trim(), sort, page, year: request.query.year ? Number(request.query.year) : undefined };
@@ -89,7 +73,11 @@ export const collectionPageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOption
   app.get(FILES_PATH, pageRoute(PUBLIC, { querystring: FilesQuery }), async (request, reply) => {
     const caller = callerOf(request);
     const { collection: name, after } = request.query;
-    const head = { ...(await headOf(caller, name)), isFirst: after === undefined, exportRows: rowLimitOf(caller) };
+    const head = {
+      ...(await headOf(options, caller, name)),
+      isFirst: after === undefined,
+      exportRows: rowLimitOf(caller),
+    };
     if (!access.isDownloadable(caller, name))
       return sendPage(reply, (language) => filesPage({ ...head, files: undefined, next: undefined }, language));
     const page = await services.blobs.blobs(name, { limit: FILES, after }, deadlineSignal(request, deadlineMs));
@@ -103,8 +91,6 @@ export const collectionPageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOption
     return sendPage(reply, (language) => filesPage({ ...head, files, next: page.next }, language));
   });
 };
-
-const NOTHING = { files: 0, lostFiles: 0, captures: 0, bytes: 0, from: undefined, to: undefined };
 
 /** The target for the input: a search for words, or a URL at the timestamp that the reader was viewing. */
 function placeOf(collection: string, typed: string, at: string | undefined): string {

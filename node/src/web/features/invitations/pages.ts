@@ -5,7 +5,7 @@ import { shortId } from "../../../contract/peer-name.ts";
 import type { InvitationError } from "../../../federation/invitations/errors.ts";
 import type { NewInvitation } from "../../../federation/invitations/invitations.ts";
 import type { InvitationFields, InvitationRow } from "../../../federation/invitations/issued-invitations.ts";
-import { pageScript } from "../../ui/assets.ts";
+import { COPY_SCRIPT, copyButton } from "../../ui/copy-button.ts";
 import { errorNotice, formTokenField, joined, successNotice } from "../../ui/elements.ts";
 import { FORMATS } from "../../ui/formats.ts";
 import { type Html, html } from "../../ui/html.ts";
@@ -18,8 +18,6 @@ import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
 
 export const INVITATION_TEXTS: Catalog<typeof en> = { en, de };
-
-const COPY_SCRIPT = html`<script>${pageScript(new URL("./copy.js", import.meta.url))}</script>`;
 
 interface FormPage {
   readonly formToken: string;
@@ -109,7 +107,7 @@ function shownOnce({ text, addresses, expires_at: expiresAt }: NewInvitation, la
   const reach = addresses.length === 0 ? t.noAddress : t.loopback;
   return html`${successNotice(t.send(FORMATS[language].dateTime(expiresAt)))}
 <p><code class="url invitation" id="invitation-text">${text}</code></p>
-<p><button type="button" id="copy" data-done="${t.copied}" aria-live="polite" hidden>${t.copy}</button></p>${COPY_SCRIPT}
+<p>${copyButton("invitation-text", language)}</p>${COPY_SCRIPT}
 ${addresses.every(isLoopbackUrl) ? html`<p class="hint">${reach}</p>` : undefined}`;
 }
 

@@ -34,8 +34,6 @@ export const de: typeof en = {
   created: {
     send: (expiry) =>
       html`Senden Sie diese Einladung vertraulich an die Verwaltung des anderen Archivs. Sie gilt einmal, bis ${expiry}, und wird nicht noch einmal angezeigt.`,
-    copy: "Kopieren",
-    copied: "Kopiert",
     loopback: html`Nur Archive auf diesem Rechner können sie verwenden. Starten Sie dieses Archiv für andere mit <code>--public-url</code> oder <code>--advertise</code>, oder lassen Sie sich einladen.`,
     noAddress: html`Dieses Archiv hat keine Adresse. Die Einladung funktioniert daher nur über ein Partnerarchiv, das für beide weiterleitet. Lassen Sie sich sonst vom anderen Archiv einladen.`,
   },

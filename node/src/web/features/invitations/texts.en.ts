@@ -33,8 +33,6 @@ export const en = {
   created: {
     send: (expiry: Html) =>
       html`Send this invitation privately to the administrators of the other archive. It can be used once, until ${expiry}, and is not shown again.`,
-    copy: "Copy",
-    copied: "Copied",
     loopback: html`Only archives on this machine can use it. For others, start this archive with <code>--public-url</code> or <code>--advertise</code>, or let them invite you.`,
     noAddress: html`This archive has no address, so the invitation works only through a peer that relays for both archives. Otherwise let the other archive invite you.`,
   },

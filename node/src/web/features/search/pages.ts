@@ -60,12 +60,13 @@ export interface SearchPage {
 export function searchPage(page: SearchPage, language: Language): string {
   const t = TEXTS[language];
   const { link, answer, refusal, addresses, files } = page;
+  const hasResults = answer !== undefined && (answer.hits.length > 0 || addresses.length + files.length === 0);
   const main = html`<h1 class="unseen">${t.heading(link.q)}</h1>
-${addresses.length > 0 ? addressBox(addresses, language) : undefined}
+${addresses.length > 0 ? addressBox(page, language) : undefined}
 ${files.length > 0 ? fileBox(page, language) : undefined}
 ${errorNotice(refusal === undefined ? undefined : t.invalid(inEnglish(refusal)))}
-${answer === undefined || (answer.hits.length === 0 && addresses.length + files.length > 0) ? undefined : results(page, answer, language)}
-${refusal === undefined ? html`<p class="facts">${watchLink(link, language)}</p>` : undefined}`;
+${hasResults ? results(page, answer, language) : undefined}
+${refusal === undefined && !hasResults ? html`<p class="facts">${watchLink(link, language)}</p>` : undefined}`;
   return pageOf({
     language,
     title: link.q,
@@ -76,11 +77,11 @@ ${refusal === undefined ? html`<p class="facts">${watchLink(link, language)}</p>
   });
 }
 
-function addressBox(addresses: readonly AddressFound[], language: Language): Html {
+function addressBox({ addresses, titles }: SearchPage, language: Language): Html {
   const t = TEXTS[language];
   const rows = addresses.map(
     ({ collection, url, timestamp }) => html`<li><a href="${pagePath(collection, timestamp, url)}">${url}</a>
-<span class="facts">${t.lastCaptured(collection, FORMATS[language].date(timestamp))} · <a href="${calendarPath(collection, url)}">${t.allCaptures}</a></span></li>`,
+<span class="facts">${t.lastCaptured(titles.get(collection) || collection, FORMATS[language].date(timestamp))} · <a href="${calendarPath(collection, url)}">${t.allCaptures}</a></span></li>`,
   );
   return html`<section class="box" aria-labelledby="held"><h2 id="held">${t.urlFound}</h2><ul class="plain">${rows}</ul></section>`;
 }
@@ -98,13 +99,15 @@ function results(page: SearchPage, response: FederatedResponse, language: Langua
   const understood = { ...link, q: page.understood };
   const span = spanOf(page.captured.flat());
   const hits = response.hits.map((hit, at) => hitItem(hit, page, timelineOf(page.captured[at] ?? [], span), language));
+  const hasTimelines = page.captured.some((times) => times.length > 1);
   // An order by date needs all words, so the reader must be able to leave it when nothing is found.
   const isSortable = response.total > 1 || (link.sort ?? "relevance") !== "relevance";
   return html`<div class="results">
 <div class="results-head">
 <div class="results-bar">${summary(page, response, language)}${isSortable ? sortLinks(link, language) : undefined}</div>
-${switchedOff(response, language)}${stillIndexing(response, language)}${unsorted(link, response, language)}${activeFilters(understood, page.titles, language)}
+${withoutOwn(link, response, language)}${switchedOff(response, language)}${stillIndexing(response, language)}${unsorted(link, response, language)}${activeFilters(understood, page.titles, language)}
 ${yearChart(understood, page.years, language)}
+<p class="facts results-notes">${watchLink(link, language)}${hasTimelines ? html`<span>${TEXTS[language].timelines}</span>` : undefined}</p>
 </div>
 ${facetLinks(link, response, page.titles, language)}
 <div class="results-list">
@@ -128,6 +131,13 @@ function unsorted(
     times.join() !== times.toSorted().join() && t.heldBack,
   ].filter(Boolean);
   return notes.length === 0 ? undefined : html`<p class="notice">${notes.join(" ")}</p>`;
+}
+
+/** Without any hits, `noResults` says so. */
+function withoutOwn(link: SearchLink, { coverage, hits }: FederatedResponse, language: Language): Html | undefined {
+  if (hits.length === 0 || coverage.local.status !== "timeout") return undefined;
+  const t = TEXTS[language];
+  return html`<p class="notice">${t.ownTimedOut} <a href="${searchPath(link)}">${t.retry}</a></p>`;
 }
 
 function switchedOff({ withoutFullText }: FederatedResponse, language: Language): Html | undefined {
@@ -156,7 +166,7 @@ function noResults(link: SearchLink, { coverage, peers }: FederatedResponse, lan
   const unfinished = [coverage.local, ...peers].filter(({ status }) => !CONCLUSIVE.has(status));
   if (unfinished.length > 0) {
     const isLate = unfinished.some(({ status }) => status === "timeout");
-    return html`<div class="empty"><p>${isLate ? t.timedOut : t.notAllSearched}</p><p><a href="${searchPath(link)}">${t.retry}</a></p></div>`;
+    return html`<div class="empty"><p>${isLate ? t.timedOut : t.notAllSearched}</p><p><a class="button" href="${searchPath(link)}">${t.retry}</a></p></div>`;
   }
   if (offset > 0) return html`<p class="empty">${t.noMore}</p>`;
   return html`<div class="empty"><p>${t.nothing}</p><p>${t.tips}</p></div>`;
@@ -172,8 +182,10 @@ ${response.notice === undefined ? undefined : html`<p>${inEnglish(capital(respon
 <ul>${rows}</ul></details>`;
 }
 
-function totalOf({ total, totalIsLowerBound, totalEstimate = total }: FederatedResponse, language: Language): string {
+function totalOf(response: FederatedResponse, language: Language): string {
   const t = TEXTS[language];
+  const { total, totalIsLowerBound, totalEstimate = total, coverage } = response;
+  if (total === 0 && !RESPONDED.has(coverage.local.status)) return t.unfinished;
   if (totalEstimate > total) return t.about(t.pages(totalEstimate));
   return totalIsLowerBound && total > 0 ? t.atLeast(t.pages(total)) : t.pages(total);
 }

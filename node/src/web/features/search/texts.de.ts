@@ -16,6 +16,9 @@ export const de: typeof en = {
   noMore: "Es gibt keine weiteren Ergebnisse.",
   nothing: "Keine archivierte Seite passt zu Ihrer Suche.",
   timedOut: "Die Suche wurde nicht rechtzeitig fertig. Es kann passende Seiten geben.",
+  unfinished: "Die Suche wurde nicht abgeschlossen",
+  ownTimedOut: "Die Suche in diesem Archiv wurde nicht rechtzeitig fertig. Seine Seiten können fehlen.",
+  timelines: "Die Striche unter einem Ergebnis zeigen, wann es aufgenommen wurde.",
   notAllSearched:
     "Es wurde nichts gefunden, aber nicht jedes Archiv konnte durchsucht werden. Es kann passende Seiten geben.",
   indexing: (collections) => `Der Text von ${collections} wird noch indexiert. Es können Ergebnisse fehlen.`,

@@ -15,6 +15,9 @@ export const en = {
   noMore: "There are no more results.",
   nothing: "No archived page matches your query.",
   timedOut: "The search did not finish in time. There may be matching pages.",
+  unfinished: "The search did not finish",
+  ownTimedOut: "The search in this archive did not finish in time. Its pages may be missing.",
+  timelines: "The marks below a result show when it was captured.",
   notAllSearched: "Nothing was found, but not every archive could be searched. There may be matching pages.",
   indexing: (collections: string) => `The text of ${collections} is still being indexed. Results may be missing.`,
   withoutFullText: (collections: string) =>

@@ -28,5 +28,5 @@ export function timeline(timestamps: readonly string[], { from, to }: TimelineSp
   const scale = (WIDTH - 2) / (to + 1 - from);
   const places = new Set(timestamps.map((timestamp) => Math.round((positionOf(timestamp) - from) * scale) + 1));
   const ticks = [...places].map((x) => `M${x} 1V${HEIGHT - 1}`).join("");
-  return html`<svg class="timeline" viewBox="0 0 ${WIDTH} ${HEIGHT}" width="${WIDTH}" height="${HEIGHT}" aria-hidden="true"><path class="axis" d="M0 ${HEIGHT / 2}H${WIDTH}"/><path class="ticks" d="${ticks}"/></svg>`;
+  return html`<span class="timeline-years" data-from="${from}" data-to="${to}" aria-hidden="true"><svg class="timeline" viewBox="0 0 ${WIDTH} ${HEIGHT}" width="${WIDTH}" height="${HEIGHT}"><path class="axis" d="M0 ${HEIGHT / 2}H${WIDTH}"/><path class="ticks" d="${ticks}"/></svg></span>`;
 }

@@ -79,7 +79,7 @@ function card(collection: string, site: ListedSite, language: Language): Html {
 ${featured ? html`<span class="site-featured">${t.featured}</span>` : undefined}
 ${site.title === "" ? undefined : html`<p class="site-host">${shownHost(host)}</p>`}
 ${description === "" ? undefined : html`<p class="site-description" dir="auto">${description}</p>`}
-<p class="site-figures"><span>${period}</span> <span>${t.captures(captures)}</span></p></div></li>`;
+<p class="site-figures"><span>${period}</span> <span>${t.pageCaptures(captures)}</span></p></div></li>`;
 }
 
 function paging(collection: string, link: SitesLink, pages: number, language: Language): Html | undefined {

@@ -1,15 +1,14 @@
-/** Tags of a page or a file, and all tags of a collection. Pure. */
+/** Tags of a page or a file. Pure. */
 import type { Tagged, TagSubject } from "../../../archive/edits/tags.ts";
 import { errorNotice, formTokenField, successNotice, urlText } from "../../ui/elements.ts";
-import { FORMATS } from "../../ui/formats.ts";
 import { type Html, html } from "../../ui/html.ts";
 import type { Catalog, Language } from "../../ui/language.ts";
 import { pageOf } from "../../ui/layout.ts";
-import { calendarPath, searchPath, viewLink } from "../../ui/paths.ts";
+import { searchPath } from "../../ui/paths.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
 
-const TEXTS: Catalog<typeof en> = { en, de };
+export const TEXTS: Catalog<typeof en> = { en, de };
 
 export const TAGS_PATH = "/tags";
 /** Per page or file. */
@@ -61,49 +60,6 @@ export interface TaggedFile {
 export interface TaggedItems {
   readonly pages: readonly Tagged[];
   readonly files: readonly TaggedFile[];
-}
-
-export interface TagsPage {
-  readonly collection: string;
-  /** Everything that has tags. */
-  readonly tagged: TaggedItems;
-  /** The items with the requested tag; absent if no tag was requested. */
-  readonly having: { readonly tag: string; readonly tagged: TaggedItems } | undefined;
-}
-
-export function tagsPage({ collection, tagged, having }: TagsPage, language: Language): string {
-  const t = TEXTS[language];
-  const all = countsOf(tagged, language).map(
-    ([tag, count]) =>
-      html`<li><a href="${tagsPath(collection, { tag })}">${tag}</a> <span class="facts">${FORMATS[language].number(count)}</span></li>`,
-  );
-  const main = html`<h1>${t.heading(viewLink(collection, language))}</h1>
-${having === undefined ? undefined : taggedList(collection, having, language)}
-${all.length === 0 ? html`<p class="empty">${t.empty}</p>` : html`<h2>${t.all}</h2><ul class="tags">${all}</ul>`}`;
-  return pageOf({ language, title: t.title, main, query: "", collections: [collection] });
-}
-
-/** All tags with the number of pages and files that have them, by name. */
-function countsOf(
-  { pages, files }: TaggedItems,
-  language: Language,
-): readonly (readonly [tag: string, count: number])[] {
-  const counts = new Map<string, number>();
-  for (const { tags } of [...pages, ...files]) for (const tag of tags) counts.set(tag, (counts.get(tag) ?? 0) + 1);
-  return [...counts].toSorted(([one], [other]) => one.localeCompare(other, language));
-}
-
-function taggedList(collection: string, { tag, tagged }: NonNullable<TagsPage["having"]>, language: Language): Html {
-  const t = TEXTS[language];
-  const items = [
-    ...tagged.pages.map(
-      ({ url = "" }) => html`<li class="url"><a href="${calendarPath(collection, url)}">${url}</a></li>`,
-    ),
-    ...tagged.files.map((file) => html`<li class="url">${fileLink(file, language)}</li>`),
-  ];
-  return html`<h2>${tag}: ${t.tagged(items.length)}</h2>
-<ul>${items}</ul>
-<p><a href="${tagSearchPath(collection, tag)}">${t.search}</a></p>`;
 }
 
 export function fileLink({ collection, hash, filename }: TaggedFile, language: Language): Html {

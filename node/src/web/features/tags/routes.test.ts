@@ -26,6 +26,11 @@ test("tags name and count only pages and files that the collection shows", async
   });
   const services = {
     tags,
+    collections: { totals: async () => new Map() },
+    collectionList: {
+      descriptionOf: () => ({ title: "Ferns", text: "", contact: "", language: "" }),
+      images: { hashOf: () => undefined },
+    },
     blobs: { blob: async () => undefined },
     captureLists: { shownOf: async () => new Set([SHOWN]) },
   };
@@ -36,6 +41,7 @@ test("tags name and count only pages and files that the collection shows", async
   } as unknown as TagPagesOptions);
   const page = (await app.inject("/tags?collection=web&tag=plants")).body;
   expect(page).toContain("plants: 1 page or file");
+  expect(page).toMatch(/<h1><span>Ferns<.*aria-current="page">Tags</s);
   expect(page).toContain(SHOWN);
   expect(page).not.toContain(HIDDEN);
   expect(page).not.toMatch(/tag=(people|withdrawn)/);

@@ -2,7 +2,6 @@
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import type { AccessPolicy } from "../../../archive/access.ts";
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { authorOf } from "../../../archive/caller.ts";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
@@ -16,13 +15,14 @@ import { deadlineSignal } from "../../requests/request-signal.ts";
 import { HttpProblem } from "../../responses/problem.ts";
 import { CollectionName, Hash } from "../../responses/schemas.ts";
 import { sendPage } from "../../responses/send-page.ts";
-import { editTagsPage, TAG_LIMITS, TAGS_PATH, type TaggedItems, tagsPage, tagsPath } from "./pages.ts";
+import { type HeadOptions, headOf } from "../collections/head.ts";
+import { tagsPage } from "./list-page.ts";
+import { editTagsPage, TAG_LIMITS, TAGS_PATH, type TaggedItems, tagsPath } from "./pages.ts";
 import { taggedFiles } from "./tagged-files.ts";
 
-type TagServices = Pick<ArchiveServices, "blobs" | "captureLists">;
+type TagServices = Pick<ArchiveServices, "blobs" | "captureLists"> & HeadOptions["services"];
 
-export interface TagPagesOptions {
-  readonly access: AccessPolicy;
+export interface TagPagesOptions extends HeadOptions {
   readonly callerOf: CallerOf;
   readonly deadlineMs: number;
   readonly services: { readonly tags: Tags } & TagServices;
@@ -62,7 +62,8 @@ export const tagPageRoutes: FastifyPluginAsyncTypebox<TagPagesOptions> = async (
       });
       const having = tag === undefined ? undefined : { tag, tagged: await shown(tags.having([collection], tag)) };
       const tagged = await shown(tags.all([collection]));
-      return sendPage(reply, (language) => tagsPage({ collection, tagged, having }, language));
+      const head = await headOf(options, caller, collection);
+      return sendPage(reply, (language) => tagsPage({ head, tagged, having }, language));
     }
     const { formToken } = request;
     if (formToken === "") return redirectToLogin(reply);

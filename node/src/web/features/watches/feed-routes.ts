@@ -63,8 +63,10 @@ export const feedRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app,
   app.get(WATCH_PATH, route, async (request, reply) => {
     const { changes: findings, ...found } = await find(request, request.query, TEXTS_MS.page, options);
     const mayNotify = hasRole(options.callerOf(request), "administrator");
+    const { collectionList } = options.services;
+    const titles = (found.subject.collection ?? []).map((name) => collectionList.descriptionOf(name).title || name);
     return sendPage(reply, (language) =>
-      feedPage({ ...found, findings, mayNotify, origin: originOf(request) }, language),
+      feedPage({ ...found, titles, findings, mayNotify, origin: originOf(request) }, language),
     );
   });
 };
