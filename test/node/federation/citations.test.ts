@@ -150,7 +150,9 @@ test("after the cited archive has stopped, its link opens at a mirror and at a p
     [third, "memento"],
   ] as const) {
     const pasted = await get(archive, pathOf({ link: `See ${link}.` }));
-    const shown = hrefOf(await untilVerified(archive, String(pasted.headers["location"])), "Open the capture");
+    const page = await untilVerified(archive, String(pasted.headers["location"]));
+    expect(page.includes("<dt>Collection owner</dt>")).toBe(archive === partner);
+    const shown = hrefOf(page, "Open the capture");
     expect(shown).toBe(`/${view}/${TIME}/${MINUTES}`);
     expect((await get(archive, shown.replace(TIME, `${TIME}mp_`))).text).toContain("The council met.");
   }

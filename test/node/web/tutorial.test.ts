@@ -167,7 +167,7 @@ describe.runIf(hasBrowser())("the tutorial for archivists", () => {
     await expect.poll(mirrored, SOON).toContain("Our town");
     await partner.getByRole("link", { name: "Our town" }).first().click();
     await partner.waitForURL(/town\/$/);
-    await reloadUntil(partner, "4 captures");
+    await reloadUntil(partner, "4 page captures");
     await archive.stop();
 
     await partner.goto("/");

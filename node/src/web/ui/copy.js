@@ -1,5 +1,5 @@
 // Runs the buttons that copy a text. Where the clipboard is not available, the text is selected instead.
-for (const button of document.querySelectorAll("button")) {
+for (const button of Array.from(document.querySelectorAll("button"))) {
   const text = button.dataset.copy === undefined ? null : document.getElementById(button.dataset.copy);
   const label = button.firstChild;
   if (text === null || label === null) continue;

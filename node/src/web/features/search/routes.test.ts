@@ -16,7 +16,7 @@ import { createHttpMetrics } from "../../metrics.ts";
 import type { ConsoleRoutesOptions } from "../options.ts";
 import { resultsRoutes } from "./routes.ts";
 
-async function ask(path: string, options: FederationOptions): Promise<string> {
+async function ask(path: string, options: FederationOptions, local = localServices): Promise<string> {
   const metrics = createHttpMetrics(createRegistry());
   await using app = createApp({ logger: createLogger("error", "test"), metrics, listener: "test" });
   const services = {
@@ -25,7 +25,7 @@ async function ask(path: string, options: FederationOptions): Promise<string> {
   } as unknown as ConsoleRoutesOptions["services"];
   await app.register(resultsRoutes, {
     services,
-    federated: federationOf(localServices, options),
+    federated: federationOf(local, options),
     nodeId: () => SELF,
     peerName: (nodeId) => `<${nodeId}>`,
     mementos: {} as ConsoleRoutesOptions["mementos"],
@@ -52,6 +52,16 @@ test("a search without results that timed out at a peer does not claim that no p
   const page = await ask("/search?q=word&offset=10", { peers: { late } });
   expect(page).toContain("The search did not finish in time. There may be matching pages.");
   expect(page).not.toMatch(/No archived page matches|no more results/);
+});
+
+test("a search that timed out in this archive says so in place of a count, or above the pages of others", async () => {
+  const never = (_request: unknown, signal: AbortSignal) =>
+    new Promise<never>((_resolve, reject) => signal.addEventListener("abort", () => reject(signal.reason as Error)));
+  const slow = { search: { ...localServices.search, search: never }, leaf: { ...localServices.leaf, ask: never } };
+  const alone = await ask("/search?q=word&timeout_ms=50", { peers: { gone: failingPeer(new Error("gone")) } }, slow);
+  expect(alone).toMatch(/<strong>The search did not finish<\/strong>.*Search again/s);
+  const withOthers = await ask("/search?q=word&timeout_ms=1000", { peers: { quick: fastPeer } }, slow);
+  expect(withOthers).toMatch(/in this archive did not finish in time.*Search again.*class="hits"/s);
 });
 
 test("a page that only another archive has is shown as that one has it", async () => {
