@@ -103,7 +103,8 @@ export async function indexTextOf(record: ArchiveRecord): Promise<IndexedText | 
 
 function membersOf(json: Buffer): Readonly<Record<string, unknown>> {
   try {
-    return { ...JSON.parse(json.toString()) };
+    const parsed: unknown = JSON.parse(json.toString());
+    return typeof parsed === "object" ? { ...parsed } : {};
   } catch {
     return {};
   }

@@ -178,7 +178,8 @@ export class IndexRun {
   ): Promise<void> {
     const { services, keeper, indexFiles, spoolFolder, logger } = this.#parts;
     if (!(await this.#isAccepted(original, signal))) return void this.#wanted.delete(original);
-    const parts = { ...this.#parts, throttle: this.#throttle, checkRoom: services.intake.checkRoom };
+    const checkRoom = (bytes: number) => services.intake.checkRoom(bytes);
+    const parts = { ...this.#parts, throttle: this.#throttle, checkRoom };
     const path = join(spoolFolder, `${randomUUID()}.spool`);
     await using _removed = { [Symbol.asyncDispose]: () => rm(path, { force: true }) };
     for (const source of from.sources) {

@@ -122,7 +122,10 @@ export class HolderSearch {
       this.#cover = this.#choose();
     }
     const sent = this.asked.filter(({ nodeId }) => this.#isSent(nodeId));
-    await untilAborted(Promise.all(sent.map(({ nodeId }) => this.#requests.get(nodeId)?.done)), deadline.signal);
+    await untilAborted(
+      Promise.all(sent.flatMap(({ nodeId }) => this.#requests.get(nodeId)?.done ?? [])),
+      deadline.signal,
+    );
     this.#recordReplaced(patienceMs);
     finished.abort(noLongerNeeded());
     return new Map(sent.map(({ nodeId }) => [nodeId, this.#requests.get(nodeId)?.outcome]));
@@ -223,7 +226,10 @@ export class HolderSearch {
       const failed = holders.filter((nodeId) => !pending.includes(nodeId) && !this.#isComplete(nodeId));
       if (failed.length > 0 || pending.length === 0) return failed;
       if (patience.signal.aborted) return pending;
-      await untilAborted(Promise.race(pending.map((nodeId) => this.#requests.get(nodeId)?.done)), patience.signal);
+      await untilAborted(
+        Promise.race(pending.flatMap((nodeId) => this.#requests.get(nodeId)?.done ?? [])),
+        patience.signal,
+      );
     }
   }
 
