@@ -4,7 +4,7 @@
  * a complete one.
  */
 
-import { isIndexRecord, parseIndexFileName } from "../archive/captures/index-records.ts";
+import { isIndexRecord } from "../archive/captures/index-records.ts";
 import { recordTimestamp } from "../archive/captures/record-date.ts";
 import { surt } from "../archive/captures/surt.ts";
 import type { AccessScope } from "../archive/catalog/access.ts";
@@ -153,7 +153,7 @@ async function originalOf(
 ): Promise<HeldRecord> {
   for (const wanted of originals(revisit)) {
     // A view may include an index-only mirror, whose captures have no payload.
-    const fits = (other: StoredCapture) => wanted.fits(other) && parseIndexFileName(other.filename) === undefined;
+    const fits = (other: StoredCapture) => wanted.fits(other) && other.original === undefined;
     const found = await nearest(deps.captures, scope, { ...wanted, fits }, signal);
     if (found !== undefined) return openRecord(deps, found, signal);
   }

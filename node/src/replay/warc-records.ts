@@ -1,7 +1,6 @@
 /** Copies single records out of stored files into a new WARC file, as they were recorded. */
 import { randomUUID } from "node:crypto";
 import { gzipSync } from "node:zlib";
-import { parseIndexFileName } from "../archive/captures/index-records.ts";
 import { surt } from "../archive/captures/surt.ts";
 import type { CaptureReader, StoredCapture } from "../archive/catalog/stored-capture.ts";
 import type { CaptureRecords, NamedCapture } from "../archive/services/raw-capture-service.ts";
@@ -75,9 +74,9 @@ async function find(
 /** Returns the record as a gzip member of its own. */
 async function recordOf(
   { blobs }: CaptureRecordParts,
-  { hash, place, filename }: StoredCapture,
+  { hash, place, original }: StoredCapture,
 ): Promise<Uint8Array | undefined> {
-  if (parseIndexFileName(filename) !== undefined) return undefined;
+  if (original !== undefined) return undefined;
   if (place.length === 0 || place.length > MAX_RECORD_BYTES || place.skip !== 0) return undefined;
   await using source = await blobs.open(hash);
   const bytes = await source.read(place.offset, place.length);

@@ -47,8 +47,8 @@ describe("an index archive", { tags: "full", timeout: 300_000 }, () => {
 
   test("does not take a capture of its index for the original of a revisit", async () => {
     const [uri = ""] = news.urls;
-    const digest = (await index.api.get(`/news/cdx?url=${uri}&fields=digest`)).text.trim();
-    const fields = { "WARC-Payload-Digest": digest.includes(":") ? digest : `sha1:${digest}` };
+    const [digest = ""] = /[A-Z2-7]{32}/.exec((await index.api.get(`/news/cdx?url=${uri}`)).text) ?? [];
+    const fields = { "WARC-Payload-Digest": `sha1:${digest}` };
     const date = "2026-06-01T00:00:00Z";
     const revisit = warcRecord({
       type: "revisit",

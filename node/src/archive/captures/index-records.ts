@@ -15,7 +15,6 @@ const MEDIA_TYPE = "application/vnd.archivestream.index+json";
 const ROW_FIELD = "index-capture";
 /** More than the longest text takes as JSON. */
 const MAX_BLOCK_BYTES = 16 * 1024 ** 2;
-const FILE_NAME = /^([0-9a-f]{64})\.(index|partial-index)\.warc\.gz$/;
 
 export interface IndexFileName {
   /** Hash of the owner's file. */
@@ -24,13 +23,9 @@ export interface IndexFileName {
   readonly isPartial: boolean;
 }
 
+/** Anyone can give a file such a name. Only the recorded origin shows that a file is an index file. */
 export function indexFileName({ original, isPartial }: IndexFileName): string {
   return `${original}.${isPartial ? "partial-index" : "index"}.warc.gz`;
-}
-
-export function parseIndexFileName(filename = ""): IndexFileName | undefined {
-  const [, original, kind] = FILE_NAME.exec(filename) ?? [];
-  return original === undefined ? undefined : { original, isPartial: kind !== "index" };
 }
 
 /** Makes the index files of two files differ, even if they have no captures. */

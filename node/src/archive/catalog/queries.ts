@@ -23,10 +23,12 @@ import type { StoredCapture } from "./stored-capture.ts";
 import { fileCountsOf, totalsOf } from "./totals.ts";
 
 const CAPTURE_COLUMNS = `t.id, t.urlkey, t.timestamp, t.url, t.mime, t.status, t.digest, t.offset, t.length, t.skip,
-  t.type, t.method, t.request_body, t.redirect, b.hash, b.filename, b.format, b.compression`;
+  t.type, t.method, t.request_body, t.redirect, b.hash, b.filename, b.format, b.compression,
+  b.origin ->> 'original' AS original`;
 
 function toCapture(row: Record<string, SQLOutputValue>): StoredCapture {
   const hash = String(row["hash"]);
+  const original = textOf(row["original"]);
   return {
     urlkey: String(row["urlkey"]),
     timestamp: timestampText(Number(row["timestamp"])),
@@ -41,6 +43,7 @@ function toCapture(row: Record<string, SQLOutputValue>): StoredCapture {
     redirect: textOf(row["redirect"]),
     hash,
     filename: textOf(row["filename"]) ?? fileName(hash, formOf(row)),
+    ...(original !== undefined && { original }),
   };
 }
 

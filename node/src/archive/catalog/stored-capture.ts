@@ -6,6 +6,8 @@ export interface StoredCapture extends CaptureRow {
   readonly hash: string;
   /** The file name in CDX responses: the name given by the sender, or else the hash. */
   readonly filename: string;
+  /** Set only if its file is an index file: the hash of the owner's file, from the recorded origin. */
+  readonly original?: string;
   /** Set where several collections are read as one: the first that has it. */
   readonly collection?: string;
 }

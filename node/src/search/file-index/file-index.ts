@@ -5,7 +5,8 @@ import type { StoredCapture } from "../../archive/catalog/stored-capture.ts";
 import type { LocationSettings } from "../../archive/locations/file-locations.ts";
 import type { FileIndexService } from "../../archive/services/file-index.ts";
 import { ThreadPool } from "../../platform/threads/thread-pool.ts";
-import { FILE_INDEX, type IndexedCapture } from "../../protocol/file-index.ts";
+import { FILE_INDEX } from "../../protocol/file-index.ts";
+import { type Described, type DescribeInput, TolerantDescriber } from "./tolerant-describer.ts";
 
 export interface FileIndexOptions {
   readonly locations: LocationSettings;
@@ -14,10 +15,7 @@ export interface FileIndexOptions {
 
 export type FileIndexCalls = {
   /** @returns one item for each of the first captures, at least one; `undefined` for those that cannot be sent */
-  readonly describe: (input: {
-    readonly hash: string;
-    readonly captures: readonly StoredCapture[];
-  }) => Promise<readonly (IndexedCapture | undefined)[]>;
+  readonly describe: (input: DescribeInput) => Promise<Described>;
 };
 
 export interface FileIndexParts extends FileIndexOptions {
@@ -33,6 +31,9 @@ const LIMIT_MS = 150_000;
 export class FileIndex implements FileIndexService {
   readonly #parts: FileIndexParts;
   readonly #threads: ThreadPool<FileIndexCalls>;
+  readonly #describer = new TolerantDescriber((input, signal) =>
+    this.#threads.run("describe", input, { signal, limitMs: LIMIT_MS }),
+  );
 
   constructor(parts: FileIndexParts) {
     this.#parts = parts;
@@ -58,10 +59,7 @@ export class FileIndex implements FileIndexService {
       signal,
     );
     const shown = rows.filter(this.#showsIn(collection));
-    const described =
-      shown.length === 0
-        ? []
-        : await this.#threads.run("describe", { hash, captures: shown }, { signal, limitMs: LIMIT_MS });
+    const described = shown.length === 0 ? [] : await this.#describer.describe(hash, shown, signal);
     const firstLeft = shown[described.length];
     const passed = firstLeft === undefined ? rows.length : rows.indexOf(firstLeft);
     // The rules may have changed meanwhile.

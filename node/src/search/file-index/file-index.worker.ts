@@ -49,11 +49,12 @@ function textMessage({ mime, text }: TypedText): IndexedText {
   };
 }
 
-async function describe(row: StoredCapture, record: ArchiveRecord): Promise<IndexedCapture | undefined> {
-  const capture = searchedCapture(row, record, spoolFolder);
+/** @param record - `undefined` describes only the row */
+async function describe(row: StoredCapture, record: ArchiveRecord | undefined): Promise<IndexedCapture | undefined> {
+  const capture = record && searchedCapture(row, record, spoolFolder);
   const text = capture && (await readText(capture, deps));
   const { url, timestamp, status, type, method, requestBody, redirect } = row;
-  const refersTo = type === "revisit" ? fieldOf(record.headers, "warc-refers-to-target-uri") : undefined;
+  const refersTo = type === "revisit" ? fieldOf(record?.headers ?? [], "warc-refers-to-target-uri") : undefined;
   const message = {
     ...{ url, timestamp, type, mime: row.mime.slice(0, 255), digest: row.digest.slice(0, 200) },
     ...(status !== undefined && status <= 999 && { status }),
@@ -66,14 +67,15 @@ async function describe(row: StoredCapture, record: ArchiveRecord): Promise<Inde
 }
 
 const calls: FileIndexCalls = {
-  describe: async ({ hash, captures }) => {
+  describe: async ({ hash, captures, unreadable, position }) => {
     await using source = await files.open(hash);
     const endMs = performance.now() + PAGE.ms;
     const described: (IndexedCapture | undefined)[] = [];
     let bytes = 0;
-    for (const row of captures) {
-      await using opened = await readRecordAt(source, row.place, NEVER);
-      const capture = await describe(row, opened.record);
+    for (const [at, row] of captures.entries()) {
+      Atomics.store(position, 0, at);
+      await using opened = unreadable[at] === true ? undefined : await readRecordAt(source, row.place, NEVER);
+      const capture = await describe(row, opened?.record);
       described.push(capture);
       bytes += Buffer.byteLength(JSON.stringify(capture ?? null));
       if (bytes > PAGE.bytes || performance.now() > endMs) break;

@@ -9,7 +9,7 @@ import { createWriteStream } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
-import { indexRowOf, indexTextOf, isIndexRecord, parseIndexFileName } from "../../archive/captures/index-records.ts";
+import { indexRowOf, indexTextOf, isIndexRecord } from "../../archive/captures/index-records.ts";
 import { surt } from "../../archive/captures/surt.ts";
 import type { CatalogReads } from "../../archive/catalog/calls.ts";
 import { catalogQueries } from "../../archive/catalog/queries.ts";
@@ -102,9 +102,7 @@ async function* capturesAt(
 ): AsyncGenerator<SourceCapture, void> {
   const range = { keyFrom: urlkey, keyTo: undefined, timeFrom: timestamp, timeTo: timestamp, descending: false };
   const { captures } = queries.scan({ collection, range, after: undefined, limit: ROWS_PER_CALL });
-  for (const row of captures.filter(
-    (one) => one.hash === hash || parseIndexFileName(one.filename)?.original === hash,
-  )) {
+  for (const row of captures.filter((one) => one.hash === hash || one.original === hash)) {
     await using source = await open(row.hash);
     await using opened = await readRecordAt(source, row.place, signal);
     yield sourceCapture(row, opened.record, spoolFolder);

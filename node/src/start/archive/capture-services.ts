@@ -3,7 +3,6 @@
 import type { ArchiveServices } from "../../archive/archive.ts";
 import { isError } from "../../archive/captures/capture-choice.ts";
 import { originsStartingWith } from "../../archive/captures/captured-origins.ts";
-import { parseIndexFileName } from "../../archive/captures/index-records.ts";
 import { surt } from "../../archive/captures/surt.ts";
 import { type AccessScope, isVisible } from "../../archive/catalog/access.ts";
 import type { CaptureIndex } from "../../archive/catalog/capture-index.ts";
@@ -26,6 +25,7 @@ import { joinCaptures, openScope } from "../../replay/cdx/joined-captures.ts";
 import { createCdxService } from "../../replay/cdx/pywb/dialect.ts";
 import { waybackResponse } from "../../replay/cdx/wayback/dialect.ts";
 import { bestCapture } from "../../replay/nearest.ts";
+import { preferringCopies } from "../../replay/prefer-copies.ts";
 import { nearestCapture } from "../../replay/raw-capture.ts";
 import { findResource } from "../../web/responses/find-requested-capture.ts";
 
@@ -196,9 +196,9 @@ function listed({
   status,
   digest,
   hash,
-  filename,
+  original,
 }: StoredCapture): ListedCapture {
-  return { collection, timestamp, url, mime, status, digest, file: parseIndexFileName(filename)?.original ?? hash };
+  return { collection, timestamp, url, mime, status, digest, file: original ?? hash };
 }
 
 function captureService({ integrity }: Parts, reading: (where: string | View) => Reading): RawCaptureService {
@@ -216,7 +216,8 @@ function captureService({ integrity }: Parts, reading: (where: string | View) =>
         return named;
       };
       try {
-        const deps = { captures: preferringIntact(captures, integrity.damaged), scopeOf: () => scope, open };
+        const preferred = preferringIntact(preferringCopies(captures, integrity.damaged), integrity.damaged);
+        const deps = { captures: preferred, scopeOf: () => scope, open };
         const capture = await nearestCapture(deps, scope.name, { url, timestamp, use }, signal);
         return capture && { ...capture, body: withErrors(capture.body, reported) };
       } catch (error) {

@@ -44,9 +44,10 @@ export class SiteReader implements SiteSummaries {
   }
 
   of({ collections: names, ...request }: SiteSummaryRequest, signal: AbortSignal): Promise<readonly SiteSummary[]> {
+    // An index preserves nothing, so it does not make a site archived.
     const collections = this.#deps
       .collections()
-      .filter(({ name }) => names.includes(name))
+      .filter(({ name, mirror }) => names.includes(name) && mirror?.isIndexOnly !== true)
       .map((config) => ({ config, withdrawn: this.#deps.withdrawnPages.hiddenIn(config.name)?.ranges() }));
     return this.#thread.run("summaries", { ...request, collections }, { signal, limitMs: LIMIT_MS });
   }

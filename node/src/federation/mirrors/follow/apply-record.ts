@@ -102,7 +102,8 @@ async function endDroppedWithdrawals(
   for await (const changes of records.changes(ref, record, undefined, signal)) {
     for (const change of changes) if (change.type === "page-withdrawal") pages.add(subjectOf(change));
   }
-  await withdrawals.endOthers(name, pages, (hashes) => records.signedFiles(ref, hashes, signal), signal);
+  const signedAmong = (hashes: readonly string[]) => records.signedFiles(ref, hashes, signal);
+  await withdrawals.endOthers(name, pages, signedAmong, () => records.listedFiles(ref, undefined, signal), signal);
   return true;
 }
 

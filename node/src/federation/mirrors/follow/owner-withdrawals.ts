@@ -81,11 +81,13 @@ export class OwnerWithdrawals {
    *
    * @param pages - the subjects of its page withdrawals
    * @param signedAmong - the files that it lists, and has not withdrawn
+   * @param listed - all files that it lists
    */
   async endOthers(
     name: string,
     pages: ReadonlySet<string>,
     signedAmong: (hashes: readonly string[]) => Promise<ReadonlySet<string>>,
+    listed: () => AsyncIterable<readonly string[]>,
     signal: AbortSignal,
   ): Promise<void> {
     const { services } = this.#parts;
@@ -94,11 +96,14 @@ export class OwnerWithdrawals {
       if (page.reason !== REASON || pages.has(subject)) continue;
       await this.#note(name, hash("sha256", subject), { page: page.id, label: page.address });
     }
-    for await (const kept of filesOf(services, quarantineOf(name), signal)) {
-      for (const file of await signedAmong(kept.map((one) => one.hash))) {
+    const end = async (hashes: readonly string[]): Promise<void> => {
+      for (const file of await signedAmong(hashes)) {
         await this.applyFile(name, { type: "file-withdrawal", file, withdrawn: false }, signal);
       }
-    }
+    };
+    for await (const kept of filesOf(services, quarantineOf(name), signal)) await end(kept.map((one) => one.hash));
+    // An index-only mirror keeps nothing of a withdrawn file.
+    if (services.mirrorStates.all.get(name)?.isIndexOnly === true) for await (const files of listed()) await end(files);
   }
 
   /** @param isDeleted - the owner has deleted the whole collection */

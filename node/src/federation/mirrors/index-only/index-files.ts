@@ -1,6 +1,6 @@
 /** The index files of index-only mirrors, by the owner's file that each stands for. Callers hold the mirror's lock. */
 import type { ArchiveServices } from "../../../archive/archive.ts";
-import { type IndexFileName, indexFileName, parseIndexFileName } from "../../../archive/captures/index-records.ts";
+import { type IndexFileName, indexFileName } from "../../../archive/captures/index-records.ts";
 import type { FinishedFile } from "../../../archive/ingest/ingest-service.ts";
 import { recordFreed } from "../../../archive/withdrawals/freed-copies.ts";
 import { type FileParts, filesOf, WITHOUT_WAITING } from "../follow/stored-files.ts";
@@ -63,12 +63,12 @@ export class IndexFiles {
     if (known !== undefined) return known;
     const stored = new Map<string, StoredIndex>();
     for await (const page of filesOf(this.#parts.services, name, signal)) {
-      for (const { hash, filename } of page) {
-        const named = parseIndexFileName(filename);
-        if (named === undefined) continue;
+      for (const { hash, filename, origin } of page) {
+        const original = origin?.original;
+        if (original === undefined) continue;
         // The newest comes first. An interruption may have left the one that it replaced.
-        if (stored.has(named.original)) await this.#free(name, hash);
-        else stored.set(named.original, { hash, isPartial: named.isPartial });
+        if (stored.has(original)) await this.#free(name, hash);
+        else stored.set(original, { hash, isPartial: filename !== indexFileName({ original, isPartial: false }) });
       }
     }
     this.#stored.set(name, stored);

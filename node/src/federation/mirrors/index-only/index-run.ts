@@ -24,7 +24,7 @@ import { fetchIndex } from "./fetch-index.ts";
 import type { IndexFiles } from "./index-files.ts";
 
 export interface IndexRunParts {
-  readonly services: Pick<ArchiveServices, "intake" | "withdrawals" | "edits" | "withdrawnPages">;
+  readonly services: Pick<ArchiveServices, "intake" | "withdrawals" | "edits" | "withdrawnPages" | "stored">;
   readonly records: Pick<CollectionRecords, "get" | "listedFiles" | "signedFiles">;
   readonly follower: Pick<FollowedMirrors, "get">;
   readonly keeper: Pick<MirrorKeeper, "lock">;
@@ -45,7 +45,7 @@ export class IndexRun {
   readonly #name: string;
   readonly #ref: CollectionRef;
   readonly #throttle: Throttle;
-  /** Files whose index is missing, or may have more captures now. */
+  /** Files whose index is missing or damaged, or may have more captures now. */
   readonly #wanted = new Set<string>();
   /** Sources and files whose index could not be used. Each costs its sender an extraction, so they wait for a renewal. */
   readonly #unusable = new Set<string>();
@@ -112,6 +112,7 @@ export class IndexRun {
 
   async #pass(signal: AbortSignal): Promise<MissingReason | undefined> {
     await this.#list(signal);
+    this.#addDamaged();
     const failed = new Set<string>();
     for (const original of this.#wanted) {
       const mirror = this.#current;
@@ -148,6 +149,13 @@ export class IndexRun {
     for await (const files of this.#parts.records.listedFiles(this.#ref, this.#listed?.head, signal)) {
       for (const file of files) if (!this.#stored.has(file)) this.#wanted.add(file);
     }
+  }
+
+  /** No peer has the bytes of an index file, so the repair of stored files cannot fetch them. */
+  #addDamaged(): void {
+    const { damaged } = this.#parts.services.stored;
+    if (damaged.size === 0) return;
+    for (const [file, { hash }] of this.#stored) if (damaged.has(hash)) this.#wanted.add(file);
   }
 
   /** What was hidden may be shown after a change of the rules or the withdrawn pages, and embargoes end with time. */
