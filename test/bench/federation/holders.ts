@@ -123,7 +123,8 @@ async function store({ node, archive }: Member, file: Buffer, collection: string
 }
 
 /** The policy makes the archives exchange their copy lists. It copies nothing, so that the layout stays. */
-async function connect(members: readonly Member[], include: string[]): Promise<void> {
+async function connect(members: readonly Member[], names: readonly string[]): Promise<void> {
+  const include = [...names];
   const policy = { name: "copies", include, intervalSeconds: 3_600, maxItemBytes: 1, replication: { minCopies: 3 } };
   for (const { node } of members) {
     for (const other of members) if (other.node !== node) await addPeer(node, other.node);

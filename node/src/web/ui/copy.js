@@ -1,6 +1,6 @@
 // Runs the buttons that copy a text. Where the clipboard is not available, the text is selected instead.
 for (const button of Array.from(document.querySelectorAll("button"))) {
-  const text = button.dataset.copy === undefined ? null : document.getElementById(button.dataset.copy);
+  const text = button.dataset["copy"] === undefined ? null : document.getElementById(button.dataset["copy"]);
   const label = button.firstChild;
   if (text === null || label === null) continue;
   const idle = label.textContent;
@@ -10,7 +10,7 @@ for (const button of Array.from(document.querySelectorAll("button"))) {
     if (!isSecureContext) return;
     navigator.clipboard.writeText(text.textContent ?? "").then(
       () => {
-        label.textContent = button.dataset.done ?? idle;
+        label.textContent = button.dataset["done"] ?? idle;
       },
       () => undefined,
     );
