@@ -16,7 +16,7 @@ const EXAMPLES = FULL ? 500 : 5;
 /** `coverage` tries the boundaries of every parameter, in thousands of requests. */
 const PHASES = FULL ? "examples,coverage,fuzzing" : "examples,fuzzing";
 /** Schemathesis needs minutes of CPU time to generate the nested bodies of a single path. */
-const RUN_MS = FULL ? 5_400_000 : 580_000;
+const RUN_MS = FULL ? 5_400_000 : 900_000;
 const USUAL_REJECTIONS = ["400", "401", "403", "404", "405", "406", "409", "415", "422", "428", "429", "5xx"];
 /** An invalid request can also be too large, which is noticed first. */
 const REJECTIONS = [...USUAL_REJECTIONS, "413", "414", "431"];
