@@ -1,6 +1,8 @@
 /**
  * Steady state costs nothing: an operator whose nodes are all up to date writes nothing, neither while time passes nor
  * after a restart, and then reads each kind at most twice. Its metrics say what it sees.
+ *
+ * @module-tag full
  */
 import { readdir, readFile } from "node:fs/promises";
 import type { ArchiveNode } from "@archivestream/crds";

@@ -1,4 +1,8 @@
-/** Control plane outages: API server hung or killed, etcd killed, the operator killed between two writes. */
+/**
+ * Control plane outages: API server hung or killed, etcd killed, the operator killed between two writes.
+ *
+ * @module-tag full
+ */
 
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { LEASES, type Lease } from "@archivestream/kube-runtime/runtime/lease.ts";

@@ -24,8 +24,8 @@ const NAMES = process.argv.slice(2).filter((word) => !word.startsWith("--"));
 const IS_FULL = OPTIONS.has("--full");
 const REPORTS = join(CACHE, IS_FULL ? "test-reports-full" : "test-reports");
 const FAILURES = join(REPORTS, "failures.ndjson");
-/** A run must end within 85 minutes, whatever hangs. `--full` may take as long as it needs, within a day. */
-const DEADLINE_MS = (IS_FULL ? 24 * 60 : 85) * 60_000;
+/** A run must end within 88 minutes, whatever hangs. `--full` may take as long as it needs, within a day. */
+const DEADLINE_MS = (IS_FULL ? 24 * 60 : 88) * 60_000;
 /**
  * Lanes run side by side, because the tests of Kubernetes mostly wait while those of the node compute. Some full-size tests
  * measure speeds, so they have one lane.

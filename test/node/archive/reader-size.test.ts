@@ -1,4 +1,8 @@
-/** `warc check` handles a long file of many records, and one huge record, in little memory. */
+/**
+ * `warc check` handles a long file of many records, and one huge record, in little memory.
+ *
+ * @module-tag full
+ */
 import { randomBytes } from "node:crypto";
 import { createWriteStream } from "node:fs";
 import { statfs } from "node:fs/promises";

@@ -260,7 +260,7 @@ test("while the primary is down, a replica serves reads and asks writers to retr
 /** Files that are uploaded concurrently. */
 const WAVE = process.env["ARCHIVE_TEST_FULL"] === "1" ? 250 : 30;
 
-test("every file arrives once, although either member is killed during the uploads", async () => {
+test("every file arrives once, although either member is killed during the uploads", { tags: "full" }, async () => {
   const files = Array.from({ length: 2 * WAVE }, (_none, at) => sampleFile({ name: `small${at}`, pages: 1 }));
   const members = await membersOf(2);
   let primary = await newPrimary(members);
@@ -315,7 +315,9 @@ test("a replica keeps following the primary after keys and token change", async 
   await held(follower, after);
 });
 
-test("a file that the primary cannot read does not block the others, and is replicated after it is uploaded again", async () => {
+test("a file that the primary cannot read does not block the others, and is replicated after it is uploaded again", {
+  tags: "full",
+}, async () => {
   const lost = sampleFile({ name: "lost", pages: 1 });
   const other = sampleFile({ name: "other", pages: 1 });
   const members = await membersOf(2);
@@ -366,7 +368,9 @@ test("a primary that lost its volume and started first recovers everything once 
   await waitUntil("the files to be recovered", isBack, SOON);
 });
 
-test("a primary that lost its volume and stored a file since stops serving once the replica runs", async () => {
+test("a primary that lost its volume and stored a file since stops serving once the replica runs", {
+  tags: "full",
+}, async () => {
   const members = await membersOf(2);
   const old = ["first", "second"].map((name) => sampleFile({ name, pages: 1 }));
   await stored(await newPrimary(members), ...old);

@@ -1,4 +1,8 @@
-/** Read replicas of an archive whose files are in a bucket of a real S3 service. */
+/**
+ * Read replicas of an archive whose files are in a bucket of a real S3 service.
+ *
+ * @module-tag full
+ */
 import { randomBytes } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { gunzipSync } from "node:zlib";
@@ -103,9 +107,7 @@ describe.skipIf(S3_PROGRAM === undefined)("an archive with a bucket", () => {
     expect(second.proxy.requests.filter((request) => !request.startsWith("GET "))).toEqual([]);
   });
 
-  test("a replica with all files evicts them when a bucket is added, and gives the primary its journal back", {
-    tags: "full",
-  }, async () => {
+  test("a replica with all files evicts them when a bucket is added, and gives the primary its journal back", async () => {
     await using archive = await membersWithBucket(2);
     const first = await archive.member(0);
     const second = await archive.member(1);

@@ -1,4 +1,8 @@
-/** Three real nodes keep as many copies of each file as their policy requires. */
+/**
+ * Three real nodes keep as many copies of each file as their policy requires.
+ *
+ * @module-tag full
+ */
 import { afterEach, expect, test } from "vitest";
 import { federationUrl } from "../../../node/src/contract/federation-url.ts";
 import type { PolicyRow } from "../../../node/src/start/control/reports.ts";
@@ -140,7 +144,7 @@ test("a copy is freed once enough peers promise to keep theirs, and comes back w
   expect([await holding(), await told()]).toEqual([2, []]);
 });
 
-test("the copies of a released node are claimed, and never verified", { tags: "full" }, async () => {
+test("the copies of a released node are claimed, and never verified", async () => {
   await using old = await startArchiveNode({ program: await releasedProgram("d9011c4e") });
   await using archive = new NodeArchive(old);
   await archive.upload(sampleFile({ name: "released", pages: 1 }).bytes);

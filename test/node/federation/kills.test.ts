@@ -1,6 +1,8 @@
 /**
  * A receiver and a sender are killed at random times while small and large files are in transit, and the receiver's
  * volume loses unflushed data. No file is lost or damaged.
+ *
+ * @module-tag full
  */
 import { randomBytes } from "node:crypto";
 import { open, readdir, writeFile } from "node:fs/promises";
