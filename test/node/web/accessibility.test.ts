@@ -143,6 +143,8 @@ describe.skipIf(!hasBrowser())("in Chromium", { timeout: DEADLINE_MS }, () => {
     await tab.locator("archive-toolbar").waitFor({ state: "attached" });
     // Locators cannot enter its closed shadow root.
     const session = await tab.context().newCDPSession(tab);
-    expect(JSON.stringify(await session.send("Accessibility.getFullAXTree"))).toContain("Vergleichen");
+    await expect
+      .poll(async () => JSON.stringify(await session.send("Accessibility.getFullAXTree")))
+      .toContain("Vergleichen");
   });
 });
