@@ -131,9 +131,9 @@ describe("the documentation site", () => {
     });
 
     test.each([
-      ["crawl a site", "docs/guides/crawl"],
+      ["crawl a site", "docs/start/tutorial.html"],
       ["backup", "docs/guides/backup.html"],
-    ])("finds the guide for %s before the reference", async (words, guide) => {
+    ])("finds the instructions for %s before the reference", async (words, guide) => {
       const page = await open("some/prefix", "");
       await page.getByRole("button", { name: "Search" }).click();
       await page.locator("#localsearch-input").fill(words);
