@@ -134,7 +134,8 @@ const LOADERS: { readonly [N in Name]: () => Promise<Command<Input<N>>> } = {
 function interruptible<I>(run: (input: I, io: CommandIo) => Promise<number>): Command<I> {
   return async (input) => {
     const interrupted = new AbortController();
-    process.once("SIGINT", () => interrupted.abort());
+    const onInterrupt = () => interrupted.abort();
+    process.once("SIGINT", onInterrupt);
     const onOutputError = (error: NodeJS.ErrnoException) => {
       if (error.code !== "EPIPE") throw error;
       interrupted.abort();
@@ -146,6 +147,7 @@ function interruptible<I>(run: (input: I, io: CommandIo) => Promise<number>): Co
       if (!interrupted.signal.aborted) throw error;
       return EXIT_CODES.interrupted;
     } finally {
+      process.off("SIGINT", onInterrupt);
       if (!interrupted.signal.aborted) process.stdout.off("error", onOutputError);
     }
   };
