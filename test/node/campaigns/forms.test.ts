@@ -24,8 +24,9 @@ test("an uploaded list becomes a campaign, which a partner finds, accepts, appro
   expect(await send(owner, "/campaigns/new", creation)).toBe(303);
   expect(await send(owner, "/campaigns/new", creation)).toBe(400);
 
-  for (const list of ["/campaigns", "/crawls", "/state"])
-    expect(await textOf(partner, list), list).toContain("Invitation from");
+  // The page does not wait long for a slow peer.
+  await expect.poll(() => textOf(partner, "/campaigns")).toContain("Invitation from");
+  for (const list of ["/crawls", "/state"]) expect(await textOf(partner, list), list).toContain("Invitation from");
   const invitation = `/campaigns/invitation?peer=${owner.id}&campaign=rescue`;
   const offer = await textOf(partner, invitation);
   expect(offer).toContain("This archive");

@@ -139,6 +139,8 @@ describe.skipIf(!hasBrowser())("in Chromium", { timeout: DEADLINE_MS }, () => {
   });
 
   test("the toolbar of an archived site follows the browser's language", async () => {
+    // On a phone, the link is in a closed menu.
+    await tab.setViewportSize(DESKTOP);
     await tab.goto("/town/2014/http://town.example.org/", { waitUntil: "commit" });
     await tab.locator("archive-toolbar").waitFor({ state: "attached" });
     // Locators cannot enter its closed shadow root.
