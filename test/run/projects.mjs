@@ -1,16 +1,17 @@
 /** Runs vitest projects and counts their results. Node 20, no dependencies. */
-import { appendFileSync, readFileSync, rmSync } from "node:fs";
+import { appendFileSync, existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { output, shown, succeeds } from "./command.mjs";
 import { ROOT } from "./dependencies.mjs";
 
 /** In the order in which they run. */
 export const PROJECTS = ["unit", "node", "integration", "e2e"];
-/** Projects whose tests depend on servers, a cluster or timing are retried once, because shared machines can stall. */
-const RETRIED_PROJECTS = ["node", "e2e"];
-/** These tests leave their state to the next test of the file, so their one retry is of the whole file. */
-const RETRIED_BY_FILE = ["unit", "integration"];
-const MAX_RETRIED_FILES = 3;
+/**
+ * Failed tests are retried once, because shared machines can stall. Most leave their state to the next test of their file,
+ * so the whole file runs again. The files of these projects take too long for that.
+ */
+const RETRIED_BY_TEST = ["e2e"];
+const MAX_RETRIED_FILES = 6;
 /** Creates an empty network namespace, in which tests can reach only each other. */
 const CLOSED_NETWORK = ["unshare", "--net", "--mount"];
 
@@ -60,38 +61,46 @@ export async function filesByProject(names, env) {
  */
 export async function runProject(project, options) {
   process.stdout.write(`\n--- tests: ${project}\n`);
-  if (RETRIED_BY_FILE.includes(project)) return await runAndRetryFiles(project, options);
-  if (project !== "node") return await runVitest(project, options);
+  if (RETRIED_BY_TEST.includes(project)) return await runVitest(project, options);
+  if (project !== "node") return await runAndRetryFiles(project, options);
   if (await succeeds(CLOSED_NETWORK[0], [...CLOSED_NETWORK.slice(1), "ip", "link", "set", "lo", "up"])) {
-    const env = { ...options.env, ARCHIVE_TEST_NETWORK: "closed" };
-    return await runVitest(project, { ...options, env }, CLOSED_NETWORK);
+    const packets = join(options.reports, "outbound-packets.txt");
+    rmSync(packets, { force: true });
+    const env = { ...options.env, ARCHIVE_TEST_NETWORK: "closed", ARCHIVE_TEST_PACKETS: packets };
+    const closed = await runAndRetryFiles(project, { ...options, env }, CLOSED_NETWORK);
+    // Packets belong to no file, so a successful retry must not hide them.
+    return existsSync(packets) ? { ...closed, failed: Math.max(closed.failed, 1) } : closed;
   }
-  const found = await runVitest(project, options);
+  const found = await runAndRetryFiles(project, options);
   const name = "node tests send no outbound packets (needs permission to create network namespaces)";
   return { ...found, skipped: found.skipped + 1, skippedNames: [...found.skippedNames, name] };
 }
 
 /** The failures of the first run stay in the summary. */
-async function runAndRetryFiles(project, options) {
-  const first = await runVitest(project, options);
+async function runAndRetryFiles(project, options, before = []) {
+  const first = await runVitest(project, options, before);
   const failed = first.files.filter(({ hasFailed }) => hasFailed);
   const files = failed.map(({ path }) => path);
   if (files.length === 0 || files.length > MAX_RETRIED_FILES || options.signal.aborted) return first;
   process.stdout.write(`\n--- tests: ${project}, second run of ${files.join(", ")}\n`);
-  const second = await runVitest(project, { ...options, files, reportName: `${project}-retry` });
+  const second = await runVitest(project, { ...options, files, reportName: `${project}-retry` }, before);
   if (second.failed === 0) {
     const note = { outcome: "passed on retry", name: files.join(", "), reason: "in a second run of the whole file" };
     appendFileSync(options.env.ARCHIVE_TEST_FAILURES, `${JSON.stringify(note)}\n`);
   }
   const passedBefore = failed.reduce((sum, { passed }) => sum + passed, 0);
-  return { ...first, passed: first.passed - passedBefore + second.passed, failed: second.failed };
+  // The tests after a failed setup are reported as skipped.
+  const skippedElsewhere = first.skippedNames.filter((name) => !files.some((path) => name.startsWith(`${path}: `)));
+  const skippedNames = [...skippedElsewhere, ...second.skippedNames];
+  const passed = first.passed - passedBefore + second.passed;
+  return { ...first, passed, failed: second.failed, skipped: skippedNames.length, skippedNames };
 }
 
 /** @param before command prefix that starts vitest */
 async function runVitest(project, { env, signal, reports, files = [], reportName = project }, before = []) {
   const report = join(reports, `${reportName}.json`);
   rmSync(report, { force: true });
-  const retries = RETRIED_PROJECTS.includes(project) ? ["--retry=1"] : [];
+  const retries = RETRIED_BY_TEST.includes(project) ? ["--retry=1"] : [];
   const noting = `--reporter=${join(ROOT, "test/run/failure-reporter.mjs")}`;
   const reporters = ["--reporter=default", noting, "--reporter=json", `--outputFile.json=${report}`];
   // The tag's own `skip` is not enough: `runIf` and `skipIf` override it.

@@ -2,6 +2,7 @@
  * Checks that no node test sends a packet to another machine. `npm test` starts these tests in an isolated network
  * namespace and sets `ARCHIVE_TEST_NETWORK=closed`. Without that, nothing is monitored.
  */
+import { appendFile } from "node:fs/promises";
 import { tempDir } from "./temp-dir.ts";
 import { watchedNetwork } from "./watched-network.ts";
 
@@ -28,6 +29,8 @@ export async function setup(): Promise<(() => Promise<void>) | undefined> {
     await folder.remove();
     const { sent } = network;
     if (sent.size === 0) return;
+    const report = process.env["ARCHIVE_TEST_PACKETS"];
+    if (report !== undefined) await appendFile(report, `${[...sent].join("\n")}\n`);
     throw new Error(
       `Tests of nodes sent packets to ${[...sent].sort().join(", ")}. Nodes must not call addresses that they only heard of. ` +
         "Find out which test it was by running half of them: `ARCHIVE_TEST_NETWORK=closed unshare --net --mount vitest run FILES`.",
