@@ -26,6 +26,7 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly run: () => Promi
   "small-files": () => import("./federation/small-files.ts"),
   tunnel: () => import("./federation/tunnel.ts"),
   "peer-page": () => import("./federation/peer-page.ts"),
+  "replica-reads": () => import("./federation/replica-reads.ts"),
   holdings: () => import("./federation/holdings.ts"),
   "copy-map": () => import("./federation/copy-map.ts"),
   coverage: () => import("./federation/coverage.ts"),

@@ -6,7 +6,7 @@ import { createElectionMetrics } from "@archivestream/kube-runtime/runtime/elect
 import { createReflectorMetrics } from "@archivestream/kube-runtime/runtime/reflector-metrics.ts";
 import { Registry } from "prom-client";
 import { createIngestMetrics } from "../../node/src/archive/ingest/metrics.ts";
-import { createReplicaMetrics } from "../../node/src/archive/replica/metrics.ts";
+import { createPeerReadMetrics, createReplicaMetrics } from "../../node/src/archive/replica/metrics.ts";
 import { createVolumeMetrics } from "../../node/src/archive/storage/metrics.ts";
 import { createBackupMetrics } from "../../node/src/buckets/backup/metrics.ts";
 import { createOffloadMetrics } from "../../node/src/buckets/offload/metrics.ts";
@@ -43,6 +43,7 @@ export function nodeMetrics(): Registry {
   createBackupMetrics(registry);
   createOffloadMetrics(registry);
   createReplicaMetrics(registry, { files: none, seconds: none });
+  createPeerReadMetrics(registry);
   createPeerMetrics(registry, {
     breakers: () => ({ closed: 0, open: 0, half_open: 0 }),
     profiles: () => ({ mtls: 0, token: 0 }),

@@ -15,6 +15,7 @@ interface StartOptions {
   readonly objectStore?: Partial<ObjectStoreConfig> | null;
   readonly openSearch?: NodeConfig["openSearch"];
   readonly killed?: AbortSignal;
+  readonly metrics?: boolean;
 }
 
 export async function membersWithBucket(count: number, settings: Partial<NodeConfig> = {}) {

@@ -24,6 +24,7 @@ import type { WaczReceipt } from "./ingest/ingest-wacz.ts";
 import type { FileFault } from "./integrity/damaged-files.ts";
 import type { InPlaceFiles } from "./locations/in-place/in-place-files.ts";
 import type { SiteFile } from "./locations/in-place/place.ts";
+import type { MemberState } from "./replica/member-state.ts";
 import type { CaptureTextService } from "./services/capture-text-service.ts";
 import type { CdxService } from "./services/cdx-service.ts";
 import type { ExportService } from "./services/export-service.ts";
@@ -283,6 +284,8 @@ export interface ArchiveServices {
   readonly withdrawals: WithdrawalService;
   readonly withdrawnPages: PageWithdrawalService;
   readonly journal: JournalService;
+  /** `undefined` while it is unknown. */
+  readonly memberState: () => MemberState | undefined;
   readonly edits: EditService;
   readonly blobs: BlobQueries;
   readonly collections: TotalsService;

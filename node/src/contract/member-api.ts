@@ -19,6 +19,11 @@ export const MEMBER_PATHS = {
   snapshot: "/api/v1/members/snapshot",
   /** POST `{name, params}` of a command of the control socket, with {@link MEMBER_PROOF_HEADER}: 200 with a {@link CommandResponse}. */
   commands: "/api/v1/members/commands",
+  /**
+   * At a read replica, with {@link MEMBER_PROOF_HEADER}. GET: 204 if it takes reads of peers. POST `/KIND` with `{state, input}`: 200 with the
+   * body for the peer. 204: the replica is not in the primary's state (`replica/member-state.ts`).
+   */
+  reads: "/api/v1/members/reads",
 } as const;
 
 /** Of the parameters of a command. They may hold the seeds of a campaign, in base64. */
@@ -33,6 +38,9 @@ export interface CommandResponse {
 
 /** A secret that is derived from the key that all members share. */
 export const MEMBER_PROOF_HEADER = "archive-member-proof";
+
+/** In requests for the journal: the percent-encoded name of a read replica that takes reads of peers. */
+export const MEMBER_NAME_HEADER = "archive-member-name";
 
 /** The IP address of the client whose tunnel a replica passes on. It counts only with {@link MEMBER_PROOF_HEADER}. */
 export const MEMBER_CLIENT_HEADER = "archive-member-client";

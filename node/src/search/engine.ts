@@ -16,6 +16,11 @@ export interface Indexing {
   readonly setAside: (sequence: number) => string | undefined;
   /** Whether a file was passed while the full text of its collection was switched off, and may not be indexed yet. */
   readonly isSkipped: (file: { readonly collection: string; readonly sequence: number }) => boolean;
+  /**
+   * A digest of the files that could not be indexed, which is empty if there are none. `undefined` while files up to this
+   * sequence number are waiting.
+   */
+  readonly gapsUpTo: (sequence: number) => string | undefined;
   /** Resolves once files up to this sequence number can be found. */
   readonly searchable: (sequence: number, signal: AbortSignal) => Promise<void>;
   /** Call when the volume is writable again: resumes immediately if indexing had stopped. */

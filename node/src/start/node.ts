@@ -78,6 +78,7 @@ import { createCampaigns } from "./create-campaigns.ts";
 import { createCoverage } from "./create-coverage.ts";
 import { createWatchedExports, ownsMirroredCollections } from "./create-identity-exports.ts";
 import { createPublishing } from "./create-publishing.ts";
+import { createReadBalancer } from "./create-read-balancer.ts";
 import { createThumbnails } from "./create-thumbnails.ts";
 import { cdxWithHolders, dividedCollections } from "./divided-collections.ts";
 import { adminListener, admission, probeListener, readerListeners } from "./listeners.ts";
@@ -457,6 +458,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
     directory: gossip.currentDirectory,
     leftToPeers: sync.keeping.leftToPeers,
   });
+  const balancer = createReadBalancer({ config, identity, services, registry, logger });
   const routes: Omit<PublicAppOptions, "listener"> = {
     logger,
     metrics,
@@ -487,6 +489,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
     ),
     logins,
     openId,
+    balancer,
     tunnels,
     isMemberProof: (offered) => isMemberProof(offered, identity.keys().tls.key),
     primaryOnly: {
@@ -705,6 +708,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
       changes,
       partialUploads,
       ...(openId === undefined ? [] : [openId]),
+      balancer,
       ...readers,
       federation,
       ...(mtls === undefined ? [] : [mtls]),

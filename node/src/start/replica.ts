@@ -6,13 +6,14 @@
 import { verifyAll } from "../archive/integrity/verify-all.ts";
 import { followPlaces } from "../archive/replica/follow-places.ts";
 import { Follower } from "../archive/replica/follower.ts";
-import { createReplicaMetrics } from "../archive/replica/metrics.ts";
+import { createPeerReadMetrics, createReplicaMetrics } from "../archive/replica/metrics.ts";
 import { createPrimary } from "../archive/replica/primary.ts";
 import { ReplicaProgress } from "../archive/replica/progress.ts";
 import { createMemberRepair } from "../archive/replica/repair-from-member.ts";
 import { lockDataFolder } from "../archive/storage/data-lock.ts";
 import { createBucketReader } from "../buckets/offload/readers/create-reader.ts";
 import { ReadCounts } from "../buckets/offload/readers/read-counts.ts";
+import { MEMBER_NAME_HEADER } from "../contract/member-api.ts";
 import { createCoordination } from "../federation/coordination/create-coordination.ts";
 import { type NodeIdentity, openIdentity } from "../federation/identity/node-identity.ts";
 import { createReplicaSearch } from "../federation/search/local-only-search.ts";
@@ -20,6 +21,7 @@ import { withPendingText } from "../federation/search/pending-text.ts";
 import { StatisticsCache } from "../federation/search/statistics-cache.ts";
 import type { LoadedConfig } from "../platform/config/config.ts";
 import { dataFiles } from "../platform/config/data-files.ts";
+import { memberName } from "../platform/config/env.ts";
 import { FileWatcher } from "../platform/config/file-watcher.ts";
 import { forwardersOf } from "../platform/config/forwarders.ts";
 import { parseHostPort } from "../platform/config/host-port.ts";
@@ -83,8 +85,10 @@ export async function createReplica(loaded: LoadedConfig, primaryUrl: string, lo
   const responses = new ResponseCache({ services, identity, store: shared.coordination, configDigest: loaded.digest });
   const connection = connectToPrimary(loaded, primaryUrl, identity);
   const rejoin = setUpRejoin({ loaded, identity, connection, services, state, logger });
+  const credentials = memberCredentials(identity);
+  const ownName = { [MEMBER_NAME_HEADER]: encodeURIComponent(memberName() ?? "") };
   const following = {
-    primary: createPrimary(connection, memberCredentials(identity)),
+    primary: createPrimary(connection, async () => ({ ...(await credentials()), ...ownName })),
     memory: new ReplicaProgress(dataFiles(dataDir).replica),
     state,
     logger,
@@ -123,6 +127,7 @@ export async function createReplica(loaded: LoadedConfig, primaryUrl: string, lo
     tunnels: forwardTunnels(connection, () => memberProof(identity.keys().tls.key)),
     responses,
     counter: shared.counter,
+    onPeerRead: createPeerReadMetrics(registry).answered,
   });
   const ofMember = memberStatus(loaded, identity, follower);
   const admin = await adminListener(base, {
@@ -195,7 +200,8 @@ const NO_PEERS = { peers: [], addresses: [] };
 const NO_DISCOVERIES = { discoveries: [], overBudget: false };
 const NO_POLICIES = { policies: [] };
 
-interface ListenerParts extends Pick<PublicAppOptions, "services" | "state" | "metrics" | "openId" | "tunnels"> {
+interface ListenerParts
+  extends Pick<PublicAppOptions, "services" | "state" | "metrics" | "openId" | "tunnels" | "onPeerRead"> {
   readonly work: RunningWork;
   readonly loaded: LoadedConfig;
   readonly logger: Logger;

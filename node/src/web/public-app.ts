@@ -24,6 +24,7 @@ import { type HandshakeResponder, handshakeRoutes } from "./features/federation/
 import { type InventoryRoutesOptions, inventoryRoutes } from "./features/federation/inventory.ts";
 import { type InvitationRouteOptions, invitationRoute } from "./features/federation/invitation.ts";
 import { type MirrorRecordRoutesOptions, mirrorRecordRoutes } from "./features/federation/mirrors.ts";
+import type { Balancing } from "./features/federation/peer-read.ts";
 import { type PeersRoutesOptions, peersRoutes } from "./features/federation/peers.ts";
 import { probeRoutes } from "./features/federation/probe.ts";
 import { profileRoutes } from "./features/federation/profile.ts";
@@ -42,6 +43,7 @@ import { CAPTURE_PATH, type CaptureRoutesOptions, captureRoutes, TICKET_PATH } f
 import { memberRoutes } from "./features/replicas/api.ts";
 import { type CommandRoutesOptions, commandRoutes } from "./features/replicas/commands-api.ts";
 import { type MemberCheck, requireProofWithMirrors } from "./features/replicas/member-check.ts";
+import { readRoutes } from "./features/replicas/reads-api.ts";
 import { returnedEditRoutes } from "./features/replicas/returned-edits-api.ts";
 import { returnedWithdrawalRoutes } from "./features/replicas/returned-withdrawals-api.ts";
 import { type SnapshotRoutesOptions, snapshotRoutes } from "./features/replicas/snapshots-api.ts";
@@ -73,7 +75,7 @@ import { addSites } from "./sites-app.ts";
 import { restrictInnerRequests } from "./tunnels/inner-requests.ts";
 import type { TunnelEnd } from "./tunnels/tunnel-ends.ts";
 
-export interface PublicAppOptions extends AppOptions, MemberCheck {
+export interface PublicAppOptions extends AppOptions, MemberCheck, Balancing {
   readonly services: ArchiveServices;
   readonly federated: FederatedSearchService;
   /** Captures of this archive and of its peers. */
@@ -111,6 +113,8 @@ export interface PublicAppOptions extends AppOptions, MemberCheck {
   readonly primary?: PrimaryForwarding | undefined;
   /** Set on a read replica. */
   readonly isDividedMirror?: IsDividedMirror;
+  /** Set on a read replica. Called when it has answered a peer for the primary. */
+  readonly onPeerRead?: (kind: string) => void;
   /** Takes the tunnels of peers. */
   readonly tunnels?: TunnelEnd | undefined;
   /** On the listener that peers call. */
@@ -218,7 +222,12 @@ async function replicaRoutes(app: FastifyInstance, options: PublicAppOptions): P
   const { services, state, primaryOnly, isMemberProof } = options;
   requireProofWithMirrors(app, services.collectionList, options);
   const onUnknownPosition = primaryOnly?.checkReplicas;
-  await app.register(memberRoutes, { ...services, draining: state.draining, onUnknownPosition, isMemberProof });
+  const { draining } = state;
+  const onReplica = (member: string) => options.balancer?.seen(member);
+  await app.register(memberRoutes, { ...services, draining, onUnknownPosition, onReplica, isMemberProof });
+  if (options.onPeerRead !== undefined) {
+    await app.register(readRoutes, { services, draining, isMemberProof, onAnswered: options.onPeerRead });
+  }
   await app.register(snapshotRoutes, { snapshots: primaryOnly?.snapshots });
   await app.register(commandRoutes, { handleCommand: primaryOnly?.handleCommand, isMemberProof });
   await app.register(returnedEditRoutes, { edits: services.edits });
@@ -284,9 +293,9 @@ async function limitedRoutes(app: FastifyInstance, options: PublicAppOptions): P
 
 /** What peers ask on behalf of their users. */
 async function lookupRoutes(app: FastifyInstance, options: PublicAppOptions): Promise<void> {
-  const { services, access, callerOf, siteSummaries } = options;
+  const { services, access, callerOf, siteSummaries, balancer } = options;
   if (options.leafSearch === undefined) return;
-  const leafSearch = { ...services, access, callerOf, ...options.leafSearch };
+  const leafSearch = { ...services, access, callerOf, balancer, ...options.leafSearch };
   await app.register(leafSearchRoutes, leafSearch);
   await app.register(profileRoutes, leafSearch);
   await app.register(inventoryRoutes, { ...leafSearch, holdersOf: options.holdersOf ?? (() => []) });

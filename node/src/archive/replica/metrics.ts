@@ -1,5 +1,5 @@
 /** Metrics of read replicas. */
-import { Gauge, type Registry } from "prom-client";
+import { Counter, Gauge, type Registry } from "prom-client";
 
 export interface LagSource {
   readonly files: () => number;
@@ -24,4 +24,30 @@ export function createReplicaMetrics(registry: Registry, lag: LagSource): void {
       this.set(lag.seconds());
     },
   });
+}
+
+const FALLBACK_REASONS = ["behind", "failed", "slow"] as const;
+export type FallbackReason = (typeof FALLBACK_REASONS)[number];
+
+export interface PeerReadMetrics {
+  readonly answered: (kind: string) => void;
+  readonly fellBack: (reason: FallbackReason) => void;
+}
+
+export function createPeerReadMetrics(registry: Registry): PeerReadMetrics {
+  const registers = [registry];
+  const answered = new Counter({
+    name: "archivestream_peer_reads_total",
+    help: "Requests of peers that this primary or read replica answered from its own indexes: search, list, lookup or index",
+    labelNames: ["kind"],
+    registers,
+  });
+  const fallbacks = new Counter({
+    name: "archivestream_peer_read_fallbacks_total",
+    help: "Requests of peers that the primary sent to a read replica and then answered itself: behind, failed or slow",
+    labelNames: ["reason"],
+    registers,
+  });
+  for (const reason of FALLBACK_REASONS) fallbacks.inc({ reason }, 0);
+  return { answered: (kind) => answered.inc({ kind }), fellBack: (reason) => fallbacks.inc({ reason }) };
 }

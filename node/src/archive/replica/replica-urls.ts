@@ -25,3 +25,8 @@ export function replicaUrls({ name, url, replicas }: PrimaryConfig, hasObjectSto
   ]);
   return pods.map((pod) => `https://${pod}.${url.slice(host.length)}`);
 }
+
+/** The addresses that a replica with this name may have. Configured ones do not say to which member they belong. */
+export function urlsOfMember(member: string, primary: PrimaryConfig): readonly string[] {
+  return primary.replicas ?? replicaUrls(primary, true).filter((url) => url.startsWith(`https://${member}.`));
+}

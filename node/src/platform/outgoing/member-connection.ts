@@ -21,7 +21,7 @@ export interface MemberRequest {
   /** With its query. */
   readonly path: string;
   readonly headers: Readonly<Record<string, string>>;
-  readonly body?: Readable | undefined;
+  readonly body?: Readable | string | undefined;
 }
 
 export interface MemberResponse {

@@ -80,6 +80,8 @@ export class OpenSearchEngine {
       searchableUpTo: () => this.#serving?.searchableUpTo() ?? this.#lastSequence.sequence,
       setAside: (sequence) => this.#serving?.setAside(sequence),
       isSkipped: (file) => this.#serving?.isSkipped(file) === true,
+      // All members share the index in OpenSearch, but any search may fall back to the embedded one.
+      gapsUpTo: (sequence) => (this.#embedded === undefined ? "" : this.#embedded.gapsUpTo(sequence)),
       searchable: async (sequence, signal) => this.#serving?.searchable(sequence, signal),
       resume: () => {
         for (const indexing of this.#indexers) indexing.resume();

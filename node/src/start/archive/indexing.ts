@@ -7,6 +7,7 @@ import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { type Indexing, Progress } from "../../search/engine.ts";
 import type { ArchiveSourceOptions } from "../../search/index/archive-source.ts";
+import { IndexGaps } from "../../search/index/index-gaps.ts";
 import type { SetAside } from "../../search/index/index-writer.ts";
 import { Indexer, type IndexerEvent, type IndexerOptions } from "../../search/index/indexer.ts";
 import type { FullTextMetrics } from "../../search/index/metrics.ts";
@@ -49,6 +50,7 @@ export function createIndexing(
   };
   const progress = new Progress();
   const withdrawn = new Progress();
+  const gaps = new IndexGaps();
   let setAside: ReadonlyMap<number, string> = new Map();
   let firstSkipped: ReadonlyMap<string, number> = new Map();
   let unsubscribe = (): void => {};
@@ -82,10 +84,12 @@ export function createIndexing(
         if (isReported()) report(event);
         if (event.kind === "skipped") firstSkipped = event.firsts;
         follow(event);
+        gaps.observe(event);
         onEvent?.(event);
       },
       onRestart: (error) => {
         metrics.restarted();
+        gaps.indexerExited();
         onFailure(storageErrorOf(error, target.file) ?? error);
         logger.error({ err: error }, "the full-text indexer exited and is restarting");
       },
@@ -95,6 +99,7 @@ export function createIndexing(
     searchableUpTo: () => progress.sequence,
     setAside: (sequence) => setAside.get(sequence),
     isSkipped: ({ collection, sequence }) => sequence >= (firstSkipped.get(collection) ?? Number.POSITIVE_INFINITY),
+    gapsUpTo: (sequence) => gaps.upTo(sequence, switchedOff.list()),
     searchable: (sequence, signal) => progress.until(sequence, signal),
     withdrew: () => indexer.wake(),
     withoutText: (sequence, signal) => withdrawn.until(sequence, signal),

@@ -1,5 +1,6 @@
 /** Creates the services of the archive from its parts. */
 
+import packageJson from "../../../package.json" with { type: "json" };
 import type { ArchiveServices, BlobQueries, HoldingQueries } from "../../archive/archive.ts";
 import { surt } from "../../archive/captures/surt.ts";
 import type { AccessScope } from "../../archive/catalog/access.ts";
@@ -15,6 +16,7 @@ import type { Edits } from "../../archive/edits/edits.ts";
 import type { Tags } from "../../archive/edits/tags.ts";
 import { createUploads, guardWrite } from "../../archive/ingest/uploads.ts";
 import { forgetReleased, releasedHashes } from "../../archive/locations/in-place/shared-places.ts";
+import { trackMemberState } from "../../archive/replica/member-state.ts";
 import type { OffloadService } from "../../archive/services/offload-service.ts";
 import type { PageService } from "../../archive/services/page-service.ts";
 import type { PageWithdrawalService, WithdrawalService } from "../../archive/services/withdrawal-service.ts";
@@ -120,6 +122,13 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
     inPlace: engines.blobs.locations.inPlace,
     offloads: offloadService(engines),
     journal: sharedJournal({ ...engines, edited: (edits) => engines.edits.updateCaches(edits) }),
+    memberState: trackMemberState({
+      catalog: index,
+      nextChange: () => engines.fileEvents.next,
+      rules: () => `${packageJson.version} ${engines.collectionList.digest} ${engines.withdrawnPages.digest}`,
+      text: fullText,
+      monotonicMs: () => performance.now(),
+    }),
     edits: engines.edits,
     holdings: holdingQueries(engines),
     fileSelection: fileSelection(engines),

@@ -50,6 +50,15 @@ function takingParts(parts: SharedJournalParts, signal: AbortSignal): IngestLine
     ...recovering,
     blobs,
     follow: (lines) => index.follow(lines),
+    edit: async (edits, journalEnd) => {
+      await recovering.edit(edits, journalEnd);
+      parts.fileEvents.notify();
+    },
+    skip: async (journalEnd) => {
+      await recovering.skip(journalEnd);
+      parts.fileEvents.notify();
+    },
+    restore: (entry, journalEnd) => recovering.restore(entry, journalEnd).finally(() => parts.fileEvents.notify()),
     withdraw: async (withdrawal, journalEnd) => {
       await recovering.withdraw(withdrawal, journalEnd);
       parts.withdrawalCounts.add(withdrawal.collection, "files");

@@ -8,14 +8,19 @@ import { MEMBER_PROOF_HEADER, type MemberCredentials } from "../../contract/memb
 import { readToken } from "../../federation/identity/access-token.ts";
 import type { NodeIdentity } from "../../federation/identity/node-identity.ts";
 
+/** Parsing the key takes longer than most requests between members. */
+let last: { readonly tlsKey: string; readonly proof: string } | undefined;
+
 /**
  * A secret: send it only over a `MemberConnection`, whose server has proved that it has the same key.
  *
  * @param tlsKey - the private key that all members share (PEM)
  */
 export function memberProof(tlsKey: string): string {
+  if (last?.tlsKey === tlsKey) return last.proof;
   const key = createPrivateKey(tlsKey).export({ type: "pkcs8", format: "der" });
-  return createHmac("sha256", key).update("archive-node member command").digest("hex");
+  last = { tlsKey, proof: createHmac("sha256", key).update("archive-node member command").digest("hex") };
+  return last.proof;
 }
 
 export function memberCredentials(identity: Pick<NodeIdentity, "keys" | "tokenFile">): MemberCredentials {

@@ -1,6 +1,6 @@
 /**
  * The routes by which a peer looks up this node's captures, to show them to its own users: `GET /captures?url=`, and
- * those of the feature `read`. They use the local index and are never forwarded.
+ * those of the feature `read`. They never leave the archive.
  */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply, FastifyRequest } from "fastify";
@@ -17,16 +17,19 @@ import { ALL_ARCHIVES } from "../../../contract/replay-path.ts";
 import { CAPTURE_LIST, CaptureListQuery, CaptureListSchema } from "../../../protocol/capture-messages.ts";
 import {
   IndexPageSchema,
+  type IndexRequest,
   IndexRequestSchema,
   type LookupHead,
   LookupQuery,
   READ,
+  type Validity,
 } from "../../../protocol/read-messages.ts";
 import { deadlineSignal } from "../../requests/request-signal.ts";
 import { strictBody } from "../../requests/strict-body.ts";
 import { HttpProblem } from "../../responses/problem.ts";
 import { ProblemReplies, textReply } from "../../responses/schemas.ts";
 import { indexPage } from "./index-rows.ts";
+import { type PeerRead, runOnAnyMember, sendJson } from "./peer-read.ts";
 import { type VersionRouteOptions, validityFor, versionRoute } from "./read-version.ts";
 import { admitSearch, readableFor } from "./search.ts";
 import { ShownVersions, type VersionServices } from "./shown-versions.ts";
@@ -37,9 +40,58 @@ export interface CaptureListRoutesOptions extends Omit<VersionRouteOptions, "ver
 }
 
 type Query = Static<typeof LookupQuery>;
+type Services = Pick<CaptureListRoutesOptions, "captureLists" | "captures">;
+
+interface AdmittedLookup {
+  readonly view: View;
+  readonly query: Query;
+}
+
+/** Peers follow the primary's version, so a replica repeats that. */
+interface Versioned {
+  readonly validity: Validity;
+}
 
 const DEADLINE_MS = 10_000;
 const CONFIG = { role: "anyone", runsOn: "primary" } as const;
+
+/** Far above the time of a look-up, also in a bucket, and well below the time that peers wait for one. */
+const HEDGE_MS = 400;
+const OF_CATALOG = { needsText: false, hedgeMs: () => HEDGE_MS } as const;
+
+const LIST_READ: PeerRead<Services, AdmittedLookup> = {
+  ...OF_CATALOG,
+  name: "list",
+  schema: CaptureListSchema,
+  run: async (services, { view, query }, signal) => ({
+    captures: (await list(services, view, query, signal)).map(message),
+  }),
+};
+
+const LOOKUP_READ: PeerRead<Services, AdmittedLookup & Versioned> = {
+  ...OF_CATALOG,
+  name: "lookup",
+  run: async (services, { view, query, validity }, signal) => {
+    const found = await list(services, view, query, signal);
+    const [first] = found;
+    // If the file is damaged, the caller learns that when it requests the capture.
+    const { content, chunks = [] } = (first && (await contentOf(services, first, query, signal).catch(() => {}))) ?? {};
+    const head: LookupHead = { captures: found.map(message), ...validity, ...(content && { content }) };
+    return Buffer.concat([Buffer.from(`${JSON.stringify(head)}\n`), ...chunks]);
+  },
+};
+
+const INDEX_READ: PeerRead<Services, { readonly range: IndexRequest } & Versioned> = {
+  ...OF_CATALOG,
+  name: "index",
+  schema: IndexPageSchema,
+  run: async ({ captureLists }, { range, validity }, signal) => ({
+    ...(await indexPage(captureLists, range, signal)),
+    ...validity,
+  }),
+};
+
+export const CAPTURE_READS = [LIST_READ, LOOKUP_READ, INDEX_READ] as const;
 
 export const captureListRoutes: FastifyPluginAsyncTypebox<CaptureListRoutesOptions> = async (app, services) => {
   const options = { ...services, versions: new ShownVersions(services) };
@@ -54,11 +106,11 @@ export const captureListRoutes: FastifyPluginAsyncTypebox<CaptureListRoutesOptio
         response: { 200: CaptureListSchema, ...ProblemReplies },
       },
     },
-    async (request) => {
+    async (request, reply) => {
       admitSearch(request, options);
       const view = viewFor(request, { audience: request.query.audience }, options);
-      const found = await list(options, view, request.query, deadlineSignal(request, DEADLINE_MS));
-      return { captures: found.map(message) };
+      const signal = deadlineSignal(request, DEADLINE_MS);
+      return sendJson(reply, await runOnAnyMember(LIST_READ, options, { view, query: request.query }, signal));
     },
   );
 
@@ -77,14 +129,8 @@ export const captureListRoutes: FastifyPluginAsyncTypebox<CaptureListRoutesOptio
       const { query } = request;
       const validity = await validityFor(request, options);
       const signal = deadlineSignal(request, DEADLINE_MS);
-      const found = await list(options, viewFor(request, query, options), query, signal);
-      const [first] = found;
-      // If the file is damaged, the caller learns that when it requests the capture.
-      const { content, chunks = [] } =
-        (first && (await contentOf(options, first, query, signal).catch(() => {}))) ?? {};
-      const head: LookupHead = { captures: found.map(message), ...validity, ...(content && { content }) };
-      const body = Buffer.concat([Buffer.from(`${JSON.stringify(head)}\n`), ...chunks]);
-      return sendLookup(reply, body);
+      const input = { view: viewFor(request, query, options), query, validity };
+      return sendLookup(reply, await runOnAnyMember(LOOKUP_READ, options, input, signal));
     },
   );
 
@@ -100,17 +146,17 @@ export const captureListRoutes: FastifyPluginAsyncTypebox<CaptureListRoutesOptio
         response: { 200: IndexPageSchema, ...ProblemReplies },
       },
     },
-    async (request) => {
+    async (request, reply) => {
       admitSearch(request, options);
       const validity = await validityFor(request, options);
       viewFor(request, request.body, options);
-      const page = await indexPage(options.captureLists, request.body, deadlineSignal(request, DEADLINE_MS));
-      return { ...page, ...validity };
+      const signal = deadlineSignal(request, DEADLINE_MS);
+      return sendJson(reply, await runOnAnyMember(INDEX_READ, options, { range: request.body, validity }, signal));
     },
   );
 };
 
-function sendLookup(reply: FastifyReply, body: Buffer): FastifyReply {
+function sendLookup(reply: FastifyReply, body: object): FastifyReply {
   return reply.headers({ "content-type": READ.capturesType, "cache-control": "no-store" }).send(body);
 }
 
@@ -128,7 +174,7 @@ function viewFor(
 }
 
 async function list(
-  { captureLists }: CaptureListRoutesOptions,
+  { captureLists }: Services,
   view: View,
   { url, near, use, from, limit }: Query,
   signal: AbortSignal,
@@ -139,7 +185,7 @@ async function list(
 }
 
 async function contentOf(
-  { captures }: CaptureListRoutesOptions,
+  { captures }: Services,
   listed: ListedCapture,
   { url, near, use, content: maxBytes }: Query,
   signal: AbortSignal,

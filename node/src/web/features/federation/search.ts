@@ -1,6 +1,6 @@
 /**
- * `POST /api/v1/federation/search`: searches this node's own index for another node. The query is never forwarded, and
- * a query that the caller forwarded from another node is rejected, so queries cannot loop.
+ * `POST /api/v1/federation/search`: searches this node's own index for another node. The query never leaves the
+ * archive, and a query that the caller forwarded from another node is rejected, so queries cannot loop.
  */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyRequest } from "fastify";
@@ -25,8 +25,9 @@ import { isSigned } from "../../requests/signed-requests.ts";
 import { strictBody } from "../../requests/strict-body.ts";
 import { HttpProblem } from "../../responses/problem.ts";
 import { ProblemReplies } from "../../responses/schemas.ts";
+import { type Balancing, type PeerRead, runOnAnyMember, sendJson } from "./peer-read.ts";
 
-export interface LeafSearchRoutesOptions {
+export interface LeafSearchRoutesOptions extends Balancing {
   readonly leaf: LeafSearchService;
   readonly access: AccessPolicy;
   readonly callerOf: CallerOf;
@@ -84,9 +85,14 @@ export const leafSearchRoutes: FastifyPluginAsyncTypebox<LeafSearchRoutesOptions
       running += 1;
       try {
         const caller = options.callerOf(request);
-        const work = (signal: AbortSignal) => runSearch(request.body, caller, options, signal);
-        if (caller.kind !== "peer" || request.body.query_id === undefined) return await work(requestSignal(request));
-        return await searchOnce(shared, JSON.stringify([caller.nodeId, request.body]), work, requestSignal(request));
+        const message = request.body;
+        const input = { message, readable: readableFor(message.audience, caller, options.access) };
+        const work = (signal: AbortSignal) => runOnAnyMember(SEARCH_READ, options, input, signal);
+        const result =
+          caller.kind !== "peer" || message.query_id === undefined
+            ? await work(requestSignal(request))
+            : await searchOnce(shared, JSON.stringify([caller.nodeId, message]), work, requestSignal(request));
+        return sendJson(reply, result);
       } finally {
         running -= 1;
       }
@@ -119,7 +125,7 @@ export function readableFor(audience: string | undefined, caller: Caller, access
 }
 
 interface SharedSearch {
-  readonly response: Promise<SearchResponseMessage>;
+  readonly response: Promise<object>;
   readonly ended: AbortController;
   waiting: number;
 }
@@ -134,9 +140,9 @@ interface SharedSearch {
 async function searchOnce(
   shared: Map<string, SharedSearch>,
   key: string,
-  work: (signal: AbortSignal) => Promise<SearchResponseMessage>,
+  work: (signal: AbortSignal) => Promise<object>,
   signal: AbortSignal,
-): Promise<SearchResponseMessage> {
+): Promise<object> {
   let search = shared.get(key);
   if (search === undefined) {
     const ended = new AbortController();
@@ -157,12 +163,26 @@ async function searchOnce(
   }
 }
 
+interface AdmittedSearch {
+  readonly message: SearchRequestMessage;
+  /** Names of the collections that the caller may search. */
+  readonly readable: readonly string[];
+}
+
+export const SEARCH_READ: PeerRead<Pick<LeafSearchRoutesOptions, "leaf">, AdmittedSearch> = {
+  name: "search",
+  needsText: true,
+  schema: SearchResponseSchema,
+  hedgeMs: ({ message }) => budgetOf(message) / 3,
+  run: runSearch,
+};
+
 async function runSearch(
-  message: SearchRequestMessage,
-  caller: Caller,
-  { leaf, access }: LeafSearchRoutesOptions,
+  { leaf }: Pick<LeafSearchRoutesOptions, "leaf">,
+  { message, readable }: AdmittedSearch,
   signal: AbortSignal,
-) {
+  elapsedMs: number,
+): Promise<SearchResponseMessage> {
   const {
     query,
     languages = [],
@@ -179,7 +199,6 @@ async function runSearch(
     throw new HttpProblem("bad-query", `shorten the query: at most ${SEARCH_LIMITS.queryBytes} bytes`);
   }
   const named = filters.collections;
-  const readable = readableFor(message.audience, caller, access);
   const collections = named === undefined ? readable : readable.filter((name) => named.includes(name));
   const found = await leaf.ask(
     {
@@ -191,7 +210,7 @@ async function runSearch(
       size,
       features,
       stats,
-      budgetMs: budgetOf(message),
+      budgetMs: Math.max(SEARCH_LIMITS.minTimeoutMs, budgetOf(message) - Math.round(elapsedMs)),
     },
     signal,
   );

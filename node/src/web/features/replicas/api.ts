@@ -1,9 +1,15 @@
 /** `/api/v1/members`: the primary's routes for its read replicas, which authenticate with the access token. */
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+import type { FastifyRequest } from "fastify";
 import Type from "typebox";
 import type { HoldingQueries, JournalService, StoredFiles } from "../../../archive/archive.ts";
-import { JOURNAL_END_HEADER, JOURNAL_WAIT_SECONDS, MEMBER_PATHS } from "../../../contract/member-api.ts";
+import {
+  JOURNAL_END_HEADER,
+  JOURNAL_WAIT_SECONDS,
+  MEMBER_NAME_HEADER,
+  MEMBER_PATHS,
+} from "../../../contract/member-api.ts";
 import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { ADMINISTRATION } from "../../requests/declarations.ts";
 import { requestSignal } from "../../requests/request-signal.ts";
@@ -20,6 +26,8 @@ export interface MemberRoutesOptions extends MemberCheck {
   readonly draining: AbortSignal;
   /** Called when a member has journal lines that this one lacks. */
   readonly onUnknownPosition: (() => void) | undefined;
+  /** Called with the name of a read replica that takes reads of peers. */
+  readonly onReplica?: (member: string) => void;
 }
 
 const HIDDEN = { hide: true } as object;
@@ -37,6 +45,10 @@ export const memberRoutes: FastifyPluginAsyncTypebox<MemberRoutesOptions> = asyn
   const reportUnknownPosition = ({ probe }: { readonly probe: boolean }): void => {
     if (!probe) onUnknownPosition?.();
   };
+  const reportReplica = (request: FastifyRequest): void => {
+    const member = request.headers[MEMBER_NAME_HEADER];
+    if (typeof member === "string" && isFromMember(request, options)) options.onReplica?.(member);
+  };
 
   app.get(
     MEMBER_PATHS.journal,
@@ -44,6 +56,7 @@ export const memberRoutes: FastifyPluginAsyncTypebox<MemberRoutesOptions> = asyn
     async (request, reply) => {
       const { bytes, mark, wait } = request.query;
       const signal = requestSignal(request);
+      reportReplica(request);
       // Subscribes before the journal is read, so that a line appended meanwhile is not missed.
       const appended = holdings.nextChange();
       let page = await journal.page({ bytes, mark }, signal);

@@ -1,0 +1,54 @@
+/** `/api/v1/members/reads`: a read replica runs the reads of peers that its primary has admitted. */
+import type { FastifyInstance } from "fastify";
+import Type from "typebox";
+import type { ArchiveServices } from "../../../archive/archive.ts";
+import { canAnswerFor, type MemberState } from "../../../archive/replica/member-state.ts";
+import { MEMBER_PATHS } from "../../../contract/member-api.ts";
+import { requestSignal } from "../../requests/request-signal.ts";
+import { HttpProblem } from "../../responses/problem.ts";
+import { CAPTURE_READS } from "../federation/captures.ts";
+import type { PeerRead } from "../federation/peer-read.ts";
+import { SEARCH_READ } from "../federation/search.ts";
+import { MEMBERS } from "./api.ts";
+import { isFromMember, type MemberCheck } from "./member-check.ts";
+
+interface ReadRoutesOptions extends MemberCheck {
+  readonly services: ArchiveServices;
+  readonly draining: AbortSignal;
+  readonly onAnswered: (kind: string) => void;
+}
+
+const READS: readonly PeerRead<ArchiveServices, never>[] = [SEARCH_READ, ...CAPTURE_READS];
+const HIDDEN = { hide: true } as object;
+/** The primary has validated the input, and equal states imply the same release. */
+const Body = Type.Object({
+  state: Type.Object({ content: Type.String(), textGaps: Type.Optional(Type.String()) }),
+  input: Type.Object({}),
+});
+
+export async function readRoutes(app: FastifyInstance, options: ReadRoutesOptions): Promise<void> {
+  const { services, draining, onAnswered } = options;
+  const config = { ...MEMBERS, runsOn: "any" } as const;
+  app.addHook("onRequest", async (request) => {
+    if (!isFromMember(request, options)) {
+      throw new HttpProblem("auth-required", "only members of this archive may call this");
+    }
+    if (draining.aborted) throw new HttpProblem("draining", "this read replica is shutting down");
+  });
+  app.get(MEMBER_PATHS.reads, { config, schema: HIDDEN }, (_request, reply) => reply.code(204).send());
+  for (const read of READS) {
+    app.post<{ Body: { readonly state: MemberState; readonly input: object } }>(
+      `${MEMBER_PATHS.reads}/${read.name}`,
+      { config, schema: { ...HIDDEN, body: Body, ...(read.schema && { response: { 200: read.schema } }) } },
+      async (request, reply) => {
+        const { state, input } = request.body;
+        const isCurrent = (): boolean => canAnswerFor(services.memberState(), state, read.needsText);
+        if (!isCurrent()) return reply.code(204).send();
+        const result = await read.run(services, input as never, requestSignal(request), 0);
+        if (!isCurrent()) return reply.code(204).send();
+        onAnswered(read.name);
+        return result;
+      },
+    );
+  }
+}

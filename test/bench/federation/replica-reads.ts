@@ -1,0 +1,98 @@
+/** Bench `replica-reads`: the primary's processor time for each request of a peer, with 0, 1 and 2 read replicas. */
+import { loadavg } from "node:os";
+import { setTimeout as pause } from "node:timers/promises";
+import { SEARCH_LIMITS } from "../../../node/src/protocol/search-messages.ts";
+import { archiveMembers } from "../../testkit/archive-members.ts";
+import type { ArchiveNodeProcess } from "../../testkit/archive-node-process.ts";
+import { answeredBy, PEER_READS, type PeerReadKind } from "../../testkit/peer-reads.ts";
+import type { SyncNode } from "../../testkit/sync-nodes.ts";
+import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
+import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
+import { processorMs } from "../processes.ts";
+import { htmlOf, makePage, randomNumbers, usualWords } from "../synthetic-pages.ts";
+import { percentile, table } from "../table.ts";
+
+const PAGES = Number(process.env["BENCH_PAGES"] ?? 10_000);
+const PAGES_PER_FILE = 1_000;
+/** One client shows the cost of passing a request on. Several show how the members share the work. */
+const LOADS: readonly Load[] = [
+  { kind: "search", clients: 1, requests: 240 },
+  { kind: "search", clients: 6, requests: 240 },
+  { kind: "lookup", clients: 1, requests: 1_200 },
+  { kind: "list", clients: 1, requests: 1_200 },
+  { kind: "index", clients: 1, requests: 120 },
+];
+
+interface Load {
+  readonly kind: PeerReadKind;
+  readonly clients: number;
+  readonly requests: number;
+}
+
+export async function run(): Promise<void> {
+  await using members = await archiveMembers(3);
+  const last = await fill(await members.startNewPrimary());
+  const running: ArchiveNodeProcess[] = [];
+  const rows = LOADS.map((): (string | number)[][] => []);
+  for (const place of members.places) {
+    running.push(await place.start());
+    await using ofMember = new NodeArchive(place.node);
+    await ofMember.searchable(last);
+    await using api = new NodeArchive((members.places[0] as SyncNode).node);
+    for (const [at, load] of LOADS.entries()) {
+      // Warms up the new member, with other queries.
+      if (load.clients === 1) await send(api, load, 0);
+      rows[at]?.push([load.kind, load.clients, running.length - 1, ...(await measure(api, running, load))]);
+    }
+  }
+  const head = ["request", "clients", "replicas", "primary CPU ms", "replicas CPU ms", "by replicas %", "p50 ms"];
+  console.log(table(head, rows.flat()));
+  console.log(`\n${PAGES} pages, load average ${loadavg()[0]?.toFixed(1)}`);
+}
+
+/** Stops the node afterwards. @returns the hash of the last file */
+async function fill(node: ArchiveNodeProcess): Promise<string> {
+  await using api = new NodeArchive(node);
+  let last = "";
+  for (let first = 0; first < PAGES; first += PAGES_PER_FILE) {
+    const pages = Array.from({ length: PAGES_PER_FILE }, (_none, at) => makePage(first + at));
+    const bytes = gzipEach(
+      pages.map((page) => warcRecord({ uri: page.url, block: httpResponse({ body: htmlOf(page) }) })),
+    );
+    await api.upload(bytes);
+    last = sha256Of(bytes);
+  }
+  await node.stop();
+  return last;
+}
+
+async function measure(api: NodeArchive, members: readonly ArchiveNodeProcess[], load: Load): Promise<number[]> {
+  const sum = async (values: Promise<number>[]) => (await Promise.all(values)).reduce((all, one) => all + one, 0);
+  const counters = async () => [
+    await sum(members.slice(0, 1).map(({ pid }) => processorMs(pid))),
+    await sum(members.slice(1).map(({ pid }) => processorMs(pid))),
+    100 * (await sum(members.slice(1).map((replica) => answeredBy(replica, load.kind)))),
+  ];
+  const before = await counters();
+  const timesMs = await send(api, load, load.clients);
+  const perRequest = (await counters()).map((value, at) => (value - (before[at] ?? 0)) / load.requests);
+  return [...perRequest, percentile(timesMs, 0.5)];
+}
+
+/** In rounds of one request for each client. @returns the duration of each request */
+async function send(api: NodeArchive, { kind, clients, requests }: Load, seed: number): Promise<number[]> {
+  const random = randomNumbers(seed);
+  const timesMs: number[] = [];
+  const one = async (): Promise<void> => {
+    const wanted = { query: usualWords(random, 2), url: makePage(Math.floor(random() * PAGES)).url };
+    const startedMs = performance.now();
+    const { status, text } = await PEER_READS[kind](api, wanted);
+    if (status !== 200) throw new Error(`${kind}: ${text}`);
+    timesMs.push(performance.now() - startedMs);
+  };
+  while (timesMs.length < requests) {
+    const rateLimit = kind === "search" ? [pause((1_000 * clients) / SEARCH_LIMITS.trusted.perSecond)] : [];
+    await Promise.all([...rateLimit, ...Array.from({ length: clients }, one)]);
+  }
+  return timesMs;
+}
