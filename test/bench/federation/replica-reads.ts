@@ -16,11 +16,11 @@ const PAGES = Number(process.env["BENCH_PAGES"] ?? 10_000);
 const PAGES_PER_FILE = 1_000;
 /** One client shows the cost of passing a request on. Several show how the members share the work. */
 const LOADS: readonly Load[] = [
-  { kind: "search", clients: 1, requests: 240 },
-  { kind: "search", clients: 6, requests: 240 },
-  { kind: "lookup", clients: 1, requests: 1_200 },
-  { kind: "list", clients: 1, requests: 1_200 },
-  { kind: "index", clients: 1, requests: 120 },
+  { kind: "search", clients: 1, requests: 180 },
+  { kind: "search", clients: 6, requests: 180 },
+  { kind: "lookup", clients: 1, requests: 1_000 },
+  { kind: "list", clients: 1, requests: 1_000 },
+  { kind: "index", clients: 1, requests: 60 },
 ];
 
 interface Load {
