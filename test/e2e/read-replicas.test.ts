@@ -69,6 +69,7 @@ test("a file uploaded to the primary is found on every pod", async () => {
     metadata: { namespace: NAMESPACE, name: NAME },
     spec: {
       replicas: 3,
+      trust: { mode: "Public" },
       storage: { size: "1Gi" },
       collections: [{ name: COLLECTION, access: "Public" }],
       endpoint: { service: { type: "NodePort" } },
@@ -81,6 +82,19 @@ test("a file uploaded to the primary is found on every pod", async () => {
   archive = new NodeArchive({ token, client: nodeClient(`http://${host}:${port}`) });
   await uploaded("lighthouses");
   await everyPodFinds("lighthouses");
+});
+
+test("the primary finds both replicas, and they answer requests at its port for peers", async () => {
+  const get = (target: string, path: string) =>
+    kubectl(cluster, ["get", "--raw", `/api/v1/namespaces/${NAMESPACE}/pods/${target}/proxy${path}`]);
+  for (const pod of PODS.slice(1)) {
+    const hasAnswered = async () => {
+      const path = "/api/v1/federation/captures?url=http://letters.example/lighthouses";
+      expect(await get(`https:${NAME}-0:8443`, path)).toContain("lighthouses");
+      return (await get(`${pod}:9090`, "/metrics")).includes('archivestream_peer_reads_total{kind="list"}');
+    };
+    await waitUntil(`${pod} to answer`, hasAnswered, SOON);
+  }
 });
 
 test("no read fails while the primary is gone, and it then accepts uploads again", async () => {
