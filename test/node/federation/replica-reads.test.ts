@@ -211,7 +211,7 @@ test("no request fails when the replica hangs or dies", async () => {
   await expectFallback("failed", "search", kept, true);
 });
 
-test("a reader that started from a snapshot in the bucket answers", async () => {
+test("a reader that started from a snapshot in the bucket answers", { tags: ["full"] }, async () => {
   await using members = await membersWithBucket(2);
   const place = await members.member(0);
   const first = await place.start();
