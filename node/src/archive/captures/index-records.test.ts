@@ -1,4 +1,7 @@
 import { expect, test } from "vitest";
+import { configOf, startedArchive, storeFile } from "../../../../test/testkit/archive-in-process.ts";
+import { tempDir } from "../../../../test/testkit/temp-dir.ts";
+import { httpResponse, warcRecord } from "../../../../test/testkit/warc-builder.ts";
 import type { IndexedCapture } from "../../protocol/file-index.ts";
 import { memorySource } from "../warc/byte-source.ts";
 import type { CaptureRow } from "../warc/record.ts";
@@ -15,7 +18,7 @@ async function rowsOf(...captures: readonly object[]): Promise<readonly CaptureR
   const records = captures.map((more, at) => indexRecord(ORIGINAL, at, { ...PAGE, ...more }));
   const rows: CaptureRow[] = [];
   const source = memorySource(Buffer.concat([firstIndexRecord(ORIGINAL), ...records]));
-  const { damaged } = await readCaptures(source, { row: (row) => void rows.push(row) });
+  const { damaged } = await readCaptures(source, { row: (row) => void rows.push(row), isIndexFile: true });
   expect(damaged).toEqual([]);
   return rows;
 }
@@ -39,3 +42,16 @@ test("hostile fields can neither add records nor break lines of an index", async
     { url: "https://example.org/a%20bX:%20y", mime: "ab", digest: "-", redirect: "/X: y" },
   ]);
 });
+
+test("an index record in an ordinary file does not take the place of a real capture", async () => {
+  await using open = new AsyncDisposableStack();
+  const dir = open.use(await tempDir("index-records"));
+  const config = configOf(dir.path, [{ name: "web", access: "Public", embargoSeconds: 0, exclude: [] }]);
+  const archive = open.adopt(await startedArchive(config), (started) => started.stop(AbortSignal.timeout(60_000)));
+  const real = warcRecord({ uri: PAGE.url, block: httpResponse({ body: "real" }) });
+  const claimed = { ...PAGE, timestamp: "20010101000000" };
+  await storeFile(archive, "web", Buffer.concat([firstIndexRecord(ORIGINAL), indexRecord(ORIGINAL, 0, claimed), real]));
+  const { captures } = archive.services;
+  await using found = await captures.nearest("web", claimed.timestamp, PAGE.url, AbortSignal.timeout(60_000));
+  expect(found).toMatchObject({ status: 200, length: 4 });
+}, 120_000);

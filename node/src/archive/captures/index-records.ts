@@ -56,7 +56,7 @@ function recordOf(id: string, fields: readonly string[], block: string): Buffer 
 export const isIndexRecord = ({ contentType }: Pick<ArchiveRecord, "contentType">): boolean =>
   contentType === MEDIA_TYPE;
 
-/** Anyone can upload such a record, so nothing in it is taken for granted. @returns `undefined` if it is invalid */
+/** A peer sent the row, so nothing in it is taken for granted. @returns `undefined` if it is invalid */
 export function indexRowOf({
   headers,
   place,

@@ -35,6 +35,8 @@ export interface CaptureVisitor {
   row?(row: CaptureRow): void | Promise<void>;
   /** Stored bytes read so far. */
   progress?(bytes: number): void;
+  /** Only in an index file are index records captures. Elsewhere they would claim pages that nobody holds. */
+  readonly isIndexFile?: boolean | undefined;
 }
 
 /** @throws errors of the source, or the signal's reason; damage is in the report */
@@ -121,6 +123,7 @@ function metadataOf(record: ArchiveRecord): RecordMetadata {
 }
 
 function emitRow(visitor: CaptureVisitor, item: Inspected, request: Inspected | undefined): void | Promise<void> {
+  if (isIndexRecord(item.record) && visitor.isIndexFile !== true) return undefined;
   const row = captureRow(item, request);
   return row === undefined ? undefined : visitor.row?.(row);
 }

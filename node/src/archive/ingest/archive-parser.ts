@@ -39,6 +39,8 @@ interface StartsInput extends PlaceInput {
 type ParseInput = ({ readonly hash: string } | { readonly path: string } | PlaceInput) & {
   /** Output file for the captures (`catalog/capture-spool.ts`). */
   readonly spool: string;
+  /** Whether the recorded origin shows an index file of an index-only mirror. */
+  readonly isIndexFile?: boolean;
 };
 
 interface Parsed {

@@ -156,7 +156,7 @@ export function createIngestService(deps: IngestDeps): IngestService {
     ingest: (body, request, signal) => withMetrics(deps, () => ingest(deps, locks, body, request, signal)),
     take: (file, request) =>
       withMetrics(deps, () =>
-        settle(deps, locks, onVolume(deps, deps.blobs.claim(file)), {
+        settle(deps, locks, onVolume(deps, deps.blobs.claim(file), request), {
           sizeBytes: undefined,
           sha256: undefined,
           again: false,
@@ -201,7 +201,8 @@ async function restore(
   const { blobs, parser, index } = deps;
   return withSpool(deps, async (spool) => {
     const isRemote = (await blobs.locations.stateOf(hash))?.location.isLocal === false;
-    const { reading, captures, isLost } = await parser.parse({ hash, spool }, size, isRemote);
+    const isIndexFile = origin?.original !== undefined;
+    const { reading, captures, isLost } = await parser.parse({ hash, spool, isIndexFile }, size, isRemote);
     const entry = { collection, hash, filename, size, origin, receivedAt };
     const { sequence } = await index.commit({
       entry,
@@ -249,15 +250,16 @@ async function ingest(
   signal: AbortSignal,
 ): Promise<IngestReceipt> {
   await deps.blobs.checkRoom(request.sizeBytes ?? 0);
-  return settle(deps, locks, onVolume(deps, await deps.blobs.receive(body, signal)), request);
+  return settle(deps, locks, onVolume(deps, await deps.blobs.receive(body, signal), request), request);
 }
 
-function onVolume(deps: IngestDeps, received: ReceivedBlob): Arrival {
+function onVolume(deps: IngestDeps, received: ReceivedBlob, { origin }: Pick<IngestRequest, "origin">): Arrival {
+  const isIndexFile = origin?.original !== undefined;
   const { path, size, hash } = received;
   return {
     ...received,
     withCaptures: (work) =>
-      withSpool(deps, async (spool) => work(await deps.parser.parse({ path, spool }, size), spool)),
+      withSpool(deps, async (spool) => work(await deps.parser.parse({ path, spool, isIndexFile }, size), spool)),
     settle: async () => {
       await received.settle();
       deps.blobs.locations.inPlace.release(hash);

@@ -55,9 +55,9 @@ async function readSmall(bytes: Uint8Array): Promise<SmallParseResult | undefine
   }
 }
 
-async function parse(source: ByteSource, spool: string): ReturnType<ParseCalls["parse"]> {
+async function parse(source: ByteSource, spool: string, isIndexFile = false): ReturnType<ParseCalls["parse"]> {
   using rows = new SpoolWriter(spool);
-  const report = await readCaptures(source, { row: (row) => rows.write(row) });
+  const report = await readCaptures(source, { row: (row) => rows.write(row), isIndexFile });
   const advice = report.records === 0 ? await describeFileType(source) : undefined;
   return { reading: readingOf(report), captures: rows.rows, advice };
 }
@@ -78,11 +78,11 @@ const calls: ParseCalls = {
     for (const bytes of files) readings.push(await readSmall(bytes));
     return readings;
   },
-  parse: async ({ spool, ...file }) => {
+  parse: async ({ spool, isIndexFile, ...file }) => {
     if ("place" in file)
       return withHashing(file, async (source) => ({ ...(await parse(source, spool)), hash: await source.finish() }));
     await using source = await ("hash" in file ? files.open(file.hash) : openFileSource(file.path));
-    return await parse(source, spool);
+    return await parse(source, spool, isIndexFile);
   },
   hash: (input) => withHashing(input, (source) => source.finish()),
   hashStarts: (input) =>
