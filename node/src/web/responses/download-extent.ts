@@ -1,16 +1,17 @@
-/** How many hits of a search its downloads have, and how a download says that it lacks some. Pure. */
+/** How a download of search results says that it lacks hits. Pure. */
 import type { FederatedResponse } from "../../archive/archive.ts";
-import { SEARCH_LIMITS } from "../../protocol/search-messages.ts";
-
-/** Hits that can be paged to in this archive. */
-export const MAX_LOCAL_HITS = 1_000;
-
-/** Peers send only their best hits, so a list that includes theirs is shorter. */
-export function maxHitsOf({ peers }: FederatedResponse): number {
-  return peers.some(({ returned }) => returned > 0) ? SEARCH_LIMITS.size : MAX_LOCAL_HITS;
-}
 
 const COMPLETE_STATUSES: ReadonlySet<string> = new Set(["ok", "not_needed", "covered"]);
+
+/** Whether an archive that contributed to the first batch of hits did not contribute to a later one. */
+export function lacksArchivesOf(first: FederatedResponse, later: FederatedResponse): boolean {
+  const idsOf = ({ coverage, peers }: FederatedResponse): readonly string[] =>
+    [coverage.local, ...peers].flatMap(({ node_id, status, returned }) =>
+      returned > 0 || COMPLETE_STATUSES.has(status) ? node_id : [],
+    );
+  const present = new Set(idsOf(later));
+  return idsOf(first).some((nodeId) => !present.has(nodeId));
+}
 
 /**
  * A note within the file would be taken for a result. So people are told by the file's name, and programs by a header.

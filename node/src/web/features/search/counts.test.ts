@@ -1,6 +1,6 @@
 /** Counts and downloads of searches over two real indexes that hold copies of each other's pages. */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { federationOf, type PeerHandler, SELF } from "../../../../../test/testkit/federation-in-process.ts";
+import { federationOf, leafPeer, type PeerHandler, SELF } from "../../../../../test/testkit/federation-in-process.ts";
 import { type FullTextArchive, temporaryFullTextArchive } from "../../../../../test/testkit/full-text-archive.ts";
 import { AccessPolicy } from "../../../archive/access.ts";
 import type { FederatedResponse } from "../../../archive/archive.ts";
@@ -117,7 +117,7 @@ test("otherwise the total is a true lower bound, and estimates are marked", asyn
   const { body } = await get("/search?q=fern");
   expect(body).toMatch(/<strong>About 1,\d{3} pages/);
   expect(body).toMatch(/class="count">about\s\d+/);
-  expect(body).toContain("The CSV has only the first 100 results");
+  expect(body).toContain("Downloads have only the first 1,000 results");
 });
 
 test("the counts of the only archive with matches are exact", async () => {
@@ -178,6 +178,7 @@ test("a list of tagged files that is cut says how many more there are", async ()
   expect(body).toContain("and 3 more files");
 });
 
+const paging: PeerHandler = (message, signal) => leafPeer(other.leaf)(message, signal);
 const failing: PeerHandler = async () => ({ status: 500, body: undefined });
 
 test.each([
@@ -185,13 +186,21 @@ test.each([
   ["ivy", undefined, 250, /"search\.csv"/],
   ["ivy", { failing }, 250, /"search-not-all-archives\.csv"/],
   ["fern", {}, 1_000, /"search-first-1000-of-1200\.csv"/],
-  ["moss", undefined, 100, /"search-first-100-of-140\.csv"/],
-  ["fern", undefined, 100, /"search-first-100-of-about-\d+\.csv"/],
+  ["moss", { paging }, 140, /"search\.csv"/],
+  ["fern", { paging }, 1_000, /"search-first-1000-of-(about-)?\d+\.csv"/],
 ])("the CSV for %s has all hits, or says that it has not (%#)", async (q, peers, rows, name) => {
   const { body, headers } = await get(`/search.csv?q=${q}`, peers);
   expect(new Set(body.trim().split("\r\n").slice(1)).size).toBe(rows);
   expect(headers["content-disposition"]).toMatch(name);
   expect(headers["results-incomplete"] === undefined).toBe(name.test('"search.csv"'));
+});
+
+test("the CSV ends where peers can no longer be asked", async () => {
+  const allowed = [true, true];
+  const mayAskAnonymously = () => allowed.pop() ?? false;
+  const federated = federationOf(own, { peers: { paging }, settings: { timeoutMs: 60_000 }, mayAskAnonymously });
+  const { headers } = await get("/search.csv?q=fern", {}, { federated });
+  expect(headers["results-incomplete"]).toMatch(/^first-200-of-/);
 });
 
 test("the CSV links a page that only a peer has to the view of all archives", async () => {

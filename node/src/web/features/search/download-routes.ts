@@ -3,8 +3,15 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyRequest } from "fastify";
 import Type, { type Static } from "typebox";
-import type { FederatedHit, FederatedResponse } from "../../../archive/archive.ts";
+import type {
+  FederatedHit,
+  FederatedRequest,
+  FederatedResponse,
+  FederatedSearchService,
+} from "../../../archive/archive.ts";
 import { ALL_ARCHIVES } from "../../../contract/replay-path.ts";
+import { MAX_PAGED_HITS } from "../../../contract/search-results.ts";
+import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import { takeSlot } from "../../limits/caller-slots.ts";
 import { COSTLY } from "../../limits/limit-untrusted.ts";
@@ -14,7 +21,7 @@ import { PUBLIC, PUBLIC_SEARCH } from "../../requests/declarations.ts";
 import { deadlineSignal, requestSignal } from "../../requests/request-signal.ts";
 import { SearchQuery, searchArchives, searchRequestOf } from "../../requests/search-request.ts";
 import { csvLine, csvStart } from "../../responses/csv.ts";
-import { downloadHeaders, MAX_LOCAL_HITS, maxHitsOf } from "../../responses/download-extent.ts";
+import { downloadHeaders, lacksArchivesOf } from "../../responses/download-extent.ts";
 import { whileAllowed } from "../../responses/running-permission.ts";
 import { sendStream } from "../../responses/stream-reply.ts";
 import { pagePath } from "../../ui/paths.ts";
@@ -78,19 +85,44 @@ async function allHits(
     access,
   );
   const first = await searchArchives(federated, search, signal);
-  if (first.total <= first.hits.length || maxHitsOf(first) <= BATCH_SIZE) return { hits: first.hits, response: first };
+  if ((first.totalEstimate ?? first.total) <= first.hits.length) return { hits: first.hits, response: first };
+  if (first.peers.some(({ returned }) => returned > 0)) return hitsWithPeers(federated, search, first, signal);
   // All hits are of this archive. Its own order may differ from one in which the words of peers count.
   const isLocal = first.snapshot !== undefined;
   const local = { ...search, scope: "local" } as const;
   const start = isLocal ? first : await federated.search(local, signal);
   const hits = [...start.hits];
   let { coverage } = start;
-  for (let offset = BATCH_SIZE; offset < Math.min(start.total, MAX_LOCAL_HITS); offset += BATCH_SIZE) {
+  for (let offset = BATCH_SIZE; offset < Math.min(start.total, MAX_PAGED_HITS); offset += BATCH_SIZE) {
     const next = await federated.search({ ...local, offset, snapshot: start.snapshot }, signal);
     hits.push(...next.hits);
     if (next.coverage.local.status !== "ok") ({ coverage } = next);
   }
   return { hits, response: { ...start, coverage, peers: first.peers } };
+}
+
+/**
+ * Each batch is a search of its own, and counts towards the rate limits. The list ends where time runs out or an archive
+ * drops out, because further batches would be parts of another list.
+ */
+async function hitsWithPeers(
+  federated: FederatedSearchService,
+  search: FederatedRequest,
+  first: FederatedResponse,
+  signal: AbortSignal,
+): Promise<AllHits> {
+  // Without a snapshot, new pages can move a hit into the next batch.
+  const hits = new Map(first.hits.map((hit) => [hit.url, hit]));
+  let response = first;
+  for (let offset = BATCH_SIZE; offset < MAX_PAGED_HITS; offset += BATCH_SIZE) {
+    const next = await untilAborted(federated.search({ ...search, offset }, signal), signal);
+    if (next === undefined || lacksArchivesOf(first, next)) break;
+    for (const hit of next.hits) hits.set(hit.url, hit);
+    // Longer lists give better totals.
+    response = { ...next, peers: first.peers, coverage: first.coverage };
+    if (next.hits.length < BATCH_SIZE) break;
+  }
+  return { hits: [...hits.values()], response };
 }
 
 function cellsOf(hit: FederatedHit, origin: string, self: string): readonly string[] {

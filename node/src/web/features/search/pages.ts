@@ -43,8 +43,6 @@ export interface SearchPage {
   readonly moreFiles: number;
   /** The query in its plain spelling, which shows its filters as they were applied. */
   readonly understood: string;
-  /** Maximum number of hits in each download. */
-  readonly downloadLimits: { readonly csv: number; readonly warc: number };
   /** Rows that the reader may export; absent: all. */
   readonly exportRows: number | undefined;
   /** When this archive captured each hit; empty for hits that only others have. */
@@ -217,7 +215,7 @@ function archiveRow(
   const size = documents === undefined ? undefined : t.indexed(t.pages(documents));
   const isExplained = reason === undefined || status === "covered";
   const outcome = isExplained
-    ? joined([status === "ok" ? t.resultsHere(used) : t.covered, size], ", ")
+    ? joined([status === "ok" || documents === 0 ? t.resultsHere(used) : t.covered, size], ", ")
     : inEnglish(reason);
   return html`<li class="${RESPONDED.has(status) ? "well" : "away"}">${node_id === page.self ? t.selfLabel : archiveName(node_id, page)}: ${outcome}${coveredCollections(node_id, page, language)}</li>`;
 }
@@ -295,18 +293,16 @@ function readable(url: string): string {
 const SORTED_EXPORT_PAGES = 5_000;
 
 function downloads(
-  { link, downloadLimits: { csv, warc }, exportRows }: SearchPage,
+  { link, exportRows }: SearchPage,
   { hits, total, totalEstimate = total }: FederatedResponse,
   language: Language,
 ): Html | undefined {
   if (hits.length === 0) return undefined;
   const t = TEXTS[language];
   const { number } = FORMATS[language];
-  const path = (suffix: string, scope = link.scope): string =>
-    firstPagePath({ ...link, scope }).replace("/search?", `/search.${suffix}?`);
-  const limits = csv < warc ? t.jointLimit(number(csv), number(warc), path("csv", "local")) : t.limit(number(csv));
+  const path = (suffix: string): string => firstPagePath(link).replace("/search?", `/search.${suffix}?`);
   return html`<div class="results-downloads"><p class="facts">${t.downloads(path("csv"), path("warc.gz"))}</p>
-${totalEstimate > csv ? html`<p class="facts">${limits}</p>` : undefined}
+${totalEstimate > MAX_PAGED_HITS ? html`<p class="facts">${t.limit(number(MAX_PAGED_HITS))}</p>` : undefined}
 ${searchExports(totalEstimate > SORTED_EXPORT_PAGES ? { ...link, sort: "relevance" } : link, exportRows, language)}</div>`;
 }
 

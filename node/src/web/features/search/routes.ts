@@ -12,7 +12,6 @@ import { PUBLIC_SEARCH } from "../../requests/declarations.ts";
 import { pageRoute } from "../../requests/page-routes.ts";
 import { deadlineSignal } from "../../requests/request-signal.ts";
 import { SearchQuery, searchArchives, searchRequestOf } from "../../requests/search-request.ts";
-import { MAX_LOCAL_HITS, maxHitsOf } from "../../responses/download-extent.ts";
 import { toProblem } from "../../responses/error-mapping.ts";
 import { allCaptures } from "../../responses/listed-captures.ts";
 import { sendPage } from "../../responses/send-page.ts";
@@ -46,11 +45,9 @@ export const resultsRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = as
     const shown = { ...found, refusal: addresses.length > 0 ? undefined : found.refusal };
     if (shown.refusal !== undefined) reply.code(400);
     const understood = canonicalQuery(asked.q);
-    const csvHits = found.answer === undefined ? 0 : maxHitsOf(found.answer);
     const page = {
       ...shown,
       understood,
-      downloadLimits: { csv: csvHits, warc: MAX_LOCAL_HITS },
       exportRows: rowLimitOf(options.callerOf(request)),
       addresses,
       ...tagged,

@@ -64,8 +64,6 @@ export const de: typeof en = {
     html`Ergebnisse <a href="${csv}">als CSV</a> oder ihre Aufnahmen in diesem Archiv <a href="${warc}" download>als WARC</a> herunterladen`,
   limit: (hits) =>
     `Downloads enthalten nur die ersten ${hits} Ergebnisse. Grenzen Sie die Suche ein, um die übrigen zu erhalten.`,
-  jointLimit: (hits, own, csv) =>
-    html`Die CSV-Datei enthält nur die ersten ${hits} Ergebnisse, weil sie andere Archive einschließt. Die WARC-Datei und eine <a href="${csv}">CSV-Datei nur dieses Archivs</a> enthalten bis zu ${own}.`,
   paging: "Weitere Ergebnisse",
   previous: "Vorherige Ergebnisse",
   next: "Nächste Ergebnisse",

@@ -61,8 +61,6 @@ export const en = {
   downloads: (csv: string, warc: string) =>
     html`Download the results <a href="${csv}">as CSV</a>, or their captures in this archive <a href="${warc}" download>as WARC</a>`,
   limit: (hits: string) => `Downloads have only the first ${hits} results. Narrow the search to get the others.`,
-  jointLimit: (hits: string, own: string, csv: string) =>
-    html`The CSV has only the first ${hits} results, because it includes other archives. The WARC and a <a href="${csv}">CSV of this archive alone</a> have up to ${own}.`,
   paging: "More results",
   previous: "Previous results",
   next: "Next results",
