@@ -15,7 +15,7 @@ import { canonicalQuery } from "../../protocol/canonical-query.ts";
 import { SEARCH_LIMITS, type SearchRequestMessage } from "../../protocol/search-messages.ts";
 import type { KnownPeer } from "../peers/peer-calls.ts";
 import { mergeByDate } from "./date-merge.ts";
-import { archiveReport, buildResponse } from "./federated-response.ts";
+import { archiveReport, buildResponse, unrelatedReport } from "./federated-response.ts";
 import {
   combine,
   type Extent,
@@ -318,7 +318,9 @@ function merge(search: Search, outcomes: Outcomes, merging: Merging): Results {
 /** Their documents are already in the statistics of those that answered for them. */
 function coveredPeers({ holders, statistics, request }: Search): readonly ArchiveReport[] {
   return (holders?.covered ?? []).map(({ nodeId }) =>
-    archiveReport({ nodeId, status: "covered", documents: statistics.documentsOf(request, nodeId) }),
+    holders?.isUnrelated(nodeId)
+      ? unrelatedReport(nodeId)
+      : archiveReport({ nodeId, status: "covered", documents: statistics.documentsOf(request, nodeId) }),
   );
 }
 

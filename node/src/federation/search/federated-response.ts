@@ -165,6 +165,12 @@ export function archiveReport(result: ArchiveResult): ArchiveReport {
   };
 }
 
+/** For a peer that was not asked, because its inventory has none of the named collections. */
+export function unrelatedReport(nodeId: string): ArchiveReport {
+  const reason = "it has none of the named collections, unless it added one in the last few minutes";
+  return { ...archiveReport({ nodeId, status: "covered", documents: 0 }), reason };
+}
+
 /** Steps of the coverage. It is rounded down, so that 1 means all documents. */
 const COVERAGE_STEPS = 1_000;
 
@@ -176,14 +182,15 @@ export function documentsCovered(
   archives: readonly ArchiveReport[],
   sampleOf: (nodeId: string) => string | undefined,
 ): number {
-  const withCounts = archives.filter(({ documents }) => documents !== undefined);
+  if (archives.every(isCovered)) return 1;
+  const withCounts = archives.filter(({ documents = 0 }) => documents > 0);
   const hasAllSamples = withCounts.every(({ node_id }) => sampleOf(node_id) !== undefined);
   const count = (some: readonly ArchiveReport[]): number =>
     hasAllSamples
       ? countOf(joinSamples(some.map(({ node_id }) => unpackSample(sampleOf(node_id) ?? ""))))
       : some.reduce((sum, { documents = 0 }) => sum + documents, 0);
   const known = count(withCounts);
-  if (known === 0) return archives.every(isCovered) ? 1 : 0;
+  if (known === 0) return 0;
   return Math.floor((count(withCounts.filter(isCovered)) / known) * COVERAGE_STEPS) / COVERAGE_STEPS;
 }
 

@@ -140,7 +140,7 @@ async function search(
   if (notice !== undefined) return searchLocalOnly(deps, request, { query, notice, signal });
 
   const budgetMs = request.timeoutMs ?? settings().timeoutMs ?? SEARCH_LIMITS.defaultTimeoutMs;
-  const holders = HolderSearch.of(deps, request, asked);
+  const holders = mirrors === undefined ? HolderSearch.of(deps, request, asked) : undefined;
   const plan = { request, query, analyzed, asked, tried, skipped, mirrors, holders, budgetMs, signal };
   const response = await fanOut(deps, plan);
   return !hasPeers && response.total === 0 ? withSuggestion(deps, plan, response) : response;

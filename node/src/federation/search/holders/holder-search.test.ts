@@ -61,6 +61,7 @@ function handlerOf({ leaf }: IndexInProcess): PeerHandler {
 
 interface Scenario extends FederationOptions {
   readonly own?: Holding;
+  readonly hasNoEmptyCollections?: boolean;
   /** Whom all peers name as holders. Default: each other. */
   readonly holders?: readonly string[];
 }
@@ -70,7 +71,9 @@ async function federation(holdings: Readonly<Record<string, Holding>>, scenario:
   const archives = Object.entries(holdings).map(([name, holding]) => [name, archiveOf(holding)] as const);
   const holders = [...(scenario.holders ?? Object.keys(holdings))];
   const inventoryOf = async ({ leaf }: IndexInProcess) => ({
-    collections: (await leaf.inventory(COLLECTIONS, SIGNAL)).map((one) => ({ ...one, holders })),
+    collections: (await leaf.inventory(COLLECTIONS, SIGNAL))
+      .filter(({ documents }) => documents > 0 || !scenario.hasNoEmptyCollections)
+      .map((one) => ({ ...one, holders })),
   });
   const honest = Object.fromEntries(archives.map(([name, index]) => [name, handlerOf(index)]));
   const peers = { ...honest };
@@ -174,6 +177,42 @@ test("an index-only mirror answers only for its owner, and for those that name i
   );
   expect(statuses(await ofOther.search())).toMatchObject({ owner: "ok" });
 });
+
+test("a search that names a collection asks one holder of each different collection of that name", async () => {
+  const holdings = { a: FILES, b: FILES, namesake: { files: [3] }, without: { files: [2] } };
+  const scenario = { known: { b: { state: "suspect" } }, hasNoEmptyCollections: true } as const;
+  const { search, searchAll } = await federation(holdings, scenario);
+  const news = { named: ["news"], collections: ["news"] };
+  const found = await search("plant", news);
+  expect(statuses(found)).toEqual({ a: "ok", b: "covered", namesake: "ok", without: "covered" });
+  expect(found).toMatchObject({ total: 12, totalIsLowerBound: false, coverage: { documents: 1 } });
+  expect(resultOf(found)).toEqual(resultOf(await searchAll("plant", news)));
+  expect(found.coverage.collections?.map(({ name }) => name)).toEqual(["news", "news", "news"]);
+  expect((await search("plant", { named: ["new"], collections: [] })).coverage.peers.selected).toBe(4);
+});
+
+test("equivalent holders share the searches", async () => {
+  const random = randomFrom(1);
+  const { search } = await federation({ a: FILES, b: FILES, c: FILES }, { random: () => 0.9 * random() });
+  const asked: string[] = [];
+  for (let round = 0; round < 30; round += 1) {
+    asked.push(...(await search()).peers.flatMap(({ node_id, status }) => (status === "ok" ? node_id : [])));
+  }
+  expect(asked).toHaveLength(30);
+  for (const name of ["a", "b", "c"]) expect(asked.filter((one) => one === name).length).toBeGreaterThan(4);
+});
+
+test("pages up to result 1,000 form one list while the holders change", async () => {
+  const random = randomFrom(2);
+  const [a, b, c] = [{ files: [0, 1, 2, 3] }, { files: [2, 3, 4, 5] }, { files: [4, 5, 0, 1] }];
+  const holdings = { a: { ...a, pages: 170 }, b: { ...b, pages: 170 }, c: { ...c, pages: 170 } };
+  const { search } = await federation(holdings, { random: () => 0.9 * random() });
+  const urls = new Set<string>();
+  for (let offset = 0; offset < 1_000; offset += 100) {
+    for (const { url } of (await search("plant fern", { offset, limit: 100, timeoutMs: 60_000 })).hits) urls.add(url);
+  }
+  expect(urls.size).toBe(1_000);
+}, 120_000);
 
 const PREFERRED = { known: { first: { roles: ["search", "index"] } } };
 

@@ -44,12 +44,20 @@ export class HolderSearch {
   readonly #peers: ReadonlyMap<string, KnownPeer>;
   readonly #shares: readonly Share[];
   readonly #byArchive: ReadonlyMap<string, readonly Share[]>;
+  /** The archives whose inventories have parts, also in collections that the request does not name. */
+  readonly #listed: ReadonlySet<string>;
   readonly #order: ReadonlyMap<string, number>;
   readonly #failed = new Set<string>();
   readonly #requests = new Map<string, Request>();
   #cover: Cover;
 
-  private constructor(deps: HolderSearchDeps, peers: ReadonlyMap<string, KnownPeer>, shares: readonly Share[]) {
+  private constructor(
+    deps: HolderSearchDeps,
+    peers: ReadonlyMap<string, KnownPeer>,
+    shares: readonly Share[],
+    listed: ReadonlySet<string>,
+  ) {
+    this.#listed = listed;
     this.#deps = deps;
     this.#peers = peers;
     this.#shares = shares;
@@ -58,16 +66,26 @@ export class HolderSearch {
     this.#cover = this.#choose();
   }
 
-  /** @returns `undefined` if nothing is known about the selected peers, or the request names collections */
+  /**
+   * If the request names collections, only these answer for each other. Any other could add pages that were not asked for.
+   *
+   * @returns `undefined` if nothing is known about the selected peers, or about a named collection
+   */
   static of(deps: HolderSearchDeps, request: FederatedRequest, selected: readonly KnownPeer[]) {
-    if (request.named !== undefined) return undefined;
+    const { named } = request;
     const peers = new Map(selected.map((peer) => [peer.nodeId, peer]));
     const readable = new Set(request.collections);
-    const shares = deps.inventories
+    const all = deps.inventories
       .sharesFor(request)
       .filter(({ nodeId, collection }) => (nodeId === deps.self ? readable.has(collection) : peers.has(nodeId)));
-    const isUseful = shares.some(({ nodeId, groups }) => nodeId !== deps.self && groups.length > 0);
-    return isUseful ? new HolderSearch(deps, peers, shares) : undefined;
+    const shares = all.filter(({ collection }) => named?.includes(collection) ?? true);
+    const listed = new Set(
+      all.flatMap(({ nodeId, groups }) => (nodeId !== deps.self && groups.length > 0 ? nodeId : [])),
+    );
+    // A new collection is in no inventory yet, and only the responses of all peers show that a name does not exist.
+    const isListed = (name: string) =>
+      shares.some(({ collection, groups }) => collection === name && groups.length > 0);
+    return listed.size > 0 && (named ?? []).every(isListed) ? new HolderSearch(deps, peers, shares, listed) : undefined;
   }
 
   get cover(): Cover {
@@ -78,9 +96,14 @@ export class HolderSearch {
     return [...this.#peers.values()].filter(({ nodeId }) => !this.#isCovered(nodeId));
   }
 
-  /** The peers for which others answer. */
+  /** The peers for which others answer, or that have none of the named collections. */
   get covered(): readonly KnownPeer[] {
     return [...this.#peers.values()].filter(({ nodeId }) => this.#isCovered(nodeId));
+  }
+
+  /** Whether a peer has none of the named collections. */
+  isUnrelated(nodeId: string): boolean {
+    return this.#listed.has(nodeId) && !this.#byArchive.has(nodeId);
   }
 
   /** Whether a peer was asked for only some of its collections. */
@@ -177,6 +200,7 @@ export class HolderSearch {
 
   /** A peer without parts is asked as if it had no inventory: it may be receiving its first files. */
   #isCovered(nodeId: string): boolean {
+    if (this.isUnrelated(nodeId)) return true;
     const shares = this.#byArchive.get(nodeId) ?? [];
     return shares.some(({ groups }) => groups.length > 0) && !shares.some((share) => this.#cover.searched.has(share));
   }
