@@ -1,4 +1,5 @@
 /** Counts the distinct pages and the facets of a list of matches. Pure over the columns. */
+import { YEAR_UNIT } from "./capture-years.ts";
 import type { Dictionary, DocColumns } from "./doc-columns.ts";
 import type { FacetCount, MatchResult } from "./index-query.ts";
 import type { Visibility } from "./visibility.ts";
@@ -45,7 +46,7 @@ function countBy(docs: Uint32Array, ids: Uint32Array, size: number): Uint32Array
   return counts;
 }
 
-type YearSource = Pick<Visibility, "visitYears" | "seesAll">;
+type YearSource = Pick<Visibility, "visitYears" | "seesAllEarlier">;
 
 /** Counts each page once in every year in which one of its matching texts has a visible capture. */
 function countYears(found: FoundDocs, columns: DocColumns, visibility: YearSource): Uint32Array {
@@ -73,7 +74,7 @@ function countSingly(
   visibility: YearSource,
   counts: Uint32Array,
 ): Uint32Array {
-  const { page, yearSet, yearSets } = columns;
+  const { page, last, yearSet, yearSets } = columns;
   const bySet = new Uint32Array(yearSets.years.length);
   const lastCounted = new Uint32Array(YEARS);
   let current = 0;
@@ -83,19 +84,33 @@ function countSingly(
     counts[year] = (counts[year] ?? 0) + 1;
   };
   const order = columns.isOneEach ? undefined : groupedByPage(docs, columns);
-  const countWhole = (set: number): void => {
-    if (order === undefined) bySet[set] = (bySet[set] ?? 0) + 1;
-    else for (const year of yearSets.years[set] ?? []) count(year);
+  const countText = (doc: number, time: number): void => {
+    for (const year of yearSets.years[yearSet[doc] ?? 0] ?? []) if (year * YEAR_UNIT <= time) count(year);
   };
+  const countPage = (doc: number, time: number): void => {
+    const set = yearSet[doc] ?? 0;
+    if (time === last[doc]) bySet[set] = (bySet[set] ?? 0) + 1;
+    else addYears(counts, yearSets.years[set] ?? [], time);
+  };
+  const countUntil = order === undefined ? countPage : countText;
   for (let step = 0; step < docs.length; step += 1) {
     const at = order?.[step] ?? step;
     const doc = docs[at] ?? 0;
-    const time = newest?.[at];
+    const time = newest?.[at] ?? last[doc] ?? 0;
     current = page[doc] ?? 0;
-    if (time === undefined || visibility.seesAll(doc, time)) countWhole(yearSet[doc] ?? 0);
+    if (newest === undefined || visibility.seesAllEarlier(doc)) countUntil(doc, time);
     else visibility.visitYears(doc, time, count);
   }
   return bySet;
+}
+
+/** Counts the years that have begun by a time. @param years - ascending */
+function addYears(counts: Uint32Array, years: readonly number[], time: number): void {
+  for (let at = 0; at < years.length; at += 1) {
+    const year = years[at] ?? 0;
+    if (year * YEAR_UNIT > time) return;
+    counts[year] = (counts[year] ?? 0) + 1;
+  }
 }
 
 /** The indexes of the documents, so that those of one page follow each other. */

@@ -231,11 +231,10 @@ export class Visibility {
     return this.#columns.years.firstFrom(doc, this.#from) ?? this.#lookUp(-doc, () => this.#oldestInPeriod(doc));
   }
 
-  /** Whether the query may see all captures of a document. @param newest - from {@link newest} */
-  seesAll(doc: number, newest: number): boolean {
-    const { first, last } = this.#columns;
+  /** Whether the query may see all captures of a document up to the one that {@link newest} found. */
+  seesAllEarlier(doc: number): boolean {
     const hasGaps = this.#shownTimes.size > 0 && this.#shownTimes.has(doc);
-    return newest === last[doc] && (first[doc] ?? 0) >= this.#from && !hasGaps;
+    return (this.#columns.first[doc] ?? 0) >= this.#from && !hasGaps;
   }
 
   /** Visits each year in which the query may see a capture, at least once. @param newest - from {@link newest} */
