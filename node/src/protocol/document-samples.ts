@@ -51,14 +51,22 @@ function distinctBelow(hashes: Uint32Array, bound: number): Uint32Array {
   return sorted.subarray(0, kept);
 }
 
+/** @param samples - each sorted and distinct */
 export function joinSamples(samples: readonly Uint32Array[]): Uint32Array {
-  const all = new Uint32Array(samples.reduce((sum, { length }) => sum + length, 0));
-  let at = 0;
-  for (const sample of samples) {
-    all.set(sample, at);
-    at += sample.length;
+  return samples.reduce(joinTwo, new Uint32Array());
+}
+
+function joinTwo(a: Uint32Array, b: Uint32Array): Uint32Array {
+  const joined = new Uint32Array(Math.min(DOCUMENT_SAMPLE, a.length + b.length));
+  let count = 0;
+  for (let inA = 0, inB = 0; count < joined.length && (inA < a.length || inB < b.length); count += 1) {
+    const ofA = a[inA] ?? HASH_SPACE;
+    const ofB = b[inB] ?? HASH_SPACE;
+    joined[count] = Math.min(ofA, ofB);
+    if (ofA <= ofB) inA += 1;
+    if (ofB <= ofA) inB += 1;
   }
-  return sampleOf(all);
+  return joined.subarray(0, count);
 }
 
 export function countOf(sample: Uint32Array): number {
@@ -69,14 +77,22 @@ export function countOf(sample: Uint32Array): number {
 }
 
 export function packSample(sample: Uint32Array): string {
-  const bytes = Buffer.alloc(sample.length * HASH_BYTES);
-  for (const [at, hash] of sample.entries()) bytes.writeUInt32BE(hash, at * HASH_BYTES);
-  return bytes.toString("base64");
+  const view = new DataView(new ArrayBuffer(sample.length * HASH_BYTES));
+  for (let at = 0; at < sample.length; at += 1) view.setUint32(at * HASH_BYTES, sample[at] ?? 0);
+  return Buffer.from(view.buffer).toString("base64");
 }
 
-/** Reads a sample that a peer sent. It is sorted and truncated again, because it is untrusted. */
+/** Reads a sample that a peer sent. It is sorted and truncated if necessary, because it is untrusted. */
 export function unpackSample(text: string): Uint32Array {
   const bytes = Buffer.from(text, "base64");
-  const count = Math.floor(bytes.length / HASH_BYTES);
-  return sampleOf(Uint32Array.from({ length: count }, (_none, at) => bytes.readUInt32BE(at * HASH_BYTES)));
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  const hashes = new Uint32Array(Math.floor(bytes.length / HASH_BYTES));
+  let isSample = hashes.length <= DOCUMENT_SAMPLE;
+  for (let at = 0, before = -1; at < hashes.length; at += 1) {
+    const hash = view.getUint32(at * HASH_BYTES);
+    isSample &&= hash > before;
+    hashes[at] = hash;
+    before = hash;
+  }
+  return isSample ? hashes : sampleOf(hashes);
 }

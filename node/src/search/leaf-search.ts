@@ -133,21 +133,7 @@ function toMessage(request: LeafQuery, found: CandidateResult): SearchResponseMe
     const candidate = candidates.get(document.doc);
     return candidate === undefined ? [] : toResult(candidate, document, request.features);
   });
-  const others = found.candidates
-    .filter(({ doc }) => !shown.has(doc))
-    .map((candidate) => {
-      const { urlkey, digest, host, facets, timestamp } = candidate;
-      const isSent = facets !== undefined && facets.type.length <= SEARCH_LIMITS.valueChars;
-      return {
-        urlkey,
-        digest,
-        host,
-        features: featuresOf(candidate),
-        ...(isSent ? { facets } : {}),
-        ...(timestamp === undefined ? {} : { timestamp: timestampText(timestamp) }),
-        ...yearsOf(candidate),
-      };
-    });
+  const others = found.candidates.filter(({ doc }) => !shown.has(doc)).map(toOther);
   const sent = sendable(
     results,
     request.features ? others : [],
@@ -173,15 +159,33 @@ function toMessage(request: LeafQuery, found: CandidateResult): SearchResponseMe
  * make this node look broken.
  */
 function sendable(results: readonly SearchResultMessage[], others: readonly OtherHitMessage[], maxBytes: number) {
+  const valid = { results: results.filter(isSearchResult), others: others.filter(isOtherHit) };
+  if (maxBytesOf(valid) <= maxBytes) return valid;
   let bytesLeft = maxBytes;
   const fits = (hit: object): boolean => {
     bytesLeft -= Buffer.byteLength(JSON.stringify(hit));
     return bytesLeft >= 0;
   };
-  return {
-    results: results.filter((result) => isSearchResult(result) && fits(result)),
-    others: others.filter((other) => isOtherHit(other) && fits(other)),
-  };
+  return { results: valid.results.filter(fits), others: valid.others.filter(fits) };
+}
+
+/** An upper bound for the size as JSON, which is much cheaper than the size. An escaped character takes six bytes. */
+function maxBytesOf(value: unknown): number {
+  if (typeof value === "string") return 6 * value.length + 2;
+  if (typeof value !== "object" || value === null) return 25;
+  let bytes = 2;
+  if (Array.isArray(value)) for (const item of value) bytes += 1 + maxBytesOf(item);
+  else for (const name in value) bytes += name.length + 4 + maxBytesOf((value as Record<string, unknown>)[name]);
+  return bytes;
+}
+
+/** Avoids spreading objects, because it runs for every hit. */
+function toOther(candidate: Candidate): OtherHitMessage {
+  const { urlkey, digest, host, facets, timestamp } = candidate;
+  const other: OtherHitMessage = { urlkey, digest, host, features: featuresOf(candidate) };
+  if (facets !== undefined && facets.type.length <= SEARCH_LIMITS.valueChars) other.facets = facets;
+  if (timestamp !== undefined) other.timestamp = timestampText(timestamp);
+  return Object.assign(other, yearsOf(candidate));
 }
 
 function toResult(candidate: Candidate, document: PresentedDocument, features: boolean): SearchResultMessage {
@@ -217,20 +221,23 @@ function yearsOf({ years }: Candidate): Pick<OtherHitMessage, "years"> {
 }
 
 function featuresOf({ level, impacts, depth, simhash, positionFeatures }: Candidate): FeaturesMessage {
-  const hex = (half: number): string => half.toString(16).padStart(8, "0");
-  return {
+  const features: FeaturesMessage = {
     level,
     impacts: [...impacts],
     depth,
-    simhash: simhash.map(hex).join(""),
-    ...(positionFeatures === undefined
-      ? {}
-      : {
-          proximity: positionFeatures.proximity,
-          title: { units: [...positionFeatures.title.units], length: positionFeatures.title.length },
-        }),
+    simhash: hexOf(simhash[0]) + hexOf(simhash[1]),
   };
+  if (positionFeatures === undefined) return features;
+  features.proximity = positionFeatures.proximity;
+  features.title = { units: [...positionFeatures.title.units], length: positionFeatures.title.length };
+  return features;
 }
+
+const BYTE_HEX = Array.from({ length: 256 }, (_none, byte) => byte.toString(16).padStart(2, "0"));
+
+/** `toString(16)` is slow for numbers of 32 bits. */
+const hexOf = (value: number): string =>
+  `${BYTE_HEX[value >>> 24]}${BYTE_HEX[(value >>> 16) & 255]}${BYTE_HEX[(value >>> 8) & 255]}${BYTE_HEX[value & 255]}`;
 
 function statsOf({ statistics: { documents, units, samples, languages, estimated } }: CandidateResult): StatsMessage {
   const packed = samples.units.map(packSample);

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import type { CaptureOfPeer } from "../archive.ts";
 import { hiddenCaptures, hidingOf } from "./hidden-captures.ts";
 import { createWithheld } from "./withheld.ts";
 
@@ -10,7 +11,9 @@ test("captures of peers are hidden if any collection excludes or withdrew them",
     { ...open, name: "web", exclude: [] },
     { ...open, name: "news", exclude: ["*.shut.example"] },
   ];
-  const withdrawnAmong = async () => [{ place: 3, collection: "web", hash: "a" }];
+  const withdrawnAmong = async (asked: readonly CaptureOfPeer[]) => [
+    { place: asked.findIndex(({ timestamp }) => timestamp === "20210101000000"), collection: "web", hash: "a" },
+  ];
   const hidden = [hidingOf(hiddenCaptures({ address: "open.example/page", from: "2020" }))];
   const withheld = createWithheld(
     () => collections,

@@ -35,14 +35,36 @@ export function createWithheld(
   return async (captures, signal, audience = "public") => {
     if (captures.length === 0) return new Set();
     const all = collections();
-    const { withdrawn, freed } = await withoutFreed(await holdings.withdrawnAmong(captures, signal), leftToPeers);
+    const { withdrawn, freed } = await withoutFreed(await withdrawnAmong(holdings, captures, signal), leftToPeers);
     const isOpen = all.every((collection) => showsWholeFiles(collection, audience));
     // A freed file still belongs to its collection.
-    const own = isOpen ? [] : [...freed, ...(await holdings.heldAmong(captures, signal))];
+    const own = isOpen ? [] : [...freed, ...(await holdings.heldAmong(captures.map(identityOf), signal))];
     const restricted = restrictedPlaces(captures, own, all, audience);
     const isHidden = hiddenByAddress(all, withdrawnPages.hidden);
     return new Set(captures.filter((one, place) => withdrawn.has(place) || restricted.has(place) || isHidden(one)));
   };
+}
+
+/** Callers attach whole search hits, which would be copied to the thread of the catalog. */
+const identityOf = ({ urlkey, timestamp, file, digest }: CaptureOfPeer): CaptureOfPeer => ({
+  urlkey,
+  timestamp,
+  file,
+  digest,
+});
+
+/** Withdrawn captures are found by their time or file. Most search hits are sent only to be ranked, and have neither. */
+async function withdrawnAmong(
+  holdings: Pick<HoldingQueries, "withdrawnAmong">,
+  captures: readonly CaptureOfPeer[],
+  signal: AbortSignal,
+): Promise<readonly LocalCapture[]> {
+  const asked = [...captures.entries()].filter(([, { timestamp, file }]) => (timestamp ?? file) !== undefined);
+  const found = await holdings.withdrawnAmong(
+    asked.map(([, capture]) => identityOf(capture)),
+    signal,
+  );
+  return found.map((one) => ({ ...one, place: asked[one.place]?.[0] ?? one.place }));
 }
 
 /** Whether any rule or page withdrawal can hide captures of peers from the audience. Withdrawn files do not count. */
@@ -126,6 +148,7 @@ function hiddenByAddress(
 ): (capture: CaptureOfPeer) => boolean {
   const now = new Date();
   const rules = collections.map((collection) => ruleSetOf(collection, now)).filter(({ isEmpty }) => !isEmpty);
+  if (rules.length === 0 && withdrawn.length === 0) return () => false;
   return ({ urlkey, timestamp }) =>
     keysOf({ urlkey }).some(
       (key) =>

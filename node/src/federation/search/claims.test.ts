@@ -18,7 +18,7 @@ const PAGE: ScoredPage = {
     score: 1,
     simhash: [0, 0],
     level: 0,
-    impacts: Uint8Array.of(100),
+    impacts: [100],
     depth: 0,
     positionFeatures: { proximity: 0, title: { units: [], length: 2 } },
   },

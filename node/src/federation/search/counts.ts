@@ -47,7 +47,7 @@ export function countPages(leaves: readonly Leaf[], merged: MergedHits): PageCou
   const shares = all.filter(({ count, hits }) => count > 0 || hits.length > 0);
   const isAllFound = all.every((share) => share.isAllFound);
   const isAllSent = shares.every((share) => share.isAllSent);
-  const sent = pagesOf(shares.flatMap(({ hits }) => hits));
+  const sent = pagesOf(hitsOf(shares));
   const counts = shares.map((share) => (share.isAllSent ? pagesOf(share.hits) : share.count));
   const total = isAllSent ? sent : lowerBoundOf(shares, sent);
   const isDisjoint = total === sum(counts) && shares.every(({ isReliable, isAllSent }) => isReliable || isAllSent);
@@ -96,15 +96,27 @@ function totalOf(leaf: Leaf, level: Level): LevelMessage["total"] {
   return entryOf(leaf, level)?.total ?? leaf.total ?? { value: leaf.hits.length, relation: "gte" };
 }
 
+/** `flatMap` is slow for the hits of hundreds of archives. */
+const hitsOf = (shares: readonly Share[]): readonly LeafHit[] =>
+  Array.of<LeafHit>().concat(...shares.map(({ hits }) => hits));
+
 function pagesOf(hits: readonly LeafHit[]): number {
-  return new Set(hits.map(({ urlkey }) => urlkey)).size;
+  if (hits.length <= 1) return hits.length;
+  const urlkeys = new Set<string>();
+  for (const { urlkey } of hits) urlkeys.add(urlkey);
+  return urlkeys.size;
 }
 
 /** Pages of different sites are different pages. So each site has at least as many as any one archive has of it. */
 function lowerBoundOf(shares: readonly Share[], sent: number): number {
   const counted = shares.filter(({ isReliable, isAllSent }) => isReliable && !isAllSent);
-  const hosts = new Map(shares.flatMap(({ hits }) => hits.map(({ urlkey, host }) => [urlkey, host] as const)));
-  const bySite = new Map([...Map.groupBy(hosts.values(), siteOfHost)].map(([site, same]) => [site, same.length]));
+  const hosts = new Map<string, string>();
+  for (const { urlkey, host } of hitsOf(shares)) hosts.set(urlkey, host);
+  const bySite = new Map<string, number>();
+  for (const [host, { length }] of Map.groupBy(hosts.values(), (host) => host)) {
+    const site = siteOfHost(host);
+    bySite.set(site, (bySite.get(site) ?? 0) + length);
+  }
   for (const { facets } of counted) {
     for (const [site, same] of Map.groupBy(facets?.host ?? [], ({ value }) => siteOfHost(value))) {
       bySite.set(site, Math.max(bySite.get(site) ?? 0, sum(same.map(({ count }) => count))));
@@ -182,7 +194,7 @@ function noveltyOf(shares: readonly Share[], sent: number, isAllSent: boolean): 
 
 /** Counts the values of the hits themselves; `undefined` if an archive did not send them all. */
 function countedFacet(shares: readonly Share[], name: FacetName): readonly Facet[] | undefined {
-  const hits = shares.flatMap((share) => share.hits);
+  const hits = hitsOf(shares);
   const lacksYears = ({ hasAllYears, hits: own }: Share) => hasAllYears && own.some(({ years }) => years === undefined);
   if (name === "year" && shares.some(lacksYears)) return undefined;
   const byValue = hitsByValue(hits, name);
@@ -208,15 +220,20 @@ interface Overlap {
 
 /** Combines the archives' own counts. A value that only one of them has keeps its count. */
 function addedFacet(shares: readonly Share[], name: FacetName, { isDisjoint, novelty }: Overlap): readonly Facet[] {
-  const reported = shares.flatMap((share) => (share.facets?.[name] ?? []).map((facet) => ({ ...facet, share })));
+  const reported = shares.flatMap((share) =>
+    (share.facets?.[name] ?? []).map(({ value, count }) => ({ value, count, share })),
+  );
   // These may have a value without listing it.
-  const unlisted = shares.filter(({ facets }) => (facets?.[name]?.length ?? Infinity) >= SEARCH_LIMITS.facetValues);
+  const unlisted = new Set(
+    shares.filter(({ facets }) => (facets?.[name]?.length ?? Infinity) >= SEARCH_LIMITS.facetValues),
+  );
   const lacksYears = name === "year" && !shares.every(({ hasAllYears }) => hasAllYears);
   return [...Map.groupBy(reported, ({ value }) => value)].map(([value, same]) => {
-    const holders = new Set([...same.map(({ share }) => share), ...unlisted]);
+    const holders =
+      unlisted.size + new Set(same.map(({ share }) => share).filter((share) => !unlisted.has(share))).size;
     const isExact =
       !lacksYears &&
-      (holders.size === 1 || (isDisjoint && holders.size === same.length)) &&
+      (holders === 1 || (isDisjoint && holders === same.length)) &&
       same.every(({ share }) => share.isReliable);
     const counts = same.map(({ count }) => count);
     return { value, count: unionOf(counts, novelty), ...(isExact ? {} : { isEstimate: true }) };

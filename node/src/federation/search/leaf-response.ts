@@ -171,11 +171,12 @@ function resultHit(result: SearchResultMessage, rank: number, units: number | un
   const { urlkey, digest, file, timestamp, years } = result;
   const shown = presentationOf(result);
   const facets = { type: shown.mime, language: shown.language ?? "", year: shown.timestamp.slice(0, 4) };
-  const base = { urlkey, digest, file, timestamp, years, facets, host: url.hostname, rank, shown };
-  if (units === undefined || result.features === undefined) return { ...base, features: undefined };
+  const features = units === undefined ? undefined : result.features;
+  const hit = { urlkey, digest, host: url.hostname, features, facets, timestamp, years, file, rank, shown };
+  if (units === undefined || features === undefined) return hit;
   // A peer could attach its own URL to another archive's best page: same key and digest, but a different link.
   const isOfPage = hostKey(surt(result.url)) === hostKey(urlkey);
-  return isOfPage && isPlausible(result.features, units) ? { ...base, features: result.features } : undefined;
+  return isOfPage && isPlausible(features, units) ? hit : undefined;
 }
 
 /** The host in a key, whether or not `www.` is dropped there. */
@@ -186,7 +187,18 @@ function hostKey(urlkey: string): string {
 function otherHit(other: OtherHitMessage, units: number): LeafHit | undefined {
   const { urlkey, digest, host, features, facets, timestamp, years } = other;
   if (!isPlausible(features, units)) return undefined;
-  return { urlkey, digest, host, features, facets, timestamp, years, rank: Number.MAX_SAFE_INTEGER, shown: undefined };
+  return {
+    urlkey,
+    digest,
+    host,
+    features,
+    facets,
+    timestamp,
+    years,
+    file: undefined,
+    rank: Number.MAX_SAFE_INTEGER,
+    shown: undefined,
+  };
 }
 
 function isPlausible({ impacts, title }: FeaturesMessage, units: number): boolean {
@@ -233,8 +245,12 @@ const ENTITIES: Readonly<Record<string, string>> = {
   "&#39;": "'",
 };
 
+const ESCAPED = `(?:[^&<>"']|&(?:amp|lt|gt|quot|#39);)`;
+const CLEAN_SNIPPET = new RegExp(`^(?:${ESCAPED}|<mark>${ESCAPED}+</mark>)*$`);
+
 /** HTML in which the only markup is `<mark>`, whatever it was before. */
 export function cleanSnippet(html: string): string {
+  if (html.length <= SNIPPET_CHARS && CLEAN_SNIPPET.test(html) && html.isWellFormed()) return html;
   let left = SNIPPET_CHARS;
   return html
     .split(/(<mark>[^<]*<\/mark>)/)
@@ -329,10 +345,15 @@ export function hitsByValue(
   hits: readonly LeafHit[],
   name: FacetName,
 ): ReadonlyMap<string | undefined, readonly LeafHit[]> {
-  const pairs = hits.flatMap((hit) => valuesOf(hit, name).map((value) => ({ hit, value })));
-  return new Map(
-    [...Map.groupBy(pairs, ({ value }) => value)].map(([value, same]) => [value, same.map(({ hit }) => hit)]),
-  );
+  const byValue = new Map<string | undefined, LeafHit[]>();
+  for (const hit of hits) {
+    for (const value of valuesOf(hit, name)) {
+      const same = byValue.get(value);
+      if (same === undefined) byValue.set(value, [hit]);
+      else same.push(hit);
+    }
+  }
+  return byValue;
 }
 
 /** Assumes that the same share is withheld of the matches that were not sent. Exact if all were sent. */

@@ -10,11 +10,13 @@ import { tieBreakerOf } from "../../search/index/tie-breaker.ts";
 import type { Level } from "../../search/query/index-query.ts";
 import {
   compareKeys,
+  type HitKey,
   MAX_BOOST,
   RESCORED_HITS,
   rankHits,
   roughScore,
   type Statistics,
+  WINDOW,
   weightsOf,
 } from "../../search/query/ranking.ts";
 import { MIN_MATCHES } from "../../search/query/relaxation.ts";
@@ -45,7 +47,7 @@ export interface Merged extends PageCounts {
 }
 
 /** One text of a page, with all nodes that have it. */
-interface Copy extends LeafHit {
+interface Copy extends Pick<LeafHit, "urlkey" | "digest" | "host" | "shown"> {
   readonly tie: number;
   readonly features: FeaturesMessage;
   readonly sources: readonly string[];
@@ -98,18 +100,21 @@ export function mergeLeaves(
   const level = chooseLevel(copies);
   const matching = copies.filter(({ features }) => features.level <= level);
   const statistics = joinStatistics([...scored.flatMap(({ stats }) => stats ?? []), ...missing]);
-  const pages = onePerPage(rank(matching, statistics));
+  const ranked = rank(matching, statistics);
+  const pages = onePerPage(ranked);
   const unranked = byOwnRank(leaves.filter(({ stats }) => stats === undefined));
-  const ordered = withSources([...(front === undefined ? diversify(pages) : withFront(pages, front)), ...unranked]);
+  const diverse = front === undefined ? diversify(pages) : withFront(pages, front);
+  const ordered = unranked.length === 0 ? diverse : withSources([...diverse, ...unranked]);
   const shared = limitUntrustedShare(ordered, untrusted, SHOWN_HITS);
-  const used = new Set(matching.map(keyOf));
+  // Only forgeries are matches that are not used.
+  const used = copies.length === all.length ? undefined : new Set(matching.map(keyOf));
   return {
     pages: shared,
     hits: shownHits(shared),
     settled: scored.some((leaf) => leaf.sort !== undefined && hasMoreMatches(leaf, level))
       ? Math.min(SETTLED_PAGES, pages.length)
       : Number.POSITIVE_INFINITY,
-    ...countPages(leaves, { level, untrusted, isUsed: (hit) => used.has(keyOf(hit)) }),
+    ...countPages(leaves, { level, untrusted, isUsed: (hit) => used?.has(keyOf(hit)) ?? true }),
     isExact:
       copies.length === all.length &&
       shared.every((page, at) => page === ordered[at]) &&
@@ -117,15 +122,17 @@ export function mergeLeaves(
       missedLanguages(scored, languages).length === 0 &&
       front === undefined &&
       shared.slice(offset, shown).every((page) => page.shown !== undefined) &&
-      isExact({ leaves, hits: matching, level, statistics, pages }, shown),
+      isExact({ leaves, hits: ranked.slice(0, WINDOW).map(({ hit }) => hit), level, statistics, pages }, shown),
   };
 }
 
 /** The pages that came with title and snippet. */
 export function shownHits(pages: readonly MergedPage[]): readonly MergedHit[] {
-  return pages.flatMap(({ shown, urlkey, host, score, simhash, sources }) =>
-    shown === undefined ? [] : { ...shown, urlkey, host, score, simhash, sources },
-  );
+  const hits: MergedHit[] = [];
+  for (const { shown, urlkey, host, score, simhash, sources } of pages) {
+    if (shown !== undefined) hits.push({ urlkey, host, score, simhash, sources, ...shown });
+  }
+  return hits;
 }
 
 function withFront(pages: readonly MergedPage[], front: readonly string[]): readonly MergedPage[] {
@@ -154,23 +161,25 @@ function compareText(a: string, b: string): number {
 }
 
 /** A key for one text of one page, which is the same in every archive. */
-export function keyOf({ urlkey, digest }: LeafHit): string {
+export function keyOf({ urlkey, digest }: HitKey): string {
   return `${urlkey}\n${digest}`;
 }
 
-function union(...lists: readonly (readonly string[])[]): readonly string[] {
-  return [...new Set(lists.flat())].sort();
+function union(a: readonly string[], b: readonly string[]): readonly string[] {
+  return a.concat(b.filter((one) => !a.includes(one))).sort();
 }
 
 /** The same text of the same page from several nodes becomes one hit. Where the nodes differ, the first one counts. */
 function copiesOf(leaves: readonly Leaf[], untrusted: ReadonlySet<string>): readonly Copy[] {
   const copies = new Map<string, Copy>();
   for (const { nodeId, hits } of leaves) {
+    const sources = [nodeId];
     for (const hit of hits) {
-      if (hit.features === undefined) continue;
+      const { urlkey, digest, host, shown, features } = hit;
+      if (features === undefined) continue;
       const key = keyOf(hit);
       const known = copies.get(key);
-      const copy: Copy = { ...hit, features: hit.features, sources: [nodeId], tie: tieBreakerOf(hit) };
+      const copy: Copy = { urlkey, digest, host, shown, features, sources, tie: known?.tie ?? tieBreakerOf(hit) };
       copies.set(key, known === undefined ? copy : joined(known, copy, untrusted));
     }
   }
@@ -187,6 +196,7 @@ function isTrusted({ sources }: Copy, untrusted: ReadonlySet<string>): boolean {
  * text and title under the URL of another archive's page.
  */
 function withoutForgeries(copies: readonly Copy[], untrusted: ReadonlySet<string>): readonly Copy[] {
+  if (untrusted.size === 0) return copies;
   const trustedKeys = new Set(copies.filter((copy) => isTrusted(copy, untrusted)).map(({ urlkey }) => urlkey));
   return copies.filter((copy) => isTrusted(copy, untrusted) || !trustedKeys.has(copy.urlkey));
 }
@@ -194,15 +204,16 @@ function withoutForgeries(copies: readonly Copy[], untrusted: ReadonlySet<string
 function joined(a: Copy, b: Copy, untrusted: ReadonlySet<string>): Copy {
   const sources = union(a.sources, b.sources);
   if (isTrusted(a, untrusted) && !isTrusted(b, untrusted)) return { ...a, sources };
-  const { proximity = b.features.proximity, title = b.features.title } = a.features;
-  const positionFeatures = proximity === undefined || title === undefined ? {} : { proximity, title };
-  const level = Math.min(a.features.level, b.features.level) as Level;
-  return {
-    ...a,
-    features: { ...a.features, ...positionFeatures, level },
-    shown: joinShown(a.shown, b.shown),
-    sources,
-  };
+  const { urlkey, digest, host, tie } = a;
+  const features = joinFeatures(a.features, b.features);
+  return { urlkey, digest, host, shown: joinShown(a.shown, b.shown), features, sources, tie };
+}
+
+function joinFeatures(a: FeaturesMessage, b: FeaturesMessage): FeaturesMessage {
+  const { proximity = b.proximity, title = b.title } = a;
+  const level = Math.min(a.level, b.level) as Level;
+  if (level === a.level && proximity === a.proximity && title === a.title) return a;
+  return proximity === undefined || title === undefined ? { ...a, level } : { ...a, level, proximity, title };
 }
 
 /** The newest presentation, with all captures that anyone has. */
@@ -370,8 +381,8 @@ export function limitUntrustedShare<H extends Sourced>(
 interface MergedRanking {
   /** Responses whose hits can be ranked together. */
   readonly leaves: readonly Leaf[];
-  /** Hits that count, each once. */
-  readonly hits: readonly LeafHit[];
+  /** The hits with the best rough scores, each once. */
+  readonly hits: readonly Copy[];
   /** Strictest level with enough hits. */
   readonly level: Level;
   readonly statistics: JointStatistics;
@@ -392,17 +403,19 @@ function isExact(ranking: MergedRanking, shown: number): boolean {
   // The best hit that could be missing. It differs from all others in host and text, so nothing demotes it.
   const missing: Diverse = { host: "", score: ceiling, simhash: [0, 0] };
   const above = ranking.pages.filter(({ score }) => score > ceiling);
-  const order = diversify([...above, missing, ...ranking.pages.slice(above.length)]);
+  const order = diversify([...above, missing, ...ranking.pages.slice(above.length)], shown);
   return order.indexOf(missing) >= shown;
 }
 
 /** Upper bound for the scores that are not known exactly; 0 when all scores are known. */
 function maxUnknownScore({ leaves, hits, level, statistics }: MergedRanking): number {
   const weights = weightsOf(statistics);
-  const rough = hits.map((hit) => ({ hit, score: roughScore(hit.features?.impacts ?? [], weights) }));
+  const rough = hits.map((hit) => ({ hit, score: roughScore(hit.features.impacts, weights) }));
   // In the order in which archives examine their hits, because many have the same score.
-  const best = rough.toSorted((a, b) => b.score - a.score || compareKeys(a.hit, b.hit)).slice(0, RESCORED_HITS);
-  const notRescored = best.filter(({ hit: { features } }) => features?.title === undefined).map(({ score }) => score);
+  const best = rough
+    .toSorted((a, b) => b.score - a.score || a.hit.tie - b.hit.tie || compareKeys(a.hit, b.hit))
+    .slice(0, RESCORED_HITS);
+  const notRescored = best.filter(({ hit: { features } }) => features.title === undefined).map(({ score }) => score);
   const left = Math.max(0, ...leaves.map((leaf) => maxOmittedScore(leaf, level, weights)));
   const mayBeRescored = best.length < RESCORED_HITS || (best.at(-1)?.score ?? 0) <= left;
   return Math.max(mayBeRescored ? left * MAX_BOOST : left, ...notRescored.map((score) => score * MAX_BOOST));

@@ -345,7 +345,7 @@ function matchOf({ fields, matched_queries }: Hit<never, RankedFields>, level: L
     host: fields.host[0],
     simhash: [fields.simhash_a[0], fields.simhash_b[0]],
     level,
-    impacts: Uint8Array.from({ length: units }, (_none, unit) => Math.round(matched_queries?.[unit] ?? 0)),
+    impacts: Array.from({ length: units }, (_none, unit) => Math.round(matched_queries?.[unit] ?? 0)),
   };
 }
 

@@ -12,7 +12,7 @@ import { withScratchBytes } from "./scratch-bytes.ts";
 /** A document with the best impact of each unit of the query. */
 export interface ScoredDocument {
   readonly doc: number;
-  readonly impacts: Uint8Array;
+  readonly impacts: readonly number[];
 }
 
 /** Impacts read between deadline checks, about 2 ms. The first batch is always read. */
@@ -138,11 +138,7 @@ class MatchScorer {
     for (const unitImpacts of this.#unitsImpacts) for (const doc of always) readImpacts(unitImpacts, doc, doc);
     // Some were kept before the best text of their page was seen.
     const docs = new Set([...[...this.#best.docs].filter((doc) => !this.#texts.isDominated(doc)), ...always]);
-    const impactsOf = (doc: number): Uint8Array => {
-      const impacts = new Uint8Array(this.#unitsImpacts.length);
-      for (let unit = 0; unit < impacts.length; unit += 1) impacts[unit] = this.#unitsImpacts[unit]?.best[doc] ?? 0;
-      return impacts;
-    };
+    const impactsOf = (doc: number): readonly number[] => this.#unitsImpacts.map(({ best }) => best[doc] ?? 0);
     return { best: Array.from(docs, (doc) => ({ doc, impacts: impactsOf(doc) })), rest: this.#best.rest };
   }
 }

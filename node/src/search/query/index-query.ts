@@ -89,8 +89,8 @@ export interface Candidate extends RankedDocument {
   readonly urlkey: string;
   readonly digest: string;
   readonly level: Level;
-  /** Best impact of each unit, 0 to 255. */
-  readonly impacts: Uint8Array;
+  /** Best impact of each unit, 0 to 255. Not a typed array, which is slow to pass between threads. */
+  readonly impacts: readonly number[];
   /** Path segments of its URL. */
   readonly depth: number;
   /** Its values in the facets, empty where it has none; absent if they are not known. */

@@ -173,7 +173,7 @@ export class Matcher {
           if (query.order === undefined && years === undefined) return candidate;
           const ofPage = years?.get(candidate.page);
           const timestamp = query.order && visibility[query.order](doc);
-          return { ...candidate, timestamp, years: ofPage && [...ofPage].sort((a, b) => a - b) };
+          return Object.assign(candidate, { timestamp, years: ofPage && [...ofPage].sort((a, b) => a - b) });
         });
       const chosen = chooseShown({ candidates, levels }, range, query.order).map(({ doc }) => doc);
       const shown = this.#presenter.present(query, features, chosen);
@@ -490,7 +490,7 @@ class CandidateReader implements RankingSource<ScoredDocument> {
     this.#isLate = isLate;
   }
 
-  impacts(hit: ScoredDocument): Uint8Array {
+  impacts(hit: ScoredDocument): readonly number[] {
     return hit.impacts;
   }
 
@@ -528,9 +528,15 @@ class CandidateReader implements RankingSource<ScoredDocument> {
   candidate(ranked: RankedHit<ScoredDocument>, level: Level, visibility: Pick<Visibility, "newest">): Candidate {
     const { hit } = ranked;
     const { mime, mimes, language, languages } = this.#columns;
+    const { doc, score, host, simhash } = this.document(ranked);
+    const { urlkey, digest } = this.key(hit);
     return {
-      ...this.document(ranked),
-      ...this.key(hit),
+      doc,
+      score,
+      host,
+      simhash,
+      urlkey,
+      digest,
       page: this.#columns.page[hit.doc] ?? 0,
       level,
       impacts: hit.impacts,

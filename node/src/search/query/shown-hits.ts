@@ -44,28 +44,75 @@ export interface Diverse {
   readonly simhash: readonly [number, number];
 }
 
-interface Remaining<H> {
-  readonly hit: H;
-  /** Its score, given the hits already shown. */
-  value: number;
-  isCopy: boolean;
-}
+/** The hits that can be reordered. They are kept in columns, because each is compared with all others. */
+class RemainingHits {
+  readonly #scores: Float64Array;
+  /** Numbers of the hosts. */
+  readonly #hosts: Int32Array;
+  readonly #simhashes: Int32Array;
+  /** By the number of a host: its hits that are shown, and the factor for its next one. */
+  readonly #shown: Int32Array;
+  readonly #hostFactors: Float64Array;
+  readonly #copyFactors: Float64Array;
+  /** Places in the ranking of the hits that are not shown yet, ascending. */
+  readonly places: number[] = [];
 
-/** Index of the best of the remaining hits. Earlier wins a tie. */
-function bestOf(hits: readonly Remaining<Diverse>[]): number {
-  let best = 0;
-  for (let at = 1; at < hits.length; at += 1) if ((hits[at]?.value ?? 0) > (hits[best]?.value ?? 0)) best = at;
-  return best;
-}
+  constructor(hits: readonly Diverse[]) {
+    const { length } = hits;
+    this.#scores = new Float64Array(length);
+    this.#hosts = new Int32Array(length);
+    this.#simhashes = new Int32Array(2 * length);
+    this.#shown = new Int32Array(length);
+    this.#hostFactors = new Float64Array(length).fill(1);
+    this.#copyFactors = new Float64Array(length).fill(1);
+    const numbers = new Map<string, number>();
+    hits.forEach(({ host, score, simhash }, place) => {
+      if (!numbers.has(host)) numbers.set(host, place);
+      this.#hosts[place] = numbers.get(host) ?? place;
+      this.#scores[place] = score;
+      this.#simhashes[2 * place] = simhash[0];
+      this.#simhashes[2 * place + 1] = simhash[1];
+      this.places.push(place);
+    });
+  }
 
-/** After a hit is shown, lowers the scores of remaining hits from its host and of its near-duplicates. */
-function lower(remaining: readonly Remaining<Diverse>[], shown: Diverse, perHost: ReadonlyMap<string, number>): void {
-  for (const other of remaining) {
-    const { host, simhash, score } = other.hit;
-    const isNewCopy = !other.isCopy && simhashDistance(shown.simhash, simhash) <= COPY_BITS;
-    other.isCopy ||= isNewCopy;
-    if (isNewCopy || host === shown.host) {
-      other.value = score * hostFactor(perHost.get(host) ?? 0) * (other.isCopy ? COPY_FACTOR : 1);
+  /** Removes the best hit, and lowers the hits of its host and its near-duplicates. @returns its place */
+  takeBest(): number {
+    const [place = 0] = this.places.splice(this.#bestIndex(), 1);
+    const host = this.#hosts[place] ?? 0;
+    const shown = (this.#shown[host] ?? 0) + 1;
+    this.#shown[host] = shown;
+    this.#hostFactors[host] = hostFactor(shown);
+    this.#lowerCopiesOf(place);
+    return place;
+  }
+
+  /** Earlier wins a tie. */
+  #bestIndex(): number {
+    const { places } = this;
+    let best = 0;
+    let bestValue = Number.NEGATIVE_INFINITY;
+    for (let at = 0; at < places.length; at += 1) {
+      const place = places[at] ?? 0;
+      const score = this.#scores[place] ?? 0;
+      if (score <= bestValue) continue;
+      const value = score * (this.#hostFactors[this.#hosts[place] ?? 0] ?? 1) * (this.#copyFactors[place] ?? 1);
+      if (value <= bestValue) continue;
+      best = at;
+      bestValue = value;
+    }
+    return best;
+  }
+
+  #lowerCopiesOf(shown: number): void {
+    const simhashes = this.#simhashes;
+    const high = simhashes[2 * shown] ?? 0;
+    const low = simhashes[2 * shown + 1] ?? 0;
+    for (const place of this.places) {
+      const bits = ones(high ^ (simhashes[2 * place] ?? 0));
+      if (bits <= COPY_BITS && bits + ones(low ^ (simhashes[2 * place + 1] ?? 0)) <= COPY_BITS) {
+        this.#copyFactors[place] = COPY_FACTOR;
+      }
     }
   }
 }
@@ -77,17 +124,11 @@ function lower(remaining: readonly Remaining<Diverse>[], shown: Diverse, perHost
  * @param shown - hits whose order matters; later ones are not reordered
  */
 export function diversify<H extends Diverse>(ranked: readonly H[], shown = WINDOW): H[] {
-  const remaining = ranked.slice(0, WINDOW).map((hit): Remaining<H> => ({ hit, value: hit.score, isCopy: false }));
-  const perHost = new Map<string, number>();
-  const order: H[] = [];
-  while (remaining.length > 0 && order.length < shown) {
-    const [next] = remaining.splice(bestOf(remaining), 1);
-    if (next === undefined) break;
-    order.push(next.hit);
-    perHost.set(next.hit.host, (perHost.get(next.hit.host) ?? 0) + 1);
-    lower(remaining, next.hit, perHost);
-  }
-  return [...order, ...remaining.map(({ hit }) => hit), ...ranked.slice(WINDOW)];
+  const remaining = new RemainingHits(ranked.slice(0, WINDOW));
+  const order: number[] = [];
+  while (remaining.places.length > 0 && order.length < shown) order.push(remaining.takeBest());
+  const hits = [...order, ...remaining.places].map((place) => ranked[place]).filter((hit) => hit !== undefined);
+  return hits.concat(ranked.slice(WINDOW));
 }
 
 /** Whether any query word is in the document's visible text. Other archives reject hits without one. */

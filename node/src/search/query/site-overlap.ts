@@ -21,6 +21,11 @@ export function hasSeparateSites(docs: Uint32Array, { host, hosts, collection }:
     else if (known !== collection[doc]) return false;
     if (byHost.size > MAX_HOSTS) return false;
   }
-  const bySite = Map.groupBy(byHost, ([id]) => siteOfHost(hosts.value(id)));
-  return [...bySite.values()].every((same) => new Set(same.map(([, name]) => name)).size === 1);
+  const bySite = new Map<string, number | undefined>();
+  for (const [id, name] of byHost) {
+    const site = siteOfHost(hosts.value(id));
+    if ((bySite.get(site) ?? name) !== name) return false;
+    bySite.set(site, name);
+  }
+  return true;
 }

@@ -62,6 +62,8 @@ export const leafSearchRoutes: FastifyPluginAsyncTypebox<LeafSearchRoutesOptions
       config: { role: "anyone", runsOn: "primary" },
       bodyLimit: SEARCH_LIMITS.requestBytes,
       validatorCompiler: strictBody,
+      // The hits are already validated. The default serializer would validate each again to resolve its unions.
+      serializerCompiler: () => JSON.stringify,
       schema: {
         summary: "Search this node's own index, for another node",
         body: SearchRequestSchema,
