@@ -16,6 +16,7 @@ import { ListExchange, type PullResult } from "./exchange.ts";
 import type { GossipParts } from "./gossip-parts.ts";
 import { isNamed, namedIds } from "./members.ts";
 import type { GossipMetrics } from "./metrics.ts";
+import { MissingSessions } from "./missing-sessions.ts";
 import { Neighbours } from "./neighbours.ts";
 import { choosePartners } from "./partners.ts";
 import { type ReceivedCounts, RelayedRecords } from "./relayed-records.ts";
@@ -34,6 +35,7 @@ export class Gossip implements Component {
   readonly #relayedRecords: RelayedRecords;
   readonly #exchange: ListExchange;
   readonly #addresses: AddressBook;
+  readonly #missingSessions = new MissingSessions();
   readonly #stopping = new AbortController();
   #metrics: GossipMetrics | undefined;
   #loops: readonly Promise<void>[] = [];
@@ -200,7 +202,13 @@ export class Gossip implements Component {
   async probeOnce(maxUrgent?: number): Promise<void> {
     await this.#refreshOwnRecord();
     this.#updateMembers();
-    await this.#neighbours.probeDue(maxUrgent);
+    const { documents, links } = this.#parts;
+    const configured = [...namedIds(documents())].filter((nodeId) => this.#neighbours.has(nodeId));
+    const missing = this.#missingSessions.due(configured, (nodeId) => links.isConnected(nodeId));
+    await Promise.all([
+      this.#neighbours.probeDue(maxUrgent),
+      ...missing.map((nodeId) => this.#neighbours.probe(nodeId)),
+    ]);
   }
 
   /** For a peer that has just become reachable, so that it need not wait for its turn. */
