@@ -53,20 +53,27 @@ function distinctBelow(hashes: Uint32Array, bound: number): Uint32Array {
 
 /** @param samples - each sorted and distinct */
 export function joinSamples(samples: readonly Uint32Array[]): Uint32Array {
-  return samples.reduce(joinTwo, new Uint32Array());
+  if (samples.length <= 1) return samples[0] ?? new Uint32Array();
+  const half = samples.length >> 1;
+  return joinTwo(joinSamples(samples.slice(0, half)), joinSamples(samples.slice(half)));
 }
 
 function joinTwo(a: Uint32Array, b: Uint32Array): Uint32Array {
+  if (a.length === 0 || b.length === 0) return a.length === 0 ? b : a;
   const joined = new Uint32Array(Math.min(DOCUMENT_SAMPLE, a.length + b.length));
   let count = 0;
-  for (let inA = 0, inB = 0; count < joined.length && (inA < a.length || inB < b.length); count += 1) {
-    const ofA = a[inA] ?? HASH_SPACE;
-    const ofB = b[inB] ?? HASH_SPACE;
+  let inA = 0;
+  let inB = 0;
+  for (; count < joined.length && inA < a.length && inB < b.length; count += 1) {
+    const ofA = a[inA] ?? 0;
+    const ofB = b[inB] ?? 0;
     joined[count] = Math.min(ofA, ofB);
-    if (ofA <= ofB) inA += 1;
-    if (ofB <= ofA) inB += 1;
+    inA += Number(ofA <= ofB);
+    inB += Number(ofB <= ofA);
   }
-  return joined.subarray(0, count);
+  const rest = (inA < a.length ? a.subarray(inA) : b.subarray(inB)).subarray(0, joined.length - count);
+  joined.set(rest, count);
+  return joined.subarray(0, count + rest.length);
 }
 
 export function countOf(sample: Uint32Array): number {

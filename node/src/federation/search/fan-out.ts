@@ -112,11 +112,22 @@ interface Results {
 /** With less time left than this, no follow-up request is sent. */
 const MIN_FOLLOW_UP_MS = 50;
 
+/** Merging the responses of this many peers fits into the 50 ms by which a search may exceed its time limit. */
+const MERGED_IN_GRACE = 32;
+/** For a peer that sends all 150 hits; see the bench `large-federation`. */
+const MERGE_MS_PER_PEER = 1;
+
+/** The part of the time limit in which no response is awaited any more. */
+function mergeReserveMs(peers: number, budgetMs: number): number {
+  return Math.min(budgetMs / 4, Math.max(0, peers - MERGED_IN_GRACE) * MERGE_MS_PER_PEER);
+}
+
 export async function fanOut(deps: FanOutDeps, plan: SearchPlan): Promise<FederatedResponse> {
   // This also fixes the node id for the whole search.
   const search: Search = { ...deps, ...plan, words: wordsOf(plan.query.groups) };
-  const { self, health, statistics, clock, request, tried, holders, budgetMs } = search;
+  const { self, health, statistics, clock, request, tried, holders } = search;
   const asked = holders?.asked ?? search.asked;
+  const budgetMs = search.budgetMs - mergeReserveMs(asked.length, search.budgetMs);
   const startedMs = clock.monotonicMs();
   const tookMs = (): number => Math.round(clock.monotonicMs() - startedMs);
 

@@ -296,3 +296,18 @@ test("connection failures are counted only by the breaker of the connection", as
     statuses(await federation.search(federatedRequest("word"), new AbortController().signal))["peer"];
   expect([await once(), await once(), await once(), await once()]).toEqual(Array(4).fill("unreachable"));
 });
+
+test("200 peers that missed a short time limit are all asked by the next search, which leaves time to merge", async () => {
+  const clock = createFakeClock();
+  const peers: Record<string, PeerHandler> = Object.fromEntries(Array.from({ length: 200 }, (_none, n) => [n, never]));
+  const federation = federationOf(localServices, { peers, clock });
+  const ask = async (timeoutMs: number, waitedMs: number) => {
+    const response = federation.search(federatedRequest("word", { timeoutMs }), new AbortController().signal);
+    await new Promise((resolve) => setTimeout(resolve));
+    clock.advance(waitedMs);
+    return (await response).coverage.peers;
+  };
+  expect(await ask(50, 50)).toMatchObject({ selected: 200, answered: 0 });
+  for (let n = 1; n < 200; n += 1) peers[n] = fastPeer;
+  expect(await ask(2_000, 1_900)).toMatchObject({ selected: 200, answered: 199 });
+});

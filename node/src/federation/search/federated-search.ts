@@ -124,7 +124,8 @@ async function search(
   profiles.want(request.audience);
 
   const mirrors = deps.dividedOf && MirrorSearch.of(request, deps.dividedOf);
-  const selected = select(deps, { request, analyzed, mirrors });
+  const budgetMs = request.timeoutMs ?? settings().timeoutMs ?? SEARCH_LIMITS.defaultTimeoutMs;
+  const selected = select(deps, { request, analyzed, mirrors, budgetMs });
   const { asked, tried, others } = selected;
   const skipped = [
     ...others.map(({ peer: { nodeId }, status }) =>
@@ -139,7 +140,6 @@ async function search(
   const notice = hasPeers ? whyLocalOnly(deps, request) : undefined;
   if (notice !== undefined) return searchLocalOnly(deps, request, { query, notice, signal });
 
-  const budgetMs = request.timeoutMs ?? settings().timeoutMs ?? SEARCH_LIMITS.defaultTimeoutMs;
   const holders = mirrors === undefined ? HolderSearch.of(deps, request, asked) : undefined;
   const plan = { request, query, analyzed, asked, tried, skipped, mirrors, holders, budgetMs, signal };
   const response = await fanOut(deps, plan);
@@ -165,7 +165,7 @@ function absentHolders(mirrors: MirrorSearch | undefined, { asked, tried, others
 
 function select(
   deps: FederatedSearchDeps,
-  { request, analyzed, mirrors }: Pick<SearchPlan, "request" | "analyzed" | "mirrors">,
+  { request, analyzed, mirrors, budgetMs }: Pick<SearchPlan, "request" | "analyzed" | "mirrors" | "budgetMs">,
 ): Selection {
   // Summaries do not say which collections a peer has, and only its answer shows whether such a name exists.
   // They also lag behind the files that move between the holders of a mirror.
@@ -187,6 +187,7 @@ function select(
     isBreakerOpen: (nodeId) => health.isBreakerOpen(nodeId),
     isTrialDue: (nodeId) => health.isTrialDue(nodeId),
     isThrottled: (nodeId) => health.isThrottled(nodeId),
+    hadLessTime: (nodeId) => health.hadLessTime(nodeId, budgetMs),
     missesOf: (nodeId) => health.missesOf(nodeId),
   });
 }

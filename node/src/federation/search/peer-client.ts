@@ -174,7 +174,8 @@ export class PeerClient {
     metrics.asked(status);
     if (retryAfterMs !== undefined) health.backOff(nodeId, retryAfterMs);
     else if (leaf !== undefined) health.succeeded(nodeId);
-    else if (isExcused || (status === "timeout" && budgetMs < FAIR_TIMEOUT_MS)) health.missed(nodeId);
+    else if (status === "timeout" && budgetMs < FAIR_TIMEOUT_MS) health.missed(nodeId, budgetMs);
+    else if (isExcused) health.missed(nodeId);
     else health.failed(nodeId, status);
   }
 

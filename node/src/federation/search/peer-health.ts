@@ -37,6 +37,8 @@ interface PeerState {
   /** Consecutive queries without a response. */
   misses: number;
   missesUntilMs: number;
+  /** The time that it had for the last missed query; infinite if time was not the cause. */
+  missedWithinMs: number;
   /** Oldest first. */
   latenciesMs: readonly number[];
   usefulness: number;
@@ -52,6 +54,7 @@ function initialState(): PeerState {
     stalledUntilMs: 0,
     misses: 0,
     missesUntilMs: 0,
+    missedWithinMs: Number.POSITIVE_INFINITY,
     latenciesMs: [],
     // Above 0, so that a new peer is tried.
     usefulness: 0.5,
@@ -101,6 +104,11 @@ export class PeerHealth {
     return missesUntilMs > this.#monotonicMs() ? misses : 0;
   }
 
+  /** Whether a peer had much less time than this for the last query that it missed. */
+  hadLessTime(nodeId: string, budgetMs: number): boolean {
+    return this.#read(nodeId).missedWithinMs <= budgetMs / 2;
+  }
+
   /** Whether a peer was slow on a follow-up request. This is not a failure: its first responses may be prompt. */
   hasStalled(nodeId: string): boolean {
     return this.#read(nodeId).stalledUntilMs > this.#monotonicMs();
@@ -122,8 +130,8 @@ export class PeerHealth {
   }
 
   /** Records a missing response that may not be the peer's fault: the connection failed, or the deadline was short. */
-  missed(nodeId: string): void {
-    this.#countMiss(nodeId);
+  missed(nodeId: string, withinMs?: number): void {
+    this.#countMiss(nodeId, withinMs);
     this.#write(nodeId).breaker.left();
   }
 
@@ -194,8 +202,9 @@ export class PeerHealth {
     return this.#read(nodeId).usefulness;
   }
 
-  #countMiss(nodeId: string): void {
+  #countMiss(nodeId: string, withinMs = Number.POSITIVE_INFINITY): void {
     const peer = this.#write(nodeId);
+    peer.missedWithinMs = withinMs;
     peer.misses = this.missesOf(nodeId) + 1;
     peer.missesUntilMs = this.#monotonicMs() + MISS_TTL_MS;
   }

@@ -12,6 +12,7 @@ const RULES = {
   gainOf: () => 1,
   isTrialDue: () => false,
   missesOf: () => 0,
+  hadLessTime: () => false,
 };
 
 const PEER: KnownPeer = {

@@ -43,6 +43,8 @@ export interface SelectionRules {
   /** From the settings. Absent: 16, plus all others that are trusted and responsive, up to 256. */
   readonly maxPeers: number | undefined;
   readonly isBreakerOpen: (nodeId: string) => boolean;
+  /** Whether a peer had much less time for the query that it missed than it has now. */
+  readonly hadLessTime: (nodeId: string) => boolean;
   /** Whether a peer that failed may be tried again. */
   readonly isTrialDue: (nodeId: string) => boolean;
   /** Number of recent consecutive queries to which a peer did not respond. */
@@ -66,7 +68,7 @@ export function selectPeers(known: readonly KnownPeer[], rules: SelectionRules):
   const blocked = checked.flatMap(({ peer, status }) => (status === undefined ? [] : { peer, status }));
   const isDue = ({ peer, status }: SkippedPeer): boolean => status === "breaker_open" && rules.isTrialDue(peer.nodeId);
   const left = ready.filter((peer) => !chosen.preferred.includes(peer) && !chosen.exploratory.includes(peer));
-  const hasMissed = ({ nodeId }: KnownPeer): boolean => rules.missesOf(nodeId) > 0;
+  const hasMissed = mayMissAgain(rules);
   const summaryChecks = chooseSummaryCheck(unneeded, rules);
   return {
     asked: [...chosen.preferred, ...chosen.exploratory.filter((peer) => !hasMissed(peer))],
@@ -82,6 +84,12 @@ export function selectPeers(known: readonly KnownPeer[], rules: SelectionRules):
     ],
   };
 }
+
+/** Anyone can send a query whose deadline all peers miss. That must not keep them out of the next searches. */
+const mayMissAgain =
+  ({ missesOf, hadLessTime }: SelectionRules) =>
+  ({ nodeId }: KnownPeer): boolean =>
+    missesOf(nodeId) > 0 && !hadLessTime(nodeId);
 
 /** Gives peers that were never useful a non-zero gain. */
 const MIN_USEFULNESS = 0.05;
@@ -138,12 +146,12 @@ interface Chosen {
 
 /** @param ready - the preferred ones first */
 function choose(ready: readonly KnownPeer[], rules: SelectionRules): Chosen {
-  const { maxPeers, missesOf } = rules;
+  const { maxPeers } = rules;
   if (maxPeers !== undefined) return chooseSome(ready, maxPeers, rules);
   const usual = chooseSome(ready, DEFAULT_PEERS, rules);
   const others = ready.filter((peer) => !usual.preferred.includes(peer) && !usual.exploratory.includes(peer));
   const further = others.filter(({ isTrusted }) => isTrusted).slice(0, MAX_PEERS - DEFAULT_PEERS);
-  const hasMissed = ({ nodeId }: KnownPeer): boolean => missesOf(nodeId) > 0;
+  const hasMissed = mayMissAgain(rules);
   return {
     preferred: [...usual.preferred, ...further.filter((peer) => !hasMissed(peer))],
     exploratory: [...usual.exploratory, ...further.filter(hasMissed).slice(0, MAX_RETRIED)],
