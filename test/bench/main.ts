@@ -23,6 +23,7 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly run: () => Promi
   "federated-search": () => import("./federation/federated-search.ts"),
   "search-holders": () => import("./federation/holders.ts"),
   "many-peers": () => import("./federation/many-peers.ts"),
+  "large-federation": () => import("./federation/large-federation.ts"),
   "small-files": () => import("./federation/small-files.ts"),
   tunnel: () => import("./federation/tunnel.ts"),
   "peer-page": () => import("./federation/peer-page.ts"),

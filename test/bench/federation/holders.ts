@@ -1,6 +1,6 @@
 /**
  * Bench `search-holders`: the processor time of a search in five archives that keep three copies of everything, next to
- * one archive with the same pages. A search that names its collections goes to all archives, which is the comparison.
+ * one archive with the same pages.
  */
 import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
@@ -61,8 +61,8 @@ async function measure(layout: Layout): Promise<(string | number)[][]> {
 
   const cases = [
     { name: "one archive", members: [whole], more: "&scope=local" },
-    { name: "all five", members, more: names.map((name) => `&collection=${name}`).join("") },
     { name: "chosen holders", members, more: "" },
+    { name: "with collection=", members, more: names.map((name) => `&collection=${name}`).join("") },
   ].map((one) => ({ ...one, usedMs: 0, found: [] as FederatedResponse[] }));
   const random = randomNumbers(8);
   // The first round warms up.

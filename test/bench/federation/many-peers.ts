@@ -1,24 +1,20 @@
 /**
- * One query to 1, 8, 50 and 200 peers, all healthy or a quarter of them faulty, compared with one index of all their pages. The peers
+ * One query to 1, 8 and 50 peers, all healthy or a quarter of them faulty, compared with one index of all their pages. The peers
  * speak the whole protocol and search real indexes, but share one thread: more of them cost more here than on separate machines.
  */
-import type { IncomingMessage, ServerResponse } from "node:http";
 import { join } from "node:path";
-import type { FederatedResponse, LeafSearchService } from "../../../node/src/archive/archive.ts";
-import { PROFILE } from "../../../node/src/protocol/profile.ts";
-import type { SearchRequestMessage } from "../../../node/src/protocol/search-messages.ts";
-import type { BatchEntry } from "../../../node/src/search/index/index-writer.ts";
+import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
 import { BAD_RESPONSES, type BadResponse } from "../../testkit/bad-responses.ts";
-import { federatedRequest, leafPeer, leafProfile } from "../../testkit/federation-in-process.ts";
+import { federatedRequest } from "../../testkit/federation-in-process.ts";
 import { openIndexInProcess } from "../../testkit/index-in-process.ts";
 import { nodeClient } from "../../testkit/node-client.ts";
 import { nodeWithPeers } from "../../testkit/node-with-peers.ts";
-import { pageEntry } from "../../testkit/page-entry.ts";
 import { type ScriptedPeer, scriptedPeer } from "../../testkit/scripted-peer.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { makePage, randomNumbers, usualWords } from "../synthetic-pages.ts";
 import { percentile, table } from "../table.ts";
+import { entryOf, handleUnlessSearch, leafHandler } from "./index-peers.ts";
 
 const SCENARIOS = [
   { healthy: 1, faulty: 0 },
@@ -26,7 +22,6 @@ const SCENARIOS = [
   { healthy: 6, faulty: 2 },
   { healthy: 50, faulty: 0 },
   { healthy: 38, faulty: 12 },
-  { healthy: 200, faulty: 0 },
 ] as const;
 const PAGES = Number(process.env["BENCH_FEDERATION_PAGES"] ?? 2_700);
 const QUERIES = Number(process.env["BENCH_FEDERATION_QUERIES"] ?? 100);
@@ -122,38 +117,4 @@ async function measure({ healthy, faulty }: Scenario): Promise<(string | number)
     sentForPages / QUERIES,
     share(foundPages),
   ];
-}
-
-function entryOf(n: number): BatchEntry {
-  const { url, ...text } = makePage(n);
-  return pageEntry(url, { ...text, timestamp: "20240101000000" });
-}
-
-/** Handles all requests except searches. @returns whether it did */
-function handleUnlessSearch(request: IncomingMessage, response: ServerResponse): boolean {
-  if (request.url?.endsWith("/search") === true) return false;
-  response.writeHead(request.method === "HEAD" ? 200 : 404).end();
-  return true;
-}
-
-function leafHandler(leaf: LeafSearchService) {
-  const searchLeaf = leafPeer(leaf);
-  return (request: IncomingMessage, response: ServerResponse): void => {
-    if (request.url?.includes(PROFILE.path) === true) {
-      const profile = leafProfile(leaf)().then((message) => JSON.stringify(message));
-      profile
-        .then((text) => response.writeHead(200, { "content-type": "application/json" }).end(text))
-        .catch(() => response.destroy());
-      return;
-    }
-    if (handleUnlessSearch(request, response)) return;
-    const respond = async (): Promise<void> => {
-      const chunks: Buffer[] = [];
-      for await (const chunk of request) chunks.push(chunk as Buffer);
-      const message = JSON.parse(Buffer.concat(chunks).toString("utf8")) as SearchRequestMessage;
-      const { status, body } = await searchLeaf(message, new AbortController().signal);
-      response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
-    };
-    respond().catch((error: unknown) => response.destroy(error as Error));
-  };
 }
