@@ -115,7 +115,7 @@ const MIN_FOLLOW_UP_MS = 50;
 /** Merging the responses of this many peers fits into the 50 ms by which a search may exceed its time limit. */
 const MERGED_IN_GRACE = 32;
 /** For a peer that sends all 150 hits; see the bench `large-federation`. */
-const MERGE_MS_PER_PEER = 1;
+const MERGE_MS_PER_PEER = 2;
 
 /** The part of the time limit in which no response is awaited any more. */
 function mergeReserveMs(peers: number, budgetMs: number): number {
