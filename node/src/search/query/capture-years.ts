@@ -96,8 +96,11 @@ export class CaptureYears {
 export class YearSets {
   readonly #ids = new Map<string, number>();
   readonly years: (readonly number[])[] = [];
+  /** Of all sets. */
+  lastYear = 0;
 
   id(years: readonly number[]): number {
+    this.lastYear = Math.max(this.lastYear, years.at(-1) ?? 0);
     const key = years.join();
     const id = this.#ids.get(key) ?? this.years.push(years) - 1;
     this.#ids.set(key, id);

@@ -10,7 +10,6 @@ export const SHOWN_VALUES = 10;
 export const MERGED_FACET_VALUES = 50;
 /** A chart needs all years. */
 export const SHOWN_YEARS = 50;
-const YEARS = 10_000;
 
 /** Some documents, newest first. */
 interface FoundDocs {
@@ -52,7 +51,7 @@ type YearSource = Pick<Visibility, "visitYears" | "seesAllEarlier">;
 function countYears(found: FoundDocs, columns: DocColumns, visibility: YearSource): Uint32Array {
   const { docs, newest } = found;
   const { yearSet, yearSets, isOneEach } = columns;
-  const counts = new Uint32Array(YEARS);
+  const counts = new Uint32Array(yearSets.lastYear + 1);
   const isPlain = isOneEach && newest === undefined;
   const bySet = isPlain
     ? countBy(docs, yearSet, yearSets.years.length)
@@ -76,7 +75,7 @@ function countSingly(
 ): Uint32Array {
   const { page, last, yearSet, yearSets } = columns;
   const bySet = new Uint32Array(yearSets.years.length);
-  const lastCounted = new Uint32Array(YEARS);
+  const lastCounted = new Uint32Array(counts.length);
   let current = 0;
   const count = (year: number): void => {
     if (lastCounted[year] === current) return;
