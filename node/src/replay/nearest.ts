@@ -43,12 +43,9 @@ export async function nearest(
   const fits = (capture: StoredCapture): boolean => wanted.fits(capture) && isVisible(scope, capture);
   const scan = (range: Pick<CaptureRange, "timeFrom" | "timeTo" | "descending">) =>
     captures.scan(scope.name, { keyFrom: wanted.urlkey, keyTo: undefined, ...range }, signal);
-  const [before, after] = await Promise.all([
-    firstOf(scan({ timeFrom: undefined, timeTo: wanted.at, descending: true }), fits),
-    wanted.onlyBefore === true
-      ? undefined
-      : firstOf(scan({ timeFrom: wanted.at, timeTo: undefined, descending: false }), fits),
-  ]);
+  const before = await firstOf(scan({ timeFrom: undefined, timeTo: wanted.at, descending: true }), fits);
+  if (wanted.onlyBefore === true || before?.timestamp === wanted.at) return before;
+  const after = await firstOf(scan({ timeFrom: wanted.at, timeTo: undefined, descending: false }), fits);
   if (before === undefined || after === undefined) return before ?? after;
   const sinceSeconds = secondsOf(wanted.at) - secondsOf(before.timestamp);
   return sinceSeconds <= secondsOf(after.timestamp) - secondsOf(wanted.at) ? before : after;

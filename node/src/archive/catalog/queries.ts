@@ -88,7 +88,8 @@ function timeConditions({ range, after }: ScanInput): Condition[] {
 function select(database: DatabaseSync, columns: string, conditions: readonly Condition[], input: ScanInput) {
   const direction = input.range.descending ? "DESC" : "ASC";
   const where = conditions.map(([text]) => text).join(" AND ");
-  const order = `ORDER BY t.urlkey ${direction}, t.timestamp ${direction}, t.id ${direction} LIMIT :limit`;
+  // With a bare parameter as its limit, SQLite compiles the statement again for each call.
+  const order = `ORDER BY t.urlkey ${direction}, t.timestamp ${direction}, t.id ${direction} LIMIT :limit + 0`;
   const parameters: SqlParameters = Object.fromEntries(conditions.flatMap(([, values]) => Object.entries(values)));
   return { statement: prepared(database, `SELECT ${columns} WHERE ${where} ${order}`), parameters };
 }

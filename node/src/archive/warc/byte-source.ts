@@ -13,6 +13,8 @@ export interface FileSource extends ByteSource, AsyncDisposable {
   readonly path: string;
   /** Of a file on the volume: its `fileVersion` when it was opened. Of a file in place: present if it may have changed. */
   readonly version?: string;
+  /** Several readers can use it at once. */
+  readonly isReusable?: boolean;
 }
 
 /** Changes whenever a file is written or replaced. */
@@ -37,6 +39,7 @@ export function fileSource(path: string, handle: FileHandle, size: number): File
   return {
     path,
     size,
+    isReusable: true,
     async read(position, length) {
       const wanted = Math.max(0, Math.min(length, size - position));
       const buffer = Buffer.allocUnsafeSlow(wanted);

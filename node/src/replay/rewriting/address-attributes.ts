@@ -14,6 +14,7 @@ const BY_ATTRIBUTE: Readonly<Record<string, Purpose>> = {
   src: "oe",
   "xlink:href": "mp",
 };
+const WITH_ADDRESS: ReadonlySet<string> = new Set(["data", ...Object.keys(BY_ATTRIBUTE)]);
 const BY_ELEMENT: Readonly<Record<string, Purpose>> = {
   "feimage href": "im",
   "frame src": "if",
@@ -42,8 +43,7 @@ export const CANDIDATE_LISTS: ReadonlySet<string> = new Set(["imagesrcset", "src
 export const DROPPED: ReadonlySet<string> = new Set(["attributionsrc", "integrity", "ping"]);
 
 /** Whether the attribute holds a URL on any element. @param attribute - lower case */
-export const holdsAddress = (attribute: string): boolean =>
-  attribute === "data" || Object.hasOwn(BY_ATTRIBUTE, attribute);
+export const holdsAddress = (attribute: string): boolean => WITH_ADDRESS.has(attribute);
 
 /**
  * @param attribute - lower case, as the element

@@ -61,6 +61,7 @@ export class ArchivedAddresses implements PageAddresses {
   readonly #encode: ((text: string) => Uint8Array) | undefined;
   #base: string;
   #hasOwnBase = false;
+  #pageHref: string | undefined;
 
   /** @param encode - encodes into the page's character set, which browsers use for query strings; absent: UTF-8 */
   constructor(place: PageLocation, encode?: (text: string) => Uint8Array) {
@@ -91,7 +92,9 @@ export class ArchivedAddresses implements PageAddresses {
 
   /** The requested timestamp can differ from the capture's, so a full URL with a fragment would reload the page. */
   #isWithinPage({ href, hash }: URL): boolean {
-    return hash !== "" && !this.#hasOwnBase && href.slice(0, -hash.length) === URL.parse(this.#place.url)?.href;
+    if (hash === "" || this.#hasOwnBase) return false;
+    this.#pageHref ??= URL.parse(this.#place.url)?.href;
+    return href.slice(0, -hash.length) === this.#pageHref;
   }
 
   #encoded(address: string): string {

@@ -46,6 +46,7 @@ const REFRESH = /^([\d.\s]*[;,]?\s*(?:url\s*=\s*)?["']?)([^"']*)/i;
 const INSPECTED: ReadonlySet<string> = new Set(["content", "crossorigin", "http-equiv", "srcdoc", "style", "type"]);
 const EXECUTABLE = /^(?:$|module$|(?:text|application)\/(?:x-)?(?:java|ecma)script)/i;
 const SCRIPT_URL = /^\s*javascript:/i;
+const NEEDS_ESCAPE = /[&"<\x80-\uffff]/;
 const NON_ASCII = /[^\0-\x7f]/gu;
 
 export function rewriteMarkup(html: string, rules: MarkupRules): string {
@@ -78,8 +79,9 @@ class MarkupWriter {
       attribute: (place) => void this.#attributes.push(place),
       open: (name, _told, hasSlash, from, to) => {
         this.#open(name, from, to);
-        this.#attributes = [];
-        this.#seenNames.clear();
+        if (this.#attributes.length > 0) this.#attributes = [];
+        // Clearing allocates a new table, and most tags have no attribute of interest.
+        if (this.#seenNames.size > 0) this.#seenNames.clear();
         if (name === "svg" && !hasSlash) this.#svgDepth += 1;
         return !(hasSlash && this.#svgDepth > 0);
       },
@@ -235,6 +237,7 @@ function candidatesIn(list: string, addressOf: (address: string) => string): str
 
 /** Quotes an attribute value so that it is valid in any ASCII-compatible character set. */
 export function quoted(value: string): string {
+  if (!NEEDS_ESCAPE.test(value)) return `"${value}"`;
   const escaped = value.replaceAll("&", "&amp;").replaceAll('"', "&quot;").replaceAll("<", "&lt;");
   return `"${escaped.replace(NON_ASCII, (char) => `&#${char.codePointAt(0)};`)}"`;
 }

@@ -20,6 +20,7 @@ import { isFileFault, StorageError } from "../../archive/storage/errors.ts";
 import { WarcError } from "../../archive/warc/errors.ts";
 import type { ShownCaptures } from "../../collect/missing-resources.ts";
 import { timestampText } from "../../contract/timestamp.ts";
+import { BusyFiles } from "../../replay/busy-files.ts";
 import { CdxError } from "../../replay/cdx/errors.ts";
 import { joinCaptures, openScope } from "../../replay/cdx/joined-captures.ts";
 import { createCdxService } from "../../replay/cdx/pywb/dialect.ts";
@@ -202,13 +203,14 @@ function listed({
 }
 
 function captureService({ integrity }: Parts, reading: (where: string | View) => Reading): RawCaptureService {
+  const files = new BusyFiles(integrity.open);
   return {
     nearest: async (where, timestamp, url, signal, use) => {
       const { captures, scope } = reading(where);
       let opened = "";
       const open = (hash: string) => {
         opened = hash;
-        return integrity.open(hash);
+        return integrity.damaged.has(hash) ? integrity.open(hash) : files.open(hash);
       };
       const reported = (error: unknown): unknown => {
         const named = inFile(error, opened);

@@ -7,6 +7,8 @@ import { isStillAllowed } from "./running-permission.ts";
 
 type Chunk = Uint8Array | string;
 
+const MEDIA_TYPE = /^[\w.+-]+\/[\w.+-]+(?:;|$)/;
+
 /**
  * Streams the response to a GET. The first chunk is read before the header is sent. So an early failure becomes a
  * problem response, and the body's cleanup runs even if the client disconnects before reading anything.
@@ -14,7 +16,18 @@ type Chunk = Uint8Array | string;
 export async function sendStream(reply: FastifyReply, body: AsyncIterable<Chunk>): Promise<FastifyReply> {
   const chunks = body[Symbol.asyncIterator]();
   const first = await nextAllowed(reply, chunks);
-  return reply.send(Readable.from(withFirstChunk(reply, first, chunks), { objectMode: false }));
+  if (first.done === true || !isWholeBody(reply, first.value)) {
+    return reply.send(Readable.from(withFirstChunk(reply, first, chunks), { objectMode: false }));
+  }
+  // A source may check or cache the body when it is read to its end.
+  if ((await chunks.next()).done !== true) await chunks.return?.();
+  return reply.send(first.value);
+}
+
+/** Such a body needs no stream, unless it has no valid type: Fastify would give it one. */
+function isWholeBody(reply: FastifyReply, chunk: Chunk): boolean {
+  const hasLength = typeof chunk !== "string" && chunk.length === Number(reply.getHeader("content-length"));
+  return hasLength && MEDIA_TYPE.test(String(reply.getHeader("content-type")));
 }
 
 /**

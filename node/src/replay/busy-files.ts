@@ -1,0 +1,62 @@
+/**
+ * Keeps a file open for a moment once two requests read it at the same time. Opening and closing it takes three calls
+ * to the thread pool, and reading a record only one.
+ */
+import type { FileSource } from "../archive/warc/byte-source.ts";
+
+/** A file that is deleted or replaced is noticed after this time. The catalog decides what may be read from it. */
+const REUSE_MS = 250;
+const MAX_FILES = 64;
+
+interface OpenFile {
+  readonly source: FileSource;
+  readonly timer: NodeJS.Timeout;
+  readers: number;
+  isBusy: boolean;
+}
+
+export class BusyFiles {
+  readonly #open: (hash: string) => Promise<FileSource>;
+  readonly #reusable = new Map<string, OpenFile>();
+
+  constructor(open: (hash: string) => Promise<FileSource>) {
+    this.#open = open;
+  }
+
+  async open(hash: string): Promise<FileSource> {
+    const known = this.#reusable.get(hash);
+    if (known !== undefined) {
+      known.isBusy = true;
+      return this.#reader(hash, known);
+    }
+    const source = await this.#open(hash);
+    if (source.isReusable !== true || this.#reusable.has(hash) || this.#reusable.size >= MAX_FILES) return source;
+    // Nobody waits for this, and a file that was only read loses nothing if it cannot be closed.
+    const timer = setTimeout(() => void this.#retire(hash, file).catch(() => undefined), REUSE_MS).unref();
+    const file: OpenFile = { source, timer, readers: 0, isBusy: false };
+    this.#reusable.set(hash, file);
+    return this.#reader(hash, file);
+  }
+
+  #reader(hash: string, file: OpenFile): FileSource {
+    let isDisposed = false;
+    file.readers += 1;
+    return {
+      ...file.source,
+      [Symbol.asyncDispose]: async () => {
+        if (isDisposed) return;
+        isDisposed = true;
+        file.readers -= 1;
+        if (!file.isBusy) await this.#retire(hash, file);
+      },
+    };
+  }
+
+  /** The file gets no new readers, and the last one closes it. */
+  async #retire(hash: string, file: OpenFile): Promise<void> {
+    clearTimeout(file.timer);
+    file.isBusy = false;
+    if (this.#reusable.get(hash) === file) this.#reusable.delete(hash);
+    if (file.readers === 0) await file.source[Symbol.asyncDispose]();
+  }
+}
