@@ -19,6 +19,7 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly run: () => Promi
   crawl: () => import("./crawl.ts"),
   fidelity: () => import("./fidelity.ts"),
   cdx: () => import("./cdx.ts"),
+  replay: () => import("./replay.ts"),
   federation: () => import("./federation.ts"),
   "federated-search": () => import("./federation/federated-search.ts"),
   "search-holders": () => import("./federation/holders.ts"),

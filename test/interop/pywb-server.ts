@@ -12,6 +12,7 @@ import { PYTHON_PINS, pythonEnv } from "./python-env.ts";
 export interface PywbServer extends AsyncDisposable {
   /** Without a final slash. A collection is at `${url}/${name}/`, its CDX server at `${url}/${name}/cdx`. */
   readonly url: string;
+  readonly pid: number;
   /** It has a line for each request. */
   readonly log: () => string;
 }
@@ -56,5 +57,5 @@ export async function startPywb(
   const url = `http://127.0.0.1:${port}`;
   await waitUntil("pywb to start", () => fetch(url), { deadlineMs: START_MS });
   const started = open.move();
-  return { url, log: () => log, [Symbol.asyncDispose]: () => started.disposeAsync() };
+  return { url, pid: child.pid ?? 0, log: () => log, [Symbol.asyncDispose]: () => started.disposeAsync() };
 }

@@ -1,0 +1,137 @@
+/**
+ * Bench `replay`: archived pages a second for four anonymous clients, beside pywb with its defaults. Both serve the
+ * PostgreSQL manual from the same WARC file over plain HTTP. `BENCH_REPLAY_ROUNDS` sets the number of rounds.
+ */
+import { readdir, readFile } from "node:fs/promises";
+import { loadavg } from "node:os";
+import { join } from "node:path";
+import { gzipSync } from "node:zlib";
+import { Client } from "undici";
+import { startPywb } from "../interop/pywb-server.ts";
+import { startArchiveNode } from "../testkit/archive-node-process.ts";
+import { NodeArchive } from "../testkit/uploads.ts";
+import { waitUntil } from "../testkit/wait-until.ts";
+import { httpResponse, warcRecord } from "../testkit/warc-builder.ts";
+import { processorMs } from "./processes.ts";
+import { percentile, table } from "./table.ts";
+
+const MANUAL = "/usr/share/doc/postgresql-doc-15/html";
+const SITE = "https://www.postgresql.org/docs/15/";
+const TIMESTAMP = "20260102030405";
+const CLIENTS = 4;
+const ROUNDS = Number(process.env["BENCH_REPLAY_ROUNDS"] ?? 3);
+/** In a round, a server gets requests for the whole manual until this time has passed. */
+const ROUND_MS = 3_000;
+const MODES = { rewritten: "mp_", unchanged: "id_" } as const;
+const HEADERS = {
+  Date: "Fri, 02 Jan 2026 03:04:05 GMT",
+  Server: "nginx",
+  "Content-Type": "text/html; charset=utf-8",
+  "Last-Modified": "Thu, 01 Jan 2026 00:00:00 GMT",
+};
+
+interface Page {
+  readonly url: string;
+  readonly body: Buffer;
+}
+
+interface Server {
+  readonly url: string;
+  readonly pid: number;
+}
+
+interface Load {
+  readonly pages: readonly Page[];
+  readonly modifier: string;
+  /** By path. Responses fill it. */
+  readonly etags: Map<string, string>;
+  readonly isConditional?: boolean;
+}
+
+interface Round {
+  readonly perSecond: number;
+  /** Processor time of the server. */
+  readonly msPerPage: number;
+}
+
+export async function run(): Promise<void> {
+  const names = (await readdir(MANUAL)).filter((name) => name.endsWith(".html"));
+  const pages: Page[] = [];
+  for (const name of names) pages.push({ url: SITE + name, body: await readFile(join(MANUAL, name)) });
+  const warc = Buffer.concat(
+    pages.map(({ url, body }) => gzipSync(warcRecord({ uri: url, block: httpResponse({ headers: HEADERS, body }) }))),
+  );
+  await using started = await startArchiveNode({ web: true });
+  await using archive = new NodeArchive(started);
+  await archive.upload(warc);
+  await using pywb = await startPywb({ default: warc });
+  await untilIdle(started.pid);
+  const node = { url: started.webUrl ?? "", pid: started.pid };
+  const rows: (string | number)[][] = [];
+  for (const [mode, modifier] of Object.entries(MODES)) {
+    const load: Load = { pages, modifier, etags: new Map() };
+    const first = await measure(node, load, 0);
+    const [ours, theirs]: [Round[], Round[]] = [[], []];
+    for (let round = 0; round < ROUNDS; round += 1) {
+      theirs.push(await measure(pywb, { ...load, etags: new Map() }, ROUND_MS));
+      ours.push(await measure(node, load, ROUND_MS));
+    }
+    const unmodified = await measure(node, { ...load, isConditional: true }, ROUND_MS);
+    const reference = median(theirs);
+    const results = { pywb: reference, "node, first pass": first, node: median(ours), "node, 304": unmodified };
+    for (const [name, { perSecond, msPerPage }] of Object.entries(results)) {
+      rows.push([`${mode}: ${name}`, perSecond, perSecond / reference.perSecond, msPerPage]);
+    }
+  }
+  console.log(table([`${pages.length} pages, ${CLIENTS} clients`, "pages/s", "× pywb", "processor ms/page"], rows));
+  console.log(`\nLoad: ${loadavg()[0]}`);
+}
+
+/** The node indexes the full text after an upload. */
+async function untilIdle(pid: number): Promise<void> {
+  let beforeMs = 0;
+  const isIdle = async (): Promise<boolean> => {
+    const usedMs = (await processorMs(pid)) - beforeMs;
+    beforeMs += usedMs;
+    return usedMs <= 20;
+  };
+  await waitUntil("an idle node", isIdle, { deadlineMs: 120_000, everyMs: 1_000 });
+}
+
+function median(rounds: readonly Round[]): Round {
+  const [rates, times] = [rounds.map((round) => round.perSecond), rounds.map((round) => round.msPerPage)];
+  return { perSecond: percentile(rates, 0.5), msPerPage: percentile(times, 0.5) };
+}
+
+/** Every page is requested equally often, because their sizes differ a lot. */
+async function measure({ url, pid }: Server, load: Load, atLeastMs: number): Promise<Round> {
+  const clients = Array.from({ length: CLIENTS }, () => new Client(url));
+  const usedMs = await processorMs(pid);
+  const startedMs = performance.now();
+  let count = 0;
+  do {
+    const waiting = load.pages.values();
+    await Promise.all(
+      clients.map(async (client) => {
+        for (const page of waiting) await get(client, page, load);
+      }),
+    );
+    count += load.pages.length;
+  } while (performance.now() - startedMs < atLeastMs);
+  const perSecond = count / ((performance.now() - startedMs) / 1000);
+  const msPerPage = ((await processorMs(pid)) - usedMs) / count;
+  await Promise.all(clients.map((client) => client.close()));
+  return { perSecond, msPerPage };
+}
+
+async function get(client: Client, page: Page, { modifier, etags, isConditional = false }: Load): Promise<void> {
+  const path = `/default/${TIMESTAMP}${modifier}/${page.url}`;
+  const headers = isConditional ? { "if-none-match": etags.get(path) } : {};
+  const response = await client.request({ method: "GET", path, headers });
+  let length = 0;
+  for await (const chunk of response.body as AsyncIterable<Buffer>) length += chunk.length;
+  const isWhole = modifier === MODES.unchanged ? length === page.body.length : length > page.body.length;
+  const isRight = isConditional ? response.statusCode === 304 : response.statusCode === 200 && isWhole;
+  if (!isRight) throw new Error(`${path}: status ${response.statusCode} with ${length} bytes`);
+  etags.set(path, String(response.headers["etag"]));
+}
