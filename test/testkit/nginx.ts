@@ -26,6 +26,8 @@ export interface NginxOptions {
   readonly passesWebSockets?: boolean;
   /** Further directives of the server, such as `proxy_read_timeout 30s;`. */
   readonly directives?: string;
+  /** The same for the `http` block. */
+  readonly httpDirectives?: string;
   /** Precedes the command, such as `nsenter` with its options. It must `exec` the command. */
   readonly launcher?: readonly string[];
 }
@@ -98,6 +100,7 @@ http {
   log_format short '$status $uri';
   access_log ${at("access.log")} short;
   client_max_body_size 0;
+  ${options.httpDirectives ?? ""}
   server {
     listen ${host}:${port} ssl;
     ssl_certificate ${at("tls.pem")};

@@ -50,6 +50,14 @@ export const appearance = object(
         },
         ["Automatic", "Always", "Never"],
       ),
+      cacheLifetime: string(
+        {
+          description:
+            "How long browsers and shared caches may reuse public archived pages, such as `30s`, `5m` or `1h`. Withdrawals reach them that much later. `0s` turns caching off.",
+          absent: "Administrators of the archive decide. It is `1m` until then.",
+        },
+        { maxLength: 4, pattern: "^[0-9]{1,3}[smh]$" },
+      ),
     },
   },
 );

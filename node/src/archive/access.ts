@@ -159,6 +159,10 @@ export class AccessPolicy {
     return [...this.#collections.values()].some((collection) => isInNetwork(collection, address));
   }
 
+  get hasReadingRooms(): boolean {
+    return this.#list().some(({ networks = [] }) => networks.length > 0);
+  }
+
   /** Whether all collections of the view are public. */
   isPublic({ collections }: Pick<View, "collections">): boolean {
     return collections.every((name) => this.#collections.get(name)?.access === "Public");

@@ -3,6 +3,8 @@
  * archive. Large pages are rewritten in a worker thread. Anything beyond the size limit is sent without rewriting.
  */
 
+import { basename } from "node:path";
+import packageJson from "../../package.json" with { type: "json" };
 import { appendRequest } from "../archive/captures/post-append.ts";
 import type { PageRequest, SiteToolbar } from "../archive/services/page-service.ts";
 import { WarcError } from "../archive/warc/errors.ts";
@@ -20,6 +22,7 @@ import { beginsAsHtml } from "../search/text/sniff-html.ts";
 import type { RawCapture } from "./raw-capture.ts";
 import type { BodyKind, BodyToRewrite, RewrittenBody } from "./rewriting/rewrite.ts";
 
+const WORKER = new URL("./rewrite.worker.ts", import.meta.url);
 /** Maximum decoded bytes of a body that are rewritten. Real pages are much smaller. */
 const MAX_REWRITTEN_BYTES = 16 * 1024 ** 2;
 /** Rewriting a body up to this size takes a few milliseconds, less than sending it to a thread. */
@@ -70,10 +73,12 @@ interface ShownCapture extends RawCapture {
 }
 
 export class PageRewriter {
+  /** In a bundle, the name of the worker's file contains a digest of its code. */
+  readonly build = `${packageJson.version} ${basename(WORKER.pathname)}`;
   /** Separate queues, so that a slow peer delays only pages from peers, and a slow Memento or CDX archive none of those. */
   readonly #longBodies = { here: largeBodySlots(), atPeers: largeBodySlots(), atOthers: largeBodySlots() };
   readonly #threads = new ThreadPool<RewriteCalls>({
-    url: new URL("./rewrite.worker.ts", import.meta.url),
+    url: WORKER,
     name: "page rewriter",
     workerData: undefined,
     threads: 1,

@@ -28,6 +28,8 @@ export interface RawCapture extends AsyncDisposable {
   /** Length of the body in bytes; `undefined` when it is not known before the body was read. */
   readonly length: number | undefined;
   readonly body: AsyncIterable<Uint8Array>;
+  /** The places of its records, which are the same in every copy of their files. */
+  readonly contentId?: string | undefined;
 }
 
 export interface RawCaptureDeps {
@@ -82,7 +84,7 @@ export async function openCapture(
 ): Promise<RawCapture> {
   const { url, timestamp } = capture;
   await using files = new AsyncDisposableStack();
-  const { record } = files.use(await openRecord(deps, capture, signal));
+  const { record, id } = files.use(await openRecord(deps, capture, signal));
   if (isIndexRecord(record)) {
     throw new ReplayError("HELD_ELSEWHERE", { collection: capture.collection ?? scope.name, timestamp });
   }
@@ -100,6 +102,7 @@ export async function openCapture(
     timestamp,
     status: http?.status ?? 200,
     headers: cause === undefined ? headers : [[TRUNCATED_FIELD, cause], ...headers],
+    contentId: original === undefined ? id : `${id} ${original.id}`,
     length: held.length,
     body: closing(held.body, open),
     [Symbol.asyncDispose]: () => open.disposeAsync(),
@@ -116,6 +119,7 @@ function contentTypeOf({ contentType }: ArchiveRecord): readonly (readonly [stri
 }
 
 interface HeldRecord extends AsyncDisposable {
+  readonly id: string;
   readonly record: ArchiveRecord;
 }
 
@@ -128,6 +132,7 @@ async function openRecord(
   try {
     const opened = await readRecordAt(endingWith(source, place), place, signal);
     return {
+      id: `${hash} ${place.offset} ${place.skip}`,
       record: opened.record,
       [Symbol.asyncDispose]: async () => {
         await opened[Symbol.asyncDispose]();

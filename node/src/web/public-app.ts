@@ -284,6 +284,7 @@ async function limitedRoutes(app: FastifyInstance, options: PublicAppOptions): P
       ...shared,
       captures: { ...services.captures, holderOutcomes: () => [] },
       pathPrefix: "",
+      forbidsCaching: true,
       headerBudgetBytes: PEER_BUDGET_BYTES,
       prefix: `${FEDERATION_PATH}${CAPTURES_PATH}`,
     });

@@ -42,7 +42,7 @@ export async function openReplaySource(
   const options = { ...routes, listener: "comparison", publicUrl: undefined };
   const own = { callerOf: () => ({ kind: "token" }) as const, onLookup: (lookup: Lookup) => shown?.observe(lookup) };
   const hosts = new SiteHosts(undefined, "", { url: `http://${SPACES.ReplayHost.domain}`, archive: ARCHIVE });
-  const captures = { ...captureOptions(options), ...own, sites: hosts };
+  const captures = { ...captureOptions(options), ...own, sites: hosts, forbidsCaching: true };
   const sites = await createSites(options, captures);
   const rewritten = await createReplayApp({ ...options, ...own });
   await rewritten.ready();

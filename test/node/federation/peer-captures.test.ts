@@ -100,6 +100,15 @@ test("a capture that only a peer holds is shown as it was recorded, and says who
   expect((await get("/default/2024id_/http://example.org/theirs")).statusCode).toBe(404);
 });
 
+test("caches may reuse and revalidate a peer's capture, unless it was read with a token", async () => {
+  const path = "/memento/2024id_/http://example.org/theirs";
+  const { headers } = await get(path);
+  expect(headers["cache-control"]).toBe("public, max-age=60, must-revalidate");
+  expect(headers.vary).toContain("Authorization, Cookie");
+  expect((await get(path, "anonymous", { "if-none-match": headers.etag })).statusCode).toBe(304);
+  expect((await get(path, "token")).headers["cache-control"]).toBe("private, no-store");
+});
+
 test("a browser shows a peer's page, whose links lead to the captures of all archives", async () => {
   const answer = await get("/memento/2010mp_/http://example.org/page");
   expect([answer.statusCode, answer.headers["asfp-source"]]).toEqual([200, PEER]);

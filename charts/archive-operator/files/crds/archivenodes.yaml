@@ -2107,6 +2107,11 @@ spec:
                         - Never
                       maxLength: 9
                       description: "Whether browser pods render the thumbnails of pages without a screenshot. With browser pods, `Automatic` is the same as `Always`. Absent: Administrators of the archive decide. It is `Automatic` until then."
+                    cacheLifetime:
+                      type: string
+                      maxLength: 4
+                      pattern: ^[0-9]{1,3}[smh]$
+                      description: "How long browsers and shared caches may reuse public archived pages, such as `30s`, `5m` or `1h`. Withdrawals reach them that much later. `0s` turns caching off. Absent: Administrators of the archive decide. It is `1m` until then."
                 watches:
                   type: array
                   maxItems: 64

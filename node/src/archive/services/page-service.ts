@@ -24,6 +24,9 @@ export interface SiteToolbar {
 }
 
 export interface PageService {
+  /** Identifies the code that rewrites pages, so that an upgrade changes their validators. */
+  readonly build: string;
+
   /**
    * The URL under which the response to a request is indexed. For a form, the submitted data is appended as a query.
    */

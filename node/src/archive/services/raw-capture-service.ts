@@ -17,6 +17,8 @@ export interface RawCapture extends AsyncDisposable {
   /** Length of the body in bytes; `undefined` if it is only known after reading. */
   readonly length: number | undefined;
   readonly body: AsyncIterable<Uint8Array>;
+  /** Tells its content from that of other captures with the same URL and time; absent if nothing does. */
+  readonly contentId?: string | undefined;
   /** Id of the node or other archive that it comes from; absent: this one. */
   readonly heldBy?: string;
   /** The address from which it is read, if it comes from a Memento or CDX archive. */

@@ -11,6 +11,7 @@ export const APPEARANCE_DEFAULTS = {
   accentColor: "#1f5f8b",
   searchEngines: "Descriptions",
   renderThumbnails: "Automatic",
+  cacheLifetime: "1m",
 } as const;
 /** As base64 it fits into a journal line, and into the annotation in which kubectl keeps an applied object. */
 export const LOGO_BYTES = 120_000;
@@ -75,6 +76,14 @@ export const AppearanceSchema = Type.Object(
         "x-absent": "`Automatic`",
       }),
     ),
+    cacheLifetime: Type.Optional(
+      Type.String({
+        pattern: "^[0-9]{1,3}[smh]$",
+        description:
+          "How long browsers and shared caches may reuse public archived pages, such as `30s`, `5m` or `1h`. Withdrawals reach them that much later. `0s` turns caching off.",
+        "x-absent": `\`${APPEARANCE_DEFAULTS.cacheLifetime}\``,
+      }),
+    ),
   },
   {
     description: "How the archive presents itself. A field that is set here is read-only in the browser.",
@@ -90,8 +99,9 @@ export const APPEARANCE: EntryKind<AppearanceSetting> = {
   editKind: "appearance",
   keyOf: (written) => Object.keys(written)[0],
   problemOf,
-  // The mistake may be in an attempt to keep search engines out, or to stop the browser.
+  // The mistake may be in an attempt to keep search engines or caches out, or to stop the browser.
   fallback: (valid, written) => {
+    if ("cacheLifetime" in written) return { cacheLifetime: "0s" };
     if ("renderThumbnails" in written) return { renderThumbnails: "Never" };
     return "searchEngines" in written ? { searchEngines: "None" } : valid;
   },

@@ -1,7 +1,9 @@
 /** Converts between captures that are streamed and those in memory. */
+
 import type { ListedCapture, RawCapture } from "../../archive/archive.ts";
 import { READ } from "../../protocol/read-messages.ts";
 import { CACHED_BODY_BYTES, type Content } from "./peer-reads.ts";
+import { contentIdOf } from "./recorded-response.ts";
 
 export function captureOf({ status, headers, bytes }: Content, listed: ListedCapture, heldBy: string): RawCapture {
   const { url, timestamp } = listed;
@@ -13,6 +15,7 @@ export function captureOf({ status, headers, bytes }: Content, listed: ListedCap
     headers,
     length,
     heldBy,
+    contentId: contentIdOf(listed),
     body: once(bytes),
     // A longer body counts against the limits for captures of peers, as if it were streamed.
     ...(length <= READ.contentBytes && { bytesInMemory: length }),

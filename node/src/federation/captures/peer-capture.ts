@@ -4,7 +4,7 @@ import { replayPath } from "../../contract/replay-path.ts";
 import { CAPTURES_PATH } from "../../protocol/search-messages.ts";
 import type { PeerCalls } from "../peers/peer-calls.ts";
 import { MementoError } from "./errors.ts";
-import { recordedResponse } from "./recorded-response.ts";
+import { contentIdOf, recordedResponse } from "./recorded-response.ts";
 
 interface Limits {
   readonly atOnce: number;
@@ -58,6 +58,7 @@ export class PeerCaptures {
           ...recorded,
           url: wanted.url,
           heldBy: nodeId,
+          contentId: contentIdOf(wanted),
           body: limited(response.body, bytes, end),
           [Symbol.asyncDispose]: async () => end(),
         }

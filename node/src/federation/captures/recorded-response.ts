@@ -2,7 +2,7 @@
  * Extracts a capture from a peer's response. Peers prefix recorded headers with `X-Archive-Orig-`, except those that
  * describe the body, and use the recorded status as the response status. Pure.
  */
-import type { RawCapture } from "../../archive/archive.ts";
+import type { ListedCapture, RawCapture } from "../../archive/archive.ts";
 import { headerText } from "../../archive/warc/headers.ts";
 import { timestampOf } from "../../contract/timestamp.ts";
 import type { PeerResponse } from "../peers/peer-calls.ts";
@@ -28,6 +28,11 @@ export function recordedResponse({ status, headers }: Pick<PeerResponse, "status
     headers: fields.flatMap(([name, value]) => recordedHeader(name, decoded(value))),
     length: Number.isSafeInteger(length) ? length : undefined,
   };
+}
+
+/** The `contentId` of a capture that a peer has listed. */
+export function contentIdOf({ file, digest }: ListedCapture): string | undefined {
+  return file === undefined ? undefined : `${file} ${digest}`;
 }
 
 /** The HTTP client reads each byte as one character. */

@@ -145,10 +145,10 @@ async function ofPrimary(
   const fields = Object.entries(response.headers).map(([name, value]) => [name, String(value)] as const);
   const headers = Object.fromEntries(fields);
   const recorded = recordedResponse({ status, headers });
-  const heldBy = headers["asfp-source"];
+  const { "asfp-source": heldBy, etag: contentId } = headers;
   if (recorded === undefined) body.destroy();
   const dispose = async () => void body.destroy();
-  return recorded && { ...recorded, url, body, ...(heldBy && { heldBy }), [Symbol.asyncDispose]: dispose };
+  return recorded && { ...recorded, url, body, contentId, ...(heldBy && { heldBy }), [Symbol.asyncDispose]: dispose };
 }
 
 /** @param signal - applies until the response starts: the body may be a long video. @returns `undefined` when the primary is unreachable */

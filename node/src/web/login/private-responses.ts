@@ -1,9 +1,12 @@
 /**
  * Keeps responses to logged-in users and reading rooms out of caches. Unlike `Authorization`, a cookie does not stop a
- * shared cache from storing the response.
+ * shared cache from storing the response. The same applies to responses whose route says nothing about caching, because
+ * proxies may give those a default lifetime, even if the request had a token.
  */
+
 import type { FastifyInstance } from "fastify";
 import type { AccessPolicy } from "../../archive/access.ts";
+import { FEDERATION_PATH } from "../../contract/federation-url.ts";
 import type { Logins } from "./logins.ts";
 
 /** Value of `Cache-Control`. */
@@ -18,8 +21,10 @@ export function keepResponsesPrivate(
   logins: Pick<Logins, "sessionOf">,
   access: Pick<AccessPolicy, "isInReadingRoom">,
 ): void {
-  app.addHook("onSend", async (request, reply) => {
-    const isPrivate = logins.sessionOf(request) !== undefined || access.isInReadingRoom(request.ip);
+  app.addHook("onSend", (request, reply, _payload, done) => {
+    const isUndeclared = !reply.hasHeader("cache-control") && !request.url.startsWith(FEDERATION_PATH);
+    const isPrivate = isUndeclared || logins.sessionOf(request) !== undefined || access.isInReadingRoom(request.ip);
     if (isPrivate) reply.header("cache-control", PRIVATE);
+    done();
   });
 }

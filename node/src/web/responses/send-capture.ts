@@ -20,13 +20,13 @@ export function whileCaptureAllowed(
   request: FastifyRequest,
   { url, timestamp }: RawCapture,
   reopen: () => Promise<RawCapture | undefined>,
-  { access, callerOf, collections }: Pick<Permission, "access" | "callerOf" | "collections">,
+  permission: Pick<Permission, "access" | "callerOf" | "collections" | "hasNewRestriction">,
 ): void {
   const confirm = async (): Promise<boolean> => {
     await using again = await reopen();
     return again?.url === url && again.timestamp === timestamp;
   };
-  whileAllowed(request, { access, callerOf, collections, confirm });
+  whileAllowed(request, { ...permission, confirm });
 }
 
 /**

@@ -1,5 +1,7 @@
 /** What pages show of the archive itself: its name, logo, colours, introduction and links. Pure. */
+
 import { createHash } from "node:crypto";
+import { parseDurationMs } from "../../contract/duration-input.ts";
 import { checkImage, type ImageType } from "../../contract/raster-image.ts";
 import {
   APPEARANCE_DEFAULTS,
@@ -45,10 +47,12 @@ export interface Appearance {
   readonly styleDigest: string;
   readonly links: readonly { readonly field: LinkField; readonly url: string }[];
   readonly searchEngines: SearchEngineMode;
+  /** How long caches may reuse public captures. */
+  readonly cacheSeconds: number;
 }
 
 export function shownAppearance(setting: AppearanceSetting): Appearance {
-  const { name, germanName, introduction, germanIntroduction, accentColor, searchEngines } = {
+  const { name, germanName, introduction, germanIntroduction, accentColor, searchEngines, cacheLifetime } = {
     ...APPEARANCE_DEFAULTS,
     ...setting,
   };
@@ -69,6 +73,7 @@ export function shownAppearance(setting: AppearanceSetting): Appearance {
       return url === undefined ? [] : { field, url };
     }),
     searchEngines,
+    cacheSeconds: (parseDurationMs(cacheLifetime) ?? 0) / 1000,
   };
 }
 

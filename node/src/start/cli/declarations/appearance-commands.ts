@@ -21,6 +21,7 @@ export const APPEARANCE_COMMANDS = {
       "--terms-url URL": "The terms of use.",
       "--search-engines MODE": "What search engines may index: `None`, `Descriptions` or `All`.",
       "--render-thumbnails MODE": "Whether pages without a screenshot are rendered: `Automatic`, `Always` or `Never`.",
+      "--cache-lifetime TIME": "How long caches may reuse public archived pages, such as `5m`. `0s`: not at all.",
     },
   },
   "appearance show": {

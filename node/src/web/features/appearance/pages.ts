@@ -65,6 +65,7 @@ ${section("design", t.sections.design, [
 ${section("links", t.sections.links, links)}
 ${section("robots", t.sections.searchEngines, modeField(control("searchEngines", t.hints.searchEngines(ROBOTS_PATH)), SEARCH_ENGINE_MODES, language))}
 ${section("thumbnails", t.sections.thumbnails, modeField(control("renderThumbnails", t.hints.renderThumbnails), THUMBNAIL_MODES, language))}
+${section("caching", t.sections.caching, input(control("cacheLifetime", t.hints.cacheLifetime), html`maxlength="4" autocomplete="off"`))}
 ${page.rows.some(({ owner }) => owner === "user") ? html`<p class="save"><button>${t.save}</button></p>` : undefined}</form>`;
   return pageOf({ language, title: t.card.title, main, query: "" });
 }

@@ -15,6 +15,10 @@ export const de: typeof en = {
       title: "Vorschaubilder",
       text: "Websites werden mit einem Screenshot aus ihrem Crawl gezeigt. Fehlt er, kann das Archiv im Hintergrund ein Bild der archivierten Seite erzeugen.",
     },
+    caching: {
+      title: "Caching",
+      text: "Browser und Proxys dürfen öffentliche archivierte Seiten eine Zeit lang wiederverwenden. Zurückgezogene Seiten verschwinden dort erst danach.",
+    },
   },
   labels: {
     name: "Name",
@@ -25,6 +29,7 @@ export const de: typeof en = {
     accentColor: "Akzentfarbe",
     searchEngines: "Suchmaschinen dürfen indexieren",
     renderThumbnails: "Vorschaubilder erzeugen",
+    cacheLifetime: "Speicherdauer im Cache",
   },
   hints: {
     name: "Steht in der Kopfzeile, über archivierten Seiten und in Zitaten.",
@@ -36,6 +41,7 @@ export const de: typeof en = {
     contact: "Eine Seite oder eine E-Mail-Adresse wie mailto:archiv@example.org.",
     searchEngines: (path) => html`Zur aktuellen <a href="${path}">robots.txt</a>.`,
     renderThumbnails: "Dafür ist Chromium auf dem Server oder in Browser-Pods nötig.",
+    cacheLifetime: "Zum Beispiel 30s, 5m oder 1h. 0s schaltet das Caching aus.",
   },
   modes: {
     None: { title: "Nichts", text: "Für ein Archiv, das noch nicht eröffnet ist." },
@@ -58,6 +64,7 @@ export const de: typeof en = {
     name: "Geben Sie eine Zeile mit höchstens 100 Zeichen ein.",
     germanName: "Geben Sie eine Zeile mit höchstens 100 Zeichen ein.",
     logo: "Wählen Sie ein PNG-, JPEG- oder WebP-Bild mit höchstens 120 kB und 4.096 Pixeln je Seite.",
+    cacheLifetime: "Geben Sie bis zu drei Ziffern und s, m oder h ein, zum Beispiel 5m.",
   },
   badLink: "Geben Sie eine Adresse ein, die mit https:// beginnt und kein Passwort enthält.",
   badValue: "Dieser Wert ist ungültig oder zu lang.",

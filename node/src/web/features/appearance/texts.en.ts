@@ -14,6 +14,10 @@ export const en = {
       title: "Thumbnails",
       text: "Sites are shown with a screenshot from their crawl. Without one, the archive can render the archived page in the background.",
     },
+    caching: {
+      title: "Caching",
+      text: "Browsers and proxies may reuse public archived pages for a while. A withdrawal reaches them only after this time.",
+    },
   },
   labels: {
     name: "Name",
@@ -24,6 +28,7 @@ export const en = {
     accentColor: "Accent colour",
     searchEngines: "Search engines may index",
     renderThumbnails: "Render thumbnails",
+    cacheLifetime: "Cache lifetime",
   },
   hints: {
     name: "Shown in the header, above archived pages and in citations.",
@@ -34,6 +39,7 @@ export const en = {
     contact: "A page, or an email address such as mailto:archive@example.org.",
     searchEngines: (path: string) => html`See the current <a href="${path}">robots.txt</a>.`,
     renderThumbnails: "This needs Chromium on the server, or browser pods.",
+    cacheLifetime: "Such as 30s, 5m or 1h. 0s turns caching off.",
   },
   modes: {
     None: { title: "Nothing", text: "For an archive that is not open yet." },
@@ -53,6 +59,7 @@ export const en = {
     name: "Enter one line of at most 100 characters.",
     germanName: "Enter one line of at most 100 characters.",
     logo: "Choose a PNG, JPEG or WebP image of at most 120 kB and 4,096 pixels on each side.",
+    cacheLifetime: "Enter up to three digits followed by s, m or h, such as 5m.",
   },
   badLink: "Enter an address that begins with https://, without a password.",
   badValue: "This value is invalid or too long.",

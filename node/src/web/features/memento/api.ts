@@ -27,6 +27,7 @@ import type { SiteHosts } from "../../requests/site-request.ts";
 import { isDated, timeGateHeaders } from "../../responses/capture-headers.ts";
 import { ARCHIVES_HEADER, coverageText, reportHolders } from "../../responses/holder-coverage.ts";
 import { HttpProblem } from "../../responses/problem.ts";
+import { allowCaching, type CachingOptions } from "../../responses/replay-caching.ts";
 import { whileAllowed } from "../../responses/running-permission.ts";
 import { CollectionName, ProblemReplies, textReply } from "../../responses/schemas.ts";
 import { sendText } from "../../responses/stream-reply.ts";
@@ -129,13 +130,12 @@ export async function redirectToNearest(
   request: FastifyRequest,
   reply: FastifyReply,
   { view, slashes }: MementoRequest,
-  {
-    captures,
-    deadlineMs,
-  }: Pick<MementoRoutesOptions, "deadlineMs"> & {
-    readonly captures: Pick<CaptureSearchService, "nearest" | "holderOutcomes">;
-  },
+  options: CachingOptions &
+    Pick<MementoRoutesOptions, "deadlineMs"> & {
+      readonly captures: Pick<CaptureSearchService, "nearest">;
+    },
 ): Promise<FastifyReply> {
+  const { captures, deadlineMs } = options;
   const url = archivedUrl(request.originalUrl, slashes);
   reply.header("Vary", "accept-datetime");
   const wanted = wantedTime(request.headers["accept-datetime"]);
@@ -146,6 +146,7 @@ export async function redirectToNearest(
   keepLocation(reply);
   const place = { collection: view.name, pathPrefix: request.pathPrefix };
   for (const [name, value] of timeGateHeaders(place, found)) reply.header(name, value);
+  allowCaching(reply, { view, status: 302, vary: ["accept-datetime"] }, options);
   return reply.code(302).send(null);
 }
 
@@ -181,6 +182,11 @@ async function sendTimeMap(
   if (found.next !== undefined) reply.header("Link", `<${timeMapPath(parts, format, found.next)}>; rel="next"`);
   const spansArchives = access.spansArchives(view.name);
   if (spansArchives) reply.header(ARCHIVES_HEADER, coverageText(found.archives));
+  if (found.archives.every(({ hasAnswered }) => hasAnswered)) {
+    // Without a public address, the links in the list are built from the headers of the request.
+    const isForBrowserOnly = request.publicUrl === undefined;
+    allowCaching(reply, { view, status: 200, vary: [], isForBrowserOnly }, { access, callerOf, captures });
+  }
   if (format !== "cdxj" || spansArchives) return reply.send(writeTimeMap(format, parts));
   // For a single collection, pywb returns index lines, so this does too.
   const lines = new URLSearchParams({ url, matchType: "exact", limit: String(found.captures.length) });

@@ -47,7 +47,7 @@ async function answerTo({ found = captures, deadlineMs = 60_000, untrusted = cre
   const app = createApp({ logger: createLogger("error", "test"), metrics, listener: "test" });
   const open = { name: "default", access: "Public" as const, embargoSeconds: 0, exclude: [] };
   const access = new AccessPolicy([open]);
-  const pages = { browsable: async (capture: RawCapture) => capture, requestUrl: (url: string) => url };
+  const pages = { build: "", browsable: async (capture: RawCapture) => capture, requestUrl: (url: string) => url };
   const cdx = {} as CdxService;
   const options = {
     captures: { ...found, holderOutcomes: () => [] },

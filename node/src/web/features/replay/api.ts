@@ -30,11 +30,13 @@ import { PUBLIC, PUBLIC_VIEW } from "../../requests/declarations.ts";
 import { deadlineSignal, requestSignal } from "../../requests/request-signal.ts";
 import { requestedView } from "../../requests/requested-view.ts";
 import type { SiteHosts } from "../../requests/site-request.ts";
-import { replayHeaders } from "../../responses/capture-headers.ts";
+import { replayHeaders, type ShownAs } from "../../responses/capture-headers.ts";
 import { findRequestedCapture, findResponse, sentIn } from "../../responses/find-requested-capture.ts";
+import { fitsHeader } from "../../responses/header-budget.ts";
 import { reportHolders } from "../../responses/holder-coverage.ts";
 import { sendMissingPage } from "../../responses/missing-page.ts";
 import { HttpProblem } from "../../responses/problem.ts";
+import { allowCaching, type CachingOptions, sendNotModified, validate } from "../../responses/replay-caching.ts";
 import { isConfined, needsPeerView, widerView } from "../../responses/restricted-page.ts";
 import { CollectionName, ProblemReplies, textReply } from "../../responses/schemas.ts";
 import { sendCaptureBody, whileCaptureAllowed } from "../../responses/send-capture.ts";
@@ -44,10 +46,10 @@ import { pagePath } from "../../ui/paths.ts";
 import { redirectToNearest } from "../memento/api.ts";
 import { memoryDatabaseRoutes } from "./memory-database.ts";
 
-export interface CaptureRoutesOptions {
+export interface CaptureRoutesOptions extends CachingOptions {
   readonly captures: SharedCaptureService;
   readonly cdx: CdxService;
-  readonly pages: Pick<PageService, "browsable" | "requestUrl">;
+  readonly pages: Pick<PageService, "browsable" | "build" | "requestUrl">;
   readonly access: AccessPolicy;
   readonly callerOf: CallerOf;
   readonly logins?: Pick<Logins, "collectionOf">;
@@ -235,38 +237,71 @@ async function sendCapture(
   const url = archivedUrl(request.originalUrl, slashes);
   const use = purpose === "mp" || purpose === "if" ? "page" : "resource";
   const recorded = recordedChoice(request, reply);
-  const open = async () => {
-    const signal = deadlineSignal(request, deadlineMs);
+  const find = async (signal: AbortSignal): Promise<RawCapture | undefined> => {
     if (purpose === "id") return openRecorded(options, view, { url, timestamp, ...recorded }, signal);
-    const found = await findResponse(options, view, { url, timestamp, use, sent: sentIn(request) }, signal);
-    const shown = found && wholeCapture(found);
-    const requested = { url, timestamp };
-    return shown && pages.browsable(shown, { collection: view.name, purpose, pathPrefix, requested }, signal);
+    const response = await findResponse(options, view, { url, timestamp, use, sent: sentIn(request) }, signal);
+    return response && wholeCapture(response);
   };
-  const capture = await open();
-  options.onLookup?.({ method: request.method, url, status: capture?.status });
+  const show = async (one: RawCapture, signal: AbortSignal): Promise<RawCapture> => {
+    if (purpose === "id") return one;
+    return pages.browsable(one, { collection: view.name, purpose, pathPrefix, requested: { url, timestamp } }, signal);
+  };
+  const open = async (): Promise<RawCapture | undefined> => {
+    const signal = deadlineSignal(request, deadlineMs);
+    const again = await find(signal);
+    return again && show(again, signal);
+  };
+  const hasNewRestriction = access.watchRestrictions(view.collections);
+  const deadline = deadlineSignal(request, deadlineMs);
+  const found = await find(deadline);
+  options.onLookup?.({ method: request.method, url, status: found?.status });
   const isIncomplete = reportHolders(reply, captures, view);
-  if (capture === undefined) {
+  if (found === undefined) {
     if (use !== "page") throw notFound(isIncomplete);
     return sendMissingPage(reply, { collection, timestamp, url, isIncomplete, wider: widerView(view, access) });
   }
-  if (await leavesView(request, capture, { view, purpose }, options)) {
+  if (await leavesView(request, found, { view, purpose }, options)) {
     const path = archivedPath(PEER_ARCHIVES, `${timestamp}${purpose}_`, url);
     return reply.header("cache-control", "no-store").redirect(path, SAME_REQUEST);
   }
+  whileCaptureAllowed(request, found, open, { access, callerOf, collections: view.collections, hasNewRestriction });
   const shownAs = { collection: view.name, purpose, pathPrefix, isConfined: isConfined(view, options) };
+  allowCaching(reply, { view, status: found.status, vary: purpose === "mp" ? ["Sec-Fetch-Dest"] : [] }, options);
+  if (validate(reply, found, [pages.build, shownAs])) return sendNotModified(reply, found);
+  return sendShown(reply, { capture: await show(found, deadline), shownAs, use, open }, options);
+}
+
+interface ShownCapture {
+  readonly capture: RawCapture;
+  readonly shownAs: Required<ShownAs>;
+  readonly use: "page" | "resource";
+  readonly open: () => Promise<RawCapture | undefined>;
+}
+
+async function sendShown(
+  reply: FastifyReply,
+  { capture, shownAs, use, open }: ShownCapture,
+  options: CaptureRoutesOptions,
+): Promise<FastifyReply> {
+  const { request } = reply;
+  // A cache would take a recorded 304 as a confirmation of its own copy, which may have been withdrawn.
+  if (capture.status === 304 && request.headers["if-none-match"] !== undefined) {
+    await capture[Symbol.asyncDispose]();
+    throw new HttpProblem("capture-unknown", "the nearest capture of this URL has no content");
+  }
   const headers = replayHeaders(capture, shownAs, options.headerBudgetBytes);
   const isPageRedirect = use === "page" && capture.status >= 300 && capture.status < 400;
   const target = isPageRedirect ? fieldOf(headers, "location") : undefined;
+  // The response then depends on `Accept`.
+  if (target !== undefined && !fitsHeader(target)) reply.header("cache-control", PRIVATE);
   if (target !== undefined && needsRefreshPage(reply, target)) {
     await capture[Symbol.asyncDispose]();
-    return sendRedirect(reply, target.slice(pathPrefix.length));
+    return sendRedirect(reply, target.slice(shownAs.pathPrefix.length));
   }
   await takeCaptureSlots(request, reply, capture, options);
   keepLocation(reply);
   setStatus(reply, capture.status);
   for (const [name, value] of headers) appendHeader(reply, name, value);
-  whileCaptureAllowed(request, capture, open, { access, callerOf, collections: view.collections });
   return sendCaptureBody(request, reply, capture, open);
 }
 

@@ -27,6 +27,7 @@ import { reportHolders } from "../../responses/holder-coverage.ts";
 import { type LookUpOptions, lookUpMissing } from "../../responses/look-up-missing.ts";
 import { type MissingPage, missingPage } from "../../responses/missing-page.ts";
 import { HttpProblem } from "../../responses/problem.ts";
+import { allowCaching, sendNotModified, validate } from "../../responses/replay-caching.ts";
 import { widerView } from "../../responses/restricted-page.ts";
 import { sendCaptureBody, whileCaptureAllowed } from "../../responses/send-capture.ts";
 import { siteHeaders, siteTarget } from "../../responses/site-headers.ts";
@@ -76,6 +77,8 @@ const PARTS: ReadonlySet<string> = new Set([
 ]);
 /** Embedded documents bypass the service worker, so only these types are allowed. */
 const HARMLESS_DOCUMENT = /^(?:application\/pdf|audio\/|image\/(?!svg)|video\/)/i;
+/** The default cache key of nginx lacks the host, which names collection and time. For the others, see `refuseNavigation`. */
+const CAPTURE_VARY = ["Host", "Sec-Fetch-Mode", "Service-Worker"];
 
 export interface SiteRoutesOptions extends Omit<CaptureRoutesOptions, "sites">, SiteAccessOptions {
   readonly untrusted: CaptureRoutesOptions["untrusted"] & LookUpOptions["untrusted"];
@@ -99,7 +102,8 @@ export const siteRoutes: FastifyPluginAsyncTypebox<SiteRoutesOptions> = async (a
     for (const host of namedHosts(request)) await options.sites.resolve(host, options, signal);
   });
   app.addHook("onSend", async (request, reply) => {
-    if (options.callerOf(request) !== ANONYMOUS) reply.header("cache-control", PRIVATE);
+    if (!reply.hasHeader("cache-control") || options.callerOf(request) !== ANONYMOUS)
+      reply.header("cache-control", PRIVATE);
   });
   await app.register(siteAccessRoutes, options);
 
@@ -184,6 +188,7 @@ export const siteRoutes: FastifyPluginAsyncTypebox<SiteRoutesOptions> = async (a
     } catch (error) {
       // Rewriting needs memory and a thread. Most scripts work without it, and no page works without its scripts.
       if (!wanted.isScript || !isOverload(error)) throw error;
+      reply.header("cache-control", "no-store");
       return sendPart(request, reply, { ...wanted, isScript: false }, options);
     }
   });
@@ -241,23 +246,33 @@ async function sendPart(
   const view = access.view(callerOf(request), collection);
   const wanted = { url, timestamp, use: isPage ? "page" : "resource", sent: sentIn(request) } as const;
   const shownAs = { collection, site: { space, timestamp, origin: site.origin }, requested: { url, timestamp } };
-  const open = async (): Promise<RawCapture | undefined> => {
-    const signal = deadlineSignal(request, deadlineMs);
+  const find = async (signal: AbortSignal): Promise<RawCapture | undefined> => {
     const recorded = await findResponse(options, view, wanted, signal);
-    const found = recorded && wholeCapture(recorded);
-    if (found === undefined || !(isPage || isScript)) return found;
-    if (!isPage) return pages.browsable(found, { ...shownAs, purpose: "js" }, signal);
-    const isFramed = space.isShared === true || (request.query as { readonly parent?: string }).parent !== undefined;
-    const toolbar = await siteToolbar(request, { view, capture: found, isFramed }, options, signal);
-    return pages.browsable(found, { ...shownAs, toolbar, purpose: "mp" }, signal);
+    return recorded && wholeCapture(recorded);
   };
-  const capture = await open();
-  options.onLookup?.({ method: request.method, url, status: capture?.status });
-  reply.header("cache-control", "no-store");
-  if (capture === undefined) {
+  const hasNewRestriction = access.watchRestrictions(view.collections);
+  const deadline = deadlineSignal(request, deadlineMs);
+  const found = await find(deadline);
+  options.onLookup?.({ method: request.method, url, status: found?.status });
+  if (found === undefined) {
     const missing = { isIncomplete: reportHolders(reply, options.captures, view), wider: widerView(view, access) };
     return sendMissing(reply, { site, space, url, isPage }, missing);
   }
+  const isFramed = space.isShared === true || (request.query as { readonly parent?: string }).parent !== undefined;
+  const toolbar = isPage
+    ? await siteToolbar(request, { view, capture: found, isFramed }, options, deadline)
+    : undefined;
+  const show = async (one: RawCapture, signal: AbortSignal): Promise<RawCapture> =>
+    isPage || isScript ? pages.browsable(one, { ...shownAs, toolbar, purpose: isPage ? "mp" : "js" }, signal) : one;
+  const open = async (): Promise<RawCapture | undefined> => {
+    const signal = deadlineSignal(request, deadlineMs);
+    const again = await find(signal);
+    return again && show(again, signal);
+  };
+  whileCaptureAllowed(request, found, open, { access, callerOf, collections: view.collections, hasNewRestriction });
+  allowCaching(reply, { view, status: found.status, vary: CAPTURE_VARY }, options);
+  if (validate(reply, found, [pages.build, shownAs, toolbar, isScript])) return sendNotModified(reply, found);
+  const capture = await show(found, deadline);
   await takeCaptureSlots(request, reply, capture, options);
   const target = siteTarget(capture, { site, space, isPage });
   if (target !== undefined) {
@@ -267,8 +282,7 @@ async function sendPart(
   }
   for (const [name, value] of siteHeaders(capture, space)) reply.header(name, value);
   reply.header("archive-status", capture.status);
-  reply.code(200);
-  whileCaptureAllowed(request, capture, open, { ...options, collections: view.collections });
+  reply.code(200).type("application/octet-stream");
   return sendCaptureBody(request, reply, capture, open);
 }
 
@@ -290,10 +304,14 @@ async function sendWithoutWorker(
     await capture?.[Symbol.asyncDispose]();
     return reply.code(404).send("");
   }
+  const { access, callerOf } = options;
+  whileCaptureAllowed(request, capture, open, { access, callerOf, collections: view.collections });
+  // A navigation to the same URL must get the page that starts the service worker.
+  allowCaching(reply, { view, status: capture.status, vary: ["Sec-Fetch-Dest"], isForBrowserOnly: true }, options);
+  if (validate(reply, capture, [options.pages.build])) return sendNotModified(reply, capture);
   await takeCaptureSlots(request, reply, capture, options);
   const coding = fieldOf(bodyHeaders(capture), "content-encoding");
   reply.headers({ ...(type && { "content-type": type }), ...(coding && { "content-encoding": coding }) });
-  whileCaptureAllowed(request, capture, open, { ...options, collections: view.collections });
   return sendCaptureBody(request, reply, capture, open);
 }
 

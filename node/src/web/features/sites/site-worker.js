@@ -238,8 +238,9 @@ const pageResponse = async (request, found, status, site) => {
     await found.body?.cancel();
     return documentLink(request.url, site);
   }
-  // The browser's memory cache would give one site the file that another has at the same path.
-  if (site !== undefined) headers.set("cache-control", "no-store");
+  // The browser's memory cache would keep a withdrawn file for its recorded lifetime. On the replay host, it would also
+  // give one site the file that another has at the same path.
+  headers.set("cache-control", site === undefined ? "no-cache" : "no-store");
   /** @type {BodyInit | null} */
   let body = found.body;
   if (/worker$/.test(request.destination)) {

@@ -1,0 +1,92 @@
+/**
+ * HTTP caching of replay (RFC 9111): which responses caches may reuse, and their validators. Responses that get no
+ * `Cache-Control` here are not stored (`private-responses.ts`).
+ */
+
+import { hash } from "node:crypto";
+import type { FastifyReply, FastifyRequest } from "fastify";
+import type { AccessPolicy } from "../../archive/access.ts";
+import type { RawCapture, SharedCaptureService } from "../../archive/services/raw-capture-service.ts";
+import type { View } from "../../archive/services/view.ts";
+import { FORWARDED_LOOKUP_HEADER, PEER_ARCHIVES } from "../../contract/replay-path.ts";
+import { appearanceOf } from "../requests/appearance.ts";
+import type { CallerOf } from "../requests/authenticate.ts";
+import { HttpProblem } from "./problem.ts";
+import { isStillAllowed } from "./running-permission.ts";
+import { sendHeadOnly } from "./stream-reply.ts";
+
+/** Of recorded responses. Caches would take others, such as 206, 304 or 503, for statements of the archive. */
+const REUSABLE: ReadonlySet<number> = new Set([200, 203, 204, 300, 301, 302, 303, 307, 308, 404, 410]);
+
+export interface CachingOptions {
+  readonly access: AccessPolicy;
+  readonly callerOf: CallerOf;
+  readonly captures: Pick<SharedCaptureService, "holderOutcomes">;
+  /** For listeners that must see every request. */
+  readonly forbidsCaching?: boolean;
+}
+
+interface CachedResponse {
+  readonly view: View;
+  readonly status: number;
+  /** The request headers on which the route's response depends. */
+  readonly vary: readonly string[];
+  /** It would be harmful in a shared cache that ignores `Vary`. */
+  readonly isForBrowserOnly?: boolean;
+}
+
+/** Lets caches reuse a response if everybody may see it. Call it after the look-up. */
+export function allowCaching(reply: FastifyReply, response: CachedResponse, options: CachingOptions): void {
+  const { request } = reply;
+  const { view, status } = response;
+  const { access, captures } = options;
+  const { cacheSeconds } = appearanceOf(request);
+  if (cacheSeconds === 0 || options.forbidsCaching === true || reply.hasHeader("cache-control")) return;
+  if (!isRead(request) || !REUSABLE.has(status) || !isSameForPublic(request, view, options)) return;
+  if (captures.holderOutcomes(view).some(({ hasAnswered }) => !hasAnswered)) return;
+  // There, readers with more rights may get another capture. No header tells a cache who is in a reading room.
+  const spansArchives = access.spansArchives(view.name);
+  const isShared = response.isForBrowserOnly !== true && !(spansArchives && access.hasReadingRooms);
+  const vary = spansArchives ? [...response.vary, "Authorization", "Cookie", FORWARDED_LOOKUP_HEADER] : response.vary;
+  reply.header("cache-control", `${isShared ? "public" : "private"}, max-age=${cacheSeconds}, must-revalidate`);
+  if (vary.length > 0) reply.header("vary", vary.join(", "));
+}
+
+function isSameForPublic(request: FastifyRequest, view: View, { access, callerOf }: CachingOptions): boolean {
+  if (request.headers.authorization !== undefined || callerOf(request).kind !== "anonymous") return false;
+  // See `requestedView`.
+  const isNarrowed = access.spansArchives(view.name) && view.name !== PEER_ARCHIVES && view.otherArchives === undefined;
+  return !isNarrowed && access.isPublic(view);
+}
+
+function isRead({ method }: FastifyRequest): boolean {
+  return method === "GET" || method === "HEAD";
+}
+
+/**
+ * Sets the `ETag` of a capture that the caller may see now. It does not depend on the rewritten body, so that a 304
+ * needs no rewriting. Call it after `allowCaching`.
+ *
+ * @param shownAs - all else that decides body and headers, apart from the URL of the request
+ * @returns whether the client already has this response
+ */
+export function validate(reply: FastifyReply, capture: RawCapture, shownAs: object): boolean {
+  const { contentId, url, timestamp, status, heldBy } = capture;
+  const { request } = reply;
+  if (contentId === undefined || status !== 200 || !isRead(request)) return false;
+  // nginx keeps the stored headers after a 304, so other headers need another tag.
+  const headers = [reply.getHeader("cache-control"), reply.getHeader("x-robots-tag")];
+  const parts = [contentId, url, timestamp, heldBy, headers, shownAs];
+  const etag = `"${hash("sha256", JSON.stringify(parts), "base64url").slice(0, 22)}"`;
+  reply.header("etag", `W/${etag}`);
+  const known = request.headers["if-none-match"];
+  return known === "*" || known?.includes(etag) === true;
+}
+
+/** Disposes of the capture. */
+export async function sendNotModified(reply: FastifyReply, capture: RawCapture): Promise<FastifyReply> {
+  await capture[Symbol.asyncDispose]();
+  if (!(await isStillAllowed(reply.request))) throw new HttpProblem("capture-unknown", "this URL is no longer shown");
+  reply.code(304);
+  return reply.request.method === "HEAD" ? sendHeadOnly(reply) : reply.send();
+}
