@@ -46,6 +46,8 @@ interface Load {
   /** By path. Responses fill it. */
   readonly etags: Map<string, string>;
   readonly isConditional?: boolean;
+  /** Default: that of the captures. */
+  readonly timestamp?: string;
 }
 
 interface Round {
@@ -77,8 +79,15 @@ export async function run(): Promise<void> {
       ours.push(await measure(node, load, ROUND_MS));
     }
     const unmodified = await measure(node, { ...load, isConditional: true }, ROUND_MS);
+    const nearest = await measure(node, { ...load, timestamp: "2027" }, ROUND_MS);
     const reference = median(theirs);
-    const results = { pywb: reference, "node, first pass": first, node: median(ours), "node, 304": unmodified };
+    const results = {
+      pywb: reference,
+      "node, first pass": first,
+      node: median(ours),
+      "node, inexact time": nearest,
+      "node, 304": unmodified,
+    };
     for (const [name, { perSecond, msPerPage }] of Object.entries(results)) {
       rows.push([`${mode}: ${name}`, perSecond, perSecond / reference.perSecond, msPerPage]);
     }
@@ -124,8 +133,9 @@ async function measure({ url, pid }: Server, load: Load, atLeastMs: number): Pro
   return { perSecond, msPerPage };
 }
 
-async function get(client: Client, page: Page, { modifier, etags, isConditional = false }: Load): Promise<void> {
-  const path = `/default/${TIMESTAMP}${modifier}/${page.url}`;
+async function get(client: Client, page: Page, load: Load): Promise<void> {
+  const { modifier, etags, isConditional = false, timestamp = TIMESTAMP } = load;
+  const path = `/default/${timestamp}${modifier}/${page.url}`;
   const headers = isConditional ? { "if-none-match": etags.get(path) } : {};
   const response = await client.request({ method: "GET", path, headers });
   let length = 0;

@@ -206,11 +206,16 @@ test("a replica's host for an archived site serves captures that only a peer has
   const member = { dataDir: replica.dataDir, args: ["--config", configFile], env: { ARCHIVE_MEMBER: "library-1" } };
   await using reader = await startArchiveNode({ ...member, web: true });
   await using client = nodeClient(reader.webUrl ?? "");
-  const capture = (path = "") =>
+  const capture = (path = "", headers = {}) =>
     client.call(`/.archivestream/capture?for=part&url=https://town.example/${path}`, {
-      headers: { host: "20260102030405---town-example---s443---memento.localhost" },
+      headers: { host: "20260102030405---town-example---s443---memento.localhost", ...headers },
     });
   await waitUntil("the peer's page", async () => (await capture()).text === "held by the peer", SOON);
+  const { etag, "cache-control": caching } = (await capture()).headers;
+  expect([caching, (await capture("", { "if-none-match": etag })).status]).toEqual([
+    expect.stringMatching(/^public/),
+    304,
+  ]);
   expect((await capture("unknown")).status).toBe(404);
   // An error gives way to a working capture, as on the primary.
   const local = () => client.call("/default/2026id_/https://town.example/ours.png");
@@ -221,7 +226,7 @@ test("a replica's host for an archived site serves captures that only a peer has
   expect([exact.status, exact.text]).toEqual([500, "500"]);
   // An administrator's block applies although the documents trust the peer.
   expect(await runCommandInProcess("peer", "block", nodeID, "--data", replica.dataDir)).toMatchObject({ exitCode: 0 });
-  await waitUntil("the block", async () => (await capture()).status === 404, SOON);
+  await waitUntil("the block", async () => (await capture("", { "if-none-match": etag })).status === 404, SOON);
 });
 
 test("while the primary is down, a replica serves reads and asks writers to retry later", async () => {

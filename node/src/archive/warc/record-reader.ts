@@ -172,10 +172,11 @@ interface StreamAt {
 async function streamAt(source: ByteSource, offset: number): Promise<StreamAt> {
   const window = new SourceWindow(source, ONE_RECORD.stored);
   const first = await window.view(offset, START_BYTES);
-  if (startsRecordHere(first))
+  const isGzip = gzipCodec.startsAt(first);
+  if (!isGzip && startsRecordHere(first))
     return { stream: DecodedStream.ofChunks(chunksFrom(source, offset), offset), isPlain: true };
   const isZstd = looksLikeZstd(first);
-  if (!isZstd && !gzipCodec.startsAt(first)) throw new WarcError("NO_RECORD", { offset, reason: "no record here" });
+  if (!isZstd && !isGzip) throw new WarcError("NO_RECORD", { offset, reason: "no record here" });
   const codec = isZstd ? await zstdWithDictionary(window) : gzipCodec;
   const chain = new MemberChain(window, codec, offset, ONE_RECORD);
   return { stream: DecodedStream.ofChunks(chain.chunks(), 0), isPlain: false };

@@ -33,6 +33,7 @@ export class EditedText {
 
   toString(): string {
     if (this.#at === 0 && this.#parts.length === 0) return this.#text;
-    return this.#parts.join("") + this.#text.slice(this.#at);
+    // Appending the rest to the joined parts would copy them a second time.
+    return this.#parts.concat(this.#text.slice(this.#at)).join("");
   }
 }

@@ -76,7 +76,11 @@ class MarkupWriter {
   rewritten(): string {
     visitMarkup(this.#html, {
       isDone: () => this.#edited.isFull,
-      attribute: (place) => void this.#attributes.push(place),
+      attribute: (place) => {
+        // Most tags have one attribute, and the first `push` would reserve room for 17.
+        if (this.#attributes.length === 0) this.#attributes = [place];
+        else this.#attributes.push(place);
+      },
       open: (name, _told, hasSlash, from, to) => {
         this.#open(name, from, to);
         if (this.#attributes.length > 0) this.#attributes = [];

@@ -95,7 +95,7 @@ function withOneLink(headers: readonly Header[]): readonly Header[] {
 export function bodyHeaders(capture: RawCapture): readonly Header[] {
   const kept: Header[] = [];
   let leftChars = MAX_BODY_HEADER_CHARS;
-  for (const field of validFields(capture).filter(([name]) => DECODES_BODY.test(name))) {
+  for (const field of validFields({ headers: capture.headers.filter(([name]) => DECODES_BODY.test(name)) })) {
     const [name, recorded] = asBytes(field);
     const isLongType = recorded.length > MAX_BODY_HEADER_CHARS / 2 && name.toLowerCase() === "content-type";
     const value = isLongType ? shortType(recorded) : recorded;
@@ -123,7 +123,7 @@ function asBytes([name, value]: Header): Header {
   return [name, BEYOND_LATIN_1.test(value) ? Buffer.from(value).toString("latin1") : value];
 }
 
-function validFields({ headers }: RawCapture): readonly Header[] {
+function validFields({ headers }: Pick<RawCapture, "headers">): readonly Header[] {
   return headers
     .filter(([name]) => TOKEN.test(name))
     .map(([name, value]): Header => [name, value.replace(FORBIDDEN_VALUE, "")]);
@@ -197,11 +197,10 @@ function mementoLinks(
 
 /** @param timestamp - 14 digits that are a date */
 export function mementoDate(timestamp: string): string {
-  const [, year, month, day, hour, minute, second] =
-    /^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)$/.exec(timestamp)?.map(Number) ?? [];
+  const part = (start: number, end: number): number => Number(timestamp.slice(start, end));
   // Avoids `Date.UTC`, which maps the years 0 to 99 to 1900 to 1999.
   const date = new Date(0);
-  date.setUTCFullYear(year ?? 1970, (month ?? 1) - 1, day);
-  date.setUTCHours(hour ?? 0, minute, second);
+  date.setUTCFullYear(part(0, 4), part(4, 6) - 1, part(6, 8));
+  date.setUTCHours(part(8, 10), part(10, 12), part(12, 14));
   return date.toUTCString();
 }
