@@ -21,7 +21,8 @@ const TIMESTAMP = "20260102030405";
 const CLIENTS = 4;
 const ROUNDS = Number(process.env["BENCH_REPLAY_ROUNDS"] ?? 3);
 /** In a round, a server gets requests for the whole manual until this time has passed. */
-const ROUND_MS = 3_000;
+const ROUND_MS = 10_000;
+const VARIANT_MS = 3_000;
 const MODES = { rewritten: "mp_", unchanged: "id_" } as const;
 const HEADERS = {
   Date: "Fri, 02 Jan 2026 03:04:05 GMT",
@@ -78,8 +79,8 @@ export async function run(): Promise<void> {
       theirs.push(await measure(pywb, { ...load, etags: new Map() }, ROUND_MS));
       ours.push(await measure(node, load, ROUND_MS));
     }
-    const unmodified = await measure(node, { ...load, isConditional: true }, ROUND_MS);
-    const nearest = await measure(node, { ...load, timestamp: "2027" }, ROUND_MS);
+    const unmodified = await measure(node, { ...load, isConditional: true }, VARIANT_MS);
+    const nearest = await measure(node, { ...load, timestamp: "2027" }, VARIANT_MS);
     const reference = median(theirs);
     const results = {
       pywb: reference,
