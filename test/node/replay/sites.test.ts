@@ -300,21 +300,21 @@ describe.skipIf(!hasBrowser())("archived sites", { timeout: 60_000 }, () => {
         }),
       ];
     };
-    const api = "https://shop.example/api";
+    const api = "https://store.example/api";
     const records = [...exchange(api, '{"q":"a"}', '"answer a"'), ...exchange(api, '{"q":"b"}', '"answer b"')];
     const sent = exchange("https://pay.example/", "amount=5", "<h1>paid 5</h1>", "application/x-www-form-urlencoded");
     records.push(...sent);
     expect((await archive.upload(gzipEach(records))).status).toBe(201);
     await store({
-      "https://shop.example/data?id=7&_=1714979289000": { headers: json, body: '"fresh"' },
-      "https://shop.example/data?id=8&_=1714979289000": { headers: json, body: '"other"' },
+      "https://store.example/data?id=7&_=1714979289000": { headers: json, body: '"fresh"' },
+      "https://store.example/data?id=8&_=1714979289000": { headers: json, body: '"other"' },
       "https://cdn.example/jsonp?q=1&callback=jQuery123456_1": { headers: SCRIPT, body: 'jQuery123456_1("called")' },
-      "https://shop.example/sound": {
+      "https://store.example/sound": {
         status: 206,
         body: "0123456789",
         headers: { "Content-Type": "audio/mpeg", "Content-Range": "bytes 0-9/10" },
       },
-      "https://shop.example/": `<p id="found"></p>
+      "https://store.example/": `<p id="found"></p>
         <form method="post" action="https://pay.example/"><input name="amount" value="5"><button id="pay">pay</button></form><script>
         const found = [];
         const show = (text) => { found.push(text); document.querySelector("#found").textContent = found.sort().join(); };
@@ -326,7 +326,7 @@ describe.skipIf(!hasBrowser())("archived sites", { timeout: 60_000 }, () => {
         document.head.append(Object.assign(document.createElement("script"), { src: "https://cdn.example/jsonp?q=1&callback=jQuery999999_5" }));
       </script>`,
     });
-    const tab = await open("https://shop.example/");
+    const tab = await open("https://store.example/");
     await textOf(tab, "#found", "234,answer a,answer b,called,fresh");
     await tab.click("#pay");
     await textOf(tab, "h1", "paid 5");
@@ -383,7 +383,7 @@ describe.skipIf(!hasBrowser())("archived sites", { timeout: 60_000 }, () => {
 
   test("a frame of another site runs on its own host, and both check the origins that they had", async () => {
     await store({
-      "https://shop.example/": `<p id="heard"></p><script>
+      "https://till.example/": `<p id="heard"></p><script>
         addEventListener("message", ({ origin, source, data }) => {
           if (origin !== "https://pay.example") return;
           if (data === "ready") source.postMessage("hello", "https://pay.example");
@@ -391,12 +391,12 @@ describe.skipIf(!hasBrowser())("archived sites", { timeout: 60_000 }, () => {
         });</script><iframe src="https://pay.example/form"></iframe>`,
       "https://pay.example/form": `<script>
         addEventListener("message", ({ origin, data }) => {
-          if (origin === "https://shop.example") parent.postMessage(data + " from " + location.pathname, origin);
+          if (origin === "https://till.example") parent.postMessage(data + " from " + location.pathname, origin);
         });
         parent.postMessage("for somebody else", "https://other.example");
-        parent.postMessage("ready", "https://shop.example");</script>`,
+        parent.postMessage("ready", "https://till.example");</script>`,
     });
-    const tab = await open("https://shop.example/");
+    const tab = await open("https://till.example/");
     await textOf(tab, "#heard", /^hello from \/form$/);
     expect(new URL(tab.frames()[1]?.url() ?? "").hostname).toBe(`${TIME}---pay-example.localhost`);
     await tab.close();

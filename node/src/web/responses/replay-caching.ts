@@ -15,8 +15,8 @@ import { HttpProblem } from "./problem.ts";
 import { isStillAllowed } from "./running-permission.ts";
 import { sendHeadOnly } from "./stream-reply.ts";
 
-/** Of recorded responses. Caches would take others, such as 206, 304 or 503, for statements of the archive. */
-const REUSABLE: ReadonlySet<number> = new Set([200, 203, 204, 300, 301, 302, 303, 307, 308, 404, 410]);
+/** Of recorded responses. A working capture may soon replace an error, and caches would misread a 206 or 304. */
+const REUSABLE: ReadonlySet<number> = new Set([200, 203, 204, 300, 301, 302, 303, 307, 308]);
 
 export interface CachingOptions {
   readonly access: AccessPolicy;
