@@ -35,6 +35,8 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly run: () => Promi
   sites: () => import("./sites.ts"),
   node: () => import("./node.ts"),
   start: async () => ({ run: (await import("./node.ts")).runStarts }),
+  soak: () => import("./soak.ts"),
+  "soak-report": async () => ({ run: (await import("./soak.ts")).printReport }),
   reconcile: () => import("./reconcile.ts"),
   "worst-queries": () => import("./worst-queries.ts"),
   // Its name in earlier releases.

@@ -1,0 +1,61 @@
+/** The steady load on one archive: uploads of new pages, and federated searches. */
+import { setTimeout as pause } from "node:timers/promises";
+import type { NodeArchive } from "../../testkit/uploads.ts";
+import { gzipEach, httpResponse, warcinfo, warcRecord } from "../../testkit/warc-builder.ts";
+import { htmlOf, makePage, randomNumbers, usualWords } from "../synthetic-pages.ts";
+
+const PAGES_PER_FILE = 50;
+const UPLOAD_EVERY_MS = 10_000;
+const SEARCH_EVERY_MS = 2_000;
+
+export interface Counts {
+  uploads: number;
+  searches: number;
+  failures: number;
+}
+
+export interface LoadOptions {
+  /** Gives each archive its own pages and queries. */
+  readonly seed: number;
+  /** Multiplies the number of requests. */
+  readonly rate: number;
+  readonly counts: Counts;
+}
+
+export async function runLoad(archive: NodeArchive, options: LoadOptions, signal: AbortSignal): Promise<void> {
+  const { seed, rate, counts } = options;
+  const random = randomNumbers(seed);
+  let nextPage = seed * 100_000_000;
+  const upload = async () => {
+    const records = Array.from({ length: PAGES_PER_FILE }, () => makePage(nextPage++)).map((page) =>
+      warcRecord({ uri: page.url, block: httpResponse({ body: htmlOf(page) }) }),
+    );
+    expectStatus(201, await archive.upload(gzipEach([warcinfo(), ...records])));
+    counts.uploads += 1;
+  };
+  const search = async () => {
+    const response = await archive.get(`/api/v1/search?q=${encodeURIComponent(usualWords(random, 2))}`);
+    expectStatus(200, response);
+    counts.searches += 1;
+  };
+  const failed = (error: unknown) => {
+    counts.failures += 1;
+    console.error(String(error));
+  };
+  await Promise.all([
+    repeat(UPLOAD_EVERY_MS / rate, () => upload().catch(failed), signal),
+    repeat(SEARCH_EVERY_MS / rate, () => search().catch(failed), signal),
+  ]);
+}
+
+/** Keeps to a timetable: after a delay, the missed turns follow at once. */
+export async function repeat(everyMs: number, work: () => Promise<void>, signal: AbortSignal): Promise<void> {
+  for (let dueMs = performance.now() + everyMs; !signal.aborted; dueMs += everyMs) {
+    await work();
+    await pause(Math.max(0, dueMs - performance.now()), undefined, { signal }).catch(() => {});
+  }
+}
+
+function expectStatus(expected: number, { status, text }: { readonly status: number; readonly text: string }): void {
+  if (status !== expected) throw new Error(`status ${status} instead of ${expected}: ${text.slice(0, 200)}`);
+}
