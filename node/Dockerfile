@@ -4,6 +4,7 @@ FROM ${BASE} AS program
 COPY app /app
 # As bin/archive-node sets them: what an idle archive takes is mostly young generations and heaps of threads.
 ENV NODE_ENV=production MALLOC_ARENA_MAX=2 NODE_OPTIONS=--max-semi-space-size=8
+ENV MALLOC_MMAP_THRESHOLD_=524288 MALLOC_TRIM_THRESHOLD_=4194304
 WORKDIR /app
 # A number, so that the kubelet can check `runAsNonRoot`. Nothing is written outside the volumes.
 USER 65532:65532

@@ -3,7 +3,7 @@
  * wait for each other, and the main thread waits for neither. Each thread starts with its first call.
  */
 
-import { WorkerCalls } from "../../platform/threads/worker-calls.ts";
+import { THREAD_IDLE_MS, WorkerCalls } from "../../platform/threads/worker-calls.ts";
 import { StorageError } from "../storage/errors.ts";
 import type {
   CatalogFiles,
@@ -55,11 +55,13 @@ export class CaptureIndex implements CaptureReader {
     });
     this.#readers = Array.from(
       { length: readers },
-      () =>
+      (_none, at) =>
         new WorkerCalls<CatalogReads>({
           url: new URL("./reader.worker.ts", import.meta.url),
           name: "catalog reader",
           workerData: files,
+          // The others get calls only while the first is busy.
+          idleMs: at === 0 ? undefined : THREAD_IDLE_MS,
         }),
     );
     this.#limits = limits ?? { callMs: CALL_MS, commitMs: COMMIT_MS };

@@ -6,7 +6,7 @@
 import type { DatabaseSync } from "node:sqlite";
 import { workerData } from "node:worker_threads";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
-import { checkDatabase, inTransaction, openForWriting, prepared } from "../storage/database.ts";
+import { checkDatabase, inTransaction, openForWriting, PAGE_CACHE, prepared } from "../storage/database.ts";
 import { StorageError, storageErrorOf } from "../storage/errors.ts";
 import type { CaptureRow } from "../warc/record.ts";
 import type { CatalogFiles, CatalogWrites, Commit, Committed, UnappliedLine, Withdraw } from "./calls.ts";
@@ -26,6 +26,7 @@ function open() {
   if (opened !== undefined) return opened;
   const database = openForWriting(files.database, MIGRATIONS);
   checkDatabase(database, files.database);
+  database.exec(PAGE_CACHE.bulkWriter);
   const journal = new Journal(files.journal);
   if (journal.bytes >= journalBytes(database)) {
     inTransaction(database, () => applySkippedEdits(database, journal));

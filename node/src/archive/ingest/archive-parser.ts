@@ -6,6 +6,7 @@
 import { LONGEST_TIMER_MS } from "../../platform/lifecycle/longest-timer.ts";
 import { ThreadError } from "../../platform/threads/errors.ts";
 import { ThreadPool } from "../../platform/threads/thread-pool.ts";
+import { THREAD_IDLE_MS } from "../../platform/threads/worker-calls.ts";
 import type { ParseResult } from "../catalog/calls.ts";
 import { countSpooled } from "../catalog/capture-spool.ts";
 import type { LocationSettings } from "../locations/file-locations.ts";
@@ -90,6 +91,7 @@ export class ArchiveParser {
       workerData: locations,
       threads,
       queue: Number.POSITIVE_INFINITY,
+      idleMs: THREAD_IDLE_MS,
       resourceLimits: { maxOldGenerationSizeMb: HEAP_MB },
     });
   }

@@ -10,6 +10,17 @@ const BUSY_MS = 5_000;
 /** An I/O error on a memory-mapped page kills the process with a signal; with ordinary reads it is just an error. */
 const UNMAPPED = "PRAGMA mmap_size = 0";
 
+/**
+ * Each of a node's dozen connections has its own page cache, which fills as the file grows and never shrinks. The kernel
+ * caches the same pages once for all and can drop them, so these only need room for inner pages and for a transaction.
+ */
+export const PAGE_CACHE = {
+  reader: "PRAGMA cache_size = -4096",
+  writer: "PRAGMA cache_size = -8192",
+  /** For transactions with thousands of captures or pages. */
+  bulkWriter: "PRAGMA cache_size = -16384",
+} as const;
+
 /** One step of a schema, applied once and in order; `user_version` counts them. */
 export type Migration = string;
 
@@ -24,7 +35,7 @@ export function openForWriting(file: string, migrations: readonly Migration[]): 
   return opened(file, () => {
     const database = new DatabaseSync(file, { timeout: BUSY_MS });
     try {
-      database.exec("PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA cache_size = -65536");
+      database.exec(`PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; ${PAGE_CACHE.writer}`);
       database.exec(`${UNMAPPED}; PRAGMA temp_store = MEMORY`);
       migrate(database, file, migrations);
       return database;
@@ -39,7 +50,7 @@ export function openForWriting(file: string, migrations: readonly Migration[]): 
 export function openForReading(file: string): DatabaseSync {
   return opened(file, () => {
     const database = new DatabaseSync(file, { readOnly: true, timeout: BUSY_MS });
-    database.exec(`PRAGMA cache_size = -16384; ${UNMAPPED}; PRAGMA query_only = ON`);
+    database.exec(`${PAGE_CACHE.reader}; ${UNMAPPED}; PRAGMA query_only = ON`);
     return database;
   });
 }

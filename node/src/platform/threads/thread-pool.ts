@@ -11,11 +11,6 @@ export interface ThreadPoolOptions extends WorkerOptions {
   readonly threads: number;
   /** Calls that may wait for a thread; more are refused. */
   readonly queue: number;
-  /**
-   * Idle threads exit after this time, which releases the memory that V8 would keep after the largest call. The next
-   * call then waits for a thread to start. If absent, threads never exit.
-   */
-  readonly idleMs?: number;
 }
 
 interface Waiter<S extends Signatures> {
@@ -31,7 +26,6 @@ export class ThreadPool<S extends Signatures> {
   readonly #idle: WorkerCalls<S>[] = [];
   readonly #waiting = new Set<Waiter<S>>();
   #closed = false;
-  #idleTimer: NodeJS.Timeout | undefined;
 
   constructor(options: ThreadPoolOptions) {
     this.#options = options;
@@ -58,7 +52,6 @@ export class ThreadPool<S extends Signatures> {
   /** Rejects queued calls, waits for running ones, then stops the threads. */
   async close(): Promise<void> {
     this.#closed = true;
-    clearTimeout(this.#idleTimer);
     for (const waiter of this.#waiting) waiter.refuse(this.#closedError());
     this.#waiting.clear();
     await Promise.all([...this.#threads].map((thread) => thread.close()));
@@ -121,22 +114,20 @@ export class ThreadPool<S extends Signatures> {
   #release(thread: WorkerCalls<S>): void {
     this.#idle.push(thread);
     this.#dispatch();
-    const { idleMs } = this.#options;
-    if (idleMs === undefined || this.#closed) return;
-    clearTimeout(this.#idleTimer);
-    this.#idleTimer = setTimeout(() => void this.#endIdle(), idleMs).unref();
   }
 
-  async #endIdle(): Promise<void> {
-    const idle = this.#idle.splice(0);
-    await Promise.all(idle.map((thread) => thread.abandon()));
-    this.#unstarted.push(...idle);
-    this.#dispatch();
+  /** The thread that was used last, so that the others reach `idleMs` under a light load. */
+  #takeIdle(): WorkerCalls<S> | undefined {
+    for (;;) {
+      const thread = this.#idle.pop();
+      if (thread === undefined || thread.isRunning) return thread;
+      this.#unstarted.push(thread);
+    }
   }
 
   #dispatch(): void {
     for (const waiter of this.#waiting) {
-      const thread = this.#idle.pop();
+      const thread = this.#takeIdle();
       if (thread === undefined) break;
       this.#waiting.delete(waiter);
       waiter.begin(thread);

@@ -15,7 +15,15 @@ export interface WorkerOptions {
   readonly name: string;
   readonly workerData: unknown;
   readonly resourceLimits?: ResourceLimits;
+  /**
+   * The thread is terminated after this time without calls, and the next call starts another. Only for threads that keep
+   * nothing between calls but caches.
+   */
+  readonly idleMs?: number | undefined;
 }
+
+/** The usual `idleMs`. A thread takes 8 MB or more, and about 50 ms to start. */
+export const THREAD_IDLE_MS = 20_000;
 
 /** Call signatures by name. Inputs and results must be plain data. */
 export type Signatures = Record<string, (input: never) => unknown>;
@@ -47,6 +55,11 @@ export class WorkerCalls<S extends Signatures> {
   #up = Promise.withResolvers<void>();
   #nextId = 1;
   #closed = false;
+  /** Unlike `#waiting`, it includes aborted calls, which the thread still works on. */
+  #unanswered = 0;
+  #idleTimer: NodeJS.Timeout | undefined;
+  /** Set while an idle thread exits. Its successor waits, so that the two never have the same files open. */
+  #retiring: Promise<void> | undefined;
 
   constructor(options: WorkerOptions) {
     this.#options = options;
@@ -57,8 +70,14 @@ export class WorkerCalls<S extends Signatures> {
     return this.#waiting.size;
   }
 
+  /** Whether a call would be handled without starting a thread. */
+  get isRunning(): boolean {
+    return this.#worker !== undefined && this.#retiring === undefined;
+  }
+
   /** Starts the thread if necessary; resolves when it is ready. @throws {ThreadError} `WORKER_UNSTARTED` */
   async start(): Promise<void> {
+    if (this.#retiring !== undefined) await this.#retiring;
     this.#running();
     await this.#up.promise;
   }
@@ -69,14 +88,15 @@ export class WorkerCalls<S extends Signatures> {
     input: Parameters<S[N]>[0],
     signal: AbortSignal,
   ): Promise<Awaited<ReturnType<S[N]>>> {
+    if (this.#retiring !== undefined) await unlessAborted(this.#retiring, signal);
     signal.throwIfAborted();
-    if (this.#closed) throw new ThreadError("CLOSED", { worker: this.#options.name });
     const id = this.#nextId++;
     const waiting = Promise.withResolvers<unknown>();
     this.#waiting.set(id, waiting);
     try {
       const message: CallMessage = { id, call: name, input };
       this.#running().postMessage(message);
+      this.#unanswered += 1;
       return (await unlessAborted(waiting.promise, signal)) as Awaited<ReturnType<S[N]>>;
     } finally {
       this.#waiting.delete(id);
@@ -116,9 +136,17 @@ export class WorkerCalls<S extends Signatures> {
     await ended;
   }
 
+  #retireIfIdle(): void {
+    if (this.#unanswered > 0 || this.#closed) return;
+    this.#retiring = this.abandon().then(() => {
+      this.#retiring = undefined;
+    });
+  }
+
   #running(): Worker {
+    if (this.#closed) throw new ThreadError("CLOSED", { worker: this.#options.name });
     if (this.#worker !== undefined) return this.#worker;
-    const { url, workerData, resourceLimits } = this.#options;
+    const { url, workerData, resourceLimits, idleMs } = this.#options;
     const worker = new Worker(url, { workerData, ...(resourceLimits === undefined ? {} : { resourceLimits }) });
     this.#worker = worker;
     const up = Promise.withResolvers<void>();
@@ -130,6 +158,7 @@ export class WorkerCalls<S extends Signatures> {
     worker.on("message", (reply: ReplyMessage) => {
       if (!("up" in reply)) return this.#onReply(reply);
       this.#isUp = true;
+      if (idleMs !== undefined) this.#idleTimer = setTimeout(() => this.#retireIfIdle(), idleMs).unref();
       up.resolve();
     });
     worker.on("error", (error: Error) => {
@@ -145,6 +174,8 @@ export class WorkerCalls<S extends Signatures> {
   }
 
   #onReply(reply: Exclude<ReplyMessage, { up: true }>): void {
+    this.#unanswered -= 1;
+    this.#idleTimer?.refresh();
     const waiting = this.#waiting.get(reply.id);
     if (waiting === undefined) return;
     if ("value" in reply) waiting.resolve(reply.value);
@@ -153,6 +184,8 @@ export class WorkerCalls<S extends Signatures> {
 
   #onExit(worker: Worker, lost: ThreadError): void {
     if (this.#worker === worker) this.#worker = undefined;
+    this.#unanswered = 0;
+    clearTimeout(this.#idleTimer);
     for (const waiting of this.#waiting.values()) waiting.reject(lost);
   }
 }

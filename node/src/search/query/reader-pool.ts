@@ -99,6 +99,9 @@ export interface FullTextIndex {
   readonly close: () => Promise<void>;
 }
 
+/** Long, because a new thread searches slowly until V8 has optimized its code. */
+const IDLE_MS = 10 * 60_000;
+
 /** Opens the embedded full-text index for reading. The database must exist: start the indexer first. */
 export function openFullTextIndex(options: ReaderPoolOptions): FullTextIndex {
   const { file, readers, queue } = options;
@@ -107,6 +110,7 @@ export function openFullTextIndex(options: ReaderPoolOptions): FullTextIndex {
     name: "full-text reader",
     workerData: { file },
     threads: readers,
+    idleMs: IDLE_MS,
     queue,
   });
   return pooledIndex(pool, options);
