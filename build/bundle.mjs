@@ -11,6 +11,7 @@ import { followFileUrls } from "./file-urls.mjs";
 import { NOTICES, noticesOf } from "./licences.mjs";
 import { loadOnDemand } from "./on-demand.mjs";
 import { separateThreads } from "./threads.mjs";
+import { omitTypeBoxLocales } from "./typebox-locales.mjs";
 
 /** Code of an earlier bundle stays so long, because a program that still runs may load it. */
 const KEPT_MS = 24 * 60 * 60_000;
@@ -81,7 +82,7 @@ async function write(input, plugins, options) {
     platform: "node",
     // It takes calls such as `decodeURIComponent(url)` for useless when only their exception counts, and removes them.
     treeshake: false,
-    plugins: [...plugins, loadBuiltinsQuickly()],
+    plugins: [...plugins, omitTypeBoxLocales(), loadBuiltinsQuickly()],
     onLog: (level, log, show) => {
       if (!EXPECTED_WARNINGS.includes(log.code)) show(level, log);
     },

@@ -5,15 +5,15 @@
 const STUB = "\0on-demand-stub:";
 const ENTRY = "\0on-demand:";
 
-/** @param {readonly string[]} packages */
+/** @param {readonly string[]} packages names, as regular expressions */
 export function loadOnDemand(packages) {
   return {
     name: "on-demand",
     resolveId: {
       filter: { id: new RegExp(`^(?:${[`${ENTRY}.*`, ...packages].join("|")})$`) },
-      handler(id, importer) {
+      handler(id, importer, { kind }) {
         if (id.startsWith(ENTRY)) return id;
-        return importer?.startsWith(ENTRY) ? null : STUB + id;
+        return kind !== "require-call" || importer?.startsWith(ENTRY) ? null : STUB + id;
       },
     },
     load: {

@@ -31,6 +31,8 @@ const PROGRAMS = {
       "undici",
       "ws",
       "re2js",
+      "tldts",
+      "@orama/stemmers/[a-z]+",
       "light-my-request",
       "@fastify/ajv-compiler",
       "@fastify/fast-json-stringify-compiler",

@@ -3,7 +3,7 @@
  * apply per group.
  */
 import ipaddr from "ipaddr.js";
-import { getDomain } from "tldts";
+import { publicSuffixes } from "./public-suffixes.ts";
 
 /** /16 of IPv4 and /32 of IPv6; anything else is its own group. */
 export function addressGroup(address: string): string {
@@ -27,5 +27,5 @@ export function endpointGroup(endpoint: string): string {
 
 function findGroup(endpoint: string): string {
   const host = URL.canParse(endpoint) ? new URL(endpoint).hostname.replace(/^\[|\]$/g, "") : endpoint;
-  return ipaddr.isValid(host) ? addressGroup(host) : (getDomain(host) ?? host);
+  return ipaddr.isValid(host) ? addressGroup(host) : (publicSuffixes().getDomain(host) ?? host);
 }

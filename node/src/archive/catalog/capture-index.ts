@@ -1,9 +1,12 @@
 /**
  * The node's index of captures. One worker thread writes it and several read it, so that lookups and commits do not
- * wait for each other, and the main thread waits for neither. Each thread starts with its first call.
+ * wait for each other, and the main thread waits for neither. Each thread starts with its first call, and ends
+ * when it is idle.
  */
 
+import { existsSync } from "node:fs";
 import { THREAD_IDLE_MS, WorkerCalls } from "../../platform/threads/worker-calls.ts";
+import { holdOpen } from "../storage/database.ts";
 import { StorageError } from "../storage/errors.ts";
 import type {
   CatalogFiles,
@@ -26,12 +29,16 @@ const BATCH = 1_000;
 const CALL_MS = 60_000;
 /** Enough for a transaction with millions of captures. */
 const COMMIT_MS = 30 * 60_000;
+/** A lookup may wait behind others for about as long as another thread would take to start. */
+const READER_START_MS = 50;
 
 export interface CaptureIndexOptions {
   readonly files: CatalogFiles;
   readonly readers: number;
   /** For tests: instead of `CALL_MS` and `COMMIT_MS`. */
   readonly limits?: { readonly callMs: number; readonly commitMs: number };
+  /** Default: `THREAD_IDLE_MS`. */
+  readonly idleMs?: number;
   /** Called when a database file turns out to be damaged. */
   readonly onDamage: (error: StorageError) => void;
 }
@@ -43,25 +50,30 @@ export class CaptureIndex implements CaptureReader {
   /** The first damage detected. */
   #damage: StorageError | undefined;
   readonly #commits = new GroupCommit((commits) =>
-    this.#write((limit) => this.#writer.call("commitAll", commits, limit)),
+    this.#write((limit) => this.#checkedWriter().call("commitAll", commits, limit)),
   );
   readonly #limits: NonNullable<CaptureIndexOptions["limits"]>;
+  readonly #file: string;
+  #held: Disposable | undefined;
+  /** When a lookup last found a free reader. */
+  #freeAtMs = 0;
 
-  constructor({ files, readers, limits, onDamage }: CaptureIndexOptions) {
+  constructor({ files, readers, limits, idleMs = THREAD_IDLE_MS, onDamage }: CaptureIndexOptions) {
+    this.#file = files.database;
     this.#writer = new WorkerCalls({
       url: new URL("./writer.worker.ts", import.meta.url),
       name: "catalog writer",
       workerData: files,
+      idleMs,
     });
     this.#readers = Array.from(
       { length: readers },
-      (_none, at) =>
+      () =>
         new WorkerCalls<CatalogReads>({
           url: new URL("./reader.worker.ts", import.meta.url),
           name: "catalog reader",
           workerData: files,
-          // The others get calls only while the first is busy.
-          idleMs: at === 0 ? undefined : THREAD_IDLE_MS,
+          idleMs,
         }),
     );
     this.#limits = limits ?? { callMs: CALL_MS, commitMs: COMMIT_MS };
@@ -71,13 +83,22 @@ export class CaptureIndex implements CaptureReader {
   /** Creates or opens the files. @throws {StorageError} `INDEX_DAMAGED`, `DISK_FULL`, `DISK_READ_ONLY` */
   async open(signal: AbortSignal): Promise<void> {
     await this.#writer.call("open", undefined as never, signal);
+    this.#held ??= holdOpen(this.#file);
+  }
+
+  /** A new thread would replace a deleted catalog with an empty one, and then record the whole journal as applied. */
+  #checkedWriter(): WorkerCalls<CatalogWrites> {
+    if (this.#held === undefined || this.#writer.isRunning || existsSync(this.#file)) return this.#writer;
+    this.#damage ??= new StorageError("INDEX_DAMAGED", { file: this.#file, reason: "it was deleted" });
+    this.#onDamage(this.#damage);
+    throw this.#damage;
   }
 
   /** Durable when it returns. @throws {StorageError} `INDEX_SLOW` and those of the volume; nothing is committed */
   async commit(commit: Commit): Promise<Committed> {
     const { journalEnd } = commit;
     if (journalEnd === undefined) return this.#commits.commit(commit);
-    return this.#write((limit) => this.#writer.call("restore", { ...commit, journalEnd }, limit));
+    return this.#write((limit) => this.#checkedWriter().call("restore", { ...commit, journalEnd }, limit));
   }
 
   /**
@@ -87,12 +108,12 @@ export class CaptureIndex implements CaptureReader {
    * @throws {StorageError} `INDEX_SLOW` and those of the volume; nothing is withdrawn
    */
   async withdraw(withdraw: Withdraw): Promise<number | undefined> {
-    return this.#write((limit) => this.#writer.call("withdraw", withdraw, limit));
+    return this.#write((limit) => this.#checkedWriter().call("withdraw", withdraw, limit));
   }
 
   /** Durable when it returns. @throws {StorageError} `INDEX_SLOW` and those of the volume; nothing is stored */
   async edit(edits: WriteEdits): Promise<void> {
-    await this.#write((limit) => this.#writer.call("edit", edits, limit));
+    await this.#write((limit) => this.#checkedWriter().call("edit", edits, limit));
   }
 
   async #write<T>(call: (limit: AbortSignal) => Promise<T>): Promise<T> {
@@ -109,16 +130,16 @@ export class CaptureIndex implements CaptureReader {
   }
 
   async unread(limit: number, signal: AbortSignal) {
-    return this.#detectDamage(this.#writer.call("unread", limit, signal));
+    return this.#detectDamage(this.#checkedWriter().call("unread", limit, signal));
   }
 
   async skip(journalEnd: number, signal: AbortSignal): Promise<void> {
-    await this.#detectDamage(this.#writer.call("skip", journalEnd, signal));
+    await this.#detectDamage(this.#checkedWriter().call("skip", journalEnd, signal));
   }
 
   /** Durable when it returns. @throws {StorageError} those of the volume; nothing is appended */
   async follow(lines: JournalLines): Promise<void> {
-    await this.#write((limit) => this.#writer.call("follow", lines, limit));
+    await this.#write((limit) => this.#checkedWriter().call("follow", lines, limit));
   }
 
   /**
@@ -130,7 +151,7 @@ export class CaptureIndex implements CaptureReader {
     input: Parameters<CatalogReads[N]>[0],
     signal?: AbortSignal,
   ): Promise<ReturnType<CatalogReads[N]>> {
-    const free = this.#readers.reduce((best, next) => (next.pending < best.pending ? next : best));
+    const free = this.#leastBusyReader();
     // Avoids `AbortSignal.any` and `AbortSignal.timeout`: collecting their garbage takes longer than the lookup's SQL.
     const limited = new AbortController();
     const abort = (): void => limited.abort(signal?.reason);
@@ -144,6 +165,16 @@ export class CaptureIndex implements CaptureReader {
       clearTimeout(timer);
       signal?.removeEventListener("abort", abort);
     }
+  }
+
+  #leastBusyReader(): WorkerCalls<CatalogReads> {
+    const nowMs = performance.now();
+    const mayStart = nowMs > this.#freeAtMs + READER_START_MS;
+    const reader = this.#readers.reduce((best, next) =>
+      next.pending < best.pending && (mayStart || next.isRunning) ? next : best,
+    );
+    if (reader.pending === 0) this.#freeAtMs = nowMs;
+    return reader;
   }
 
   async *scan(
@@ -163,6 +194,7 @@ export class CaptureIndex implements CaptureReader {
   async close(): Promise<void> {
     await Promise.all(this.#readers.map((reader) => reader.close()));
     await this.#writer.close();
+    this.#held?.[Symbol.dispose]();
   }
 
   /** @throws {StorageError} `INDEX_DAMAGED`, when damage was found before */

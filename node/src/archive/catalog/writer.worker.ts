@@ -22,23 +22,22 @@ import { deleteBlob, recordWithdrawal } from "./withdrawal.ts";
 const files = workerData as CatalogFiles;
 let opened: { readonly database: DatabaseSync; readonly journal: Journal } | undefined;
 
-function open() {
+/** @param isChecked - at the start of a node, but not each time that a write follows an idle period */
+function open(isChecked = false) {
   if (opened !== undefined) return opened;
-  const database = openForWriting(files.database, MIGRATIONS);
-  checkDatabase(database, files.database);
+  using opening = new DisposableStack();
+  const database = opening.use(openForWriting(files.database, MIGRATIONS));
+  if (isChecked) checkDatabase(database, files.database);
   database.exec(PAGE_CACHE.bulkWriter);
-  const journal = new Journal(files.journal);
-  if (journal.bytes >= journalBytes(database)) {
-    inTransaction(database, () => applySkippedEdits(database, journal));
-    opened = { database, journal };
-    return opened;
+  const journal = opening.adopt(new Journal(files.journal), (one) => one.close());
+  if (journal.bytes < journalBytes(database)) {
+    const reason = "it is shorter than the offset recorded in the catalog";
+    throw new StorageError("INDEX_DAMAGED", { file: files.journal, reason });
   }
-  journal.close();
-  database.close();
-  throw new StorageError("INDEX_DAMAGED", {
-    file: files.journal,
-    reason: "it is shorter than the offset recorded in the catalog",
-  });
+  inTransaction(database, () => applySkippedEdits(database, journal));
+  opening.move();
+  opened = { database, journal };
+  return opened;
 }
 
 /** Records the journal offset up to which lines are applied. */
@@ -203,7 +202,7 @@ let superseded: SupersededLines | undefined;
 
 const writes: CatalogWrites = {
   open: () => {
-    open();
+    open(true);
   },
   commitAll,
   restore,

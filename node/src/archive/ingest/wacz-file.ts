@@ -9,7 +9,7 @@ import type { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import type { Entry, ZipFile } from "yauzl";
 import { messageOf } from "../../contract/coded-error.ts";
-import { openZip, type ZipSource } from "../../platform/files/zip-file.ts";
+import type { ZipSource } from "../../platform/files/zip-file.ts";
 import { checkPackage, type PackageSignature } from "../../protocol/package-signature.ts";
 import { type StorageError, storageErrorOf } from "../storage/errors.ts";
 import { IngestError } from "./errors.ts";
@@ -70,6 +70,7 @@ const MAX_DESCRIPTION_BYTES = 16 * 1_024 * 1_024;
  * volume
  */
 export async function openWacz(from: string | ZipSource): Promise<WaczFile> {
+  const { openZip } = await import("../../platform/files/zip-file.ts");
   const zip = await orNoWacz(() => openZip(from));
   try {
     const found = await orNoWacz(() => entriesOf(zip));

@@ -1,6 +1,5 @@
 /** HTTP requests of sources. Redirects are followed, and credentials are sent only to permitted hosts. */
 import type { Readable } from "node:stream";
-import { getDomain } from "tldts";
 import { fieldOf } from "../../contract/header-field.ts";
 import {
   asciiLocation,
@@ -9,6 +8,7 @@ import {
   WebClient,
   type WebResponse,
 } from "../../platform/outgoing/web-client.ts";
+import { publicSuffixes } from "../../protocol/public-suffixes.ts";
 import type { HeaderField } from "../warc/record.ts";
 import { SourceError } from "./errors.ts";
 
@@ -108,4 +108,5 @@ export class Downloads implements AsyncDisposable {
 }
 
 /** Each subdomain of a suffix such as `github.io` has its own owner. */
-const domainOf = ({ hostname }: URL): string => getDomain(hostname, { allowPrivateDomains: true }) ?? hostname;
+const domainOf = ({ hostname }: URL): string =>
+  publicSuffixes().getDomain(hostname, { allowPrivateDomains: true }) ?? hostname;

@@ -55,6 +55,20 @@ export function openForReading(file: string): DatabaseSync {
   });
 }
 
+/**
+ * Keeps a database open while its threads come and go. The last connection to close deletes the WAL and its index, and
+ * on a full or read-only volume no reader could create them again. The file must exist.
+ *
+ * @throws {StorageError}
+ */
+export function holdOpen(file: string): Disposable {
+  return opened(file, () => {
+    using held = new DisposableStack();
+    held.use(new DatabaseSync(file, { timeout: BUSY_MS })).exec("PRAGMA user_version");
+    return held.move();
+  });
+}
+
 /** Reads the whole file when it is small enough. @throws {StorageError} `INDEX_DAMAGED` */
 export function checkDatabase(database: DatabaseSync, file: string): void {
   if (statSync(file).size > CHECKED_BYTES) return;

@@ -1,6 +1,7 @@
 /** Finds the web addresses in one line or cell, among quotes, bullets and remarks. Pure. */
-import { parse as parseHost } from "tldts";
+
 import { routeOf } from "../../contract/page-route.ts";
+import { publicSuffixes } from "../../protocol/public-suffixes.ts";
 
 export interface ListedUrl {
   /** Normalised, without fragment unless that is a route. */
@@ -135,7 +136,7 @@ function urlInWord(word: string, isProse: boolean, expectsUrl: boolean): Found |
   if (scheme !== -1 || OTHER_SCHEME.test(text)) return urlOf(text);
   const host = HOST.exec(text)?.[1];
   if (host === undefined || (host === text && FILE_NAME.test(host))) return undefined;
-  const { isIcann, isIp } = parseHost(host);
+  const { isIcann, isIp } = publicSuffixes().parse(host);
   return expectsUrl || isIcann === true || isIp === true ? urlOf(text) : undefined;
 }
 

@@ -1,9 +1,10 @@
 /**
  * Runs the indexing thread and reports its progress. A thread that dies is restarted after a pause; the database has
  * the position and the number of attempts. The thread sends a heartbeat every few seconds and is terminated if it
- * hangs.
+ * hangs. A thread without work is suspended: it exits, and the next command starts another.
  */
 import { Worker } from "node:worker_threads";
+import { holdOpen } from "../../archive/storage/database.ts";
 import type { AdminOpenSearch, OpenSearchConfig } from "../../contract/opensearch.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";
@@ -19,6 +20,8 @@ export interface IndexerOptions {
   readonly sourceOptions: unknown;
   /** Interval for polling for new blobs without a notification, milliseconds. */
   readonly pollMs: number;
+  /** The thread is suspended after this time without commands, and then no longer polls. Absent: never. */
+  readonly idleMs?: number;
   /** Version of the program. Blobs that another version set aside are tried again. */
   readonly program: string;
   /**
@@ -88,6 +91,12 @@ export type IndexerEvent =
   | { readonly kind: "skipped"; readonly firsts: ReadonlyMap<string, number> }
   | { readonly kind: "export"; readonly state: ExportState };
 
+/** The thread has nothing to do, now or later, after it has received this many commands. */
+export interface IdleReport {
+  readonly kind: "idle";
+  readonly commands: number;
+}
+
 export interface IndexerObserver {
   readonly onEvent: (event: IndexerEvent) => void;
   readonly onRestart: (error: Error) => void;
@@ -118,6 +127,12 @@ export class Indexer {
   #failures = 0;
   #lastEnd: Error | undefined;
   #ready = Promise.withResolvers<void>();
+  /** Commands sent to the current thread. */
+  #sent = 0;
+  /** Set while the thread is suspended: the commands for the next one. */
+  #deferred: IndexerCommand[] | undefined;
+  /** Keeps the database open from a suspension until the next thread has opened it. */
+  #held: Disposable | undefined;
 
   constructor(options: IndexerOptions, observer: IndexerObserver) {
     this.#options = options;
@@ -162,18 +177,50 @@ export class Indexer {
     this.#stopping = true;
     clearTimeout(this.#restart);
     const worker = this.#worker;
-    if (worker === undefined) return;
-    const ended = new Promise<void>((resolve) => worker.once("exit", () => resolve()));
     this.#send({ kind: "stop" });
-    await ended;
+    if (worker !== undefined) await new Promise((resolve) => worker.once("exit", resolve));
+    this.#release();
   }
 
   #send(command: IndexerCommand): void {
-    this.#worker?.postMessage(command);
+    if (this.#deferred === undefined) {
+      this.#sent += 1;
+      this.#worker?.postMessage(command);
+    } else {
+      this.#deferred.push(command);
+      this.#endSuspension();
+    }
+  }
+
+  #suspend({ commands }: IdleReport): void {
+    if (commands !== this.#sent) return;
+    try {
+      this.#held = holdOpen(this.#options.file);
+    } catch {
+      // The thread stays, and keeps the database open itself.
+      return;
+    }
+    this.#send({ kind: "stop" });
+    this.#deferred = [];
+  }
+
+  #endSuspension(): void {
+    const commands = this.#deferred ?? [];
+    if (commands.length === 0 || this.#worker !== undefined || this.#stopping) return;
+    this.#deferred = undefined;
+    this.#lastEnd = undefined;
+    this.#spawn();
+    for (const command of commands) this.#send(command);
+  }
+
+  #release(): void {
+    this.#held?.[Symbol.dispose]();
+    this.#held = undefined;
   }
 
   #spawn(): void {
     this.#restart = undefined;
+    this.#sent = 0;
     const beat = new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT);
     const worker = new Worker(new URL("./indexer.worker.ts", import.meta.url), {
       workerData: this.#threadData(beat),
@@ -184,8 +231,12 @@ export class Indexer {
     const watch = this.#watch(worker, new Int32Array(beat), (error) => {
       failure ??= error;
     });
-    worker.on("message", (event: IndexerEvent) => {
-      if (event.kind === "ready") this.#ready.resolve();
+    worker.on("message", (event: IndexerEvent | IdleReport) => {
+      if (event.kind === "idle") return this.#suspend(event);
+      if (event.kind === "ready") {
+        this.#release();
+        this.#ready.resolve();
+      }
       if (event.kind === "indexed" || event.kind === "failed") this.#failures = 0;
       this.#observer.onEvent(event);
     });
@@ -194,7 +245,9 @@ export class Indexer {
     });
     worker.on("exit", (code) => {
       clearInterval(watch);
-      this.#onExit(failure ?? new FullTextError("WORKER_LOST", { reason: `exit ${code}` }));
+      this.#worker = undefined;
+      if (this.#deferred !== undefined) this.#endSuspension();
+      else this.#onExit(failure ?? new FullTextError("WORKER_LOST", { reason: `exit ${code}` }));
     });
   }
 
@@ -223,7 +276,6 @@ export class Indexer {
   }
 
   #onExit(error: Error): void {
-    this.#worker = undefined;
     this.#lastEnd = error;
     if (this.#stopping) return;
     this.#observer.onRestart(error);

@@ -10,7 +10,13 @@ import { FullTextError } from "./errors.ts";
 import { type FollowDeps, followBlobs, indexSkipped, retryFailed } from "./follow-blobs.ts";
 import { resolveDueRevisits } from "./index-blob.ts";
 import { openEmbeddedTarget } from "./index-target.ts";
-import { heartbeatMs, type IndexerCommand, type IndexerEvent, type IndexerThreadData } from "./indexer.ts";
+import {
+  heartbeatMs,
+  type IdleReport,
+  type IndexerCommand,
+  type IndexerEvent,
+  type IndexerThreadData,
+} from "./indexer.ts";
 import { renewDocuments } from "./renew-documents.ts";
 import { inodeOf, isDamage, setAside } from "./schema.ts";
 import type { OpenIndexSource } from "./source.ts";
@@ -24,14 +30,18 @@ const beat = new Int32Array(options.beat);
 Atomics.add(beat, 0, 1);
 const heartbeatTimer = setInterval(() => Atomics.add(beat, 0, 1), heartbeatMs(options.stallMs));
 releaseMemoryWhenIdle();
-const post = (event: IndexerEvent): void => port.postMessage(event);
+const post = (event: IndexerEvent | IdleReport): void => port.postMessage(event);
 const stop = new AbortController();
 let wake = (): void => {};
 let awake = true;
 let rebuild = false;
 let withoutText = new Set(options.withoutText);
+let commands = 0;
+let lastCommandMs = performance.now();
 
 port.on("message", (command: IndexerCommand) => {
+  commands += 1;
+  lastCommandMs = performance.now();
   if (command.kind === "rebuild") {
     // The damaged file was already replaced.
     if (inodeOf(options.file) !== command.inode) return;
@@ -55,6 +65,14 @@ async function sleep(): Promise<void> {
     });
   }
   awake = false;
+}
+
+/** Files that wait for a loading source, and retries, need the poll: no command announces them. */
+async function isIdle({ source, writer }: FollowDeps): Promise<boolean> {
+  if (options.idleMs === undefined || performance.now() < lastCommandMs + options.idleMs) return false;
+  if (writer.setAside(1).length > 0 || writer.revisits.nextDue(Number.MAX_SAFE_INTEGER) !== undefined) return false;
+  const waiting = await source.blobsAfter(writer.cursor.sequence, 1);
+  return waiting.length === 0;
 }
 
 const module = (await import(options.sourceModule)) as { readonly openIndexSource: OpenIndexSource };
@@ -92,6 +110,7 @@ try {
   if (writer.skipped.firsts().size > 0) reportSkipped(deps);
   target.post({ kind: "ready", sequence: writer.cursor.sequence, withdrawn: writer.withdrawn });
   while (!stop.signal.aborted) {
+    const handled = commands;
     await removeWithdrawn(deps, stop.signal);
     await followBlobs(deps, stop.signal);
     // After a withdrawal, another file may hold their originals.
@@ -102,6 +121,7 @@ try {
     if (!stop.signal.aborted) await renewDocuments(deps, stop.signal);
     // The document thread uses about 100 MB.
     await documents.end();
+    if (await isIdle(deps)) post({ kind: "idle", commands: handled });
     await sleep();
   }
   if (rebuild) throw new FullTextError("INDEX_DAMAGED", { file: options.file });

@@ -1,6 +1,6 @@
 /**
  * Lists the sites of collections. Each member of an archive derives them from its catalog: in the background once no files
- * have arrived for a moment, and whenever a reader asks. Until the first reader, the thread ends with its work.
+ * have arrived for a moment, and whenever a reader asks. Without recent readers, the thread ends with its work.
  */
 import { setTimeout as pause } from "node:timers/promises";
 import { isDarkCopy } from "../../archive/access.ts";
@@ -55,6 +55,8 @@ const QUIET_MS = 5_000;
 /** Under a constant stream of files, an update starts after this many checks. */
 const MAX_CHECKS = 60;
 const POLL_MS = 500;
+/** Starting the thread takes several times as long as a page may, so it keeps running for this long after a reader. */
+const READER_IDLE_MS = 10 * 60_000;
 /** A slow bucket or a large site must not hold up its page for longer. */
 const PENDING_MS = 1_000;
 const NO_SITES = { sites: [], total: 0, period: undefined, isUpdating: false };
@@ -68,9 +70,9 @@ export class SiteList implements SiteListService {
   #following: Promise<void> = Promise.resolve();
   /** Calls wait for it, so that they do not reach a thread that is ending. */
   #ending: Promise<void> = Promise.resolve();
-  /** Starting the thread takes several times as long as a page may, so it keeps running for readers. */
-  #hasReaders = false;
-  /** Background work that uses the thread. */
+  /** Set while there are recent readers. */
+  #readerTimer: NodeJS.Timeout | undefined;
+  /** Work that uses the thread. */
   #jobs = 0;
 
   constructor(parts: SiteListParts) {
@@ -85,6 +87,7 @@ export class SiteList implements SiteListService {
 
   async stop(): Promise<void> {
     this.#lifetime.abort();
+    clearTimeout(this.#readerTimer);
     await this.#following;
     await this.#thread.abandon();
     await this.#thread.close();
@@ -119,11 +122,13 @@ export class SiteList implements SiteListService {
   }
 
   async #read<T>(collection: string, call: (view: ViewInput) => Promise<T>): Promise<T | undefined> {
-    this.#hasReaders = true;
+    using _job = this.#beginJob();
+    clearTimeout(this.#readerTimer);
+    this.#readerTimer = setTimeout(() => void this.#afterReaders(), READER_IDLE_MS).unref();
     await this.#ending;
     const config = this.#parts.settings.get("collections", collection)?.value;
     if (config === undefined) return undefined;
-    return call(this.#viewOf(config)).catch((error: unknown) => {
+    return await call(this.#viewOf(config)).catch((error: unknown) => {
       this.#discardIfDamaged(error);
       throw error;
     });
@@ -185,7 +190,13 @@ export class SiteList implements SiteListService {
     while (await this.#thread.call("isRunning", undefined, signal)) await pause(POLL_MS, undefined, { signal });
   }
 
-  /** Unlike a reader, a job does not keep the thread running after its end. */
+  /** Lets the counting that readers have caused finish; the thread then ends. */
+  async #afterReaders(): Promise<void> {
+    const { signal } = this.#lifetime;
+    this.#readerTimer = undefined;
+    await this.#update(signal).catch((error: unknown) => signal.aborted || this.#parts.failed(error));
+  }
+
   #beginJob(): Disposable {
     this.#jobs += 1;
     return {
@@ -197,7 +208,7 @@ export class SiteList implements SiteListService {
   }
 
   #endIfIdle(): void {
-    if (this.#jobs === 0 && !this.#hasReaders) this.#ending = this.#thread.abandon();
+    if (this.#jobs === 0 && this.#readerTimer === undefined) this.#ending = this.#thread.abandon();
   }
 
   #discardIfDamaged(error: unknown): void {

@@ -7,6 +7,7 @@ import type { AdminStatus } from "../../contract/admin-api.ts";
 import type { OpenSearchConfig } from "../../contract/opensearch.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { SYSTEM_CLOCK } from "../../platform/lifecycle/deadline.ts";
+import { THREAD_IDLE_MS } from "../../platform/threads/worker-calls.ts";
 import type { PackageSigner } from "../../protocol/package-signature.ts";
 import { SEARCH_LIMITS } from "../../protocol/search-messages.ts";
 import type { FullTextEngine } from "../../search/engine.ts";
@@ -88,7 +89,12 @@ export function createFullText(
 
 function embeddedEngine(parts: FullTextParts, metrics: FullTextMetrics): FullTextEngine {
   const file = dataFiles(parts.config.dataDir).fullText;
-  const { rebuild, ...indexing } = createIndexing(parts, { file, metrics, isReported: () => true });
+  const { rebuild, ...indexing } = createIndexing(parts, {
+    file,
+    metrics,
+    idleMs: THREAD_IDLE_MS,
+    isReported: () => true,
+  });
   const index = openFullTextIndex({ file, ...READERS, onDamage: rebuild });
   return {
     ...indexing,

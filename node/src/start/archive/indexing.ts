@@ -24,7 +24,7 @@ export interface IndexingParts {
   readonly onFailure: (error: unknown) => void;
 }
 
-interface IndexingOptions extends Pick<IndexerOptions, "file" | "exportTo"> {
+interface IndexingOptions extends Pick<IndexerOptions, "file" | "exportTo" | "idleMs"> {
   readonly metrics: FullTextMetrics;
   /** Of two threads that index the same files, only one is measured and reports unreadable files. */
   readonly isReported: () => boolean;

@@ -2,7 +2,7 @@
 import type { CaptureIndex } from "../../archive/catalog/capture-index.ts";
 import { DamagedFiles } from "../../archive/integrity/damaged-files.ts";
 import { type CatalogFile, FileIntegrity } from "../../archive/integrity/file-integrity.ts";
-import { watchFiles } from "../../archive/integrity/watch-files.ts";
+import { type WatchParts, watchFiles } from "../../archive/integrity/watch-files.ts";
 import type { BlobStore } from "../../archive/storage/blob-store.ts";
 import type { FileEvents } from "../../archive/storage/file-events.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
@@ -25,6 +25,8 @@ interface Watch {
 }
 
 const FILES_PER_CALL = 1_000;
+/** Larger archives are checked at intervals of several minutes or more. */
+const MAX_REMEMBERED_FILES = 5_000;
 
 export function createIntegrity({ dataDir, blobs, index, fileEvents, logger }: Parts): {
   readonly integrity: FileIntegrity;
@@ -39,7 +41,7 @@ export function createIntegrity({ dataDir, blobs, index, fileEvents, logger }: P
   const watch: Watch = {
     load: () => damaged.load(),
     start: () => {
-      watching = watchFiles({ integrity, files: (signal) => catalogFilesOf(index, signal), logger }, lifetime.signal);
+      watching = watchFiles({ integrity, files: rememberedFiles(index, fileEvents), logger }, lifetime.signal);
     },
     stop: async () => {
       lifetime.abort(new DOMException("the node is stopping", "AbortError"));
@@ -47,6 +49,24 @@ export function createIntegrity({ dataDir, blobs, index, fileEvents, logger }: P
     },
   };
   return { integrity, watch };
+}
+
+/** Reuses the list until the archive changes, so that the frequent checks of a small one need no thread of the catalog. */
+function rememberedFiles(index: CaptureIndex, fileEvents: FileEvents): WatchParts["files"] {
+  let last: { readonly until: Promise<void>; readonly files: readonly CatalogFile[] } | undefined;
+  return async function* (signal) {
+    const until = fileEvents.next;
+    if (last?.until === until) {
+      yield* last.files;
+      return;
+    }
+    const files: CatalogFile[] = [];
+    for await (const file of catalogFilesOf(index, signal)) {
+      if (files.length < MAX_REMEMBERED_FILES) files.push(file);
+      yield file;
+    }
+    last = files.length < MAX_REMEMBERED_FILES ? { until, files } : undefined;
+  };
 }
 
 /** Oldest first, once for each collection that has the file. */

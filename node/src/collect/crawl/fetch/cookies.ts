@@ -2,9 +2,10 @@
  * The cookies that sites set during a crawl, because many sites redirect in a loop without them. `tough-cookie` applies
  * RFC 6265; this file keeps sites apart, bounds their memory, and converts saved logins.
  */
-import { getDomain } from "tldts";
+
 import { type Callback, Cookie, CookieJar as RfcCookieJar, Store } from "tough-cookie";
 import type { HeaderField } from "../../../archive/warc/record.ts";
+import { publicSuffixes } from "../../../protocol/public-suffixes.ts";
 import type { SavedCookie } from "../../sessions/session-state.ts";
 
 const MAX_COOKIE_CHARS = 4_096;
@@ -165,7 +166,7 @@ const expiresMsOf = ({ expires }: Cookie): number =>
 /** Browsers compare paths as they are written, but the library decodes that of the URL. */
 const withRawPath = ({ origin, pathname }: URL): string => origin + pathname.replaceAll("%", "%25");
 
-const ownerOf = (host: string): string | null => getDomain(host, { allowPrivateDomains: true });
+const ownerOf = (host: string): string | null => publicSuffixes().getDomain(host, { allowPrivateDomains: true });
 
 /** Servers on other ports of a machine are other sites, but http and https of one name are the same. */
 function siteKey({ hostname, port }: Pick<URL, "hostname" | "port">): string {

@@ -1,6 +1,7 @@
 /** Decides which links a crawl follows. Pure except for the list of public suffixes. */
-import { getDomain } from "tldts";
+
 import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
+import { publicSuffixes } from "../../../protocol/public-suffixes.ts";
 
 export type CrawlScope = CrawlConfig["scope"];
 
@@ -94,7 +95,8 @@ export class Scope {
  * A host without a registered domain, such as an IP address, stands for itself. Each subdomain of `github.io` has its
  * own owner.
  */
-const registeredDomain = ({ hostname }: URL): string => getDomain(hostname, { allowPrivateDomains: true }) ?? hostname;
+const registeredDomain = ({ hostname }: URL): string =>
+  publicSuffixes().getDomain(hostname, { allowPrivateDomains: true }) ?? hostname;
 
 /**
  * The unit by which a shared crawl is divided: everything of one owner, so that a single node controls the load on it.
