@@ -5,6 +5,7 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { rolldown } from "rolldown";
+import { escapeHtmlTemplates } from "./ascii-templates.mjs";
 import { ROOT } from "./build-once.mjs";
 import { loadBuiltinsQuickly } from "./builtin-imports.mjs";
 import { followFileUrls } from "./file-urls.mjs";
@@ -82,7 +83,7 @@ async function write(input, plugins, options) {
     platform: "node",
     // It takes calls such as `decodeURIComponent(url)` for useless when only their exception counts, and removes them.
     treeshake: false,
-    plugins: [...plugins, omitTypeBoxLocales(), loadBuiltinsQuickly()],
+    plugins: [...plugins, escapeHtmlTemplates(), omitTypeBoxLocales(), loadBuiltinsQuickly()],
     onLog: (level, log, show) => {
       if (!EXPECTED_WARNINGS.includes(log.code)) show(level, log);
     },

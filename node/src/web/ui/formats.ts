@@ -12,6 +12,8 @@ export interface Formats {
   readonly size: (bytes: number) => string;
   /** `a, b and c`. */
   readonly list: (items: readonly string[]) => string;
+  /** @param code - ISO 639 */
+  readonly language: (code: string) => string | undefined;
   /** @param month - 1 to 12 */
   readonly month: (month: number) => string;
   /** @param weekday - 1 for Monday to 7 */
@@ -35,6 +37,7 @@ function formatsOf(locale: string, words: { readonly bytes: string; readonly und
   const percents = lazy(() => new Intl.NumberFormat(locale, { style: "percent" }));
   const plurals = lazy(() => new Intl.PluralRules(locale));
   const lists = lazy(() => new Intl.ListFormat(locale));
+  const languages = lazy(() => new Intl.DisplayNames(locale.slice(0, 2), { type: "language" }));
   const months = lazy(() => new Intl.DateTimeFormat(locale, { month: "long", timeZone: "UTC" }));
   const weekdays = lazy(() => new Intl.DateTimeFormat(locale, { weekday: "short", timeZone: "UTC" }));
   const days = lazy(() => new Intl.DateTimeFormat(locale, { dateStyle: "long", timeZone: "UTC" }));
@@ -54,6 +57,7 @@ function formatsOf(locale: string, words: { readonly bytes: string; readonly und
       return `${value < 10 && step > 0 ? tenths().format(value) : numbers().format(Math.round(value))} ${units[step]}`;
     },
     list: (items) => lists().format(items),
+    language: (code) => languages().of(code),
     month: (month) => months().format(Date.UTC(2000, month - 1)),
     // The year 2001 began on a Monday.
     weekday: (weekday) => weekdays().format(Date.UTC(2001, 0, weekday)),

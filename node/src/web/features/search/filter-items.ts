@@ -98,12 +98,7 @@ function facet(
   return html`<div><p id="facet-${kind}">${t.facets[kind]}</p><ul aria-labelledby="facet-${kind}">${items}</ul></div>`;
 }
 
-const LANGUAGE_NAMES: Catalog<Intl.DisplayNames> = {
-  en: new Intl.DisplayNames("en", { type: "language" }),
-  de: new Intl.DisplayNames("de", { type: "language" }),
-};
-
 /** Peers can send any text as a code. */
 function languageName(code: string, language: Language): string {
-  return (/^[a-z]{2,3}$/.test(code) && LANGUAGE_NAMES[language].of(code)) || code;
+  return (/^[a-z]{2,3}$/.test(code) && FORMATS[language].language(code)) || code;
 }
