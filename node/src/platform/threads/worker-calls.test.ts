@@ -1,13 +1,14 @@
-import { writeFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
+import { waitUntil } from "../../../../test/testkit/wait-until.ts";
 import { WorkerCalls } from "./worker-calls.ts";
 
 const ANSWERING = new URL("./worker-calls.ts", import.meta.url).href;
 
-async function callsOf(source: string) {
+async function callsOf(source: string, idleMs?: number) {
   const dir = await tempDir("worker");
   const file = join(dir.path, "thread.mjs");
   await writeFile(file, source);
@@ -15,6 +16,7 @@ async function callsOf(source: string) {
     url: pathToFileURL(file),
     name: "asked",
     workerData: undefined,
+    idleMs,
   });
   return {
     calls,
@@ -44,3 +46,17 @@ test(
   },
   DEADLINE_MS,
 );
+
+test("a thread that still works on an aborted call is not idle", async () => {
+  await using slow = await callsOf(
+    `import { handleCalls } from ${JSON.stringify(ANSWERING)};
+     import { writeFileSync } from "node:fs"; import { setTimeout } from "node:timers/promises";
+     handleCalls(() => ({ ask: async (file) => writeFileSync(file, await setTimeout(100, "done")) }), { name: "asked" });`,
+    1,
+  );
+  await using dir = await tempDir("worker");
+  const file = join(dir.path, "result");
+  await expect(slow.calls.call("ask", file, AbortSignal.timeout(1))).rejects.toMatchObject({ name: "TimeoutError" });
+  await waitUntil("the thread to end", () => !slow.calls.isRunning, { deadlineMs: DEADLINE_MS });
+  expect(await readFile(file, "utf8")).toBe("done");
+});

@@ -1,13 +1,15 @@
 /** Files that hang or crash the indexer's thread are set aside after three attempts; everything else stays searchable. */
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { openIndexInProcess } from "../../../../test/testkit/index-in-process.ts";
 import { listBlob, POISON } from "../../../../test/testkit/listed-captures.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { waitUntil } from "../../../../test/testkit/wait-until.ts";
+import { watchThreads } from "../../../../test/testkit/watched-threads.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";
 import { IndexWriter } from "./index-writer.ts";
-import { Indexer, type IndexerEvent, RESTART } from "./indexer.ts";
+import { Indexer, type IndexerEvent, type IndexerOptions, RESTART } from "./indexer.ts";
 import { openWriter } from "./schema.ts";
 
 const FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
@@ -33,7 +35,12 @@ function recordAttempts(dir: string, attempts: number): void {
 }
 
 /** @param onExit - called when a thread has exited unexpectedly, and the next one is scheduled */
-async function startIndexer(dir: string, stallMs: number, onExit: (indexer: Indexer) => unknown) {
+async function startIndexer(
+  dir: string,
+  stallMs: number,
+  onExit: (indexer: Indexer) => unknown,
+  more: Partial<IndexerOptions> = {},
+) {
   const events: IndexerEvent[] = [];
   const exits: Error[] = [];
   const indexer: Indexer = new Indexer(
@@ -45,6 +52,7 @@ async function startIndexer(dir: string, stallMs: number, onExit: (indexer: Inde
       program: "1.0",
       stallMs,
       heapMb: 128,
+      ...more,
     },
     {
       onEvent: (event) => void events.push(event),
@@ -58,6 +66,7 @@ async function startIndexer(dir: string, stallMs: number, onExit: (indexer: Inde
   return {
     events,
     exits,
+    wake: () => indexer.wake(),
     setAside: () => events.findLast((event) => event.kind === "set-aside")?.blobs ?? [],
     [Symbol.asyncDispose]: () => indexer.stop(),
   };
@@ -128,4 +137,24 @@ test("pauses between failing threads double up to a minute", () => {
   expect([1, 2, 3, 6, 7, 1_000].map((failures) => backoffMs(RESTART, failures))).toEqual([
     1_000, 2_000, 4_000, 32_000, 60_000, 60_000,
   ]);
+});
+
+test("an idle thread exits, and the next file starts another, which is not a restart", async () => {
+  await using dir = await tempDir("indexer");
+  using threads = watchThreads();
+  await addFile(dir.path, 1, "first");
+  await using running = await startIndexer(dir.path, TEST_MS, () => {}, { idleMs: 0 });
+  const indexed = () => running.events.flatMap((event) => (event.kind === "indexed" ? [event.sequence] : []));
+  await threads.allExited();
+  expect(indexed()).toEqual([1]);
+  expect(existsSync(`${databaseIn(dir.path)}-shm`)).toBe(true);
+  await addFile(dir.path, 2, "second");
+  running.wake();
+  await waitUntil("the second file", () => indexed().includes(2), WAIT);
+  // This one arrives at about the time at which the thread is suspended.
+  await addFile(dir.path, 3, "third");
+  running.wake();
+  await waitUntil("the third file", () => indexed().includes(3), WAIT);
+  await threads.allExited();
+  expect(running.exits).toEqual([]);
 });

@@ -3,6 +3,7 @@
  * finish, and stops.
  */
 
+import { flushCompileCache } from "node:module";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { REPLAY_ADVICE } from "../../contract/replay-mode.ts";
 import { certificateFile } from "../../federation/identity/local-identity.ts";
@@ -18,7 +19,6 @@ import { KeptPorts } from "../../web/kept-ports.ts";
 import { LiveConfig } from "../live-config.ts";
 import { createNode } from "../node.ts";
 import { configuredHosts } from "../replay-hosts.ts";
-import { createReplica } from "../replica.ts";
 import { assumeRole, type Role, roleChanged } from "../role.ts";
 import { displayAddress, type Node } from "../running-node.ts";
 import type { Input } from "./declarations/all-commands.ts";
@@ -52,7 +52,9 @@ async function run(loaded: Role, live: LiveConfig, logger: Logger, stop: AbortSi
   const proxies = proxiesInUse();
   if (proxies !== undefined) logger.info(proxies, "outgoing connections use a proxy");
   const isReplica = loaded.member === "replica" && primary !== undefined;
-  const node = await (isReplica ? createReplica(loaded, primary.url, logger) : createNode(loaded, logger));
+  const node = await (isReplica
+    ? (await import("../replica.ts")).createReplica(loaded, primary.url, logger)
+    : createNode(loaded, logger));
   const { settings } = node;
   const file = live.follow(settings);
   node.state.noteOnDemand(() => live.problem);
@@ -73,6 +75,8 @@ async function run(loaded: Role, live: LiveConfig, logger: Logger, stop: AbortSi
   live.started();
   if (node.state.phase === "Starting") node.state.setPhase("Serving");
   announce(loaded, node, logger);
+  // Otherwise Node keeps the cache in memory until it exits, and a node that is killed never writes it.
+  flushCompileCache();
   await aborted(ending);
   if (node.outdated.aborted) {
     // Accepting another file now would fork the archive's journal.
