@@ -54,6 +54,7 @@ export { copyCountsOf } from "./settings/policies.ts";
 export * from "./settings/relay.ts";
 export * from "./settings/sources.ts";
 export * from "./settings-document.ts";
+export * from "./settings-files.ts";
 export * from "./signature.ts";
 export * from "./source-and-crawl-checks.ts";
 export * from "./stored-documents.ts";

@@ -17,10 +17,6 @@ export const SETTINGS_VARIABLES = {
   credentials: "ARCHIVE_CREDENTIALS",
 } as const;
 
-export const SETTINGS_FILE = "settings.json";
-/** In the data folder. Each seed list is named by its SHA-256. */
-export const SEED_LISTS_FOLDER = "seed-lists";
-
 /** The node validates each entry by itself. */
 const Entries = Type.Array(Type.Unknown());
 const ByFileName = <T extends Type.TSchema>(value: T) =>

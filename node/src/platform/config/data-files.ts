@@ -1,6 +1,6 @@
 /** The only definition of the data folder's layout: every file and folder, and what it holds. */
 import { join } from "node:path";
-import { SEED_LISTS_FOLDER, SETTINGS_FILE } from "../../contract/settings-document.ts";
+import { SEED_LISTS_FOLDER, SETTINGS_FILE } from "../../contract/settings-files.ts";
 
 export function dataFiles(dataDir: string) {
   const at = (name: string) => join(dataDir, name);

@@ -8,12 +8,8 @@ import type { Settings } from "../../archive/settings/settings.ts";
 import type { BrowserPods } from "../../contract/browser-pods.ts";
 import { documentDigest } from "../../contract/sequenced-documents.ts";
 import { entryKey, membersOf } from "../../contract/settings/accept-entries.ts";
-import {
-  type BackupPolicy,
-  SETTINGS_FILE,
-  type SettingsDocument,
-  SettingsDocumentSchema,
-} from "../../contract/settings-document.ts";
+import { type BackupPolicy, type SettingsDocument, SettingsDocumentSchema } from "../../contract/settings-document.ts";
+import { SETTINGS_FILE } from "../../contract/settings-files.ts";
 import { compressedFile } from "../../contract/stored-documents.ts";
 import { IdentityError } from "../../federation/identity/errors.ts";
 import { DocumentHolder, type Sequenced } from "../../federation/identity/sequenced-document.ts";

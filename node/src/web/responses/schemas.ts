@@ -1,6 +1,6 @@
 /** JSON schemas of `/api/v1`. The OpenAPI document and `docs/reference/http-api.md` are generated from them, too. */
 import Type from "typebox";
-import { FileOriginSchema } from "../../contract/file-origin.ts";
+import { FileOriginSchema } from "../../contract/file-origin-schema.ts";
 import { PROBLEM_TYPE, PROBLEMS } from "./problem.ts";
 
 export const COLLECTION_NAME_PATTERN = "^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$";
