@@ -48,8 +48,8 @@ export class InMemoryStore implements Coordination {
     this.#drop(name);
     this.#kept.set(name, { text, untilMs: this.#monotonicMs() + forMs });
     this.#chars += text.length;
-    for (const oldest of this.#kept.keys()) {
-      if (this.#chars <= this.#limits.chars) return;
+    for (const [oldest, { untilMs }] of this.#kept) {
+      if (this.#chars <= this.#limits.chars && untilMs > this.#monotonicMs()) return;
       this.#drop(oldest);
     }
   }

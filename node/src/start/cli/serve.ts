@@ -74,9 +74,9 @@ async function run(loaded: Role, live: LiveConfig, logger: Logger, stop: AbortSi
   }
   live.started();
   if (node.state.phase === "Starting") node.state.setPhase("Serving");
-  announce(loaded, node, logger);
   // Otherwise Node keeps the cache in memory until it exits, and a node that is killed never writes it.
   flushCompileCache();
+  announce(loaded, node, logger);
   await aborted(ending);
   if (node.outdated.aborted) {
     // Accepting another file now would fork the archive's journal.
