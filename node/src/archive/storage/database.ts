@@ -1,5 +1,5 @@
 /** Opens SQLite files with the settings that all indexes of the node need, and updates their schema. */
-import { statSync } from "node:fs";
+import { accessSync, statSync } from "node:fs";
 import { DatabaseSync, type StatementSync } from "node:sqlite";
 import { StorageError, storageErrorOf } from "./errors.ts";
 
@@ -57,12 +57,14 @@ export function openForReading(file: string): DatabaseSync {
 
 /**
  * Keeps a database open while its threads come and go. The last connection to close deletes the WAL and its index, and
- * on a full or read-only volume no reader could create them again. The file must exist.
+ * on a full or read-only volume no reader could create them again.
  *
- * @throws {StorageError}
+ * @throws {StorageError} of the volume; {Error} if the file does not exist
  */
 export function holdOpen(file: string): Disposable {
   return opened(file, () => {
+    // SQLite would create it.
+    accessSync(file);
     using held = new DisposableStack();
     held.use(new DatabaseSync(file, { timeout: BUSY_MS })).exec("PRAGMA user_version");
     return held.move();
