@@ -84,6 +84,7 @@ test("four thousand untrusted nodes leave 90% of a search's slots to trusted arc
     isTrialDue: never,
     isThrottled: never,
     missesOf: () => 0,
+    hadLessTime: () => false,
   };
   for (let questions = 0; questions < 100; questions += 1) {
     const { asked } = selectPeers([...sybils, ...honest], { ...rules, gainOf: () => 1, random });
