@@ -50,7 +50,7 @@ export async function readCaptures(
   const add = (current: Inspected | undefined): void | Promise<void> => {
     if (current === undefined) return undefined;
     tally.record(current);
-    return pairs.add(current);
+    return visitor.row === undefined ? undefined : pairs.add(current);
   };
   const take = (entry: ArchiveEntry): void | Promise<void> => {
     visitor.progress?.(entry.kind === "damage" ? endOf(entry.damage) : entry.record.place.offset);

@@ -180,12 +180,14 @@ function argument(text: string): readonly [string, string] {
 }
 
 const PERCENT = 0x25;
+const ESCAPED_OR_NON_ASCII = /[%\u0080-\uffff]/;
 
 /**
  * The bytes of a text in UTF-8, one character for each, with `%XX` decoded until none is left: `%2541` becomes `A`.
  * This takes a single pass, because a URL of a megabyte may nest its escapes half a million times.
  */
 function unescapeAll(text: string): string {
+  if (!ESCAPED_OR_NON_ASCII.test(text)) return text;
   const bytes = Buffer.from(text, "utf8");
   let end = 0;
   for (const byte of bytes) {

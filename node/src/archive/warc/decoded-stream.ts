@@ -64,7 +64,7 @@ export class DecodedStream {
 
   /** What is buffered and not yet taken. */
   get ahead(): Uint8Array {
-    return this.#buffer.subarray(this.#at);
+    return this.#at === 0 ? this.#buffer : this.#buffer.subarray(this.#at);
   }
 
   get aheadBytes(): number {

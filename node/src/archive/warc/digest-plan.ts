@@ -52,6 +52,7 @@ export function digestOutcome(
   plan: DigestPlan,
   digestOf: (form: DigestForm, algorithm: string) => Buffer | undefined,
 ): DigestOutcome {
+  if (plan.block === undefined && plan.payload === undefined && plan.unsupported === 0) return NO_DIGESTS;
   const fits = (form: DigestForm, { algorithm, bytes }: ParsedDigest): boolean =>
     digestOf(form, algorithm)?.equals(bytes) ?? false;
   const { block, payload, unsupported } = plan;
@@ -72,5 +73,6 @@ export function digestOutcome(
   };
 }
 
+const NO_DIGESTS: DigestOutcome = { verified: 0, mismatched: 0, unsupported: 0, matched: undefined };
 /** Ordered by how often writers use them. */
 const PAYLOAD_FORMS: readonly DigestForm[] = ["payload", "chunked-payload", "block"];

@@ -6,11 +6,12 @@
  * @see https://www.rfc-editor.org/rfc/rfc1952
  */
 import { Readable } from "node:stream";
-import { constants, crc32, createInflateRaw, type InflateRaw, inflateRawSync } from "node:zlib";
+import { constants, crc32, createInflateRaw, inflateRawSync } from "node:zlib";
 import { chunksFrom, type SourceWindow, STREAM_BYTES } from "./byte-source.ts";
 import { openGzipRun } from "./gzip-run.ts";
 import { type MemberCodec, MemberDamage, type MemberOutcome, MemberTruncated, type MemoryLimits } from "./members.ts";
 import { startsRecord } from "./record-head.ts";
+import { zlibResult } from "./zlib-result.ts";
 
 const TRAILER_BYTES = 8;
 const DAMAGED = "gzip data damaged";
@@ -70,13 +71,11 @@ function gzipHeaderLength(bytes: Uint8Array): number | undefined {
   return at < bytes.length ? at : undefined;
 }
 
-/** The option `info` makes zlib also return its engine, whose `bytesWritten` counts the bytes taken from the input. */
 function inflateWhole(stored: Uint8Array, head: number, maxDecoded: number): MemberOutcome {
   const options = { info: true, chunkSize: 1 << 14, maxOutputLength: maxDecoded };
-  const result = inflateRawSync(stored.subarray(head), options) as unknown as { buffer: Buffer; engine: InflateRaw };
-  const end = head + result.engine.bytesWritten;
+  const { output: bytes, inputBytes } = zlibResult(inflateRawSync(stored.subarray(head), options));
+  const end = head + inputBytes;
   if (end + TRAILER_BYTES > stored.length) return { kind: "damaged", reason: CUT };
-  const bytes = result.buffer;
   if (!trailerFits(stored.subarray(end), crc32(bytes), bytes.length)) return { kind: "damaged", reason: DAMAGED };
   return { kind: "whole", bytes, length: end + TRAILER_BYTES };
 }

@@ -6,8 +6,9 @@
  * (damage, padding, empty members, bytes that only look like a member's start) is not treated as a run, and is read
  * member by member.
  */
-import { type Gunzip, gunzipSync } from "node:zlib";
+import { gunzipSync } from "node:zlib";
 import type { MemberRun, WholeMember } from "./members.ts";
+import { zlibResult } from "./zlib-result.ts";
 
 /** A run has at most this many decoded bytes, in one buffer that its records share. Twice as much was not faster. */
 const MAX_DECODED = 1 << 20;
@@ -67,8 +68,8 @@ function nextStart(bytes: Buffer, from: number): number {
 function decodeAll(bytes: Buffer, decoded: number): Buffer | undefined {
   try {
     const options = { info: true, chunkSize: Math.max(64, decoded + 1), maxOutputLength: decoded + 1 };
-    const { buffer, engine } = gunzipSync(bytes, options) as unknown as { buffer: Buffer; engine: Gunzip };
-    return buffer.length === decoded && engine.bytesWritten === bytes.length ? buffer : undefined;
+    const { output, inputBytes } = zlibResult(gunzipSync(bytes, options));
+    return output.length === decoded && inputBytes === bytes.length ? output : undefined;
   } catch {
     return undefined;
   }

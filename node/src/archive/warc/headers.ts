@@ -26,7 +26,9 @@ const MAX_RETURNS = 3;
  */
 export function headerLength(bytes: Uint8Array, from = 0): number | undefined {
   const start = Math.max(0, from - 1 - MAX_RETURNS);
-  for (let at = bytes.indexOf(LF, start); at !== -1; at = bytes.indexOf(LF, at + 1)) {
+  // Lines are so short that a loop is faster than a call of `indexOf` for each.
+  for (let at = start, end = bytes.length; at < end; at++) {
+    if (bytes[at] !== LF) continue;
     let next = at + 1;
     while (bytes[next] === CR && next <= at + MAX_RETURNS) next++;
     if (bytes[next] === LF) return next + 1;
@@ -40,16 +42,13 @@ export function headerLength(bytes: Uint8Array, from = 0): number | undefined {
  */
 export function headerText(bytes: Uint8Array): string {
   const buffer = Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  const latin1 = buffer.toString("latin1");
-  if (!NOT_ASCII.test(latin1)) return latin1;
-  const text = buffer.toString("utf8");
+  const text = buffer.toString();
   if (!text.includes(UNREADABLE)) return text;
-  return latin1.replace(NOT_ASCII_LINE, (line) => {
+  return buffer.toString("latin1").replace(NOT_ASCII_LINE, (line) => {
     const read = Buffer.from(line, "latin1").toString("utf8");
     return read.includes(UNREADABLE) ? line : read;
   });
 }
-const NOT_ASCII = /[\u0080-\u00ff]/;
 const UNREADABLE = "\ufffd";
 /** From the first such byte to the end of its line. */
 const NOT_ASCII_LINE = /[\u0080-\u00ff][^\n]*/g;
@@ -61,14 +60,14 @@ export function parseFields(text: string): { readonly startLine: string; readonl
   let colon = firstEnd;
   for (let start = firstEnd + 1; start < text.length; ) {
     const end = endOfLine(text, start);
-    const last = fields.at(-1);
+    const last = isFold(text.charCodeAt(start)) ? fields.at(-1) : undefined;
     // NOTE: search for the next colon only once the previous one is passed. Otherwise a header of only line ends takes
     // quadratic time.
     if (colon < start) colon = indexOr(text.indexOf(":", start), text.length);
-    if (isFold(text.charCodeAt(start)) && last !== undefined) {
+    if (last !== undefined) {
       last[1] = folded(last[1], trimmed(text, start, end));
     } else if (colon > start && colon < end) {
-      fields.push([text.slice(start, colon).trimEnd(), trimmed(text, colon + 1, end)]);
+      fields.push([trimmedEnd(text, start, colon), trimmed(text, colon + 1, end)]);
     }
     start = end + 1;
   }
@@ -99,7 +98,18 @@ function trimmed(text: string, start: number, end: number): string {
   let to = end;
   while (from < to && isBlank(text.charCodeAt(from))) from++;
   while (to > from && isBlank(text.charCodeAt(to - 1))) to--;
-  return text.slice(from, to).trim();
+  if (from === to) return "";
+  const value = text.slice(from, to);
+  return isVisible(text.charCodeAt(from)) && isVisible(text.charCodeAt(to - 1)) ? value : value.trim();
+}
+
+function trimmedEnd(text: string, start: number, end: number): string {
+  const value = text.slice(start, end);
+  return isVisible(text.charCodeAt(end - 1)) ? value : value.trimEnd();
+}
+
+function isVisible(code: number): boolean {
+  return code > 0x20 && code < 0x7f;
 }
 
 function isFold(code: number): boolean {
@@ -155,13 +165,13 @@ export function parseWarcHead(bytes: Uint8Array): HeadOutcome {
   const version = hasVersion ? WARC_LINE.exec(startLine)?.[1] : NO_VERSION;
   if (version === undefined) return { reason: "not a record header" };
   const stated = warcContentLength(fields);
-  const head = { format: "warc", version, fields, length: bytes.length } as const;
+  const { length } = bytes;
   // Without a version line, only a `WARC-Type` distinguishes a header from the remainder of a truncated one.
   const isTyped = fieldOf(fields, "warc-type") !== undefined;
   if (!hasVersion && !isTyped) return { reason: "not a record header" };
-  if (typeof stated === "number") return { head: { ...head, contentLength: stated } };
+  if (typeof stated === "number") return { head: { format: "warc", version, fields, length, contentLength: stated } };
   if (!isTyped) return { reason: stated };
-  return { head: { ...head, contentLength: 0, lengthProblem: stated } };
+  return { head: { format: "warc", version, fields, length, contentLength: 0, lengthProblem: stated } };
 }
 
 /** Repeated lengths are fine while they agree; which of two different ones is right cannot be known. */

@@ -89,10 +89,9 @@ export function parseHttpHead(bytes: Uint8Array): HttpHead | undefined {
   const text = headerText(bytes.subarray(start, length));
   const { startLine, fields } = parseFields(text.includes("\n") ? text : text.replaceAll("\r", "\n"));
   const status = RESPONSE.exec(startLine)?.[1];
-  const common = { startLine, headers: fields, length } as const;
   if (status !== undefined || HTTP_START.test(startLine)) {
-    return { ...common, status: Number(status ?? 0), method: undefined };
+    return { startLine, headers: fields, length, status: Number(status ?? 0), method: undefined };
   }
   const method = /^([A-Z]+) \S/.exec(startLine)?.[1];
-  return method === undefined ? undefined : { ...common, status: 0, method };
+  return method === undefined ? undefined : { startLine, headers: fields, length, status: 0, method };
 }

@@ -30,7 +30,7 @@ class DigestForms {
   readonly #body: Parts;
   readonly #isChunked: boolean;
   #payload: Parts | undefined;
-  readonly #digests = new Map<string, Buffer>();
+  #digests: Map<string, Buffer> | undefined;
 
   constructor(block: Uint8Array, http: HttpHead | undefined) {
     this.#block = [block];
@@ -49,6 +49,7 @@ class DigestForms {
     const parts = form === "payload" ? this.payload : form === "block" ? this.#block : this.#body;
     // NOTE: without an HTTP head the payload is the whole block, and one digest serves for both.
     const key = parts === this.#block ? algorithm : `${algorithm} ${form}`;
+    this.#digests ??= new Map();
     const digest = this.#digests.get(key) ?? digestOf(algorithm, parts);
     this.#digests.set(key, digest);
     return digest;

@@ -17,6 +17,12 @@ const LF = 0x0a;
 /** Decoded bytes searched for a next record inside one member, before the rest of it is skipped. */
 const MAX_SEARCH_BYTES = 64 << 20;
 
+interface MemberReading {
+  readonly costs?: SearchCosts;
+  /** See `readArchive`. */
+  readonly wantedFrom?: (() => number) | undefined;
+}
+
 /**
  * Yields entries in the order of the file, in groups that can be iterated synchronously: a promise for each of many
  * small records costs more than reading it.
@@ -27,11 +33,11 @@ export async function* readMemberRecords(
   window: SourceWindow,
   codec: MemberCodec,
   from: number,
-  costs = new SearchCosts(),
+  { costs = new SearchCosts(), wantedFrom }: MemberReading = {},
 ): AsyncGenerator<Iterable<ArchiveEntry>, number> {
   const file: MemberFile = { window, codec, search: new MemberSearch(window, codec, costs) };
   const runs = new Runs(window, codec);
-  for (let offset = from; offset < window.size; ) {
+  for (let offset = from; offset < window.size; offset = Math.max(offset, wantedFrom?.() ?? 0)) {
     const run = await runs.at(offset);
     if (run.members.length > 0) offset = yield* readWhole(file, run.members, offset);
     else {

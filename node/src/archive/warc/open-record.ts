@@ -60,14 +60,13 @@ export function* openBlock(
 function memoryRecord(stream: DecodedStream, head: RecordHead, place: PendingPlace): OpenRecord {
   const bytes = stream.ahead.subarray(0, head.contentLength);
   stream.skip(head.contentLength);
-  const block: RecordBlock = {
-    length: bytes.length,
-    bytes,
-    async *chunks() {
-      if (bytes.length > 0) yield bytes;
-    },
-  };
+  const block: RecordBlock = { length: bytes.length, bytes, chunks: () => asOneChunk(bytes) };
   return { record: recordOf(head, place, block), finish: undefined };
+}
+
+/** Not a closure: creating a generator function for each record is slow. */
+async function* asOneChunk(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
+  if (bytes.length > 0) yield bytes;
 }
 
 function streamedRecord(stream: DecodedStream, head: RecordHead, place: PendingPlace): OpenRecord {

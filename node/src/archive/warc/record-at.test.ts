@@ -5,7 +5,7 @@ import { pageRecord } from "../../../../test/testkit/warc-builder.ts";
 import { memorySource, STREAM_BYTES } from "./byte-source.ts";
 import { ONE_RECORD } from "./members.ts";
 import type { ArchiveRecord, ByteSource } from "./record.ts";
-import { readRecordAt } from "./record-reader.ts";
+import { readArchive, readRecordAt } from "./record-reader.ts";
 
 const FIRST = { offset: 0, skip: 0 };
 const MIB = 1 << 20;
@@ -46,6 +46,22 @@ test.each([
     }
   },
 );
+
+test("gzip members before the wanted record are not read", async () => {
+  const bodies = ["first", Buffer.alloc(16 * MIB), "last"];
+  const members = bodies.map((body, n) => gzipSync(pageRecord(`http://example.com/${n}`, body), { level: 0 }));
+  const file = Buffer.concat(members);
+  let readBytes = 0;
+  const source = watched(file, (length) => {
+    readBytes += length;
+  });
+  const found: unknown[] = [];
+  for await (const entry of readArchive(source, undefined, () => file.length - members[2]!.length)) {
+    found.push(entry.kind === "record" && entry.record.targetUri);
+  }
+  expect(found).toEqual(["http://example.com/0", "http://example.com/2"]);
+  expect(readBytes).toBeLessThan(5 * MIB);
+});
 
 /** One wrong byte in the checksum of a gzip member. */
 function withWrongSum(member: Buffer): Buffer {

@@ -30,7 +30,8 @@ export function* skipEndMark(stream: DecodedStream): Steps<void> {
 /** Reads the header at the stream's position. The stream advances past the header only if it is valid. */
 export function* readHead(stream: DecodedStream): Steps<HeadOutcome> {
   if (stream.lacks(START_BYTES)) yield START_BYTES;
-  const isWarc = startsWithWarc(stream.ahead) || startsWithField(stream.ahead);
+  const { ahead } = stream;
+  const isWarc = startsWithWarc(ahead) || startsWithField(ahead);
   const outcome = isWarc ? yield* readWarcHead(stream) : yield* readArcHead(stream);
   if ("head" in outcome) stream.skip(outcome.head.length);
   return outcome;

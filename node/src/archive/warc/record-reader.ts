@@ -31,9 +31,15 @@ const END_BYTES = 16;
  * Yields every record of a file in stored order, with the damage between them.
  *
  * Read a record's block before you ask for the next entry. Ending the loop early closes everything.
+ *
+ * @param wantedFrom - the offset of the next record that the caller needs; gzip members before it may be left out
  */
-export async function* readArchive(source: ByteSource, signal?: AbortSignal): AsyncGenerator<ArchiveEntry, void> {
-  for await (const group of readEntryGroups(source)) {
+export async function* readArchive(
+  source: ByteSource,
+  signal?: AbortSignal,
+  wantedFrom?: () => number,
+): AsyncGenerator<ArchiveEntry, void> {
+  for await (const group of readEntryGroups(source, wantedFrom)) {
     for (const entry of group) {
       signal?.throwIfAborted();
       yield entry;
@@ -42,7 +48,10 @@ export async function* readArchive(source: ByteSource, signal?: AbortSignal): As
 }
 
 /** The same in groups that can be iterated synchronously, for callers that read millions of small records. */
-export async function* readEntryGroups(source: ByteSource): AsyncGenerator<Iterable<ArchiveEntry>, void> {
+export async function* readEntryGroups(
+  source: ByteSource,
+  wantedFrom?: () => number,
+): AsyncGenerator<Iterable<ArchiveEntry>, void> {
   const window = new SourceWindow(source, WINDOW_BYTES);
   let compression = await compressionOf(window, 0);
   let codec: MemberCodec | undefined;
@@ -52,7 +61,10 @@ export async function* readEntryGroups(source: ByteSource): AsyncGenerator<Itera
     offset =
       compression === "none" || codec === undefined
         ? yield* readPlainRecords(window, offset, costs)
-        : yield* readMemberRecords(window, codec, offset, costs);
+        : yield* readMemberRecords(window, codec, offset, {
+            costs,
+            wantedFrom: codec === gzipCodec ? wantedFrom : undefined,
+          });
     if (offset >= window.size) return;
     compression = await compressionOf(window, offset);
   }
