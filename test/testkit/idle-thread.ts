@@ -1,4 +1,5 @@
 /** The indexer thread's context without failures, for tests whose files contain only pages. */
+import { PagePool } from "../../node/src/search/index/page-pool.ts";
 
 /** A PDF among the pages would be a mistake of the test. */
 const readDocument = () => Promise.reject(new Error("no document was expected"));
@@ -8,6 +9,13 @@ export const IDLE_THREAD = {
   lastEnd: undefined,
   pause: async () => {},
   cpuMs: () => 0,
+  pages: new PagePool({
+    store: "embedded",
+    maxExtraThreads: 0,
+    bytesPerStart: 0,
+    spareMemoryBytes: () => 0,
+    cpuMs: () => 0,
+  }),
   documents: { read: readDocument },
 };
 

@@ -50,6 +50,23 @@ test("documents of more than 32 MiB have their text", { tags: "full" }, async ()
   expect(await readdir(join(node.dataDir, "incoming"))).toEqual([]);
 });
 
+test("a backlog of pages between large images and scripts is indexed completely", async () => {
+  const site = "https://gallery.example.org";
+  const comment = `<!--${"x".repeat(100_000)}-->`;
+  const group = (n: number) => [
+    recorded(
+      `${site}/${n}/etching.jpg`,
+      { "Content-Type": "image/jpeg" },
+      randomBytes(n % 10 === 0 ? 200_000 : 40_000),
+    ),
+    recorded(`${site}/${n}/a`, { "Content-Type": "text/html" }, `${comment}<p>mezzotint ${n}`),
+    recorded(`${site}/${n}/b`, { "Content-Type": "text/html" }, `${comment}<p>aquatint ${n}`),
+    recorded(`${site}/${n}/etching.js`, { "Content-Type": "text/javascript" }, randomBytes(40_000)),
+  ];
+  await store(Array.from({ length: 40 }, (_none, n) => group(n)).flat());
+  for (const word of ["etching", "mezzotint", "aquatint"]) expect(await archive.search(word), word).toHaveLength(40);
+});
+
 test("a revisit of another URL is found under its own, and the export says that it has no payload", async () => {
   const [old, moved] = ["https://old.example.org/", "https://moved.example.org/"];
   const body = "<title>Programme</title>more zwiebelfisch";

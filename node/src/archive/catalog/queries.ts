@@ -260,7 +260,7 @@ function withdrawals(database: DatabaseSync): Pick<
     withdrawnAfter: ({ sequence, limit }) =>
       prepared(
         database,
-        "SELECT sequence, blob, hash FROM withdrawn WHERE sequence > :sequence ORDER BY sequence LIMIT :limit",
+        "SELECT sequence, blob, hash FROM withdrawn WHERE sequence > :sequence ORDER BY sequence LIMIT :limit + 0",
       )
         .all({ sequence, limit })
         .map((row) => ({ sequence: Number(row["sequence"]), blob: Number(row["blob"]), hash: String(row["hash"]) })),

@@ -1,6 +1,7 @@
 /**
  * Gives the indexer the archive's files in the order of the catalog. Each file is read once from start to end, so that
- * a file that is packed into a single gzip member costs no more than any other. Runs in the indexer's thread and has
+ * a file that is packed into a single gzip member costs no more than any other. Large records without text are
+ * passed over. Runs in the indexer's thread and has
  * its own database connection.
  */
 
@@ -25,7 +26,8 @@ import { decodeContent, openPayload } from "../../archive/warc/payload.ts";
 import type { ArchiveRecord, RecordPlace } from "../../archive/warc/record.ts";
 import { readArchive, readRecordAt } from "../../archive/warc/record-reader.ts";
 import { fieldOf } from "../../contract/header-field.ts";
-import { PAGE_URL, RENDERED_TEXT_URL } from "./capture-body.ts";
+import { isMedia, isSearchable, PAGE_URL, RENDERED_TEXT_URL } from "./capture-body.ts";
+import { OriginalFiles } from "./original-files.ts";
 import type {
   CaptureKey,
   IndexSource,
@@ -45,6 +47,8 @@ export interface ArchiveSourceOptions {
 }
 
 const ROWS_PER_CALL = 1_000;
+/** Smaller records are decoded together with their neighbours anyway. */
+const PASSED_OVER_BYTES = 32 * 1_024;
 /** Enough of a payload to detect its type. */
 const START_BYTES = 64 * 1_024;
 
@@ -53,13 +57,16 @@ export function openIndexSource(options: unknown): IndexSource {
   const files = new FileLocations(locations);
   const database = openForReading(file);
   const queries = catalogQueries(database);
-  const parts = { queries, open: (hash: string) => files.open(hash), spoolFolder };
+  const open = (hash: string): Promise<FileSource> => files.open(hash);
+  const originals = new OriginalFiles(open);
+  const parts = { queries, open, originals, spoolFolder };
   return {
     isLoading: () => files.inPlace.isLoading(Date.now()),
     blobsAfter: async (sequence, limit) => queries.blobsAfter({ sequence, limit }),
     withdrawnAfter: async (sequence, limit) => queries.withdrawnAfter({ sequence, limit }),
     captures: (blob, signal, wanted) =>
       wanted === undefined ? capturesOf(parts, blob, signal) : capturesAt(parts, blob, wanted, signal),
+    release: () => originals.close(),
     close: async () => {
       await files[Symbol.asyncDispose]();
       database.close();
@@ -70,6 +77,7 @@ export function openIndexSource(options: unknown): IndexSource {
 interface CaptureParts {
   readonly queries: Pick<CatalogReads, "blobCaptures" | "scan">;
   readonly open: (hash: string) => Promise<FileSource>;
+  readonly originals: OriginalFiles;
   readonly spoolFolder: string;
 }
 
@@ -79,23 +87,43 @@ async function* capturesOf(
   signal: AbortSignal,
 ): AsyncGenerator<SourceCapture, void> {
   const rows = rowsOf(queries, sequence);
-  let row = rows.next();
-  if (row.done === true) return;
+  const first = rows.next();
+  if (first.done === true) return;
+  let row: StoredCapture = first.value;
   await using source = await open(hash);
-  for await (const entry of readArchive(source, signal)) {
-    if (entry.kind === "damage" || !isAt(row.value, entry.record.place)) continue;
-    const capture = searchedCapture(row.value, entry.record, spoolFolder);
+  // Reading can only resume at a member that begins with a record.
+  const wantedFrom = (): number => (row.place.skip === 0 ? row.place.offset : 0);
+  for await (const entry of readArchive(source, signal, wantedFrom)) {
+    if (entry.kind === "damage" || !isAt(row, entry.record.place)) continue;
+    const capture = searchedCapture(row, entry.record, spoolFolder);
     if (capture !== undefined) yield capture;
-    row = rows.next();
-    if (row.done === true) return;
+    const next = yield* passOver(rows);
+    if (next === undefined) return;
+    row = next;
   }
   // A capture was not found at its place. This throws if the file has changed, so that it is indexed after its repair.
   for await (const _chunk of verifiedChunks(chunksFrom(source, 0), { hash, size: source.size }))
     signal.throwIfAborted();
 }
 
+/** Yields the captures whose records need not be read. Returns the next other row. */
+function* passOver(rows: Iterator<StoredCapture, undefined>): Generator<SourceCapture, StoredCapture | undefined> {
+  for (;;) {
+    const row = rows.next().value;
+    if (row === undefined || !isPassedOver(row)) return row;
+    yield listedCapture(row);
+  }
+}
+
+/** Whether the catalog has all that the index needs of a large record, such as an image or a script. */
+function isPassedOver(row: StoredCapture): boolean {
+  if (row.place.length < PASSED_OVER_BYTES || row.original !== undefined || row.type === "revisit") return false;
+  const capture = listedCapture(row);
+  return PAGE_URL.test(row.url) && (!isSearchable(capture) || isMedia(capture));
+}
+
 async function* capturesAt(
-  { queries, open, spoolFolder }: CaptureParts,
+  { queries, originals, spoolFolder }: CaptureParts,
   { collection, hash }: SourceBlob,
   { urlkey, timestamp }: CaptureKey,
   signal: AbortSignal,
@@ -103,13 +131,13 @@ async function* capturesAt(
   const range = { keyFrom: urlkey, keyTo: undefined, timeFrom: timestamp, timeTo: timestamp, descending: false };
   const { captures } = queries.scan({ collection, range, after: undefined, limit: ROWS_PER_CALL });
   for (const row of captures.filter((one) => one.hash === hash || one.original === hash)) {
-    await using source = await open(row.hash);
+    const source = await originals.open(row.hash);
     await using opened = await readRecordAt(source, row.place, signal);
     yield sourceCapture(row, opened.record, spoolFolder);
   }
 }
 
-function* rowsOf(queries: Pick<CatalogReads, "blobCaptures">, sequence: number): Generator<StoredCapture, void> {
+function* rowsOf(queries: Pick<CatalogReads, "blobCaptures">, sequence: number): Generator<StoredCapture, undefined> {
   for (let skip = 0; ; skip += ROWS_PER_CALL) {
     const rows = queries.blobCaptures({ sequence, skip, limit: ROWS_PER_CALL });
     yield* rows;
@@ -137,17 +165,31 @@ async function extractedText(record: ArchiveRecord): Promise<TypedText | undefin
   return text && { mime: text.mime, text: receivedText(text) };
 }
 
-function sourceCapture(row: StoredCapture, record: ArchiveRecord, spoolFolder: string): SourceCapture {
+/** A capture as the catalog has it, with an empty payload. */
+function listedCapture(row: StoredCapture): SourceCapture {
   return {
     urlkey: row.urlkey,
     url: row.url,
     timestamp: row.timestamp,
     mime: row.mime === "-" ? "" : row.mime.toLowerCase(),
-    identifiedMime: fieldOf(record.headers, "warc-identified-payload-type")?.split(";", 1)[0]?.trim().toLowerCase(),
     digest: digestKey(row.digest),
     revisit: row.type === "revisit",
+    payload: async () => ({ contentType: undefined, body: new Uint8Array() }),
+  };
+}
+
+function sourceCapture(row: StoredCapture, record: ArchiveRecord, spoolFolder: string): SourceCapture {
+  const { urlkey, url, timestamp, mime, digest, revisit } = listedCapture(row);
+  return {
+    urlkey,
+    url,
+    timestamp,
+    mime,
+    digest,
+    revisit,
+    identifiedMime: fieldOf(record.headers, "warc-identified-payload-type")?.split(";", 1)[0]?.trim().toLowerCase(),
     refersTo: row.type === "revisit" && row.digest !== "-" ? targetOf(record) : undefined,
-    ...(isIndexRecord(record) && { extracted: () => extractedText(record) }),
+    extracted: isIndexRecord(record) ? () => extractedText(record) : undefined,
     payload: (capBytes, wantsAll) => payloadOf(record, capBytes, { spoolFolder, wantsAll: wantsAll ?? (() => false) }),
   };
 }

@@ -2,27 +2,48 @@
  * Inverts a batch of documents in memory: from the words of each document to the documents of each word. The numbers
  * are kept in flat lists, because a batch has several hundred thousand of them.
  */
+
+import { ByteReader } from "./byte-reader.ts";
 import { ByteWriter } from "./byte-writer.ts";
 import type { IndexDocument } from "./document.ts";
 import type { AnalysedFields } from "./impact.ts";
 import { POSITIONS, PostingsWriter, skipPositions } from "./postings.ts";
 import { sortedTerms } from "./sorted-terms.ts";
 import type { TermPostings } from "./term-blocks.ts";
-import type { Vocabulary } from "./vocabulary.ts";
+import { prefetched, type TermNames, TermNumbers } from "./term-numbers.ts";
 
 /** The fields whose word positions are stored, in position order. Headings are part of the body. */
 const POSITIONAL_FIELDS = ["title", "url", "body"] as const;
 
-type PostedDocument = Pick<IndexDocument, "terms" | "words" | "impacts" | "vocabulary">;
+/** Records that are loaded into the processor's cache together, which overlaps their cache misses. */
+const PREFETCHED_RECORDS = 256;
+
+/** Writes the number of a document's terms, their numbers, and then the impact and the positions of each. */
+export function packPostings(
+  { terms, words, impacts }: Pick<IndexDocument, "terms" | "words" | "impacts">,
+  into: ByteWriter,
+): void {
+  into.integer(terms.length);
+  for (const term of terms) into.integer(term);
+  const { positions, ends } = positionsOf(words, terms.length);
+  for (let index = 0, at = 0; index < terms.length; index += 1) {
+    const end = ends[index] ?? 0;
+    into.byte(impacts[index] ?? 0);
+    if (at === end) into.integer(POSITIONS.nowhere * 2 + 1);
+    for (let before = 0; at < end; at += 1) {
+      const position = positions[at] ?? 0;
+      into.integer((position - before) * 2 + Number(at + 1 === end));
+      before = position;
+    }
+  }
+}
 
 export class BatchPostings {
-  /** Indexed by term number within this batch. */
-  readonly #terms: string[] = [];
-  /** Term numbers by term; built only if the batch has documents from several vocabularies. */
-  #numbers: Map<string, number> | undefined;
-  /** Term numbers plus one, indexed by vocabulary number; 0 for terms not seen yet. */
-  #ofVocabulary = new Uint32Array(65_536);
-  #vocabulary: Vocabulary | undefined;
+  /** Numbers the terms within this batch. */
+  readonly #numbers = new TermNumbers();
+  readonly #terms = this.#numbers.terms;
+  /** These numbers plus one, indexed by those of a vocabulary; 0 for terms not seen yet. Each thread has a vocabulary. */
+  readonly #ofVocabulary = new WeakMap<TermNames, Uint32Array>();
   /** For each term in each document of the batch, the term and where its record begins. */
   #postings = new Uint32Array(65_536);
   #used = 0;
@@ -44,39 +65,51 @@ export class BatchPostings {
     return this.#records.length + this.#used * Uint32Array.BYTES_PER_ELEMENT;
   }
 
-  /** @param doc - id of the document, higher than all before */
-  add(doc: number, { terms, words, impacts, vocabulary }: PostedDocument): void {
+  /**
+   * @param doc - id of the document, higher than all before
+   * @param packed - by {@link packPostings}
+   */
+  add(doc: number, packed: Uint8Array, vocabulary: TermNames): void {
     if (this.#documents === 0) this.#firstDoc = doc;
     this.#documents += 1;
-    if (this.#vocabulary !== vocabulary) this.#change(vocabulary);
-    if (this.#used + 2 * terms.length > this.#postings.length) this.#reserve(2 * terms.length);
-    const { positions, ends } = positionsOf(words, terms.length);
-    for (let index = 0; index < terms.length; index += 1) {
-      this.#postings[this.#used] = this.#idOf(terms[index] ?? 0);
-      this.#postings[this.#used + 1] = this.#records.length;
-      this.#used += 2;
+    const reader = new ByteReader(packed);
+    const from = this.#used;
+    const to = from + 2 * reader.integer();
+    if (to > this.#postings.length) this.#reserve(to - from);
+    this.#used = to;
+    const postings = this.#postings;
+    for (let at = from; at < to; at += 2) postings[at] = reader.integer();
+    this.#renumber(from, vocabulary);
+    for (let at = from, start = reader.at; at < to; at += 2) {
+      const end = skipPositions(packed, start + 1);
+      postings[at + 1] = this.#records.length;
       this.#records.integer(doc - this.#firstDoc);
-      this.#records.byte(impacts[index] ?? 0);
-      this.#pack(positions, index === 0 ? 0 : (ends[index - 1] ?? 0), ends[index] ?? 0);
+      this.#records.copy(packed, start, end);
+      start = end;
     }
   }
 
   /** Yields every term with its documents, in term order. The lists are valid until the next iteration. */
   *lists(): Generator<TermPostings> {
-    const { records, ends } = this.#byTerm();
+    const sorted = sortedTerms(this.#terms);
+    const { records, ends } = this.#byTerm(sorted);
+    const all = { records, bytes: this.#records.view() };
     const writer = new PostingsWriter();
-    for (const id of sortedTerms(this.#terms)) {
-      const ofTerm = records.subarray(id === 0 ? 0 : ends[id - 1], ends[id]);
+    let from = 0;
+    for (const id of sorted) {
+      const to = ends[id] ?? 0;
       writer.clear();
-      this.#write(writer, ofTerm);
-      yield { term: this.#terms[id] ?? "", count: ofTerm.length, isApart: false, ...writer.lists };
+      this.#write(writer, all, from, to);
+      const { docs, positions } = writer.lists;
+      yield { term: this.#terms[id] ?? "", count: to - from, isApart: false, docs, positions };
+      from = to;
     }
   }
 
-  /** @param records - their start offsets */
-  #write(writer: PostingsWriter, records: Uint32Array): void {
-    const bytes = this.#records.view();
-    for (let index = 0; index < records.length; index += 1) {
+  #write(writer: PostingsWriter, all: SortedRecords, from: number, to: number): void {
+    const { records, bytes } = all;
+    for (let index = from; index < to; index += 1) {
+      if (index % PREFETCHED_RECORDS === 0) prefetch(all, index);
       let at = records[index] ?? 0;
       let doc = (bytes[at] ?? 0) & 0x7f;
       for (let shift = 7; (bytes[at] ?? 0) >= 0x80; shift += 7) {
@@ -89,57 +122,53 @@ export class BatchPostings {
   }
 
   #reserve(more: number): void {
-    const larger = new Uint32Array(Math.max(2 * this.#postings.length, this.#used + more));
+    // In large steps: memory that is not written yet costs nothing, but a replaced array stays until it is collected.
+    const larger = new Uint32Array(Math.max(10 * this.#postings.length, this.#used + more));
     larger.set(this.#postings);
     this.#postings = larger;
   }
 
-  #idOf(term: number): number {
-    const known = this.#ofVocabulary[term] ?? 0;
-    if (known !== 0) return known - 1;
-    if (term >= this.#ofVocabulary.length) {
-      const larger = new Uint32Array(Math.max(term + 1, this.#ofVocabulary.length * 2));
-      larger.set(this.#ofVocabulary);
-      this.#ofVocabulary = larger;
+  /** Replaces a vocabulary's term numbers with those of this batch, in the postings from `from` on. */
+  #renumber(from: number, vocabulary: TermNames): void {
+    const postings = this.#postings;
+    const ids = this.#idsOf(vocabulary);
+    const unseen: number[] = [];
+    // Without a branch, so that the cache misses overlap.
+    let count = 0;
+    for (let at = from; at < this.#used; at += 2) {
+      const term = postings[at] ?? 0;
+      unseen[count] = term;
+      count += Number(ids[term] === 0);
     }
-    const id = this.#idOfName(this.#vocabulary?.termOf(term) ?? "");
-    this.#ofVocabulary[term] = id + 1;
-    return id;
+    unseen.length = count;
+    const numbers = this.#numbers.numbersOf(unseen.map((term) => vocabulary.terms[term] ?? ""));
+    for (let at = 0; at < count; at += 1) ids[unseen[at] ?? 0] = (numbers[at] ?? 0) + 1;
+    for (let at = from; at < this.#used; at += 2) postings[at] = (ids[postings[at] ?? 0] ?? 0) - 1;
   }
 
-  #change(vocabulary: Vocabulary): void {
-    if (this.#vocabulary !== undefined) this.#numbers ??= new Map(this.#terms.map((term, id) => [term, id]));
-    this.#ofVocabulary.fill(0);
-    this.#vocabulary = vocabulary;
-  }
-
-  #idOfName(term: string): number {
-    const known = this.#numbers?.get(term);
-    if (known !== undefined) return known;
-    const id = this.#terms.push(term) - 1;
-    this.#numbers?.set(term, id);
-    return id;
-  }
-
-  #pack(positions: Uint32Array, from: number, to: number): void {
-    if (from === to) this.#records.integer(POSITIONS.nowhere * 2 + 1);
-    let before = 0;
-    for (let at = from; at < to; at += 1) {
-      const position = positions[at] ?? 0;
-      this.#records.integer((position - before) * 2 + (at + 1 === to ? 1 : 0));
-      before = position;
-    }
+  #idsOf(vocabulary: TermNames): Uint32Array {
+    const ids = this.#ofVocabulary.get(vocabulary);
+    if (ids !== undefined && ids.length >= vocabulary.terms.length) return ids;
+    const larger = new Uint32Array(2 * vocabulary.terms.length);
+    larger.set(ids ?? []);
+    this.#ofVocabulary.set(vocabulary, larger);
+    return larger;
   }
 
   /** Start offsets of the records, sorted by term and document, and the end of each term's entries in that list. */
-  #byTerm(): { readonly records: Uint32Array; readonly ends: Uint32Array } {
+  #byTerm(sorted: Uint32Array): { readonly records: Uint32Array; readonly ends: Uint32Array } {
     const postings = this.#postings.subarray(0, this.#used);
-    const ends = new Uint32Array(this.#terms.length + 1);
+    const ends = new Uint32Array(sorted.length);
     for (let at = 0; at < postings.length; at += 2) {
-      const behind = (postings[at] ?? 0) + 1;
-      ends[behind] = (ends[behind] ?? 0) + 1;
+      const term = postings[at] ?? 0;
+      ends[term] = (ends[term] ?? 0) + 1;
     }
-    toPrefixSums(ends);
+    let start = 0;
+    for (const term of sorted) {
+      const count = ends[term] ?? 0;
+      ends[term] = start;
+      start += count;
+    }
     // Each entry is the offset for its term's next record, and so finally the term's end offset.
     const records = new Uint32Array(postings.length / 2);
     for (let at = 0; at < postings.length; at += 2) {
@@ -149,6 +178,19 @@ export class BatchPostings {
     }
     return { records, ends };
   }
+}
+
+interface SortedRecords {
+  /** Start offsets in `bytes`. */
+  readonly records: Uint32Array;
+  readonly bytes: Uint8Array;
+}
+
+function prefetch({ records, bytes }: SortedRecords, from: number): void {
+  const to = Math.min(records.length, from + PREFETCHED_RECORDS);
+  let bits = 0;
+  for (let index = from; index < to; index += 1) bits |= bytes[records[index] ?? 0] ?? 0;
+  prefetched[0] = bits;
 }
 
 /** Converts list lengths into start offsets (prefix sums). */
@@ -162,7 +204,7 @@ function positionsOf(
   terms: number,
 ): { readonly positions: Uint32Array; readonly ends: Uint32Array } {
   const placed = POSITIONAL_FIELDS.map((field) => ({
-    ...POSITIONS[field],
+    from: POSITIONS[field].from,
     known: words[field].slice(0, POSITIONS[field].words),
   }));
   const ends = new Uint32Array(terms + 1);

@@ -49,8 +49,9 @@ const statements = (database: DatabaseSync) => ({
      WHERE collection = :collection AND target = :urlkey AND digest = :digest`,
   ),
   dueByText: database.prepare(`UPDATE revisit_targets SET due_ms = 0 WHERE ${OF_TEXT}`),
+  // With a bare parameter as its limit, SQLite compiles a statement again for each call.
   next: database.prepare(
-    "SELECT collection, urlkey, digest, blob, target, url FROM revisit_targets WHERE due_ms <= ? LIMIT 1",
+    "SELECT collection, urlkey, digest, blob, target, url FROM revisit_targets WHERE due_ms <= :nowMs LIMIT :limit + 0",
   ),
   setDue: database.prepare(
     `UPDATE revisit_targets SET due_ms = :dueMs WHERE ${OF_TEXT} AND blob = :blob AND target = :target`,
@@ -114,8 +115,12 @@ export class BorrowedTexts {
 
   /** @param nowMs - since 1970 */
   nextDue(nowMs: number): DueRevisit | undefined {
+    return this.due(nowMs, 1)[0];
+  }
+
+  due(nowMs: number, limit: number): readonly DueRevisit[] {
     // The columns are those of the type.
-    return this.#hasAny ? (this.#sql.next.get(nowMs) as DueRevisit | undefined) : undefined;
+    return this.#hasAny ? (this.#sql.next.all({ nowMs, limit }) as unknown as DueRevisit[]) : [];
   }
 
   /** @param dueMs - since 1970; `undefined`: not before the original or the revisit's document changes */

@@ -27,6 +27,14 @@ export function isSearchable(capture: Pick<SourceCapture, "mime" | "revisit">): 
 /** Types that servers do not put on pages or documents. Most bytes of an archive have them, so they are not examined. */
 const MEDIA = /^(?:image|audio|video)\//;
 
+const declaredType = (mime: string): string => mime.split(",", 1)[0] ?? "";
+
+/** Whether only the URL of a capture has words, so that its payload is not read. */
+export function isMedia({ url, mime }: Pick<SourceCapture, "url" | "mime">): boolean {
+  const declared = declaredType(mime);
+  return MEDIA.test(declared) && !hasReadableBody(declared) && documentTypeOf(url) === undefined;
+}
+
 interface FoundBody extends SourcePayload {
   readonly mime: string;
 }
@@ -38,8 +46,8 @@ interface FoundBody extends SourcePayload {
 export async function readBody(
   capture: Pick<SourceCapture, "url" | "mime" | "identifiedMime" | "payload">,
 ): Promise<FoundBody | undefined> {
-  const declared = capture.mime.split(",", 1)[0] ?? "";
-  if (MEDIA.test(declared) && !hasReadableBody(declared) && documentTypeOf(capture.url) === undefined) {
+  const declared = declaredType(capture.mime);
+  if (isMedia(capture)) {
     return { contentType: undefined, body: new Uint8Array(), mime: declared };
   }
   const hints = { url: capture.url, declared, identified: capture.identifiedMime };

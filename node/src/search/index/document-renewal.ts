@@ -5,8 +5,8 @@
  */
 import type { DatabaseSync } from "node:sqlite";
 import { documentTypeOf, isDocument } from "../documents/document-types.ts";
-import type { IndexDocument } from "./document.ts";
 import type { DocumentWriter } from "./document-writer.ts";
+import type { PackedDocument } from "./packed-document.ts";
 import { PASSAGE_IDS } from "./passages.ts";
 
 /** Changes when more document formats are supported, so that documents without text are read again. */
@@ -47,7 +47,7 @@ export interface RenewedDocument {
   readonly page: number;
   readonly urlkey: string;
   readonly digest: string;
-  readonly document: IndexDocument;
+  readonly document: PackedDocument;
 }
 
 export class DocumentRenewal {

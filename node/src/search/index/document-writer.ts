@@ -1,8 +1,9 @@
 /** Writes a document inside the writer's transaction: its row to the database, its words and text to a text store. */
 import type { DatabaseSync } from "node:sqlite";
 import { BatchPostings } from "./batch-postings.ts";
-import type { IndexDocument } from "./document.ts";
-import { PASSAGE_IDS, packPassage } from "./passages.ts";
+import { ByteReader } from "./byte-reader.ts";
+import { type ContentEncoder, embeddedContent, type PackedDocument } from "./packed-document.ts";
+import { PASSAGE_IDS } from "./passages.ts";
 import type { SegmentWriter } from "./segments.ts";
 import { tieBreakerOf } from "./tie-breaker.ts";
 
@@ -37,10 +38,10 @@ export class DocumentWriter {
   }
 
   /** @returns its id, and its length in terms; it can be found once the batch is flushed and committed */
-  add(location: DocumentLocation, document: IndexDocument): { readonly doc: number; readonly length: number } {
-    const { words } = document;
+  add(location: DocumentLocation, document: PackedDocument): { readonly doc: number; readonly length: number } {
+    const { titleWords, bodyWords } = document;
     const { page, digest, timestamp, blob, rev } = location;
-    const length = words.title.length + words.body.length;
+    const length = titleWords + bodyWords;
     const [simhashA, simhashB] = document.simhash;
     const { lastInsertRowid } = this.#sql.addDoc.run({
       page,
@@ -50,7 +51,7 @@ export class DocumentWriter {
       mime: document.mime,
       language: document.language ?? null,
       title: document.title,
-      titleWords: words.title.length,
+      titleWords,
       length,
       depth: document.depth,
       timestamp,
@@ -71,10 +72,11 @@ export class DocumentWriter {
  * are called inside the writer's transaction.
  */
 export interface TextStore {
+  readonly encode: ContentEncoder;
   /** Bytes that were added since the last flush. */
   readonly pendingBytes: number;
   /** @param doc - id of the document, higher than all before */
-  add(doc: number, document: IndexDocument): void;
+  add(doc: number, document: PackedDocument): void;
   /** Completes the batch before it is committed. */
   flush(): void;
   /** Drops the batch, because its transaction failed. */
@@ -96,14 +98,19 @@ export function embeddedTexts(database: DatabaseSync, segments: SegmentWriter): 
     get pendingBytes() {
       return postings.bytes;
     },
-    add: (doc, document) => {
-      for (const [number, { text, word }] of document.passages.entries()) {
-        const { packed, bytes } = packPassage(text);
+    encode: embeddedContent,
+    add: (doc, { content, vocabulary }) => {
+      const reader = new ByteReader(content);
+      const passages = reader.integer();
+      for (let number = 0; number < passages; number += 1) {
+        const word = reader.integer();
+        const bytes = reader.integer();
+        const packed = reader.take(reader.integer());
         addPassage.run({ id: doc * PASSAGE_IDS + number, word, bytes, packed });
       }
       if (postings.size === 0) first = doc;
       last = doc;
-      postings.add(doc, document);
+      postings.add(doc, content.subarray(reader.at), vocabulary);
     },
     flush: () => {
       if (postings.size > 0) segments.add(postings, first, last);

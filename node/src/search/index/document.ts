@@ -31,7 +31,10 @@ export interface IndexDocument {
 }
 
 /** Everything the index stores about one text of a page. */
-export function makeDocument(capture: SourceCapture, text: PageText): IndexDocument {
+export function makeDocument(
+  capture: Pick<SourceCapture, "url" | "mime"> & Partial<SourceCapture>,
+  text: PageText,
+): IndexDocument {
   const language = text.body === "" ? undefined : detectLanguage(`${text.title}\n${text.body}`, text.declaredLanguage);
   const vocabulary = currentVocabulary();
   const terms: number[] = [];

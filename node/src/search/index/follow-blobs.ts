@@ -16,6 +16,8 @@ import {
 } from "./commits.ts";
 import { type BlobDeps, indexBlob, type Work } from "./index-blob.ts";
 import type { IndexCursor } from "./index-writer.ts";
+import { loadExtraction } from "./load-extraction.ts";
+import { ReadAhead } from "./read-ahead.ts";
 import { isDatabaseError } from "./schema.ts";
 import type { SourceBlob } from "./source.ts";
 
@@ -49,7 +51,7 @@ export async function followBlobs(deps: FollowDeps, signal: AbortSignal): Promis
     const blobs = await deps.source.blobsAfter(deps.writer.cursor.sequence, BLOBS_PER_LISTING);
     if (blobs.length === 0) return;
     // The libraries are loaded before the attempt is counted: a node that is killed meanwhile has not tried the blob.
-    if (!blobs.every(({ collection }) => deps.isOff?.(collection))) await import("./index-batch.ts");
+    if (!blobs.every(({ collection }) => deps.isOff?.(collection))) await loadExtraction();
     await indexAll(deps, { blobs, pace, away }, signal);
     commit(deps);
   }
@@ -66,14 +68,18 @@ interface WaitingBlobs extends Pass {
 
 async function indexAll(deps: FollowDeps, { blobs, ...pass }: WaitingBlobs, signal: AbortSignal): Promise<void> {
   let commitsEachBlob = false;
-  for (const blob of blobs) {
+  await using reader = new ReadAhead(deps);
+  for (const [index, blob] of blobs.entries()) {
     if (deps.isOff?.(blob.collection)) {
       skip(deps, blob);
       continue;
     }
-    const attempts = await indexNext(deps, { blob, ...pass }, signal);
-    // A thread died in the batch that began here. Committing after each blob lets the next crash identify the blob.
+    const attempts = deps.writer.begin();
+    // A thread died in the batch that began here. Reading and committing blob by blob lets the next crash identify the blob.
     commitsEachBlob ||= attempts > 1;
+    const following = () => blobs.slice(index + 1).filter(({ collection }) => !deps.isOff?.(collection));
+    const work = { blob, ...pass, ...(!commitsEachBlob && { ahead: { reader, following } }) };
+    await indexNext(deps, work, attempts, signal);
     if (commitsEachBlob) commit(deps);
     // After a withdrawal, the list may contain blobs that are gone.
     if (signal.aborted || (await removeWithdrawn(deps, signal)).size > 0) return;
@@ -177,13 +183,11 @@ async function retry(deps: FollowDeps, blob: SourceBlob, signal: AbortSignal): P
   }
 }
 
-/** @returns how many attempts began at this position */
-async function indexNext(deps: FollowDeps, work: Work & Pass, signal: AbortSignal): Promise<number> {
-  const attempts = deps.writer.begin();
+/** @param attempts - how many began at this position */
+async function indexNext(deps: FollowDeps, work: Work & Pass, attempts: number, signal: AbortSignal): Promise<void> {
   if (attempts > maxAttempts(deps)) setAside(deps, work.blob, crashReason(deps, attempts - 1));
   else await indexWithRetries(deps, work, signal);
   if (signal.aborted) deps.writer.discountAttempt();
-  return attempts;
 }
 
 async function indexWithRetries(deps: FollowDeps, work: Work & Pass, signal: AbortSignal): Promise<void> {

@@ -6,7 +6,8 @@
 import { isSearchable } from "./capture-body.ts";
 import { beginText, type TextDeps } from "./capture-text.ts";
 import { makeDocument } from "./document.ts";
-import type { BatchEntry, KnownText } from "./index-writer.ts";
+import type { BatchEntry, KnownText, WritableEntry } from "./index-writer.ts";
+import type { ReadCapture } from "./read-capture.ts";
 import type { SourceBlob, SourceCapture, TypedText } from "./source.ts";
 
 export interface BatchDeps extends TextDeps {
@@ -17,12 +18,28 @@ export interface BatchDeps extends TextDeps {
 }
 
 /** An entry, or a pending one for a document that is read in the background. `undefined` if not indexed. */
-export type BegunEntry =
-  | { readonly entry: BatchEntry | undefined; readonly later?: never }
+type BegunEntry<Entry = BatchEntry> =
+  | { readonly entry: Entry | undefined; readonly later?: never }
   | { readonly later: Promise<BatchEntry>; readonly bytes: number; readonly entry?: never };
 
+/** Starts to turn a capture that was read before its turn into an entry. */
+export async function beginReadEntry(
+  { capture, job, long }: ReadCapture,
+  blob: SourceBlob,
+  deps: BatchDeps,
+  signal: AbortSignal,
+): Promise<BegunEntry<WritableEntry>> {
+  const { urlkey, timestamp, digest } = capture;
+  if (job !== undefined && !deps.holds(blob.collection, urlkey, digest)) {
+    return { entry: { urlkey, timestamp, digest, bringsText: true, document: await job(signal) } };
+  }
+  const begun = await beginEntry(capture, blob, deps);
+  if (begun.later === undefined) await long?.[Symbol.asyncDispose]();
+  return begun;
+}
+
 /** Starts to turn a capture into an entry. Its bytes have been read when this resolves. */
-export async function beginEntry(capture: SourceCapture, blob: SourceBlob, deps: BatchDeps): Promise<BegunEntry> {
+async function beginEntry(capture: SourceCapture, blob: SourceBlob, deps: BatchDeps): Promise<BegunEntry> {
   if (!isSearchable(capture)) return { entry: undefined };
   const { url, urlkey, timestamp, digest } = capture;
   if (capture.revisit || deps.holds(blob.collection, urlkey, digest)) {

@@ -11,9 +11,13 @@ import type { DocumentText } from "../documents/document-text.ts";
 import { DocumentError } from "../documents/errors.ts";
 import { type CommitDeps, type CommitSchedule, commit, removeWithdrawn } from "./commits.ts";
 import type { BatchDeps } from "./index-batch.ts";
-import type { BatchEntry, IndexCursor } from "./index-writer.ts";
+import type { BatchEntry, IndexCursor, WritableEntry } from "./index-writer.ts";
+import { loadExtraction } from "./load-extraction.ts";
+import type { PagePool } from "./page-pool.ts";
+import { type BlobReading, ReadAhead } from "./read-ahead.ts";
+import type { ReadCapture } from "./read-capture.ts";
 import { resolveRevisits } from "./resolve-revisits.ts";
-import type { LongPayload, SourceBlob, SourceCapture } from "./source.ts";
+import type { LongPayload, SourceBlob } from "./source.ts";
 
 /** After this many captures, yield to commands and the heartbeat, and check for withdrawals. */
 const CAPTURES_PER_YIELD = 16;
@@ -21,6 +25,7 @@ const CAPTURES_PER_YIELD = 16;
 const SOON_MS = 1_000;
 
 export interface BlobDeps extends CommitDeps {
+  readonly pages: PagePool;
   /** Reads PDFs and office documents. */
   readonly documents: Pick<DocumentReader, "read">;
   /** CPU time of this thread, used to limit parsing: load on the machine must not truncate the text of pages. */
@@ -30,6 +35,8 @@ export interface BlobDeps extends CommitDeps {
 export interface Work {
   readonly blob: SourceBlob;
   readonly pace: CommitSchedule;
+  /** Lets reading continue into the next blobs. */
+  readonly ahead?: { readonly reader: ReadAhead } & Pick<BlobReading, "following">;
 }
 
 export interface CursorPlan {
@@ -44,16 +51,15 @@ export interface CursorPlan {
 
 /** @throws when the blob cannot be read; or the signal's reason */
 export async function indexBlob(deps: BlobDeps, work: Work, cursors: CursorPlan, signal: AbortSignal): Promise<void> {
-  // Parser and language detector take 120 MB: they are loaded with the first file, not with an empty archive.
-  const { beginEntry } = await import("./index-batch.ts");
   // Cancels pending documents when the blob is abandoned.
   const abandoned = new AbortController();
   const run = new BlobRun(deps, work, cursors, AbortSignal.any([signal, abandoned.signal]));
+  await using own = new AsyncDisposableStack();
+  const { reader, following } = work.ahead ?? { reader: own.use(new ReadAhead(deps)), following: () => [] };
+  const reading = { blob: work.blob, skip: cursors.skip, isRenewed: cursors.isRenewed === true, following };
   try {
-    for await (const capture of deps.source.captures(work.blob, signal)) {
-      signal.throwIfAborted();
-      if (!run.isNext()) continue;
-      await run.take(capture, beginEntry);
+    for await (const read of reader.captures(reading, signal)) {
+      await run.take(read);
       if (run.ordinal % CAPTURES_PER_YIELD !== 0) continue;
       await setImmediate();
       if ((await removeWithdrawn(deps, signal)).has(work.blob.sequence)) return;
@@ -98,13 +104,14 @@ class BlobRun {
   readonly #extraction: BatchDeps;
   readonly #pending = new PendingEntries();
   /** Captures seen so far. */
-  ordinal = 0;
+  ordinal: number;
 
   constructor(deps: BlobDeps, work: Work, cursors: CursorPlan, signal: AbortSignal) {
     this.#deps = deps;
     this.#work = work;
     this.#cursors = cursors;
     this.#signal = signal;
+    this.ordinal = cursors.skip;
     this.#extraction = extractionOf(deps, work.blob, cursors.isRenewed === true, signal);
   }
 
@@ -113,14 +120,10 @@ class BlobRun {
     return this.#pending.size > 0;
   }
 
-  /** Counts a capture, and returns whether it still has to be indexed. */
-  isNext(): boolean {
+  async take(read: ReadCapture): Promise<void> {
+    const { beginReadEntry } = await loadExtraction();
+    const begun = await beginReadEntry(read, this.#work.blob, this.#extraction, this.#signal);
     this.ordinal += 1;
-    return this.ordinal > this.#cursors.skip;
-  }
-
-  async take(capture: SourceCapture, beginEntry: typeof import("./index-batch.ts").beginEntry): Promise<void> {
-    const begun = await beginEntry(capture, this.#work.blob, this.#extraction);
     if (begun.later !== undefined) this.#pending.add(this.ordinal, begun);
     const done = this.#pending.takeDone();
     this.#add(begun.entry === undefined ? done : [...done, begun.entry]);
@@ -137,7 +140,7 @@ class BlobRun {
     this.#add(this.#pending.takeDone());
   }
 
-  #add(entries: readonly BatchEntry[]): void {
+  #add(entries: readonly WritableEntry[]): void {
     const { writer } = this.#deps;
     const { blob, pace } = this.#work;
     writer.add(blob, entries, this.#cursors.inside(this.#pending.doneUpTo(this.ordinal)));

@@ -9,6 +9,7 @@ import { BorrowedTexts, type DueRevisit, type ResolvedRevisit } from "./borrowed
 import type { IndexDocument } from "./document.ts";
 import { DocumentRenewal } from "./document-renewal.ts";
 import { DocumentWriter, embeddedTexts, type TextStore } from "./document-writer.ts";
+import { type PackedDocument, packDocument } from "./packed-document.ts";
 import { RENDERED_TEXT } from "./schema.ts";
 import { SegmentWriter } from "./segments.ts";
 import { SkippedBlobs } from "./skipped-blobs.ts";
@@ -42,6 +43,11 @@ export interface BatchEntry {
   readonly document: IndexDocument | undefined;
   /** Set for a revisit that refers to another URL. */
   readonly other?: Pick<DueRevisit, "url" | "target">;
+}
+
+/** An entry whose document may be packed already. */
+export interface WritableEntry extends Omit<BatchEntry, "document"> {
+  readonly document: IndexDocument | PackedDocument | undefined;
 }
 
 /** A further capture of an indexed document. */
@@ -206,7 +212,7 @@ export class IndexWriter {
    *
    * @param cursor - the position after them
    */
-  add(blob: SourceBlob, entries: readonly BatchEntry[], cursor: IndexCursor): void {
+  add(blob: SourceBlob, entries: readonly WritableEntry[], cursor: IndexCursor): void {
     this.#inBatch(() => {
       const lengths = entries.flatMap((entry) => this.#addEntry(blob, entry) ?? []);
       const totalLength = lengths.reduce((sum, length) => sum + length, 0);
@@ -221,12 +227,12 @@ export class IndexWriter {
   }
 
   /** Revisits that refer to another URL. */
-  get revisits(): Pick<BorrowedTexts, "nextDue" | "resolve"> {
+  get revisits(): Pick<BorrowedTexts, "nextDue" | "due" | "resolve"> {
     return this.#borrowed;
   }
 
   /** Adds the document of such a revisit, which was made of the original's payload. */
-  addBorrowed({ blob, original }: ResolvedRevisit, entry: BatchEntry): void {
+  addBorrowed({ blob, original }: ResolvedRevisit, entry: WritableEntry): void {
     if (entry.document === undefined) return;
     this.#inBatch(() => {
       this.#addEntry(blob, { ...entry, bringsText: false });
@@ -370,7 +376,7 @@ export class IndexWriter {
   }
 
   /** @returns the length of a new document, terms */
-  #addEntry(blob: SourceBlob, entry: BatchEntry): number | undefined {
+  #addEntry(blob: SourceBlob, entry: WritableEntry): number | undefined {
     const { urlkey, digest, document, bringsText } = entry;
     const timestamp = Number(entry.timestamp);
     const known = this.#sql.page.get(blob.collection, urlkey)?.["id"];
@@ -389,7 +395,7 @@ export class IndexWriter {
     }
     const page = Number(known ?? this.#sql.addPage.run(blob.collection, urlkey).lastInsertRowid);
     const location = { page, urlkey, blob: blob.sequence, digest, timestamp, rev: this.#rev };
-    const { doc, length } = this.#documents.add(location, document);
+    const { doc, length } = this.#documents.add(location, this.#packed(document));
     const text = entry.isShownText === true ? RENDERED_TEXT : Number(bringsText);
     this.#sql.addSighting.run({ page, timestamp, doc, blob: blob.sequence, text });
     if (bringsText) this.#borrowed.notePayload(key, doc);
@@ -397,12 +403,17 @@ export class IndexWriter {
     return length;
   }
 
-  #addToDocument({ collection, sequence: blob }: SourceBlob, entry: BatchEntry, page: number, doc: number): void {
-    const { urlkey, digest, document, bringsText } = entry;
+  #addToDocument({ collection, sequence: blob }: SourceBlob, entry: WritableEntry, page: number, doc: number): void {
+    const { urlkey, digest, bringsText } = entry;
+    const document = entry.document && this.#packed(entry.document);
     if (bringsText) this.#borrowed.notePayload({ collection, urlkey, digest }, doc);
-    if (document !== undefined && document.words.body.length > 0 && this.#renewal.lacksText(doc)) {
+    if (document !== undefined && document.bodyWords > 0 && this.#renewal.lacksText(doc)) {
       this.#renewal.replace({ doc, page, urlkey, digest, document });
     } else this.#addSighting({ page, doc, timestamp: Number(entry.timestamp), blob, bringsText });
+  }
+
+  #packed(document: IndexDocument | PackedDocument): PackedDocument {
+    return "content" in document ? document : packDocument(document, this.#store.encode);
   }
 
   #addSighting({ page, doc, timestamp, blob, bringsText }: NewSighting): void {

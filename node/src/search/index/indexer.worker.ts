@@ -2,8 +2,11 @@
  * The indexing thread: follows the list of blobs and indexes them until it is stopped. No other thread writes the
  * database. It wakes on each commit notification, and every few seconds in case it missed one.
  */
+
+import { availableParallelism } from "node:os";
 import { parentPort, workerData } from "node:worker_threads";
 import { releaseMemoryWhenIdle } from "../../platform/lifecycle/idle-memory.ts";
+import { spareMemoryBytes } from "../../platform/limits/machine.ts";
 import { createDocumentReader } from "../documents/document-reader.ts";
 import { CommitSchedule, commit, removeWithdrawn, reportSetAside, reportSkipped } from "./commits.ts";
 import { FullTextError } from "./errors.ts";
@@ -17,9 +20,16 @@ import {
   type IndexerEvent,
   type IndexerThreadData,
 } from "./indexer.ts";
+import { PagePool } from "./page-pool.ts";
 import { renewDocuments } from "./renew-documents.ts";
 import { inodeOf, isDamage, setAside } from "./schema.ts";
 import type { OpenIndexSource } from "./source.ts";
+import { threadCpuMs } from "./thread-time.ts";
+
+/** This thread reads all files and writes all pages, and cannot keep more busy. */
+const MAX_EXTRA_THREADS = 7;
+/** Pages that take several times as long as starting a thread. */
+const BYTES_PER_START = 4 * 1024 ** 2;
 
 const options = workerData as IndexerThreadData;
 const port = parentPort;
@@ -78,6 +88,15 @@ async function isIdle({ source, writer }: FollowDeps): Promise<boolean> {
 const module = (await import(options.sourceModule)) as { readonly openIndexSource: OpenIndexSource };
 const archive = await module.openIndexSource(options.sourceOptions);
 const documents = createDocumentReader();
+const pages = new PagePool({
+  store: options.exportTo === undefined ? "embedded" : "opensearch",
+  // This follows the processor limit of a container.
+  maxExtraThreads: Math.min(availableParallelism() - 1, MAX_EXTRA_THREADS),
+  bytesPerStart: BYTES_PER_START,
+  spareMemoryBytes,
+  onEarlyEnd: (reason) => post({ kind: "slowed", reason }),
+  cpuMs: threadCpuMs,
+});
 try {
   const parts = { file: options.file, source: archive, post };
   await using target =
@@ -87,10 +106,6 @@ try {
   const { writer, source } = target;
   if (options.isAttemptDiscounted) writer.discountAttempt();
   const { program, lastEnd } = options;
-  const cpuMs = (): number => {
-    const { user, system } = process.threadCpuUsage();
-    return (user + system) / 1_000;
-  };
   const nowMs = (): number => performance.now();
   const deps: FollowDeps = {
     source,
@@ -98,7 +113,8 @@ try {
     post: target.post,
     documents,
     nowMs,
-    cpuMs,
+    pages,
+    cpuMs: threadCpuMs,
     pause: sleep,
     program,
     lastEnd,
@@ -119,8 +135,8 @@ try {
     await indexSkipped(deps, stop.signal);
     await retryFailed(deps, stop.signal);
     if (!stop.signal.aborted) await renewDocuments(deps, stop.signal);
-    // The document thread uses about 100 MB.
-    await documents.end();
+    // Each of these threads uses about 100 MB.
+    await Promise.all([documents.end(), pages.end()]);
     if (await isIdle(deps)) post({ kind: "idle", commands: handled });
     await sleep();
   }
@@ -130,7 +146,7 @@ try {
   throw error;
 } finally {
   clearInterval(heartbeatTimer);
-  await documents.end();
+  await Promise.all([documents.end(), pages.end()]);
   await archive.close();
   if (rebuild) setAside(options.file);
 }

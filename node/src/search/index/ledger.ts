@@ -6,9 +6,9 @@
 import { randomBytes } from "node:crypto";
 import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../../archive/storage/database.ts";
-import type { IndexDocument } from "./document.ts";
 import type { TextStore } from "./document-writer.ts";
 import { IndexWriter } from "./index-writer.ts";
+import type { ContentEncoder } from "./packed-document.ts";
 import { openReader, openWriter, RENDERED_TEXT, removeDatabase } from "./schema.ts";
 
 /** Revisions are reduced by this for the checksum, so that their sum stays exact in a double. */
@@ -78,7 +78,7 @@ export interface Totals {
 
 interface OutboxOptions {
   /** The part of a document that never changes, as a JSON object. */
-  readonly toJson: (document: IndexDocument) => string;
+  readonly encode: ContentEncoder;
   readonly onFlush: () => void;
 }
 
@@ -212,7 +212,7 @@ function openLedger(file: string, source: string): DatabaseSync {
   return openLedger(file, source);
 }
 
-function outboxTexts(database: DatabaseSync, { toJson, onFlush }: OutboxOptions): TextStore {
+function outboxTexts(database: DatabaseSync, { encode, onFlush }: OutboxOptions): TextStore {
   const add = database.prepare("INSERT INTO outbox(doc, json) VALUES (?, ?)");
   let pendingBytes = 0;
   const reset = (): void => {
@@ -222,8 +222,8 @@ function outboxTexts(database: DatabaseSync, { toJson, onFlush }: OutboxOptions)
     get pendingBytes() {
       return pendingBytes;
     },
-    add: (doc, document) => {
-      const json = Buffer.from(toJson(document));
+    encode,
+    add: (doc, { content: json }) => {
       add.run(doc, json);
       pendingBytes += json.length;
     },

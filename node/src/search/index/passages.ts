@@ -4,6 +4,7 @@
  * longer than decompressing a passage.
  */
 import { constants, deflateRawSync, inflateRawSync } from "node:zlib";
+import { zlibResult } from "../../archive/warc/zlib-result.ts";
 
 /** Passages end at the last space before this many characters. */
 const PASSAGE_CHARS = 8_000;
@@ -45,7 +46,7 @@ export interface PackedPassage {
 
 export function packPassage(text: string): PackedPassage {
   const plain = Buffer.from(text, "utf8");
-  const packed = deflateRawSync(plain, { ...COMPRESSION, chunkSize: plain.length + 64 });
+  const packed = zlibResult(deflateRawSync(plain, { chunkSize: plain.length + 64, info: true, ...COMPRESSION })).output;
   return { packed: packed.subarray(0, packed.length - FLUSHED.length), bytes: plain.length };
 }
 

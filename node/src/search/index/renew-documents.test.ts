@@ -86,7 +86,7 @@ test("after an upgrade, revisits of other URLs get their text", async () => {
 test("after an upgrade, a ledger exports the documents with revisits again", async () => {
   await using dir = await tempDir("renewal");
   const file = join(dir.path, "ledger.db");
-  const open = () => new Ledger(file, "source", { toJson: () => "{}", onFlush: () => {} });
+  const open = () => new Ledger(file, "source", { encode: () => Buffer.from("{}"), onFlush: () => {} });
   const blob = { sequence: 1, hash: "a".repeat(64), collection: "web" };
   const entries = ["a", "b", "c"].map((digest) => {
     const capture = { url: `https://${digest}.example/`, urlkey: `example,${digest})/`, timestamp: "20190101000000" };

@@ -8,7 +8,10 @@ import { messageOf } from "../../contract/coded-error.ts";
 import type { DueRevisit, ResolvedRevisit } from "./borrowed-texts.ts";
 import { type CommitDeps, type CommitSchedule, commit, removeWithdrawn } from "./commits.ts";
 import type { BatchDeps } from "./index-batch.ts";
-import type { BatchEntry } from "./index-writer.ts";
+import type { WritableEntry } from "./index-writer.ts";
+import { loadExtraction } from "./load-extraction.ts";
+import type { PagePool } from "./page-pool.ts";
+import type { ReadCapture } from "./read-capture.ts";
 import { isDatabaseError } from "./schema.ts";
 import type { SourceBlob } from "./source.ts";
 
@@ -16,11 +19,21 @@ import type { SourceBlob } from "./source.ts";
 const RETRY_MS = 15 * 60_000;
 /** After this many revisits, yield to commands and the heartbeat, and check for withdrawals. */
 const REVISITS_PER_YIELD = 16;
+/** Limits for the originals that are read before the first of them is added, so that other threads can prepare them. */
+const GROUP = { revisits: 256, bytes: 4 * 1024 ** 2, ms: 500 };
 
 export interface RevisitDeps extends CommitDeps {
   /** How the captures of a blob are read. */
   readonly extractionOf: (blob: SourceBlob) => BatchDeps;
   readonly pace: CommitSchedule;
+  readonly pages: PagePool;
+}
+
+interface ReadRevisit {
+  readonly revisit: DueRevisit;
+  readonly resolved: ResolvedRevisit | undefined;
+  /** `undefined` if the original could not be read, or its file was just withdrawn. */
+  readonly read: ReadCapture | undefined;
 }
 
 /**
@@ -29,49 +42,90 @@ export interface RevisitDeps extends CommitDeps {
  * @returns the sequences of the blobs that were withdrawn meanwhile
  */
 export async function resolveRevisits(deps: RevisitDeps, signal: AbortSignal): Promise<ReadonlySet<number>> {
-  const { writer, pace } = deps;
   const withdrawn = new Set<number>();
-  for (let count = 1; !signal.aborted; count += 1) {
-    const revisit = writer.revisits.nextDue(Date.now());
-    if (revisit === undefined) break;
-    await resolveRevisit(deps, revisit, signal);
-    if (pace.isDue(writer.pendingBytes)) {
-      commit(deps);
-      pace.next();
-    }
-    if (count % REVISITS_PER_YIELD !== 0) continue;
+  await using _originals = { [Symbol.asyncDispose]: async () => deps.source.release?.() };
+  for (let count = 0; !signal.aborted && deps.writer.revisits.nextDue(Date.now()) !== undefined; ) {
+    const group = await readGroup(deps, signal);
+    for (const one of group) await addRevisit(deps, one, signal);
+    count += group.length;
+    if (count < REVISITS_PER_YIELD) continue;
+    count = 0;
     await setImmediate();
     for (const blob of await removeWithdrawn(deps, signal)) withdrawn.add(blob);
   }
   return withdrawn;
 }
 
-async function resolveRevisit(deps: RevisitDeps, revisit: DueRevisit, signal: AbortSignal): Promise<void> {
-  const { writer, post } = deps;
-  const resolved = writer.revisits.resolve(revisit);
-  if (resolved === undefined) return writer.postponeRevisit(revisit, undefined);
-  const entry = await entryOf(deps, revisit, resolved, signal).catch((error: unknown) => {
-    if (isDatabaseError(error)) throw error;
-    const reason = messageOf(error);
-    if (!signal.aborted) post({ kind: "unread", hash: resolved.original.blob.hash, url: revisit.url, reason });
-    return undefined;
-  });
-  if (signal.aborted) return;
-  if (entry !== undefined) writer.addBorrowed(resolved, entry);
-  writer.postponeRevisit(revisit, entry === undefined ? Date.now() + RETRY_MS : undefined);
+async function readGroup(deps: RevisitDeps, signal: AbortSignal): Promise<readonly ReadRevisit[]> {
+  const { revisits } = deps.writer;
+  const group: ReadRevisit[] = [];
+  const endMs = performance.now() + GROUP.ms;
+  let bytes = 0;
+  for (const revisit of revisits.due(Date.now(), deps.pages.extraThreads > 0 ? GROUP.revisits : 1)) {
+    const resolved = revisits.resolve(revisit);
+    const read =
+      resolved &&
+      (await readOriginal(deps, revisit, resolved, signal).catch(reportUnread(deps, revisit, resolved, signal)));
+    group.push({ revisit, resolved, read });
+    bytes += read?.bytes ?? 0;
+    // A PDF may take seconds, for which withdrawals have to wait.
+    const isSlow = read !== undefined && read.job === undefined;
+    if (isSlow || bytes >= GROUP.bytes || performance.now() >= endMs || signal.aborted) break;
+  }
+  return group;
 }
 
-/** `undefined` if the original's file was just withdrawn. */
-async function entryOf(
-  { source, extractionOf }: RevisitDeps,
+async function readOriginal(
+  { source, pages }: RevisitDeps,
   { url, urlkey, digest }: DueRevisit,
   { original, timestamp }: ResolvedRevisit,
   signal: AbortSignal,
-): Promise<BatchEntry | undefined> {
-  const { toEntry } = await import("./index-batch.ts");
+): Promise<ReadCapture | undefined> {
+  const { readCapture } = await loadExtraction();
   for await (const capture of source.captures(original.blob, signal, original)) {
     if (capture.revisit || capture.urlkey !== original.urlkey || capture.digest !== digest) continue;
-    return toEntry({ ...capture, url, urlkey, timestamp }, original.blob, extractionOf(original.blob));
+    return await readCapture({ ...capture, url, urlkey, timestamp }, pages);
   }
   return undefined;
+}
+
+async function addRevisit(
+  deps: RevisitDeps,
+  { revisit, resolved, read }: ReadRevisit,
+  signal: AbortSignal,
+): Promise<void> {
+  const { writer, pace } = deps;
+  await using _long = read?.long;
+  if (signal.aborted) return;
+  // An earlier revisit of the group may have brought the same text.
+  if (resolved === undefined || writer.texts.holds(revisit.collection, revisit.urlkey, revisit.digest)) {
+    return writer.postponeRevisit(revisit, undefined);
+  }
+  const entry =
+    read && (await entryOf(deps, read, resolved, signal).catch(reportUnread(deps, revisit, resolved, signal)));
+  if (signal.aborted) return;
+  if (entry !== undefined) writer.addBorrowed(resolved, entry);
+  writer.postponeRevisit(revisit, entry === undefined ? Date.now() + RETRY_MS : undefined);
+  if (!pace.isDue(writer.pendingBytes)) return;
+  commit(deps);
+  pace.next();
+}
+
+async function entryOf(
+  { extractionOf }: RevisitDeps,
+  read: ReadCapture,
+  { original }: ResolvedRevisit,
+  signal: AbortSignal,
+): Promise<WritableEntry | undefined> {
+  const { beginReadEntry } = await loadExtraction();
+  const begun = await beginReadEntry(read, original.blob, extractionOf(original.blob), signal);
+  return begun.later ?? begun.entry;
+}
+
+function reportUnread({ post }: RevisitDeps, { url }: DueRevisit, { original }: ResolvedRevisit, signal: AbortSignal) {
+  return (error: unknown): undefined => {
+    if (isDatabaseError(error)) throw error;
+    if (!signal.aborted) post({ kind: "unread", hash: original.blob.hash, url, reason: messageOf(error) });
+    return undefined;
+  };
 }

@@ -61,7 +61,7 @@ export interface SourceCapture {
    */
   readonly isShownText?: boolean;
   /** Set for a capture of an index file, which has its text instead of a payload. */
-  readonly extracted?: () => Promise<TypedText | undefined>;
+  readonly extracted?: (() => Promise<TypedText | undefined>) | undefined;
   /**
    * @param wantsAll - decides from the start of the payload whether the rest beyond the cap is needed; by default it is
    * not
@@ -83,6 +83,8 @@ export interface IndexSource {
    * @param wanted - captures of other keys and times may be left out
    */
   readonly captures: (blob: SourceBlob, signal: AbortSignal, wanted?: CaptureKey) => AsyncIterable<SourceCapture>;
+  /** Closes the file that stays open after a call of `captures` with `wanted`. */
+  readonly release?: () => Promise<void>;
   /** Withdrawals after a sequence number, ascending. Once one is listed here, the other methods leave out its blob. */
   readonly withdrawnAfter: (sequence: number, limit: number) => Promise<readonly WithdrawnBlob[]>;
   readonly close: () => Promise<void>;

@@ -3,6 +3,7 @@
  * one document, and a row for each would take more space than its content. A block has its terms in ascending order,
  * each followed by its lists.
  */
+import { ByteReader } from "./byte-reader.ts";
 import { ByteWriter } from "./byte-writer.ts";
 import type { PostingLists } from "./postings.ts";
 
@@ -63,33 +64,7 @@ export function* packBlocks(entries: Iterable<TermPostings>): Generator<TermBloc
   if (writer.length > 0) yield { first, bytes: writer.view() };
 }
 
-class BlockReader {
-  at = 0;
-  readonly #bytes: Uint8Array;
-
-  constructor(bytes: Uint8Array) {
-    this.#bytes = bytes;
-  }
-
-  get isAtEnd(): boolean {
-    return this.at >= this.#bytes.length;
-  }
-
-  integer(): number {
-    let value = 0;
-    for (let shift = 0; ; shift += 7) {
-      const byte = this.#bytes[this.at] ?? 0;
-      this.at += 1;
-      value |= (byte & 0x7f) << shift;
-      if (byte < 0x80) return value;
-    }
-  }
-
-  take(length: number): Uint8Array {
-    this.at += length;
-    return this.#bytes.subarray(this.at - length, this.at);
-  }
-
+class BlockReader extends ByteReader {
   /** The lists that follow an entry's name. */
   lists(): Omit<TermPostings, "term"> {
     const count = this.integer();

@@ -100,7 +100,11 @@ export const keywordOf = (value: string): string => cut(value, VALUE_CHARS);
 const cut = (text: string, chars: number): string => text.slice(0, chars).toWellFormed();
 
 /** The fields that never change, as JSON. */
-export function textJson(document: IndexDocument): string {
+export function exportedContent(document: IndexDocument): Uint8Array {
+  return Buffer.from(textJson(document));
+}
+
+function textJson(document: IndexDocument): string {
   const { terms, words, impacts, vocabulary } = document;
   const tokens = terms.map((term) => tokenOf(vocabulary.termOf(term)));
   const isPlaced = new Uint8Array(tokens.length);

@@ -4,14 +4,14 @@ import type { ExportOptions } from "../index/indexer.ts";
 import { Ledger } from "../index/ledger.ts";
 import type { IndexSource } from "../index/source.ts";
 import { OpenSearchClient } from "./client.ts";
-import { FORMAT, textJson } from "./documents.ts";
+import { exportedContent, FORMAT } from "./documents.ts";
 import { Exporter } from "./exporter.ts";
 import { RemoteIndex } from "./remote-index.ts";
 
 export function openExportTarget({ file, source, post }: TargetParts, options: ExportOptions): IndexTarget {
   const { config, epoch, hasEmbeddedIndex } = options;
   const ledger = new Ledger(file, `${FORMAT} ${epoch} ${config.index}`, {
-    toJson: textJson,
+    encode: exportedContent,
     // The flush comes just before the commit, in the same turn of the event loop.
     onFlush: () => queueMicrotask(() => exporter.committed()),
   });

@@ -8,7 +8,10 @@ import { Exporter, type ExporterDeps } from "./exporter.ts";
 test("the indexer pauses while the outbox is full, and a withdrawal takes text out of the outbox", async () => {
   await using dir = await tempDir("ledger");
   const large = JSON.stringify({ text: "x".repeat(33 * 1024 * 1024) });
-  using ledger = new Ledger(join(dir.path, "opensearch.db"), "test", { toJson: () => large, onFlush: () => {} });
+  using ledger = new Ledger(join(dir.path, "opensearch.db"), "test", {
+    encode: () => Buffer.from(large),
+    onFlush: () => {},
+  });
   // It is not run, as if OpenSearch accepted nothing.
   const exporter = new Exporter({ ledger } as ExporterDeps);
   const hasRoom = async (): Promise<boolean> => {

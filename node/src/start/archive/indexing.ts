@@ -66,6 +66,7 @@ export function createIndexing(
   const report = (event: IndexerEvent): void => {
     metrics.observe(event);
     if (event.kind === "unread" || event.kind === "renewing") logDocumentEvent(logger, event);
+    if (event.kind === "slowed") logger.info({ reason: event.reason }, "indexing continues with fewer threads");
     if (event.kind !== "failed") return;
     logger.warn({ hash: event.hash, reason: event.reason }, "file is not searchable");
     suspect(event.hash);

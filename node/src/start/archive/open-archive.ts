@@ -17,6 +17,7 @@ import { Tags } from "../../archive/edits/tags.ts";
 import { ArchiveParser } from "../../archive/ingest/archive-parser.ts";
 import { createIngestService, type IngestService } from "../../archive/ingest/ingest-service.ts";
 import { createIngestMetrics } from "../../archive/ingest/metrics.ts";
+import { parserThreads } from "../../archive/ingest/parser-threads.ts";
 import { type RecoveryDeps, type RecoveryEvent, recover } from "../../archive/ingest/recovery.ts";
 import { type RecoveryParts, recoveryDeps } from "../../archive/ingest/recovery-deps.ts";
 import { guardWrite } from "../../archive/ingest/uploads.ts";
@@ -104,8 +105,8 @@ export interface Adoption {
   readonly left: number;
 }
 
-/** Two threads that read files and two that read the index: with two cores, none of them waits for long. */
-const THREADS = { parsers: 2, readers: 2 };
+/** Two threads read the index: with two cores, neither waits for long. */
+const THREADS = { readers: 2 };
 
 /** Needed for every browser request. */
 const LOGIN_KINDS = [TOKEN_KIND, ENDED_LOGIN_KIND];
@@ -143,7 +144,7 @@ export function openArchive(parts: ArchiveParts): Archive {
   });
   const { integrity, watch } = createIntegrity({ dataDir, blobs, index, fileEvents, logger });
   const epochs = new FeedEpochs(dataFiles(dataDir).feedEpochs);
-  const parser = new ArchiveParser(THREADS.parsers, locationSettings);
+  const parser = new ArchiveParser(parserThreads(), locationSettings);
   const checksums = new ChecksumThread({ file: dataFiles(dataDir).checksums, locations: locationSettings });
   const pages = new PageRewriter();
   const texts = new CaptureTexts(() => performance.now());

@@ -1,5 +1,6 @@
 /** Checks a source whose files stay in place: lists it, reads what is new, and reports what is lost. */
 import type { StoredFiles } from "../../../archive/archive.ts";
+import { parserThreads } from "../../../archive/ingest/parser-threads.ts";
 import { SourceError } from "../../../archive/locations/errors.ts";
 import type { InPlaceFiles } from "../../../archive/locations/in-place/in-place-files.ts";
 import type { Site } from "../../../archive/locations/in-place/place.ts";
@@ -36,7 +37,7 @@ const MIN_READER_PAUSE_MS = 2_000;
 const UNREACHABLE_PAUSE_MS = 30_000;
 
 /** Limits of the process, whatever the number of sources. */
-const lanes = new Lanes();
+const lanes = new Lanes(parserThreads());
 const scans = new Semaphore(4);
 
 export class InPlaceSource {

@@ -6,7 +6,7 @@ import { Lanes } from "./lanes.ts";
 const { signal } = new AbortController();
 
 test("a source has all lanes while it is alone, and one while another is loading", async () => {
-  const lanes = new Lanes();
+  const lanes = new Lanes(2);
   using large = lanes.join("large");
   const reading: Permit[] = [];
   void (async () => {

@@ -1,0 +1,42 @@
+/** A document in the form that its store writes. It is cheap to pass between threads, and leaves the writer little to do. */
+import { packPostings } from "./batch-postings.ts";
+import { ByteWriter } from "./byte-writer.ts";
+import type { IndexDocument } from "./document.ts";
+import { packPassage } from "./passages.ts";
+import type { TermNames } from "./term-numbers.ts";
+
+export interface PackedDocument
+  extends Pick<IndexDocument, "url" | "host" | "mime" | "language" | "title" | "depth" | "simhash"> {
+  readonly titleWords: number;
+  readonly bodyWords: number;
+  /** Words and text, as encoded by the store's {@link ContentEncoder}. */
+  readonly content: Uint8Array;
+  /** The terms whose numbers are in the content. */
+  readonly vocabulary: TermNames;
+}
+
+export type ContentEncoder = (document: IndexDocument) => Uint8Array;
+
+export function packDocument(document: IndexDocument, encode: ContentEncoder): PackedDocument {
+  const { url, host, mime, language, title, depth, simhash, words, vocabulary } = document;
+  const [titleWords, bodyWords] = [words.title.length, words.body.length];
+  const content = encode(document);
+  return { url, host, mime, language, title, depth, simhash, titleWords, bodyWords, content, vocabulary };
+}
+
+const content = new ByteWriter();
+
+/** For the embedded index: the number of passages; of each, its first word, both its lengths and its bytes; the postings. */
+export function embeddedContent(document: IndexDocument): Uint8Array {
+  content.clear();
+  content.integer(document.passages.length);
+  for (const { text, word } of document.passages) {
+    const { packed, bytes } = packPassage(text);
+    content.integer(word);
+    content.integer(bytes);
+    content.integer(packed.length);
+    content.append(packed);
+  }
+  packPostings(document, content);
+  return content.view().slice();
+}

@@ -1,0 +1,60 @@
+/** One extra thread that prepares pages, and the messages that it exchanges with the indexing thread. */
+import { WorkerCalls } from "../../platform/threads/worker-calls.ts";
+import type { PackedDocument } from "./packed-document.ts";
+import type { PageInput, StoreKind } from "./prepare-page.ts";
+
+export interface PageBatch {
+  readonly pages: readonly PageInput[];
+  /** One number in shared memory. See {@link claim}. */
+  readonly claimed: Int32Array;
+}
+
+/** Each term is sent once, with the first document that has it. */
+export interface SentDocument {
+  readonly document: Omit<PackedDocument, "vocabulary">;
+  readonly startsVocabulary: boolean;
+  readonly newTerms: readonly string[];
+}
+
+export type PageCalls = {
+  /** @returns `undefined` if another thread has claimed the batch */
+  readonly prepare: (batch: PageBatch) => readonly SentDocument[] | undefined;
+};
+
+/** True for the first thread that asks. */
+export function claim({ claimed }: PageBatch): boolean {
+  return Atomics.exchange(claimed, 0, 1) === 0;
+}
+
+/** Holds a full vocabulary and the largest page that is sent to a thread. */
+const LIMITS = { maxOldGenerationSizeMb: 128, maxYoungGenerationSizeMb: 24 };
+
+export class PageThread {
+  readonly #calls: WorkerCalls<PageCalls>;
+  #vocabulary: { readonly terms: string[] } = { terms: [] };
+
+  constructor(store: StoreKind) {
+    const url = new URL("./page.worker.ts", import.meta.url);
+    this.#calls = new WorkerCalls({ url, name: "page reader", workerData: store, resourceLimits: LIMITS });
+  }
+
+  /** Batches that have not been answered. */
+  get pending(): number {
+    return this.#calls.pending;
+  }
+
+  /** @throws {ThreadError} when the thread has ended */
+  async prepare(batch: PageBatch): Promise<readonly PackedDocument[] | undefined> {
+    // Never aborted: later responses need the terms of this one.
+    const sent = await this.#calls.call("prepare", batch, new AbortController().signal);
+    return sent?.map(({ document, startsVocabulary, newTerms }) => {
+      if (startsVocabulary) this.#vocabulary = { terms: [] };
+      for (const term of newTerms) this.#vocabulary.terms.push(term);
+      return Object.assign(document, { vocabulary: this.#vocabulary });
+    });
+  }
+
+  end(): Promise<void> {
+    return this.#calls.abandon();
+  }
+}
