@@ -1,4 +1,7 @@
-/** Bench `first-load`: from adding a folder whose files stay in place until all captures are served, next to `cdxj-indexer`. */
+/**
+ * Bench `first-load`: from adding a folder whose files stay in place until all captures are served, next to `cdxj-indexer`,
+ * and from then until their text is searchable. On one core and on two.
+ */
 import { execFile } from "node:child_process";
 import { mkdir, readdir, readFile, stat, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -7,8 +10,9 @@ import { PYTHON_PINS, pythonEnv } from "../interop/python-env.ts";
 import { inPlaceNode } from "../testkit/in-place-node.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
+import { pinToCores } from "./cores.ts";
 import { crawledFile } from "./crawled-files.ts";
-import { processorMs } from "./processes.ts";
+import { anonymousBytes, processorMs } from "./processes.ts";
 import { table } from "./table.ts";
 
 const FILES = Number(process.env["BENCH_LOAD_FILES"] ?? 16);
@@ -21,20 +25,43 @@ interface Measured {
   readonly usedMs: number;
 }
 
+interface Loaded extends Measured {
+  readonly cores: number;
+  readonly text: Omit<Measured, "captures"> & { readonly peakBytes: number };
+}
+
 export async function run(): Promise<void> {
   await using temp = await tempDir("first-load");
   const folder = process.env["BENCH_LOAD_DIR"] ?? (await generate(join(temp.path, "warcs")));
   const files = (await readdir(folder)).map((name) => join(folder, name));
   const bytes = (await Promise.all(files.map((file) => stat(file)))).reduce((sum, { size }) => sum + size, 0);
   const peer = await indexWithPeer(files, join(temp.path, "index.cdxj"));
-  const own = await load(folder);
+  const [one, two] = [await load(folder, 1), await load(folder, 2)];
   const rate = ({ captures, elapsedMs }: Measured): number => captures / (elapsedMs / 1e3);
-  const row = (name: string, one: Measured) => {
-    const { captures, elapsedMs, usedMs } = one;
-    return [name, captures, elapsedMs / 1e3, usedMs / 1e3, rate(one), bytes / 1e3 / elapsedMs, rate(one) / rate(peer)];
+  const row = (name: string, measured: Measured) => {
+    const { captures, elapsedMs, usedMs } = measured;
+    return [
+      name,
+      captures,
+      elapsedMs / 1e3,
+      usedMs / 1e3,
+      rate(measured),
+      bytes / 1e3 / elapsedMs,
+      rate(measured) / rate(peer),
+    ];
   };
   const head = ["program", "captures", "elapsed s", "processor s", "captures/s", "MB/s", "ratio"];
-  console.log(table(head, [row("cdxj-indexer", peer), row("source in place", own)]));
+  console.log(
+    table(head, [row("cdxj-indexer", peer), row("in place, one core", one), row("in place, two cores", two)]),
+  );
+  const texts = [one, two].map(({ cores, captures, text }) => {
+    return [cores, text.elapsedMs / 1e3, text.usedMs / 1e3, rate({ captures, ...text }), text.peakBytes / 1e6];
+  });
+  console.log(`\n${table(["full text, cores", "elapsed s", "processor s", "captures/s", "peak MB"], texts)}`);
+  const [ofCaptures, ofText] = [one.elapsedMs / two.elapsedMs, one.text.elapsedMs / two.text.elapsedMs];
+  console.log(
+    `\nTwo cores against one (target: 1.7): captures ${ofCaptures.toFixed(2)}, full text ${ofText.toFixed(2)}`,
+  );
   console.log(`\n${files.length} files, ${Math.round(bytes / 1e6)} MB`);
 }
 
@@ -60,7 +87,8 @@ async function indexWithPeer(files: readonly string[], index: string): Promise<M
   return { captures, elapsedMs, usedMs: (await ofChildren()) - usedBefore };
 }
 
-async function load(folder: string): Promise<Measured> {
+async function load(folder: string, cores: number): Promise<Loaded> {
+  await using _pinned = await pinToCores(cores);
   await using node = await inPlaceNode({ allowInBrowser: { folders: [folder] } });
   const [usedBefore, beganMs] = [await processorMs(node.pid), performance.now()];
   const source = { collection: "default", inPlace: true, from: { folder } };
@@ -69,6 +97,19 @@ async function load(folder: string): Promise<Measured> {
   await waitUntil("the load to end", async () => (await node.status("bench")).state !== "checking", WAIT);
   const [elapsedMs, usedMs] = [performance.now() - beganMs, (await processorMs(node.pid)) - usedBefore];
   const listed = await node.archive.get("/api/v1/collections/default/warcs?limit=1000");
-  const { blobs } = listed.json as { blobs: readonly { captures: number }[] };
-  return { captures: blobs.reduce((sum, { captures }) => sum + captures, 0), elapsedMs, usedMs };
+  const { blobs } = listed.json as { blobs: readonly { hash: string; captures: number }[] };
+  let peakBytes = 0;
+  for (const { hash } of blobs) {
+    const isSearchable = async (): Promise<boolean> => {
+      peakBytes = Math.max(peakBytes, await anonymousBytes(node.pid));
+      return (await node.archive.state(hash)) === "searchable";
+    };
+    await waitUntil("the full text", isSearchable, { ...WAIT, everyMs: 250 });
+  }
+  const text = {
+    elapsedMs: performance.now() - beganMs - elapsedMs,
+    usedMs: (await processorMs(node.pid)) - usedBefore - usedMs,
+    peakBytes,
+  };
+  return { captures: blobs.reduce((sum, { captures }) => sum + captures, 0), elapsedMs, usedMs, cores, text };
 }

@@ -37,10 +37,10 @@ export async function openSearchFolder(): Promise<SearchFolder> {
   const path = process.env["BENCH_SEARCH_DIR"] ?? dir.path;
   await mkdir(path, { recursive: true });
   const index = join(path, "fulltext.db");
-  return { path, index, filled: await fill(index), [Symbol.asyncDispose]: () => dir[Symbol.asyncDispose]() };
+  return { path, index, filled: await fillIndex(index), [Symbol.asyncDispose]: () => dir[Symbol.asyncDispose]() };
 }
 
-async function fill(file: string): Promise<FillTime | undefined> {
+export async function fillIndex(file: string): Promise<FillTime | undefined> {
   const last = Math.ceil(PAGES / PAGES_PER_BLOB);
   const done = Promise.withResolvers<void>();
   let isKept = false;

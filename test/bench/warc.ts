@@ -1,6 +1,6 @@
 /**
  * Our reader compared with npm warcio, Python warcio and fastwarc: each a separate process over the same file, read to the last
- * byte of every block, one after the other. Target: 15,000 records/s and 45 MB/s of compressed bytes on one core.
+ * byte of every block, one after the other. Target: 0.7 times fastwarc on one core, both checking digests.
  * `BENCH_WARC_COPIES` makes the file longer or shorter than 150 MB: startup and warm-up matter less in a long one.
  */
 import { execFile } from "node:child_process";
@@ -12,10 +12,13 @@ import { fixturePath } from "../testkit/fixtures.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
 import { gzipEach, pageRecord } from "../testkit/warc-builder.ts";
 import { checkFile } from "../testkit/warc-program.ts";
+import { pinToCores } from "./cores.ts";
 import { table } from "./table.ts";
 
 const runProgram = promisify(execFile);
 const COPIES = Number(process.env["BENCH_WARC_COPIES"] ?? 190);
+const OWN = "archive-node warc check (digests checked)";
+const REFERENCE = "fastwarc 2.0.1, digests checked";
 const ROUNDS = 3;
 const RUN_MS = 300_000;
 const NPM_READER = join(import.meta.dirname, "warc-npm-reader.mjs");
@@ -36,10 +39,18 @@ with open(sys.argv[1], "rb") as stream:
 ${PYTHON_END}`;
 const FASTWARC = `
 import re, sys, time
-from fastwarc.warc import ArchiveIterator
+from fastwarc.warc import ArchiveIterator, WarcRecordType
 count = 0
 with open(sys.argv[1], "rb") as stream:
-    for record in ArchiveIterator(stream):
+    check = sys.argv[2] == "digests"
+    for record in ArchiveIterator(stream, parse_http=not check):
+        # Its option verify_digests checks no payloads, and leaves out records without a block digest.
+        if check:
+            if "WARC-Block-Digest" in record.headers:
+                record.verify_block_digest()
+            record.parse_http()
+            if "WARC-Payload-Digest" in record.headers and record.record_type != WarcRecordType.revisit:
+                record.verify_payload_digest(consume=True)
         record.reader.read()
         count += 1
 ${PYTHON_END}`;
@@ -62,7 +73,7 @@ async function readers(): Promise<readonly (readonly [string, Reader])[]> {
   const { python } = await pythonEnv(PYTHON_PINS.readers);
   return [
     [
-      "archive-node warc check (digests checked)",
+      OWN,
       async (path) => {
         const { line, run: cost } = await checkFile(path, AbortSignal.timeout(RUN_MS));
         return { records: line.records, maxRssBytes: cost.maxRssBytes, cpuSeconds: cost.cpuSeconds };
@@ -71,7 +82,8 @@ async function readers(): Promise<readonly (readonly [string, Reader])[]> {
     ["npm warcio 2.4.11", (path) => runBaseline(process.execPath, [NPM_READER, path])],
     ["Python warcio 1.8.1", (path) => runBaseline(python, ["-c", WARCIO, path, "no"])],
     ["Python warcio 1.8.1, digests checked", (path) => runBaseline(python, ["-c", WARCIO, path, "digests"])],
-    ["fastwarc 2.0.1", (path) => runBaseline(python, ["-c", FASTWARC, path])],
+    ["fastwarc 2.0.1", (path) => runBaseline(python, ["-c", FASTWARC, path, "no"])],
+    [REFERENCE, (path) => runBaseline(python, ["-c", FASTWARC, path, "digests"])],
   ];
 }
 
@@ -105,12 +117,17 @@ export async function run(): Promise<void> {
   const bytes = await benchFile();
   await writeFile(path, bytes);
   const rows: (readonly (string | number)[])[] = [];
+  const rates = new Map<string, number>();
+  await using _oneCore = await pinToCores(1);
   for (const [name, read] of await readers()) {
     const { records, seconds, cpuSeconds, maxRssBytes } = await measure(read, path);
+    rates.set(name, records / seconds);
     const megabytes = bytes.length / 1e6;
     const perCpu = [records / cpuSeconds, megabytes / cpuSeconds];
     rows.push([name, records / seconds, megabytes / seconds, ...perCpu, maxRssBytes / 1e6]);
   }
   const columns = ["records/s", "MB/s compressed", "records per CPU s", "MB per CPU s", "max RSS, MB"];
   console.log(table(["reader", ...columns], rows));
+  const ratio = (rates.get(OWN) ?? 0) / (rates.get(REFERENCE) ?? 0);
+  console.log(`\nOn one core: ${ratio.toFixed(2)} times ${REFERENCE} (target: 0.7)`);
 }
