@@ -6,7 +6,7 @@ import type { ReadKind } from "../../../archive/replica/replica-link.ts";
 
 /** `Input` is sent to replicas as JSON. */
 export interface PeerRead<Services, Input> extends ReadKind {
-  /** Of the result. Absent: the result is a buffer. */
+  /** Of the result. Absent: the result is a buffer, or is serialized as it is. */
   readonly schema?: TSchema;
   /** How long the primary waits for a replica before it runs the read too. */
   readonly hedgeMs: (input: Input) => number;

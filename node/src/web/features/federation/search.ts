@@ -174,7 +174,6 @@ interface AdmittedSearch {
 export const SEARCH_READ: PeerRead<Pick<LeafSearchRoutesOptions, "leaf">, AdmittedSearch> = {
   name: "search",
   needsText: true,
-  schema: SearchResponseSchema,
   hedgeMs: ({ message }) => budgetOf(message) / 3,
   run: runSearch,
 };
