@@ -101,7 +101,9 @@ test("a capture that only a peer holds is shown as it was recorded, and says who
 });
 
 test("caches may reuse and revalidate a peer's capture, unless it was read with a token", async () => {
-  const path = "/memento/2024id_/http://example.org/theirs";
+  const nearest = await get("/memento/2024id_/http://example.org/theirs");
+  expect(nearest.headers["cache-control"]).toBe("private, max-age=60, must-revalidate");
+  const path = "/memento/20100101000000id_/http://example.org/theirs";
   const { headers } = await get(path);
   expect(headers["cache-control"]).toBe("public, max-age=60, must-revalidate");
   expect(headers.vary).toContain("Authorization, Cookie");

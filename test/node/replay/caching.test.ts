@@ -114,11 +114,12 @@ test("a recorded 304 does not confirm the withdrawn capture that a cache has", a
 describe.skipIf(!hasNginx())("behind nginx", () => {
   beforeAll(async () => {
     const guide = await readFile(new URL("../../../docs/guides/caching.md", import.meta.url), "utf8");
-    const httpDirectives = /```nginx\n([^`]+)/.exec(guide)?.[1]?.replace("/var/cache/nginx", folder) ?? "";
+    const [ofHttp = "", ofServer] = Array.from(guide.matchAll(/```nginx\n([^`]+)/g), ([, block]) => block);
+    const httpDirectives = ofHttp.replace("/var/cache/nginx", folder);
     // Its certificate does not name the hosts of archived sites.
     const plain = `127.0.0.1:${await freePort()}`;
     // Many proxies have a default lifetime.
-    const directives = `listen ${plain}; add_header X-Cache $upstream_cache_status always; proxy_cache_valid any 1h;`;
+    const directives = `${ofServer} listen ${plain}; add_header X-Cache $upstream_cache_status always; proxy_cache_valid any 1h;`;
     proxy = cleanUp.use(await nginx({ upstream: node.webUrl ?? "", httpDirectives, directives }));
     cached = cleanUp.use(nodeClient(`http://${plain}`));
   });
@@ -155,7 +156,15 @@ describe.skipIf(!hasNginx())("behind nginx", () => {
       expect([401, 404], path).toContain((await get(outside, [path])).status);
       expect([401, 404], path).toContain((await get(direct, [path], { "if-none-match": "*" })).status);
     }
-    expect((await get(cached, [`/memento/2026id_/${SITE}/page`])).headers["cache-control"]).toMatch(/^private, max/);
+    expect((await get(cached, [`/memento/${TIME}id_/${SITE}/page`])).headers["cache-control"]).toMatch(/^private, max/);
+  });
+
+  test("ranges of private captures and of files reach the archive", async () => {
+    const headers = { authorization: `Bearer ${node.token}`, range: "bytes=2-3" };
+    const [hash] = await archive.hashes();
+    for (const path of [`/hidden/2026id_/${SITE}/secret`, `/api/v1/collections/default/warcs/${hash}/content`]) {
+      expect((await get(cached, [path], headers)).status, path).toBe(206);
+    }
   });
 
   test("a withdrawal takes effect once the lifetime has passed", async () => {

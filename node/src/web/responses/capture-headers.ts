@@ -148,6 +148,10 @@ function archivedTarget({ url, timestamp }: RawCapture, shown: ShownAs, location
   return (shown.pathPrefix ?? "") + archivedPath(shown.collection, `${timestamp}${shown.purpose}_`, target.href);
 }
 
+export function replayPolicy(shown: ShownAs): string {
+  return UNCHANGED_POLICIES[shown.purpose] ?? pagePolicy(shown);
+}
+
 /** A request must pass both policies: the first names the host, and the second the paths. */
 function pagePolicy({ collection, pathPrefix = "", isConfined }: ShownAs): string {
   if (isConfined !== true) return PAGE_POLICY;
@@ -161,7 +165,7 @@ function ownHeaders(capture: RawCapture, shown: ShownAs): Header[] {
   const { purpose } = shown;
   return [
     ...(isDated(capture.timestamp) ? [["Memento-Datetime", mementoDate(capture.timestamp)] as const] : []),
-    ["Content-Security-Policy", UNCHANGED_POLICIES[purpose] ?? pagePolicy(shown)],
+    ["Content-Security-Policy", replayPolicy(shown)],
     // A script reads the recorded headers of its own request.
     ...(purpose === "xhr" ? [["Access-Control-Expose-Headers", "*"] as const] : []),
     ...(capture.heldBy === undefined ? [] : [["ASFP-Source", capture.heldBy] as const]),

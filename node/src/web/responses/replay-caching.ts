@@ -31,6 +31,8 @@ interface CachedResponse {
   readonly status: number;
   /** The request headers on which the route's response depends. */
   readonly vary: readonly string[];
+  /** It is the capture of the requested second, so no archive has a nearer one. */
+  readonly isExact?: boolean;
   /** It would be harmful in a shared cache that ignores `Vary`. */
   readonly isForBrowserOnly?: boolean;
 }
@@ -46,7 +48,9 @@ export function allowCaching(reply: FastifyReply, response: CachedResponse, opti
   if (captures.holderOutcomes(view).some(({ hasAnswered }) => !hasAnswered)) return;
   // There, readers with more rights may get another capture. No header tells a cache who is in a reading room.
   const spansArchives = access.spansArchives(view.name);
-  const isShared = response.isForBrowserOnly !== true && !(spansArchives && access.hasReadingRooms);
+  // A peer with a nearer capture may have been slow, or skipped because of a limit.
+  const mayDiffer = spansArchives && (access.hasReadingRooms || response.isExact !== true);
+  const isShared = response.isForBrowserOnly !== true && !mayDiffer;
   const vary = spansArchives ? [...response.vary, "Authorization", "Cookie", FORWARDED_LOOKUP_HEADER] : response.vary;
   reply.header("cache-control", `${isShared ? "public" : "private"}, max-age=${cacheSeconds}, must-revalidate`);
   if (vary.length > 0) reply.header("vary", vary.join(", "));

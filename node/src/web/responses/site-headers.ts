@@ -39,7 +39,7 @@ function prefixed(fields: readonly Header[]): readonly Header[] {
  * The service worker intercepts HTTP requests to any host. Whatever bypasses it is blocked: frames, forms and embedded
  * documents of the live web, and sockets.
  */
-function sitePolicy(space: SiteSpace): string {
+export function sitePolicy(space: SiteSpace): string {
   const sites = `${policySource(space)} ${space.archive}`;
   return [
     "default-src http: https: data: blob: 'unsafe-inline' 'unsafe-eval'",

@@ -30,7 +30,7 @@ import { PUBLIC, PUBLIC_VIEW } from "../../requests/declarations.ts";
 import { deadlineSignal, requestSignal } from "../../requests/request-signal.ts";
 import { requestedView } from "../../requests/requested-view.ts";
 import type { SiteHosts } from "../../requests/site-request.ts";
-import { replayHeaders, type ShownAs } from "../../responses/capture-headers.ts";
+import { replayHeaders, replayPolicy, type ShownAs } from "../../responses/capture-headers.ts";
 import { findRequestedCapture, findResponse, sentIn } from "../../responses/find-requested-capture.ts";
 import { fitsHeader } from "../../responses/header-budget.ts";
 import { reportHolders } from "../../responses/holder-coverage.ts";
@@ -266,8 +266,9 @@ async function sendCapture(
   }
   whileCaptureAllowed(request, found, open, { access, callerOf, collections: view.collections, hasNewRestriction });
   const shownAs = { collection: view.name, purpose, pathPrefix, isConfined: isConfined(view, options) };
-  allowCaching(reply, { view, status: found.status, vary: purpose === "mp" ? ["Sec-Fetch-Dest"] : [] }, options);
-  if (validate(reply, found, [pages.build, shownAs])) return sendNotModified(reply, found);
+  const vary = purpose === "mp" ? ["Sec-Fetch-Dest"] : [];
+  allowCaching(reply, { view, status: found.status, vary, isExact: found.timestamp === timestamp }, options);
+  if (validate(reply, found, [pages.build, shownAs, replayPolicy(shownAs)])) return sendNotModified(reply, found);
   return sendShown(reply, { capture: await show(found, deadline), shownAs, use, open }, options);
 }
 
@@ -285,7 +286,10 @@ async function sendShown(
 ): Promise<FastifyReply> {
   const { request } = reply;
   // A cache would take a recorded 304 as a confirmation of its own copy, which may have been withdrawn.
-  if (capture.status === 304 && request.headers["if-none-match"] !== undefined) {
+  if (
+    capture.status === 304 &&
+    (request.headers["if-none-match"] ?? request.headers["if-modified-since"]) !== undefined
+  ) {
     await capture[Symbol.asyncDispose]();
     throw new HttpProblem("capture-unknown", "the nearest capture of this URL has no content");
   }

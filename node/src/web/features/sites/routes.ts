@@ -30,7 +30,7 @@ import { HttpProblem } from "../../responses/problem.ts";
 import { allowCaching, sendNotModified, validate } from "../../responses/replay-caching.ts";
 import { widerView } from "../../responses/restricted-page.ts";
 import { sendCaptureBody, whileCaptureAllowed } from "../../responses/send-capture.ts";
-import { siteHeaders, siteTarget } from "../../responses/site-headers.ts";
+import { siteHeaders, sitePolicy, siteTarget } from "../../responses/site-headers.ts";
 import { wholeCapture } from "../../responses/whole-capture.ts";
 import { checkPath } from "../../ui/paths.ts";
 import { type CaptureRoutesOptions, takeCaptureSlots } from "../replay/api.ts";
@@ -270,8 +270,13 @@ async function sendPart(
     return again && show(again, signal);
   };
   whileCaptureAllowed(request, found, open, { access, callerOf, collections: view.collections, hasNewRestriction });
-  allowCaching(reply, { view, status: found.status, vary: CAPTURE_VARY }, options);
-  if (validate(reply, found, [pages.build, shownAs, toolbar, isScript])) return sendNotModified(reply, found);
+  allowCaching(
+    reply,
+    { view, status: found.status, vary: CAPTURE_VARY, isExact: found.timestamp === timestamp },
+    options,
+  );
+  if (validate(reply, found, [pages.build, shownAs, toolbar, isScript, sitePolicy(space)]))
+    return sendNotModified(reply, found);
   const capture = await show(found, deadline);
   await takeCaptureSlots(request, reply, capture, options);
   const target = siteTarget(capture, { site, space, isPage });
