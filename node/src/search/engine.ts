@@ -17,7 +17,7 @@ export interface Indexing {
   /** Whether a file was passed while the full text of its collection was switched off, and may not be indexed yet. */
   readonly isSkipped: (file: { readonly collection: string; readonly sequence: number }) => boolean;
   /**
-   * A digest of the files that could not be indexed, which is empty if there are none. `undefined` while files up to this
+   * Identifies the engine in use, and the files that it could not index. `undefined` while files up to this
    * sequence number are waiting.
    */
   readonly gapsUpTo: (sequence: number) => string | undefined;

@@ -38,11 +38,14 @@ export async function run(): Promise<void> {
     running.push(await place.start());
     await using ofMember = new NodeArchive(place.node);
     await ofMember.searchable(last);
-    await using api = new NodeArchive((members.places[0] as SyncNode).node);
+  }
+  await using api = new NodeArchive((members.places[0] as SyncNode).node);
+  // The primary alone is measured last, when it is warmest, so that the order does not favour replicas.
+  for (; running.length > 0; await running.pop()?.stop()) {
     for (const [at, load] of LOADS.entries()) {
-      // Warms up the new member, with other queries.
+      // Warms up the members, with other queries.
       if (load.clients === 1) await send(api, load, 0);
-      rows[at]?.push([load.kind, load.clients, running.length - 1, ...(await measure(api, running, load))]);
+      rows[at]?.unshift([load.kind, load.clients, running.length - 1, ...(await measure(api, running, load))]);
     }
   }
   const head = ["request", "clients", "replicas", "primary CPU ms", "replicas CPU ms", "by replicas %", "p50 ms"];

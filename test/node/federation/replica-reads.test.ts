@@ -121,6 +121,10 @@ test("the primary admits callers and reports invalid queries, and the token alon
   await using anonymous = nodeClient(primary.url, { ca: primary.caPem });
   expect((await anonymous.call(`${FEDERATION_PATH}/captures?url=${kept.urls[0]}`)).status).toBe(401);
   await fromReplica("search", () => read("search", kept));
+  const range = { collection: "partners", key_from: "", key_to: "~", limit: 1 };
+  expect((await api.send("POST", `${FEDERATION_PATH}/read/index`, range)).json).toMatchObject({
+    code: "collection-unknown",
+  });
   const failed = await fallbacksOf(primary, "failed");
   expect((await PEER_READS.search(api, { query: "a*", url: "" })).json).toMatchObject({ code: "bad-query" });
   expect(await fallbacksOf(primary, "failed")).toBe(failed);
@@ -200,9 +204,7 @@ test("no request fails when the replica hangs or dies", async () => {
   process.kill(replica.pid, "SIGSTOP");
   try {
     await expectFallback("slow", "lookup", kept, true);
-    const before = await fallbacks();
-    for (const kind of PEER_READ_KINDS) expect(await read(kind, kept)).toContain(kept.urls[0]);
-    expect(await fallbacks()).toBe(before);
+    for (const kind of PEER_READ_KINDS.toReversed()) expect(await read(kind, kept)).toContain(kept.urls[0]);
   } finally {
     process.kill(replica.pid, "SIGCONT");
   }

@@ -6,7 +6,7 @@ const stateWith = (textGaps: string | undefined) => ({ content: "same", textGaps
 
 test.each([
   { replica: "", primary: "", searches: true },
-  { replica: "", primary: undefined, searches: true },
+  { replica: "", primary: undefined, searches: false },
   { replica: "file", primary: "file", searches: true },
   { replica: "file", primary: "", searches: false },
   { replica: undefined, primary: "", searches: false },

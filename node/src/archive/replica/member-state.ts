@@ -8,7 +8,7 @@ import type { CaptureIndex } from "../catalog/capture-index.ts";
 export interface MemberState {
   /** Digest of the release, the rules and the catalog. */
   readonly content: string;
-  /** Digest of the files that could not be indexed, or empty. Absent while the full-text index is behind the catalog. */
+  /** Identifies the full-text engine and the files that it could not index. Absent while it is behind the catalog. */
   readonly textGaps?: string | undefined;
 }
 
@@ -39,7 +39,7 @@ const MAX_PAUSE_MS = 10_000;
 /** Whether a replica may respond in the place of the primary. Pure. */
 export function canAnswerFor(replica: MemberState | undefined, primary: MemberState, needsText: boolean): boolean {
   if (replica?.content !== primary.content) return false;
-  if (!needsText || replica.textGaps === "") return true;
+  if (!needsText) return true;
   return replica.textGaps !== undefined && replica.textGaps === primary.textGaps;
 }
 

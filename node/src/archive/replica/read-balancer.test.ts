@@ -60,6 +60,7 @@ test("a replica that hangs gets no more reads, although the peer gave up first",
   const { world, read } = await archiveOfPods("library-1");
   world.replicas = new Promise(() => {});
   await expect(read(AbortSignal.timeout(1))).rejects.toMatchObject({ name: "TimeoutError" });
+  world.nowMs += 200;
   expect(await read()).toBe("primary");
 });
 
@@ -68,4 +69,32 @@ test("a slow replica still answers if the primary is slower", async () => {
   world.primary = new Promise(() => {});
   world.replicas = new Promise((resolve) => setTimeout(resolve, 20));
   expect(await read(undefined, 1)).toBe("library-1");
+});
+
+test("a short time limit does not take a replica out of use", async () => {
+  const { world, read } = await archiveOfPods("library-1");
+  const released = Promise.withResolvers<void>();
+  world.replicas = released.promise;
+  expect(await read(undefined, 1)).toBe("primary");
+  released.resolve();
+  await nextTurn();
+  expect(await read()).toBe("library-1");
+});
+
+test("a slow replica still answers if the primary fails", async () => {
+  const { world, read } = await archiveOfPods("library-1");
+  world.primary = Promise.reject(new Error("overloaded"));
+  world.primary.catch(() => {});
+  world.replicas = new Promise((resolve) => setTimeout(resolve, 40));
+  expect(await read(undefined, 20)).toBe("library-1");
+});
+
+test("a read does not run twice while both members are busy", async () => {
+  const { world, read } = await archiveOfPods("library-1");
+  await read();
+  world.replicas = new Promise((resolve) => setTimeout(resolve, 20));
+  world.primary = world.replicas;
+  const responses = Promise.all([read(undefined, 1), read()]);
+  world.primary = Promise.resolve();
+  expect(await responses).toEqual(["library-1", "primary"]);
 });

@@ -3,6 +3,7 @@
  * answers it itself if the chosen replica is behind, fails or is slow.
  */
 import { addAbortListener } from "node:events";
+import { setTimeout as pause } from "node:timers/promises";
 import { messageOf } from "../../contract/coded-error.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { MemberState } from "./member-state.ts";
@@ -31,6 +32,10 @@ interface Fallback {
 
 /** A replica that has not asked for the journal for this long was removed, or is far behind. */
 const ABSENT_MS = 60_000;
+/** Callers choose their time limits, so a shorter wait says nothing about a replica. */
+const MIN_SLOW_MS = 300;
+/** The longest wait for a replica, as a multiple of `hedgeMs`. */
+const MAX_HEDGE_DELAYS = 3;
 const SLOW: Fallback = { reason: "slow", problem: "it responded later than the primary" };
 
 export class ReadBalancer implements Component {
@@ -89,19 +94,31 @@ export class ReadBalancer implements Component {
     const ended = new AbortController();
     using _listening = addAbortListener(signal, () => ended.abort(signal.reason));
     const hedge = Promise.withResolvers<Fallback>();
-    using _timer = setTimeout(hedge.resolve, read.hedgeMs, SLOW);
+    const isOverdue = (): boolean => monotonicMs() - startedMs >= MAX_HEDGE_DELAYS * read.hedgeMs;
+    using _timer = setInterval(() => {
+      // Running reads twice would lower the throughput when it is needed most.
+      const areBothBusy = this.#runningLocally > 0 && link.answeredMs > monotonicMs() - read.hedgeMs;
+      if (!areBothBusy || isOverdue()) hedge.resolve(SLOW);
+    }, read.hedgeMs);
     const remote = this.#ask(read, link, state, ended.signal);
     const first = await Promise.race([remote, hedge.promise]);
     if (Buffer.isBuffer(first)) return first;
     signal.throwIfAborted();
     try {
-      const local = this.#runLocally(read, ended.signal, monotonicMs() - startedMs).then((result) => ({ result }));
-      // The query may just be costly, so the replica can still win.
-      const second = await Promise.race([remote, local]);
+      const waitedMs = monotonicMs() - startedMs;
+      const local = this.#runLocally(read, ended.signal, waitedMs);
+      // The replica can still win: the query may just be costly, or the local read may fail.
+      const localEnd = local.then(
+        () => undefined,
+        () => pause(Math.max(0, MAX_HEDGE_DELAYS * read.hedgeMs - waitedMs), undefined, { signal: ended.signal }),
+      );
+      const second = await Promise.race([remote, localEnd]);
       if (Buffer.isBuffer(second)) return second;
-      const { result } = await local;
-      // Only now is it clear that the request was valid. An invalid one must not take a replica out of use.
-      if (first.problem !== undefined) link.suspend(first.problem);
+      const result = await local;
+      // A request that is invalid, or slow here too, must not take a replica out of use.
+      const localMs = monotonicMs() - startedMs - waitedMs;
+      const isAtFault = first !== SLOW || waitedMs >= Math.max(MIN_SLOW_MS, localMs);
+      if (first.problem !== undefined && isAtFault) link.suspend(read.kind, first.problem);
       metrics.fellBack(first.reason);
       metrics.answered(read.kind.name);
       return result;

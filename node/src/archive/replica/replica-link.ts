@@ -23,6 +23,8 @@ export interface ReadKind {
 
 const RETRY = { firstMs: 500, maxMs: 10_000 } as const;
 const PROBE_MS = 5_000;
+/** A replica that was in use stays so for this long while it is probed. */
+const PROBE_GRACE_MS = 100;
 /** A replica that is behind gets no reads of the refused kind for this long. */
 const BEHIND_MS = 100;
 
@@ -30,11 +32,14 @@ export class ReplicaLink {
   readonly url: string;
   readonly #parts: ReplicaLinkParts;
   readonly #connection: ReturnType<ReplicaLinkParts["connect"]>;
-  readonly #behindUntilMs = new Map<string, number>();
+  /** By kind of read: a slow bucket, for example, does not affect searches. */
+  readonly #pauses = new Map<string, { readonly untilMs: number; readonly failures: number }>();
   /** With the credentials that the last probe confirmed. Absent: the replica gets no reads. */
   #headers: Readonly<Record<string, string>> | undefined;
   #nextProbeMs = 0;
-  #failures = 0;
+  #probeStartedMs: number | undefined;
+  #failedProbes = 0;
+  #answeredMs = Number.NEGATIVE_INFINITY;
   #running = 0;
 
   constructor(url: string, parts: ReplicaLinkParts) {
@@ -47,10 +52,16 @@ export class ReplicaLink {
     return this.#running;
   }
 
+  /** When it last answered a read. */
+  get answeredMs(): number {
+    return this.#answeredMs;
+  }
+
   /** Probes an unavailable replica in the background, so that no peer waits for it. */
   isAvailableFor({ name }: ReadKind): boolean {
     const nowMs = this.#parts.monotonicMs();
-    if (this.#headers !== undefined) return nowMs >= (this.#behindUntilMs.get(name) ?? 0);
+    if (nowMs - (this.#probeStartedMs ?? nowMs) > PROBE_GRACE_MS) return false;
+    if (this.#headers !== undefined) return nowMs >= (this.#pauses.get(name)?.untilMs ?? 0);
     if (nowMs >= this.#nextProbeMs) void this.#probe();
     return false;
   }
@@ -66,24 +77,33 @@ export class ReplicaLink {
       const response = await this.#connection.request({ ...request, body: JSON.stringify({ state, input }) }, signal);
       const body = Buffer.concat(await response.body.toArray());
       if (response.status === 204) {
-        this.#behindUntilMs.set(name, this.#parts.monotonicMs() + BEHIND_MS);
+        this.#pauses.set(name, { untilMs: this.#parts.monotonicMs() + BEHIND_MS, failures: 0 });
         return undefined;
       }
       if (response.status !== 200) throw new PeerError("BAD_ANSWER", { reason: `HTTP ${response.status}` });
-      this.#failures = 0;
+      this.#pauses.delete(name);
+      this.#answeredMs = this.#parts.monotonicMs();
       return body;
     } catch (error) {
-      // A replica that hangs would go unnoticed if all peers gave up before the primary does.
-      if (signal.aborted && this.#headers !== undefined) void this.#probe();
+      // Also after an abort: a replica that hangs would go unnoticed if all peers gave up before the primary does.
+      if (this.#headers !== undefined) void this.#probe();
       throw error;
     } finally {
       this.#running -= 1;
     }
   }
 
-  /** The replica gets no reads until it has passed a probe. */
-  suspend(reason: string): void {
-    if (this.#headers !== undefined) this.#failed(reason);
+  /** The replica gets no reads of this kind for a while. */
+  suspend({ name }: ReadKind, reason: string): void {
+    const nowMs = this.#parts.monotonicMs();
+    const { untilMs = 0, failures = 0 } = this.#pauses.get(name) ?? {};
+    if (nowMs < untilMs) return;
+    this.#pauses.set(name, { untilMs: nowMs + backoffMs(RETRY, failures + 1), failures: failures + 1 });
+    if (failures > 0) return;
+    this.#parts.logger.warn(
+      { replica: this.url, kind: name, reason },
+      "a read replica did not answer a peer's request",
+    );
   }
 
   close(): Promise<void> {
@@ -91,25 +111,28 @@ export class ReplicaLink {
   }
 
   async #probe(): Promise<void> {
-    this.#headers = undefined;
-    this.#nextProbeMs = Number.POSITIVE_INFINITY;
+    if (this.#probeStartedMs !== undefined) return;
+    this.#probeStartedMs = this.#parts.monotonicMs();
     try {
       const headers = await this.#parts.credentials();
       const request = { method: "GET", path: MEMBER_PATHS.reads, headers };
       const { status, body } = await this.#connection.request(request, AbortSignal.timeout(PROBE_MS));
       await body.dump();
-      if (status === 204) this.#headers = { ...headers, "content-type": "application/json" };
-      else this.#failed(`HTTP ${status}`);
+      if (status !== 204) throw new PeerError("BAD_ANSWER", { reason: `HTTP ${status}` });
+      this.#headers = { ...headers, "content-type": "application/json" };
+      this.#failedProbes = 0;
     } catch (error) {
       this.#failed(messageOf(error));
+    } finally {
+      this.#probeStartedMs = undefined;
     }
   }
 
   #failed(reason: string): void {
     this.#headers = undefined;
-    this.#failures += 1;
-    this.#nextProbeMs = this.#parts.monotonicMs() + backoffMs(RETRY, this.#failures);
-    if (this.#failures > 1) return;
+    this.#failedProbes += 1;
+    this.#nextProbeMs = this.#parts.monotonicMs() + backoffMs(RETRY, this.#failedProbes);
+    if (this.#failedProbes > 1) return;
     this.#parts.logger.warn(
       { replica: this.url, reason },
       "a read replica gets no requests of peers until it responds",

@@ -80,8 +80,7 @@ export class OpenSearchEngine {
       searchableUpTo: () => this.#serving?.searchableUpTo() ?? this.#lastSequence.sequence,
       setAside: (sequence) => this.#serving?.setAside(sequence),
       isSkipped: (file) => this.#serving?.isSkipped(file) === true,
-      // All members share the index in OpenSearch, but any search may fall back to the embedded one.
-      gapsUpTo: (sequence) => (this.#embedded === undefined ? "" : this.#embedded.gapsUpTo(sequence)),
+      gapsUpTo: (sequence) => this.#gapsUpTo(sequence),
       searchable: async (sequence, signal) => this.#serving?.searchable(sequence, signal),
       resume: () => {
         for (const indexing of this.#indexers) indexing.resume();
@@ -184,6 +183,13 @@ export class OpenSearchEngine {
     // A command cannot delete text from OpenSearch: the primary does that at its next start.
     if (this.#parts.owner === undefined) await new Progress().until(sequence, signal);
     await Promise.all(this.#indexers.map((indexing) => indexing.withoutText(sequence, signal)));
+  }
+
+  /** Each member chooses its engine, and a search in OpenSearch may fall back to the embedded index. */
+  #gapsUpTo(sequence: number): string | undefined {
+    const gaps = this.#embedded === undefined ? "" : this.#embedded.gapsUpTo(sequence);
+    if (gaps === undefined || this.#activeEmbedded() !== undefined) return gaps;
+    return this.#mayLackPages ? undefined : `OpenSearch ${gaps}`;
   }
 
   get #indexers(): readonly Indexing[] {
