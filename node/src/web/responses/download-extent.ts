@@ -3,14 +3,14 @@ import type { FederatedResponse } from "../../archive/archive.ts";
 
 const COMPLETE_STATUSES: ReadonlySet<string> = new Set(["ok", "not_needed", "covered"]);
 
-/** Whether an archive that contributed to the first batch of hits did not contribute to a later one. */
+/** Whether an archive contributed less completely to a later batch of hits than to the first. */
 export function lacksArchivesOf(first: FederatedResponse, later: FederatedResponse): boolean {
-  const idsOf = ({ coverage, peers }: FederatedResponse): readonly string[] =>
-    [coverage.local, ...peers].flatMap(({ node_id, status, returned }) =>
-      returned > 0 || COMPLETE_STATUSES.has(status) ? node_id : [],
-    );
-  const present = new Set(idsOf(later));
-  return idsOf(first).some((nodeId) => !present.has(nodeId));
+  const reports = new Map([later.coverage.local, ...later.peers].map((report) => [report.node_id, report]));
+  return [first.coverage.local, ...first.peers].some(({ node_id, status, returned }) => {
+    const now = reports.get(node_id);
+    if (COMPLETE_STATUSES.has(now?.status ?? "")) return false;
+    return COMPLETE_STATUSES.has(status) || (returned > 0 && (now?.returned ?? 0) === 0);
+  });
 }
 
 /**

@@ -179,6 +179,8 @@ test("a list of tagged files that is cut says how many more there are", async ()
 });
 
 const paging: PeerHandler = (message, signal) => leafPeer(other.leaf)(message, signal);
+const withoutDepth: PeerHandler = (message, signal) =>
+  (message.depth === undefined ? paging : failing)(message, signal);
 const failing: PeerHandler = async () => ({ status: 500, body: undefined });
 
 test.each([
@@ -186,6 +188,7 @@ test.each([
   ["ivy", undefined, 250, /"search\.csv"/],
   ["ivy", { failing }, 250, /"search-not-all-archives\.csv"/],
   ["fern", {}, 1_000, /"search-first-1000-of-1200\.csv"/],
+  ["fern", { withoutDepth }, 100, /"search-first-100-of-about-\d+\.csv"/],
   ["moss", { paging }, 140, /"search\.csv"/],
   ["fern", { paging }, 1_000, /"search-first-1000-of-(about-)?\d+\.csv"/],
 ])("the CSV for %s has all hits, or says that it has not (%#)", async (q, peers, rows, name) => {

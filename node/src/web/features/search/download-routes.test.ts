@@ -5,7 +5,7 @@ import { sampleFile } from "../../../../../test/testkit/uploads.ts";
 import { waitUntil } from "../../../../../test/testkit/wait-until.ts";
 import { AccessPolicy } from "../../../archive/access.ts";
 
-test("the WARC file of a search is not sent if a page is withdrawn while the search runs", async () => {
+test.each(["warc.gz", "csv"])("search.%s is not sent if a page is withdrawn while the search runs", async (suffix) => {
   await using open = new AsyncDisposableStack();
   const dir = open.use(await tempDir("results"));
   const config = configOf(dir.path, [{ name: "web", access: "Public", embargoSeconds: 0, exclude: [] }]);
@@ -27,8 +27,8 @@ test("the WARC file of a search is not sent if a page is withdrawn while the sea
       },
     })),
   );
-  const url = `${await app.listen({ host: "127.0.0.1", port: 0 })}/search.warc.gz?q=${file.word}`;
-  const download = async () => (await (await fetch(url)).arrayBuffer()).byteLength;
+  const url = `${await app.listen({ host: "127.0.0.1", port: 0 })}/search.${suffix}?q=${file.word}`;
+  const download = async () => (await (await fetch(url.replace(".csv", ".warc.gz"))).arrayBuffer()).byteLength;
   await waitUntil("the page to be found", async () => (await download()) > 0, { deadlineMs: 60_000 });
 
   afterSearch = () =>

@@ -22,7 +22,7 @@ import { deadlineSignal, requestSignal } from "../../requests/request-signal.ts"
 import { SearchQuery, searchArchives, searchRequestOf } from "../../requests/search-request.ts";
 import { csvLine, csvStart } from "../../responses/csv.ts";
 import { downloadHeaders, lacksArchivesOf } from "../../responses/download-extent.ts";
-import { whileAllowed } from "../../responses/running-permission.ts";
+import { isStillAllowed, whileAllowed } from "../../responses/running-permission.ts";
 import { sendStream } from "../../responses/stream-reply.ts";
 import { pagePath } from "../../ui/paths.ts";
 import type { ConsoleRoutesOptions } from "../options.ts";
@@ -41,7 +41,11 @@ export const resultsFilesRoutes: FastifyPluginAsyncTypebox<ResultsFilesOptions> 
   const schema = { ...({ hide: true } as object), querystring: Query };
 
   app.get("/search.csv", { config: { ...PUBLIC_SEARCH, ...COSTLY }, schema }, async (request, reply) => {
-    const { hits, response } = await allHits(request, request.query, options);
+    const { hits, response } = await allowedHits(request, request.query, options);
+    if (!(await isStillAllowed(request))) {
+      reply.hijack().raw.destroy();
+      return reply;
+    }
     const origin = originOf(request);
     const lines = hits.map((hit) => csvLine(cellsOf(hit, origin, options.nodeId())));
     return reply
@@ -51,16 +55,9 @@ export const resultsFilesRoutes: FastifyPluginAsyncTypebox<ResultsFilesOptions> 
   });
 
   app.get("/search.warc.gz", { config: { ...PUBLIC, ...COSTLY }, schema }, async (request, reply) => {
-    const { access, callerOf } = options;
-    takeSlot(request, reply, callerOf(request), slots);
-    const watched = new Map(
-      access.allReadable(callerOf(request)).map(({ name }) => [name, access.watchRestrictions([name])]),
-    );
+    takeSlot(request, reply, options.callerOf(request), slots);
     // Captures held by peers are not included.
-    const { hits, response } = await allHits(request, { ...request.query, scope: "local" }, options);
-    const collections = [...new Set(hits.map(({ collection }) => collection))];
-    const hasNewRestriction = () => collections.some((name) => watched.get(name)?.() ?? true);
-    whileAllowed(request, { access, callerOf, collections, hasNewRestriction });
+    const { hits, response } = await allowedHits(request, { ...request.query, scope: "local" }, options);
     reply.headers({ "content-type": "application/warc", ...downloadHeaders(response, hits.length, "warc.gz") });
     return sendStream(reply, options.services.captureRecords.copy(hits, requestSignal(request)));
   });
@@ -70,6 +67,25 @@ interface AllHits {
   readonly hits: readonly FederatedHit[];
   /** For the totals, and the archives that responded. */
   readonly response: FederatedResponse;
+}
+
+/** The download ends if a collection with hits is restricted while they are collected or sent. */
+async function allowedHits(
+  request: FastifyRequest,
+  query: Static<typeof Query>,
+  options: ConsoleRoutesOptions,
+): Promise<AllHits> {
+  const { access, callerOf } = options;
+  const watched = new Map(
+    access.allReadable(callerOf(request)).map(({ name }) => [name, access.watchRestrictions([name])]),
+  );
+  const found = await allHits(request, query, options);
+  // The rules of every collection apply to the hits of peers.
+  const hasPeers = found.response.peers.length > 0;
+  const collections = hasPeers ? [...watched.keys()] : [...new Set(found.hits.map(({ collection }) => collection))];
+  const hasNewRestriction = () => collections.some((name) => watched.get(name)?.() ?? true);
+  whileAllowed(request, { access, callerOf, collections, hasNewRestriction });
+  return found;
 }
 
 async function allHits(
