@@ -122,12 +122,18 @@ function mergeReserveMs(peers: number, budgetMs: number): number {
   return Math.min(budgetMs / 4, Math.max(0, peers - MERGED_IN_GRACE) * MERGE_MS_PER_PEER);
 }
 
+/** Deep pages cannot be filled without further rounds, so a slow peer must not use up all the time. */
+export function firstRoundMs({ offset, limit }: FederatedRequest, budgetMs: number): number {
+  return offset + limit > SEARCH_LIMITS.size ? budgetMs / 2 : budgetMs;
+}
+
 export async function fanOut(deps: FanOutDeps, plan: SearchPlan): Promise<FederatedResponse> {
   // This also fixes the node id for the whole search.
   const search: Search = { ...deps, ...plan, words: wordsOf(plan.query.groups) };
   const { self, health, statistics, clock, request, tried, holders } = search;
   const asked = holders?.asked ?? search.asked;
-  const budgetMs = search.budgetMs - mergeReserveMs(asked.length, search.budgetMs);
+  // If holders fail, all selected peers may be asked.
+  const budgetMs = search.budgetMs - mergeReserveMs(search.asked.length, search.budgetMs);
   const startedMs = clock.monotonicMs();
   const tookMs = (): number => Math.round(clock.monotonicMs() - startedMs);
 
@@ -140,9 +146,7 @@ export async function fanOut(deps: FanOutDeps, plan: SearchPlan): Promise<Federa
   const languages = statistics.languagesFor(request);
   const nodeIds = [self, ...asked.map(({ nodeId }) => nodeId)];
   const knownBefore = new Set(nodeIds.filter((nodeId) => statistics.documentsOf(request, nodeId) !== undefined));
-  // Deep pages cannot be filled without further rounds, so a slow peer must not use up all the time.
-  const isDeep = request.offset + request.limit > SEARCH_LIMITS.size;
-  const round = { asked, tried, budgetMs: isDeep ? budgetMs / 2 : budgetMs, languages, size, holders };
+  const round = { asked, tried, budgetMs: firstRoundMs(request, budgetMs), languages, size, holders };
   let results = merge(search, await queryAll(search, round), { languages });
   if (!isSingleRound || request.offset > 0 || size < hitsPerArchive(request, 1)) {
     results = await followUps(search, results, { round, knownBefore, leftMs: () => budgetMs - tookMs() });
@@ -195,6 +199,9 @@ export function requestMessage(
   };
 }
 
+/** If more peers are late at once, this node was probably too busy to read their responses. They count as having had no time. */
+const MAX_BLAMED = 32;
+
 /** Sends the requests of one round, and waits for the responses until the deadline. */
 async function queryAll(search: Search, round: Round): Promise<Outcomes> {
   const { self, client, profiles, clock } = search;
@@ -240,7 +247,9 @@ async function queryAll(search: Search, round: Round): Promise<Outcomes> {
   // Responses that come later are ignored.
   const timeout: Outcome = { status: "timeout", tookMs: tookMs() };
   const peers = new Map((holders ?? round).asked.map(({ nodeId }) => [nodeId, sent.get(nodeId) ?? timeout]));
-  for (const [nodeId, outcome] of sent) client.record(nodeId, outcome ?? timeout, budgetMs);
+  const late = [...sent.values()].filter((outcome) => (outcome ?? timeout).status === "timeout");
+  const grantedMs = late.length > MAX_BLAMED ? 0 : budgetMs;
+  for (const [nodeId, outcome] of sent) client.record(nodeId, outcome ?? timeout, grantedMs);
   for (const { peer } of tried) {
     const outcome = outcomes.get(peer.nodeId);
     if (outcome !== undefined) peers.set(peer.nodeId, outcome);

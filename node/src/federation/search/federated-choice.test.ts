@@ -297,7 +297,7 @@ test("connection failures are counted only by the breaker of the connection", as
   expect([await once(), await once(), await once(), await once()]).toEqual(Array(4).fill("unreachable"));
 });
 
-test("200 peers that missed a short time limit are all asked by the next search, which leaves time to merge", async () => {
+test("200 peers that were late at once are all asked by the next search, which leaves time to merge", async () => {
   const clock = createFakeClock();
   const peers: Record<string, PeerHandler> = Object.fromEntries(Array.from({ length: 200 }, (_none, n) => [n, never]));
   const federation = federationOf(localServices, { peers, clock });
@@ -308,6 +308,7 @@ test("200 peers that missed a short time limit are all asked by the next search,
     return (await response).coverage.peers;
   };
   expect(await ask(50, 50)).toMatchObject({ selected: 200, answered: 0 });
+  for (let n = 0; n < 3; n += 1) expect(await ask(2_000, 2_000)).toMatchObject({ selected: 200, answered: 0 });
   for (let n = 1; n < 200; n += 1) peers[n] = fastPeer;
   expect(await ask(2_000, 1_900)).toMatchObject({ selected: 200, answered: 199 });
 });

@@ -17,7 +17,7 @@ import { SearchError } from "../../search/errors.ts";
 import { refuseDeeperPage } from "../../search/local-search.ts";
 import { parseQuery } from "../../search/query-parser.ts";
 import type { PeerDirectory } from "../peers/peer-calls.ts";
-import { type FanOutDeps, fanOut, requestMessage, type SearchPlan } from "./fan-out.ts";
+import { type FanOutDeps, fanOut, firstRoundMs, requestMessage, type SearchPlan } from "./fan-out.ts";
 import { archiveReport, collapseSimilar, NOTICES } from "./federated-response.ts";
 import { HolderSearch, type HolderSearchDeps } from "./holders/holder-search.ts";
 import { type LocalOnlyDeps, searchLocalOnly } from "./local-only-search.ts";
@@ -187,7 +187,7 @@ function select(
     isBreakerOpen: (nodeId) => health.isBreakerOpen(nodeId),
     isTrialDue: (nodeId) => health.isTrialDue(nodeId),
     isThrottled: (nodeId) => health.isThrottled(nodeId),
-    hadLessTime: (nodeId) => health.hadLessTime(nodeId, budgetMs),
+    hadLessTime: (nodeId) => health.hadLessTime(nodeId, firstRoundMs(request, budgetMs)),
     missesOf: (nodeId) => health.missesOf(nodeId),
   });
 }

@@ -52,8 +52,8 @@ export class PeerInventories {
   readonly #deps: PeerInventoriesDeps;
   readonly #comparisons = new Map<Audience, Comparison>();
   readonly #dueMs = new Map<Audience, number>();
-  /** The collections of this archive that were searched since the last refresh. */
-  readonly #wanted = { public: new Set<string>(), member: new Set<string>() };
+  /** When each collection of this archive was last searched. */
+  readonly #wanted = { public: new Map<string, number>(), member: new Map<string, number>() };
   readonly #ignoredUntilMs = new Map<string, number>();
   readonly #closed = new AbortController();
 
@@ -64,7 +64,7 @@ export class PeerInventories {
   /** Call for each query. @returns the shares of this archive and its peers, as far as they are known now */
   sharesFor({ audience, collections }: Pick<FederatedRequest, "audience" | "collections">): readonly Share[] {
     const nowMs = this.#deps.clock.monotonicMs();
-    for (const name of collections) this.#wanted[audience].add(name);
+    for (const name of collections) this.#wanted[audience].set(name, nowMs);
     if (nowMs >= (this.#dueMs.get(audience) ?? 0)) void this.#refresh(audience);
     const comparison = this.#comparisons.get(audience);
     if (comparison === undefined || nowMs - comparison.atMs > TTL_MS) return [];
@@ -92,8 +92,9 @@ export class PeerInventories {
     const before = this.#comparisons.get(audience);
     this.#dueMs.set(audience, Number.POSITIVE_INFINITY);
     const fetched = await this.#fetchAll(audience, peers, before?.fetched);
-    const names = [...this.#wanted[audience]].sort();
-    this.#wanted[audience].clear();
+    const wanted = this.#wanted[audience];
+    for (const [name, searchedMs] of wanted) if (atMs - searchedMs > TTL_MS) wanted.delete(name);
+    const names = [...wanted.keys()].sort();
     const own = await leaf.inventory(names, this.#closed.signal).catch(() => []);
     const ofPeers = Array.from(fetched, ([nodeId, { collections }]) => [nodeId, collections] as const);
     const inventories = new Map([...ofPeers, [self(), own]]);
