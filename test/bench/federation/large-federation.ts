@@ -20,13 +20,15 @@ import { entryOf, handleUnlessSearch, leafHandler } from "./index-peers.ts";
 const ARCHIVES = 200;
 /** With 150 each, a common word makes every archive send as many hits as an archive of any size would. */
 const PAGES = Number(process.env["BENCH_FEDERATION_PAGES"] ?? 150 * ARCHIVES);
-const QUERIES = Number(process.env["BENCH_FEDERATION_QUERIES"] ?? 40);
+/** Further pages in the first four archives, which must then cut their lists of hits. */
+const LARGE = { archives: 4, pages: 4_000 };
+const QUERIES = Number(process.env["BENCH_FEDERATION_QUERIES"] ?? 32);
 const SOON = { deadlineMs: 120_000, everyMs: 500 };
 
 interface Federation {
   readonly whole: SearchService;
   readonly pid: number;
-  readonly search: (q: string, timeoutMs?: number) => Promise<FederatedResponse>;
+  readonly search: (q: string, timeoutMs?: number, offset?: number) => Promise<FederatedResponse>;
   /** Numbers of the archives that accept searches and never respond. */
   readonly silent: Set<number>;
 }
@@ -45,19 +47,25 @@ export async function run(): Promise<void> {
   ];
   const head = ["two words", "silent", "queries", "p50 ms", "longest ms", "node's CPU ms"];
   console.log(table([...head, "fewest archives covered", "first ten as one index"], rows));
+  for (const timeoutMs of [SEARCH_LIMITS.maxTimeoutMs, SEARCH_LIMITS.defaultTimeoutMs]) {
+    const found = await federation.search(common[0] ?? "", timeoutMs, SEARCH_LIMITS.depth - 10);
+    console.log(
+      `Last page within ${timeoutMs} ms: ${found.hits.length} hits, ${coveredIn(found)} archives, ${found.tookMs} ms.`,
+    );
+  }
 }
 
 async function start(cleanUp: AsyncDisposableStack): Promise<Federation> {
   const dir = cleanUp.use(await tempDir("bench-large-federation"));
   const open = (name: string) => cleanUp.use(openIndexInProcess(join(dir.path, `${name}.db`)));
-  const entries = Array.from({ length: PAGES }, (_none, n) => entryOf(n));
+  const entries = Array.from({ length: PAGES + LARGE.pages }, (_none, n) => entryOf(n));
   const whole = open("whole");
   whole.add(entries);
   const silent = new Set<number>();
   const peers: ScriptedPeer[] = [];
   for (let n = 0; n < ARCHIVES; n += 1) {
     const index = open(`${n}`);
-    index.add(entries.filter((_entry, at) => at % ARCHIVES === n));
+    index.add(entries.filter((_entry, at) => at % (at < PAGES ? ARCHIVES : LARGE.archives) === n));
     const respond = leafHandler(index.leaf);
     const peer = await scriptedPeer({
       answer: (request, response) =>
@@ -67,8 +75,8 @@ async function start(cleanUp: AsyncDisposableStack): Promise<Federation> {
   }
   const node = await nodeWithPeers(peers, cleanUp);
   const archive = cleanUp.use(new NodeArchive(node));
-  const search: Federation["search"] = async (q, timeoutMs = SEARCH_LIMITS.defaultTimeoutMs) => {
-    const path = `/api/v1/search?q=${encodeURIComponent(q)}&limit=10&timeout_ms=${timeoutMs}`;
+  const search: Federation["search"] = async (q, timeoutMs = SEARCH_LIMITS.defaultTimeoutMs, offset = 0) => {
+    const path = `/api/v1/search?q=${encodeURIComponent(q)}&limit=10&offset=${offset}&timeout_ms=${timeoutMs}`;
     const { status, json, text } = await archive.get(path);
     if (status !== 200) throw new Error(`search got status ${status}: ${text}`);
     return json as FederatedResponse;
