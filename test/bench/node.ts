@@ -1,6 +1,6 @@
 /**
- * Bench `node`: what an idle archive costs. Memory and processor time of a process without requests, a minute after its
- * start, compared with an idle pywb (its own server, one empty collection) and a bare Fastify server on the same Node.
+ * Bench `node`: what an idle archive costs. Memory and processor time of a process without requests, from 90 to 150 s
+ * after its start, compared with an idle pywb (its own server, one empty collection) and a bare Fastify server on the same Node.
  * Bench `start`: the processor time of the same programs until they are ready.
  */
 import { type ChildProcess, execFile, spawn } from "node:child_process";
@@ -15,7 +15,7 @@ import { freePort } from "../testkit/free-port.ts";
 import { processorMs, residentBytes } from "./processes.ts";
 import { percentile, table } from "./table.ts";
 
-const SETTLE_MS = Number(process.env["BENCH_NODE_SETTLE_MS"] ?? 60_000);
+const SETTLE_MS = Number(process.env["BENCH_NODE_SETTLE_MS"] ?? 90_000);
 const WATCHED_MS = 60_000;
 const STARTS = 9;
 const PYWB = ["pywb==2.10.0", "setuptools<81"];

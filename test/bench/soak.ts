@@ -73,4 +73,8 @@ async function loadAndSample(node: ArchiveNodeProcess, archive: number, signal: 
     runLoad(client, { seed: archive, rate: RATE, counts }, signal),
     repeat(SAMPLE_EVERY_MS, () => record().catch((error: unknown) => console.error("no sample:", error)), signal),
   ]);
+  const { copiedFiles } = await usageOf(node);
+  if (counts.failures > 0 || counts.searches === 0 || copiedFiles === 0) {
+    throw new Error(`archive ${archive} did not carry the load: ${JSON.stringify({ ...counts, copiedFiles })}`);
+  }
 }

@@ -1,5 +1,6 @@
 /** The steady load on one archive: uploads of new pages, and federated searches. */
 import { setTimeout as pause } from "node:timers/promises";
+import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
 import type { NodeArchive } from "../../testkit/uploads.ts";
 import { gzipEach, httpResponse, warcinfo, warcRecord } from "../../testkit/warc-builder.ts";
 import { htmlOf, makePage, randomNumbers, usualWords } from "../synthetic-pages.ts";
@@ -10,6 +11,7 @@ const SEARCH_EVERY_MS = 2_000;
 
 export interface Counts {
   uploads: number;
+  /** Those with hits, and with a response of each selected peer. */
   searches: number;
   failures: number;
 }
@@ -36,7 +38,8 @@ export async function runLoad(archive: NodeArchive, options: LoadOptions, signal
   const search = async () => {
     const response = await archive.get(`/api/v1/search?q=${encodeURIComponent(usualWords(random, 2))}`);
     expectStatus(200, response);
-    counts.searches += 1;
+    const { hits, coverage } = response.json as FederatedResponse;
+    if (hits.length > 0 && coverage.peers.failed === 0) counts.searches += 1;
   };
   const failed = (error: unknown) => {
     counts.failures += 1;

@@ -4,7 +4,7 @@
  * when it is idle.
  */
 
-import { existsSync } from "node:fs";
+import { statSync } from "node:fs";
 import { THREAD_IDLE_MS, WorkerCalls } from "../../platform/threads/worker-calls.ts";
 import { holdOpen } from "../storage/database.ts";
 import { StorageError } from "../storage/errors.ts";
@@ -50,10 +50,11 @@ export class CaptureIndex implements CaptureReader {
   /** The first damage detected. */
   #damage: StorageError | undefined;
   readonly #commits = new GroupCommit((commits) =>
-    this.#write((limit) => this.#checkedWriter().call("commitAll", commits, limit)),
+    this.#write((limit) => this.#checked(this.#writer).call("commitAll", commits, limit)),
   );
   readonly #limits: NonNullable<CaptureIndexOptions["limits"]>;
   readonly #file: string;
+  #inode: number | undefined;
   #held: Disposable | undefined;
   /** When a lookup last found a free reader. */
   #freeAtMs = 0;
@@ -84,12 +85,15 @@ export class CaptureIndex implements CaptureReader {
   async open(signal: AbortSignal): Promise<void> {
     await this.#writer.call("open", undefined as never, signal);
     this.#held ??= holdOpen(this.#file);
+    this.#inode = statSync(this.#file).ino;
   }
 
-  /** A new thread would replace a deleted catalog with an empty one, and then record the whole journal as applied. */
-  #checkedWriter(): WorkerCalls<CatalogWrites> {
-    if (this.#held === undefined || this.#writer.isRunning || existsSync(this.#file)) return this.#writer;
-    this.#damage ??= new StorageError("INDEX_DAMAGED", { file: this.#file, reason: "it was deleted" });
+  /** A new thread would open whatever has the catalog's name, and a writer would record the whole journal as applied. */
+  #checked<T extends { readonly isRunning: boolean }>(thread: T): T {
+    if (this.#inode === undefined || thread.isRunning) return thread;
+    const found = statSync(this.#file, { throwIfNoEntry: false });
+    if (found?.ino === this.#inode && found.size > 0) return thread;
+    this.#damage ??= new StorageError("INDEX_DAMAGED", { file: this.#file, reason: "it was deleted or replaced" });
     this.#onDamage(this.#damage);
     throw this.#damage;
   }
@@ -98,7 +102,7 @@ export class CaptureIndex implements CaptureReader {
   async commit(commit: Commit): Promise<Committed> {
     const { journalEnd } = commit;
     if (journalEnd === undefined) return this.#commits.commit(commit);
-    return this.#write((limit) => this.#checkedWriter().call("restore", { ...commit, journalEnd }, limit));
+    return this.#write((limit) => this.#checked(this.#writer).call("restore", { ...commit, journalEnd }, limit));
   }
 
   /**
@@ -108,12 +112,12 @@ export class CaptureIndex implements CaptureReader {
    * @throws {StorageError} `INDEX_SLOW` and those of the volume; nothing is withdrawn
    */
   async withdraw(withdraw: Withdraw): Promise<number | undefined> {
-    return this.#write((limit) => this.#checkedWriter().call("withdraw", withdraw, limit));
+    return this.#write((limit) => this.#checked(this.#writer).call("withdraw", withdraw, limit));
   }
 
   /** Durable when it returns. @throws {StorageError} `INDEX_SLOW` and those of the volume; nothing is stored */
   async edit(edits: WriteEdits): Promise<void> {
-    await this.#write((limit) => this.#checkedWriter().call("edit", edits, limit));
+    await this.#write((limit) => this.#checked(this.#writer).call("edit", edits, limit));
   }
 
   async #write<T>(call: (limit: AbortSignal) => Promise<T>): Promise<T> {
@@ -130,16 +134,16 @@ export class CaptureIndex implements CaptureReader {
   }
 
   async unread(limit: number, signal: AbortSignal) {
-    return this.#detectDamage(this.#checkedWriter().call("unread", limit, signal));
+    return this.#detectDamage(this.#checked(this.#writer).call("unread", limit, signal));
   }
 
   async skip(journalEnd: number, signal: AbortSignal): Promise<void> {
-    await this.#detectDamage(this.#checkedWriter().call("skip", journalEnd, signal));
+    await this.#detectDamage(this.#checked(this.#writer).call("skip", journalEnd, signal));
   }
 
   /** Durable when it returns. @throws {StorageError} those of the volume; nothing is appended */
   async follow(lines: JournalLines): Promise<void> {
-    await this.#write((limit) => this.#checkedWriter().call("follow", lines, limit));
+    await this.#write((limit) => this.#checked(this.#writer).call("follow", lines, limit));
   }
 
   /**
@@ -151,7 +155,7 @@ export class CaptureIndex implements CaptureReader {
     input: Parameters<CatalogReads[N]>[0],
     signal?: AbortSignal,
   ): Promise<ReturnType<CatalogReads[N]>> {
-    const free = this.#leastBusyReader();
+    const free = this.#checked(this.#leastBusyReader());
     // Avoids `AbortSignal.any` and `AbortSignal.timeout`: collecting their garbage takes longer than the lookup's SQL.
     const limited = new AbortController();
     const abort = (): void => limited.abort(signal?.reason);
@@ -192,6 +196,7 @@ export class CaptureIndex implements CaptureReader {
   }
 
   async close(): Promise<void> {
+    this.#inode = undefined;
     await Promise.all(this.#readers.map((reader) => reader.close()));
     await this.#writer.close();
     this.#held?.[Symbol.dispose]();

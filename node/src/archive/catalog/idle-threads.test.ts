@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { rm } from "node:fs/promises";
+import { rm, writeFile } from "node:fs/promises";
 import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { watchThreads } from "../../../../test/testkit/watched-threads.ts";
@@ -43,10 +43,13 @@ test("an idle catalog has no threads, keeps its WAL for readers on a full volume
   expect(existsSync(`${files.database}-wal`)).toBe(false);
 });
 
-test("a catalog that is deleted while it is idle is not replaced with an empty one", async () => {
+test("a catalog that is deleted or replaced while it is idle is reported as damaged", async () => {
   await using cleanUp = new AsyncDisposableStack();
   const { files, index } = await idleCatalog(cleanUp);
   await rm(files.database);
   await expect(index.commit(fileOf("b"))).rejects.toMatchObject({ code: "INDEX_DAMAGED" });
   expect(existsSync(files.database)).toBe(false);
+  await writeFile(files.database, "");
+  await expect(index.commit(fileOf("b"))).rejects.toMatchObject({ code: "INDEX_DAMAGED" });
+  await expect(index.read("holds", "a".repeat(64))).rejects.toMatchObject({ code: "INDEX_DAMAGED" });
 });

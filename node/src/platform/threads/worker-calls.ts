@@ -22,8 +22,11 @@ export interface WorkerOptions {
   readonly idleMs?: number | undefined;
 }
 
-/** The usual `idleMs`. A thread takes 10 MB or more, and about 50 ms to start. */
-export const THREAD_IDLE_MS = 60_000;
+/**
+ * The usual `idleMs`. A thread takes 10 MB or more, and about 50 ms to start. Work that runs once a minute should not
+ * restart it each time.
+ */
+export const THREAD_IDLE_MS = 75_000;
 
 /** Call signatures by name. Inputs and results must be plain data. */
 export type Signatures = Record<string, (input: never) => unknown>;

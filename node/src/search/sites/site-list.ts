@@ -194,7 +194,11 @@ export class SiteList implements SiteListService {
   async #afterReaders(): Promise<void> {
     const { signal } = this.#lifetime;
     this.#readerTimer = undefined;
-    await this.#update(signal).catch((error: unknown) => signal.aborted || this.#parts.failed(error));
+    await this.#update(signal).catch((error: unknown) => {
+      if (signal.aborted) return;
+      this.#parts.failed(error);
+      this.#discardIfDamaged(error);
+    });
   }
 
   #beginJob(): Disposable {
