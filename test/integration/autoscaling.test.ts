@@ -84,7 +84,7 @@ test("with a bucket, it adds and removes readers", { tags: ["full"], timeout: 40
   const { load, settledAt } = await autoscaledArchive(stack, true);
   const first = await settledAt(2);
   load.milliCores = 2_000;
-  expect(await settledAt(3)).toEqual({ ...first, "library-reader-1": expect.any(String) });
+  expect(await settledAt(3)).toEqual({ ...first, "library-reader-1": expect.any(String) as unknown });
   load.milliCores = 100;
   expect(await settledAt(2)).toEqual(first);
 });

@@ -6,6 +6,7 @@
 import { verifyAll } from "../archive/integrity/verify-all.ts";
 import { followPlaces } from "../archive/replica/follow-places.ts";
 import { Follower } from "../archive/replica/follower.ts";
+import { canAnswerFor } from "../archive/replica/member-state.ts";
 import { createPeerReadMetrics, createReplicaMetrics } from "../archive/replica/metrics.ts";
 import { createPrimary } from "../archive/replica/primary.ts";
 import { ReplicaProgress } from "../archive/replica/progress.ts";
@@ -127,7 +128,10 @@ export async function createReplica(loaded: LoadedConfig, primaryUrl: string, lo
     tunnels: forwardTunnels(connection, () => memberProof(identity.keys().tls.key)),
     responses,
     counter: shared.counter,
-    onPeerRead: createPeerReadMetrics(registry).answered,
+    peerReads: {
+      canAnswerFor: (ofPrimary, needsText) => canAnswerFor(services.memberState(), ofPrimary, needsText),
+      onAnswered: createPeerReadMetrics(registry).answered,
+    },
   });
   const ofMember = memberStatus(loaded, identity, follower);
   const admin = await adminListener(base, {
@@ -201,7 +205,7 @@ const NO_DISCOVERIES = { discoveries: [], overBudget: false };
 const NO_POLICIES = { policies: [] };
 
 interface ListenerParts
-  extends Pick<PublicAppOptions, "services" | "state" | "metrics" | "openId" | "tunnels" | "onPeerRead"> {
+  extends Pick<PublicAppOptions, "services" | "state" | "metrics" | "openId" | "tunnels" | "peerReads"> {
   readonly work: RunningWork;
   readonly loaded: LoadedConfig;
   readonly logger: Logger;

@@ -43,7 +43,7 @@ import { CAPTURE_PATH, type CaptureRoutesOptions, captureRoutes, TICKET_PATH } f
 import { memberRoutes } from "./features/replicas/api.ts";
 import { type CommandRoutesOptions, commandRoutes } from "./features/replicas/commands-api.ts";
 import { type MemberCheck, requireProofWithMirrors } from "./features/replicas/member-check.ts";
-import { readRoutes } from "./features/replicas/reads-api.ts";
+import { type ReplicaReads, readRoutes } from "./features/replicas/reads-api.ts";
 import { returnedEditRoutes } from "./features/replicas/returned-edits-api.ts";
 import { returnedWithdrawalRoutes } from "./features/replicas/returned-withdrawals-api.ts";
 import { type SnapshotRoutesOptions, snapshotRoutes } from "./features/replicas/snapshots-api.ts";
@@ -113,8 +113,8 @@ export interface PublicAppOptions extends AppOptions, MemberCheck, Balancing {
   readonly primary?: PrimaryForwarding | undefined;
   /** Set on a read replica. */
   readonly isDividedMirror?: IsDividedMirror;
-  /** Set on a read replica. Called when it has answered a peer for the primary. */
-  readonly onPeerRead?: (kind: string) => void;
+  /** Set on a read replica. */
+  readonly peerReads?: ReplicaReads;
   /** Takes the tunnels of peers. */
   readonly tunnels?: TunnelEnd | undefined;
   /** On the listener that peers call. */
@@ -225,8 +225,8 @@ async function replicaRoutes(app: FastifyInstance, options: PublicAppOptions): P
   const { draining } = state;
   const onReplica = (member: string) => options.balancer?.seen(member);
   await app.register(memberRoutes, { ...services, draining, onUnknownPosition, onReplica, isMemberProof });
-  if (options.onPeerRead !== undefined) {
-    await app.register(readRoutes, { services, draining, isMemberProof, onAnswered: options.onPeerRead });
+  if (options.peerReads !== undefined) {
+    await app.register(readRoutes, { services, draining, isMemberProof, ...options.peerReads });
   }
   await app.register(snapshotRoutes, { snapshots: primaryOnly?.snapshots });
   await app.register(commandRoutes, { handleCommand: primaryOnly?.handleCommand, isMemberProof });

@@ -79,7 +79,7 @@ afterAll(() => cleanUp.disposeAsync());
 async function read(kind: PeerReadKind, { word, urls }: SampleFile, at = api): Promise<string> {
   const { status, headers, text } = await PEER_READS[kind](at, { query: word, url: urls[0] ?? "" });
   expect(status, text).toBe(200);
-  return `${headers["content-type"]} ${text.replace(/"took_ms":\d+/, "")}`;
+  return `${String(headers["content-type"])} ${text.replace(/"took_ms":\d+/, "")}`;
 }
 
 /** Repeats a request until the counter rises, and returns all responses. */

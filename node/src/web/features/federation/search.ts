@@ -85,19 +85,20 @@ export const leafSearchRoutes: FastifyPluginAsyncTypebox<LeafSearchRoutesOptions
         });
       }
       running += 1;
+      let result: object;
       try {
         const caller = options.callerOf(request);
         const message = request.body;
         const input = { message, readable: readableFor(message.audience, caller, options.access) };
         const work = (signal: AbortSignal) => runOnAnyMember(SEARCH_READ, options, input, signal);
-        const result =
+        result =
           caller.kind !== "peer" || message.query_id === undefined
             ? await work(requestSignal(request))
             : await searchOnce(shared, JSON.stringify([caller.nodeId, message]), work, requestSignal(request));
-        return sendJson(reply, result);
       } finally {
         running -= 1;
       }
+      return sendJson(reply, result);
     },
   );
 };

@@ -2,7 +2,7 @@
 import type { FastifyInstance } from "fastify";
 import Type from "typebox";
 import type { ArchiveServices } from "../../../archive/archive.ts";
-import { canAnswerFor, type MemberState } from "../../../archive/replica/member-state.ts";
+import type { MemberState } from "../../../archive/replica/member-state.ts";
 import { MEMBER_PATHS } from "../../../contract/member-api.ts";
 import { requestSignal } from "../../requests/request-signal.ts";
 import { HttpProblem } from "../../responses/problem.ts";
@@ -12,10 +12,14 @@ import { SEARCH_READ } from "../federation/search.ts";
 import { MEMBERS } from "./api.ts";
 import { isFromMember, type MemberCheck } from "./member-check.ts";
 
-interface ReadRoutesOptions extends MemberCheck {
+export interface ReplicaReads {
+  readonly canAnswerFor: (primary: MemberState, needsText: boolean) => boolean;
+  readonly onAnswered: (kind: string) => void;
+}
+
+interface ReadRoutesOptions extends MemberCheck, ReplicaReads {
   readonly services: ArchiveServices;
   readonly draining: AbortSignal;
-  readonly onAnswered: (kind: string) => void;
 }
 
 const READS: readonly PeerRead<ArchiveServices, never>[] = [SEARCH_READ, ...CAPTURE_READS];
@@ -27,7 +31,7 @@ const Body = Type.Object({
 });
 
 export async function readRoutes(app: FastifyInstance, options: ReadRoutesOptions): Promise<void> {
-  const { services, draining, onAnswered } = options;
+  const { services, draining, canAnswerFor, onAnswered } = options;
   const config = { ...MEMBERS, runsOn: "any" } as const;
   app.addHook("onRequest", async (request) => {
     if (!isFromMember(request, options)) {
@@ -42,7 +46,7 @@ export async function readRoutes(app: FastifyInstance, options: ReadRoutesOption
       { config, schema: { ...HIDDEN, body: Body, ...(read.schema && { response: { 200: read.schema } }) } },
       async (request, reply) => {
         const { state, input } = request.body;
-        const isCurrent = (): boolean => canAnswerFor(services.memberState(), state, read.needsText);
+        const isCurrent = (): boolean => canAnswerFor(state, read.needsText);
         if (!isCurrent()) return reply.code(204).send();
         const result = await read.run(services, input as never, requestSignal(request), 0);
         if (!isCurrent()) return reply.code(204).send();
