@@ -17,7 +17,7 @@ async function measure(cores: number): Promise<Round> {
   await using _pinned = await pinToCores(cores);
   const own = await fillIndex(join(folder.path, "fulltext.db"));
   if (own === undefined) throw new Error("the index was not empty");
-  return { cores, own, tantivy: (await openTantivy(join(folder.path, "tantivy"), PAGES)).filled };
+  return { cores, own, tantivy: (await openTantivy(join(folder.path, "tantivy"), PAGES, cores)).filled };
 }
 
 export async function run(): Promise<void> {

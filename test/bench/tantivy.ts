@@ -17,7 +17,7 @@ const PACKAGE = "@oxdev03/node-tantivy-binding-linux-x64-gnu";
 export const TANTIVY_VERSION = "0.3.3";
 const PROGRAM = "node-tantivy-binding.linux-x64-gnu.node";
 const DOWNLOAD_MS = 120_000;
-/** Size of its writer's buffer. */
+/** Size of the buffer of each writing thread. */
 const WRITER_BYTES = 200_000_000;
 const HITS = 20;
 const FACETS = ["host", "year", "language"] as const;
@@ -73,11 +73,10 @@ async function loadBinding(): Promise<Binding> {
 export interface Tantivy {
   /** @returns how many pages match */
   readonly search: (query: string) => number;
-  /** On one thread. */
   readonly filled: FillTime;
 }
 
-export async function openTantivy(folder: string, pages: number): Promise<Tantivy> {
+export async function openTantivy(folder: string, pages: number, threads = 1): Promise<Tantivy> {
   const binding = await loadBinding();
   await rm(folder, { recursive: true, force: true });
   await mkdir(folder, { recursive: true });
@@ -89,7 +88,7 @@ export async function openTantivy(folder: string, pages: number): Promise<Tantiv
   const index = new binding.Index(schema, folder, false);
   const cpu = process.cpuUsage();
   const startedMs = performance.now();
-  fill(index, pages);
+  fill(index, pages, threads);
   const seconds = (performance.now() - startedMs) / 1_000;
   const { user, system } = process.cpuUsage(cpu);
   const searcher = index.searcher();
@@ -109,8 +108,8 @@ export async function openTantivy(folder: string, pages: number): Promise<Tantiv
   return { search, filled: { seconds, cpuSeconds: (user + system) / 1e6 } };
 }
 
-function fill(index: Index, pages: number): void {
-  const writer = index.writer(WRITER_BYTES, 1);
+function fill(index: Index, pages: number, threads: number): void {
+  const writer = index.writer(WRITER_BYTES * threads, threads);
   for (let n = 0; n < pages; n += 1) {
     const { url, title, body, language, timestamp } = makePage(n);
     const facets = { host: new URL(url).hostname, year: timestamp.slice(0, 4), language };

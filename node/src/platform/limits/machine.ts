@@ -1,9 +1,9 @@
 /** How much memory this process may use, and how much of that is left. */
 import { readFileSync } from "node:fs";
-import { totalmem } from "node:os";
+import { freemem, totalmem } from "node:os";
 import { isInKubernetes } from "../config/env.ts";
 
-/** What a pod requests by default. A process cannot see its request, and a pod that exceeds it is evicted first. */
+/** What a pod requests by default. The node is not told its request, and a pod that exceeds it is evicted first. */
 const DEFAULT_POD_BYTES = 512 * 1024 ** 2;
 
 /** The limit of the control group. Without one, the machine's memory, or the default request in a pod. */
@@ -15,7 +15,10 @@ export function memoryBudgetBytes(): number {
 
 /** Mapped files, such as the full-text index, do not count as used: the system frees them when memory is short. */
 export function spareMemoryBytes(): number {
-  return memoryBudgetBytes() - (anonymousBytes() ?? process.memoryUsage.rss());
+  const used = anonymousBytes();
+  if (used === undefined) return memoryBudgetBytes() - process.memoryUsage.rss();
+  // Only on Linux does the free memory include caches that can be dropped.
+  return Math.min(memoryBudgetBytes() - used, freemem());
 }
 
 /** `undefined` on systems that do not report it. */

@@ -136,6 +136,10 @@ test("threads start only for a backlog, and run only while memory is spare", asy
     return pool.pages.extraThreads;
   };
   expect([await threadsAfter(10), await threadsAfter(50)]).toEqual([0, 1]);
+  await pool.pages.makeRoom(spareBytes);
+  expect(pool.pages.extraThreads).toBe(0);
+  await pool.pages.end();
+  expect(await threadsAfter(50)).toBe(1);
   spareBytes = 0;
   expect(await threadsAfter(400)).toBe(0);
   await pool.pages.end();

@@ -6,7 +6,7 @@
 import { setImmediate, setTimeout } from "node:timers/promises";
 import { messageOf } from "../../contract/coded-error.ts";
 import { ThreadError } from "../../platform/threads/errors.ts";
-import type { DocumentReader } from "../documents/document-reader.ts";
+import { DOCUMENT_LIMITS, type DocumentReader } from "../documents/document-reader.ts";
 import type { DocumentText } from "../documents/document-text.ts";
 import { DocumentError } from "../documents/errors.ts";
 import { type CommitDeps, type CommitSchedule, commit, removeWithdrawn } from "./commits.ts";
@@ -162,7 +162,7 @@ interface FoundDocument {
  * @throws {ThreadError} `WORKER_UNSTARTED`, which is not the document's fault; or the signal's reason
  */
 async function readDocument(
-  { documents, post }: BlobDeps,
+  { documents, pages, post }: BlobDeps,
   { blob, body, url }: FoundDocument,
   signal: AbortSignal,
 ): Promise<DocumentText | undefined> {
@@ -170,6 +170,7 @@ async function readDocument(
   try {
     const document = body instanceof Uint8Array ? body : body.path;
     if (document === undefined) throw new DocumentError("TOO_MUCH", { reason: long?.reason ?? "" });
+    await pages.makeRoom(DOCUMENT_LIMITS.memoryBytes);
     return await documents.read(document, signal);
   } catch (error) {
     if (signal.aborted || (error instanceof ThreadError && error.code === "WORKER_UNSTARTED")) throw error;

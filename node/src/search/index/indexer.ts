@@ -83,7 +83,7 @@ export type IndexerEvent =
   | { readonly kind: "renewing"; readonly files: number }
   /** A document has no text that can be read: it is found by the words of its URL only. */
   | { readonly kind: "unread"; readonly hash: string; readonly url: string; readonly reason: string }
-  /** An extra thread has ended early. The others do its work. */
+  /** An extra thread has ended early, or could not start. The others do its work. */
   | { readonly kind: "slowed"; readonly reason: string }
   /** The text of this blob, and of all blobs withdrawn before, is removed. */
   | { readonly kind: "withdrawn"; readonly sequence: number; readonly blob: number }

@@ -94,7 +94,7 @@ const pages = new PagePool({
   maxExtraThreads: Math.min(availableParallelism() - 1, MAX_EXTRA_THREADS),
   bytesPerStart: BYTES_PER_START,
   spareMemoryBytes,
-  onEarlyEnd: (reason) => post({ kind: "slowed", reason }),
+  onSlowed: (reason) => post({ kind: "slowed", reason }),
   cpuMs: threadCpuMs,
 });
 try {

@@ -16,6 +16,8 @@ const BATCH_PAGES = 24;
 const BATCH_BYTES = MIB / 8;
 /** Larger pages stay in the indexing thread, so that the memory for them is needed only once. */
 const MAX_SENT_BYTES = MIB;
+/** Memory that is kept free for such a page. */
+const LARGE_PAGE_BYTES = 64 * MIB;
 /** An empty page takes as long as this many more bytes. */
 const PAGE_COST_BYTES = 1_024;
 const MAX_PENDING_BATCHES = 256;
@@ -38,8 +40,8 @@ export interface PagePoolOptions {
    */
   readonly bytesPerStart: number;
   readonly spareMemoryBytes: () => number;
-  /** Called when a thread is ended although there is work for it. */
-  readonly onEarlyEnd?: (reason: string) => void;
+  /** Called when a thread is ended, or not started, although there is work for it. */
+  readonly onSlowed?: (reason: string) => void;
   /** Processor time of the calling thread. */
   readonly cpuMs: () => number;
 }
@@ -103,6 +105,12 @@ export class PagePool {
     this.#open = { pages: [], bytes: 0 };
   }
 
+  /** Ends the extra threads unless this much memory is spare beside the reserve. */
+  async makeRoom(bytes: number): Promise<void> {
+    if (this.#threads.size === 0 || this.#options.spareMemoryBytes() >= RESERVE_BYTES + bytes) return;
+    await Promise.all([...this.#threads].map((thread) => this.#endThread(thread, "memory is short")));
+  }
+
   /** Ends the extra threads. The next backlog starts new ones. */
   async end(): Promise<void> {
     this.recall();
@@ -162,19 +170,25 @@ export class PagePool {
     this.#prepare ??= await (await import("./prepare-page.ts")).loadPreparation(store, cpuMs);
     const bytes = sizeOf(page);
     if (bytes <= MAX_SENT_BYTES) this.#ownBytes += bytes + PAGE_COST_BYTES;
+    else await this.makeRoom(LARGE_PAGE_BYTES);
     if (this.#ownBytes >= bytesPerStart && this.#threads.size < maxExtraThreads) {
       this.#ownBytes = 0;
       // The running threads may not have reached their full size yet.
       const neededBytes = RESERVE_BYTES + (this.#threads.size + 1) * THREAD_BYTES;
       if (spareMemoryBytes() >= neededBytes) this.#threads.add(new PageThread(store));
+      else this.#delayStart("memory is short");
     }
     return this.#prepare(page);
   }
 
+  #delayStart(reason: string): void {
+    this.#ownBytes = -RESTART_DELAY * this.#options.bytesPerStart;
+    this.#options.onSlowed?.(reason);
+  }
+
   async #endThread(thread: PageThread, earlyReason?: string): Promise<void> {
     if (!this.#threads.delete(thread)) return;
-    if (earlyReason !== undefined) this.#options.onEarlyEnd?.(earlyReason);
-    this.#ownBytes = -RESTART_DELAY * this.#options.bytesPerStart;
+    if (earlyReason !== undefined) this.#delayStart(earlyReason);
     await thread.end();
   }
 }

@@ -126,7 +126,8 @@ export class ReadAhead implements AsyncDisposable {
           if (skip-- <= 0) yield await this.#read(blob, capture, reading.isRenewed);
         }
       } catch (error) {
-        return yield { kind: "error", error };
+        yield { kind: "error", error };
+        return;
       }
       yield { kind: "end", next: blobs[index + 1] };
     }

@@ -47,6 +47,10 @@ export async function resolveRevisits(deps: RevisitDeps, signal: AbortSignal): P
   for (let count = 0; !signal.aborted && deps.writer.revisits.nextDue(Date.now()) !== undefined; ) {
     const group = await readGroup(deps, signal);
     for (const one of group) await addRevisit(deps, one, signal);
+    if (deps.pace.isDue(deps.writer.pendingBytes)) {
+      commit(deps);
+      deps.pace.next();
+    }
     count += group.length;
     if (count < REVISITS_PER_YIELD) continue;
     count = 0;
@@ -84,7 +88,9 @@ async function readOriginal(
   const { readCapture } = await loadExtraction();
   for await (const capture of source.captures(original.blob, signal, original)) {
     if (capture.revisit || capture.urlkey !== original.urlkey || capture.digest !== digest) continue;
-    return await readCapture({ ...capture, url, urlkey, timestamp }, pages);
+    // Leaving the loop closes the record.
+    const read = await readCapture({ ...capture, url, urlkey, timestamp }, pages);
+    return read;
   }
   return undefined;
 }
@@ -94,7 +100,7 @@ async function addRevisit(
   { revisit, resolved, read }: ReadRevisit,
   signal: AbortSignal,
 ): Promise<void> {
-  const { writer, pace } = deps;
+  const { writer } = deps;
   await using _long = read?.long;
   if (signal.aborted) return;
   // An earlier revisit of the group may have brought the same text.
@@ -106,9 +112,6 @@ async function addRevisit(
   if (signal.aborted) return;
   if (entry !== undefined) writer.addBorrowed(resolved, entry);
   writer.postponeRevisit(revisit, entry === undefined ? Date.now() + RETRY_MS : undefined);
-  if (!pace.isDue(writer.pendingBytes)) return;
-  commit(deps);
-  pace.next();
 }
 
 async function entryOf(
