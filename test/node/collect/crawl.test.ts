@@ -184,7 +184,7 @@ test("sitemaps lead to pages without links, and a missing one is not stored", as
   expect(await captured(node, named)).toContain("/orphan.html");
   expect(none.asked).toContain("/sitemap.xml");
   expect([...(await captured(node, none))].sort()).toEqual(["/", "/robots.txt"]);
-  expect(node.log()).toMatch(/"state":"finished","pages":5,/);
+  await expect.poll(node.log).toMatch(/"state":"finished","pages":5,/);
 });
 
 test("a feed adds the pages of its new entries, on any site", async () => {
