@@ -26,7 +26,8 @@ import { MAX_DECLARED_SITES, SiteSettingSchema } from "./settings/sites.ts";
 import { MAX_DECLARED_SOURCES, SourceConfigSchema } from "./settings/sources.ts";
 import { MAX_WATCHES, WatchSchema } from "./settings/watches.ts";
 
-const HOST_PORT = { pattern: "^.+:\\d{1,5}$", maxLength: 260 };
+const HOST_PORT = { pattern: "^.+:\\d{1,5}$", maxLength: 260, examples: ["0.0.0.0:8443"] };
+const HTTPS_ORIGIN = { pattern: "^https://[^/?#@]+$", examples: ["https://host.example.org:8443"] };
 
 export const CapabilitySchema = Type.Union([
   Type.Literal("crawl"),
@@ -312,7 +313,7 @@ export const NodeConfigSchema = Type.Object({
             "subdomains of DOMAIN to `listen.web` and preserve `Host`.",
         }),
         archive: Type.String({
-          pattern: "^https://[^/?#@]+$",
+          ...HTTPS_ORIGIN,
           maxLength: 260,
           description:
             "Public URL of the archive itself: `https://HOST`. It must have a different registered domain, or " +
@@ -373,7 +374,7 @@ export const NodeConfigSchema = Type.Object({
             "Name of the primary, such as that of its pod. A process whose environment variable `ARCHIVE_MEMBER` has another value is a read replica.",
         }),
         url: Type.String({
-          pattern: "^https://[^/?#@]+$",
+          ...HTTPS_ORIGIN,
           maxLength: 512,
           description: "`listen.federation` of the primary, as the others reach it: `https://HOST:PORT`.",
         }),
@@ -386,10 +387,10 @@ export const NodeConfigSchema = Type.Object({
           }),
         ),
         replicas: Type.Optional(
-          Type.Array(Type.String({ pattern: "^https://[^/?#@]+$", maxLength: 512 }), {
+          Type.Array(Type.String({ ...HTTPS_ORIGIN, maxLength: 512 }), {
             maxItems: 64,
             description:
-              "`listen.federation` of each read replica: `https://HOST:PORT`. A primary that lost its volume restores its files from them when it starts.",
+              "`listen.federation` of each read replica: `https://HOST:PORT`. The primary passes reads of peers to them, and restores its files from them if it has lost its volume.",
             "x-absent": "the pods of the same StatefulSet",
           }),
         ),

@@ -114,7 +114,10 @@ export const FederationPeerEntrySchema = Type.Object({
   roles: Type.Optional(
     Type.Array(Type.String({ maxLength: 16 }), {
       maxItems: 8,
-      ...described("Capabilities that it is used for, such as `store` and `search`.", "all that it announces"),
+      ...described(
+        "Capabilities that it is used for, such as `store` and `search`. With `search` and `index`, it answers searches for other archives.",
+        "all that it announces",
+      ),
     }),
   ),
   invitationFile: Type.Optional(

@@ -217,6 +217,8 @@ test("every member shows the operator's name of the archive, and the colour that
   for (const member of [primary, replica]) expect(await put(member, ADMIN_PATHS.settings, document)).toBe(200);
   const set = (...args: string[]) => runCommandInProcess("appearance", "set", ...args, "--data", replica.place.dataDir);
   expect((await set("--name", "Other")).stderr).toContain("only in Kubernetes");
+  expect((await set("--accent-color", "red")).stderr).toContain("write a value such as #8a1538");
+  expect((await set("--cache-lifetime", "10sec")).stderr).toContain("write a value such as 30s or 5m or 24h");
   expect((await set("--accent-color", "#8a1538")).exitCode).toBe(0);
   const shown = async () => (await fetch(`${replica.webUrl}/`, { headers: { accept: "text/html" } })).text();
   await waitUntil("the replica to have the colour", async () => (await shown()).includes("--brand:#8a1538"), WAIT);

@@ -51,6 +51,7 @@ export const AppearanceSchema = Type.Object(
     accentColor: Type.Optional(
       Type.String({
         pattern: "^#[0-9a-fA-F]{6}$",
+        examples: ["#8a1538"],
         description: "Such as `#8a1538`. Links and buttons use shades of it that have enough contrast.",
         "x-absent": `\`${APPEARANCE_DEFAULTS.accentColor}\``,
       }),
@@ -79,6 +80,7 @@ export const AppearanceSchema = Type.Object(
     cacheLifetime: Type.Optional(
       Type.String({
         pattern: "^[0-9]{1,3}[smh]$",
+        examples: ["30s", "5m", "24h"],
         description:
           "How long browsers and shared caches may reuse public archived pages, such as `30s`, `5m` or `1h`. Withdrawals reach them that much later. `0s` turns caching off.",
         "x-absent": `\`${APPEARANCE_DEFAULTS.cacheLifetime}\``,
