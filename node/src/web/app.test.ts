@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { type AddressInfo, connect } from "node:net";
+import { type AddressInfo, connect, type Socket } from "node:net";
 import { pino } from "pino";
 import { Registry } from "prom-client";
 import { expect, test } from "vitest";
@@ -51,4 +51,31 @@ test.each<[string, number, string, (reason: unknown) => unknown]>([
   client.destroy();
   await answered.promise;
   expect(logged).toHaveLength(lines);
+});
+
+test.concurrent.each([
+  ["a long URL", 431, "GET /"],
+  ["a long header", 431, "GET / HTTP/1.1\r\nX-Long: "],
+  ["an invalid header", 400, "POST / HTTP/1.1\r\nContent-Length: x\r\n\r\n"],
+  ["another protocol", 400, "\x16\x03\x01"],
+])("a client that is still sending %s can finish, and read the status %i", async (_, status, start) => {
+  const logger = pino({ level: "silent" });
+  await using app = createApp({ logger, metrics: createHttpMetrics(new Registry()), listener: "test" });
+  const accepted = once(app.server, "connection");
+  await app.listen({ host: "127.0.0.1", port: 0 });
+  const client = connect({ port: (app.server.address() as AddressInfo).port, host: "127.0.0.1", allowHalfOpen: true });
+  const [socket] = (await accepted) as [Socket];
+  const closed = once(socket, "close");
+  const [response] = await Promise.all([
+    once(client, "data"),
+    new Promise((resolve, reject) => {
+      client
+        .on("error", reject)
+        .write(start + "a".repeat(8_000_000), (error) => (error ? reject(error) : resolve(true)));
+    }),
+  ]);
+  expect(String(response)).toContain(`HTTP/1.1 ${status} `);
+  // Although the client keeps its side open.
+  await closed;
+  client.destroy();
 });

@@ -256,8 +256,12 @@ export function closeAfterLinger({ raw }: FastifyRequest): void {
   raw.once("close", () => clearTimeout(timer));
 }
 
+const lingering = new WeakSet<Socket>();
+
 /** Handles errors of Node's HTTP parser. There is no request object yet, so the response is written directly. */
 function handleClientError(error: NodeJS.ErrnoException, socket: Socket): void {
+  // The parser reports its error again for each further chunk of the rejected request.
+  if (lingering.has(socket) && error.code?.startsWith("HPE_") === true) return;
   if (!socket.writable || error.code === "ECONNRESET") {
     socket.destroy(error);
     return;
@@ -270,6 +274,9 @@ function handleClientError(error: NodeJS.ErrnoException, socket: Socket): void {
     `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? ""}\r\nContent-Type: ${PROBLEM_TYPE}\r\nASFP-Request-Id: ${id}\r\n` +
       `Content-Length: ${Buffer.byteLength(body)}\r\nConnection: close\r\n\r\n${body}`,
   );
+  lingering.add(socket);
+  const timer = setTimeout(() => socket.destroy(), LINGER_MS);
+  socket.once("close", () => clearTimeout(timer));
 }
 
 function clientErrorCode(code: string | undefined): ProblemCode {
