@@ -6,8 +6,9 @@
 import type { DatabaseSync } from "node:sqlite";
 import { workerData } from "node:worker_threads";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
-import { checkDatabase, inTransaction, openForWriting, PAGE_CACHE, prepared } from "../storage/database.ts";
+import { checkDatabase, inTransaction, openForWriting, prepared } from "../storage/database.ts";
 import { StorageError, storageErrorOf } from "../storage/errors.ts";
+import { limitPageCache } from "../storage/page-caches.ts";
 import type { CaptureRow } from "../warc/record.ts";
 import type { CatalogFiles, CatalogWrites, Commit, Committed, UnappliedLine, Withdraw } from "./calls.ts";
 import { readSpool } from "./capture-spool.ts";
@@ -28,7 +29,7 @@ function open(isChecked = false) {
   using opening = new DisposableStack();
   const database = opening.use(openForWriting(files.database, MIGRATIONS));
   if (isChecked) checkDatabase(database, files.database);
-  database.exec(PAGE_CACHE.bulkWriter);
+  limitPageCache(database, "bulkWriter");
   const journal = opening.adopt(new Journal(files.journal), (one) => one.close());
   if (journal.bytes < journalBytes(database)) {
     const reason = "it is shorter than the offset recorded in the catalog";

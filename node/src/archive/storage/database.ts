@@ -2,6 +2,7 @@
 import { accessSync, statSync } from "node:fs";
 import { DatabaseSync, type StatementSync } from "node:sqlite";
 import { StorageError, storageErrorOf } from "./errors.ts";
+import { limitPageCache } from "./page-caches.ts";
 
 /** Above this size a full check would delay startup too much; damage then shows when a page is read. */
 const CHECKED_BYTES = 256 * 1024 ** 2;
@@ -9,17 +10,8 @@ const CHECKED_BYTES = 256 * 1024 ** 2;
 const BUSY_MS = 5_000;
 /** An I/O error on a memory-mapped page kills the process with a signal; with ordinary reads it is just an error. */
 const UNMAPPED = "PRAGMA mmap_size = 0";
-
-/**
- * Each of a node's dozen connections has its own page cache, which fills as the file grows and never shrinks. The kernel
- * caches the same pages once for all and can drop them, so these only need room for inner pages and for a transaction.
- */
-export const PAGE_CACHE = {
-  reader: "PRAGMA cache_size = -4096",
-  writer: "PRAGMA cache_size = -8192",
-  /** For transactions with thousands of captures or pages. */
-  bulkWriter: "PRAGMA cache_size = -16384",
-} as const;
+/** A WAL is checkpointed at 4 MiB, but would keep the size of the largest transaction. */
+const WAL_LIMIT = "PRAGMA journal_size_limit = 16777216";
 
 /** One step of a schema, applied once and in order; `user_version` counts them. */
 export type Migration = string;
@@ -35,8 +27,9 @@ export function openForWriting(file: string, migrations: readonly Migration[]): 
   return opened(file, () => {
     const database = new DatabaseSync(file, { timeout: BUSY_MS });
     try {
-      database.exec(`PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; ${PAGE_CACHE.writer}`);
+      database.exec(`PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; ${WAL_LIMIT}`);
       database.exec(`${UNMAPPED}; PRAGMA temp_store = MEMORY`);
+      limitPageCache(database, "writer");
       migrate(database, file, migrations);
       return database;
     } catch (error) {
@@ -50,7 +43,8 @@ export function openForWriting(file: string, migrations: readonly Migration[]): 
 export function openForReading(file: string): DatabaseSync {
   return opened(file, () => {
     const database = new DatabaseSync(file, { readOnly: true, timeout: BUSY_MS });
-    database.exec(`${PAGE_CACHE.reader}; ${UNMAPPED}; PRAGMA query_only = ON`);
+    database.exec(`${UNMAPPED}; PRAGMA query_only = ON`);
+    limitPageCache(database, "reader");
     return database;
   });
 }

@@ -15,6 +15,8 @@ const TTL_MS = 24 * 3_600_000;
 const MAX_SCOPES = 64;
 /** Maximum number of cached word samples, each of up to 5 kB. */
 const MAX_WORD_SAMPLES = 4_000;
+/** The limit for each archive that is searched, so that a small federation needs less memory. */
+const WORD_SAMPLES_PER_ARCHIVE = 200;
 
 export type QueryScope = Pick<FederatedRequest, "audience" | "named">;
 
@@ -45,9 +47,11 @@ export class StatisticsCache {
   ): void {
     const scopeKey = scopeKeyOf(scope);
     this.#set(scopeKey, nodeId, { documents: docs, sample: samples?.docs, languages, atMs: this.#monotonicMs() });
+    const archives = this.#byScope.get(scopeKey)?.size ?? 1;
+    const max = Math.min(MAX_WORD_SAMPLES, archives * WORD_SAMPLES_PER_ARCHIVE);
     words.forEach((word, at) => {
       const sample = samples?.units[at];
-      if (sample !== undefined) setNewest(this.#words, wordKey(scopeKey, nodeId, word), sample, MAX_WORD_SAMPLES);
+      if (sample !== undefined) setNewest(this.#words, wordKey(scopeKey, nodeId, word), sample, max);
     });
   }
 

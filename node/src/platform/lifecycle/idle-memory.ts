@@ -1,6 +1,7 @@
 /**
  * Releases memory when a thread becomes idle. V8 collects garbage only on allocation, so it keeps what startup or a
- * busy period needed: an idle archive would hold 30 MB of it indefinitely.
+ * busy period needed: an idle archive would hold 30 MB of it indefinitely. Caches that are sized for bulk work would
+ * slowly fill under a light load, where they save almost nothing.
  */
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
@@ -26,23 +27,37 @@ export class IdleMemory {
   /** After the last collection. */
   #settled = { atMs: -Infinity, heapBytes: 0 };
   readonly #collect: () => number;
+  readonly #trims: Iterable<() => void>;
 
-  /** @param collect - returns the bytes of the heap that are left */
-  constructor(collect: () => number) {
+  /**
+   * @param collect - returns the bytes of the heap that are left
+   * @param trims - each shrinks one cache
+   */
+  constructor(collect: () => number, trims: Iterable<() => void>) {
     this.#collect = collect;
+    this.#trims = trims;
   }
 
   check({ atMs, utilization, heapBytes }: Sample): void {
+    if (utilization > BUSY) return;
+    for (const trim of this.#trims) trim();
     const { atMs: lastMs, heapBytes: leftBytes } = this.#settled;
-    if (utilization > BUSY || atMs < lastMs + PAUSE_MS) return;
+    if (atMs < lastMs + PAUSE_MS) return;
     if (heapBytes < leftBytes + GROWTH_BYTES || heapBytes > MAX_HEAP_BYTES) return;
     this.#settled = { atMs, heapBytes: this.#collect() };
   }
 }
 
+const trims = new Set<() => void>();
+
+/** Has a cache of the calling thread shrunk every 30 s, unless the thread is busy. */
+export function trimWhenIdle(trim: () => void): void {
+  trims.add(trim);
+}
+
 /** Applies to the calling thread for its lifetime. */
 export function releaseMemoryWhenIdle(): void {
-  const memory = new IdleMemory(collect);
+  const memory = new IdleMemory(collect, trims);
   let before = performance.eventLoopUtilization();
   const check = () => {
     const now = performance.eventLoopUtilization();

@@ -4,7 +4,7 @@
  */
 import { existsSync, renameSync, rmSync, statSync } from "node:fs";
 import { DatabaseSync } from "node:sqlite";
-import { PAGE_CACHE } from "../../archive/storage/database.ts";
+import { limitPageCache } from "../../archive/storage/page-caches.ts";
 import { ANALYZER } from "../text/analyzer.ts";
 import { FullTextError } from "./errors.ts";
 
@@ -101,14 +101,16 @@ function configure(database: DatabaseSync, write: boolean): void {
   if (!write) {
     // Readers map the file into memory: the system then holds one copy for all of them, and can free it when memory is
     // short. SQLite maps 2 GiB at most; the rest goes through the cache.
-    database.exec(`PRAGMA query_only = ON; ${PAGE_CACHE.reader}; PRAGMA mmap_size = 2147418112`);
+    database.exec("PRAGMA query_only = ON; PRAGMA mmap_size = 2147418112");
+    limitPageCache(database, "reader");
     return;
   }
   // NORMAL: a power cut may undo the last transactions together with their cursor; their captures are indexed again.
-  database.exec(`PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; ${PAGE_CACHE.bulkWriter}`);
+  database.exec("PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL");
+  limitPageCache(database, "bulkWriter");
   // Batches change many of the same pages. With few checkpoints, a page is copied into the file once for several
-  // batches. A log that grew beyond 64 MiB is cut back afterwards.
-  database.exec("PRAGMA wal_autocheckpoint = 8192; PRAGMA journal_size_limit = 67108864");
+  // batches. A log that grew beyond 32 MiB is cut back afterwards.
+  database.exec("PRAGMA wal_autocheckpoint = 8192; PRAGMA journal_size_limit = 33554432");
 }
 
 function versionOf(database: DatabaseSync): string | undefined {

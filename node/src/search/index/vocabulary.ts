@@ -3,6 +3,7 @@
  * further work on a page uses the numbers.
  */
 
+import { trimWhenIdle } from "../../platform/lifecycle/idle-memory.ts";
 import { termOf } from "../text/analyzer.ts";
 import { hashesOf } from "../text/simhash.ts";
 import { STEMMERS } from "../text/stemmers.ts";
@@ -17,6 +18,8 @@ import { FOUND, FoundWords, NONE, prefetched, TermNumbers, WordTable } from "./t
 const ATTRIBUTES = 3;
 /** Beyond this many words, a new vocabulary is started. A word takes about 100 bytes, and the tables double at 2^19. */
 const MAX_WORDS = 500_000;
+/** The same while few pages arrive. Stemming their words again takes little time. */
+const MAX_IDLE_WORDS = 50_000;
 /**
  * The limit for the total characters of all terms. Lists of keys and checksums have 64-character words, which would
  * take several times the memory.
@@ -34,10 +37,14 @@ export class Vocabulary {
   #attributes = new Int32Array(ATTRIBUTES * 65_536);
   #characters = 0;
 
-  get isFull(): boolean {
+  get wordCount(): number {
     let words = 0;
     for (const table of this.#words.values()) words += table.size;
-    return words > MAX_WORDS || this.#characters > MAX_CHARACTERS;
+    return words;
+  }
+
+  get isFull(): boolean {
+    return this.wordCount > MAX_WORDS || this.#characters > MAX_CHARACTERS;
   }
 
   /** The number of a term. Numbers are given in order, starting at 0. */
@@ -129,6 +136,10 @@ export class Vocabulary {
 }
 
 let current = new Vocabulary();
+
+trimWhenIdle(() => {
+  if (current.wordCount > MAX_IDLE_WORDS) current = new Vocabulary();
+});
 
 /** The vocabulary for the next page. Pages analysed with a full one keep it. */
 export function currentVocabulary(): Vocabulary {

@@ -3,6 +3,7 @@
  * the sources again restores it, so a power cut may lose its last changes.
  */
 import { openForWriting } from "../../storage/database.ts";
+import { limitPageCache } from "../../storage/page-caches.ts";
 
 export type PlacesDatabase = ReturnType<typeof openForWriting>;
 
@@ -57,6 +58,7 @@ export const PATH = "iif(folder = '', files.name, folder || '/' || files.name)";
 /** Creates the file when absent. @throws {StorageError} */
 export function openPlaces(file: string): PlacesDatabase {
   const database = openForWriting(file, MIGRATIONS);
-  database.exec("PRAGMA synchronous = NORMAL; PRAGMA cache_size = -16384");
+  database.exec("PRAGMA synchronous = NORMAL");
+  limitPageCache(database, "bulkWriter");
   return database;
 }
