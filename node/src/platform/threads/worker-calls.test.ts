@@ -8,7 +8,7 @@ import { WorkerCalls } from "./worker-calls.ts";
 
 const ANSWERING = new URL("./worker-calls.ts", import.meta.url).href;
 
-async function callsOf(source: string, idleMs?: number) {
+async function callsOf(source: string, idleMs?: number, isKept = () => false) {
   const dir = await tempDir("worker");
   const file = join(dir.path, "thread.mjs");
   await writeFile(file, source);
@@ -17,6 +17,7 @@ async function callsOf(source: string, idleMs?: number) {
     name: "asked",
     workerData: undefined,
     idleMs,
+    isKept,
   });
   return {
     calls,
@@ -59,4 +60,19 @@ test("a thread that still works on an aborted call is not idle", async () => {
   await expect(slow.calls.call("ask", file, AbortSignal.timeout(1))).rejects.toMatchObject({ name: "TimeoutError" });
   await waitUntil("the thread to end", () => !slow.calls.isRunning, { deadlineMs: DEADLINE_MS });
   expect(await readFile(file, "utf8")).toBe("done");
+});
+
+test("an idle thread stays if it is to be kept", async () => {
+  const asked = Promise.withResolvers<void>();
+  await using kept = await callsOf(
+    `import { handleCalls } from ${JSON.stringify(ANSWERING)}; handleCalls(() => ({}), { name: "asked" });`,
+    1,
+    () => {
+      asked.resolve();
+      return true;
+    },
+  );
+  await kept.calls.start();
+  await asked.promise;
+  expect(kept.calls.isRunning).toBe(true);
 });

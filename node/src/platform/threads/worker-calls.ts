@@ -20,6 +20,8 @@ export interface WorkerOptions {
    * nothing between calls but caches.
    */
   readonly idleMs?: number | undefined;
+  /** Whether an idle thread stays, because another would take too long to start. Asked when `idleMs` has passed. */
+  readonly isKept?: () => boolean;
 }
 
 /**
@@ -140,7 +142,7 @@ export class WorkerCalls<S extends Signatures> {
   }
 
   #retireIfIdle(): void {
-    if (this.#unanswered > 0 || this.#closed) return;
+    if (this.#unanswered > 0 || this.#closed || this.#options.isKept?.() === true) return;
     this.#retiring = this.abandon().then(() => {
       this.#retiring = undefined;
     });

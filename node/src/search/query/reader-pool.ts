@@ -1,4 +1,5 @@
 /** Runs queries in several threads behind one queue, so that no query occupies a thread for long. */
+import { statSync } from "node:fs";
 import { ThreadError } from "../../platform/threads/errors.ts";
 import { ThreadPool } from "../../platform/threads/thread-pool.ts";
 import { FullTextError } from "../index/errors.ts";
@@ -101,6 +102,17 @@ export interface FullTextIndex {
 
 /** Long, because a new thread searches slowly until V8 has optimized its code. */
 const IDLE_MS = 10 * 60_000;
+/** About 25,000 pages. A new thread reads a row for each, and a search would time out while it loads a large index. */
+const MAX_RELOADED_BYTES = 64 * 1024 ** 2;
+
+function isSlowToLoad(file: string): boolean {
+  try {
+    return statSync(file).size > MAX_RELOADED_BYTES;
+  } catch {
+    // The indexer is replacing it.
+    return false;
+  }
+}
 
 /** Opens the embedded full-text index for reading. The database must exist: start the indexer first. */
 export function openFullTextIndex(options: ReaderPoolOptions): FullTextIndex {
@@ -111,6 +123,7 @@ export function openFullTextIndex(options: ReaderPoolOptions): FullTextIndex {
     workerData: { file },
     threads: readers,
     idleMs: IDLE_MS,
+    isKept: () => isSlowToLoad(file),
     queue,
   });
   return pooledIndex(pool, options);
