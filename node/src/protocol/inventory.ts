@@ -2,6 +2,7 @@
  * The response of `GET /inventory`: what a search of each collection would see. Callers compare inventories, and send a
  * query to only one of the archives that have the same parts.
  */
+import { hash } from "node:crypto";
 import Type, { type Static } from "typebox";
 import { Count } from "./search-messages.ts";
 
@@ -47,12 +48,29 @@ export function fileKeyOf(text: string): string {
   return text.slice(0, FILE_CHARS).padStart(FILE_CHARS, "0");
 }
 
-/** Omits the parts of the collections that exceed the limit for all together. */
-export function withinPartLimit(collections: readonly CollectionInventory[]): CollectionInventory[] {
-  let left: number = INVENTORY.parts;
-  return collections.map(({ parts, ...collection }) => {
-    if (parts === undefined || parts.length > left) return collection;
-    left -= parts.length;
-    return { ...collection, parts };
+/** @param content - everything that a search depends on */
+export function partOf(fileKey: string, content: string): string {
+  return `${fileKey}${hash("sha256", content).slice(0, FILE_CHARS)}`;
+}
+
+/** The one part that stands for all parts of a collection. */
+export function wholePartOf(parts: readonly string[]): string {
+  const [first] = parts;
+  if (parts.length === 1 && first?.startsWith(ALL_FILES)) return first;
+  return partOf(ALL_FILES, [...new Set(parts)].sort().join(""));
+}
+
+/** Lists the collections that exceed the limit for all together as one part each. */
+export function withinPartLimit(
+  collections: readonly CollectionInventory[],
+  limit: number = INVENTORY.parts,
+): CollectionInventory[] {
+  let spare = limit - collections.length;
+  return collections.map((collection) => {
+    const { parts = [] } = collection;
+    if (parts.length <= 1) return collection;
+    if (parts.length - 1 > spare) return { ...collection, parts: [wholePartOf(parts)] };
+    spare -= parts.length - 1;
+    return collection;
   });
 }

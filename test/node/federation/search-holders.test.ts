@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { addPeer } from "../../testkit/running-node.ts";
+import { addPeer, sendNodeCommand } from "../../testkit/running-node.ts";
 import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
@@ -55,4 +55,26 @@ test("one holder answers for the other, until it fails", { tags: "full", timeout
 
   await mirror.kill();
   for (let round = 0; round < 5; round += 1) expect((await search()).total).toBe(2);
+});
+
+test("archives that copy each other by a plain policy answer for each other", {
+  tags: "full",
+  timeout: 400_000,
+}, async () => {
+  await using open = new AsyncDisposableStack();
+  const start = async () => open.use(await startArchiveNode());
+  const [first, second, reader] = await Promise.all([start(), start(), start()]);
+  const file = sampleFile({ name: "minutes", pages: 2 });
+  await open.use(new NodeArchive(first)).upload(file.bytes);
+  for (const one of [first, second, reader])
+    for (const other of [first, second, reader]) if (one !== other) await addPeer(one, other);
+  for (const { dataDir } of [first, second])
+    await sendNodeCommand(dataDir, "policy-add", { name: "copies", include: ["default"] });
+
+  const atReader = open.use(new NodeArchive(reader));
+  const search = async () => (await atReader.get(`/api/v1/search?q=${file.word}&timeout_ms=10000`)).json;
+  const statuses = expect.arrayContaining(["ok", "covered"].map((status) => expect.objectContaining({ status })));
+  await expect
+    .poll(search, { timeout: SOON.deadlineMs, interval: SOON.everyMs })
+    .toMatchObject({ total: 2, totalIsLowerBound: false, peers: statuses });
 });

@@ -74,9 +74,19 @@ export class CopyMapRunner implements Component {
       return summary.minCopies === undefined ? { ...summary, state: "NoMinimum" } : summary;
     });
 
-  /** The other archives whose copies of a collection count. This does not start the mapping. */
+  /**
+   * The other archives whose copies of a collection count. If it has a policy, this opens its map without waiting, so
+   * that later calls name the policy's peers too.
+   */
   holdersOf(collection: string): readonly string[] {
-    const states = this.#mapping?.get(collection)?.states() ?? [];
+    const known = this.#mapping?.get(collection);
+    const config = this.#parts.collections().find(({ name }) => name === collection);
+    if (known?.isOpened !== true && config !== undefined && this.#planOf(config).sameName.length > 0) {
+      if (known !== undefined) known.isOpened = true;
+      this.#isNeeded = true;
+      this.#wake();
+    }
+    const states = known?.states() ?? [];
     return states.flatMap(({ holder, state }) => (state === "current" ? holder.peer : [])).sort();
   }
 

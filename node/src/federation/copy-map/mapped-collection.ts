@@ -34,7 +34,7 @@ export class MappedCollection {
   /** The own list has caught up with the catalog since it was last reset, and since the start. */
   isReady = false;
   isRemoved = false;
-  /** Someone has looked at its map. */
+  /** Someone has looked at its map, or a peer has asked who may answer searches for it. */
   isOpened = false;
   /** Counts the changes of stored lists, so that an unchanged collection is not counted again. */
   revision = 0;
@@ -110,7 +110,7 @@ export class MappedCollection {
   }
 
   /**
-   * Follows the settings. The peers of policies are asked only if a number of copies is set or someone looks at the map,
+   * Follows the settings. The peers of policies are asked only if a number of copies is set or the map has been opened,
    * because reading their lists doubles the traffic for lists.
    */
   update(config: CollectionConfig): void {

@@ -314,7 +314,8 @@ function merge(search: Search, outcomes: Outcomes, merging: Merging): Results {
     .map(({ peer: { nodeId }, status }) =>
       archiveReport({ nodeId, status, documents: statistics.documentsOf(request, nodeId) }),
     );
-  const skipped = [...search.skipped, ...pendingTrials];
+  const silent = [...search.skipped, ...pendingTrials];
+  const skipped = silent.filter(({ node_id }) => search.holders?.isSkippedButCovered(node_id) !== true);
   const responded = new Set(leaves.map(({ nodeId }) => nodeId));
   const missing = [self, ...outcomes.peers.keys(), ...skipped.map(({ node_id }) => node_id)]
     .filter((nodeId) => !responded.has(nodeId))
@@ -332,13 +333,18 @@ function merge(search: Search, outcomes: Outcomes, merging: Merging): Results {
       : mergeByDate(leaves, query.order, untrusted);
   // After the request for long lists there is nothing more to ask for.
   const settled = merging.front === undefined ? merged.settled : Number.POSITIVE_INFINITY;
-  return { outcomes, leaves, merged: { ...merged, settled }, skipped: [...skipped, ...coveredPeers(search)] };
+  return { outcomes, leaves, merged: { ...merged, settled }, skipped: [...skipped, ...coveredPeers(search, silent)] };
 }
 
 /** Their documents are already in the statistics of those that answered for them. */
-function coveredPeers({ holders, statistics, request }: Search): readonly ArchiveReport[] {
-  return (holders?.covered ?? []).map(({ nodeId }) =>
-    holders?.isUnrelated(nodeId)
+function coveredPeers(
+  { holders, statistics, request }: Search,
+  silent: readonly ArchiveReport[],
+): readonly ArchiveReport[] {
+  if (holders === undefined) return [];
+  const skipped = silent.map(({ node_id }) => node_id).filter((nodeId) => holders.isSkippedButCovered(nodeId));
+  return [...holders.covered.map(({ nodeId }) => nodeId), ...skipped].map((nodeId) =>
+    holders.isUnrelated(nodeId)
       ? unrelatedReport(nodeId)
       : archiveReport({ nodeId, status: "covered", documents: statistics.documentsOf(request, nodeId) }),
   );

@@ -169,6 +169,8 @@ function chooseSome(ready: readonly KnownPeer[], maxPeers: number, { random }: S
   return { preferred, exploratory: chosen };
 }
 
+export const isIndex = ({ roles }: KnownPeer): boolean => roles?.includes("index") === true;
+
 function skipReason(peer: KnownPeer, { isBreakerOpen, isThrottled }: SelectionRules): PeerSearchStatus | undefined {
   if (peer.state === "dead") return "dead";
   if (isBreakerOpen(peer.nodeId)) return "breaker_open";
@@ -181,7 +183,7 @@ function skipReason(peer: KnownPeer, { isBreakerOpen, isThrottled }: SelectionRu
  * Sorts the peers by preference. Healthy ones come first, then trusted ones. Trust comes before missed responses,
  * because anyone can send queries with very short deadlines, and could so displace trusted peers in favour of untrusted
  * ones. Next come peers that responded to their last query; otherwise peers that never respond would keep their slots
- * forever. Then the weight decides, and then the expected gain.
+ * forever. Then come those with the role `index`, which answer for others. Then the weight decides, and then the expected gain.
  */
 const byPreference =
   ({ missesOf }: SelectionRules, gains: ReadonlyMap<string, number>) =>
@@ -192,6 +194,7 @@ const byPreference =
       suspicion(a) - suspicion(b) ||
       Number(b.isTrusted) - Number(a.isTrusted) ||
       missesOf(a.nodeId) - missesOf(b.nodeId) ||
+      Number(isIndex(b)) - Number(isIndex(a)) ||
       b.weight - a.weight ||
       gain(b) - gain(a) ||
       (a.nodeId < b.nodeId ? -1 : 1)

@@ -2,9 +2,8 @@
  * Lists the parts of a collection: for each file, a checksum of the captures that a search sees in it. Two indexes with
  * the same part find the same in that file. Hidden captures leave no trace.
  */
-import { hash } from "node:crypto";
 import type { DatabaseSync } from "node:sqlite";
-import { ALL_FILES, type CollectionInventory, fileKeyOf, INVENTORY } from "../../protocol/inventory.ts";
+import { type CollectionInventory, fileKeyOf, INVENTORY, partOf, wholePartOf } from "../../protocol/inventory.ts";
 import { ANALYZER } from "../text/analyzer.ts";
 import type { DocColumns } from "./doc-columns.ts";
 import type { CollectionScope } from "./index-query.ts";
@@ -91,9 +90,5 @@ function partsOf(database: DatabaseSync, checksums: ReadonlyMap<number, Checksum
     const file = String(statement.get(blob)?.["hash"]);
     return partOf(fileKeyOf(file), `${ANALYZER} ${file} ${checksum.join(" ")}`);
   }).sort();
-  return parts.length > INVENTORY.files ? [partOf(ALL_FILES, parts.join(""))] : [...new Set(parts)];
-}
-
-function partOf(fileKey: string, content: string): string {
-  return `${fileKey}${hash("sha256", content).slice(0, fileKey.length)}`;
+  return parts.length > INVENTORY.files ? [wholePartOf(parts)] : [...new Set(parts)];
 }

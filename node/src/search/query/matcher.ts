@@ -64,6 +64,8 @@ const MAX_LISTED_YEARS = 5_000;
 const LISTED = 5_000;
 /** Lists up to this size stay in memory for the next queries. */
 const LIST_CACHE_BYTES = 16 * 1024 * 1024;
+/** Of a profile or inventory for which the time ran out. It equals no other epoch, so that it is built again. */
+const INCOMPLETE_EPOCH = "";
 /** Time beyond the deadline allowed for computing position features of the best hits. */
 const RESCORING_MS = 10;
 /** The stems of a word are searched for in at most this many languages. An index has fewer, so none is left out. */
@@ -229,7 +231,8 @@ export class Matcher {
       const isLate = (): boolean => this.#nowMs() > deadlineMs;
       const pages = this.#sql.allPages.iterate();
       const blocks = this.#sql.allBlocks.iterate();
-      return { epoch, profile: profileOf({ columns, seen, visibility, pages, blocks, isLate }) };
+      const profile = profileOf({ columns, seen, visibility, pages, blocks, isLate });
+      return { epoch: profile.terms === undefined && isLate() ? INCOMPLETE_EPOCH : epoch, profile };
     });
   }
 
@@ -241,7 +244,8 @@ export class Matcher {
       if (epoch === known) return { epoch, inventory: undefined };
       const isLate = (): boolean => this.#nowMs() > deadlineMs;
       const source = { database: this.#database, columns, excluded: this.#excluded, isLate };
-      return { epoch, inventory: inventoryOf(source, scope) };
+      const inventory = inventoryOf(source, scope);
+      return { epoch: inventory.parts === undefined ? INCOMPLETE_EPOCH : epoch, inventory };
     });
   }
 

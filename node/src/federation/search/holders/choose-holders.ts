@@ -1,7 +1,7 @@
 /** Chooses few collections of few archives that together have every part of all. Pure. */
 import type { Share } from "./shares.ts";
 
-/** `index`: configured to answer for any peer. `holder`: may answer for those that name it. `none`: only for itself. */
+/** `index`: configured to answer for any peer. `holder`: may answer for those that name it. `none`: each collection only for itself. */
 export type Standing = "index" | "holder" | "none";
 
 export interface HolderRules {
@@ -46,13 +46,41 @@ export function chooseHolders(shares: readonly Share[], rules: HolderRules): Cov
   return { searched, answeredBy };
 }
 
+/**
+ * For an archive that cannot be asked. It has no influence on the choice, because it may well be missing anyway.
+ *
+ * @param searched - of other archives
+ * @returns who answers for each of its shares; `undefined` unless all their parts are searched
+ */
+export function coverOfSkipped(
+  shares: readonly Share[],
+  searched: ReadonlySet<Share>,
+  rules: Pick<HolderRules, "self" | "standingOf">,
+): Cover["answeredBy"] | undefined {
+  const answeredBy = new Map<Share, Set<string>>();
+  for (const share of shares) {
+    for (const group of share.groups) {
+      const provider = group.find((other) => searched.has(other) && mayAnswer(other, share, rules));
+      if (provider === undefined) return undefined;
+      answeredBy.set(share, (answeredBy.get(share) ?? new Set<string>()).add(provider.nodeId));
+    }
+  }
+  return answeredBy.size > 0 ? answeredBy : undefined;
+}
+
 /** Anyone can copy an inventory, so having the same parts is not enough to answer for another archive. */
-function mayAnswer(provider: Share, share: Share, { self, standingOf }: HolderRules): boolean {
+function mayAnswer(
+  provider: Share,
+  share: Share,
+  { self, standingOf }: Pick<HolderRules, "self" | "standingOf">,
+): boolean {
   const { nodeId, indexOf } = provider;
   if (indexOf !== undefined && !speaksFor(indexOf, share)) return false;
-  if (nodeId === share.nodeId) return true;
+  if (provider === share) return true;
   const standing = standingOf(nodeId);
-  if (standing === "none" || share.nodeId === self) return false;
+  if (standing === "none") return false;
+  if (nodeId === share.nodeId) return true;
+  if (share.nodeId === self) return false;
   return nodeId === self || standing === "index" || share.holders.has(nodeId);
 }
 

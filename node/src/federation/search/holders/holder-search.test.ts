@@ -17,6 +17,7 @@ import { randomFrom } from "../../../../../test/testkit/seeded-random.ts";
 import { tempDir } from "../../../../../test/testkit/temp-dir.ts";
 import type { FederatedRequest, FederatedResponse } from "../../../archive/archive.ts";
 import { aborted } from "../../../platform/lifecycle/unless-aborted.ts";
+import { withinPartLimit } from "../../../protocol/inventory.ts";
 import type { CollectionScope } from "../../../search/query/index-query.ts";
 
 const SIGNAL = new AbortController().signal;
@@ -37,9 +38,11 @@ interface Holding {
   /** Of each file. */
   readonly pages?: number;
   readonly rules?: Partial<CollectionScope>;
+  /** Both collections have all files. */
+  readonly isDoubled?: boolean;
 }
 
-function archiveOf({ files, pages = 6, rules }: Holding): IndexInProcess {
+function archiveOf({ files, pages = 6, rules, isDoubled }: Holding): IndexInProcess {
   opened += 1;
   const scopeOf = (name: string) => ({ name, cutoff: undefined, ...rules });
   const index = open.use(openIndexInProcess(join(folder, `${opened}.db`), scopeOf));
@@ -50,7 +53,8 @@ function archiveOf({ files, pages = 6, rules }: Holding): IndexInProcess {
       const text = { body: `plant ${words.join(" ")}`, language: "en", timestamp: `${2000 + (page % 6)}0101000000` };
       return pageEntry(`https://site${file}.example/${page}`, text);
     });
-    index.add(entries, COLLECTIONS[file % 2], hash("sha256", `${file}`));
+    for (const name of isDoubled ? COLLECTIONS : [COLLECTIONS[file % 2]])
+      index.add(entries, name, hash("sha256", `${file}`));
   }
   return index;
 }
@@ -64,20 +68,22 @@ interface Scenario extends FederationOptions {
   readonly hasNoEmptyCollections?: boolean;
   /** Whom all peers name as holders. Default: each other. */
   readonly holders?: readonly string[];
+  /** The peer that lists each collection as one part. */
+  readonly abridged?: string;
 }
 
 async function federation(holdings: Readonly<Record<string, Holding>>, scenario: Scenario = {}) {
   const own = archiveOf(scenario.own ?? { files: [] });
   const archives = Object.entries(holdings).map(([name, holding]) => [name, archiveOf(holding)] as const);
   const holders = [...(scenario.holders ?? Object.keys(holdings))];
-  const inventoryOf = async ({ leaf }: IndexInProcess) => ({
-    collections: (await leaf.inventory(COLLECTIONS, SIGNAL))
+  const inventoryOf = async (name: string, { leaf }: IndexInProcess) => ({
+    collections: withinPartLimit(await leaf.inventory(COLLECTIONS, SIGNAL), name === scenario.abridged ? 0 : undefined)
       .filter(({ documents }) => documents > 0 || !scenario.hasNoEmptyCollections)
       .map((one) => ({ ...one, holders })),
   });
   const honest = Object.fromEntries(archives.map(([name, index]) => [name, handlerOf(index)]));
   const peers = { ...honest };
-  const inventories = Object.fromEntries(archives.map(([name, index]) => [name, () => inventoryOf(index)]));
+  const inventories = Object.fromEntries(archives.map(([name, index]) => [name, () => inventoryOf(name, index)]));
   const searchOf = (options: FederationOptions) => {
     const service = federationOf(own, options);
     return (q = "plant", more: Partial<FederatedRequest> = {}) =>
@@ -242,4 +248,49 @@ test("a holder that withholds matches is found out, and the other archive is ask
   peers["first"] = (message, signal) => honest({ ...message, query: "absent" }, signal);
   expect((await search()).total).toBe(0);
   await expect.poll(async () => (await search()).total, { timeout: 20_000 }).toBe(12);
+});
+
+const INDEX_ROLE = { roles: ["search", "index"] };
+
+test.each<[string, Scenario]>([
+  ["is dead", { known: { index: INDEX_ROLE, owner: { state: "dead" } } }],
+  ["has the weight 0", { known: { index: INDEX_ROLE, owner: { weight: 0 } } }],
+  ["exceeds maxPeers", { known: { index: INDEX_ROLE, owner: { weight: 1_000 } }, maxPeers: 1 }],
+])("a peer that %s is covered if its files were searched elsewhere", async (_what, scenario) => {
+  const { search, peers } = await federation({ index: FILES, owner: FILES }, { ...scenario, holders: [] });
+  const found = await search();
+  expect(statuses(found)).toEqual({ index: "ok", owner: "covered" });
+  expect(found).toMatchObject({ total: 12, totalIsLowerBound: false, ranking: "exact", coverage: { documents: 1 } });
+  expect(found.coverage.collections).toContainEqual({ node_id: "owner", name: "web", answered_by: ["index"] });
+  peers["index"] = handlerOf(archiveOf({ files: [0] }));
+  const lacking = await search();
+  expect([statuses(lacking)["owner"] === "covered", lacking.totalIsLowerBound]).toEqual([false, true]);
+});
+
+test("a skipped peer is not covered by a partial copy, or by one that may not answer for it", async () => {
+  const owner = { state: "dead" } as const;
+  const partial = await federation({ index: { files: [0] }, owner: FILES }, { known: { index: INDEX_ROLE, owner } });
+  expect(statuses(await partial.search())).toEqual({ index: "ok", owner: "dead" });
+  const unnamed = await federation({ claimant: FILES, owner: FILES }, { known: { owner }, holders: [] });
+  expect(statuses(await unnamed.search())).toEqual({ claimant: "ok", owner: "dead" });
+});
+
+test.each(["web", "news"])(
+  "an archive with two equal collections is searched fully after it has lost %s",
+  async (lost) => {
+    const { search, peers } = await federation({ owner: { files: [0], isDoubled: true } });
+    peers["owner"] = handlerOf(archiveOf({ files: [lost === "web" ? 1 : 0] }));
+    expect(await search()).toMatchObject({ total: 6, totalIsLowerBound: false });
+  },
+);
+
+test.each(["index", "owner"])("a collection that the %s lists as one part equals the same files", async (abridged) => {
+  const scenario = { known: { index: INDEX_ROLE }, holders: [], abridged };
+  const owner = { files: [0, 2, 4] };
+  const whole = await federation({ index: { files: [0, 1, 2, 4] }, owner }, scenario);
+  const found = await whole.search();
+  expect(statuses(found)).toEqual({ index: "ok", owner: "covered" });
+  expect(resultOf(found)).toEqual(resultOf(await whole.searchAll()));
+  const partial = await federation({ index: { files: [0, 1, 2] }, owner }, scenario);
+  expect(statuses(await partial.search())).toMatchObject({ owner: "ok" });
 });

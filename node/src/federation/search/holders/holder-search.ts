@@ -10,7 +10,8 @@ import type { KnownPeer } from "../../peers/peer-calls.ts";
 import type { Leaf } from "../leaf-response.ts";
 import { noLongerNeeded, type Outcome, type PeerClient, type PeerQuery } from "../peer-client.ts";
 import type { PeerHealth } from "../peer-health.ts";
-import { type Cover, chooseHolders, type Standing } from "./choose-holders.ts";
+import { isIndex } from "../peer-selection.ts";
+import { type Cover, chooseHolders, coverOfSkipped, type Standing } from "./choose-holders.ts";
 import type { PeerInventories } from "./peer-inventories.ts";
 import type { Share } from "./shares.ts";
 
@@ -44,12 +45,16 @@ export class HolderSearch {
   readonly #peers: ReadonlyMap<string, KnownPeer>;
   readonly #shares: readonly Share[];
   readonly #byArchive: ReadonlyMap<string, readonly Share[]>;
+  /** The shares of the peers that were not selected. They answer for nobody, but others may answer for them. */
+  readonly #skipped: ReadonlyMap<string, readonly Share[]>;
   /** The archives whose inventories have parts, also in collections that the request does not name. */
   readonly #listed: ReadonlySet<string>;
   readonly #order: ReadonlyMap<string, number>;
   readonly #failed = new Set<string>();
   readonly #requests = new Map<string, Request>();
   #cover: Cover;
+  /** By node id; known after the first responses. */
+  readonly #coverOfSkipped = new Map<string, Cover["answeredBy"]>();
 
   private constructor(
     deps: HolderSearchDeps,
@@ -60,8 +65,13 @@ export class HolderSearch {
     this.#listed = listed;
     this.#deps = deps;
     this.#peers = peers;
-    this.#shares = shares;
-    this.#byArchive = Map.groupBy(shares, ({ nodeId }) => nodeId);
+    const isSelected = ({ nodeId }: Share): boolean => nodeId === deps.self || peers.has(nodeId);
+    this.#shares = shares.filter(isSelected);
+    this.#byArchive = Map.groupBy(this.#shares, ({ nodeId }) => nodeId);
+    this.#skipped = Map.groupBy(
+      shares.filter((share) => !isSelected(share)),
+      ({ nodeId }) => nodeId,
+    );
     this.#order = new Map(Array.from(this.#byArchive.keys(), (nodeId) => [nodeId, deps.random()]));
     this.#cover = this.#choose();
   }
@@ -69,7 +79,7 @@ export class HolderSearch {
   /**
    * If the request names collections, only these answer for each other. Any other could add pages that were not asked for.
    *
-   * @returns `undefined` if nothing is known about the selected peers, or about a named collection
+   * @returns `undefined` if nothing is known about the peers, or about a named collection
    */
   static of(deps: HolderSearchDeps, request: FederatedRequest, selected: readonly KnownPeer[]) {
     const { named } = request;
@@ -77,7 +87,7 @@ export class HolderSearch {
     const readable = new Set(request.collections);
     const all = deps.inventories
       .sharesFor(request)
-      .filter(({ nodeId, collection }) => (nodeId === deps.self ? readable.has(collection) : peers.has(nodeId)));
+      .filter(({ nodeId, collection }) => nodeId !== deps.self || readable.has(collection));
     const shares = all.filter(({ collection }) => named?.includes(collection) ?? true);
     const listed = new Set(
       all.flatMap(({ nodeId, groups }) => (nodeId !== deps.self && groups.length > 0 ? nodeId : [])),
@@ -88,8 +98,15 @@ export class HolderSearch {
     return listed.size > 0 && (named ?? []).every(isListed) ? new HolderSearch(deps, peers, shares, listed) : undefined;
   }
 
+  /** Includes the skipped peers for which others have answered. */
   get cover(): Cover {
-    return this.#cover;
+    const ofSkipped = [...this.#coverOfSkipped.values()].flatMap((answeredBy) => [...answeredBy]);
+    return { ...this.#cover, answeredBy: new Map([...this.#cover.answeredBy, ...ofSkipped]) };
+  }
+
+  /** Whether others have answered for a peer that was not selected, or it has none of the named collections. */
+  isSkippedButCovered(nodeId: string): boolean {
+    return !this.#peers.has(nodeId) && (this.#coverOfSkipped.has(nodeId) || this.isUnrelated(nodeId));
   }
 
   get asked(): readonly KnownPeer[] {
@@ -103,7 +120,7 @@ export class HolderSearch {
 
   /** Whether a peer has none of the named collections. */
   isUnrelated(nodeId: string): boolean {
-    return this.#listed.has(nodeId) && !this.#byArchive.has(nodeId);
+    return this.#listed.has(nodeId) && !this.#byArchive.has(nodeId) && !this.#skipped.has(nodeId);
   }
 
   /** Whether a peer was asked for only some of its collections. */
@@ -139,19 +156,16 @@ export class HolderSearch {
     this.#track(self, undefined, local);
     for (;;) {
       if (!deadline.signal.aborted) for (const peer of this.asked) this.#send(peer, query, deadline);
-      const unfit = await this.#unfitHolders(patienceMs, deadline.signal);
+      const holders = await this.#unfitHolders(patienceMs, deadline.signal);
+      const unfit = holders.length > 0 ? holders : await this.#shrunkArchives(deadline.signal);
       if (unfit.length === 0) break;
       for (const nodeId of unfit) this.#failed.add(nodeId);
       this.#cover = this.#choose();
     }
-    const sent = this.asked.filter(({ nodeId }) => this.#isSent(nodeId));
-    await untilAborted(
-      Promise.all(sent.flatMap(({ nodeId }) => this.#requests.get(nodeId)?.done ?? [])),
-      deadline.signal,
-    );
     this.#recordReplaced(patienceMs);
+    this.#coverSkipped();
     finished.abort(noLongerNeeded());
-    return new Map(sent.map(({ nodeId }) => [nodeId, this.#requests.get(nodeId)?.outcome]));
+    return new Map(this.#sent().map((nodeId) => [nodeId, this.#requests.get(nodeId)?.outcome]));
   }
 
   /** Sometimes asks a covered peer in the background. Otherwise a holder that withholds matches would never be noticed. */
@@ -167,6 +181,23 @@ export class HolderSearch {
     const own = (await client.trial(peer, queryOf()))?.leaf?.levels[0];
     const pages = Math.min(own?.urls ?? 0, own?.total.value ?? 0);
     if (pages > found.reduce((sum, one) => sum + one, 0)) inventories.disproved(peer.nodeId);
+  }
+
+  #sent(): readonly string[] {
+    return this.asked.map(({ nodeId }) => nodeId).filter((nodeId) => this.#isSent(nodeId));
+  }
+
+  #coverSkipped(): void {
+    if (this.#skipped.size === 0) return;
+    const complete = new Set([...this.#byArchive.keys()].filter((nodeId) => this.#isComplete(nodeId)));
+    const searched = new Set(
+      [...this.#cover.searched].filter(({ nodeId }) => complete.has(nodeId) && this.#isSent(nodeId)),
+    );
+    const rules = { self: this.#deps.self, standingOf: (nodeId: string) => this.#standingOf(nodeId) };
+    for (const [nodeId, shares] of this.#skipped) {
+      const answeredBy = coverOfSkipped(shares, searched, rules);
+      if (answeredBy !== undefined) this.#coverOfSkipped.set(nodeId, answeredBy);
+    }
   }
 
   #recordReplaced(patienceMs: number): void {
@@ -195,7 +226,7 @@ export class HolderSearch {
     const peer = this.#peers.get(nodeId);
     if (peer === undefined) return "holder";
     if (!peer.isTrusted || peer.state === "suspect" || this.#deps.health.missesOf(nodeId) > 0) return "none";
-    return peer.roles?.includes("index") === true ? "index" : "holder";
+    return isIndex(peer) ? "index" : "holder";
   }
 
   /** A peer without parts is asked as if it had no inventory: it may be receiving its first files. */
@@ -255,6 +286,21 @@ export class HolderSearch {
         patience.signal,
       );
     }
+  }
+
+  /**
+   * Waits for all responses. A collection may have answered for an equal one of the same archive, and have shrunk since.
+   *
+   * @returns the archives that were asked for some of their collections, and have fewer documents in them than listed
+   */
+  async #shrunkArchives(signal: AbortSignal): Promise<readonly string[]> {
+    const sent = this.#sent();
+    const awaited = [this.#deps.self, ...sent];
+    await untilAborted(Promise.all(awaited.flatMap((nodeId) => this.#requests.get(nodeId)?.done ?? [])), signal);
+    const answered = sent.filter((nodeId) => this.#requests.get(nodeId)?.outcome?.status === "ok");
+    return answered.filter(
+      (nodeId) => this.isNarrowed(nodeId) && !this.#isComplete(nodeId) && !this.#failed.has(nodeId),
+    );
   }
 
   /** Fewer documents than listed mean that an index is being rebuilt, or that rules have become stricter. */

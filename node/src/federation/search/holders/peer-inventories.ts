@@ -18,8 +18,10 @@ const REFRESH_MS = 15_000;
 const TTL_MS = 75_000;
 const CALL_MS = 5_000;
 const CONCURRENT_FETCHES = 8;
-/** Parts of all peers that are held for one audience. The collections of further peers are always searched. */
+/** Parts of all peers that are held for one audience. Near this limit, each further collection is held as one part. */
 const MAX_PARTS = 100_000;
+/** Of these, how many are kept free for each peer that is still to be fetched. */
+const RESERVED_PARTS = 64;
 /** How long the inventory of a peer is ignored after others lacked its matches. */
 const DISPROVED_MS = 600_000;
 
@@ -110,10 +112,13 @@ export class PeerInventories {
     const worker = async (): Promise<void> => {
       for (let nodeId = waiting.pop(); nodeId !== undefined; nodeId = waiting.pop()) {
         const one = await this.#fetch(audience, nodeId, known?.get(nodeId));
-        const parts = one?.collections.reduce((sum, each) => sum + 1 + (each.parts?.length ?? 0), 0) ?? 0;
-        if (one === undefined || parts > partsLeft) continue;
+        if (one === undefined) continue;
+        const spare = partsLeft - waiting.length * RESERVED_PARTS;
+        const collections = withinPartLimit(one.collections, Math.min(INVENTORY.parts, spare));
+        const parts = collections.reduce((sum, each) => sum + Math.max(1, each.parts?.length ?? 0), 0);
+        if (parts > partsLeft) continue;
         partsLeft -= parts;
-        fetched.set(nodeId, one);
+        fetched.set(nodeId, { ...one, collections });
       }
     };
     await Promise.all(Array.from({ length: CONCURRENT_FETCHES }, worker));
@@ -131,7 +136,7 @@ export class PeerInventories {
       .catch(() => undefined);
     if (response?.status === 304) return known;
     if (response?.status !== 200 || !isInventory(response.body)) return undefined;
-    return { collections: withinPartLimit(response.body.collections), etag: response.headers["etag"] };
+    return { collections: response.body.collections, etag: response.headers["etag"] };
   }
 }
 
