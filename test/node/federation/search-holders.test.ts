@@ -69,7 +69,7 @@ test("archives that copy each other by a plain policy answer for each other", {
   for (const one of [first, second, reader])
     for (const other of [first, second, reader]) if (one !== other) await addPeer(one, other);
   for (const { dataDir } of [first, second])
-    await sendNodeCommand(dataDir, "policy-add", { name: "copies", include: ["default"] });
+    await sendNodeCommand(dataDir, "policy-add", { name: "copies", include: ["default"], intervalSeconds: 10 });
 
   const atReader = open.use(new NodeArchive(reader));
   const search = async () => (await atReader.get(`/api/v1/search?q=${file.word}&timeout_ms=10000`)).json;
