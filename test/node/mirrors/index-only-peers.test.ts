@@ -1,7 +1,7 @@
 /** An archive with an index-only mirror takes work off a small owner. The tests share three archives. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
-import { FEDERATION_PATH, federationUrl } from "../../../node/src/contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../../node/src/contract/federation-url.ts";
 import { ALL_ARCHIVES } from "../../../node/src/contract/replay-path.ts";
 import { MirrorArchive } from "../../testkit/mirror-archives.ts";
 import { sampleFile } from "../../testkit/uploads.ts";
@@ -34,9 +34,8 @@ const statusOf = ({ peers }: FederatedResponse, { id }: MirrorArchive) =>
 describe("an index archive", { tags: "full", timeout: 300_000 }, () => {
   beforeAll(async () => {
     ({ owner, index, reader } = await MirrorArchive.startAll(cleanUp, "owner", "index", "reader"));
-    const peer = { nodeID: index.id, endpoints: [federationUrl(index.node.url)], roles: ["search", "index"] };
     await Promise.all([
-      restartWith(reader, { peers: [peer] }),
+      reader.place.ask("peer-set", { nodeId: index.id, fields: { index: "true" } }),
       restartWith(index, { limits: { uploadBytes: 100_000 } }),
       owner.upload("default", news),
     ]);

@@ -8,6 +8,7 @@ import type { Entry } from "../../archive/settings/settings.ts";
 import { PeerNameSchema } from "../../contract/documents.ts";
 import { typedAddress } from "../../contract/federation-url.ts";
 import { ANNOUNCED_NAME_CHARS, cleanName } from "../../contract/peer-name.ts";
+import { withIndexRole } from "../../contract/peer-roles.ts";
 import type { PeerSetting } from "../../contract/settings/peers.ts";
 import type { PeerNames } from "../names/peer-names.ts";
 import { checkUserEntry } from "./entry-owner.ts";
@@ -34,6 +35,8 @@ export interface PeerFields {
   readonly weight?: string | undefined;
   /** `true` or `false`. */
   readonly suspend?: string | undefined;
+  /** `true` or `false`: whether it has the role `index`. Its other roles stay. */
+  readonly index?: string | undefined;
 }
 
 const MAX_ENDPOINTS = 8;
@@ -176,7 +179,7 @@ function nameOf(fields: PeerFields): string | undefined {
   throw badField("name", "one line of at most 100 characters");
 }
 
-function withFields(peer: PeerSetting, { address, region, weight, suspend }: PeerFields): PeerSetting {
+function withFields(peer: PeerSetting, { address, region, weight, suspend, index }: PeerFields): PeerSetting {
   const parsed = <T>(typed: string | undefined, before: T | undefined, parse: (text: string) => T): T | undefined =>
     typed === undefined ? before : typed.trim() === "" ? undefined : parse(typed.trim());
   const members = {
@@ -186,12 +189,8 @@ function withFields(peer: PeerSetting, { address, region, weight, suspend }: Pee
       checked("region", text, /^[^\p{Cc}]{1,63}$/u, "at most 63 characters"),
     ),
     weight: parsed(weight, peer.weight, (text) => Number(checked("weight", text, /^(?:\d{1,3}|1000)$/, "0 to 1000"))),
-    suspend:
-      parsed(
-        suspend,
-        peer.suspend,
-        (text) => checked("suspend", text, /^(?:true|false)$/, "true or false") === "true",
-      ) || undefined,
+    suspend: parsed(suspend, peer.suspend, (text) => isTrue("suspend", text)) || undefined,
+    roles: index === undefined ? peer.roles : withIndexRole(peer.roles, isTrue("index", index.trim() || "false")),
   };
   return Object.fromEntries(Object.entries(members).filter(([, value]) => value !== undefined)) as PeerSetting;
 }
@@ -201,6 +200,10 @@ function endpointsOf(typed: string): string[] {
   const endpoints = addresses.flatMap((address) => typedAddress(address) ?? []);
   if (endpoints.length === addresses.length && endpoints.length <= MAX_ENDPOINTS) return [...new Set(endpoints)];
   throw badField("address", `at most ${MAX_ENDPOINTS} addresses such as https://archive.example.org:8443`);
+}
+
+function isTrue(field: string, text: string): boolean {
+  return checked(field, text, /^(?:true|false)$/, "true or false") === "true";
 }
 
 function checked(field: string, text: string, pattern: RegExp, expected: string): string {

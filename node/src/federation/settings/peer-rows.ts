@@ -17,6 +17,8 @@ export interface PeerRow {
   readonly admission: "approved" | "pending" | "blocked";
   readonly state: PeerState;
   readonly trust: TrustLevel;
+  /** As its entry lists them. Absent: all that it advertises, except `index`. */
+  readonly roles?: readonly string[];
   /** The route in use, while the peer is alive. */
   readonly route?: PeerRoute;
   /** Why communication with it fails; absent while it is alive, blocked or suspended, or its state is unknown. */
@@ -43,9 +45,11 @@ export function peerRows({ trust, federation }: Documents, seen: readonly SeenPe
   for (const nodeID of trust?.revoked ?? []) if (!authored.has(nodeID)) authored.set(nodeID, []);
   const discovered = seen.map(({ nodeId }) => nodeId).filter((nodeId) => !authored.has(nodeId));
   const paused = pausedPeers({ trust, federation });
+  const rolesById = new Map(federation?.peers.map(({ nodeID, roles }) => [nodeID, roles]));
   const ids = [...authored.keys(), ...discovered.toSorted()];
   return ids.map((nodeId) => {
     const known = seenById.get(nodeId);
+    const roles = rolesById.get(nodeId);
     return {
       node_id: nodeId,
       endpoint: [...(known?.endpoints ?? []), ...(authored.get(nodeId) ?? [])][0] ?? null,
@@ -53,6 +57,7 @@ export function peerRows({ trust, federation }: Documents, seen: readonly SeenPe
       admission: admissionOf(nodeId, trust),
       state: known?.state ?? "unknown",
       trust: known?.trust ?? "unknown",
+      ...(roles === undefined ? {} : { roles }),
       ...(known === undefined || paused.has(nodeId) ? {} : connectionOf(known)),
     };
   });

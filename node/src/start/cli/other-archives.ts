@@ -55,8 +55,8 @@ export function refuseOptions(options: Options, why: string): void {
 }
 
 export async function addOtherArchive(input: Input<"peer add">): Promise<number> {
-  const { data, url, nodeId, region, weight, ...options } = input;
-  refuseOptions({ nodeId, region, weight }, ONLY_ASFP);
+  const { data, url, nodeId, region, weight, index, ...options } = input;
+  refuseOptions({ nodeId, region, weight, index }, ONLY_ASFP);
   const entry = await commandOn(dataFolderOf(data), "other-archive-add", { url, fields: fieldsOf(options) });
   process.stdout.write(`peer ${entry.id} added\n`);
   process.stderr.write(
@@ -68,9 +68,9 @@ export async function addOtherArchive(input: Input<"peer add">): Promise<number>
 export async function setOtherArchive(
   dataDir: string,
   id: string,
-  { region, weight, address, ...options }: Omit<Input<"peer set">, "data" | "peer">,
+  { region, weight, index, address, ...options }: Omit<Input<"peer set">, "data" | "peer">,
 ): Promise<number> {
-  refuseOptions({ region, weight }, ONLY_ASFP);
+  refuseOptions({ region, weight, index }, ONLY_ASFP);
   if (address.length > 1) throw badUsage(`${id} has only one address`);
   await commandOn(dataDir, "other-archive-set", { id, fields: fieldsOf({ ...options, url: address[0] }) });
   process.stdout.write(`peer ${id} changed\n`);

@@ -3,8 +3,10 @@
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { shownAddress, typedAddress } from "../../contract/federation-url.ts";
 import { parseHash } from "../../contract/hash-input.ts";
+import { isIndexPeer } from "../../contract/peer-roles.ts";
 import type { PeerRow } from "../../federation/settings/peer-rows.ts";
 import { StartError } from "../../platform/config/errors.ts";
+import { ControlError } from "../control/errors.ts";
 import { commandOn, dataFolderOf } from "./data-folder.ts";
 import type { Input } from "./declarations/all-commands.ts";
 import {
@@ -28,6 +30,7 @@ const COLUMNS: Readonly<Record<string, (row: PeerRow | OtherArchivePeer) => stri
   TRUST: (row) => row.trust,
   ROUTE: (row) => ("protocol" in row ? row.protocol : (row.route ?? "-")),
   NAME: (row) => row.display_name ?? row.name ?? "-",
+  ROLES: (row) => ("protocol" in row ? "-" : (row.roles ?? ["default"]).join(",") || "none"),
   PROBLEM: (row) => row.failure?.message ?? "",
 };
 
@@ -46,6 +49,7 @@ export async function peerAdd(input: Input<"peer add">): Promise<number> {
     fields: givenFields(options),
     ...(nodeId === undefined ? {} : { nodeId }),
   });
+  await checkIndexRole(dataDir, nodeId, options.index);
   process.stdout.write(`peer ${nodeId ?? ""} added\n`);
   return EXIT_CODES.ok;
 }
@@ -109,8 +113,18 @@ export async function peerSet({ data, peer, ...options }: Input<"peer set">): Pr
   refuseOptions({ replayUrl, requestsPerMinute }, "is only for archives that speak Memento or CDX");
   const { nodeId, suffix } = await peerOperand(dataDir, peer, all);
   await commandOn(dataDir, "peer-set", { nodeId, fields: givenFields(options) });
+  await checkIndexRole(dataDir, nodeId, options.index);
   process.stdout.write(`peer ${nodeId} changed${suffix}\n`);
   return EXIT_CODES.ok;
+}
+
+/** A running node of an earlier release ignores the option without an error. @throws {ControlError} `REFUSED` */
+async function checkIndexRole(dataDir: string, nodeId: string | undefined, typed: string | undefined): Promise<void> {
+  if (typed?.trim() !== "true") return;
+  const rows = await commandOn(dataDir, "peer-list", {});
+  if (rows.some(({ node_id, roles }) => node_id === nodeId && isIndexPeer(roles))) return;
+  const message = "the running node is of an earlier release and ignored --index: upgrade it, and repeat the command";
+  throw new ControlError("REFUSED", { message });
 }
 
 /** The options that were given. The values of a repeated one become lines. */

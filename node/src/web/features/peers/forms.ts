@@ -47,8 +47,10 @@ ${hint === undefined ? undefined : html`<p class="hint" id="${id}-hint">${hint}<
 }
 
 /** Sends `true` if it is ticked. */
-export function checkbox(name: string, label: string, isTicked: boolean): Html {
-  return html`<label class="tick"><input type="checkbox" name="${name}" value="true"${isTicked ? html` checked` : undefined}> <span>${label}</span></label>`;
+export function checkbox(name: string, label: string, isTicked: boolean, hint?: string): Html {
+  const described = hint === undefined ? undefined : html` aria-describedby="${name}-hint"`;
+  const note = hint === undefined ? undefined : html`<p class="hint" id="${name}-hint">${hint}</p>`;
+  return html`<label class="tick"><input type="checkbox" name="${name}" value="true"${described}${isTicked ? html` checked` : undefined}> <span>${label}</span></label>${note}`;
 }
 
 /**

@@ -1,6 +1,7 @@
 /** The list of peers, the page of one peer, and the confirmation of a new one. Pure. */
 import type { Entry } from "../../../archive/settings/settings.ts";
 import { isLoopbackUrl, preferredAddress, shownAddress } from "../../../contract/federation-url.ts";
+import { isIndexPeer, omittedRoles } from "../../../contract/peer-roles.ts";
 import type { PeerSetting } from "../../../contract/settings/peers.ts";
 import type { PeerRow } from "../../../federation/settings/peer-rows.ts";
 import { formTokenField, minorButtonClass, pageHeading, successNotice, urlText } from "../../ui/elements.ts";
@@ -82,10 +83,20 @@ function list(peers: readonly ListedPeer[], page: PeerPageBase, language: Langua
   const items = peerRowItems(peers, page.state, language).map(([peer, item]) => {
     const offered = actionsOf(peer, page).filter((action) => action !== "remove");
     const isReadOnly = (peer.entry?.owner ?? "user") !== "user";
-    const facts = [...(item.facts ?? []), isReadOnly ? PEER_TEXTS[language].readOnly : undefined];
+    const facts = [
+      ...(item.facts ?? []),
+      ...roleFacts(peer, language),
+      isReadOnly ? PEER_TEXTS[language].readOnly : undefined,
+    ];
     return html`<li class="item"><div>${itemSummary({ ...item, facts })}${itemDetails(item, language)}</div>${buttons(peer.node_id, item.name, offered, page, language)}</li>`;
   });
   return html`<ul class="plain changes">${items}</ul>`;
+}
+
+/** Only what differs from the default. */
+function roleFacts({ roles }: PeerRow, language: Language): readonly string[] {
+  const t = PEER_TEXTS[language].roles;
+  return [...(isIndexPeer(roles) ? [t.index] : []), ...omittedRoles(roles).map((role) => t.omitted[role])];
 }
 
 function actionsOf({ admission, entry }: ListedPeer, { mayAdd }: PeerPageBase): readonly PeerAction[] {
@@ -175,8 +186,9 @@ export function peerPage(page: PeerPage, language: Language): string {
   const [[, item] = []] = peerRowItems([peer], state, language);
   const name = item?.name ?? nodeId;
   const actions = actionsOf(peer, page);
+  const facts = [...(item?.facts ?? []), ...roleFacts(peer, language)];
   const main = html`<h1>${name}</h1>${refusalNotice(page.refusal, t.fields, language)}${page.isSaved ? successNotice(t.saved) : undefined}
-${item && html`<div class="changes">${itemSummary({ ...item, path: undefined })}${itemDetails(item, language)}</div>`}
+${item && html`<div class="changes">${itemSummary({ ...item, facts, path: undefined })}${itemDetails(item, language)}</div>`}
 ${buttons(nodeId, name, actions, page, language)}${actions.includes("remove") ? html`<p class="hint">${t.removeHint}</p>` : undefined}
 <form class="fields" method="post" action="/peer">${formTokenField(formToken)}<input type="hidden" name="nodeId" value="${nodeId}">
 ${textField({ name: "name", label: t.fields.name, hint: t.hints.name, value: typed?.["name"] ?? peer.name })}
@@ -194,11 +206,13 @@ function connectionFields(peer: PeerSetting, typed: FormState["typed"], language
     region: peer.region,
     weight: peer.weight?.toString(),
     suspend: String(peer.suspend),
+    index: String(isIndexPeer(peer.roles)),
   };
   const values: NonNullable<FormState["typed"]> = typed ?? stored;
   return html`${textField({ name: "address", label: fields.addresses, value: values["address"], isMultiline: true })}
 ${textField({ name: "region", label: fields.region, hint: hints.region, value: values["region"] })}
 ${textField({ name: "weight", label: fields.weight, hint: hints.weight, value: values["weight"] })}
+${checkbox("index", fields.index, values["index"] === "true", hints.index)}
 ${checkbox("suspend", fields.suspend, values["suspend"] === "true")}`;
 }
 
@@ -208,6 +222,7 @@ function declaredEntry({ value, owner }: Entry<PeerSetting>, state: FederationSt
     ...(value.endpoints ?? []).map((url) => [t.address, shownAddress(url)]),
     [t.region, value.region],
     [t.weight, value.weight?.toString()],
+    [t.roles, value.roles?.join(", ")],
   ];
   const rows = facts.map(([label, text]) => text && html`<p><b>${label}</b><br>${urlText(text)}</p>`);
   return html`${rows}${ownerNote(owner, state.owner, "federationpeer NAME", language)}`;

@@ -31,6 +31,7 @@ const Change = Type.Object({
   region: Optional,
   weight: Optional,
   suspend: Optional,
+  index: Optional,
 });
 
 const LOGGED: Readonly<Record<PeerAction, ChangeAction>> = {
@@ -137,8 +138,9 @@ export const peerRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app,
   app.post("/peer", formRoute(ADMINISTRATION, { body: Change }), async ({ body: typed }, reply) => {
     const { nodeId, name, address, region, weight } = typed;
     // Browsers do not send a checkbox that is not ticked.
-    const suspend = typed.suspend ?? (address === undefined ? undefined : "false");
-    const fields = { name, address, region, weight, suspend };
+    const unticked = address === undefined ? undefined : "false";
+    const { suspend = unticked, index = unticked } = typed;
+    const fields = { name, index, address, region, weight, suspend };
     const subject = `${nodeId} ${JSON.stringify(fields).slice(0, 500)}`;
     const refusal = await apply(reply, "change-peer", subject, (author) =>
       federation.peers.change(nodeId, fields, author),

@@ -50,12 +50,24 @@ export const de: typeof en = {
     nodeId: "Knoten-ID",
     region: "Region",
     weight: "Gewicht",
+    roles: "Rollen",
+    index: "Index: beantwortet Suchanfragen für andere Archive",
     suspend: "Ausgesetzt: vertrauenswürdig, wird aber nicht kontaktiert",
   },
   hints: {
     name: "Wird in diesem Archiv angezeigt, auch dem Publikum. Ohne Angabe gilt der Name, den das Partnerarchiv nennt.",
     region: "Kopien werden auf Regionen verteilt.",
     weight: "Anteil an der Arbeit im Vergleich zu anderen Partnerarchiven, 0 bis 1000. Standard: 100.",
+    index:
+      "Archive, deren Seiten es hat, werden dann meist nicht gefragt. Für deren Treffer verlassen Sie sich also auf dieses Partnerarchiv. Kopieren und gemeinsame Crawls bleiben unverändert.",
+  },
+  roles: {
+    index: "Index für andere Archive",
+    omitted: {
+      crawl: "keine gemeinsamen Crawls",
+      search: "erhält keine Suchanfragen",
+      store: "von Richtlinien für alle Partnerarchive ausgenommen",
+    },
   },
   actions: { approve: "Freigeben", block: "Sperren", unblock: "Entsperren", remove: "Entfernen", save: "Speichern" },
   actionOn: (action, name) => `${action}: ${name}`,

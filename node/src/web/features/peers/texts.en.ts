@@ -47,12 +47,20 @@ export const en = {
     nodeId: "Node ID",
     region: "Region",
     weight: "Weight",
+    roles: "Roles",
+    index: "Index: answers searches for other archives",
     suspend: "Suspended: trusted, but not contacted",
   },
   hints: {
     name: "Shown in this archive, also to its readers. If empty, the name that the peer announces is shown.",
     region: "Copies are spread over regions.",
     weight: "Its share of work relative to other peers, 0 to 1000. Default: 100.",
+    index:
+      "Archives whose pages it has are then usually not asked, so you rely on it for their results. Copying and shared crawls are not affected.",
+  },
+  roles: {
+    index: "index for other archives",
+    omitted: { crawl: "no shared crawls", search: "gets no searches", store: "left out of policies for all peers" },
   },
   actions: { approve: "Approve", block: "Block", unblock: "Unblock", remove: "Remove", save: "Save" },
   actionOn: (action: string, name: string) => `${action}: ${name}`,
