@@ -336,8 +336,8 @@ export const FederationPeerSpecSchema = object(
       roles: set(
         {
           description:
-            "What the peer is used for: `search` sends it queries, `store` lets policies copy files from it, `crawl` shares crawls with it. With `search` and `index`, it is preferred for searches, and answers for all peers whose pages it has.",
-          absent: "All capabilities that it advertises.",
+            "What the peer is used for: `search` sends it queries, `store` lets policies copy files from it, `crawl` shares crawls with it. With `search` and `index`, it is preferred for searches, and answers for all peers whose pages it has. A list replaces the default, so name every role that it keeps.",
+          absent: "All capabilities that it advertises, except `index`.",
         },
         enumOf({ description: "One capability." }, ["crawl", "store", "search", "index"]),
         { maxItems: 8 },

@@ -247,10 +247,11 @@ export const search = object(
     optional: {
       maxPeers: integer(
         {
-          description: "Maximum number of peers per query, among those that may have results.",
+          description:
+            "Maximum number of peers per query, among those that may have results. Pods of earlier releases query at most 64.",
           absent: "16, plus further trusted peers that respond, up to 256.",
         },
-        { minimum: 1, maximum: 64 },
+        { minimum: 1, maximum: 256 },
       ),
       maxConcurrent: integer(
         { description: "Concurrent queries per pod.", absent: "64." },

@@ -6,9 +6,11 @@
  * `digest` is `sha256:<hex>` over the RFC 8785 form of the document without `digest`, `sequence` and `issuedAt`. So the
  * same content always has the same digest, and the sequence number grows only when the content changes.
  */
+
 import Type, { type Static } from "typebox";
 import { BackupRequestsSchema } from "./backup-requests.ts";
 import { PrimaryAssignmentSchema } from "./primary-assignment.ts";
+import { MAX_SEARCH_PEERS } from "./search-peers.ts";
 import { Sha256Digest, Sha256Hex } from "./sha256.ts";
 import { NodeLimitsSchema, TimeZoneSchema, WindowSchema } from "./speed-limits.ts";
 
@@ -115,8 +117,8 @@ export const FederationPeerEntrySchema = Type.Object({
     Type.Array(Type.String({ maxLength: 16 }), {
       maxItems: 8,
       ...described(
-        "Capabilities that it is used for, such as `store` and `search`. With `search` and `index`, it answers searches for other archives.",
-        "all that it announces",
+        "What it is used for: `search`, `store`, `crawl`, `index`. A list replaces the default, so name every role that it keeps. With `search` and `index`, it answers searches for other archives.",
+        "all that it announces, except `index`",
       ),
     }),
   ),
@@ -252,7 +254,9 @@ export const FederationDocumentSchema = Type.Object({
   search: Type.Optional(
     Type.Object({
       /** Peers per query; absent: 16, plus other responsive trusted peers, up to 256. */
-      maxPeers: Type.Optional(Type.Integer({ minimum: 1, maximum: 64 })),
+      maxPeers: Type.Optional(Type.Integer({ minimum: 1, maximum: MAX_SEARCH_PEERS })),
+      /** Replaces `maxPeers`, which earlier releases accept only up to 64. */
+      raisedMaxPeers: Type.Optional(Type.Integer({ minimum: 1, maximum: MAX_SEARCH_PEERS })),
       /** Absent: 2,000. */
       timeoutMs: Type.Optional(Type.Integer({ minimum: 50, maximum: 10_000 })),
       /** Concurrent queries; absent: 64. */

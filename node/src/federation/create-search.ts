@@ -1,4 +1,5 @@
 /** Creates and wires the user-facing search over this node's index and those of its peers. */
+
 import { randomBytes } from "node:crypto";
 import type { Registry } from "prom-client";
 import type {
@@ -11,6 +12,7 @@ import type {
 import type { CaptureRange } from "../archive/catalog/stored-capture.ts";
 import type { DividedCollection, DividedOf } from "../archive/services/divided-collections.ts";
 import { createWithheld, hasRestrictions, type LeftToPeers, type Withheld } from "../archive/withdrawals/withheld.ts";
+import { maxSearchPeers } from "../contract/search-peers.ts";
 import type { CollectionConfig } from "../contract/settings/collections.ts";
 import { activeOtherArchives, type OtherArchiveSetting } from "../contract/settings/other-archives.ts";
 import type { Component } from "../platform/lifecycle/component.ts";
@@ -141,7 +143,10 @@ export function createSearch(parts: SearchParts): SearchComponents {
     get self() {
       return self();
     },
-    settings: () => identity.federation.current?.search ?? {},
+    settings: () => {
+      const search = identity.federation.current?.search ?? {};
+      return { ...search, maxPeers: maxSearchPeers(search) };
+    },
     mayAskAnonymously: () => anonymous.take("anonymous") === 0,
     health,
     statistics,

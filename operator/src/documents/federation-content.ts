@@ -3,7 +3,7 @@
  * them. Pure.
  */
 import type { ArchiveNode } from "@archivestream/crds";
-import type { FederationDocument, FederationPeerEntry } from "@archivestream/node/contract";
+import { type FederationDocument, type FederationPeerEntry, searchPeersMembers } from "@archivestream/node/contract";
 import { type CalledServer, calledServer } from "../cluster/called-server.ts";
 import { durationMs } from "../cluster/duration.ts";
 import { advertisedUrl, baseUrl, isUrl } from "../cluster/peer-address.ts";
@@ -169,7 +169,7 @@ function searchOf({ spec }: ArchiveNode): FederationDocument["search"] {
   const { maxPeers, maxConcurrent, timeout, cacheTtl } = spec.search ?? {};
   if ([maxPeers, maxConcurrent, timeout, cacheTtl].every((value) => value === undefined)) return undefined;
   return {
-    ...(maxPeers === undefined ? {} : { maxPeers }),
+    ...(maxPeers === undefined ? {} : searchPeersMembers(maxPeers)),
     ...(maxConcurrent === undefined ? {} : { maxConcurrent }),
     ...(cacheTtl === undefined ? {} : { cacheMs: Math.min(LONGEST_CACHE_MS, durationMs(cacheTtl)) }),
     ...(timeout === undefined

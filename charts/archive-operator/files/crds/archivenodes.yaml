@@ -2288,8 +2288,8 @@ spec:
                       type: integer
                       format: int32
                       minimum: 1
-                      maximum: 64
-                      description: "Maximum number of peers per query, among those that may have results. Absent: 16, plus further trusted peers that respond, up to 256."
+                      maximum: 256
+                      description: "Maximum number of peers per query, among those that may have results. Pods of earlier releases query at most 64. Absent: 16, plus further trusted peers that respond, up to 256."
                     maxConcurrent:
                       type: integer
                       format: int32

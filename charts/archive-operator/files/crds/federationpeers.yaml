@@ -366,7 +366,7 @@ spec:
                   type: array
                   maxItems: 8
                   x-kubernetes-list-type: set
-                  description: "What the peer is used for: `search` sends it queries, `store` lets policies copy files from it, `crawl` shares crawls with it. With `search` and `index`, it is preferred for searches, and answers for all peers whose pages it has. Absent: All capabilities that it advertises."
+                  description: "What the peer is used for: `search` sends it queries, `store` lets policies copy files from it, `crawl` shares crawls with it. With `search` and `index`, it is preferred for searches, and answers for all peers whose pages it has. A list replaces the default, so name every role that it keeps. Absent: All capabilities that it advertises, except `index`."
                   items:
                     type: string
                     enum:
