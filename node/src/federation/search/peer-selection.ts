@@ -1,4 +1,6 @@
 /** Chooses the peers that a query is sent to, and says why the others are skipped. Pure. */
+import { isIndexPeer } from "../../contract/peer-roles.ts";
+import { MAX_SEARCH_PEERS } from "../../contract/search-peers.ts";
 import { type KnownPeer, maySearch } from "../peers/peer-calls.ts";
 import type { PeerHealth } from "./peer-health.ts";
 
@@ -125,8 +127,6 @@ function chooseSummaryCheck(unneeded: readonly KnownPeer[], rules: SelectionRule
 
 /** Default number of peers queried, trusted or not. */
 const DEFAULT_PEERS = 16;
-/** The default maximum if the additional peers are trusted and responsive. */
-const MAX_PEERS = 256;
 /**
  * Maximum number of peers that missed a query and are retried with the next. A peer may have missed it because this
  * node was busy, and its pages would otherwise be missing for minutes.
@@ -150,7 +150,7 @@ function choose(ready: readonly KnownPeer[], rules: SelectionRules): Chosen {
   if (maxPeers !== undefined) return chooseSome(ready, maxPeers, rules);
   const usual = chooseSome(ready, DEFAULT_PEERS, rules);
   const others = ready.filter((peer) => !usual.preferred.includes(peer) && !usual.exploratory.includes(peer));
-  const further = others.filter(({ isTrusted }) => isTrusted).slice(0, MAX_PEERS - DEFAULT_PEERS);
+  const further = others.filter(({ isTrusted }) => isTrusted).slice(0, MAX_SEARCH_PEERS - DEFAULT_PEERS);
   const hasMissed = mayMissAgain(rules);
   return {
     preferred: [...usual.preferred, ...further.filter((peer) => !hasMissed(peer))],
@@ -168,8 +168,6 @@ function chooseSome(ready: readonly KnownPeer[], maxPeers: number, { random }: S
   }
   return { preferred, exploratory: chosen };
 }
-
-export const isIndex = ({ roles }: KnownPeer): boolean => roles?.includes("index") === true;
 
 function skipReason(peer: KnownPeer, { isBreakerOpen, isThrottled }: SelectionRules): PeerSearchStatus | undefined {
   if (peer.state === "dead") return "dead";
@@ -194,7 +192,7 @@ const byPreference =
       suspicion(a) - suspicion(b) ||
       Number(b.isTrusted) - Number(a.isTrusted) ||
       missesOf(a.nodeId) - missesOf(b.nodeId) ||
-      Number(isIndex(b)) - Number(isIndex(a)) ||
+      Number(isIndexPeer(b.roles)) - Number(isIndexPeer(a.roles)) ||
       b.weight - a.weight ||
       gain(b) - gain(a) ||
       (a.nodeId < b.nodeId ? -1 : 1)

@@ -3,6 +3,7 @@
  * others fails, is slow, or has fewer documents than it listed, the holders are chosen again without it.
  */
 import type { FederatedRequest } from "../../../archive/archive.ts";
+import { isIndexPeer } from "../../../contract/peer-roles.ts";
 import { type Clock, Deadline } from "../../../platform/lifecycle/deadline.ts";
 import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { SEARCH_LIMITS } from "../../../protocol/search-messages.ts";
@@ -10,7 +11,6 @@ import type { KnownPeer } from "../../peers/peer-calls.ts";
 import type { Leaf } from "../leaf-response.ts";
 import { noLongerNeeded, type Outcome, type PeerClient, type PeerQuery } from "../peer-client.ts";
 import type { PeerHealth } from "../peer-health.ts";
-import { isIndex } from "../peer-selection.ts";
 import { type Cover, chooseHolders, coverOfSkipped, type Standing } from "./choose-holders.ts";
 import type { PeerInventories } from "./peer-inventories.ts";
 import type { Share } from "./shares.ts";
@@ -226,7 +226,7 @@ export class HolderSearch {
     const peer = this.#peers.get(nodeId);
     if (peer === undefined) return "holder";
     if (!peer.isTrusted || peer.state === "suspect" || this.#deps.health.missesOf(nodeId) > 0) return "none";
-    return isIndex(peer) ? "index" : "holder";
+    return isIndexPeer(peer.roles) ? "index" : "holder";
   }
 
   /** A peer without parts is asked as if it had no inventory: it may be receiving its first files. */
