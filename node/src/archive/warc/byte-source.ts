@@ -108,7 +108,7 @@ export class SourceWindow {
     const wanted = Math.min(length, this.size - position);
     const kept = this.held(position, wanted);
     if (this.#memory.length < wanted) {
-      this.#memory = new Uint8Array(Math.max(wanted, Math.min(this.#windowBytes, this.size)));
+      this.#memory = new Uint8Array(wanted);
     }
     this.#memory.set(kept);
     let have = kept.length;
