@@ -9,7 +9,6 @@ import { appendRequest } from "../archive/captures/post-append.ts";
 import type { PageRequest, SiteToolbar } from "../archive/services/page-service.ts";
 import { WarcError } from "../archive/warc/errors.ts";
 import { decodeContent } from "../archive/warc/payload.ts";
-import { prepend } from "../archive/warc/peek.ts";
 import { fieldOf } from "../contract/header-field.ts";
 import type { Purpose } from "../contract/replay-path.ts";
 import type { SiteView } from "../contract/site-host.ts";
@@ -104,6 +103,7 @@ export class PageRewriter {
     const kind = kindToRewrite(mediaType, purpose, site);
     const isUntyped = mediaType === "" && (purpose === "mp" || purpose === "if");
     if (kind === undefined && !isUntyped) return withScriptType(capture, purpose, mediaType);
+    const task = taskOf(capture, request, kind);
     const chunks = decoded(capture)[Symbol.asyncIterator]();
     const end = async (): Promise<void> => {
       await chunks.return?.();
@@ -115,12 +115,13 @@ export class PageRewriter {
       const slots = this.#longBodies[placeOf(capture)];
       using _slot = isWhole ? undefined : await slots.acquire("", signal);
       if (!isWhole) isWhole = await read(chunks, { into: parts, maxBytes: MAX_REWRITTEN_BYTES }, signal);
-      const first = Buffer.concat(parts);
+      const first = parts.length === 1 && parts[0] !== undefined ? parts[0] : Buffer.concat(parts);
       const foundKind = kind ?? (beginsAsHtml(first) ? "page" : undefined);
-      const { bytes, headers } = await this.#rewrite(capture, { ...request, kind: foundKind, bytes: first }, signal);
-      const length = isWhole ? bytes.length : undefined;
-      const body = prepend(bytes, chunks);
-      return { ...capture, headers, length, body, bytesInMemory: bytes.length, [Symbol.asyncDispose]: end };
+      const rewritten =
+        foundKind === undefined
+          ? { parts: [first] }
+          : await this.#rewrite({ ...task, kind: foundKind, bytes: first }, signal);
+      return { ...shownWith(capture, rewritten, isWhole ? undefined : chunks), [Symbol.asyncDispose]: end };
     } catch (error) {
       await end();
       throw error;
@@ -137,42 +138,50 @@ export class PageRewriter {
     return this.#threads.close();
   }
 
-  async #rewrite(
-    { url, timestamp, headers }: RawCapture,
-    {
-      kind,
-      bytes,
-      collection,
-      purpose,
-      site,
-      requested,
-      toolbar,
-      pathPrefix = "",
-    }: RewriteRequest & { readonly kind: BodyKind | undefined; readonly bytes: Uint8Array },
-    signal: AbortSignal,
-  ): Promise<Pick<RawCapture, "headers"> & { readonly bytes: Uint8Array }> {
-    const kept = headers.filter(([name]) => !OUTDATED.has(name.toLowerCase()));
-    if (kind === undefined) return { bytes, headers: kept };
-    const contentType = fieldOf(headers, "content-type");
-    const place = { collection, timestamp, url, pathPrefix };
-    const cookies = site === undefined ? [] : scriptCookies(headers);
-    const body: BodyToRewrite = {
-      kind,
-      bytes,
-      contentType,
-      purpose,
-      site,
-      cookies,
-      place,
-      requested,
-      toolbar,
-      isTruncated: isTruncated({ headers }),
-    };
-    const rewritten =
-      bytes.length <= SHORT_BYTES
-        ? (await loadRewriter()).rewriteBody(body)
-        : await this.#threads.run("rewrite", body, { signal, limitMs: LIMIT_MS });
-    return { bytes: rewritten.bytes, headers: [...kept, ["Content-Type", rewritten.contentType]] };
+  async #rewrite(body: BodyToRewrite, signal: AbortSignal): Promise<RewrittenBody> {
+    if (body.bytes.length <= SHORT_BYTES) return (await loadRewriter()).rewriteBody(body);
+    return this.#threads.run("rewrite", body, { signal, limitMs: LIMIT_MS });
+  }
+}
+
+/** All that decides the result of rewriting, apart from the body. */
+function taskOf(
+  { url, timestamp, headers }: RawCapture,
+  { collection, purpose, site, requested, toolbar, pathPrefix = "" }: RewriteRequest,
+  kind: BodyKind | undefined,
+): Omit<BodyToRewrite, "kind" | "bytes"> {
+  return {
+    contentType: fieldOf(headers, "content-type"),
+    purpose,
+    site,
+    cookies: site === undefined ? [] : scriptCookies(headers),
+    place: { collection, timestamp, url, pathPrefix },
+    // Only scripts depend on the requested time.
+    requested: kind === "script" ? requested : requested && { url: requested.url, timestamp },
+    toolbar,
+    isTruncated: isTruncated({ headers }),
+  };
+}
+
+/** @param rest - of a body that is too long to be rewritten as a whole */
+function shownWith(
+  capture: ShownCapture,
+  { parts, contentType }: Pick<RewrittenBody, "parts"> & Partial<RewrittenBody>,
+  rest?: AsyncIterator<Uint8Array>,
+): ShownCapture {
+  const headers = capture.headers.filter(([name]) => !OUTDATED.has(name.toLowerCase()));
+  if (contentType !== undefined) headers.push(["Content-Type", contentType]);
+  const bytesInMemory = parts.reduce((sum, part) => sum + part.length, 0);
+  const length = rest === undefined ? bytesInMemory : undefined;
+  return { ...capture, headers, length, body: joined(parts, rest), bytesInMemory };
+}
+
+async function* joined(parts: readonly Uint8Array[], rest?: AsyncIterator<Uint8Array>): AsyncGenerator<Uint8Array, void> {
+  try {
+    for (const part of parts) if (part.length > 0) yield part;
+    if (rest !== undefined) yield* { [Symbol.asyncIterator]: () => rest };
+  } finally {
+    await rest?.return?.();
   }
 }
 

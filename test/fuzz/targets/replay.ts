@@ -49,7 +49,7 @@ export const replay: FuzzTarget = {
     const contentType = Buffer.from(bytes.subarray(0, Math.max(0, end))).toString();
     const kind = KINDS[contentType.split(";", 1)[0] ?? ""] ?? "page";
     const body = rewriteBody({ kind, bytes: bytes.subarray(end + 1), contentType, place: PLACE, purpose: "mp" });
-    const isGuarded = kind !== "page" || Buffer.from(body.bytes).includes("<script data-page=");
+    const isGuarded = kind !== "page" || Buffer.concat(body.parts).includes("<script data-page=");
     mustHold(isGuarded, "a page without the script that leads its own into the archive");
   },
 };

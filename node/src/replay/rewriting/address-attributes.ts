@@ -14,7 +14,7 @@ const BY_ATTRIBUTE: Readonly<Record<string, Purpose>> = {
   src: "oe",
   "xlink:href": "mp",
 };
-const WITH_ADDRESS: ReadonlySet<string> = new Set(["data", ...Object.keys(BY_ATTRIBUTE)]);
+export const WITH_ADDRESS: ReadonlySet<string> = new Set(["data", ...Object.keys(BY_ATTRIBUTE)]);
 const BY_ELEMENT: Readonly<Record<string, Purpose>> = {
   "feimage href": "im",
   "frame src": "if",

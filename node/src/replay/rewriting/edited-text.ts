@@ -23,12 +23,18 @@ export class EditedText {
     return this.#growth > this.#maxGrowth;
   }
 
-  /** Does nothing if the range starts before the end of the previous replacement. */
-  replace(from: number, to: number, replacement: string): void {
-    if (from < this.#at || this.isFull) return;
+  /**
+   * Does nothing if the range starts before the end of the previous replacement.
+   *
+   * @returns where the replacement starts in the result; `undefined` if it was not made
+   */
+  replace(from: number, to: number, replacement: string): number | undefined {
+    if (from < this.#at || this.isFull) return undefined;
+    const start = from + this.#growth;
     this.#parts.push(this.#text.slice(this.#at, from), replacement);
     this.#growth += replacement.length - (to - from);
     this.#at = to;
+    return start;
   }
 
   toString(): string {

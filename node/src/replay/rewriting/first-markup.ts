@@ -25,13 +25,27 @@ ${BUILT_IN}${sourceOf([PATCHES])}${partsOf("tokens script addresses requests dat
 ${partsOf("styles markup elements late place editors frames windows memory")}${sourceOf([FLASH])}})(JSON.parse(settings.dataset.page));
 `);
 
+/** A script element. Its code is long and the same in every page, so responses share one copy of its bytes. */
+export interface PageScript {
+  readonly startTag: string;
+  readonly code: string;
+  /** Backed by a `SharedArrayBuffer`, which passes between threads without being copied. */
+  readonly codeBytes: Uint8Array;
+}
+
+export const SCRIPT_END = "</script>";
+
+export function markupOf({ startTag, code }: PageScript): string {
+  return startTag + code + SCRIPT_END;
+}
+
 interface PatchSettings {
   readonly flash: FlashSettings;
   readonly [forOtherParts: string]: unknown;
 }
 
 /** The same as {@link inPageScript}, for scripts that patch the browser. They can play Flash movies. */
-export function patchingScript(files: readonly URL[]): (settings: PatchSettings) => string {
+export function patchingScript(files: readonly URL[]): (settings: PatchSettings) => PageScript {
   return scriptElement(BUILT_IN + sourceOf([PATCHES, ...files, FLASH]));
 }
 
@@ -40,16 +54,19 @@ export function patchingScript(files: readonly URL[]): (settings: PatchSettings)
  * @returns a function that builds the element; the first file reads its settings from `data-page`
  */
 export function inPageScript(files: readonly URL[]): (settings: object) => string {
-  return scriptElement(sourceOf(files));
+  const element = scriptElement(sourceOf(files));
+  return (settings) => markupOf(element(settings));
 }
 
-function scriptElement(source: string): (settings: object) => string {
+function scriptElement(source: string): (settings: object) => PageScript {
   // The block keeps its names out of the page's scope. CDATA keeps XHTML from parsing the script as markup.
-  const body = `//<![CDATA[\n{\n${source}}\n//]]>`;
-  return (settings) => `<script data-page=${quoted(JSON.stringify(settings))}>${body}</script>`;
+  const code = `//<![CDATA[\n{\n${source}}\n//]]>`;
+  const codeBytes = Buffer.from(new SharedArrayBuffer(code.length));
+  codeBytes.write(code, "latin1");
+  return (settings) => ({ startTag: `<script data-page=${quoted(JSON.stringify(settings))}>`, code, codeBytes });
 }
 
-export function firstMarkup(place: PageLocation, purpose: Purpose, flash: FlashSettings): string {
+export function firstMarkup(place: PageLocation, purpose: Purpose, flash: FlashSettings): PageScript {
   const fixed = { members: PLACE_MEMBERS, databasePath: MEMORY_DATABASE_PATH, flash };
   return pageScript({ pathPrefix: "", ...place, isOutermost: purpose === "mp", ...fixed });
 }

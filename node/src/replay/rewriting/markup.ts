@@ -6,7 +6,7 @@
  */
 import { decodeHTMLAttribute } from "entities";
 import { type AttributeOffsets, visitMarkup } from "../../search/text/html-tokenizer.ts";
-import { CANDIDATE_LISTS, DROPPED, holdsAddress, ORIGINAL_PREFIX, purposeOf } from "./address-attributes.ts";
+import { CANDIDATE_LISTS, DROPPED, holdsAddress, ORIGINAL_PREFIX, purposeOf, WITH_ADDRESS } from "./address-attributes.ts";
 import type { PageAddresses } from "./archived-addresses.ts";
 import { EditedText } from "./edited-text.ts";
 import { rewriteStyle } from "./style.ts";
@@ -49,7 +49,13 @@ const SCRIPT_URL = /^\s*javascript:/i;
 const NEEDS_ESCAPE = /[&"<\x80-\uffff]/;
 const NON_ASCII = /[^\0-\x7f]/gu;
 
-export function rewriteMarkup(html: string, rules: MarkupRules): string {
+interface RewrittenMarkup {
+  readonly text: string;
+  /** Where `first` starts in the text; `undefined` if it was not inserted. */
+  readonly firstAt: number | undefined;
+}
+
+export function rewriteMarkup(html: string, rules: MarkupRules): RewrittenMarkup {
   return new MarkupWriter(html, rules).rewritten();
 }
 
@@ -62,6 +68,7 @@ class MarkupWriter {
   /** Names of the attributes seen so far. Browsers use the first of several with the same name. */
   readonly #seenNames = new Set<string>();
   #hasFirst: boolean;
+  #firstAt: number | undefined;
   /** Rewrites the content of the raw text element that the parser is in, if any. */
   #changeText: ((text: string) => string) | undefined;
   #svgDepth = 0;
@@ -73,7 +80,7 @@ class MarkupWriter {
     this.#hasFirst = rules.first === "";
   }
 
-  rewritten(): string {
+  rewritten(): RewrittenMarkup {
     visitMarkup(this.#html, {
       isDone: () => this.#edited.isFull,
       attribute: (place) => {
@@ -96,12 +103,12 @@ class MarkupWriter {
       text: (text, from) => this.#text(text, from),
     });
     if (!this.#hasFirst) this.#putFirst(this.#html.length);
-    return this.#edited.toString();
+    return { text: this.#edited.toString(), firstAt: this.#firstAt };
   }
 
   #putFirst(at: number): void {
     this.#hasFirst = true;
-    this.#edited.replace(at, at, this.#rules.first);
+    this.#firstAt = this.#edited.replace(at, at, this.#rules.first);
   }
 
   #open(name: string, from: number, to: number): void {
@@ -137,6 +144,7 @@ class MarkupWriter {
   }
 
   #attribute(element: string, place: AttributeOffsets): void {
+    if (!mayMatter(this.#html, place)) return;
     const name = this.#html.slice(place.name, place.nameEnd).toLowerCase();
     const isDropped = DROPPED.has(name);
     const isAddress = CANDIDATE_LISTS.has(name) || holdsAddress(name);
@@ -193,7 +201,7 @@ class MarkupWriter {
     if (depth === MAX_DEPTH) return firstSandboxed + html;
     const decode = (text: string) => text;
     const rules = { ...this.#rules, decode, first: firstWithin?.(html) ?? "", depth: depth + 1 };
-    return (hasNoOrigin ? firstSandboxed : "") + rewriteMarkup(html, rules);
+    return (hasNoOrigin ? firstSandboxed : "") + rewriteMarkup(html, rules).text;
   }
 
   #valueOf(name: string): string | undefined {
@@ -210,6 +218,19 @@ class MarkupWriter {
     const text = this.#rules.decode(bare);
     return text.includes("&") ? decodeHTMLAttribute(text) : text;
   }
+}
+
+/** Attributes are told apart by length and first letter, before their names are copied. */
+const shapeOf = (length: number, first: number): number => length * 0x10000 + (first | 0x20);
+const SHAPES: ReadonlySet<number> = new Set(
+  [...DROPPED, ...CANDIDATE_LISTS, ...WITH_ADDRESS, ...INSPECTED].map((name) => shapeOf(name.length, name.charCodeAt(0))),
+);
+const FIRST_OF_HANDLER = "o".charCodeAt(0);
+
+/** False for most attributes that stay unchanged, such as `class` and `id`. */
+function mayMatter(html: string, { name, nameEnd }: AttributeOffsets): boolean {
+  const first = html.charCodeAt(name);
+  return (first | 0x20) === FIRST_OF_HANDLER || SHAPES.has(shapeOf(nameEnd - name, first));
 }
 
 /** Whether a frame with this attribute has an opaque origin. */

@@ -11,7 +11,7 @@ const OWN = /(?:<script data-page=.*?\]\]><\/script>)+/s;
 function rewritten(text: string | Uint8Array, contentType = "text/html; charset=utf-8", kind: BodyKind = "page") {
   const bytes = typeof text === "string" ? Buffer.from(text) : text;
   const body = rewriteBody({ kind, bytes, contentType, place: PLACE, purpose: "mp" });
-  return { contentType: body.contentType, text: Buffer.from(body.bytes).toString("latin1").replace(OWN, "") };
+  return { contentType: body.contentType, text: Buffer.concat(body.parts).toString("latin1").replace(OWN, "") };
 }
 /** The attributes that keep original URLs, also inside `srcdoc`. */
 const KEPT = / data-archived-[a-z-]+=(?:"[^"]*"|&quot;.*?&quot;)/g;
@@ -178,7 +178,7 @@ test("on the replay host, only the first base element counts", () => {
   const site = { space, timestamp: PLACE.timestamp, origin: "http://example.org" };
   const bytes = Buffer.from("<base href=one/><base href=two/><iframe src=inner></iframe>");
   const body = rewriteBody({ kind: "page", bytes, contentType: "text/html", place: PLACE, purpose: "mp", site });
-  expect(Buffer.from(body.bytes).toString()).toContain('/http://example.org/a/one/inner"');
+  expect(Buffer.concat(body.parts).toString()).toContain('/http://example.org/a/one/inner"');
 });
 
 test("a page keeps the text of rewritten attributes, and selectors compare with it", () => {
@@ -213,14 +213,14 @@ test("a page in a character set that is not ASCII-compatible becomes UTF-8", () 
 
 test("our script comes after the doctype and before everything that a page runs", () => {
   const place = (page: string) => {
-    const { bytes } = rewriteBody({
+    const { parts } = rewriteBody({
       kind: "page",
       bytes: Buffer.from(page),
       contentType: "text/html",
       place: PLACE,
       purpose: "mp",
     });
-    return Buffer.from(bytes).toString().replace(OWN, "|");
+    return Buffer.concat(parts).toString().replace(OWN, "|");
   };
   expect(place("\ufeff<!doctype html>\n<html><head a=b><script>x</script>")).toBe(
     "\ufeff<!doctype html>\n<html><head a=b>|<script>x</script>",
@@ -286,7 +286,7 @@ test("on the host of a site, a frame with an opaque origin cannot load from the 
   const body = (text: string) => {
     const bytes = Buffer.from(text);
     const rewritten = rewriteBody({ kind: "page", bytes, contentType: "text/html", place: PLACE, purpose: "mp", site });
-    return Buffer.from(rewritten.bytes).toString("latin1");
+    return Buffer.concat(rewritten.parts).toString("latin1");
   };
   const start =
     'srcdoc="&lt;meta http-equiv=&quot;Content-Security-Policy&quot; content=&quot;default-src http://*.localhost:8480 data:';

@@ -14,7 +14,7 @@ import { SharedHostAddresses, SiteAddresses } from "../sites/site-addresses.ts";
 import { policyMarkup, siteMarkup } from "../sites/site-markup.ts";
 import { rewriteSiteScript } from "../sites/site-script.ts";
 import { ArchivedAddresses, boundedAddresses, type PageAddresses, type PageLocation } from "./archived-addresses.ts";
-import { firstMarkup } from "./first-markup.ts";
+import { firstMarkup, markupOf, type PageScript, SCRIPT_END } from "./first-markup.ts";
 import { type MarkupRules, rewriteMarkup } from "./markup.ts";
 import { rewriteImportMap, rewriteScript, withRequestedCallback } from "./script.ts";
 import { rewriteStyle } from "./style.ts";
@@ -41,7 +41,8 @@ export interface BodyToRewrite {
 }
 
 export interface RewrittenBody {
-  readonly bytes: Uint8Array;
+  /** The body in order. The code of the archive's script is a part of its own, which all pages share. */
+  readonly parts: readonly Uint8Array[];
   readonly contentType: string;
 }
 
@@ -65,30 +66,45 @@ export function rewriteBody(body: BodyToRewrite): RewrittenBody {
   const encode = hasOwnQueries ? (nonAscii: string) => iconv.encode(nonAscii, charset) : undefined;
   const addresses = bounded(new ArchivedAddresses(place, encode), body);
   const decode = (part: string): string => (isAscii(part) ? part : decodeAs(Buffer.from(part, "latin1"), charset));
-  const rewritten =
+  const parts =
     kind === "style"
-      ? rewriteStyle(text, (address, purpose) => addresses.of(decode(address), purpose), true)
-      : rewriteMarkup(
+      ? [bytesOf(rewriteStyle(text, (address, purpose) => addresses.of(decode(address), purpose), true))]
+      : markupParts(
           text,
           site === undefined ? archivedRules(body, addresses, decode) : siteRules(body, site, decode),
+          body,
         );
   const mediaType = contentType?.split(";", 1)[0]?.trim();
   const type = kind === "page" && mediaType !== undefined && mediaType !== "" ? mediaType : MEDIA_TYPES[kind];
-  return { bytes: Buffer.from(rewritten, "latin1"), contentType: `${type}; charset=${charset}` };
+  return { parts, contentType: `${type}; charset=${charset}` };
 }
 
 type Decode = MarkupRules["decode"];
 
+interface PageRules extends Omit<MarkupRules, "first"> {
+  /** Absent: the body gets neither a script nor a notice. */
+  readonly script: PageScript | undefined;
+}
+
+function markupParts(html: string, { script, ...rules }: PageRules, body: BodyToRewrite): readonly Uint8Array[] {
+  const first = script === undefined ? "" : script.startTag + SCRIPT_END + noticeMarkup(body);
+  const { text, firstAt } = rewriteMarkup(html, { ...rules, first });
+  const bytes = bytesOf(text);
+  if (script === undefined || firstAt === undefined) return [bytes];
+  const codeAt = firstAt + script.startTag.length;
+  return [bytes.subarray(0, codeAt), script.codeBytes, bytes.subarray(codeAt)];
+}
+
 const bounded = (addresses: PageAddresses, { place, bytes }: BodyToRewrite): PageAddresses =>
   boundedAddresses(addresses, { url: place.url, length: bytes.length });
 
-function archivedRules(body: BodyToRewrite, addresses: PageAddresses, decode: Decode): MarkupRules {
+function archivedRules(body: BodyToRewrite, addresses: PageAddresses, decode: Decode): PageRules {
   const flash = flashOf(body, body.place.pathPrefix);
   return {
     addresses,
     decode,
-    first: body.kind === "page" ? firstMarkup(body.place, body.purpose, flash) + noticeMarkup(body) : "",
-    firstWithin: (html) => (HAS_SCRIPT.test(html) ? firstMarkup(body.place, "if", flash) : ""),
+    script: body.kind === "page" ? firstMarkup(body.place, body.purpose, flash) : undefined,
+    firstWithin: (html) => (HAS_SCRIPT.test(html) ? markupOf(firstMarkup(body.place, "if", flash)) : ""),
     changeScript: (script) => rewriteScript(script, addresses),
     changeImportMap: (json) => rewriteImportMap(decode(json), addresses),
     keepsOriginals: body.kind === "page",
@@ -96,13 +112,13 @@ function archivedRules(body: BodyToRewrite, addresses: PageAddresses, decode: De
 }
 
 /** URLs of scripts, styles and images stay unchanged, because the service worker intercepts requests to any host. */
-function siteRules(body: BodyToRewrite, site: SiteView, decode: Decode): MarkupRules {
+function siteRules(body: BodyToRewrite, site: SiteView, decode: Decode): PageRules {
   const { place, cookies = [] } = body;
   const ofSite = site.space.isShared
     ? new SharedHostAddresses(site.space, { ...site, collection: place.collection }, place.url)
     : new SiteAddresses(site.space, { ...place, timestamp: site.timestamp });
   const addresses = bounded(ofSite, body);
-  const first = siteMarkup(place, site, {
+  const script = siteMarkup(place, site, {
     cookies,
     toolbar: body.toolbar,
     isTruncated: body.isTruncated === true,
@@ -111,10 +127,10 @@ function siteRules(body: BodyToRewrite, site: SiteView, decode: Decode): MarkupR
   return {
     addresses,
     decode,
-    first: first + noticeMarkup(body),
-    firstWithin: () => first,
+    script,
+    firstWithin: () => markupOf(script),
     firstSandboxed: policyMarkup(site.space),
-    changeScript: (script) => rewriteSiteScript(script, site.space.isShared === true),
+    changeScript: (code) => rewriteSiteScript(code, site.space.isShared === true),
     changeImportMap: (json) => rewriteImportMap(decode(json), addresses),
   };
 }
@@ -134,12 +150,19 @@ function scriptOf({ bytes, contentType, place, site, requested = place }: BodyTo
       ? rewriteScript(script, addresses, place.url)
       : rewriteSiteScript(script, site.space.isShared === true);
   return {
-    bytes: Buffer.from(rewritten, "latin1"),
+    parts: [bytesOf(rewritten)],
     contentType: charset === undefined ? "text/javascript" : `text/javascript; charset=${charset}`,
   };
 }
 
 const isAscii = (text: string): boolean => !/[^\0-\x7f]/.test(text);
+
+/** Not from the pool of small buffers, because a cached body would keep a whole block of it. */
+function bytesOf(latin1Text: string): Uint8Array {
+  const bytes = Buffer.allocUnsafeSlow(latin1Text.length);
+  bytes.write(latin1Text, "latin1");
+  return bytes;
+}
 
 function latin1(bytes: Uint8Array): string {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString("latin1");

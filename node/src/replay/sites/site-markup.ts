@@ -3,7 +3,7 @@ import type { SiteToolbar } from "../../archive/services/page-service.ts";
 import { policySource, type SiteSpace, type SiteView, siteLabel } from "../../contract/site-host.ts";
 import type { FlashSettings } from "../flash/flash-settings.ts";
 import type { PageLocation } from "../rewriting/archived-addresses.ts";
-import { patchingScript } from "../rewriting/first-markup.ts";
+import { type PageScript, patchingScript } from "../rewriting/first-markup.ts";
 import { de } from "./toolbar.de.ts";
 import { en } from "./toolbar.en.ts";
 
@@ -39,7 +39,7 @@ export function siteMarkup(
     readonly toolbar: SiteToolbar | undefined;
     readonly flash: FlashSettings;
   },
-): string {
+): PageScript {
   // Browsers do not shorten names themselves, so the page gets that of its own site.
   const own = { origin, label: siteLabel({ collection, timestamp, origin }) };
   const texts = { en, de };

@@ -5,7 +5,7 @@ import { type ByteRange, parseRange } from "../requests/byte-range.ts";
 import { requestSignal } from "../requests/request-signal.ts";
 import { HttpProblem } from "./problem.ts";
 import { type Permission, whileAllowed } from "./running-permission.ts";
-import { sendHeadOnly, sendStream } from "./stream-reply.ts";
+import { sendFromMemory, sendHeadOnly, sendStream } from "./stream-reply.ts";
 
 /** Statuses whose responses have no body (RFC 9110). */
 const BODILESS: ReadonlySet<number> = new Set([204, 205, 304]);
@@ -53,8 +53,9 @@ export async function sendCaptureBody(
     return sendHeadOnly(reply);
   }
   if (ranged === undefined) {
-    if (capture.length !== undefined) reply.header("Content-Length", capture.length);
-    return sendStream(reply, capture.body);
+    if (capture.length === undefined) return sendStream(reply, capture.body);
+    reply.header("Content-Length", capture.length);
+    return capture.bytesInMemory === capture.length ? sendFromMemory(reply, capture.body) : sendStream(reply, capture.body);
   }
   return sendPart(reply, capture, { ranged, signal: requestSignal(request) }, reopen);
 }

@@ -24,6 +24,36 @@ export async function sendStream(reply: FastifyReply, body: AsyncIterable<Chunk>
   return reply.send(first.value);
 }
 
+/** Sends a body that is in memory with one system call. It is not copied, so responses can share parts of it. */
+export async function sendFromMemory(reply: FastifyReply, body: AsyncIterable<Uint8Array>): Promise<FastifyReply> {
+  const parts: Uint8Array[] = [];
+  for await (const part of body) parts.push(part);
+  if (await isStillAllowed(reply.request)) return reply.send(new PartsStream(parts));
+  reply.raw.destroy();
+  return reply.send();
+}
+
+/** Fastify takes several buffers only as a stream, and an ordinary one waits for the socket after each large part. */
+class PartsStream extends Readable {
+  readonly #parts: readonly Uint8Array[];
+
+  constructor(parts: readonly Uint8Array[]) {
+    super();
+    this.#parts = parts;
+  }
+
+  override _read(): void {
+    this.push(null);
+  }
+
+  override pipe<T extends NodeJS.WritableStream>(response: T): T {
+    for (const part of this.#parts) response.write(part);
+    response.end();
+    this.resume();
+    return response;
+  }
+}
+
 /** Such a body needs no stream, unless it has no valid type: Fastify would give it one. */
 function isWholeBody(reply: FastifyReply, chunk: Chunk): boolean {
   const hasLength = typeof chunk !== "string" && chunk.length === Number(reply.getHeader("content-length"));
