@@ -1,5 +1,5 @@
 import { setImmediate } from "node:timers/promises";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { PageRewriter } from "./page-rewriter.ts";
 
 const ASKED = { collection: "web", purpose: "mp" } as const;
@@ -58,4 +58,76 @@ test("stalled peers delay only pages from peers, and only until the request is a
   silence.resolve();
   for (const one of stopped) await expect(one).rejects.toMatchObject({ name: "AbortError" });
   await pages.close();
+});
+
+/** Shows pages, and counts how many bodies were read and how many captures are still open. */
+function countingReader() {
+  const pages = new PageRewriter();
+  onTestFinished(() => pages.close());
+  const counts = { read: 0, open: 0 };
+  const show = async (of: object, request: object = {}, html = "<a href=x>") => {
+    let isOpen = true;
+    const close = async () => {
+      if (isOpen) counts.open -= 1;
+      isOpen = false;
+    };
+    const body = async function* () {
+      counts.read += 1;
+      yield Buffer.from(html);
+      await close();
+    };
+    counts.open += 1;
+    const headers = [["Content-Type", "text/html"] as const];
+    const capture = { ...captureOf(body()), headers, [Symbol.asyncDispose]: close, ...of };
+    const shown = await pages.browsable(capture, { ...ASKED, ...request }, new AbortController().signal);
+    return Buffer.concat(await Array.fromAsync(shown.body)).toString();
+  };
+  return { counts, show };
+}
+
+test("the same content is rewritten once, for whatever time it is requested", async () => {
+  const { counts, show } = countingReader();
+  const at = (timestamp: string) => ({ requested: { url: "http://example.org/", timestamp } });
+  expect(await show({ contentId: "a" }, at("2020"))).toBe(await show({ contentId: "a" }, at("2021")));
+  expect(counts).toEqual({ read: 1, open: 0 });
+});
+
+test.each<[object, object]>([
+  [{ contentId: "b" }, {}],
+  [{ contentId: undefined }, {}],
+  [{ heldBy: "peer" }, {}],
+  [{ timestamp: "20210101000000" }, {}],
+  [{}, { collection: "~ticket" }],
+  [{}, { purpose: "if" }],
+  [{}, { pathPrefix: "/wayback" }],
+  [{}, { requested: { url: "http://example.org/?other", timestamp: "2020" } }],
+])("a rewritten body is not reused for the capture %j and the request %j", async (of, request) => {
+  const { counts, show } = countingReader();
+  await show({ contentId: "a" });
+  await show({ contentId: "a", ...of }, request);
+  expect(counts.read).toBe(2);
+});
+
+test("a script imports modules of the requested time", async () => {
+  const { show } = countingReader();
+  for (const timestamp of ["2020", "2021"]) {
+    const request = { purpose: "js", requested: { url: "http://example.org/", timestamp } };
+    expect(await show({ contentId: "a" }, request, 'import "/a.js";')).toContain(`/web/${timestamp}js_/`);
+  }
+});
+
+test("a page that a thread has rewritten has the same script as a short one", async () => {
+  const { show } = countingReader();
+  const text = "x".repeat(100_000);
+  expect(await show({}, {}, `<p>${text}`)).toBe((await show({}, {}, "<p>")) + text);
+});
+
+test("rewritten bodies are dropped when nobody reads", async () => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const { counts, show } = countingReader();
+  await show({ contentId: "a" });
+  vi.advanceTimersByTime(20_000);
+  await show({ contentId: "a" });
+  expect(counts.read).toBe(2);
 });

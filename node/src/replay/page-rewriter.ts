@@ -20,6 +20,7 @@ import { ThreadPool } from "../platform/threads/thread-pool.ts";
 import { beginsAsHtml } from "../search/text/sniff-html.ts";
 import type { RawCapture } from "./raw-capture.ts";
 import type { BodyKind, BodyToRewrite, RewrittenBody } from "./rewriting/rewrite.ts";
+import { RewrittenBodies } from "./rewritten-bodies.ts";
 
 const WORKER = new URL("./rewrite.worker.ts", import.meta.url);
 /** Maximum decoded bytes of a body that are rewritten. Real pages are much smaller. */
@@ -71,11 +72,20 @@ interface ShownCapture extends RawCapture {
   readonly bytesInMemory?: number;
 }
 
+interface Job {
+  readonly task: Omit<BodyToRewrite, "kind" | "bytes">;
+  /** `undefined`: the content decides. */
+  readonly kind: BodyKind | undefined;
+  /** Under which the result is cached; `undefined` if it is not. */
+  readonly key: string | undefined;
+}
+
 export class PageRewriter {
   /** In a bundle, the name of the worker's file contains a digest of its code. */
   readonly build = `${packageJson.version} ${basename(WORKER.pathname)}`;
   /** Separate queues, so that a slow peer delays only pages from peers, and a slow Memento or CDX archive none of those. */
   readonly #longBodies = { here: largeBodySlots(), atPeers: largeBodySlots(), atOthers: largeBodySlots() };
+  readonly #rewritten = new RewrittenBodies();
   readonly #threads = new ThreadPool<RewriteCalls>({
     url: WORKER,
     name: "page rewriter",
@@ -104,6 +114,16 @@ export class PageRewriter {
     const isUntyped = mediaType === "" && (purpose === "mp" || purpose === "if");
     if (kind === undefined && !isUntyped) return withScriptType(capture, purpose, mediaType);
     const task = taskOf(capture, request, kind);
+    // Other archives choose the ids of their captures, and nothing has checked them.
+    const isIdentified = capture.contentId !== undefined && capture.heldBy === undefined;
+    const key = isIdentified ? JSON.stringify([capture.contentId, task]) : undefined;
+    const known = key === undefined ? undefined : this.#rewritten.get(key);
+    if (known === undefined) return this.#readAndRewrite(capture, { task, kind, key }, signal);
+    await capture[Symbol.asyncDispose]();
+    return shownWith(capture, known);
+  }
+
+  async #readAndRewrite(capture: ShownCapture, { task, kind, key }: Job, signal: AbortSignal): Promise<ShownCapture> {
     const chunks = decoded(capture)[Symbol.asyncIterator]();
     const end = async (): Promise<void> => {
       await chunks.return?.();
@@ -115,13 +135,12 @@ export class PageRewriter {
       const slots = this.#longBodies[placeOf(capture)];
       using _slot = isWhole ? undefined : await slots.acquire("", signal);
       if (!isWhole) isWhole = await read(chunks, { into: parts, maxBytes: MAX_REWRITTEN_BYTES }, signal);
-      const first = parts.length === 1 && parts[0] !== undefined ? parts[0] : Buffer.concat(parts);
-      const foundKind = kind ?? (beginsAsHtml(first) ? "page" : undefined);
-      const rewritten =
-        foundKind === undefined
-          ? { parts: [first] }
-          : await this.#rewrite({ ...task, kind: foundKind, bytes: first }, signal);
-      return { ...shownWith(capture, rewritten, isWhole ? undefined : chunks), [Symbol.asyncDispose]: end };
+      const bytes = Buffer.concat(parts);
+      const foundKind = kind ?? (beginsAsHtml(bytes) ? "page" : undefined);
+      const rewritten = foundKind && (await this.#rewrite({ ...task, kind: foundKind, bytes }, signal));
+      if (rewritten !== undefined && isWhole && key !== undefined) this.#rewritten.set(key, rewritten);
+      const shown = shownWith(capture, rewritten ?? { parts: [bytes] }, isWhole ? undefined : chunks);
+      return { ...shown, [Symbol.asyncDispose]: end };
     } catch (error) {
       await end();
       throw error;
@@ -135,6 +154,7 @@ export class PageRewriter {
   }
 
   close(): Promise<void> {
+    this.#rewritten.clear();
     return this.#threads.close();
   }
 
@@ -149,7 +169,7 @@ function taskOf(
   { url, timestamp, headers }: RawCapture,
   { collection, purpose, site, requested, toolbar, pathPrefix = "" }: RewriteRequest,
   kind: BodyKind | undefined,
-): Omit<BodyToRewrite, "kind" | "bytes"> {
+): Job["task"] {
   return {
     contentType: fieldOf(headers, "content-type"),
     purpose,
