@@ -2,11 +2,14 @@
  * Groups addresses of which one owner can easily have many: a network of IP addresses, or a registered domain. Limits
  * apply per group.
  */
+import { isIPv4 } from "node:net";
 import ipaddr from "ipaddr.js";
 import { publicSuffixes } from "./public-suffixes.ts";
 
 /** /16 of IPv4 and /32 of IPv6; anything else is its own group. */
 export function addressGroup(address: string): string {
+  // Every anonymous request needs this, and the general parser is slow.
+  if (isIPv4(address)) return `ipv4:${address.split(".", 2).join(".")}`;
   if (!ipaddr.isValid(address)) return address;
   const parsed = ipaddr.process(address);
   const bytes = parsed.toByteArray();
