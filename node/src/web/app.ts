@@ -163,17 +163,19 @@ function requestId(offered: unknown): string {
 }
 
 function addHooks(app: FastifyInstance, { logger, metrics, listener, work }: AppOptions): void {
-  app.addHook("onRequest", async (request, reply) => {
+  app.addHook("onRequest", (request, reply, done) => {
     reply.raw.setMaxListeners(RESPONSE_LISTENERS);
     trackClient(request, reply);
     if (work !== undefined) reply.raw.once("close", work.begin());
     reply.header("ASFP-Request-Id", request.id);
     reply.header("X-Content-Type-Options", "nosniff");
+    done();
   });
   // JSON ends with a line feed, so that a terminal shows its prompt on a new line and tools count the last line.
-  app.addHook("onSend", async (_request, reply, payload) => {
-    const isJson = /^application\/(problem\+)?json\b/.test(String(reply.getHeader("content-type")));
-    return isJson && typeof payload === "string" && payload !== "" ? `${payload}\n` : payload;
+  app.addHook("onSend", (_request, reply, payload, done) => {
+    const isText = typeof payload === "string" && payload !== "";
+    const isJson = isText && /^application\/(problem\+)?json\b/.test(String(reply.getHeader("content-type")));
+    done(null, isJson ? `${payload}\n` : payload);
   });
   app.addHook("onResponse", async (request, reply) => {
     metrics.observe({
