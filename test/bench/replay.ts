@@ -6,7 +6,7 @@ import { readdir, readFile } from "node:fs/promises";
 import { loadavg } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { Client } from "undici";
+import { Client, type Dispatcher } from "undici";
 import { startPywb } from "../interop/pywb-server.ts";
 import { startArchiveNode } from "../testkit/archive-node-process.ts";
 import { NodeArchive } from "../testkit/uploads.ts";
@@ -23,6 +23,8 @@ const ROUNDS = Number(process.env["BENCH_REPLAY_ROUNDS"] ?? 3);
 /** In a round, a server gets requests for the whole manual until this time has passed. */
 const ROUND_MS = 10_000;
 const VARIANT_MS = 3_000;
+/** Copies of the manual. Together they exceed the node's cache of rewritten bodies, so no page is found there. */
+const MIRRORS = ["a", "b", "c"].map((name) => `https://${name}.postgresql.org/docs/15/`);
 const MODES = { rewritten: "mp_", unchanged: "id_" } as const;
 const HEADERS = {
   Date: "Fri, 02 Jan 2026 03:04:05 GMT",
@@ -55,18 +57,19 @@ interface Round {
   readonly perSecond: number;
   /** Processor time of the server. */
   readonly msPerPage: number;
+  readonly clientMsPerPage: number;
 }
 
 export async function run(): Promise<void> {
   const names = (await readdir(MANUAL)).filter((name) => name.endsWith(".html"));
   const pages: Page[] = [];
   for (const name of names) pages.push({ url: SITE + name, body: await readFile(join(MANUAL, name)) });
-  const warc = Buffer.concat(
-    pages.map(({ url, body }) => gzipSync(warcRecord({ uri: url, block: httpResponse({ headers: HEADERS, body }) }))),
-  );
+  const mirrored = MIRRORS.flatMap((site) => pages.map(({ url, body }) => ({ url: url.replace(SITE, site), body })));
+  const warc = warcOf(pages);
   await using started = await startArchiveNode({ web: true });
   await using archive = new NodeArchive(started);
   await archive.upload(warc);
+  await archive.upload(warcOf(mirrored));
   await using pywb = await startPywb({ default: warc });
   await untilIdle(started.pid);
   const node = { url: started.webUrl ?? "", pid: started.pid };
@@ -81,20 +84,29 @@ export async function run(): Promise<void> {
     }
     const unmodified = await measure(node, { ...load, isConditional: true }, VARIANT_MS);
     const nearest = await measure(node, { ...load, timestamp: "2027" }, VARIANT_MS);
+    const uncached = await measure(node, { ...load, pages: mirrored }, ROUND_MS / 2);
     const reference = median(theirs);
     const results = {
       pywb: reference,
       "node, first pass": first,
       node: median(ours),
+      "node, uncached": uncached,
       "node, inexact time": nearest,
       "node, 304": unmodified,
     };
-    for (const [name, { perSecond, msPerPage }] of Object.entries(results)) {
-      rows.push([`${mode}: ${name}`, perSecond, perSecond / reference.perSecond, msPerPage]);
+    for (const [name, { perSecond, msPerPage, clientMsPerPage }] of Object.entries(results)) {
+      rows.push([`${mode}: ${name}`, perSecond, perSecond / reference.perSecond, msPerPage, clientMsPerPage]);
     }
   }
-  console.log(table([`${pages.length} pages, ${CLIENTS} clients`, "pages/s", "× pywb", "processor ms/page"], rows));
+  const columns = ["pages/s", "× pywb", "server ms/page", "client ms/page"];
+  console.log(table([`${pages.length} pages, ${CLIENTS} clients`, ...columns], rows));
   console.log(`\nLoad: ${loadavg()[0]}`);
+}
+
+function warcOf(pages: readonly Page[]): Buffer {
+  return Buffer.concat(
+    pages.map(({ url, body }) => gzipSync(warcRecord({ uri: url, block: httpResponse({ headers: HEADERS, body }) }))),
+  );
 }
 
 /** The node indexes the full text after an upload. */
@@ -109,14 +121,15 @@ async function untilIdle(pid: number): Promise<void> {
 }
 
 function median(rounds: readonly Round[]): Round {
-  const [rates, times] = [rounds.map((round) => round.perSecond), rounds.map((round) => round.msPerPage)];
-  return { perSecond: percentile(rates, 0.5), msPerPage: percentile(times, 0.5) };
+  const of = (figure: keyof Round): number => percentile(rounds.map((round) => round[figure]), 0.5);
+  return { perSecond: of("perSecond"), msPerPage: of("msPerPage"), clientMsPerPage: of("clientMsPerPage") };
 }
 
 /** Every page is requested equally often, because their sizes differ a lot. */
 async function measure({ url, pid }: Server, load: Load, atLeastMs: number): Promise<Round> {
   const clients = Array.from({ length: CLIENTS }, () => new Client(url));
   const usedMs = await processorMs(pid);
+  const clientUsedMs = await processorMs(process.pid);
   const startedMs = performance.now();
   let count = 0;
   do {
@@ -130,19 +143,43 @@ async function measure({ url, pid }: Server, load: Load, atLeastMs: number): Pro
   } while (performance.now() - startedMs < atLeastMs);
   const perSecond = count / ((performance.now() - startedMs) / 1000);
   const msPerPage = ((await processorMs(pid)) - usedMs) / count;
+  const clientMsPerPage = ((await processorMs(process.pid)) - clientUsedMs) / count;
   await Promise.all(clients.map((client) => client.close()));
-  return { perSecond, msPerPage };
+  return { perSecond, msPerPage, clientMsPerPage };
 }
 
 async function get(client: Client, page: Page, load: Load): Promise<void> {
   const { modifier, etags, isConditional = false, timestamp = TIMESTAMP } = load;
   const path = `/default/${timestamp}${modifier}/${page.url}`;
   const headers = isConditional ? { "if-none-match": etags.get(path) } : {};
-  const response = await client.request({ method: "GET", path, headers });
-  let length = 0;
-  for await (const chunk of response.body as AsyncIterable<Buffer>) length += chunk.length;
+  const { status, etag, length } = await receive(client, { method: "GET", path, headers });
   const isWhole = modifier === MODES.unchanged ? length === page.body.length : length > page.body.length;
-  const isRight = isConditional ? response.statusCode === 304 : response.statusCode === 200 && isWhole;
-  if (!isRight) throw new Error(`${path}: status ${response.statusCode} with ${length} bytes`);
-  etags.set(path, String(response.headers["etag"]));
+  const isRight = isConditional ? status === 304 : status === 200 && isWhole;
+  if (!isRight) throw new Error(`${path}: status ${status} with ${length} bytes`);
+  etags.set(path, etag);
+}
+
+interface Received {
+  status: number;
+  etag: string;
+  length: number;
+}
+
+/** Reads a whole response without a stream, because the client shares the cores with the server. */
+function receive(client: Client, request: Dispatcher.DispatchOptions): Promise<Received> {
+  const received: Received = { status: 0, etag: "", length: 0 };
+  return new Promise((resolve, reject) => {
+    client.dispatch(request, {
+      onRequestStart: () => {},
+      onResponseStart: (_controller, status, headers) => {
+        received.status = status;
+        received.etag = String(headers["etag"]);
+      },
+      onResponseData: (_controller, chunk) => {
+        received.length += chunk.length;
+      },
+      onResponseEnd: () => resolve(received),
+      onResponseError: (_controller, error) => reject(error),
+    });
+  });
 }
