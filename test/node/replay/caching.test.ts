@@ -77,7 +77,7 @@ beforeAll(async () => {
   node = cleanUp.use(await startArchiveNode({ web: true, args: ["--config", join(folder, "config.json"), ...hosts] }));
   archive = cleanUp.use(new NodeArchive(node));
   direct = cleanUp.use(nodeClient(node.webUrl ?? ""));
-  const pages = ["page", "withdrawn", "replaced", "unmodified"].map((page) => record(page));
+  const pages = ["page", "withdrawn", "replaced", "unmodified", "recent"].map((page) => record(page));
   await archive.upload(gzipEach([...pages, record("busy", 503), record("unmodified", 304, "2027-01-01T00:00:00Z")]));
   await archive.upload(gzipEach([record("secret")]), "hidden");
   await archive.upload(gzipEach([record("closed")]), "closing");
@@ -111,7 +111,19 @@ test("a recorded 304 does not confirm the withdrawn capture that a cache has", a
   expect((await get(direct, target, condition)).status).toBe(404);
 });
 
+test("a withdrawal applies at once to a page that was just rewritten", async () => {
+  const targets = Object.values(MODES).map((at) => at("recent"));
+  for (const target of targets) expect((await get(direct, target)).status).toBe(200);
+  await command("withdraw-page", `${SITE}/recent`, "--reason", "test");
+  for (const target of targets) expect((await get(direct, target)).status, target[0]).toBe(404);
+});
+
 describe.skipIf(!hasNginx())("behind nginx", () => {
+  const cacheOf = (zone: string) => ({
+    httpDirectives: `proxy_cache_path ${join(folder, zone)} keys_zone=${zone}:1m;`,
+    directives: `proxy_cache ${zone}; proxy_cache_valid any 1h; proxy_ssl_protocols TLSv1.3;`,
+  });
+
   beforeAll(async () => {
     const guide = await readFile(new URL("../../../docs/guides/caching.md", import.meta.url), "utf8");
     const [ofHttp = "", ofServer] = Array.from(guide.matchAll(/```nginx\n([^`]+)/g), ([, block]) => block);
@@ -157,6 +169,14 @@ describe.skipIf(!hasNginx())("behind nginx", () => {
       expect([401, 404], path).toContain((await get(direct, [path], { "if-none-match": "*" })).status);
     }
     expect((await get(cached, [`/memento/${TIME}id_/${SITE}/page`])).headers["cache-control"]).toMatch(/^private, max/);
+  });
+
+  test("what was read on the routes for peers is not served to others", async () => {
+    await using peers = await nginx({ upstream: node.url, ...cacheOf("peers") });
+    await using client = nodeClient(peers.url, { ca: peers.ca, servername: "localhost" });
+    const target: Target = [`/api/v1/federation/captures/hidden/${TIME}id_/${SITE}/secret`];
+    expect((await get(client, target, { authorization: `Bearer ${node.token}` })).status).toBe(200);
+    expect((await get(client, target)).status).toBe(401);
   });
 
   test("ranges of private captures and of files reach the archive", async () => {

@@ -11,8 +11,7 @@ import type { View } from "../../archive/services/view.ts";
 import { FORWARDED_LOOKUP_HEADER, PEER_ARCHIVES } from "../../contract/replay-path.ts";
 import { appearanceOf } from "../requests/appearance.ts";
 import type { CallerOf } from "../requests/authenticate.ts";
-import { HttpProblem } from "./problem.ts";
-import { isStillAllowed } from "./running-permission.ts";
+import { requireStillShown } from "./send-capture.ts";
 import { sendHeadOnly } from "./stream-reply.ts";
 
 /** Of recorded responses. A working capture may soon replace an error, and caches would misread a 206 or 304. */
@@ -89,8 +88,8 @@ export function validate(reply: FastifyReply, capture: RawCapture, shownAs: obje
 
 /** Disposes of the capture. */
 export async function sendNotModified(reply: FastifyReply, capture: RawCapture): Promise<FastifyReply> {
+  await requireStillShown(reply.request, capture);
   await capture[Symbol.asyncDispose]();
-  if (!(await isStillAllowed(reply.request))) throw new HttpProblem("capture-unknown", "this URL is no longer shown");
   reply.code(304);
   return reply.request.method === "HEAD" ? sendHeadOnly(reply) : reply.send();
 }

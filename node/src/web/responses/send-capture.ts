@@ -4,7 +4,7 @@ import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
 import { type ByteRange, parseRange } from "../requests/byte-range.ts";
 import { requestSignal } from "../requests/request-signal.ts";
 import { HttpProblem } from "./problem.ts";
-import { type Permission, whileAllowed } from "./running-permission.ts";
+import { isStillAllowed, type Permission, whileAllowed } from "./running-permission.ts";
 import { sendFromMemory, sendHeadOnly, sendStream } from "./stream-reply.ts";
 
 /** Statuses whose responses have no body (RFC 9110). */
@@ -27,6 +27,18 @@ export function whileCaptureAllowed(
     return again?.url === url && again.timestamp === timestamp;
   };
   whileAllowed(request, { ...permission, confirm });
+}
+
+/**
+ * Call it before the header is sent. A restriction may have been added during the look-up, and caches count the
+ * lifetime of a response from now on.
+ *
+ * @throws {HttpProblem} `capture-unknown`, after disposing of the capture
+ */
+export async function requireStillShown(request: FastifyRequest, capture: RawCapture): Promise<void> {
+  if (await isStillAllowed(request)) return;
+  await capture[Symbol.asyncDispose]();
+  throw new HttpProblem("capture-unknown", "this URL is no longer shown");
 }
 
 /**

@@ -139,6 +139,7 @@ export async function redirectToNearest(
   const url = archivedUrl(request.originalUrl, slashes);
   reply.header("Vary", "accept-datetime");
   const wanted = wantedTime(request.headers["accept-datetime"]);
+  const hasNewRestriction = options.access.watchRestrictions(view.collections);
   const found = await captures.nearest(view, wanted, url, deadlineSignal(request, deadlineMs));
   const isIncomplete = reportHolders(reply, captures, view);
   if (found === undefined) throw notHeld(view, isIncomplete);
@@ -146,7 +147,8 @@ export async function redirectToNearest(
   keepLocation(reply);
   const place = { collection: view.name, pathPrefix: request.pathPrefix };
   for (const [name, value] of timeGateHeaders(place, found)) reply.header(name, value);
-  allowCaching(reply, { view, status: 302, vary: ["accept-datetime"] }, options);
+  // Peers may take seconds, and what was withdrawn meanwhile must not get a new lifetime.
+  if (!hasNewRestriction()) allowCaching(reply, { view, status: 302, vary: ["accept-datetime"] }, options);
   return reply.code(302).send(null);
 }
 
@@ -172,6 +174,7 @@ async function sendTimeMap(
   const from = FROM.exec(rest)?.[1];
   const url = archivedUrl(request.originalUrl, from === undefined ? slashes : slashes + 1);
   const signal = deadlineSignal(request, deadlineMs);
+  const hasNewRestriction = access.watchRestrictions(view.collections);
   const found = await captures.listAll(view, url, { from, limit: LIST_ROWS }, signal);
   const isIncomplete = reportHolders(reply, captures, view);
   if (found.captures.length === 0) throw notHeld(view, isIncomplete);
@@ -182,7 +185,7 @@ async function sendTimeMap(
   if (found.next !== undefined) reply.header("Link", `<${timeMapPath(parts, format, found.next)}>; rel="next"`);
   const spansArchives = access.spansArchives(view.name);
   if (spansArchives) reply.header(ARCHIVES_HEADER, coverageText(found.archives));
-  if (found.archives.every(({ hasAnswered }) => hasAnswered)) {
+  if (found.archives.every(({ hasAnswered }) => hasAnswered) && !hasNewRestriction()) {
     // Without a public address, the links in the list are built from the headers of the request.
     const isForBrowserOnly = request.publicUrl === undefined;
     allowCaching(reply, { view, status: 200, vary: [], isForBrowserOnly }, { access, callerOf, captures });

@@ -1,5 +1,7 @@
 import { randomBytes } from "node:crypto";
+import { Readable } from "node:stream";
 import { gzipSync } from "node:zlib";
+import type { InjectOptions } from "fastify";
 import { expect, test } from "vitest";
 import { captureOf, memoryCaptures } from "../../../../../test/testkit/memory-captures.ts";
 import { pageRecord } from "../../../../../test/testkit/warc-builder.ts";
@@ -40,13 +42,16 @@ interface Asked {
   readonly found?: RawCaptureService;
   readonly deadlineMs?: number;
   readonly untrusted?: UntrustedLimits;
+  readonly withdrawals?: () => number;
+  readonly request?: InjectOptions;
 }
 
-async function answerTo({ found = captures, deadlineMs = 60_000, untrusted = createUntrustedLimits(() => 0) }: Asked) {
+async function answerTo(asked: Asked) {
+  const { found = captures, deadlineMs = 60_000, untrusted = createUntrustedLimits(() => 0) } = asked;
   const metrics = createHttpMetrics(createRegistry());
   const app = createApp({ logger: createLogger("error", "test"), metrics, listener: "test" });
   const open = { name: "default", access: "Public" as const, embargoSeconds: 0, exclude: [] };
-  const access = new AccessPolicy([open]);
+  const access = new AccessPolicy([open], asked.withdrawals);
   const pages = { build: "", browsable: async (capture: RawCapture) => capture, requestUrl: (url: string) => url };
   const cdx = {} as CdxService;
   const options = {
@@ -59,7 +64,7 @@ async function answerTo({ found = captures, deadlineMs = 60_000, untrusted = cre
     deadlineMs,
   };
   await app.register(captureRoutes, options);
-  const answer = await app.inject("/default/2020id_/http://example.com/wanted");
+  const answer = await app.inject({ url: "/default/2020id_/http://example.com/wanted", ...asked.request });
   await app.close();
   return answer;
 }
@@ -107,4 +112,30 @@ test.each([
   expect([refused.statusCode, refused.json()]).toMatchObject([503, { code: "overloaded" }]);
   expect(limited.state.isDisposed).toBe(true);
   expect((await answerTo({ found: free.found, untrusted })).body).toBe("shown");
+});
+
+/** The capture is withdrawn while the first look-up is running. */
+function withdrawnMeanwhile(parts: Partial<RawCapture>): Asked {
+  const { found } = archiveOf(parts);
+  let count = 0;
+  const nearest: RawCaptureService["nearest"] = async (...wanted) => {
+    count += 1;
+    return count === 1 ? found.nearest(...wanted) : undefined;
+  };
+  return { found: { nearest }, withdrawals: () => Math.min(count, 1) };
+}
+
+test.each<[string, Partial<RawCapture>, InjectOptions]>([
+  ["a redirect", { status: 301, headers: [["Location", "/secret"]], length: 0, body: Readable.from([]) }, {}],
+  ["a response without a body", { status: 204 }, {}],
+  ["the header of a page", {}, { method: "HEAD" }],
+])("%s is not sent if it was withdrawn during the look-up", async (_name, parts, request) => {
+  const { statusCode, headers } = await answerTo({ ...withdrawnMeanwhile(parts), request });
+  expect([statusCode, headers["cache-control"], headers.location]).toEqual([404, "no-store", undefined]);
+});
+
+test("a TimeGate's choice is not cached if a page was withdrawn during the look-up", async () => {
+  const request = { url: "/default/http://example.com/" };
+  expect((await answerTo({ ...archiveOf({}), request })).headers["cache-control"]).toMatch(/^public/);
+  expect((await answerTo({ ...withdrawnMeanwhile({}), request })).headers).not.toHaveProperty("cache-control");
 });

@@ -39,7 +39,7 @@ import { HttpProblem } from "../../responses/problem.ts";
 import { allowCaching, type CachingOptions, sendNotModified, validate } from "../../responses/replay-caching.ts";
 import { isConfined, needsPeerView, widerView } from "../../responses/restricted-page.ts";
 import { CollectionName, ProblemReplies, textReply } from "../../responses/schemas.ts";
-import { sendCaptureBody, whileCaptureAllowed } from "../../responses/send-capture.ts";
+import { requireStillShown, sendCaptureBody, whileCaptureAllowed } from "../../responses/send-capture.ts";
 import { needsRefreshPage, sendRedirect } from "../../responses/send-redirect.ts";
 import { wholeCapture } from "../../responses/whole-capture.ts";
 import { pagePath } from "../../ui/paths.ts";
@@ -285,6 +285,7 @@ async function sendShown(
   options: CaptureRoutesOptions,
 ): Promise<FastifyReply> {
   const { request } = reply;
+  await requireStillShown(request, capture);
   // A cache would take a recorded 304 as a confirmation of its own copy, which may have been withdrawn.
   if (
     capture.status === 304 &&

@@ -29,7 +29,7 @@ import { type MissingPage, missingPage } from "../../responses/missing-page.ts";
 import { HttpProblem } from "../../responses/problem.ts";
 import { allowCaching, sendNotModified, validate } from "../../responses/replay-caching.ts";
 import { widerView } from "../../responses/restricted-page.ts";
-import { sendCaptureBody, whileCaptureAllowed } from "../../responses/send-capture.ts";
+import { requireStillShown, sendCaptureBody, whileCaptureAllowed } from "../../responses/send-capture.ts";
 import { siteHeaders, sitePolicy, siteTarget } from "../../responses/site-headers.ts";
 import { wholeCapture } from "../../responses/whole-capture.ts";
 import { checkPath } from "../../ui/paths.ts";
@@ -278,6 +278,7 @@ async function sendPart(
   if (validate(reply, found, [pages.build, shownAs, toolbar, isScript, sitePolicy(space)]))
     return sendNotModified(reply, found);
   const capture = await show(found, deadline);
+  await requireStillShown(request, capture);
   await takeCaptureSlots(request, reply, capture, options);
   const target = siteTarget(capture, { site, space, isPage });
   if (target !== undefined) {
@@ -302,6 +303,7 @@ async function sendWithoutWorker(
   const isDocument = /^(?:embed|object)$/.test(String(request.headers["sec-fetch-dest"]));
   const wanted = { url, timestamp: site.timestamp, use: "resource" } as const;
   const open = () => findRequestedCapture(options, view, wanted, deadlineSignal(request, options.deadlineMs));
+  const hasNewRestriction = options.access.watchRestrictions(view.collections);
   const capture = await open();
   options.onLookup?.({ method: request.method, url, status: capture?.status });
   const type = capture && fieldOf(bodyHeaders(capture), "content-type");
@@ -310,10 +312,11 @@ async function sendWithoutWorker(
     return reply.code(404).send("");
   }
   const { access, callerOf } = options;
-  whileCaptureAllowed(request, capture, open, { access, callerOf, collections: view.collections });
+  whileCaptureAllowed(request, capture, open, { access, callerOf, collections: view.collections, hasNewRestriction });
   // A navigation to the same URL must get the page that starts the service worker.
   allowCaching(reply, { view, status: capture.status, vary: ["Sec-Fetch-Dest"], isForBrowserOnly: true }, options);
   if (validate(reply, capture, [options.pages.build])) return sendNotModified(reply, capture);
+  await requireStillShown(request, capture);
   await takeCaptureSlots(request, reply, capture, options);
   const coding = fieldOf(bodyHeaders(capture), "content-encoding");
   reply.headers({ ...(type && { "content-type": type }), ...(coding && { "content-encoding": coding }) });
