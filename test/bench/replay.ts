@@ -23,8 +23,8 @@ const ROUNDS = Number(process.env["BENCH_REPLAY_ROUNDS"] ?? 3);
 /** In a round, a server gets requests for the whole manual until this time has passed. */
 const ROUND_MS = 10_000;
 const VARIANT_MS = 3_000;
-/** Copies of the manual. Together they exceed the node's cache of rewritten bodies, so no page is found there. */
-const MIRRORS = ["a", "b", "c"].map((name) => `https://${name}.postgresql.org/docs/15/`);
+/** Copies of the manual for each mode. Their pages are requested only once, so no cache of the node has them. */
+const UNCACHED_COPIES = 3;
 const MODES = { rewritten: "mp_", unchanged: "id_" } as const;
 const HEADERS = {
   Date: "Fri, 02 Jan 2026 03:04:05 GMT",
@@ -64,12 +64,11 @@ export async function run(): Promise<void> {
   const names = (await readdir(MANUAL)).filter((name) => name.endsWith(".html"));
   const pages: Page[] = [];
   for (const name of names) pages.push({ url: SITE + name, body: await readFile(join(MANUAL, name)) });
-  const mirrored = MIRRORS.flatMap((site) => pages.map(({ url, body }) => ({ url: url.replace(SITE, site), body })));
   const warc = warcOf(pages);
   await using started = await startArchiveNode({ web: true });
   await using archive = new NodeArchive(started);
   await archive.upload(warc);
-  await archive.upload(warcOf(mirrored));
+  for (const mode of Object.keys(MODES)) await archive.upload(warcOf(copiesOf(pages, mode)));
   await using pywb = await startPywb({ default: warc });
   await untilIdle(started.pid);
   const node = { url: started.webUrl ?? "", pid: started.pid };
@@ -84,7 +83,7 @@ export async function run(): Promise<void> {
     }
     const unmodified = await measure(node, { ...load, isConditional: true }, VARIANT_MS);
     const nearest = await measure(node, { ...load, timestamp: "2027" }, VARIANT_MS);
-    const uncached = await measure(node, { ...load, pages: mirrored }, ROUND_MS / 2);
+    const uncached = await measure(node, { ...load, pages: copiesOf(pages, mode) }, 0);
     const reference = median(theirs);
     const results = {
       pywb: reference,
@@ -101,6 +100,11 @@ export async function run(): Promise<void> {
   const columns = ["pages/s", "× pywb", "server ms/page", "client ms/page"];
   console.log(table([`${pages.length} pages, ${CLIENTS} clients`, ...columns], rows));
   console.log(`\nLoad: ${loadavg()[0]}`);
+}
+
+function copiesOf(pages: readonly Page[], mode: string): readonly Page[] {
+  const hosts = Array.from({ length: UNCACHED_COPIES }, (_, index) => `//${mode}-${index}.`);
+  return hosts.flatMap((host) => pages.map(({ url, body }) => ({ url: url.replace("//www.", host), body })));
 }
 
 function warcOf(pages: readonly Page[]): Buffer {
@@ -121,7 +125,11 @@ async function untilIdle(pid: number): Promise<void> {
 }
 
 function median(rounds: readonly Round[]): Round {
-  const of = (figure: keyof Round): number => percentile(rounds.map((round) => round[figure]), 0.5);
+  const of = (figure: keyof Round): number =>
+    percentile(
+      rounds.map((round) => round[figure]),
+      0.5,
+    );
   return { perSecond: of("perSecond"), msPerPage: of("msPerPage"), clientMsPerPage: of("clientMsPerPage") };
 }
 

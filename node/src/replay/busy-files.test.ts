@@ -33,3 +33,11 @@ test("a busy file is reused for a moment, and stays open for its last reader", a
   await slow[Symbol.asyncDispose]();
   await expect(opened[0]?.read(0, 1)).rejects.toThrow(/closed/);
 });
+
+test("a file that two requests open at once is busy, even if the first is done before the second has it", async () => {
+  const { files, opened } = watchedFiles();
+  await Promise.all([1, 2].map(async () => (await files.open("a"))[Symbol.asyncDispose]()));
+  await using _next = await files.open("a");
+  expect(opened).toHaveLength(2);
+  vi.runAllTimers();
+});

@@ -17,6 +17,8 @@ interface OpenFile {
 
 export class BusyFiles {
   readonly #open: (hash: string) => Promise<FileSource>;
+  /** The files that are being opened, and whether another request wants them meanwhile. */
+  readonly #opening = new Map<string, { isBusy: boolean }>();
   readonly #reusable = new Map<string, OpenFile>();
 
   constructor(open: (hash: string) => Promise<FileSource>) {
@@ -29,11 +31,14 @@ export class BusyFiles {
       known.isBusy = true;
       return this.#reader(hash, known);
     }
-    const source = await this.#open(hash);
+    const opening = this.#opening.get(hash) ?? { isBusy: false };
+    opening.isBusy = this.#opening.has(hash);
+    this.#opening.set(hash, opening);
+    const source = await this.#open(hash).finally(() => this.#opening.delete(hash));
     if (source.isReusable !== true || this.#reusable.has(hash) || this.#reusable.size >= MAX_FILES) return source;
     // Nobody waits for this, and a file that was only read loses nothing if it cannot be closed.
     const timer = setTimeout(() => void this.#retire(hash, file).catch(() => undefined), REUSE_MS).unref();
-    const file: OpenFile = { source, timer, readers: 0, isBusy: false };
+    const file: OpenFile = { source, timer, readers: 0, isBusy: opening.isBusy };
     this.#reusable.set(hash, file);
     return this.#reader(hash, file);
   }

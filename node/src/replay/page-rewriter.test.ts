@@ -1,5 +1,5 @@
 import { setImmediate } from "node:timers/promises";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { PageRewriter } from "./page-rewriter.ts";
 
 const ASKED = { collection: "web", purpose: "mp" } as const;
@@ -120,14 +120,4 @@ test("a page that a thread has rewritten has the same script as a short one", as
   const { show } = countingReader();
   const text = "x".repeat(100_000);
   expect(await show({}, {}, `<p>${text}`)).toBe((await show({}, {}, "<p>")) + text);
-});
-
-test("rewritten bodies are dropped when nobody reads", async () => {
-  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
-  onTestFinished(() => void vi.useRealTimers());
-  const { counts, show } = countingReader();
-  await show({ contentId: "a" });
-  vi.advanceTimersByTime(20_000);
-  await show({ contentId: "a" });
-  expect(counts.read).toBe(2);
 });

@@ -14,13 +14,13 @@ import type { Purpose } from "../contract/replay-path.ts";
 import type { SiteView } from "../contract/site-host.ts";
 import { isTruncated } from "../contract/truncation.ts";
 import { unlessAborted } from "../platform/lifecycle/unless-aborted.ts";
+import { BusyCache } from "../platform/limits/busy-cache.ts";
 import { Semaphore } from "../platform/limits/semaphore.ts";
 import { ThreadError } from "../platform/threads/errors.ts";
 import { ThreadPool } from "../platform/threads/thread-pool.ts";
 import { beginsAsHtml } from "../search/text/sniff-html.ts";
 import type { RawCapture } from "./raw-capture.ts";
 import type { BodyKind, BodyToRewrite, RewrittenBody } from "./rewriting/rewrite.ts";
-import { RewrittenBodies } from "./rewritten-bodies.ts";
 
 const WORKER = new URL("./rewrite.worker.ts", import.meta.url);
 /** Maximum decoded bytes of a body that are rewritten. Real pages are much smaller. */
@@ -29,6 +29,9 @@ const MAX_REWRITTEN_BYTES = 16 * 1024 ** 2;
 const SHORT_BYTES = 64 * 1024;
 /** A larger body waits for a slot before more of it is read, because a few compressed kilobytes can fill the memory. */
 const LONG_BYTES = 1024 ** 2;
+const CACHE_BYTES = 32 * 1024 ** 2;
+/** The objects of a cached body: its buffer, and the views of that. */
+const BODY_OVERHEAD_BYTES = 500;
 const LIMIT_MS = 20_000;
 /** Enough for a page of the maximum size that consists only of links. */
 const HEAP_MB = 256;
@@ -85,7 +88,8 @@ export class PageRewriter {
   readonly build = `${packageJson.version} ${basename(WORKER.pathname)}`;
   /** Separate queues, so that a slow peer delays only pages from peers, and a slow Memento or CDX archive none of those. */
   readonly #longBodies = { here: largeBodySlots(), atPeers: largeBodySlots(), atOthers: largeBodySlots() };
-  readonly #rewritten = new RewrittenBodies();
+  /** Asked only for a capture that was just chosen for a reader, so restrictions need no invalidation. */
+  readonly #rewritten = new BusyCache<RewrittenBody>(CACHE_BYTES);
   readonly #threads = new ThreadPool<RewriteCalls>({
     url: WORKER,
     name: "page rewriter",
@@ -138,7 +142,8 @@ export class PageRewriter {
       const bytes = Buffer.concat(parts);
       const foundKind = kind ?? (beginsAsHtml(bytes) ? "page" : undefined);
       const rewritten = foundKind && (await this.#rewrite({ ...task, kind: foundKind, bytes }, signal));
-      if (rewritten !== undefined && isWhole && key !== undefined) this.#rewritten.set(key, rewritten);
+      if (rewritten !== undefined && isWhole && key !== undefined)
+        this.#rewritten.set(key, rewritten, ownBytes(rewritten));
       const shown = shownWith(capture, rewritten ?? { parts: [bytes] }, isWhole ? undefined : chunks);
       return { ...shown, [Symbol.asyncDispose]: end };
     } catch (error) {
@@ -196,13 +201,22 @@ function shownWith(
   return { ...capture, headers, length, body: joined(parts, rest), bytesInMemory };
 }
 
-async function* joined(parts: readonly Uint8Array[], rest?: AsyncIterator<Uint8Array>): AsyncGenerator<Uint8Array, void> {
+async function* joined(
+  parts: readonly Uint8Array[],
+  rest?: AsyncIterator<Uint8Array>,
+): AsyncGenerator<Uint8Array, void> {
   try {
     for (const part of parts) if (part.length > 0) yield part;
     if (rest !== undefined) yield* { [Symbol.asyncIterator]: () => rest };
   } finally {
     await rest?.return?.();
   }
+}
+
+/** Without the script that all pages share. */
+function ownBytes({ parts, contentType }: RewrittenBody): number {
+  const own = parts.filter(({ buffer }) => !(buffer instanceof SharedArrayBuffer));
+  return own.reduce((sum, part) => sum + part.length, BODY_OVERHEAD_BYTES + contentType.length);
 }
 
 function placeOf({ heldBy, source }: ShownCapture): "here" | "atPeers" | "atOthers" {

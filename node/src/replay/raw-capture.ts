@@ -16,6 +16,7 @@ import type { ArchiveRecord, ByteSource, HttpHead, RecordPlace } from "../archiv
 import { readRecordAt } from "../archive/warc/record-reader.ts";
 import { fieldOf } from "../contract/header-field.ts";
 import { isTruncated, TRUNCATED_FIELD } from "../contract/truncation.ts";
+import type { CaptureHeads } from "./capture-heads.ts";
 import { ReplayError } from "./errors.ts";
 import { alternativesTo, bestCapture, nearest, type Wanted, type WantedUrl } from "./nearest.ts";
 
@@ -36,6 +37,8 @@ export interface RawCaptureDeps {
   readonly captures: CaptureReader;
   readonly scopeOf: (collection: string) => AccessScope | undefined;
   readonly open: (hash: string) => Promise<FileSource>;
+  /** Absent: each record is read when it is opened. */
+  readonly heads?: CaptureHeads;
 }
 
 type RecordDeps = Omit<RawCaptureDeps, "scopeOf">;
@@ -82,9 +85,21 @@ export async function openCapture(
   capture: StoredCapture,
   signal: AbortSignal,
 ): Promise<RawCapture> {
+  const file = await deps.open(capture.hash);
+  const read = () => readCapture(deps, scope, { capture, file }, signal);
+  return deps.heads === undefined ? read() : deps.heads.open(capture, file, read);
+}
+
+/** Takes over the file. */
+async function readCapture(
+  deps: RecordDeps,
+  scope: AccessScope,
+  { capture, file }: { readonly capture: StoredCapture; readonly file: FileSource },
+  signal: AbortSignal,
+): Promise<RawCapture> {
   const { url, timestamp } = capture;
   await using files = new AsyncDisposableStack();
-  const { record, id } = files.use(await openRecord(deps, capture, signal));
+  const { record, id } = files.use(await openRecord(file, capture, signal));
   if (isIndexRecord(record)) {
     throw new ReplayError("HELD_ELSEWHERE", { collection: capture.collection ?? scope.name, timestamp });
   }
@@ -123,12 +138,12 @@ interface HeldRecord extends AsyncDisposable {
   readonly record: ArchiveRecord;
 }
 
+/** Takes over the source. */
 async function openRecord(
-  { open: openBlob }: RecordDeps,
+  source: FileSource,
   { hash, place }: StoredCapture,
   signal: AbortSignal,
 ): Promise<HeldRecord> {
-  const source = await openBlob(hash);
   try {
     const opened = await readRecordAt(endingWith(source, place), place, signal);
     return {
@@ -171,7 +186,7 @@ async function originalOf(
     // A view may include an index-only mirror, whose captures have no payload.
     const fits = (other: StoredCapture) => wanted.fits(other) && other.original === undefined;
     const found = await nearest(deps.captures, scope, { ...wanted, fits }, signal);
-    if (found !== undefined) return openRecord(deps, found, signal);
+    if (found !== undefined) return openRecord(await deps.open(found.hash), found, signal);
   }
   const { capture, record } = revisit;
   const url = fieldOf(record.headers, "warc-refers-to-target-uri") ?? capture.url;

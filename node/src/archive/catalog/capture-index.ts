@@ -15,11 +15,13 @@ import type {
   Commit,
   Committed,
   JournalLines,
+  ScanInput,
   ScanPosition,
   Withdraw,
   WriteEdits,
 } from "./calls.ts";
 import { GroupCommit } from "./group-commit.ts";
+import { RecentLookups } from "./recent-lookups.ts";
 import type { CaptureRange, CaptureReader, StoredCapture } from "./stored-capture.ts";
 
 /** Rows per call. The first batch is small so that the response starts quickly; later ones are larger to save calls. */
@@ -52,6 +54,7 @@ export class CaptureIndex implements CaptureReader {
   readonly #commits = new GroupCommit((commits) =>
     this.#write((limit) => this.#checked(this.#writer).call("commitAll", commits, limit)),
   );
+  readonly #lookups = new RecentLookups();
   readonly #limits: NonNullable<CaptureIndexOptions["limits"]>;
   readonly #file: string;
   #inode: number | undefined;
@@ -123,6 +126,7 @@ export class CaptureIndex implements CaptureReader {
   async #write<T>(call: (limit: AbortSignal) => Promise<T>): Promise<T> {
     const { commitMs } = this.#limits;
     const limit = AbortSignal.timeout(commitMs);
+    using _write = this.#lookups.beginWrite();
     try {
       return await this.#detectDamage(call(limit));
     } catch (error) {
@@ -188,7 +192,9 @@ export class CaptureIndex implements CaptureReader {
   ): AsyncGenerator<readonly StoredCapture[], void> {
     let after: ScanPosition | undefined;
     for (let limit = FIRST_BATCH; ; limit = BATCH) {
-      const batch = await this.read("scan", { collection, range, after, limit }, signal);
+      signal.throwIfAborted();
+      const input: ScanInput = { collection, range, after, limit };
+      const batch = await this.#lookups.scan(input, () => this.read("scan", input, signal));
       if (batch.captures.length > 0) yield batch.captures;
       if (batch.next === undefined) return;
       after = batch.next;
@@ -197,6 +203,7 @@ export class CaptureIndex implements CaptureReader {
 
   async close(): Promise<void> {
     this.#inode = undefined;
+    this.#lookups.clear();
     await Promise.all(this.#readers.map((reader) => reader.close()));
     await this.#writer.close();
     this.#held?.[Symbol.dispose]();

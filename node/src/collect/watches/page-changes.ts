@@ -11,7 +11,7 @@ import type {
   WatchedPage,
 } from "../../archive/services/watch-service.ts";
 import { ALL_ARCHIVES } from "../../contract/replay-path.ts";
-import { RecentValues } from "../../replay/texts/recent-values.ts";
+import { RecentValues } from "../../platform/limits/recent-values.ts";
 import { historyOf } from "./page-history.ts";
 import type { WatchParts } from "./parts.ts";
 

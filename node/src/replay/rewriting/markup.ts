@@ -6,7 +6,14 @@
  */
 import { decodeHTMLAttribute } from "entities";
 import { type AttributeOffsets, visitMarkup } from "../../search/text/html-tokenizer.ts";
-import { CANDIDATE_LISTS, DROPPED, holdsAddress, ORIGINAL_PREFIX, purposeOf, WITH_ADDRESS } from "./address-attributes.ts";
+import {
+  CANDIDATE_LISTS,
+  DROPPED,
+  holdsAddress,
+  ORIGINAL_PREFIX,
+  purposeOf,
+  WITH_ADDRESS,
+} from "./address-attributes.ts";
 import type { PageAddresses } from "./archived-addresses.ts";
 import { EditedText } from "./edited-text.ts";
 import { rewriteStyle } from "./style.ts";
@@ -223,7 +230,9 @@ class MarkupWriter {
 /** Attributes are told apart by length and first letter, before their names are copied. */
 const shapeOf = (length: number, first: number): number => length * 0x10000 + (first | 0x20);
 const SHAPES: ReadonlySet<number> = new Set(
-  [...DROPPED, ...CANDIDATE_LISTS, ...WITH_ADDRESS, ...INSPECTED].map((name) => shapeOf(name.length, name.charCodeAt(0))),
+  [...DROPPED, ...CANDIDATE_LISTS, ...WITH_ADDRESS, ...INSPECTED].map((name) =>
+    shapeOf(name.length, name.charCodeAt(0)),
+  ),
 );
 const FIRST_OF_HANDLER = "o".charCodeAt(0);
 

@@ -17,13 +17,13 @@ import type {
 import type { ListedCapture } from "../../archive/services/raw-capture-service.ts";
 import { WarcError } from "../../archive/warc/errors.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
+import { RecentValues } from "../../platform/limits/recent-values.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import { ThreadError } from "../../platform/threads/errors.ts";
 import { ThreadPool } from "../../platform/threads/thread-pool.ts";
 import { isDocument } from "../../search/documents/document-types.ts";
 import { DocumentError } from "../../search/documents/errors.ts";
 import type { ExtractionInput } from "../../search/text/text-extractor.ts";
-import { RecentValues } from "./recent-values.ts";
 import type { TextBody } from "./text-body.ts";
 import { type FoldedText, HistoryCache, PageHistory } from "./text-history.ts";
 import { viewOfCapture } from "./versions.ts";

@@ -17,7 +17,7 @@ import type { ListedCapture } from "../../archive/services/raw-capture-service.t
 import type { View } from "../../archive/services/view.ts";
 import { foldedWords } from "../../contract/text-words.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
-import { RecentValues } from "./recent-values.ts";
+import { RecentValues } from "../../platform/limits/recent-values.ts";
 import { comparedCaptures, isRevisit, sourcesOf } from "./versions.ts";
 
 export interface FoldedText extends CaptureText {

@@ -67,7 +67,9 @@ export async function sendCaptureBody(
   if (ranged === undefined) {
     if (capture.length === undefined) return sendStream(reply, capture.body);
     reply.header("Content-Length", capture.length);
-    return capture.bytesInMemory === capture.length ? sendFromMemory(reply, capture.body) : sendStream(reply, capture.body);
+    return capture.bytesInMemory === capture.length
+      ? sendFromMemory(reply, capture.body)
+      : sendStream(reply, capture.body);
   }
   return sendPart(reply, capture, { ranged, signal: requestSignal(request) }, reopen);
 }

@@ -1,0 +1,31 @@
+import { expect, onTestFinished, test, vi } from "vitest";
+import { BusyCache } from "./busy-cache.ts";
+
+const MIB = 1024 ** 2;
+
+function keptOf(count: number, valueBytes: number): number {
+  const cache = new BusyCache<true>(32 * MIB);
+  const keys = Array.from({ length: count }, (_, index) => String(index));
+  for (const key of keys) cache.set(key, true, valueBytes);
+  const kept = keys.filter((key) => cache.get(key));
+  cache.clear();
+  return kept.length;
+}
+
+test("the cache is bounded, and refuses a value that would evict many others", () => {
+  expect(keptOf(100, MIB)).toBe(31);
+  expect(keptOf(1, 5 * MIB)).toBe(0);
+});
+
+test("the cache is emptied when nobody uses it", () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const cache = new BusyCache<true>(MIB);
+  cache.set("a", true, 1);
+  for (let turn = 0; turn < 3; turn += 1) {
+    vi.advanceTimersByTime(15_000);
+    expect(cache.get("a")).toBe(true);
+  }
+  vi.advanceTimersByTime(20_000);
+  expect(cache.get("a")).toBeUndefined();
+});
