@@ -10,6 +10,7 @@ import type { FastifyInstance, FastifyRequest } from "fastify";
 import { isKnown } from "../../archive/caller.ts";
 import type { CallerOf } from "../requests/authenticate.ts";
 import { requestSignal } from "../requests/request-signal.ts";
+import { requestState } from "../requests/request-state.ts";
 import { HttpProblem } from "../responses/problem.ts";
 import type { RequestCount, RequestCounts } from "./request-counts.ts";
 import type { UntrustedLimits } from "./untrusted-slots.ts";
@@ -28,7 +29,7 @@ export const COSTLY = { isCostly: () => true } as const;
 const COSTLY_PER_MINUTE = 3_000;
 const WINDOW_MS = 60_000;
 
-const releases = new WeakMap<ServerResponse, () => void>();
+const releases = requestState<ServerResponse, () => void>();
 
 /** Applies to all routes that are registered after it in the same scope. */
 export async function limitUntrusted(

@@ -1,12 +1,13 @@
 /** Creates an AbortSignal for a request. It aborts if the client disconnects before the response is complete. */
 import type { FastifyReply, FastifyRequest } from "fastify";
+import { requestState } from "./request-state.ts";
 
 interface Tracked {
   readonly client: AbortController;
   budget: NodeJS.Timeout | undefined;
 }
 
-const requests = new WeakMap<FastifyRequest["raw"], Tracked>();
+const requests = requestState<FastifyRequest["raw"], Tracked>();
 
 /** Called once at the start of every request. */
 export function trackClient(request: FastifyRequest, reply: FastifyReply): void {

@@ -6,6 +6,7 @@ import type { FastifyRequest } from "fastify";
 import type { AccessPolicy } from "../../archive/access.ts";
 import type { Caller } from "../../archive/caller.ts";
 import { type CallerOf, currentCaller } from "../requests/authenticate.ts";
+import { requestState } from "../requests/request-state.ts";
 
 export interface Permission {
   readonly access: Pick<AccessPolicy, "isReadable" | "isCopyable" | "watchRestrictions">;
@@ -23,7 +24,7 @@ export interface Permission {
   readonly confirm?: (caller: Caller) => Promise<boolean>;
 }
 
-const checks = new WeakMap<FastifyRequest, () => Promise<boolean>>();
+const checks = requestState<FastifyRequest, () => Promise<boolean>>();
 
 /** Call it as soon as the request is authorised, and before its content is read. */
 export function whileAllowed(request: FastifyRequest, permission: Permission): void {

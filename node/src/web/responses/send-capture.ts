@@ -64,14 +64,14 @@ export async function sendCaptureBody(
     if (length !== undefined) reply.header("Content-Length", length);
     return sendHeadOnly(reply);
   }
-  if (ranged === undefined) {
-    if (capture.length === undefined) return sendStream(reply, capture.body);
-    reply.header("Content-Length", capture.length);
-    return capture.bytesInMemory === capture.length
-      ? sendFromMemory(reply, capture.body)
-      : sendStream(reply, capture.body);
-  }
+  if (ranged === undefined) return sendWhole(reply, capture);
   return sendPart(reply, capture, { ranged, signal: requestSignal(request) }, reopen);
+}
+
+function sendWhole(reply: FastifyReply, { length, bytesInMemory, body }: RawCapture): Promise<FastifyReply> {
+  if (length === undefined) return sendStream(reply, body);
+  reply.header("Content-Length", length);
+  return bytesInMemory === length ? sendFromMemory(reply, body) : sendStream(reply, body);
 }
 
 async function sendPart(
