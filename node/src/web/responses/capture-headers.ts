@@ -62,11 +62,12 @@ export function replayHeaders(capture: RawCapture, shown: ShownAs, budgetBytes?:
         return { header: asBytes(header), need };
       }),
     );
+  const date = dateOf(capture);
   const wanted = [
     ...needed("required", bodyHeaders(capture)),
     ...recorded,
-    ...needed("required", ownHeaders(capture, shown)),
-    ...mementoLinks(shown, capture),
+    ...needed("required", ownHeaders(capture, shown, date)),
+    ...mementoLinks(shown, capture, date),
   ];
   return withOneLink(withinBudget(wanted, budgetBytes));
 }
@@ -81,7 +82,7 @@ function needOf([name]: Header, isRedirect: boolean): WantedHeader["need"] {
 export function timeGateHeaders(place: Place, capture: Pick<RawCapture, "url" | "timestamp">): readonly Header[] {
   const { collection, pathPrefix = "" } = place;
   const location: Header = ["Location", pathPrefix + replayPath(collection, capture.timestamp, capture.url)];
-  return withOneLink(withinBudget([...mementoLinks(place, capture), ...needed("required", [location])]));
+  return withOneLink(withinBudget([...mementoLinks(place, capture, dateOf(capture)), ...needed("required", [location])]));
 }
 
 /** Some Memento clients read only one `Link` header. */
@@ -161,10 +162,10 @@ function pagePolicy({ collection, pathPrefix = "", isConfined }: ShownAs): strin
   return `${PAGE_POLICY}, ${loads}; form-action ${sources[0]}`;
 }
 
-function ownHeaders(capture: RawCapture, shown: ShownAs): Header[] {
+function ownHeaders(capture: RawCapture, shown: ShownAs, date: string | undefined): Header[] {
   const { purpose } = shown;
   return [
-    ...(isDated(capture.timestamp) ? [["Memento-Datetime", mementoDate(capture.timestamp)] as const] : []),
+    ...(date === undefined ? [] : [["Memento-Datetime", date] as const]),
     ["Content-Security-Policy", replayPolicy(shown)],
     // A script reads the recorded headers of its own request.
     ...(purpose === "xhr" ? [["Access-Control-Expose-Headers", "*"] as const] : []),
@@ -180,10 +181,15 @@ export function isDated(timestamp: string): boolean {
   return DATED.test(timestamp);
 }
 
+function dateOf({ timestamp }: Pick<RawCapture, "timestamp">): string | undefined {
+  return isDated(timestamp) ? mementoDate(timestamp) : undefined;
+}
+
 /** The links of a capture (RFC 7089, 2.2), which must have the first. None if the URL cannot be written in a header. */
 function mementoLinks(
   { collection, pathPrefix = "" }: Place,
   { url, timestamp }: Pick<RawCapture, "url" | "timestamp">,
+  date: string | undefined,
 ): WantedHeader[] {
   const original = URL.parse(url)?.href;
   if (original === undefined) return [];
@@ -192,9 +198,9 @@ function mementoLinks(
     `<${pathPrefix}/${collection}/timegate/${original}>; rel="timegate"`,
     `<${pathPrefix}/${collection}/timemap/link/${original}>; rel="timemap"; type="application/link-format"`,
   ];
-  if (isDated(timestamp)) {
+  if (date !== undefined) {
     const memento = pathPrefix + replayPath(collection, timestamp, original);
-    links.push(`<${memento}>; rel="memento"; datetime="${mementoDate(timestamp)}"`);
+    links.push(`<${memento}>; rel="memento"; datetime="${date}"`);
   }
   return links.map((link, index) => ({ header: ["Link", link], need: index === 0 ? "important" : "optional" }));
 }
