@@ -1,3 +1,4 @@
+import { text } from "node:stream/consumers";
 import { setImmediate } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { PageRewriter } from "./page-rewriter.ts";
@@ -80,7 +81,7 @@ function countingReader() {
     const headers = [["Content-Type", "text/html"] as const];
     const capture = { ...captureOf(body()), headers, [Symbol.asyncDispose]: close, ...of };
     const shown = await pages.browsable(capture, { ...ASKED, ...request }, new AbortController().signal);
-    return Buffer.concat(await Array.fromAsync(shown.body)).toString();
+    return text(shown.body);
   };
   return { counts, show };
 }
@@ -118,6 +119,6 @@ test("a script imports modules of the requested time", async () => {
 
 test("a page that a thread has rewritten has the same script as a short one", async () => {
   const { show } = countingReader();
-  const text = "x".repeat(100_000);
-  expect(await show({}, {}, `<p>${text}`)).toBe((await show({}, {}, "<p>")) + text);
+  const long = "x".repeat(100_000);
+  expect(await show({}, {}, `<p>${long}`)).toBe((await show({}, {}, "<p>")) + long);
 });

@@ -16,9 +16,9 @@ import type { ArchiveRecord, ByteSource, HttpHead, RecordPlace } from "../archiv
 import { readRecordAt } from "../archive/warc/record-reader.ts";
 import { fieldOf } from "../contract/header-field.ts";
 import { isTruncated, TRUNCATED_FIELD } from "../contract/truncation.ts";
-import type { CaptureHeads } from "./capture-heads.ts";
 import { ReplayError } from "./errors.ts";
 import { alternativesTo, bestCapture, nearest, type Wanted, type WantedUrl } from "./nearest.ts";
+import type { RecentRecords } from "./recent-records.ts";
 
 /** It holds an open file, so read its body to the end or dispose of it. */
 export interface RawCapture extends AsyncDisposable {
@@ -38,7 +38,7 @@ export interface RawCaptureDeps {
   readonly scopeOf: (collection: string) => AccessScope | undefined;
   readonly open: (hash: string) => Promise<FileSource>;
   /** Absent: each record is read when it is opened. */
-  readonly heads?: CaptureHeads;
+  readonly recent?: RecentRecords;
 }
 
 type RecordDeps = Omit<RawCaptureDeps, "scopeOf">;
@@ -87,7 +87,7 @@ export async function openCapture(
 ): Promise<RawCapture> {
   const file = await deps.open(capture.hash);
   const read = () => readCapture(deps, scope, { capture, file }, signal);
-  return deps.heads === undefined ? read() : deps.heads.open(capture, file, read);
+  return deps.recent === undefined ? read() : deps.recent.open(capture, file, read);
 }
 
 /** Takes over the file. */

@@ -21,7 +21,6 @@ import { WarcError } from "../../archive/warc/errors.ts";
 import type { ShownCaptures } from "../../collect/missing-resources.ts";
 import { timestampText } from "../../contract/timestamp.ts";
 import { BusyFiles } from "../../replay/busy-files.ts";
-import { CaptureHeads } from "../../replay/capture-heads.ts";
 import { CdxError } from "../../replay/cdx/errors.ts";
 import { joinCaptures, openScope } from "../../replay/cdx/joined-captures.ts";
 import { createCdxService } from "../../replay/cdx/pywb/dialect.ts";
@@ -29,6 +28,7 @@ import { waybackResponse } from "../../replay/cdx/wayback/dialect.ts";
 import { bestCapture } from "../../replay/nearest.ts";
 import { preferringCopies } from "../../replay/prefer-copies.ts";
 import { nearestCapture } from "../../replay/raw-capture.ts";
+import { RecentRecords } from "../../replay/recent-records.ts";
 import { findResource } from "../../web/responses/find-requested-capture.ts";
 
 interface Parts {
@@ -205,7 +205,7 @@ function listed({
 
 function captureService({ integrity }: Parts, reading: (where: string | View) => Reading): RawCaptureService {
   const files = new BusyFiles(integrity.open);
-  const heads = new CaptureHeads(integrity.damaged);
+  const recent = new RecentRecords(integrity.damaged);
   return {
     nearest: async (where, timestamp, url, signal, use) => {
       const { captures, scope } = reading(where);
@@ -221,7 +221,7 @@ function captureService({ integrity }: Parts, reading: (where: string | View) =>
       };
       try {
         const preferred = preferringIntact(preferringCopies(captures, integrity.damaged), integrity.damaged);
-        const deps = { captures: preferred, scopeOf: () => scope, open, heads };
+        const deps = { captures: preferred, scopeOf: () => scope, open, recent };
         const capture = await nearestCapture(deps, scope.name, { url, timestamp, use }, signal);
         return capture && { ...capture, body: withErrors(capture.body, reported) };
       } catch (error) {

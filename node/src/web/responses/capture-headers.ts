@@ -82,7 +82,9 @@ function needOf([name]: Header, isRedirect: boolean): WantedHeader["need"] {
 export function timeGateHeaders(place: Place, capture: Pick<RawCapture, "url" | "timestamp">): readonly Header[] {
   const { collection, pathPrefix = "" } = place;
   const location: Header = ["Location", pathPrefix + replayPath(collection, capture.timestamp, capture.url)];
-  return withOneLink(withinBudget([...mementoLinks(place, capture, dateOf(capture)), ...needed("required", [location])]));
+  return withOneLink(
+    withinBudget([...mementoLinks(place, capture, dateOf(capture)), ...needed("required", [location])]),
+  );
 }
 
 /** Some Memento clients read only one `Link` header. */

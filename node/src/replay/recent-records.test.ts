@@ -1,17 +1,18 @@
+import { text } from "node:stream/consumers";
 import { expect, test } from "vitest";
 import { captureOf, memoryCaptures } from "../../../test/testkit/memory-captures.ts";
 import { pageRecord } from "../../../test/testkit/warc-builder.ts";
 import type { StoredCapture } from "../archive/catalog/stored-capture.ts";
 import { memorySource } from "../archive/warc/byte-source.ts";
-import { CaptureHeads } from "./capture-heads.ts";
 import { openCapture } from "./raw-capture.ts";
+import { RecentRecords } from "./recent-records.ts";
 
 const FILE = pageRecord("http://example.com/", "content");
 const CAPTURE = captureOf({ urlkey: "com,example)/", place: { offset: 0, length: 0, skip: 0 } });
 
 function archive() {
   const file = { version: "1", isDamaged: false, reads: 0, open: 0 };
-  const heads = new CaptureHeads({ has: () => file.isDamaged });
+  const recent = new RecentRecords({ has: () => file.isDamaged });
   const open = async () => {
     const source = memorySource(FILE);
     const opened = new AsyncDisposableStack();
@@ -25,7 +26,7 @@ function archive() {
     };
     return { ...source, read, path: "", version: file.version, [Symbol.asyncDispose]: () => opened.disposeAsync() };
   };
-  const deps = { captures: memoryCaptures([]), open, heads };
+  const deps = { captures: memoryCaptures([]), open, recent };
   const get = (capture: StoredCapture = CAPTURE) =>
     openCapture(deps, { name: "web", cutoff: undefined }, capture, new AbortController().signal);
   const isRead = async (): Promise<boolean> => {
@@ -40,8 +41,20 @@ test("a known record is read only for its body, and its file is closed either wa
   const { file, get, isRead } = archive();
   expect([await isRead(), await isRead()]).toEqual([true, false]);
   const { status, length, body } = await get();
-  expect([status, length, Buffer.concat(await Array.fromAsync(body)).toString()]).toEqual([200, 7, "content"]);
+  expect([status, length, await text(body)]).toEqual([200, 7, "content"]);
   expect(file.open).toBe(0);
+});
+
+test("a short body that is asked for again is kept, until its file changes", async () => {
+  const { file, get } = archive();
+  const readsOfBody = async (): Promise<number> => {
+    file.reads = 0;
+    expect(await text((await get()).body)).toBe("content");
+    return Math.min(file.reads, 1);
+  };
+  expect([await readsOfBody(), await readsOfBody(), await readsOfBody()]).toEqual([1, 1, 0]);
+  file.version = "2";
+  expect([await readsOfBody(), file.open]).toEqual([1, 0]);
 });
 
 test.each([{ version: "2" }, { isDamaged: true }])("a record is read again if its file has %j", async (change) => {

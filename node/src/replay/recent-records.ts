@@ -1,6 +1,7 @@
 /**
  * Remembers the status and headers of recently opened records, and reads such a record only when its body is needed.
- * It is not needed for a 304, a HEAD request, a TimeGate, or a page whose rewritten form is cached.
+ * It is not needed for a 304, a HEAD request, a TimeGate, or a page whose rewritten form is cached. A short body is
+ * kept too, once it is read for the second time.
  */
 import type { StoredCapture } from "../archive/catalog/stored-capture.ts";
 import type { DamageList } from "../archive/integrity/damaged-files.ts";
@@ -8,15 +9,21 @@ import type { RawCapture } from "../archive/services/raw-capture-service.ts";
 import type { FileSource } from "../archive/warc/byte-source.ts";
 import { BusyCache } from "../platform/limits/busy-cache.ts";
 
-const CACHE_BYTES = 4 * 1024 ** 2;
+const CACHE_BYTES = { heads: 4 * 1024 ** 2, bodies: 16 * 1024 ** 2 } as const;
+/** For a longer body, sending costs more than opening its record. */
+const MAX_BODY_BYTES = 128 * 1024;
+/** The objects of a buffer. */
+const BUFFER_BYTES = 300;
 /** The objects of a head, and the WARC header from which some of its texts are cut. */
 const HEAD_BYTES = 600;
 const FIELD_BYTES = 150;
 
 type Head = Pick<RawCapture, "status" | "headers" | "length" | "contentId">;
+type Body = Pick<RawCapture, "body"> & AsyncDisposable;
 
-export class CaptureHeads {
-  readonly #heads = new BusyCache<Head>(CACHE_BYTES);
+export class RecentRecords {
+  readonly #heads = new BusyCache<Head>(CACHE_BYTES.heads);
+  readonly #bodies = new BusyCache<Uint8Array>(CACHE_BYTES.bodies);
   readonly #damaged: Pick<DamageList, "has">;
 
   constructor(damaged: Pick<DamageList, "has">) {
@@ -35,7 +42,7 @@ export class CaptureHeads {
     if (this.#damaged.has(hash)) return read();
     const key = `${hash} ${place.offset} ${source.version}`;
     const known = this.#heads.get(key);
-    if (known !== undefined) return { ...known, url, timestamp, ...unreadBody(source, read) };
+    if (known !== undefined) return { ...known, url, timestamp, ...this.#unreadBody(key, known, source, read) };
     const opened = await read();
     const { status, headers, length, contentId } = opened;
     const sizeBytes = headers.reduce(
@@ -45,14 +52,35 @@ export class CaptureHeads {
     this.#heads.set(key, { status, headers, length, contentId }, sizeBytes);
     return opened;
   }
+
+  #unreadBody(key: string, { length }: Head, source: FileSource, read: () => Promise<RawCapture>): Body {
+    const bodies = this.#bodies;
+    let held: AsyncDisposable = source;
+    async function* body(): AsyncGenerator<Uint8Array, void> {
+      const known = bodies.get(key);
+      if (known !== undefined) {
+        await source[Symbol.asyncDispose]();
+        yield known;
+        return;
+      }
+      const opened = await read();
+      held = opened;
+      if (length === undefined || length === 0 || length > MAX_BODY_BYTES) return yield* opened.body;
+      const bytes = await copyOf(opened.body, length);
+      bodies.set(key, bytes, length + BUFFER_BYTES);
+      yield bytes;
+    }
+    return { body: body(), [Symbol.asyncDispose]: async () => held[Symbol.asyncDispose]() };
+  }
 }
 
-function unreadBody(source: FileSource, read: () => Promise<RawCapture>): Pick<RawCapture, "body"> & AsyncDisposable {
-  let held: AsyncDisposable = source;
-  async function* body(): AsyncGenerator<Uint8Array, void> {
-    const opened = await read();
-    held = opened;
-    yield* opened.body;
+/** In a buffer of its own, because the chunks are parts of larger ones. */
+async function copyOf(body: AsyncIterable<Uint8Array>, length: number): Promise<Uint8Array> {
+  const bytes = new Uint8Array(length);
+  let end = 0;
+  for await (const chunk of body) {
+    bytes.set(chunk, end);
+    end += chunk.length;
   }
-  return { body: body(), [Symbol.asyncDispose]: async () => held[Symbol.asyncDispose]() };
+  return bytes.subarray(0, end);
 }
