@@ -29,3 +29,13 @@ test("the cache is emptied when nobody uses it", () => {
   vi.advanceTimersByTime(20_000);
   expect(cache.get("a")).toBeUndefined();
 });
+
+test("no value is older than five minutes, however often it is used", () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const cache = new BusyCache<true>(MIB);
+  cache.set("a", true, 1);
+  let ageSeconds = 0;
+  for (; cache.get("a") && ageSeconds < 600; ageSeconds += 10) vi.advanceTimersByTime(10_000);
+  expect(ageSeconds).toBe(300);
+});
