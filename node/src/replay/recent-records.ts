@@ -65,7 +65,10 @@ export class RecentRecords {
       }
       const opened = await read();
       held = opened;
-      if (length === undefined || length === 0 || length > MAX_BODY_BYTES) return yield* opened.body;
+      if (length === undefined || length === 0 || length > MAX_BODY_BYTES) {
+        yield* opened.body;
+        return;
+      }
       const bytes = await copyOf(opened.body, length);
       bodies.set(key, bytes, length + BUFFER_BYTES);
       yield bytes;
