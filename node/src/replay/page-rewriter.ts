@@ -9,12 +9,12 @@ import { appendRequest } from "../archive/captures/post-append.ts";
 import type { PageRequest, SiteToolbar } from "../archive/services/page-service.ts";
 import { WarcError } from "../archive/warc/errors.ts";
 import { decodeContent } from "../archive/warc/payload.ts";
-import { prepend } from "../archive/warc/peek.ts";
 import { fieldOf } from "../contract/header-field.ts";
 import type { Purpose } from "../contract/replay-path.ts";
 import type { SiteView } from "../contract/site-host.ts";
 import { isTruncated } from "../contract/truncation.ts";
 import { unlessAborted } from "../platform/lifecycle/unless-aborted.ts";
+import { BusyCache } from "../platform/limits/busy-cache.ts";
 import { Semaphore } from "../platform/limits/semaphore.ts";
 import { ThreadError } from "../platform/threads/errors.ts";
 import { ThreadPool } from "../platform/threads/thread-pool.ts";
@@ -29,6 +29,9 @@ const MAX_REWRITTEN_BYTES = 16 * 1024 ** 2;
 const SHORT_BYTES = 64 * 1024;
 /** A larger body waits for a slot before more of it is read, because a few compressed kilobytes can fill the memory. */
 const LONG_BYTES = 1024 ** 2;
+const CACHE_BYTES = 32 * 1024 ** 2;
+/** The objects of a cached body: its buffer, and the views of that. */
+const BODY_OVERHEAD_BYTES = 500;
 const LIMIT_MS = 20_000;
 /** Enough for a page of the maximum size that consists only of links. */
 const HEAP_MB = 256;
@@ -72,11 +75,21 @@ interface ShownCapture extends RawCapture {
   readonly bytesInMemory?: number;
 }
 
+interface Job {
+  readonly task: Omit<BodyToRewrite, "kind" | "bytes">;
+  /** `undefined`: the content decides. */
+  readonly kind: BodyKind | undefined;
+  /** Under which the result is cached; `undefined` if it is not. */
+  readonly key: string | undefined;
+}
+
 export class PageRewriter {
   /** In a bundle, the name of the worker's file contains a digest of its code. */
   readonly build = `${packageJson.version} ${basename(WORKER.pathname)}`;
   /** Separate queues, so that a slow peer delays only pages from peers, and a slow Memento or CDX archive none of those. */
   readonly #longBodies = { here: largeBodySlots(), atPeers: largeBodySlots(), atOthers: largeBodySlots() };
+  /** Asked only for a capture that was just chosen for a reader, so restrictions need no invalidation. */
+  readonly #rewritten = new BusyCache<RewrittenBody>(CACHE_BYTES);
   readonly #threads = new ThreadPool<RewriteCalls>({
     url: WORKER,
     name: "page rewriter",
@@ -104,6 +117,17 @@ export class PageRewriter {
     const kind = kindToRewrite(mediaType, purpose, site);
     const isUntyped = mediaType === "" && (purpose === "mp" || purpose === "if");
     if (kind === undefined && !isUntyped) return withScriptType(capture, purpose, mediaType);
+    const task = taskOf(capture, request, kind);
+    // Other archives choose the ids of their captures, and nothing has checked them.
+    const isIdentified = capture.contentId !== undefined && capture.heldBy === undefined;
+    const key = isIdentified ? JSON.stringify([capture.contentId, task]) : undefined;
+    const known = key === undefined ? undefined : this.#rewritten.get(key);
+    if (known === undefined) return this.#readAndRewrite(capture, { task, kind, key }, signal);
+    await capture[Symbol.asyncDispose]();
+    return shownWith(capture, known);
+  }
+
+  async #readAndRewrite(capture: ShownCapture, { task, kind, key }: Job, signal: AbortSignal): Promise<ShownCapture> {
     const chunks = decoded(capture)[Symbol.asyncIterator]();
     const end = async (): Promise<void> => {
       await chunks.return?.();
@@ -115,12 +139,13 @@ export class PageRewriter {
       const slots = this.#longBodies[placeOf(capture)];
       using _slot = isWhole ? undefined : await slots.acquire("", signal);
       if (!isWhole) isWhole = await read(chunks, { into: parts, maxBytes: MAX_REWRITTEN_BYTES }, signal);
-      const first = Buffer.concat(parts);
-      const foundKind = kind ?? (beginsAsHtml(first) ? "page" : undefined);
-      const { bytes, headers } = await this.#rewrite(capture, { ...request, kind: foundKind, bytes: first }, signal);
-      const length = isWhole ? bytes.length : undefined;
-      const body = prepend(bytes, chunks);
-      return { ...capture, headers, length, body, bytesInMemory: bytes.length, [Symbol.asyncDispose]: end };
+      const bytes = Buffer.concat(parts);
+      const foundKind = kind ?? (beginsAsHtml(bytes) ? "page" : undefined);
+      const rewritten = foundKind && (await this.#rewrite({ ...task, kind: foundKind, bytes }, signal));
+      if (rewritten !== undefined && isWhole && key !== undefined)
+        this.#rewritten.set(key, rewritten, ownBytes(rewritten));
+      const shown = shownWith(capture, rewritten ?? { parts: [bytes] }, isWhole ? undefined : chunks);
+      return { ...shown, [Symbol.asyncDispose]: end };
     } catch (error) {
       await end();
       throw error;
@@ -134,46 +159,64 @@ export class PageRewriter {
   }
 
   close(): Promise<void> {
+    this.#rewritten.clear();
     return this.#threads.close();
   }
 
-  async #rewrite(
-    { url, timestamp, headers }: RawCapture,
-    {
-      kind,
-      bytes,
-      collection,
-      purpose,
-      site,
-      requested,
-      toolbar,
-      pathPrefix = "",
-    }: RewriteRequest & { readonly kind: BodyKind | undefined; readonly bytes: Uint8Array },
-    signal: AbortSignal,
-  ): Promise<Pick<RawCapture, "headers"> & { readonly bytes: Uint8Array }> {
-    const kept = headers.filter(([name]) => !OUTDATED.has(name.toLowerCase()));
-    if (kind === undefined) return { bytes, headers: kept };
-    const contentType = fieldOf(headers, "content-type");
-    const place = { collection, timestamp, url, pathPrefix };
-    const cookies = site === undefined ? [] : scriptCookies(headers);
-    const body: BodyToRewrite = {
-      kind,
-      bytes,
-      contentType,
-      purpose,
-      site,
-      cookies,
-      place,
-      requested,
-      toolbar,
-      isTruncated: isTruncated({ headers }),
-    };
-    const rewritten =
-      bytes.length <= SHORT_BYTES
-        ? (await loadRewriter()).rewriteBody(body)
-        : await this.#threads.run("rewrite", body, { signal, limitMs: LIMIT_MS });
-    return { bytes: rewritten.bytes, headers: [...kept, ["Content-Type", rewritten.contentType]] };
+  async #rewrite(body: BodyToRewrite, signal: AbortSignal): Promise<RewrittenBody> {
+    if (body.bytes.length <= SHORT_BYTES) return (await loadRewriter()).rewriteBody(body);
+    return this.#threads.run("rewrite", body, { signal, limitMs: LIMIT_MS });
   }
+}
+
+/** All that decides the result of rewriting, apart from the body. */
+function taskOf(
+  { url, timestamp, headers }: RawCapture,
+  { collection, purpose, site, requested, toolbar, pathPrefix = "" }: RewriteRequest,
+  kind: BodyKind | undefined,
+): Job["task"] {
+  return {
+    contentType: fieldOf(headers, "content-type"),
+    purpose,
+    site,
+    cookies: site === undefined ? [] : scriptCookies(headers),
+    place: { collection, timestamp, url, pathPrefix },
+    // Only scripts depend on the requested time.
+    requested: kind === "script" ? requested : requested && { url: requested.url, timestamp },
+    toolbar,
+    isTruncated: isTruncated({ headers }),
+  };
+}
+
+/** @param rest - of a body that is too long to be rewritten as a whole */
+function shownWith(
+  capture: ShownCapture,
+  { parts, contentType }: Pick<RewrittenBody, "parts"> & Partial<RewrittenBody>,
+  rest?: AsyncIterator<Uint8Array>,
+): ShownCapture {
+  const headers = capture.headers.filter(([name]) => !OUTDATED.has(name.toLowerCase()));
+  if (contentType !== undefined) headers.push(["Content-Type", contentType]);
+  const bytesInMemory = parts.reduce((sum, part) => sum + part.length, 0);
+  const length = rest === undefined ? bytesInMemory : undefined;
+  return { ...capture, headers, length, body: joined(parts, rest), bytesInMemory };
+}
+
+async function* joined(
+  parts: readonly Uint8Array[],
+  rest?: AsyncIterator<Uint8Array>,
+): AsyncGenerator<Uint8Array, void> {
+  try {
+    for (const part of parts) if (part.length > 0) yield part;
+    if (rest !== undefined) yield* { [Symbol.asyncIterator]: () => rest };
+  } finally {
+    await rest?.return?.();
+  }
+}
+
+/** Without the script that all pages share. */
+function ownBytes({ parts, contentType }: RewrittenBody): number {
+  const own = parts.filter(({ buffer }) => !(buffer instanceof SharedArrayBuffer));
+  return own.reduce((sum, part) => sum + part.length, BODY_OVERHEAD_BYTES + contentType.length);
 }
 
 function placeOf({ heldBy, source }: ShownCapture): "here" | "atPeers" | "atOthers" {
