@@ -173,7 +173,7 @@ export function leafPeer(leaf: ArchiveServices["leaf"], collections: readonly st
     const parsed = { ...leaf.parse(query, message.filters ?? {}), order: dateOrderOf(message.sort) };
     const { depth, show } = message;
     const asked = { query: parsed, collections, size, depth, show, budgetMs, features, stats };
-    const question = { ...asked, languages: message.languages ?? [] };
+    const question = { ...asked, languages: message.languages ?? [], pageHashes: message.page_hashes };
     return { status: 200, body: await leaf.ask(question, signal) };
   };
 }

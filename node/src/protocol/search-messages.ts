@@ -7,6 +7,7 @@ import Type, { type Static } from "typebox";
 import { MAX_PAGED_HITS, type SORT_ORDERS } from "../contract/search-results.ts";
 import { DOCUMENT_SAMPLE } from "./document-samples.ts";
 import { base64Chars } from "./name-filter.ts";
+import { PAGE_HASHES } from "./page-hashes.ts";
 
 /** The values from the protocol's table of limits. */
 export const SEARCH_LIMITS = {
@@ -86,6 +87,8 @@ export const SearchRequestSchema = Type.Object({
   /** Requests the features of each hit, and of further hits beyond `size`. */
   features: Flag,
   stats: Flag,
+  /** With `features`: requests `page_hashes`. */
+  page_hashes: Flag,
   /** The page languages of all queried archives. Query words are analysed by the rules of each. */
   languages: Type.Optional(Languages),
   /** How often the query was forwarded. A node serves only queries that come directly from their origin. */
@@ -196,6 +199,8 @@ export const LevelSchema = Type.Object({
   total: Total,
   /** Lower bound for the different URLs among the matches. The other counts have a URL once for each collection. */
   urls: Type.Optional(Count),
+  /** Of all matches, if some are not sent as hits; see `page-hashes.ts`. */
+  page_hashes: Type.Optional(Type.String({ maxLength: PAGE_HASHES.pages * PAGE_HASHES.chars })),
   facets: Type.Object({
     host: Facet,
     type: Facet,

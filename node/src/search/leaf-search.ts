@@ -49,7 +49,7 @@ const RANKED_HITS = 150;
 /** The hits of a response take at most this many bytes. The rest is left for statistics and facets. */
 const HITS_BYTES = 400_000;
 const DEEP_HITS_BYTES = 640_000;
-/** Size limit for the document samples of all words. Above it, only counts are sent. */
+/** Size limit for the page hashes and the document samples of all words. Above it, only counts of words are sent. */
 const SAMPLES_CHARS = 350_000;
 const TITLE_CHARS = 1_000;
 
@@ -100,6 +100,7 @@ async function respond(
     shown: size,
     wanted: show,
     isRankedAgain: features,
+    needsPageHashes: features && request.pageHashes,
     softMs: leftMs * SCORING_SHARE,
   };
   const found = await untilAborted(index.candidates(query, range, signal), signal);
@@ -145,7 +146,7 @@ function toMessage(request: LeafQuery, found: CandidateResult): SearchResponseMe
     total: { value: last?.total ?? 0, relation: last?.totalIsLowerBound === false ? "eq" : "gte" },
     ...sortOf(request),
     ...(request.stats ? { stats: statsOf(found) } : {}),
-    ...(request.features ? { levels: found.levels.map(toLevel) } : {}),
+    ...(request.features ? { levels: levelsOf(found) } : {}),
     ...(found.leftOut.length === 0 ? {} : { left_out: [...found.leftOut] }),
     results: sent.results,
     ...(request.features ? { others: sent.others } : {}),
@@ -239,9 +240,10 @@ const BYTE_HEX = Array.from({ length: 256 }, (_none, byte) => byte.toString(16).
 const hexOf = (value: number): string =>
   `${BYTE_HEX[value >>> 24]}${BYTE_HEX[(value >>> 16) & 255]}${BYTE_HEX[(value >>> 8) & 255]}${BYTE_HEX[value & 255]}`;
 
-function statsOf({ statistics: { documents, units, samples, languages, estimated } }: CandidateResult): StatsMessage {
+function statsOf({ statistics, pageHashes = "" }: CandidateResult): StatsMessage {
+  const { documents, units, samples, languages, estimated } = statistics;
   const packed = samples.units.map(packSample);
-  const fits = packed.reduce((sum, { length }) => sum + length, 0) <= SAMPLES_CHARS;
+  const fits = packed.reduce((sum, { length }) => sum + length, pageHashes.length) <= SAMPLES_CHARS;
   return {
     epoch: "",
     docs: documents,
@@ -263,6 +265,13 @@ function urlsAmong(total: number, collections: readonly FacetCount[]): number {
   return Math.max(
     ...collections.map(({ count, isEstimate }) => (isEstimate === true ? Math.floor(count * BELOW_ESTIMATE) : count)),
   );
+}
+
+function levelsOf({ levels, pageHashes }: CandidateResult): LevelMessage[] {
+  const messages = levels.map(toLevel);
+  const last = messages.at(-1);
+  if (last !== undefined && pageHashes !== undefined) last.page_hashes = pageHashes;
+  return messages;
 }
 
 function toLevel({

@@ -208,6 +208,7 @@ export interface LeafQuery {
   /** As in the protocol's request. */
   readonly depth?: number | undefined;
   readonly show?: readonly number[] | undefined;
+  readonly pageHashes?: boolean | undefined;
   readonly budgetMs: number;
   /** Whether to return ranking features, and statistics. */
   readonly features: boolean;

@@ -1,10 +1,11 @@
 /**
  * Counts the pages that several archives found together, in total and per facet. Archives hold copies of each other's
- * pages and send only their best hits, so the numbers are exact only if all matches were sent, or no two archives have
- * matches of the same site. Otherwise there is a lower bound and an estimate. Pure.
+ * pages and send only their best hits, so the total is exact only if all matches were sent as hits or as hashes, or no
+ * two archives have matches of the same site. Otherwise there is a lower bound and an estimate. Pure.
  */
 import type { Facet, SearchResult } from "../../archive/archive.ts";
 import { countOf, joinSamples, unpackSample } from "../../protocol/document-samples.ts";
+import { pageHashOf, unpackPageHashes } from "../../protocol/page-hashes.ts";
 import { type LevelMessage, SEARCH_LIMITS, type StatsMessage } from "../../protocol/search-messages.ts";
 import { commonest, SHOWN_VALUES, SHOWN_YEARS } from "../../search/query/facets.ts";
 import type { Level } from "../../search/query/index-query.ts";
@@ -40,6 +41,8 @@ interface Share {
   readonly isAllFound: boolean;
   /** Whether its counts are of distinct pages that this archive would show. */
   readonly isReliable: boolean;
+  /** Of all its matches; absent unless this archive would show them all. */
+  readonly pageHashes: ReadonlySet<string> | undefined;
 }
 
 export function countPages(leaves: readonly Leaf[], merged: MergedHits): PageCounts {
@@ -49,10 +52,11 @@ export function countPages(leaves: readonly Leaf[], merged: MergedHits): PageCou
   const isAllSent = shares.every((share) => share.isAllSent);
   const sent = pagesOf(hitsOf(shares));
   const counts = shares.map((share) => (share.isAllSent ? pagesOf(share.hits) : share.count));
-  const total = isAllSent ? sent : lowerBoundOf(shares, sent);
+  const counted = isAllSent ? sent : countByHashes(shares);
+  const total = counted ?? lowerBoundOf(shares, sent);
   const isDisjoint = total === sum(counts) && shares.every(({ isReliable, isAllSent }) => isReliable || isAllSent);
-  const isKnown = isAllSent || isDisjoint;
-  const overlap = { isDisjoint, novelty: isDisjoint ? 1 : noveltyOf(shares, sent, isAllSent) };
+  const isKnown = counted !== undefined || isDisjoint;
+  const overlap = { isDisjoint, novelty: isKnown ? noveltyIn(counts, total) : noveltyOf(shares, sent) };
   const values = (name: FacetName): readonly Facet[] =>
     (isAllSent ? countedFacet(shares, name) : undefined) ?? addedFacet(shares, name, overlap);
   const facet = (name: FacetName): readonly Facet[] => commonest(values(name), SHOWN_VALUES);
@@ -107,6 +111,21 @@ function pagesOf(hits: readonly LeafHit[]): number {
   return urlkeys.size;
 }
 
+/** The number of different pages; `undefined` if an archive has matches that it sent neither as hits nor as hashes. */
+function countByHashes(shares: readonly Share[]): number | undefined {
+  if (!shares.every(({ isAllSent, pageHashes }) => isAllSent || pageHashes !== undefined)) return undefined;
+  const pages = new Set<string>();
+  for (const { pageHashes = [] } of shares) for (const one of pageHashes) pages.add(one);
+  for (const { urlkey } of hitsOf(shares)) pages.add(pageHashOf(urlkey));
+  return pages.size;
+}
+
+/** `undefined` if they contradict the counts. */
+function pageHashesOf({ page_hashes: packed, urls = 0, total }: LevelMessage): ReadonlySet<string> | undefined {
+  const hashes = packed === undefined ? undefined : unpackPageHashes(packed);
+  return hashes !== undefined && hashes.size >= urls && hashes.size <= total.value ? hashes : undefined;
+}
+
 /** Pages of different sites are different pages. So each site has at least as many as any one archive has of it. */
 function lowerBoundOf(shares: readonly Share[], sent: number): number {
   const counted = shares.filter(({ isReliable, isAllSent }) => isReliable && !isAllSent);
@@ -135,10 +154,12 @@ function shareOf(leaf: Leaf, { level, isUsed, untrusted }: MergedHits): Share {
   const isTrusted = stats !== undefined && !untrusted.has(nodeId) && !leaf.mayCountWithheld;
   // Earlier versions do not say how many different URLs they have counted.
   const minimum = isTrusted ? Math.min(value, entry?.urls ?? 0) : 0;
+  const pageHashes = isTrusted && entry !== undefined ? pageHashesOf(entry) : undefined;
   return {
     minimum,
+    pageHashes,
     hits: stats === undefined ? matches : matches.filter(isUsed),
-    count: likelyPages(value, entry?.urls, matches),
+    count: pageHashes?.size ?? likelyPages(value, entry?.urls, matches),
     facets: entry?.facets,
     stats,
     isAllSent: !hasMoreMatches(leaf, level),
@@ -175,12 +196,12 @@ function noveltyIn(sizes: readonly number[], union: number): number {
  * The share of the smaller archives' matches that are not copies. Both ways to measure it err upwards: the best hits of
  * two archives overlap less than all their matches, and samples count two texts of a page as two pages.
  */
-function noveltyOf(shares: readonly Share[], sent: number, isAllSent: boolean): number {
+function noveltyOf(shares: readonly Share[], sent: number): number {
   const ofHits = noveltyIn(
     shares.map(({ hits }) => pagesOf(hits)),
     sent,
   );
-  if (isAllSent || shares.length < 2) return ofHits;
+  if (shares.length < 2) return ofHits;
   const samples = shares.flatMap(({ stats }) => stats?.samples ?? []);
   if (samples.length < shares.length) return ofHits;
   // The documents with the rarest word are the nearest to the matches.

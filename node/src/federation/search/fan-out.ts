@@ -169,8 +169,17 @@ function respond(search: Search, results: Results, languages: readonly string[])
   return withCover(response, holders.cover, leaves);
 }
 
-function peerQuery({ request, queryId, words }: Search, round: Pick<Round, "languages" | keyof Extent>): PeerQuery {
-  return { message: requestMessage(request, queryId(), round), units: words.length };
+function peerQuery(search: Search, round: Pick<Round, "languages" | keyof Extent>): PeerQuery {
+  const message = requestMessage(search.request, search.queryId(), round);
+  return { message: needsPageHashes(search) ? { ...message, page_hashes: true } : message, units: search.words.length };
+}
+
+/** With more peers, some would usually have too many matches to list, and the others would work in vain. */
+const MAX_HASHING_PEERS = 16;
+
+/** Holders overlap, so their counts cannot be added up. */
+function needsPageHashes({ holders }: Search): boolean {
+  return holders !== undefined && holders.asked.length <= MAX_HASHING_PEERS;
 }
 
 /** The request for peers, without its time budget. */
@@ -282,6 +291,7 @@ async function queryLocalIndex(search: Search, round: Round, deadline: Deadline)
       size,
       depth,
       show,
+      pageHashes: needsPageHashes(search),
       languages,
       budgetMs: deadline.leftMs - MERGE_MS,
       features: true,

@@ -114,6 +114,8 @@ export interface CandidateRange {
   readonly wanted?: readonly number[] | undefined;
   /** Whether the caller merges them with those of other indexes. Then all hits of stricter levels are presented. */
   readonly isRankedAgain: boolean;
+  /** Whether the caller wants {@link CandidateResult.pageHashes}. An engine may ignore this. */
+  readonly needsPageHashes?: boolean | undefined;
 }
 
 export interface CandidateResult {
@@ -123,6 +125,8 @@ export interface CandidateResult {
   readonly candidates: readonly Candidate[];
   /** The counts of each level that was tried, strictest first. `isDistinct`: no URL is counted in two collections. */
   readonly levels: readonly (MatchCounts & { readonly level: Level; readonly isDistinct?: boolean })[];
+  /** Of all matches of the last level, if only some are candidates; see `protocol/page-hashes.ts`. */
+  readonly pageHashes?: string | undefined;
   readonly statistics: UnitFrequencies;
   /**
    * Highest rough score that any other match can have; 0 when there is none. `undefined`: not all matches were found.

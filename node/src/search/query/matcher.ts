@@ -4,6 +4,7 @@
  */
 import type { DatabaseSync } from "node:sqlite";
 import { countOf } from "../../protocol/document-samples.ts";
+import { PAGE_HASHES, packPageHashes } from "../../protocol/page-hashes.ts";
 import type { DateOrder } from "../../protocol/search-messages.ts";
 import { POSITIONS } from "../index/postings.ts";
 import { bestMatches, type ScoredDocument } from "./best-matches.ts";
@@ -94,6 +95,7 @@ const statements = (database: DatabaseSync) => ({
     "SELECT collection, urlkey, url, digest FROM docs JOIN pages ON pages.id = docs.page WHERE docs.id = ?",
   ),
   page: database.prepare("SELECT id FROM pages WHERE collection = ? AND urlkey = ?"),
+  urlkeys: database.prepare("SELECT urlkey FROM json_each(?) wanted CROSS JOIN pages ON pages.id = wanted.value"),
   dataVersion: database.prepare("PRAGMA data_version"),
   allBlocks: database.prepare("SELECT block FROM postings"),
   allPages: database.prepare("SELECT id, urlkey FROM pages"),
@@ -177,8 +179,19 @@ export class Matcher {
         });
       const chosen = chooseShown({ candidates, levels }, range, query.order).map(({ doc }) => doc);
       const shown = this.#presenter.present(query, features, chosen);
-      return { candidates, shown, levels, statistics, rest, isCut, leftOut };
+      const mayHash = range.needsPageHashes === true && this.#nowMs() <= deadlineMs;
+      const pageHashes = mayHash ? this.#pageHashes(evaluated, levels.at(-1)) : undefined;
+      return { candidates, shown, levels, pageHashes, statistics, rest, isCut, leftOut };
     });
+  }
+
+  /** `undefined` if the ranked documents include all pages, or the pages are too many or not all known. */
+  #pageHashes({ last, ranked }: Evaluated, counts: MatchCounts | undefined): string | undefined {
+    if (counts === undefined || counts.totalIsLowerBound || counts.total > PAGE_HASHES.pages) return undefined;
+    if (counts.total <= onePerPage(ranked, this.columns).length) return undefined;
+    const { page } = this.columns;
+    const pages = new Set(last.docs.map((doc) => page[doc] ?? 0));
+    return packPageHashes(this.#sql.urlkeys.all(JSON.stringify([...pages])).map((row) => String(row["urlkey"])));
   }
 
   /** The next part of all matches, without ranking them. @param index - identifies the database */

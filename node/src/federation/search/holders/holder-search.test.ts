@@ -17,6 +17,7 @@ import { randomFrom } from "../../../../../test/testkit/seeded-random.ts";
 import { tempDir } from "../../../../../test/testkit/temp-dir.ts";
 import type { FederatedRequest, FederatedResponse } from "../../../archive/archive.ts";
 import { aborted } from "../../../platform/lifecycle/unless-aborted.ts";
+import type { SearchResponseMessage } from "../../../protocol/search-messages.ts";
 import type { CollectionScope } from "../../../search/query/index-query.ts";
 
 const SIGNAL = new AbortController().signal;
@@ -127,6 +128,48 @@ test("each collection is searched once, so counts are exact, and hits still name
   const news = found.coverage.collections?.filter(({ name }) => name === "news") ?? [];
   expect(news.map(({ node_id }) => node_id).sort()).toEqual(["a", "b", "c"]);
   expect(new Set(news.flatMap(({ answered_by }) => answered_by)).size).toBe(1);
+});
+
+const OVERLAPPING = { a: { files: [0, 2], pages: 170 }, b: { files: [2, 4], pages: 170 } };
+
+test.each([{}, { offset: 200 }, { sort: "oldest" }] as const)(
+  "holders whose files overlap give an exact total, although they send only some matches: %o",
+  async (more) => {
+    const { search } = await federation(OVERLAPPING, { own: { files: [4, 6], pages: 100 } });
+    const found = await search("plant", more);
+    expect([found.total, found.totalIsLowerBound, found.totalEstimate]).toEqual([610, false, undefined]);
+  },
+);
+
+test.each<[string, Scenario]>([
+  ["this archive has restrictions", { hasRestrictions: true }],
+  ["a holder is not trusted", { known: { b: { isTrusted: false } } }],
+])("hashes of pages are not counted if %s", async (_what, scenario) => {
+  const found = await (await federation(OVERLAPPING, scenario)).search();
+  expect(found.totalIsLowerBound).toBe(true);
+  expect(found.total).toBeLessThan(510);
+});
+
+test.each<[string, (hashes: string) => string | undefined]>([
+  ["none", () => undefined],
+  ["too few", (hashes) => hashes.slice(8)],
+  ["too many", (hashes) => `${hashes}AAAAAAAA`],
+  ["an incomplete one", (hashes) => hashes.slice(1)],
+])("the total is a lower bound if a holder sends %s of the hashes of its pages", async (_what, change) => {
+  const { search, peers } = await federation(OVERLAPPING);
+  const honest = handlerOf(archiveOf(OVERLAPPING.b));
+  peers["b"] = async (message, signal) => {
+    const body = (await honest(message, signal)).body as SearchResponseMessage;
+    const levels = body.levels?.map((level) => ({ ...level, page_hashes: change(level.page_hashes ?? "") }));
+    return { status: 200, body: { ...body, levels } };
+  };
+  expect((await search()).totalIsLowerBound).toBe(true);
+});
+
+test("hidden pages are not among the hashes", async () => {
+  const rules = { cutoff: 20040601000000 };
+  const { search } = await federation({ a: { ...OVERLAPPING.a, rules }, b: { ...OVERLAPPING.b, rules } });
+  expect(await search()).toMatchObject({ total: 3 * 142, totalIsLowerBound: false });
 });
 
 const HIDDEN = { keyFrom: "example,site0)/1", keyTo: "example,site0)/2", timeFrom: "0", timeTo: "99999999999999" };

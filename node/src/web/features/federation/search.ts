@@ -207,6 +207,7 @@ async function runSearch(
       query: { ...leaf.parse(query, filters), order: dateOrderOf(message.sort) },
       depth: message.depth,
       show: message.show,
+      pageHashes: message.page_hashes,
       languages,
       collections,
       size,
