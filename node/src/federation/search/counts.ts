@@ -11,15 +11,15 @@ import { commonest, SHOWN_VALUES, SHOWN_YEARS } from "../../search/query/facets.
 import type { Level } from "../../search/query/index-query.ts";
 import { MIN_MATCHES } from "../../search/query/relaxation.ts";
 import { siteOfHost } from "../../search/query/site-overlap.ts";
-import { type FacetName, hitsByValue, type Leaf, type LeafHit } from "./leaf-response.ts";
+import { type FacetName, hitsByValue, keyOf, type Leaf, type LeafHit } from "./leaf-response.ts";
 
 export type PageCounts = Pick<SearchResult, "total" | "totalIsLowerBound" | "totalEstimate" | "facets">;
 
 export interface MergedHits {
   /** Strictest level with enough hits. */
   readonly level: Level;
-  /** Whether the merged list uses a hit that can be ranked. */
-  readonly isUsed: (hit: LeafHit) => boolean;
+  /** Whether the merged list uses a hit that can be ranked; `undefined` if it uses all. */
+  readonly isUsed: ((hit: LeafHit) => boolean) | undefined;
   readonly untrusted: ReadonlySet<string>;
 }
 
@@ -27,6 +27,8 @@ export interface MergedHits {
 interface Share {
   /** Its hits in the merged list. */
   readonly hits: readonly LeafHit[];
+  /** Number of different pages among `hits`. */
+  readonly pages: number;
   /** Number of its matches. */
   readonly count: number;
   /** Lower bound for the different pages among them that this archive would show. */
@@ -45,20 +47,29 @@ interface Share {
   readonly pageHashes: ReadonlySet<string> | undefined;
 }
 
+interface SentHits {
+  readonly hits: readonly LeafHit[];
+  /** Number of different pages among them. */
+  readonly pages: number;
+}
+
 export function countPages(leaves: readonly Leaf[], merged: MergedHits): PageCounts {
   const all = leaves.map((leaf) => shareOf(leaf, merged));
   const shares = all.filter(({ count, hits }) => count > 0 || hits.length > 0);
   const isAllFound = all.every((share) => share.isAllFound);
   const isAllSent = shares.every((share) => share.isAllSent);
-  const sent = pagesOf(hitsOf(shares));
-  const counts = shares.map((share) => (share.isAllSent ? pagesOf(share.hits) : share.count));
-  const counted = isAllSent ? sent : countByHashes(shares);
-  const total = counted ?? lowerBoundOf(shares, sent);
+  const hits = hitsOf(shares);
+  const hosts = new Map<string, string>();
+  for (const { urlkey, host } of hits) hosts.set(urlkey, host);
+  const sent = hosts.size;
+  const counts = shares.map((share) => (share.isAllSent ? share.pages : share.count));
+  const counted = isAllSent ? sent : countByHashes(shares, hosts.keys());
+  const total = counted ?? lowerBoundOf(shares, hosts);
   const isDisjoint = total === sum(counts) && shares.every(({ isReliable, isAllSent }) => isReliable || isAllSent);
   const isKnown = counted !== undefined || isDisjoint;
   const overlap = { isDisjoint, novelty: isKnown ? noveltyIn(counts, total) : noveltyOf(shares, sent) };
   const values = (name: FacetName): readonly Facet[] =>
-    (isAllSent ? countedFacet(shares, name) : undefined) ?? addedFacet(shares, name, overlap);
+    (isAllSent ? countedFacet(shares, name, { hits, pages: sent }) : undefined) ?? addedFacet(shares, name, overlap);
   const facet = (name: FacetName): readonly Facet[] => commonest(values(name), SHOWN_VALUES);
   // Invented values of an untrusted archive must not displace those by which a reader gets away from its hits.
   const trustedFirst = (name: FacetName, max: number): readonly Facet[] => {
@@ -85,10 +96,11 @@ export function countPages(leaves: readonly Leaf[], merged: MergedHits): PageCou
 
 /** Whether an archive has matches of this level or a stricter one that it did not send. */
 export function hasMoreMatches(leaf: Leaf, level: Level): boolean {
-  const { stats, rest } = leaf;
+  const { stats, rest, hits } = leaf;
   // Without words all scores are 0, so `rest` says nothing.
   if (rest === 0 && stats !== undefined && stats.units.length > 0) return false;
-  return pagesOf(matchesOf(leaf, level)) < totalOf(leaf, level).value;
+  const { value } = totalOf(leaf, level);
+  return hits.length < value || pagesOf(matchesOf(leaf, level)) < value;
 }
 
 const matchesOf = ({ hits }: Leaf, level: Level) => hits.filter(({ features }) => (features?.level ?? 0) <= level);
@@ -112,25 +124,29 @@ function pagesOf(hits: readonly LeafHit[]): number {
 }
 
 /** The number of different pages; `undefined` if an archive has matches that it sent neither as hits nor as hashes. */
-function countByHashes(shares: readonly Share[]): number | undefined {
+function countByHashes(shares: readonly Share[], sent: Iterable<string>): number | undefined {
   if (!shares.every(({ isAllSent, pageHashes }) => isAllSent || pageHashes !== undefined)) return undefined;
   const pages = new Set<string>();
   for (const { pageHashes = [] } of shares) for (const one of pageHashes) pages.add(one);
-  for (const { urlkey } of hitsOf(shares)) pages.add(pageHashOf(urlkey));
+  for (const urlkey of sent) pages.add(pageHashOf(urlkey));
   return pages.size;
 }
 
 /** `undefined` if they contradict the counts. */
-function pageHashesOf({ page_hashes: packed, urls = 0, total }: LevelMessage): ReadonlySet<string> | undefined {
-  const hashes = packed === undefined ? undefined : unpackPageHashes(packed);
+function pageHashesOf(entry: LevelMessage | undefined): ReadonlySet<string> | undefined {
+  if (entry?.page_hashes === undefined) return undefined;
+  const { page_hashes: packed, urls = 0, total } = entry;
+  const hashes = unpackPageHashes(packed);
   return hashes !== undefined && hashes.size >= urls && hashes.size <= total.value ? hashes : undefined;
 }
 
-/** Pages of different sites are different pages. So each site has at least as many as any one archive has of it. */
-function lowerBoundOf(shares: readonly Share[], sent: number): number {
+/**
+ * Pages of different sites are different pages. So each site has at least as many as any one archive has of it.
+ *
+ * @param hosts - of the pages that were sent, by their keys
+ */
+function lowerBoundOf(shares: readonly Share[], hosts: ReadonlyMap<string, string>): number {
   const counted = shares.filter(({ isReliable, isAllSent }) => isReliable && !isAllSent);
-  const hosts = new Map<string, string>();
-  for (const { urlkey, host } of hitsOf(shares)) hosts.set(urlkey, host);
   const bySite = new Map<string, number>();
   for (const [host, { length }] of Map.groupBy(hosts.values(), (host) => host)) {
     const site = siteOfHost(host);
@@ -141,7 +157,7 @@ function lowerBoundOf(shares: readonly Share[], sent: number): number {
       bySite.set(site, Math.max(bySite.get(site) ?? 0, sum(same.map(({ count }) => count))));
     }
   }
-  return Math.max(sent, sum([...bySite.values()]), ...shares.map(({ minimum }) => minimum));
+  return Math.max(hosts.size, sum([...bySite.values()]), ...shares.map(({ minimum }) => minimum));
 }
 
 function shareOf(leaf: Leaf, { level, isUsed, untrusted }: MergedHits): Share {
@@ -154,12 +170,15 @@ function shareOf(leaf: Leaf, { level, isUsed, untrusted }: MergedHits): Share {
   const isTrusted = stats !== undefined && !untrusted.has(nodeId) && !leaf.mayCountWithheld;
   // Earlier versions do not say how many different URLs they have counted.
   const minimum = isTrusted ? Math.min(value, entry?.urls ?? 0) : 0;
-  const pageHashes = isTrusted && entry !== undefined ? pageHashesOf(entry) : undefined;
+  const pageHashes = isTrusted ? pageHashesOf(entry) : undefined;
+  const hits = usedHits(leaf, matches, isUsed);
+  const matchingPages = pagesOf(matches);
   return {
     minimum,
     pageHashes,
-    hits: stats === undefined ? matches : matches.filter(isUsed),
-    count: pageHashes?.size ?? likelyPages(value, entry?.urls, matches),
+    hits,
+    pages: hits === matches ? matchingPages : pagesOf(hits),
+    count: pageHashes?.size ?? likelyPages(value, entry?.urls, { hits: matches, pages: matchingPages }),
     facets: entry?.facets,
     stats,
     isAllSent: !hasMoreMatches(leaf, level),
@@ -169,13 +188,16 @@ function shareOf(leaf: Leaf, { level, isUsed, untrusted }: MergedHits): Share {
   };
 }
 
+function usedHits({ stats }: Leaf, matches: readonly LeafHit[], isUsed: MergedHits["isUsed"]): readonly LeafHit[] {
+  return stats === undefined || isUsed === undefined ? matches : matches.filter(isUsed);
+}
+
 /** An index counts a URL once for each collection that has it, but the merged list has it once. */
-function likelyPages(counted: number, urls: number | undefined, sent: readonly LeafHit[]): number {
-  if (sent.length === 0) return counted;
+function likelyPages(counted: number, urls: number | undefined, { hits, pages }: SentHits): number {
+  if (hits.length === 0) return counted;
   // Different texts of a URL may also be of one collection. Only with a lower bound can they be taken for repeats.
-  const different =
-    urls === undefined ? new Set(sent.map(({ urlkey, digest }) => `${urlkey}\n${digest}`)).size : pagesOf(sent);
-  return Math.min(counted, Math.max(urls ?? 0, Math.round((counted * different) / sent.length)));
+  const different = urls === undefined ? new Set(hits.map(keyOf)).size : pages;
+  return Math.min(counted, Math.max(urls ?? 0, Math.round((counted * different) / hits.length)));
 }
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((all, one) => all + one, 0);
@@ -198,7 +220,7 @@ function noveltyIn(sizes: readonly number[], union: number): number {
  */
 function noveltyOf(shares: readonly Share[], sent: number): number {
   const ofHits = noveltyIn(
-    shares.map(({ hits }) => pagesOf(hits)),
+    shares.map(({ pages }) => pages),
     sent,
   );
   if (shares.length < 2) return ofHits;
@@ -214,15 +236,21 @@ function noveltyOf(shares: readonly Share[], sent: number): number {
 }
 
 /** Counts the values of the hits themselves; `undefined` if an archive did not send them all. */
-function countedFacet(shares: readonly Share[], name: FacetName): readonly Facet[] | undefined {
-  const hits = hitsOf(shares);
+function countedFacet(
+  shares: readonly Share[],
+  name: FacetName,
+  { hits, pages }: SentHits,
+): readonly Facet[] | undefined {
+  if (name === "collection" && hits.some(({ shown }) => shown === undefined)) return undefined;
   const lacksYears = ({ hasAllYears, hits: own }: Share) => hasAllYears && own.some(({ years }) => years === undefined);
   if (name === "year" && shares.some(lacksYears)) return undefined;
   const byValue = hitsByValue(hits, name);
   const isEstimate = name === "year" && hits.some(mayHaveOtherYears);
   if (byValue.has(undefined)) return undefined;
+  // A peer may list a year twice.
+  const isEachOnce = hits.length === pages && name !== "year";
   return [...byValue].flatMap(([value = "", same]) =>
-    value === "" ? [] : { value, count: pagesOf(same), ...(isEstimate && { isEstimate }) },
+    value === "" ? [] : { value, count: isEachOnce ? same.length : pagesOf(same), ...(isEstimate && { isEstimate }) },
   );
 }
 

@@ -3,11 +3,10 @@ import type { DateOrder } from "../../protocol/search-messages.ts";
 import { byDate, type Dated } from "../../search/query/date-order.ts";
 import { roughScore, weightsOf } from "../../search/query/ranking.ts";
 import { countPages, hasMoreMatches } from "./counts.ts";
-import type { Leaf, LeafHit } from "./leaf-response.ts";
+import { keyOf, type Leaf, type LeafHit } from "./leaf-response.ts";
 import {
   joinCaptures,
   joinStatistics,
-  keyOf,
   type Merged,
   type MergedPage,
   parseSimhash,

@@ -6,8 +6,8 @@ import type { FederatedRequest } from "../../archive/archive.ts";
 import { dateOrderOf, SEARCH_LIMITS } from "../../protocol/search-messages.ts";
 import { tieBreakerOf } from "../../search/index/tie-breaker.ts";
 import { hasMoreMatches } from "./counts.ts";
-import type { Leaf, LeafHit } from "./leaf-response.ts";
-import { keyOf, type Merged } from "./merge.ts";
+import { keyOf, type Leaf, type LeafHit } from "./leaf-response.ts";
+import type { Merged } from "./merge.ts";
 import type { Outcome } from "./peer-client.ts";
 
 type Page = Pick<FederatedRequest, "offset" | "limit" | "sort">;

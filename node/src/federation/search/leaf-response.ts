@@ -17,7 +17,7 @@ import {
   type SearchResultMessage,
   type StatsMessage,
 } from "../../protocol/search-messages.ts";
-import { SCORER } from "../../search/query/ranking.ts";
+import { type HitKey, SCORER } from "../../search/query/ranking.ts";
 import { MIN_MATCHES } from "../../search/query/relaxation.ts";
 import { escapeHtml } from "../../search/query/snippet.ts";
 import { ANALYZER } from "../../search/text/analyzer.ts";
@@ -62,6 +62,11 @@ export interface LeafHit {
   readonly rank: number;
   /** Absent for hits that were only sent to be ranked. */
   readonly shown: LeafPresentation | undefined;
+}
+
+/** A key for one text of one page, which is the same in every archive. */
+export function keyOf({ urlkey, digest }: HitKey): string {
+  return `${urlkey}\n${digest}`;
 }
 
 /** A validated response of one index. */

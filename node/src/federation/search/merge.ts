@@ -10,7 +10,6 @@ import { tieBreakerOf } from "../../search/index/tie-breaker.ts";
 import type { Level } from "../../search/query/index-query.ts";
 import {
   compareKeys,
-  type HitKey,
   MAX_BOOST,
   RESCORED_HITS,
   rankHits,
@@ -23,7 +22,8 @@ import { MIN_MATCHES } from "../../search/query/relaxation.ts";
 import { type Diverse, diversify } from "../../search/query/shown-hits.ts";
 import { STEMMERS } from "../../search/text/stemmers.ts";
 import { countPages, hasMoreMatches, type PageCounts } from "./counts.ts";
-import type { Leaf, LeafCaptures, LeafHit, LeafPresentation } from "./leaf-response.ts";
+import { leadingHits } from "./leading-hits.ts";
+import { keyOf, type Leaf, type LeafCaptures, type LeafHit, type LeafPresentation } from "./leaf-response.ts";
 
 export interface MergedHit extends LeafPresentation {
   readonly urlkey: string;
@@ -40,7 +40,7 @@ export interface Merged extends PageCounts {
   readonly hits: readonly MergedHit[];
   /** True when a single index with all documents would show the same first hits. */
   readonly isExact: boolean;
-  /** All pages in their order, also those that came without title and snippet. */
+  /** Pages in their order, also those without title and snippet. Beyond the first `shown`, some may be left out. */
   readonly pages: readonly MergedPage[];
   /** Number of first pages that keep their places when the archives list more hits. */
   readonly settled: number;
@@ -95,11 +95,12 @@ export function mergeLeaves(
   const isUntrusted = ({ nodeId }: Leaf): number => (untrusted.has(nodeId) ? 1 : 0);
   const leaves = unordered.toSorted((a, b) => isUntrusted(a) - isUntrusted(b) || compareText(a.nodeId, b.nodeId));
   const scored = leaves.filter(({ stats }) => stats !== undefined);
-  const all = copiesOf(scored, untrusted);
+  const statistics = joinStatistics([...scored.flatMap(({ stats }) => stats ?? []), ...missing]);
+  const wanted = { pages: Math.max(WINDOW, shown), weights: weightsOf(statistics), untrusted, front: front ?? [] };
+  const all = copiesOf(leadingHits(leaves, wanted), untrusted);
   const copies = withoutForgeries(all, untrusted);
   const level = chooseLevel(copies);
   const matching = copies.filter(({ features }) => features.level <= level);
-  const statistics = joinStatistics([...scored.flatMap(({ stats }) => stats ?? []), ...missing]);
   const ranked = rank(matching, statistics);
   const pages = onePerPage(ranked);
   const unranked = byOwnRank(leaves.filter(({ stats }) => stats === undefined));
@@ -107,14 +108,14 @@ export function mergeLeaves(
   const ordered = unranked.length === 0 ? diverse : withSources([...diverse, ...unranked]);
   const shared = limitUntrustedShare(ordered, untrusted, SHOWN_HITS);
   // Only forgeries are matches that are not used.
-  const used = copies.length === all.length ? undefined : new Set(matching.map(keyOf));
+  const isUsed = copies.length === all.length ? undefined : isNotAmong(new Set(all).difference(new Set(matching)));
   return {
     pages: shared,
     hits: shownHits(shared),
     settled: scored.some((leaf) => leaf.sort !== undefined && hasMoreMatches(leaf, level))
       ? Math.min(SETTLED_PAGES, pages.length)
       : Number.POSITIVE_INFINITY,
-    ...countPages(leaves, { level, untrusted, isUsed: (hit) => used?.has(keyOf(hit)) ?? true }),
+    ...countPages(leaves, { level, untrusted, isUsed }),
     isExact:
       copies.length === all.length &&
       shared.every((page, at) => page === ordered[at]) &&
@@ -124,6 +125,11 @@ export function mergeLeaves(
       shared.slice(offset, shown).every((page) => page.shown !== undefined) &&
       isExact({ leaves, hits: ranked.slice(0, WINDOW).map(({ hit }) => hit), level, statistics, pages }, shown),
   };
+}
+
+function isNotAmong(copies: Iterable<Copy>): (hit: LeafHit) => boolean {
+  const keys = new Set(Array.from(copies, keyOf));
+  return (hit) => !keys.has(keyOf(hit));
 }
 
 /** The pages that came with title and snippet. */
@@ -160,11 +166,6 @@ function compareText(a: string, b: string): number {
   return a < b ? -1 : 1;
 }
 
-/** A key for one text of one page, which is the same in every archive. */
-export function keyOf({ urlkey, digest }: HitKey): string {
-  return `${urlkey}\n${digest}`;
-}
-
 function union(a: readonly string[], b: readonly string[]): readonly string[] {
   return a.concat(b.filter((one) => !a.includes(one))).sort();
 }
@@ -172,7 +173,8 @@ function union(a: readonly string[], b: readonly string[]): readonly string[] {
 /** The same text of the same page from several nodes becomes one hit. Where the nodes differ, the first one counts. */
 function copiesOf(leaves: readonly Leaf[], untrusted: ReadonlySet<string>): readonly Copy[] {
   const copies = new Map<string, Copy>();
-  for (const { nodeId, hits } of leaves) {
+  for (const { nodeId, hits, stats } of leaves) {
+    if (stats === undefined) continue;
     const sources = [nodeId];
     for (const hit of hits) {
       const { urlkey, digest, host, shown, features } = hit;
