@@ -58,6 +58,8 @@ export interface LeafHit {
   readonly timestamp?: string | undefined;
   /** The years in which its page is counted; absent when its node does not report them. */
   readonly years?: readonly number[] | undefined;
+  /** The key of the URL in `shown`, if it was computed. Unlike `urlkey`, it is not the peer's claim. */
+  readonly shownKey?: string | undefined;
   /** Rank in its node's own order. */
   readonly rank: number;
   /** Absent for hits that were only sent to be ranked. */
@@ -177,10 +179,11 @@ function resultHit(result: SearchResultMessage, rank: number, units: number | un
   const shown = presentationOf(result);
   const facets = { type: shown.mime, language: shown.language ?? "", year: shown.timestamp.slice(0, 4) };
   const features = units === undefined ? undefined : result.features;
-  const hit = { urlkey, digest, host: url.hostname, features, facets, timestamp, years, file, rank, shown };
+  const shownKey = surt(result.url);
+  const hit = { urlkey, digest, host: url.hostname, features, facets, timestamp, years, file, rank, shown, shownKey };
   if (units === undefined || features === undefined) return hit;
   // A peer could attach its own URL to another archive's best page: same key and digest, but a different link.
-  const isOfPage = hostKey(surt(result.url)) === hostKey(urlkey);
+  const isOfPage = hostKey(shownKey) === hostKey(urlkey);
   return isOfPage && isPlausible(features, units) ? hit : undefined;
 }
 
@@ -203,6 +206,7 @@ function otherHit(other: OtherHitMessage, units: number): LeafHit | undefined {
     file: undefined,
     rank: Number.MAX_SAFE_INTEGER,
     shown: undefined,
+    shownKey: undefined,
   };
 }
 
@@ -294,7 +298,7 @@ export async function withoutWithheld(leaf: Leaf, withheld: Withheld, signal: Ab
     file: hit.file,
     digest: hit.digest,
     timestamp: hit.shown?.timestamp ?? hit.timestamp,
-    urlkey: hit.shown === undefined ? hit.urlkey : surt(hit.shown.url),
+    urlkey: hit.shown === undefined ? hit.urlkey : (hit.shownKey ?? surt(hit.shown.url)),
   }));
   const found = await withheld(pages, signal);
   return withoutRemoved(leaf, new Set([...found].map(({ hit }) => hit)));

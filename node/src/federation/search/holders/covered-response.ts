@@ -17,7 +17,7 @@ export function withCover<R extends Pick<FederatedResponse, "hits" | "coverage" 
       ? [{ node_id: nodeId, name: collection, answered_by: [...nodeIds].sort() }]
       : [],
   );
-  const holders = holdersByUrl(cover, leaves);
+  const holders = holdersByUrl(cover, leaves, new Set(hits.map(({ url }) => url)));
   return {
     ...response,
     hits: hits.map((hit) => ({
@@ -32,12 +32,13 @@ export function withCover<R extends Pick<FederatedResponse, "hits" | "coverage" 
 function holdersByUrl(
   { searched, answeredBy }: Cover,
   leaves: readonly Leaf[],
+  urls: ReadonlySet<string>,
 ): ReadonlyMap<string, readonly string[]> {
   const shares = new Map([...searched].map((share) => [`${share.nodeId} ${share.collection}`, share]));
   const holders = new Map<string, readonly string[]>();
   for (const { nodeId, hits } of leaves) {
     for (const { shown, file } of hits) {
-      if (shown === undefined || file === undefined) continue;
+      if (shown === undefined || file === undefined || !urls.has(shown.url)) continue;
       const copies = shares.get(`${nodeId} ${shown.collection}`)?.copiesOf(file) ?? [];
       const skipped = copies.filter((copy) => answeredBy.has(copy) && !searched.has(copy));
       holders.set(shown.url, [...(holders.get(shown.url) ?? []), ...skipped.map((copy) => copy.nodeId)]);

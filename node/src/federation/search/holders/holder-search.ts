@@ -38,6 +38,8 @@ const CHECK_RATE = 0.05;
 /** Of the limit for a request, what is left for the members that are added later. */
 const SPARE_BYTES = 1_500;
 const MAX_NAMED = 64;
+/** Created once, because each error records a stack trace. */
+const FINISHED = noLongerNeeded();
 
 export class HolderSearch {
   readonly #deps: HolderSearchDeps;
@@ -150,7 +152,7 @@ export class HolderSearch {
       deadline.signal,
     );
     this.#recordReplaced(patienceMs);
-    finished.abort(noLongerNeeded());
+    finished.abort(FINISHED);
     return new Map(sent.map(({ nodeId }) => [nodeId, this.#requests.get(nodeId)?.outcome]));
   }
 

@@ -172,13 +172,16 @@ export const searchRoutes: FastifyPluginAsyncTypebox<SearchRoutesOptions> = asyn
 };
 
 function shape(result: FederatedResponse, { nodeId, peerName }: SearchRoutesOptions, request: FastifyRequest) {
-  const named = (archive: FederatedResponse["coverage"]["local"]) => ({ ...archive, name: peerName(archive.node_id) });
+  // Most hits have the same few sources, and a name is checked against those of all other peers.
+  const names = new Map([result.coverage.local, ...result.peers].map(({ node_id }) => [node_id, peerName(node_id)]));
+  const nameOf = (id: string): string => names.get(id) ?? peerName(id);
+  const named = (archive: FederatedResponse["coverage"]["local"]) => ({ ...archive, name: nameOf(archive.node_id) });
   const { host, type, language, year, collection } = result.facets;
   return {
     ...result,
     coverage: { ...result.coverage, local: named(result.coverage.local) },
     peers: result.peers.map(named),
-    hits: result.hits.map((hit) => ({ ...shapeHit(hit, nodeId(), request), sourceNames: hit.sources.map(peerName) })),
+    hits: result.hits.map((hit) => ({ ...shapeHit(hit, nodeId(), request), sourceNames: hit.sources.map(nameOf) })),
     facets: {
       host: [...host],
       type: [...type],
