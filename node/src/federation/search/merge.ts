@@ -108,7 +108,7 @@ export function mergeLeaves(
   const ordered = unranked.length === 0 ? diverse : withSources([...diverse, ...unranked]);
   const shared = limitUntrustedShare(ordered, untrusted, SHOWN_HITS);
   // Only forgeries are matches that are not used.
-  const isUsed = copies.length === all.length ? undefined : isNotAmong(new Set(all).difference(new Set(matching)));
+  const isUsed = copies.length === all.length ? undefined : usedAmong(all, matching);
   return {
     pages: shared,
     hits: shownHits(shared),
@@ -127,9 +127,11 @@ export function mergeLeaves(
   };
 }
 
-function isNotAmong(copies: Iterable<Copy>): (hit: LeafHit) => boolean {
-  const keys = new Set(Array.from(copies, keyOf));
-  return (hit) => !keys.has(keyOf(hit));
+/** Hits that were too far behind to be merged count as used. */
+function usedAmong(all: readonly Copy[], matching: readonly Copy[]): (hit: LeafHit) => boolean {
+  const unused = new Set(all.map(keyOf));
+  for (const copy of matching) unused.delete(keyOf(copy));
+  return (hit) => !unused.has(keyOf(hit));
 }
 
 /** The pages that came with title and snippet. */

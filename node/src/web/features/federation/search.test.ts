@@ -66,6 +66,12 @@ test("the filters of a request become part of the query, and an invalid query do
   ]);
 });
 
+test("the index lists hashes of its matches only for a request that asks for them", async () => {
+  const { search, ask } = await privateNode();
+  for (const more of [{}, { page_hashes: true }]) await search("trusted", { query: "word", features: true, ...more });
+  expect(ask.mock.calls.map(([{ pageHashes }]) => pageHashes)).toEqual([undefined, true]);
+});
+
 test("a query that is repeated while it runs is searched once", async () => {
   const { search, ask } = await privateNode();
   const released = Promise.withResolvers<void>();
