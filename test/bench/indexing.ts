@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { tempDir } from "../testkit/temp-dir.ts";
 import { pinToCores } from "./cores.ts";
 import { type FillTime, fillIndex, PAGES } from "./search-index.ts";
+import { type StoredPages, storePages } from "./stored-pages.ts";
 import { table } from "./table.ts";
 import { openTantivy, TANTIVY_VERSION } from "./tantivy.ts";
 
@@ -12,16 +13,18 @@ interface Round {
   readonly tantivy: FillTime;
 }
 
-async function measure(cores: number): Promise<Round> {
+async function measure(pages: StoredPages, cores: number): Promise<Round> {
   await using folder = await tempDir("bench-indexing");
   await using _pinned = await pinToCores(cores);
-  const own = await fillIndex(join(folder.path, "fulltext.db"));
+  const own = await fillIndex(join(folder.path, "fulltext.db"), pages);
   if (own === undefined) throw new Error("the index was not empty");
-  return { cores, own, tantivy: (await openTantivy(join(folder.path, "tantivy"), PAGES, cores)).filled };
+  return { cores, own, tantivy: (await openTantivy(join(folder.path, "tantivy"), pages, cores)).filled };
 }
 
 export async function run(): Promise<void> {
-  const [one, two] = [await measure(1), await measure(2)];
+  await using folder = await tempDir("bench-pages");
+  const pages = await storePages(folder.path, PAGES);
+  const [one, two] = [await measure(pages, 1), await measure(pages, 2)];
   const rates = ({ seconds, cpuSeconds }: FillTime) => [PAGES / seconds, PAGES / cpuSeconds];
   const rows = [one, two].flatMap(({ cores, own, tantivy }) => [
     ["archive node", cores, ...rates(own)],

@@ -11,16 +11,17 @@ import { createLocalSearch } from "../../node/src/search/local-search.ts";
 import { createSearchMetrics } from "../../node/src/search/metrics.ts";
 import { openFullTextIndex } from "../../node/src/search/query/reader-pool.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
+import type { StoredPages } from "./stored-pages.ts";
+import { PAGES_PER_BLOB } from "./synthetic-pages.ts";
 
 export const PAGES = Number(process.env["BENCH_SEARCH_PAGES"] ?? 100_000);
-const PAGES_PER_BLOB = 1_000;
 /** A hundred pages a second are fast enough. */
 const INDEX_MS = Math.max(30 * 60_000, PAGES * 10);
 const QUERY_MS = 30_000;
 
 export interface FillTime {
   readonly seconds: number;
-  /** Processor time of all threads; including the generation of the pages. */
+  /** Processor time of all threads; including the generation of the pages, unless they were stored. */
   readonly cpuSeconds: number;
 }
 
@@ -40,7 +41,7 @@ export async function openSearchFolder(): Promise<SearchFolder> {
   return { path, index, filled: await fillIndex(index), [Symbol.asyncDispose]: () => dir[Symbol.asyncDispose]() };
 }
 
-export async function fillIndex(file: string): Promise<FillTime | undefined> {
+export async function fillIndex(file: string, stored?: StoredPages): Promise<FillTime | undefined> {
   const last = Math.ceil(PAGES / PAGES_PER_BLOB);
   const done = Promise.withResolvers<void>();
   let isKept = false;
@@ -52,8 +53,8 @@ export async function fillIndex(file: string): Promise<FillTime | undefined> {
   const indexer = new Indexer(
     {
       file,
-      sourceModule: new URL("./synthetic-pages.ts", import.meta.url).href,
-      sourceOptions: { pages: PAGES },
+      sourceModule: new URL(stored === undefined ? "./synthetic-pages.ts" : "./stored-pages.ts", import.meta.url).href,
+      sourceOptions: stored ?? { pages: PAGES },
       pollMs: 60_000,
       program: "bench",
       stallMs: 120_000,

@@ -7,7 +7,7 @@ import type { IndexSource, SourceBlob, SourceCapture } from "../../node/src/sear
 
 export const VOCABULARY = 200_000;
 const HOSTS = 500;
-const PAGES_PER_BLOB = 1_000;
+export const PAGES_PER_BLOB = 1_000;
 /** Body lengths in words, uniformly distributed. */
 const SHORTEST = 60;
 const LONGEST = 440;
@@ -84,8 +84,7 @@ export function htmlOf({ language, title, body }: SyntheticPage): string {
   return `<!doctype html><html lang="${language}"><title>${title}</title><p>${body}</p></html>`;
 }
 
-function toCapture(n: number): SourceCapture {
-  const page = makePage(n);
+export function toCapture(n: number, page = makePage(n)): SourceCapture {
   return {
     url: page.url,
     urlkey: page.urlkey,

@@ -10,7 +10,8 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import type { FillTime } from "./search-index.ts";
-import { makePage } from "./synthetic-pages.ts";
+import { readPages, type StoredPages } from "./stored-pages.ts";
+import { makePage, type SyntheticPage } from "./synthetic-pages.ts";
 
 const run = promisify(execFile);
 const PACKAGE = "@oxdev03/node-tantivy-binding-linux-x64-gnu";
@@ -76,7 +77,8 @@ export interface Tantivy {
   readonly filled: FillTime;
 }
 
-export async function openTantivy(folder: string, pages: number, threads = 1): Promise<Tantivy> {
+/** @param pages - stored ones, or how many to generate */
+export async function openTantivy(folder: string, pages: number | StoredPages, threads = 1): Promise<Tantivy> {
   const binding = await loadBinding();
   await rm(folder, { recursive: true, force: true });
   await mkdir(folder, { recursive: true });
@@ -88,7 +90,7 @@ export async function openTantivy(folder: string, pages: number, threads = 1): P
   const index = new binding.Index(schema, folder, false);
   const cpu = process.cpuUsage();
   const startedMs = performance.now();
-  fill(index, pages, threads);
+  fill(index, typeof pages === "number" ? generate(pages) : readPages(pages), threads);
   const seconds = (performance.now() - startedMs) / 1_000;
   const { user, system } = process.cpuUsage(cpu);
   const searcher = index.searcher();
@@ -108,10 +110,13 @@ export async function openTantivy(folder: string, pages: number, threads = 1): P
   return { search, filled: { seconds, cpuSeconds: (user + system) / 1e6 } };
 }
 
-function fill(index: Index, pages: number, threads: number): void {
+function* generate(pages: number): Generator<SyntheticPage> {
+  for (let n = 0; n < pages; n += 1) yield makePage(n);
+}
+
+function fill(index: Index, pages: Iterable<SyntheticPage>, threads: number): void {
   const writer = index.writer(WRITER_BYTES * threads, threads);
-  for (let n = 0; n < pages; n += 1) {
-    const { url, title, body, language, timestamp } = makePage(n);
+  for (const { url, title, body, language, timestamp } of pages) {
     const facets = { host: new URL(url).hostname, year: timestamp.slice(0, 4), language };
     writer.addJson(JSON.stringify({ url, title, body, ...facets }));
   }
