@@ -2,6 +2,7 @@
  * A minimal archive for the full-text indexer: a file with one blob of captures per line. Runs the real indexer,
  * readers and search over the test's texts; tests append lines while the indexer runs.
  */
+import { existsSync } from "node:fs";
 import { appendFile, readFile } from "node:fs/promises";
 import type { IndexSource, SourceBlob, SourceCapture, WithdrawnBlob } from "../../node/src/search/index/source.ts";
 
@@ -31,6 +32,9 @@ export interface ListedWithdrawal extends WithdrawnBlob {
 export async function listBlob(list: string, blob: ListedBlob | ListedWithdrawal): Promise<void> {
   await appendFile(list, `${JSON.stringify(blob)}\n`);
 }
+
+/** While this file exists, the source counts as loading. */
+export const loadingMarker = (list: string): string => `${list}.loading`;
 
 /** `https://www.example.org/a` -> `org,example,www)/a`; enough for the hosts of tests. */
 export function listedKey(url: string): string {
@@ -86,6 +90,7 @@ export function openIndexSource(options: unknown): IndexSource {
     return (await read()).filter((line) => line.captures !== undefined).filter(({ sequence }) => !gone.has(sequence));
   };
   return {
+    isLoading: () => existsSync(loadingMarker(list)),
     blobsAfter: async (sequence, limit) => (await blobs()).filter((blob) => blob.sequence > sequence).slice(0, limit),
     captures: async function* (blob) {
       const listed = "captures" in blob ? (blob as ListedBlob) : (await blobs()).find(({ hash }) => hash === blob.hash);

@@ -1,9 +1,10 @@
 /** Files that hang or crash the indexer's thread are set aside after three attempts; everything else stays searchable. */
 import { existsSync } from "node:fs";
+import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { openIndexInProcess } from "../../../../test/testkit/index-in-process.ts";
-import { listBlob, POISON } from "../../../../test/testkit/listed-captures.ts";
+import { listBlob, loadingMarker, POISON } from "../../../../test/testkit/listed-captures.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { waitUntil } from "../../../../test/testkit/wait-until.ts";
 import { watchThreads } from "../../../../test/testkit/watched-threads.ts";
@@ -137,6 +138,18 @@ test("pauses between failing threads double up to a minute", () => {
   expect([1, 2, 3, 6, 7, 1_000].map((failures) => backoffMs(RESTART, failures))).toEqual([
     1_000, 2_000, 4_000, 32_000, 60_000, 60_000,
   ]);
+});
+
+test("indexing begins when a load ends, without waiting for the next poll", async () => {
+  await using dir = await tempDir("indexer");
+  await addFile(dir.path, 1, "first");
+  await writeFile(loadingMarker(listIn(dir.path)), "");
+  await using running = await startIndexer(dir.path, TEST_MS, () => {}, { pollMs: 2 * TEST_MS });
+  await listBlob(listIn(dir.path), { sequence: 2, blob: 99 });
+  running.wake();
+  await waitUntil("the withdrawal", () => running.events.some(({ kind }) => kind === "withdrawn"), WAIT);
+  await rm(loadingMarker(listIn(dir.path)));
+  await waitUntil("the file", () => running.events.some(({ kind }) => kind === "indexed"), WAIT);
 });
 
 test("an idle thread exits, and the next file starts another, which is not a restart", async () => {

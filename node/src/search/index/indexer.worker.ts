@@ -30,6 +30,8 @@ import { threadCpuMs } from "./thread-time.ts";
 const MAX_EXTRA_THREADS = 7;
 /** Pages that take several times as long as starting a thread. */
 const BYTES_PER_START = 4 * 1024 ** 2;
+/** No command announces the end of a load, for which the full text waits. */
+const LOADING_POLL_MS = 250;
 
 const options = workerData as IndexerThreadData;
 const port = parentPort;
@@ -64,10 +66,10 @@ port.on("message", (command: IndexerCommand) => {
 });
 
 /** Waits for a message, or until the poll interval is over; returns at once when a message came in the meantime. */
-async function sleep(): Promise<void> {
+async function sleep(pollMs = options.pollMs): Promise<void> {
   if (!awake) {
     await new Promise<void>((resolve) => {
-      const timer = setTimeout(resolve, options.pollMs);
+      const timer = setTimeout(resolve, pollMs);
       wake = () => {
         clearTimeout(timer);
         resolve();
@@ -138,7 +140,7 @@ try {
     // Each of these threads uses about 100 MB.
     await Promise.all([documents.end(), pages.end()]);
     if (await isIdle(deps)) post({ kind: "idle", commands: handled });
-    await sleep();
+    await sleep(source.isLoading?.() === true ? LOADING_POLL_MS : options.pollMs);
   }
   if (rebuild) throw new FullTextError("INDEX_DAMAGED", { file: options.file });
 } catch (error) {
