@@ -4,6 +4,7 @@ import { Registry } from "prom-client";
 import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { httpResponse, pageRecord, warcRecord } from "../../../../test/testkit/warc-builder.ts";
+import { watchThreads } from "../../../../test/testkit/watched-threads.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { catalogFiles } from "../catalog/calls.ts";
 import { CaptureIndex } from "../catalog/capture-index.ts";
@@ -140,4 +141,17 @@ test("a file whose parser thread dies before the first record counts as damaged 
   const outcome = await parser.parse({ path: `${dir.path}/none`, spool: `${dir.path}/spool` }, 5);
   expect(outcome).toMatchObject({ captures: 0, reading: { damaged: [{ offset: 0, length: 5 }] } });
   await parser.close();
+});
+
+test("a thread that has parsed much ends soon, and the next file starts another", async () => {
+  await using dir = await tempDir("bulk");
+  using threads = watchThreads();
+  const path = join(dir.path, "page.warc");
+  await writeFile(path, pageRecord("http://example.org/"));
+  const parser = new ArchiveParser(1, { blobs: dataFiles(dir.path).blobs });
+  await using _closed = { [Symbol.asyncDispose]: () => parser.close() };
+  const parse = async (name: string) => (await parser.parse({ path, spool: join(dir.path, name) }, 1e9)).captures;
+  expect(await parse("first")).toBe(1);
+  await threads.allExited();
+  expect(await parse("second")).toBe(1);
 });

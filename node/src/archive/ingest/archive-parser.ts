@@ -23,6 +23,11 @@ const BASE_MS = 60_000;
 const MS_PER_BYTE = 1 / 1_000;
 /** Allows 64 kB/s for files read over the network: the limit targets files that hang a thread, not slow networks. */
 const REMOTE_MS_PER_BYTE = 1 / 64;
+/**
+ * After this many bytes, a thread holds about 30 MB, which the full text of the same files needs next. Such threads end
+ * after a short pause.
+ */
+const BULK = { bytes: 64 * 1024 ** 2, idleMs: 1_000 };
 
 /** Bytes at a source, whose hash is not known yet. */
 export interface PlaceInput {
@@ -80,20 +85,30 @@ export function parseTimeoutMs(sizeBytes: number, isRemote: boolean): number {
 
 export class ArchiveParser {
   readonly #limitMs: typeof parseTimeoutMs;
-  readonly #threads: ThreadPool<ParseCalls>;
+  readonly #newThreads: () => ThreadPool<ParseCalls>;
+  #threads: ThreadPool<ParseCalls>;
+  /** Resolves when the threads before the current ones have ended. */
+  #retired: Promise<unknown> = Promise.resolve();
+  #running = 0;
+  /** Given to the current threads. */
+  #bytes = 0;
+  #idleTimer: NodeJS.Timeout | undefined;
+  #isClosed = false;
 
   /** @param limitMs - computes the time limit for a file */
   constructor(threads: number, locations: LocationSettings, limitMs = parseTimeoutMs) {
     this.#limitMs = limitMs;
-    this.#threads = new ThreadPool({
-      url: new URL("./parse.worker.ts", import.meta.url),
-      name: "archive reader",
-      workerData: locations,
-      threads,
-      queue: Number.POSITIVE_INFINITY,
-      idleMs: THREAD_IDLE_MS,
-      resourceLimits: { maxOldGenerationSizeMb: HEAP_MB },
-    });
+    this.#newThreads = () =>
+      new ThreadPool({
+        url: new URL("./parse.worker.ts", import.meta.url),
+        name: "archive reader",
+        workerData: locations,
+        threads,
+        queue: Number.POSITIVE_INFINITY,
+        idleMs: THREAD_IDLE_MS,
+        resourceLimits: { maxOldGenerationSizeMb: HEAP_MB },
+      });
+    this.#threads = this.#newThreads();
   }
 
   /**
@@ -105,7 +120,7 @@ export class ArchiveParser {
   async parse(input: ParseInput, sizeBytes: number, isRemote = false): Promise<ParseOutcome> {
     const limits = { signal: new AbortController().signal, limitMs: this.#limitMs(sizeBytes, isRemote) };
     try {
-      return { ...(await this.#threads.run("parse", input, limits)), isLost: false };
+      return { ...(await this.#use(sizeBytes, (threads) => threads.run("parse", input, limits))), isLost: false };
     } catch (error) {
       const isLost = error instanceof StorageError && "hash" in input && LOST.has(error.code);
       const reason = isLost ? error.message : reasonOf(error);
@@ -124,7 +139,7 @@ export class ArchiveParser {
     const sizeBytes = files.reduce((sum, { length }) => sum + length, 0);
     const limits = { signal: new AbortController().signal, limitMs: this.#limitMs(sizeBytes, false) };
     try {
-      return await this.#threads.run("parseSmall", files, limits);
+      return await this.#use(sizeBytes, (threads) => threads.run("parseSmall", files, limits));
     } catch (error) {
       if (reasonOf(error) === undefined) throw error;
       return files.map(() => undefined);
@@ -134,17 +149,39 @@ export class ArchiveParser {
   /** The SHA-256 of a place, hex. @throws {StorageError} `SOURCE_UNAVAILABLE` */
   hash(input: PlaceInput): Promise<string> {
     const limits = { signal: new AbortController().signal, limitMs: this.#limitMs(input.place.size, true) };
-    return this.#threads.run("hash", input, limits);
+    return this.#use(input.place.size, (threads) => threads.run("hash", input, limits));
   }
 
   /** The SHA-256 of the first bytes of a place, for each size, from one read. @throws as `hash` */
   hashStarts(input: StartsInput): Promise<readonly string[]> {
     const limits = { signal: new AbortController().signal, limitMs: this.#limitMs(input.place.size, true) };
-    return this.#threads.run("hashStarts", input, limits);
+    return this.#use(input.place.size, (threads) => threads.run("hashStarts", input, limits));
   }
 
-  close(): Promise<void> {
-    return this.#threads.close();
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    clearTimeout(this.#idleTimer);
+    await Promise.all([this.#retired, this.#threads.close()]);
+  }
+
+  async #use<T>(sizeBytes: number, call: (threads: ThreadPool<ParseCalls>) => Promise<T>): Promise<T> {
+    clearTimeout(this.#idleTimer);
+    this.#running += 1;
+    this.#bytes += sizeBytes;
+    try {
+      return await call(this.#threads);
+    } finally {
+      this.#running -= 1;
+      if (this.#running === 0 && this.#bytes >= BULK.bytes && !this.#isClosed) {
+        this.#idleTimer = setTimeout(() => this.#retire(), BULK.idleMs).unref();
+      }
+    }
+  }
+
+  #retire(): void {
+    this.#retired = Promise.allSettled([this.#retired, this.#threads.close()]).then(() => undefined);
+    this.#threads = this.#newThreads();
+    this.#bytes = 0;
   }
 }
 
