@@ -1,7 +1,7 @@
 /** Reads stored bytes by position: from an open file, or through a sliding window over any source. */
 import type { Stats } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
-import type { ByteSource } from "./record.ts";
+import type { ByteSource, RecordPlace } from "./record.ts";
 
 /** Bytes read from a source at a time: few system calls, and far below the memory target. */
 export const READ_BYTES = 1 << 20;
@@ -64,6 +64,17 @@ export function memorySource(bytes: Uint8Array): ByteSource {
   return {
     size: bytes.length,
     read: async (position, length) => bytes.subarray(position, position + length),
+  };
+}
+
+/** Ends a file after a record whose length is known. The reader would otherwise read far ahead. */
+export function endingWith(source: ByteSource, { offset, length, skip }: RecordPlace): ByteSource {
+  if (length === 0 || skip > 0) return source;
+  const size = Math.min(source.size, offset + length);
+  return {
+    size,
+    read: (position, wanted) => source.read(position, Math.max(0, Math.min(wanted, size - position))),
+    ...(source.readInto && { readInto: source.readInto.bind(source) }),
   };
 }
 

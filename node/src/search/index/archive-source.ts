@@ -19,7 +19,7 @@ import { verifiedChunks } from "../../archive/integrity/verified-chunks.ts";
 import { FileLocations, type LocationSettings } from "../../archive/locations/file-locations.ts";
 import { openForReading } from "../../archive/storage/database.ts";
 import { storageErrorOf } from "../../archive/storage/errors.ts";
-import { chunksFrom, type FileSource } from "../../archive/warc/byte-source.ts";
+import { chunksFrom, endingWith, type FileSource } from "../../archive/warc/byte-source.ts";
 import { digestKey } from "../../archive/warc/digest.ts";
 import { WarcError } from "../../archive/warc/errors.ts";
 import { decodeContent, openPayload } from "../../archive/warc/payload.ts";
@@ -132,7 +132,7 @@ async function* capturesAt(
   const { captures } = queries.scan({ collection, range, after: undefined, limit: ROWS_PER_CALL });
   for (const row of captures.filter((one) => one.hash === hash || one.original === hash)) {
     const source = await originals.open(row.hash);
-    await using opened = await readRecordAt(source, row.place, signal);
+    await using opened = await readRecordAt(endingWith(source, row.place), row.place, signal);
     yield sourceCapture(row, opened.record, spoolFolder);
   }
 }
@@ -227,7 +227,19 @@ async function payloadOf(
     return { contentType, body, long: await spoolPayload(spoolFolder, parts, chunks) };
   }
   await chunks.return();
-  return { contentType, body: Buffer.concat(parts).subarray(0, capBytes) };
+  return { contentType, body: joined(parts, Math.min(length, capBytes)) };
+}
+
+/** `Buffer.concat` would use Node's pool, of which a whole slab is kept, and copied to another thread, with each page. */
+function joined(parts: readonly Uint8Array[], length: number): Buffer {
+  const body = Buffer.allocUnsafeSlow(length);
+  let at = 0;
+  for (const part of parts) {
+    const kept = part.subarray(0, length - at);
+    body.set(kept, at);
+    at += kept.length;
+  }
+  return body;
 }
 
 /** Yields the data before the first damage. */
