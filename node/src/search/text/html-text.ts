@@ -118,10 +118,12 @@ class TextCollector {
     let at = this.#names.length - 1;
     while (at >= 0 && this.#names[at] !== name) at -= 1;
     if (at >= 0) {
-      for (let inner = at; inner < this.#kinds.length; inner += 1) closed |= this.#kinds[inner] ?? 0;
-      this.#names.length = at;
-      this.#kinds.length = at;
-      this.#current = this.#kinds[at - 1] ?? 0;
+      // Setting the length of an array is much slower.
+      while (this.#names.length > at) {
+        this.#names.pop();
+        closed |= this.#kinds.pop() ?? 0;
+      }
+      this.#current = this.#kinds.at(-1) ?? 0;
     }
     if ((closed & BLOCK) !== 0) this.#breakLine();
     if ((closed & ~this.#current & HEADING) !== 0) this.#headings.push("\n");

@@ -25,15 +25,37 @@ const RELIABLE_SHARE = 0.75;
 /** The distinct parts of the current text. There are fewer than its maximum number of bytes. */
 const seen = new PartTable(1_024);
 const totals = new Float64Array(MODEL.codes.length);
+/** The same parts in order, and their numbers in the model. */
+const parts = new Float64Array(1_024);
+const numbers = new Uint32Array(1_024);
 
 function note(part: number): void {
-  if (!seen.add(part)) return;
-  const number = MODEL.table.find(part);
-  if (number === 0) return;
-  const end = MODEL.ends[number] ?? 0;
-  for (let at = MODEL.ends[number - 1] ?? 0; at < end; at += 1) {
-    const language = MODEL.languages[at] ?? 0;
-    totals[language] = (totals[language] ?? 0) + (MODEL.scores[at] ?? 0);
+  if (seen.add(part)) parts[seen.size - 1] = part;
+}
+
+/** Each step has a loop of its own, so that its cache misses overlap. */
+function findNumbers(count: number): void {
+  const { table, ends, languages, scores } = MODEL;
+  let bits = table.prefetch(parts, count);
+  for (let index = 0; index < count; index += 1) numbers[index] = table.find(parts[index] ?? 0);
+  for (let index = 0; index < count; index += 1) {
+    const at = ends[numbers[index] ?? 0] ?? 0;
+    bits |= (languages[at] ?? 0) | (scores[at] ?? 0);
+  }
+  // Keeps the compiler from removing the loads.
+  numbers[count] = bits;
+}
+
+function addScores(count: number): void {
+  const { ends, languages, scores } = MODEL;
+  for (let index = 0; index < count; index += 1) {
+    const number = numbers[index] ?? 0;
+    if (number === 0) continue;
+    const end = ends[number] ?? 0;
+    for (let at = ends[number - 1] ?? 0; at < end; at += 1) {
+      const language = languages[at] ?? 0;
+      totals[language] = (totals[language] ?? 0) + (scores[at] ?? 0);
+    }
   }
 }
 
@@ -85,11 +107,13 @@ export function likelyLanguage(text: string): LikelyLanguage | undefined {
   seen.clear();
   totals.fill(0);
   for (let start = 0; start < length; ) {
-    const space = bytes.indexOf(SPACE, start);
-    const end = space < 0 || space > length ? length : space;
+    let end = start;
+    while (end < length && bytes[end] !== SPACE) end += 1;
     if (end > start) noteWord(bytes, start, end);
     start = end + 1;
   }
+  findNumbers(seen.size);
+  addScores(seen.size);
   const best = highest();
   const code = MODEL.codes[best];
   const ofPart = (totals[best] ?? 0) / seen.size;

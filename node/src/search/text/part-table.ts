@@ -28,6 +28,16 @@ export class PartTable {
     return this.#numbers[this.#slotOf(part)] ?? 0;
   }
 
+  /** Loads the slots of the first parts into the processor's cache. The result has no meaning. */
+  prefetch(parts: Float64Array, count: number): number {
+    let bits = 0;
+    for (let index = 0; index < count; index += 1) {
+      const slot = this.#firstSlotOf(parts[index] ?? 0);
+      bits |= (this.#numbers[slot] ?? 0) | Number(this.#parts[slot] === 0);
+    }
+    return bits;
+  }
+
   /** @returns whether the part is new */
   add(part: number): boolean {
     const slot = this.#slotOf(part);
@@ -41,9 +51,13 @@ export class PartTable {
   /** Where the part is, or where it would be put. */
   #slotOf(part: number): number {
     const mask = this.#parts.length - 1;
-    const hash = Math.imul(part, 0x9e3779b1) ^ Math.imul(part / 2 ** 24, 0x85ebca6b);
-    let slot = (hash ^ (hash >>> 15)) & mask;
+    let slot = this.#firstSlotOf(part);
     while (this.#numbers[slot] !== 0 && this.#parts[slot] !== part) slot = (slot + 1) & mask;
     return slot;
+  }
+
+  #firstSlotOf(part: number): number {
+    const hash = Math.imul(part, 0x9e3779b1) ^ Math.imul(part / 2 ** 24, 0x85ebca6b);
+    return (hash ^ (hash >>> 15)) & (this.#parts.length - 1);
   }
 }
