@@ -7,8 +7,7 @@ import { ByteWriter } from "../../node/src/search/index/byte-writer.ts";
 import { PASSAGE_IDS, packPassage } from "../../node/src/search/index/passages.ts";
 import { POSITIONS, PostingsWriter } from "../../node/src/search/index/postings.ts";
 import { SegmentWriter } from "../../node/src/search/index/segments.ts";
-import { sortedTerms } from "../../node/src/search/index/sorted-terms.ts";
-import type { TermPostings } from "../../node/src/search/index/term-blocks.ts";
+import { type BlockEntry, compareTerms, toBlockEntry } from "../../node/src/search/index/term-blocks.ts";
 import { randomNumbers } from "../bench/synthetic-pages.ts";
 
 const COMMON = 200;
@@ -35,11 +34,11 @@ export function fillDenseIndex(database: DatabaseSync, { pages, segments, alike 
   database.prepare(`${numbers} INSERT INTO passages SELECT id * ${PASSAGE_IDS}, 0, ?, ? FROM n`).run(bytes, packed);
   const writer = new SegmentWriter(database);
   const words = [...commonWords, ...Array.from({ length: alike }, (_none, n) => `pre${n.toString(36)}`)];
-  const terms = Array.from(sortedTerms(words), (number) => words[number] ?? "");
+  const terms = words.toSorted(compareTerms);
   const size = Math.ceil(pages / segments);
   for (let first = 1; first <= pages; first += size) {
     const last = Math.min(pages, first + size - 1);
-    writer.add({ lists: () => entries(terms, { first, last, random: randomNumbers(first) }) }, first, last);
+    writer.add({ entries: () => entries(terms, { first, last, random: randomNumbers(first) }) }, first, last);
   }
   database.exec("COMMIT");
 }
@@ -51,7 +50,7 @@ interface Pages {
 }
 
 /** The commonest word is on nearly all pages, twenty times on each. */
-function* entries(terms: readonly string[], pages: Pages): Generator<TermPostings> {
+function* entries(terms: readonly string[], pages: Pages): Generator<BlockEntry> {
   const { first, last, random } = pages;
   const writer = new PostingsWriter();
   const rank = new Map(commonWords.map((word, at) => [word, at]));
@@ -63,7 +62,7 @@ function* entries(terms: readonly string[], pages: Pages): Generator<TermPosting
       writer.add(first + Math.floor(random() * (last - first)), 90);
       writer.positions.append(placesOf(1));
     } else count = addCommon(writer, at, pages);
-    yield { term, count, isApart: false, ...writer.lists };
+    yield toBlockEntry({ term, count, isApart: false, ...writer.lists });
   }
 }
 

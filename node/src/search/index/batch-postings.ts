@@ -1,223 +1,176 @@
 /**
- * Inverts a batch of documents in memory: from the words of each document to the documents of each word. The numbers
- * are kept in flat lists, because a batch has several hundred thousand of them.
+ * Inverts a batch of documents in memory: from the words of each document to the documents of each word. The documents
+ * are kept as they come. At the end, one pass measures the lists of all terms, and another fills them.
  */
 
 import { ByteReader } from "./byte-reader.ts";
-import { ByteWriter } from "./byte-writer.ts";
-import type { IndexDocument } from "./document.ts";
-import type { AnalysedFields } from "./impact.ts";
-import { POSITIONS, PostingsWriter, skipPositions } from "./postings.ts";
+import { copyBytes, integerBytes, putInteger } from "./byte-writer.ts";
+import { FoundWords } from "./found-words.ts";
 import { sortedTerms } from "./sorted-terms.ts";
-import type { TermPostings } from "./term-blocks.ts";
-import { prefetched, type TermNames, TermNumbers } from "./term-numbers.ts";
+import { BlockEntry } from "./term-blocks.ts";
+import { TermTable } from "./term-table.ts";
+import { prefetched } from "./word-table.ts";
 
-/** The fields whose word positions are stored, in position order. Headings are part of the body. */
-const POSITIONAL_FIELDS = ["title", "url", "body"] as const;
+/** Documents are stored in chunks of about this many postings, so that nothing is copied when a batch grows. */
+const CHUNK_POSTINGS = 128 * 1_024;
+/** The first is small, because most batches are. */
+const FIRST_CHUNK_POSTINGS = 4_096;
+/** Space for the record of a posting. Most take four bytes. */
+const RECORD_BYTES = 6;
+/** The objects of a stored document. */
+const DOCUMENT_BYTES = 256;
 
-/** Records that are loaded into the processor's cache together, which overlaps their cache misses. */
-const PREFETCHED_RECORDS = 256;
+/** Numbers per term while the lists are built. They are adjacent because cache misses dominate the cost. */
+const STATE = 4;
+/** The size of its documents and of its positions; later, where the next of each is written. */
+const DOCS = 0;
+const POSITIONS = 1;
+const LAST_DOC = 2;
+const COUNT = 3;
 
-/** Writes the number of a document's terms, their numbers, and then the impact and the positions of each. */
-export function packPostings(
-  { terms, words, impacts }: Pick<IndexDocument, "terms" | "words" | "impacts">,
-  into: ByteWriter,
-): void {
-  into.integer(terms.length);
-  for (const term of terms) into.integer(term);
-  const { positions, ends } = positionsOf(words, terms.length);
-  for (let index = 0, at = 0; index < terms.length; index += 1) {
-    const end = ends[index] ?? 0;
-    into.byte(impacts[index] ?? 0);
-    if (at === end) into.integer(POSITIONS.nowhere * 2 + 1);
-    for (let before = 0; at < end; at += 1) {
-      const position = positions[at] ?? 0;
-      into.integer((position - before) * 2 + Number(at + 1 === end));
-      before = position;
-    }
-  }
+interface StoredDocument {
+  readonly doc: number;
+  /** The numbers of its terms. */
+  readonly terms: Uint32Array;
+  /** For each term, the length of its positions, those positions, and its impact. */
+  readonly records: Uint8Array;
 }
 
+const found = new FoundWords();
+
 export class BatchPostings {
-  /** Numbers the terms within this batch. */
-  readonly #numbers = new TermNumbers();
-  readonly #terms = this.#numbers.terms;
-  /** These numbers plus one, indexed by those of a vocabulary; 0 for terms not seen yet. Each thread has a vocabulary. */
-  readonly #ofVocabulary = new WeakMap<TermNames, Uint32Array>();
-  /** For each term in each document of the batch, the term and where its record begins. */
-  #postings = new Uint32Array(65_536);
-  #used = 0;
-  /**
-   * Each record has the document (its id minus the first id), the impact and the packed positions. Records are read in
-   * a different order than they are written, which is fast only if each posting is contiguous.
-   */
-  readonly #records = new ByteWriter(65_536);
-  #firstDoc = 0;
-  #documents = 0;
+  readonly #terms = new TermTable();
+  readonly #documents: StoredDocument[] = [];
+  /** What is left of the current chunks. */
+  #freeTerms = new Uint32Array(FIRST_CHUNK_POSTINGS);
+  #freeRecords = new Uint8Array(FIRST_CHUNK_POSTINGS * RECORD_BYTES);
+  #bytes = 0;
 
   /** Number of documents in the batch. */
   get size(): number {
-    return this.#documents;
+    return this.#documents.length;
   }
 
-  /** Memory used by the postings. */
+  /** Memory used by the postings and their terms. */
   get bytes(): number {
-    return this.#records.length + this.#used * Uint32Array.BYTES_PER_ELEMENT;
+    return this.#bytes + this.#terms.memoryBytes;
   }
 
   /**
    * @param doc - id of the document, higher than all before
-   * @param packed - by {@link packPostings}
+   * @param packed - by `packPostings`
    */
-  add(doc: number, packed: Uint8Array, vocabulary: TermNames): void {
-    if (this.#documents === 0) this.#firstDoc = doc;
-    this.#documents += 1;
+  add(doc: number, packed: Uint8Array): void {
     const reader = new ByteReader(packed);
-    const from = this.#used;
-    const to = from + 2 * reader.integer();
-    if (to > this.#postings.length) this.#reserve(to - from);
-    this.#used = to;
-    const postings = this.#postings;
-    for (let at = from; at < to; at += 2) postings[at] = reader.integer();
-    this.#renumber(from, vocabulary);
-    for (let at = from, start = reader.at; at < to; at += 2) {
-      const end = skipPositions(packed, start + 1);
-      postings[at + 1] = this.#records.length;
-      this.#records.integer(doc - this.#firstDoc);
-      this.#records.copy(packed, start, end);
-      start = end;
+    const count = reader.integer();
+    found.length = 0;
+    for (let index = 0; index < count; index += 1) {
+      const length = reader.integer();
+      found.addTerm(packed, reader.at, reader.at + length);
+      reader.at += length;
     }
+    const { terms, records } = this.#allocate(count, packed.length - reader.at);
+    this.#terms.numbersOf(packed, found, terms);
+    records.set(packed.subarray(reader.at));
+    this.#documents.push({ doc, terms, records });
   }
 
-  /** Yields every term with its documents, in term order. The lists are valid until the next iteration. */
-  *lists(): Generator<TermPostings> {
+  /** Yields every term with its documents, in term order. An entry is valid until the next iteration. */
+  *entries(): Generator<BlockEntry> {
     const sorted = sortedTerms(this.#terms);
-    const { records, ends } = this.#byTerm(sorted);
-    const all = { records, bytes: this.#records.view() };
-    const writer = new PostingsWriter();
-    let from = 0;
-    for (const id of sorted) {
-      const to = ends[id] ?? 0;
-      writer.clear();
-      this.#write(writer, all, from, to);
-      const { docs, positions } = writer.lists;
-      yield { term: this.#terms[id] ?? "", count: to - from, isApart: false, docs, positions };
-      from = to;
+    const state = new Uint32Array(STATE * sorted.length);
+    for (const document of this.#documents) measure(document, state);
+    const { bytes, bounds } = layOut(this.#terms, sorted, state);
+    for (const document of this.#documents) fill(document, state, bytes);
+    const entry = new BlockEntry(bytes);
+    for (let at = 0; at < bounds.length; at += STATE) {
+      entry.term = entry.end;
+      entry.termEnd = bounds[at] ?? 0;
+      entry.docs = entry.termEnd;
+      entry.positions = bounds[at + 1] ?? 0;
+      entry.end = bounds[at + 2] ?? 0;
+      entry.count = bounds[at + COUNT] ?? 0;
+      yield entry;
     }
   }
 
-  #write(writer: PostingsWriter, all: SortedRecords, from: number, to: number): void {
-    const { records, bytes } = all;
-    for (let index = from; index < to; index += 1) {
-      if (index % PREFETCHED_RECORDS === 0) prefetch(all, index);
-      let at = records[index] ?? 0;
-      let doc = (bytes[at] ?? 0) & 0x7f;
-      for (let shift = 7; (bytes[at] ?? 0) >= 0x80; shift += 7) {
-        at += 1;
-        doc |= ((bytes[at] ?? 0) & 0x7f) << shift;
-      }
-      writer.add(this.#firstDoc + doc, bytes[at + 1] ?? 0);
-      writer.positions.copy(bytes, at + 2, skipPositions(bytes, at + 2));
+  #allocate(postings: number, recordBytes: number): Omit<StoredDocument, "doc"> {
+    if (postings > this.#freeTerms.length) this.#freeTerms = new Uint32Array(postings + CHUNK_POSTINGS);
+    if (recordBytes > this.#freeRecords.length) {
+      this.#freeRecords = new Uint8Array(recordBytes + CHUNK_POSTINGS * RECORD_BYTES);
     }
-  }
-
-  #reserve(more: number): void {
-    // In large steps: memory that is not written yet costs nothing, but a replaced array stays until it is collected.
-    const larger = new Uint32Array(Math.max(10 * this.#postings.length, this.#used + more));
-    larger.set(this.#postings);
-    this.#postings = larger;
-  }
-
-  /** Replaces a vocabulary's term numbers with those of this batch, in the postings from `from` on. */
-  #renumber(from: number, vocabulary: TermNames): void {
-    const postings = this.#postings;
-    const ids = this.#idsOf(vocabulary);
-    const unseen: number[] = [];
-    // Without a branch, so that the cache misses overlap.
-    let count = 0;
-    for (let at = from; at < this.#used; at += 2) {
-      const term = postings[at] ?? 0;
-      unseen[count] = term;
-      count += Number(ids[term] === 0);
-    }
-    unseen.length = count;
-    const numbers = this.#numbers.numbersOf(unseen.map((term) => vocabulary.terms[term] ?? ""));
-    for (let at = 0; at < count; at += 1) ids[unseen[at] ?? 0] = (numbers[at] ?? 0) + 1;
-    for (let at = from; at < this.#used; at += 2) postings[at] = (ids[postings[at] ?? 0] ?? 0) - 1;
-  }
-
-  #idsOf(vocabulary: TermNames): Uint32Array {
-    const ids = this.#ofVocabulary.get(vocabulary);
-    if (ids !== undefined && ids.length >= vocabulary.terms.length) return ids;
-    const larger = new Uint32Array(2 * vocabulary.terms.length);
-    larger.set(ids ?? []);
-    this.#ofVocabulary.set(vocabulary, larger);
-    return larger;
-  }
-
-  /** Start offsets of the records, sorted by term and document, and the end of each term's entries in that list. */
-  #byTerm(sorted: Uint32Array): { readonly records: Uint32Array; readonly ends: Uint32Array } {
-    const postings = this.#postings.subarray(0, this.#used);
-    const ends = new Uint32Array(sorted.length);
-    for (let at = 0; at < postings.length; at += 2) {
-      const term = postings[at] ?? 0;
-      ends[term] = (ends[term] ?? 0) + 1;
-    }
-    let start = 0;
-    for (const term of sorted) {
-      const count = ends[term] ?? 0;
-      ends[term] = start;
-      start += count;
-    }
-    // Each entry is the offset for its term's next record, and so finally the term's end offset.
-    const records = new Uint32Array(postings.length / 2);
-    for (let at = 0; at < postings.length; at += 2) {
-      const term = postings[at] ?? 0;
-      records[ends[term] ?? 0] = postings[at + 1] ?? 0;
-      ends[term] = (ends[term] ?? 0) + 1;
-    }
-    return { records, ends };
+    const terms = this.#freeTerms.subarray(0, postings);
+    const records = this.#freeRecords.subarray(0, recordBytes);
+    this.#freeTerms = this.#freeTerms.subarray(postings);
+    this.#freeRecords = this.#freeRecords.subarray(recordBytes);
+    this.#bytes += terms.byteLength + recordBytes + DOCUMENT_BYTES;
+    return { terms, records };
   }
 }
 
-interface SortedRecords {
-  /** Start offsets in `bytes`. */
-  readonly records: Uint32Array;
+/** Adds the postings of a document to the sizes of their lists. */
+function measure({ doc, terms, records }: StoredDocument, state: Uint32Array): void {
+  const reader = new ByteReader(records);
+  for (let index = 0; index < terms.length; index += 1) {
+    const at = (terms[index] ?? 0) * STATE;
+    const length = reader.integer();
+    reader.at += length + 1;
+    state[at + DOCS] = (state[at + DOCS] ?? 0) + integerBytes(doc - (state[at + LAST_DOC] ?? 0)) + 1;
+    state[at + POSITIONS] = (state[at + POSITIONS] ?? 0) + length;
+    state[at + LAST_DOC] = doc;
+    state[at + COUNT] = (state[at + COUNT] ?? 0) + 1;
+  }
+}
+
+interface Layout {
+  /** In term order: each term, and space for its documents and its positions. */
   readonly bytes: Uint8Array;
+  /** In the same order: where each of these three ends, and the number of documents. */
+  readonly bounds: Uint32Array;
 }
 
-function prefetch({ records, bytes }: SortedRecords, from: number): void {
-  const to = Math.min(records.length, from + PREFETCHED_RECORDS);
-  let bits = 0;
-  for (let index = from; index < to; index += 1) bits |= bytes[records[index] ?? 0] ?? 0;
-  prefetched[0] = bits;
-}
-
-/** Converts list lengths into start offsets (prefix sums). */
-function toPrefixSums(counts: Uint32Array): void {
-  for (let at = 1; at < counts.length; at += 1) counts[at] = (counts[at] ?? 0) + (counts[at - 1] ?? 0);
-}
-
-/** A document's word positions, sorted by term, and the end offset of each term. */
-function positionsOf(
-  words: AnalysedFields,
-  terms: number,
-): { readonly positions: Uint32Array; readonly ends: Uint32Array } {
-  const placed = POSITIONAL_FIELDS.map((field) => ({
-    from: POSITIONS[field].from,
-    known: words[field].slice(0, POSITIONS[field].words),
-  }));
-  const ends = new Uint32Array(terms + 1);
-  for (const { known } of placed) for (const term of known) ends[term + 1] = (ends[term + 1] ?? 0) + 1;
-  toPrefixSums(ends);
-  // Each entry is the offset for its term's next position, and so finally the term's end offset.
-  const positions = new Uint32Array(ends[terms] ?? 0);
-  for (const { known, from } of placed) {
-    for (let at = 0; at < known.length; at += 1) {
-      const term = known[at] ?? 0;
-      positions[ends[term] ?? 0] = from + at;
-      ends[term] = (ends[term] ?? 0) + 1;
-    }
+/** Turns the sizes in `state` into offsets. */
+function layOut({ bytes: names, starts }: TermTable, sorted: Uint32Array, state: Uint32Array): Layout {
+  let size = starts[sorted.length] ?? 0;
+  for (let at = 0; at < state.length; at += STATE) size += (state[at + DOCS] ?? 0) + (state[at + POSITIONS] ?? 0);
+  const bytes = new Uint8Array(size);
+  const bounds = new Uint32Array(state.length);
+  for (let index = 0, end = 0; index < sorted.length; index += 1) {
+    const term = sorted[index] ?? 0;
+    const at = term * STATE;
+    const docs = copyBytes(names, starts[term] ?? 0, starts[term + 1] ?? 0, bytes, end);
+    const positions = docs + (state[at + DOCS] ?? 0);
+    end = positions + (state[at + POSITIONS] ?? 0);
+    bounds[index * STATE] = docs;
+    bounds[index * STATE + 1] = positions;
+    bounds[index * STATE + 2] = end;
+    bounds[index * STATE + COUNT] = state[at + COUNT] ?? 0;
+    state[at + DOCS] = docs;
+    state[at + POSITIONS] = positions;
+    state[at + LAST_DOC] = 0;
   }
-  return { positions, ends };
+  return { bytes, bounds };
+}
+
+/** Writes the postings of a document to their lists, in the format of `postings.ts`. */
+function fill({ doc, terms, records }: StoredDocument, state: Uint32Array, bytes: Uint8Array): void {
+  let bits = 0;
+  // Without a branch, so that the cache misses overlap.
+  for (let index = 0; index < terms.length; index += 1) {
+    const at = (terms[index] ?? 0) * STATE;
+    bits |= (bytes[state[at + DOCS] ?? 0] ?? 0) | (bytes[state[at + POSITIONS] ?? 0] ?? 0);
+  }
+  prefetched[0] = bits;
+  const reader = new ByteReader(records);
+  for (let index = 0; index < terms.length; index += 1) {
+    const at = (terms[index] ?? 0) * STATE;
+    const length = reader.integer();
+    const end = reader.at + length;
+    state[at + POSITIONS] = copyBytes(records, reader.at, end, bytes, state[at + POSITIONS] ?? 0);
+    const impact = putInteger(bytes, state[at + DOCS] ?? 0, doc - (state[at + LAST_DOC] ?? 0));
+    bytes[impact] = records[end] ?? 0;
+    state[at + DOCS] = impact + 1;
+    state[at + LAST_DOC] = doc;
+    reader.at = end + 1;
+  }
 }

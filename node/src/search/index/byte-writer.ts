@@ -6,6 +6,34 @@
 /** Maximum encoded size of a 32-bit number. */
 const INTEGER_BYTES = 5;
 
+/** Up to this length, a loop copies faster than a call that needs a view. */
+const LOOP_BYTES = 48;
+
+/** Encoded size of a number. */
+export function integerBytes(value: number): number {
+  return ((38 - Math.clz32(value | 1)) / 7) | 0;
+}
+
+/** @returns the offset after the number */
+export function putInteger(bytes: Uint8Array, offset: number, value: number): number {
+  let at = offset;
+  let rest = value;
+  while (rest >= 0x80) {
+    bytes[at] = (rest & 0x7f) | 0x80;
+    at += 1;
+    rest >>>= 7;
+  }
+  bytes[at] = rest;
+  return at + 1;
+}
+
+/** @returns the offset after the copy */
+export function copyBytes(source: Uint8Array, from: number, to: number, target: Uint8Array, offset: number): number {
+  if (to - from > LOOP_BYTES) target.set(source.subarray(from, to), offset);
+  else for (let at = from; at < to; at += 1) target[offset + at - from] = source[at] ?? 0;
+  return offset + to - from;
+}
+
 export class ByteWriter {
   #bytes: Uint8Array;
   #length = 0;
@@ -19,6 +47,11 @@ export class ByteWriter {
     return this.#length;
   }
 
+  /** The written bytes and unused space after them; valid until the next write. Unlike a view, it creates no object. */
+  get buffer(): Uint8Array {
+    return this.#bytes;
+  }
+
   byte(value: number): void {
     if (this.#length === this.#bytes.length) this.#reserve(1);
     this.#bytes[this.#length] = value;
@@ -27,16 +60,7 @@ export class ByteWriter {
 
   integer(value: number): void {
     if (this.#length + INTEGER_BYTES > this.#bytes.length) this.#reserve(INTEGER_BYTES);
-    const bytes = this.#bytes;
-    let length = this.#length;
-    let rest = value;
-    while (rest >= 0x80) {
-      bytes[length] = (rest & 0x7f) | 0x80;
-      length += 1;
-      rest >>>= 7;
-    }
-    bytes[length] = rest;
-    this.#length = length + 1;
+    this.#length = putInteger(this.#bytes, this.#length, value);
   }
 
   append(bytes: Uint8Array): void {
@@ -45,37 +69,27 @@ export class ByteWriter {
     this.#length += bytes.length;
   }
 
-  /** Appends a byte range. Most ranges are so short that a loop is fastest. */
+  /** Appends a byte range. */
   copy(bytes: Uint8Array, from: number, to: number): void {
     if (this.#length + to - from > this.#bytes.length) this.#reserve(to - from);
-    const target = this.#bytes;
-    let length = this.#length;
-    for (let at = from; at < to; at += 1) {
-      target[length] = bytes[at] ?? 0;
-      length += 1;
-    }
-    this.#length = length;
+    this.#length = copyBytes(bytes, from, to, this.#bytes, this.#length);
   }
 
-  /** Appends the length of a text in UTF-8, and the text. */
-  text(value: string): void {
-    const start = this.#length;
-    this.integer(value.length);
+  /** Appends a text in UTF-8. */
+  utf8(value: string): void {
     for (let at = 0; at < value.length; at += 1) {
       const code = value.charCodeAt(at);
       if (code >= 0x80) {
-        this.#length = start;
-        const bytes = Buffer.from(value, "utf8");
-        this.integer(bytes.length);
-        this.append(bytes);
+        this.append(Buffer.from(value.slice(at), "utf8"));
         return;
       }
       this.byte(code);
     }
   }
 
-  clear(): void {
-    this.#length = 0;
+  /** Removes all bytes from this offset on. */
+  clear(from = 0): void {
+    this.#length = from;
   }
 
   /** The written bytes; valid until the next write. */

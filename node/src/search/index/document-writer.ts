@@ -19,12 +19,12 @@ export interface DocumentLocation {
   readonly rev: number;
 }
 
+/** Positional parameters bind faster. `OR FAIL` saves the statement journal: after an error, the batch is rolled back. */
 const statements = (database: DatabaseSync) => ({
   addDoc: database.prepare(
-    `INSERT INTO docs(page, digest, url, host, mime, language, title, title_words, length, depth, first, last, simhash_a,
+    `INSERT OR FAIL INTO docs(page, digest, url, host, mime, language, title, title_words, length, depth, first, last, simhash_a,
        simhash_b, tie, blob, rev)
-     VALUES (:page, :digest, :url, :host, :mime, :language, :title, :titleWords, :length, :depth, :timestamp, :timestamp,
-       :simhashA, :simhashB, :tie, :blob, :rev)`,
+     VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
   ),
 });
 
@@ -43,24 +43,25 @@ export class DocumentWriter {
     const { page, digest, timestamp, blob, rev } = location;
     const length = titleWords + bodyWords;
     const [simhashA, simhashB] = document.simhash;
-    const { lastInsertRowid } = this.#sql.addDoc.run({
+    const { lastInsertRowid } = this.#sql.addDoc.run(
       page,
       digest,
-      url: document.url,
-      host: document.host,
-      mime: document.mime,
-      language: document.language ?? null,
-      title: document.title,
+      document.url,
+      document.host,
+      document.mime,
+      document.language ?? null,
+      document.title,
       titleWords,
       length,
-      depth: document.depth,
+      document.depth,
+      timestamp,
       timestamp,
       simhashA,
       simhashB,
-      tie: tieBreakerOf(location),
+      tieBreakerOf(location),
       blob,
       rev,
-    });
+    );
     const doc = Number(lastInsertRowid);
     this.#texts.add(doc, document);
     return { doc, length };
@@ -85,9 +86,7 @@ export interface TextStore {
 
 /** Stores passages for snippets, and writes the words of all documents of a batch as one segment. */
 export function embeddedTexts(database: DatabaseSync, segments: SegmentWriter): TextStore {
-  const addPassage = database.prepare(
-    "INSERT INTO passages(id, word, bytes, text) VALUES (:id, :word, :bytes, :packed)",
-  );
+  const addPassage = database.prepare("INSERT INTO passages(id, word, bytes, text) VALUES (?, ?, ?, ?)");
   let postings = new BatchPostings();
   let first = 0;
   let last = 0;
@@ -99,18 +98,18 @@ export function embeddedTexts(database: DatabaseSync, segments: SegmentWriter): 
       return postings.bytes;
     },
     encode: embeddedContent,
-    add: (doc, { content, vocabulary }) => {
+    add: (doc, { content }) => {
       const reader = new ByteReader(content);
       const passages = reader.integer();
       for (let number = 0; number < passages; number += 1) {
         const word = reader.integer();
         const bytes = reader.integer();
         const packed = reader.take(reader.integer());
-        addPassage.run({ id: doc * PASSAGE_IDS + number, word, bytes, packed });
+        addPassage.run(doc * PASSAGE_IDS + number, word, bytes, packed);
       }
       if (postings.size === 0) first = doc;
       last = doc;
-      postings.add(doc, content.subarray(reader.at), vocabulary);
+      postings.add(doc, content.subarray(reader.at));
     },
     flush: () => {
       if (postings.size > 0) segments.add(postings, first, last);

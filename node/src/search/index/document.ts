@@ -65,6 +65,6 @@ export function makeDocument(
     terms,
     words,
     impacts: weights,
-    simhash: simhash(vocabulary.hashesOf(terms), weights),
+    simhash: simhash(vocabulary.terms.hashesOf(terms), weights),
   };
 }

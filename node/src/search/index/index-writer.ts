@@ -58,18 +58,19 @@ interface NewSighting extends Pick<BatchEntry, "bringsText"> {
   readonly blob: number;
 }
 
+/** Those that run for each capture use positional parameters, which bind faster. */
 const statements = (database: DatabaseSync) => ({
   page: database.prepare("SELECT id FROM pages WHERE collection = ? AND urlkey = ?"),
-  addPage: database.prepare("INSERT INTO pages(collection, urlkey) VALUES (?, ?)"),
+  // `OR FAIL` saves the statement journal: after an error, the batch is rolled back.
+  addPage: database.prepare("INSERT OR FAIL INTO pages(collection, urlkey) VALUES (?, ?)"),
   doc: database.prepare("SELECT id, first, last FROM docs WHERE page = ? AND digest = ?"),
-  // Uses positional parameters, which bind faster: it runs once per capture.
   widenDoc: database.prepare("UPDATE docs SET first = min(first, ?1), last = max(last, ?1), rev = ?2 WHERE id = ?3"),
   addSighting: database.prepare(
-    `INSERT INTO sightings(page, timestamp, doc, blob, text) VALUES (:page, :timestamp, :doc, :blob, :text)
+    `INSERT INTO sightings(page, timestamp, doc, blob, text) VALUES (?, ?, ?, ?, ?)
      ON CONFLICT DO UPDATE SET text = max(text, excluded.text)`,
   ),
   addBlob: database.prepare(
-    `INSERT INTO blob_stats(blob, hash, docs, total_len) VALUES (:blob, :hash, :docs, :totalLength)
+    `INSERT INTO blob_stats(blob, hash, docs, total_len) VALUES (?, ?, ?, ?)
      ON CONFLICT DO UPDATE SET docs = docs + excluded.docs, total_len = total_len + excluded.total_len`,
   ),
   wait: database.prepare(
@@ -87,8 +88,7 @@ const statements = (database: DatabaseSync) => ({
   // When the cursor moves inside a blob, the current attempt also counts for the new position. The cursor does not move
   // while a document that could crash the thread is being read.
   moveCursor: database.prepare(
-    `UPDATE cursor SET sequence = :sequence, ordinal = :ordinal,
-       attempts = iif(sequence = :sequence AND ordinal = :ordinal, attempts, :ordinal > 0)`,
+    `UPDATE cursor SET sequence = ?1, ordinal = ?2, attempts = iif(sequence = ?1 AND ordinal = ?2, attempts, ?2 > 0)`,
   ),
   begin: database.prepare("UPDATE cursor SET attempts = attempts + 1 RETURNING attempts"),
   discountAttempt: database.prepare("UPDATE cursor SET attempts = max(0, attempts - 1)"),
@@ -216,13 +216,8 @@ export class IndexWriter {
     this.#inBatch(() => {
       const lengths = entries.flatMap((entry) => this.#addEntry(blob, entry) ?? []);
       const totalLength = lengths.reduce((sum, length) => sum + length, 0);
-      this.#sql.addBlob.run({
-        blob: blob.sequence,
-        hash: blob.origin?.original ?? blob.hash,
-        docs: lengths.length,
-        totalLength,
-      });
-      this.#sql.moveCursor.run({ sequence: cursor.sequence, ordinal: cursor.ordinal });
+      this.#sql.addBlob.run(blob.sequence, blob.origin?.original ?? blob.hash, lengths.length, totalLength);
+      this.#sql.moveCursor.run(cursor.sequence, cursor.ordinal);
     });
   }
 
@@ -260,7 +255,7 @@ export class IndexWriter {
   skip(blob: SourceBlob): void {
     this.#inBatch(() => {
       this.skipped.add(blob);
-      this.#sql.moveCursor.run({ sequence: blob.sequence, ordinal: 0 });
+      this.#sql.moveCursor.run(blob.sequence, 0);
     });
     this.#finished.push({ sequence: blob.sequence, hash: blob.hash, captures: 0 });
   }
@@ -320,7 +315,7 @@ export class IndexWriter {
   fail({ sequence, hash }: SourceBlob, reason: string, program: string): void {
     this.#transaction(() => {
       this.#sql.fail.run({ sequence, hash, reason, program });
-      this.#sql.moveCursor.run({ sequence, ordinal: 0 });
+      this.#sql.moveCursor.run(sequence, 0);
     });
   }
 
@@ -397,7 +392,7 @@ export class IndexWriter {
     const location = { page, urlkey, blob: blob.sequence, digest, timestamp, rev: this.#rev };
     const { doc, length } = this.#documents.add(location, this.#packed(document));
     const text = entry.isShownText === true ? RENDERED_TEXT : Number(bringsText);
-    this.#sql.addSighting.run({ page, timestamp, doc, blob: blob.sequence, text });
+    this.#sql.addSighting.run(page, timestamp, doc, blob.sequence, text);
     if (bringsText) this.#borrowed.notePayload(key, doc);
     if (this.#mayWait) this.#addWaiting(key, page, doc);
     return length;
@@ -417,7 +412,7 @@ export class IndexWriter {
   }
 
   #addSighting({ page, doc, timestamp, blob, bringsText }: NewSighting): void {
-    this.#sql.addSighting.run({ page, timestamp, doc, blob, text: Number(bringsText) });
+    this.#sql.addSighting.run(page, timestamp, doc, blob, Number(bringsText));
     this.#sql.widenDoc.run(timestamp, this.#rev, doc);
   }
 

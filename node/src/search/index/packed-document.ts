@@ -1,9 +1,8 @@
 /** A document in the form that its store writes. It is cheap to pass between threads, and leaves the writer little to do. */
-import { packPostings } from "./batch-postings.ts";
 import { ByteWriter } from "./byte-writer.ts";
 import type { IndexDocument } from "./document.ts";
+import { packPostings } from "./pack-postings.ts";
 import { packPassage } from "./passages.ts";
-import type { TermNames } from "./term-numbers.ts";
 
 export interface PackedDocument
   extends Pick<IndexDocument, "url" | "host" | "mime" | "language" | "title" | "depth" | "simhash"> {
@@ -11,17 +10,15 @@ export interface PackedDocument
   readonly bodyWords: number;
   /** Words and text, as encoded by the store's {@link ContentEncoder}. */
   readonly content: Uint8Array;
-  /** The terms whose numbers are in the content. */
-  readonly vocabulary: TermNames;
 }
 
 export type ContentEncoder = (document: IndexDocument) => Uint8Array;
 
 export function packDocument(document: IndexDocument, encode: ContentEncoder): PackedDocument {
-  const { url, host, mime, language, title, depth, simhash, words, vocabulary } = document;
+  const { url, host, mime, language, title, depth, simhash, words } = document;
   const [titleWords, bodyWords] = [words.title.length, words.body.length];
   const content = encode(document);
-  return { url, host, mime, language, title, depth, simhash, titleWords, bodyWords, content, vocabulary };
+  return { url, host, mime, language, title, depth, simhash, titleWords, bodyWords, content };
 }
 
 const content = new ByteWriter();

@@ -9,16 +9,9 @@ export interface PageBatch {
   readonly claimed: Int32Array;
 }
 
-/** Each term is sent once, with the first document that has it. */
-export interface SentDocument {
-  readonly document: Omit<PackedDocument, "vocabulary">;
-  readonly startsVocabulary: boolean;
-  readonly newTerms: readonly string[];
-}
-
 export type PageCalls = {
   /** @returns `undefined` if another thread has claimed the batch */
-  readonly prepare: (batch: PageBatch) => readonly SentDocument[] | undefined;
+  readonly prepare: (batch: PageBatch) => readonly PackedDocument[] | undefined;
 };
 
 /** True for the first thread that asks. */
@@ -26,12 +19,11 @@ export function claim({ claimed }: PageBatch): boolean {
   return Atomics.exchange(claimed, 0, 1) === 0;
 }
 
-/** Holds a full vocabulary and the largest page that is sent to a thread. */
+/** Holds the largest page that is sent to a thread. The vocabulary is outside the heap. */
 const LIMITS = { maxOldGenerationSizeMb: 128, maxYoungGenerationSizeMb: 24 };
 
 export class PageThread {
   readonly #calls: WorkerCalls<PageCalls>;
-  #vocabulary: { readonly terms: string[] } = { terms: [] };
 
   constructor(store: StoreKind) {
     const url = new URL("./page.worker.ts", import.meta.url);
@@ -44,14 +36,8 @@ export class PageThread {
   }
 
   /** @throws {ThreadError} when the thread has ended */
-  async prepare(batch: PageBatch): Promise<readonly PackedDocument[] | undefined> {
-    // Never aborted: later responses need the terms of this one.
-    const sent = await this.#calls.call("prepare", batch, new AbortController().signal);
-    return sent?.map(({ document, startsVocabulary, newTerms }) => {
-      if (startsVocabulary) this.#vocabulary = { terms: [] };
-      for (const term of newTerms) this.#vocabulary.terms.push(term);
-      return Object.assign(document, { vocabulary: this.#vocabulary });
-    });
+  prepare(batch: PageBatch): Promise<readonly PackedDocument[] | undefined> {
+    return this.#calls.call("prepare", batch, new AbortController().signal);
   }
 
   end(): Promise<void> {

@@ -10,8 +10,8 @@ import { zlibResult } from "../../archive/warc/zlib-result.ts";
 const PASSAGE_CHARS = 8_000;
 /** A passage id is the document id times this, plus the passage number. A text has fewer passages than this. */
 export const PASSAGE_IDS = 1_024;
-/** A small window is enough for a passage, and takes less time to prepare. */
-const COMPRESSION = { level: 4, windowBits: 13, memLevel: 6, finishFlush: constants.Z_SYNC_FLUSH } as const;
+/** A small window is enough for a passage, and takes less time to prepare. Level 4 takes a third longer to save 3 %. */
+const COMPRESSION = { level: 3, windowBits: 13, memLevel: 6, finishFlush: constants.Z_SYNC_FLUSH } as const;
 /** The trailer that a flush writes. It is not stored (as in RFC 7692, 7.2.1). */
 const FLUSHED = Buffer.of(0, 0, 0xff, 0xff);
 /** An empty last block. */

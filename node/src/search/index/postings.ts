@@ -147,29 +147,31 @@ export function positionOffsets(positions: Uint8Array, documents: number, stride
   return starts;
 }
 
-/** First and last document of a list, and the offset after the first one's id. */
-function span(docs: Uint8Array): { readonly first: number; readonly rest: number; readonly last: number } {
-  let first = 0;
-  let rest = 0;
+/**
+ * Appends the documents of a list to those of another. Only the distance to its first document has to be re-encoded.
+ *
+ * @param before - the last document of the other list, which has lower ids
+ * @returns the last document
+ */
+export function appendDocs(bytes: Uint8Array, from: number, to: number, before: number, into: ByteWriter): number {
   let last = 0;
-  for (let at = 0; at < docs.length; at += 1) {
+  for (let at = from; at < to; at += 2) {
+    const isFirst = at === from;
     let delta = 0;
     let shift = 0;
-    for (; (docs[at] ?? 0) >= CONTINUES; at += 1) {
-      delta |= ((docs[at] ?? 0) & 0x7f) << shift;
+    for (; (bytes[at] ?? 0) >= CONTINUES; at += 1) {
+      delta |= ((bytes[at] ?? 0) & 0x7f) << shift;
       shift += 7;
     }
-    last += delta | ((docs[at] ?? 0) << shift);
-    at += 1;
-    if (rest === 0) {
-      first = last;
-      rest = at;
-    }
+    last += delta | ((bytes[at] ?? 0) << shift);
+    if (!isFirst) continue;
+    into.integer(last - before);
+    into.copy(bytes, at + 1, to);
   }
-  return { first, rest, last };
+  return last;
 }
 
-/** Joins lists of the same term. The documents of later lists must have higher ids. */
+/** Writes the lists of one term, by ascending document id. */
 export class PostingsWriter {
   readonly #docs = new ByteWriter(1024);
   readonly #positions = new ByteWriter(1024);
@@ -191,15 +193,6 @@ export class PostingsWriter {
   /** The packed positions of the term in the last document are added to this. */
   get positions(): ByteWriter {
     return this.#positions;
-  }
-
-  /** Adds a whole list. Only the distance to its first document has to be re-encoded. */
-  append({ docs, positions }: Pick<PostingLists, "docs" | "positions">): void {
-    const { first, rest, last } = span(docs);
-    this.#docs.integer(first - this.#last);
-    this.#docs.append(docs.subarray(rest));
-    this.#positions.append(positions);
-    this.#last = last;
   }
 
   /**
@@ -225,7 +218,7 @@ export class PostingsWriter {
     return kept;
   }
 
-  /** The joined lists; valid until the next change. */
+  /** The written lists; valid until the next change. */
   get lists(): Pick<PostingLists, "docs" | "positions"> {
     return { docs: this.#docs.view(), positions: this.#positions.view() };
   }

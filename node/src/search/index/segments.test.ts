@@ -3,8 +3,9 @@ import type { DatabaseSync } from "node:sqlite";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { TermLists, termStatements } from "../query/term-lists.ts";
-import { BatchPostings, packPostings } from "./batch-postings.ts";
+import { BatchPostings } from "./batch-postings.ts";
 import { ByteWriter } from "./byte-writer.ts";
+import { packPostings } from "./pack-postings.ts";
 import { openWriter } from "./schema.ts";
 import { chooseMerge, SegmentWriter } from "./segments.ts";
 import { Vocabulary } from "./vocabulary.ts";
@@ -32,8 +33,8 @@ function addBatch(segments: SegmentWriter, documents: readonly (readonly string[
     const impacts = new Uint8Array(names.length).fill(words.length * 7);
     const terms = names.map((term) => vocabulary.numberOf(term));
     const packed = new ByteWriter();
-    packPostings({ terms, words: fields, impacts }, packed);
-    batch.add(before + index + 1, packed.view(), vocabulary);
+    packPostings({ vocabulary, terms, words: fields, impacts }, packed);
+    batch.add(before + index + 1, packed.view());
   });
   segments.add(batch, before + 1, before + documents.length);
   while (segments.isMergeDue) segments.merge();
@@ -122,6 +123,23 @@ test("positions of common words are read from their chunks, also after merges an
   }
   index.remove([1, 2, 500, MANY + 7, MANY + 45]);
   index.check();
+});
+
+test("a word may occur thousands of times in one document", () => {
+  const index = new Mirrored();
+  index.add([126, 127, 128, 3_000].map((count) => ["b", ...Array<string>(count).fill("a"), "zz"]));
+  index.check();
+});
+
+test("the memory of a batch includes its terms", () => {
+  const vocabulary = new Vocabulary();
+  const terms = Array.from({ length: 10_000 }, (_none, at) => vocabulary.numberOf(String(at).padEnd(64, "x")));
+  const words = { title: [], headings: [], url: [], body: [] };
+  const packed = new ByteWriter();
+  packPostings({ vocabulary, terms, words, impacts: new Uint8Array(terms.length) }, packed);
+  const batch = new BatchPostings();
+  batch.add(1, packed.view());
+  expect(batch.bytes).toBeGreaterThan(64 * terms.length);
 });
 
 test("eight segments of one size class are merged, and so are long runs of small segments", () => {

@@ -6,9 +6,18 @@
 import type { DatabaseSync } from "node:sqlite";
 import type { BatchPostings } from "./batch-postings.ts";
 import { ByteWriter } from "./byte-writer.ts";
+import { mergeEntries } from "./merge-entries.ts";
 import { chunksOf, MAX_INLINE_POSITION_BYTES, readChunks, writeChunk } from "./position-chunks.ts";
 import { PostingsWriter } from "./postings.ts";
-import { compareTerms, packBlocks, readBlock, type TermPostings } from "./term-blocks.ts";
+import {
+  type BlockEntry,
+  packBlocks,
+  readBlock,
+  readEntries,
+  type TermPostings,
+  termOfEntry,
+  toBlockEntry,
+} from "./term-blocks.ts";
 
 /** This many neighbouring segments of the same size class are merged into one. */
 const FAN_IN = 8;
@@ -81,9 +90,9 @@ export class SegmentWriter {
   }
 
   /** Adds the postings of a batch, inside the caller's transaction. Documents have higher ids than all before. */
-  add(batch: Pick<BatchPostings, "lists">, first: number, last: number): void {
+  add(batch: Pick<BatchPostings, "entries">, first: number, last: number): void {
     const id = (this.#newestFirst()[0]?.id ?? 0) + 1;
-    this.#sql.add.run({ id, bytes: this.#write(id, batch.lists()), first, last });
+    this.#sql.add.run({ id, bytes: this.#write(id, batch.entries()), first, last });
   }
 
   /** Whether `merge` has work to do. */
@@ -99,10 +108,10 @@ export class SegmentWriter {
     const newest = chosen.at(-1);
     if (oldest === undefined || newest === undefined) return;
     const id = newest.id + 1;
-    const sources = chosen.map((segment) => this.#taken(segment.id));
+    const sources = chosen.map((segment) => readEntries(this.#taken(segment.id)));
     const bytes = this.#write(
       id,
-      joined(sources, (positions) => this.#storePositions(positions)),
+      mergeEntries(sources, (positions) => this.#storePositions(positions)),
     );
     for (const segment of chosen) this.#sql.drop.run(segment.id);
     this.#sql.add.run({ id, bytes, first: oldest.first, last: newest.last });
@@ -128,7 +137,7 @@ export class SegmentWriter {
   }
 
   /** @returns bytes written */
-  #write(segment: number, entries: Iterable<TermPostings>): number {
+  #write(segment: number, entries: Iterable<BlockEntry>): number {
     let written = 0;
     for (const { first, bytes } of packBlocks(this.#shortened(entries))) {
       const id = this.#sql.addBlock.run(bytes).lastInsertRowid;
@@ -139,11 +148,18 @@ export class SegmentWriter {
   }
 
   /** Entries with long position lists stored separately. */
-  *#shortened(entries: Iterable<TermPostings>): Generator<TermPostings> {
+  *#shortened(entries: Iterable<BlockEntry>): Generator<BlockEntry> {
     for (const entry of entries) {
-      const isLong = !entry.isApart && entry.positions.length > MAX_INLINE_POSITION_BYTES;
-      yield isLong ? { ...entry, positions: this.#storePositions(entry.positions), isApart: true } : entry;
+      const isLong = !entry.isApart && entry.end - entry.positions > MAX_INLINE_POSITION_BYTES;
+      yield isLong ? this.#withChunks(entry) : entry;
     }
+  }
+
+  #withChunks(entry: BlockEntry): BlockEntry {
+    const { bytes, count } = entry;
+    const docs = bytes.subarray(entry.docs, entry.positions);
+    const positions = this.#storePositions(bytes.subarray(entry.positions, entry.end));
+    return toBlockEntry({ term: termOfEntry(entry), count, docs, positions, isApart: true });
   }
 
   /** @returns the list of the chunks that hold them now */
@@ -157,29 +173,28 @@ export class SegmentWriter {
 
   /** Entries of a segment that is being rewritten, including separately stored positions. */
   *#withPositions(segment: number): Generator<TermPostings> {
-    for (const entry of this.#taken(segment)) {
-      if (!entry.isApart) yield entry;
-      else {
-        const chunks = readChunks(entry.positions).map(
-          ({ id }) => this.#sql.takeChunk.get(id)?.["chunk"] as Uint8Array,
-        );
-        yield { ...entry, positions: Buffer.concat(chunks), isApart: false };
-      }
+    for (const block of this.#taken(segment)) {
+      for (const entry of readBlock(block)) yield entry.isApart ? this.#withoutChunks(entry) : entry;
     }
   }
 
+  #withoutChunks(entry: TermPostings): TermPostings {
+    const chunks = readChunks(entry.positions).map(({ id }) => this.#sql.takeChunk.get(id)?.["chunk"] as Uint8Array);
+    return { ...entry, positions: Buffer.concat(chunks), isApart: false };
+  }
+
   /**
-   * Entries of a segment in the order of terms. Blocks are deleted as soon as they are read: the new ones reuse their
+   * Blocks of a segment in the order of terms. They are deleted as soon as they are read: the new ones reuse their
    * space, and the file does not grow. No query stays open, because blocks are written in the meantime.
    */
-  *#taken(segment: number): Generator<TermPostings> {
+  *#taken(segment: number): Generator<Uint8Array> {
     for (;;) {
       const blocks = this.#sql.blocks.all(segment, BLOCKS_PER_READ) as unknown as Block[];
       const last = blocks.at(-1);
       if (last === undefined) return;
       for (const { id } of blocks) this.#sql.dropBlock.run(id);
       this.#sql.dropTerms.run({ segment, upTo: last.first });
-      for (const { block } of blocks) yield* readBlock(block);
+      for (const { block } of blocks) yield block;
     }
   }
 
@@ -193,51 +208,12 @@ export class SegmentWriter {
   }
 }
 
-/**
- * Merges several segments, oldest first. An entry is valid until the next iteration. Separately stored positions stay
- * where they are.
- *
- * @param storeInChunks - stores other positions of the same term, too
- */
-function* joined(
-  sources: readonly Iterator<TermPostings, void>[],
-  storeInChunks: (positions: Uint8Array) => Uint8Array,
-): Generator<TermPostings> {
-  const heads = sources.map((source) => source.next());
-  const writer = new PostingsWriter();
-  for (let term = lowest(heads); term !== undefined; term = lowest(heads)) {
-    writer.clear();
-    let count = 0;
-    const isApart = heads.some((head) => head.done !== true && head.value.term === term && head.value.isApart);
-    for (const [index, head] of heads.entries()) {
-      if (head.done === true || head.value.term !== term) continue;
-      const { docs, positions } = head.value;
-      writer.append({ docs, positions: isApart && !head.value.isApart ? storeInChunks(positions) : positions });
-      count += head.value.count;
-      heads[index] = sources[index]?.next() ?? head;
-    }
-    yield { term, count, isApart, ...writer.lists };
-  }
-}
-
-function lowest(heads: readonly IteratorResult<TermPostings, void>[]): string | undefined {
-  let first: string | undefined;
-  for (const head of heads) {
-    if (head.done === true) continue;
-    const { term } = head.value;
-    if (first === undefined || compareTerms(term, first) < 0) first = term;
-  }
-  return first;
-}
-
-/**
- * Entries without some documents; terms that only these had are left out. An entry is valid until the next iteration.
- */
-function* without(entries: Iterable<TermPostings>, removed: ReadonlySet<number>): Generator<TermPostings> {
+/** Entries without some documents; terms that only these had are left out. */
+function* without(entries: Iterable<TermPostings>, removed: ReadonlySet<number>): Generator<BlockEntry> {
   const writer = new PostingsWriter();
   for (const entry of entries) {
     writer.clear();
     const count = writer.appendWithout(entry, removed);
-    if (count > 0) yield { ...entry, count, ...writer.lists };
+    if (count > 0) yield toBlockEntry({ ...entry, count, ...writer.lists });
   }
 }

@@ -40,31 +40,112 @@ interface TermBlock {
   readonly bytes: Uint8Array;
 }
 
+/** A term and its lists as offsets in a buffer. One object serves many terms, because a segment has so many. */
+export class BlockEntry {
+  bytes: Uint8Array;
+  term = 0;
+  termEnd = 0;
+  /** The documents end where the positions begin. */
+  docs = 0;
+  positions = 0;
+  end = 0;
+  count = 0;
+  isApart = false;
+
+  constructor(bytes: Uint8Array) {
+    this.bytes = bytes;
+  }
+}
+
+type TermBytes = Pick<BlockEntry, "bytes" | "term" | "termEnd">;
+
+/** The same order as {@link compareTerms}. */
+export function compareBytes(a: TermBytes, b: TermBytes): number {
+  const length = Math.min(a.termEnd - a.term, b.termEnd - b.term);
+  for (let at = 0; at < length; at += 1) {
+    const difference = (a.bytes[a.term + at] ?? 0) - (b.bytes[b.term + at] ?? 0);
+    if (difference !== 0) return difference;
+  }
+  return a.termEnd - a.term - (b.termEnd - b.term);
+}
+
+export function toBlockEntry({ term, count, docs, positions, isApart }: TermPostings): BlockEntry {
+  const name = Buffer.from(term, "utf8");
+  const entry = new BlockEntry(new Uint8Array(name.length + docs.length + positions.length));
+  entry.termEnd = name.length;
+  entry.docs = name.length;
+  entry.positions = name.length + docs.length;
+  entry.end = entry.bytes.length;
+  entry.count = count;
+  entry.isApart = isApart;
+  entry.bytes.set(name);
+  entry.bytes.set(docs, entry.docs);
+  entry.bytes.set(positions, entry.positions);
+  return entry;
+}
+
+export function termOfEntry({ bytes, term, termEnd }: TermBytes): string {
+  return Buffer.from(bytes.buffer, bytes.byteOffset + term, termEnd - term).toString("utf8");
+}
+
 /**
  * @param entries - ascending; each is read before the next is requested
  * @returns blocks, each valid until the next is requested
  */
-export function* packBlocks(entries: Iterable<TermPostings>): Generator<TermBlock> {
+export function* packBlocks(entries: Iterable<BlockEntry>): Generator<TermBlock> {
   const writer = new ByteWriter(2 * BLOCK_BYTES);
   let first = "";
-  for (const { term, count, docs, positions, isApart } of entries) {
-    const size = HEAD_BYTES + Buffer.byteLength(term, "utf8") + docs.length + positions.length;
+  for (const entry of entries) {
+    const size = HEAD_BYTES + entry.termEnd - entry.term + entry.end - entry.docs;
     if (writer.length > 0 && writer.length + size > BLOCK_BYTES) {
       yield { first, bytes: writer.view() };
       writer.clear();
     }
-    if (writer.length === 0) first = term;
-    writer.text(term);
-    writer.integer(count);
-    writer.integer(docs.length);
-    writer.integer(positions.length * 2 + Number(isApart));
-    writer.append(docs);
-    writer.append(positions);
+    if (writer.length === 0) first = termOfEntry(entry);
+    writeEntry(entry, writer);
   }
   if (writer.length > 0) yield { first, bytes: writer.view() };
 }
 
+function writeEntry(
+  { bytes, term, termEnd, docs, positions, end, count, isApart }: BlockEntry,
+  into: ByteWriter,
+): void {
+  into.integer(termEnd - term);
+  into.copy(bytes, term, termEnd);
+  into.integer(count);
+  into.integer(positions - docs);
+  into.integer((end - positions) * 2 + Number(isApart));
+  into.copy(bytes, docs, end);
+}
+
+/** All entries of some blocks, each valid until the next is requested. */
+export function* readEntries(blocks: Iterable<Uint8Array>): Generator<BlockEntry, void> {
+  for (const block of blocks) {
+    const entry = new BlockEntry(block);
+    for (const reader = new BlockReader(block); !reader.isAtEnd; ) {
+      reader.readInto(entry);
+      yield entry;
+    }
+  }
+}
+
 class BlockReader extends ByteReader {
+  readInto(entry: BlockEntry): void {
+    const length = this.integer();
+    entry.term = this.at;
+    this.at += length;
+    entry.termEnd = this.at;
+    entry.count = this.integer();
+    const docs = this.integer();
+    const positions = this.integer();
+    entry.docs = this.at;
+    entry.positions = this.at + docs;
+    entry.end = entry.positions + (positions >>> 1);
+    entry.isApart = (positions & 1) === 1;
+    this.at = entry.end;
+  }
+
   /** The lists that follow an entry's name. */
   lists(): Omit<TermPostings, "term"> {
     const count = this.integer();

@@ -4,18 +4,12 @@
  */
 
 import { termOf } from "../text/analyzer.ts";
-import { hashesOf } from "../text/simhash.ts";
 import { STEMMERS } from "../text/stemmers.ts";
-import { visitSpans } from "../text/tokens.ts";
-import { ownCopy } from "./own-copy.ts";
-import { FOUND, FoundWords, NONE, prefetched, TermNumbers, WordTable } from "./term-numbers.ts";
+import { FOUND, FoundWords } from "./found-words.ts";
+import { TermRecords } from "./term-records.ts";
+import { NONE, WordTable } from "./word-table.ts";
 
-/**
- * Numbers stored per term: its possible index in the current document's list, and the two halves of its hash
- * (`simhash.ts`). They are adjacent because cache misses dominate the cost.
- */
-const ATTRIBUTES = 3;
-/** Beyond this many words, a new vocabulary is started. A word takes about 100 bytes, and the tables double at 2^19. */
+/** Beyond this many words, a new vocabulary is started. A word takes up to 80 bytes, and the tables double at 2^19. */
 const MAX_WORDS = 500_000;
 /**
  * The limit for the total characters of all terms. Lists of keys and checksums have 64-character words, which would
@@ -27,38 +21,22 @@ const MAX_CHARACTERS = 8_000_000;
 const found = new FoundWords();
 
 export class Vocabulary {
-  readonly #numbers = new TermNumbers();
-  readonly terms: readonly string[] = this.#numbers.terms;
+  readonly terms = new TermRecords();
   /** The words of each language. Languages without a stemmer share theirs. */
   readonly #words = new Map<string, WordTable>();
-  #attributes = new Int32Array(ATTRIBUTES * 65_536);
-  #characters = 0;
 
   get isFull(): boolean {
     let words = 0;
     for (const table of this.#words.values()) words += table.size;
-    return words > MAX_WORDS || this.#characters > MAX_CHARACTERS;
+    return words > MAX_WORDS || this.terms.characters > MAX_CHARACTERS;
   }
 
-  /** The number of a term. Numbers are given in order, starting at 0. */
   numberOf(term: string): number {
-    const known = this.terms.length;
-    const number = this.#numbers.numberOf(term);
-    if (number < known) return number;
-    this.#characters += term.length;
-    if (this.terms.length * ATTRIBUTES > this.#attributes.length) {
-      const larger = new Int32Array(2 * this.#attributes.length);
-      larger.set(this.#attributes);
-      this.#attributes = larger;
-    }
-    const hashes = hashesOf(term);
-    this.#attributes[number * ATTRIBUTES + 1] = hashes[0];
-    this.#attributes[number * ATTRIBUTES + 2] = hashes[1];
-    return number;
+    return this.terms.numberOf(term);
   }
 
   termOf(number: number): string {
-    return this.terms[number] ?? "";
+    return this.terms.termsOf([number])[0] ?? "";
   }
 
   /**
@@ -69,14 +47,9 @@ export class Vocabulary {
    * @param words - the words of the text are added to these, each as the index of its term in `terms`
    */
   analyse(text: string, language: string | undefined, terms: number[], words: number[] = []): number[] {
-    found.length = 0;
-    visitSpans(text, (start, end, isPair) => found.add(text, start, end, isPair));
+    found.findIn(text);
     this.#lookUp(text, language);
-    const { all, length } = found;
-    let bits = 0;
-    for (let at = 0; at < length; at += FOUND) bits |= this.#attributes[(all[at] ?? 0) * ATTRIBUTES] ?? 0;
-    prefetched[0] = bits;
-    for (let at = 0; at < length; at += FOUND) words.push(this.#indexIn(terms, all[at] ?? 0));
+    this.terms.list(found, terms, words);
     return words;
   }
 
@@ -92,30 +65,11 @@ export class Vocabulary {
       if (term === NONE) {
         const end = all[at + 1] ?? 0;
         const word = text.slice(all[at], Math.abs(end)).toLowerCase();
-        term = this.numberOf(ownCopy(termOf(word, end < 0 ? undefined : language)));
+        term = this.numberOf(termOf(word, end < 0 ? undefined : language));
         known.add(first, second, term);
       }
       all[at] = term;
     }
-  }
-
-  /** The two hash halves of each given term, as consecutive pairs. */
-  hashesOf(terms: readonly number[]): Int32Array {
-    const hashes = new Int32Array(2 * terms.length);
-    for (let index = 0; index < terms.length; index += 1) {
-      const at = (terms[index] ?? 0) * ATTRIBUTES;
-      hashes[2 * index] = this.#attributes[at + 1] ?? 0;
-      hashes[2 * index + 1] = this.#attributes[at + 2] ?? 0;
-    }
-    return hashes;
-  }
-
-  /** Indexes left by earlier documents need not be cleared: the list itself shows whether an index is valid. */
-  #indexIn(terms: number[], term: number): number {
-    const index = this.#attributes[term * ATTRIBUTES] ?? 0;
-    if (index < terms.length && terms[index] === term) return index;
-    this.#attributes[term * ATTRIBUTES] = terms.length;
-    return terms.push(term) - 1;
   }
 
   #wordsOf(language: string | undefined): WordTable {

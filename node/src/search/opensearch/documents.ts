@@ -106,7 +106,7 @@ export function exportedContent(document: IndexDocument): Uint8Array {
 
 function textJson(document: IndexDocument): string {
   const { terms, words, impacts, vocabulary } = document;
-  const tokens = terms.map((term) => tokenOf(vocabulary.termOf(term)));
+  const tokens = vocabulary.terms.termsOf(terms).map((term) => tokenOf(term));
   const isPlaced = new Uint8Array(tokens.length);
   const [title, url, body] = (["title", "url", "body"] as const).map((field) => {
     const placed = words[field].slice(0, POSITIONS[field].words);

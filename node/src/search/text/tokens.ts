@@ -18,11 +18,11 @@ const INVISIBLE = /\u00ad|\u200b|\u200d|\u2060|\ufeff/g;
  * that offsets fit the stored text.
  */
 export function withoutInvisible(text: string): string {
-  return ASCII.test(text) ? text : text.replace(INVISIBLE, "");
+  return text.replace(INVISIBLE, "");
 }
 
 /** Longer runs are encoded data or keys, not words. */
-const MAX_WORD_CHARS = 64;
+export const MAX_WORD_CHARS = 64;
 
 /** Scripts without spaces, whose runs become pairs. */
 const PAIRED_SCRIPTS =
@@ -32,11 +32,11 @@ const ASCII = /^\p{ASCII}*$/u;
 
 /** Character classes. "Small" letters are those unchanged by lower-casing, including digits. */
 const OTHER = 1;
-const SMALL = 2;
-const CAPITAL = 4;
-const PAIRED = 8;
+export const SMALL = 2;
+export const CAPITAL = 4;
+export const PAIRED = 8;
 /** Cached character classes by code; 0 if not seen yet. */
-const kinds = new Uint8Array(0x1_0000);
+export const KINDS = new Uint8Array(0x1_0000);
 
 function kindOf(character: string): number {
   if (PAIRED_SCRIPTS.test(character)) return PAIRED;
@@ -45,13 +45,13 @@ function kindOf(character: string): number {
 }
 
 /** Both surrogates of a supplementary character have its class. */
-function kindAt(text: string, at: number): number {
+export function kindAt(text: string, at: number): number {
   const code = text.charCodeAt(at);
-  const known = kinds[code] ?? 0;
+  const known = KINDS[code] ?? 0;
   if (known !== 0) return known;
   const isSecondHalf = code >= 0xdc00 && code <= 0xdfff;
   const kind = kindOf(String.fromCodePoint(text.codePointAt(isSecondHalf ? at - 1 : at) ?? code));
-  if (code < 0xd800 || code > 0xdfff) kinds[code] = kind;
+  if (code < 0xd800 || code > 0xdfff) KINDS[code] = kind;
   return kind;
 }
 
@@ -76,7 +76,7 @@ function visitPairs(run: string, start: number, visit: SpanVisitor): void {
  * @param first - kind of its first character
  * @returns the end of the run
  */
-function visitRun(text: string, start: number, first: number, visit: SpanVisitor): number {
+export function visitRun(text: string, start: number, first: number, visit: SpanVisitor): number {
   const wanted = first === PAIRED ? PAIRED : SMALL | CAPITAL;
   let seen = first;
   let end = start + 1;
