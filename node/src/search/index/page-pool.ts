@@ -6,6 +6,7 @@
 import { setImmediate } from "node:timers/promises";
 import { messageOf } from "../../contract/coded-error.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
+import { heapBallast } from "./heap-ballast.ts";
 import type { PackedDocument } from "./packed-document.ts";
 import { claim, type PageBatch, PageThread } from "./page-thread.ts";
 import type { PageInput, PreparePage, StoreKind } from "./prepare-page.ts";
@@ -24,9 +25,9 @@ const MAX_PENDING_BATCHES = 256;
 /** After a thread failed or memory ran short, the next start waits this many times longer. */
 const RESTART_DELAY = 20;
 /** A thread with a full vocabulary, and the pages that wait for it. */
-const THREAD_BYTES = 112 * MIB;
+const THREAD_BYTES = 96 * MIB;
 /** With less spare memory than this, a thread is ended. A commit takes most of it. */
-const RESERVE_BYTES = 80 * MIB;
+const RESERVE_BYTES = 64 * MIB;
 const BATCHES_PER_MEMORY_CHECK = 16;
 /** A thread that keeps the indexing thread waiting for this long counts as hung. */
 const MAX_WAIT_MS = 10_000;
@@ -75,6 +76,7 @@ export class PagePool {
   #open: Batch = { pages: [], bytes: 0 };
   #prepare: PreparePage | undefined;
   #ownBytes = 0;
+  #ballast: object | undefined;
   #sentBatches = 0;
 
   constructor(options: PagePoolOptions) {
@@ -116,6 +118,7 @@ export class PagePool {
     this.recall();
     await Promise.all([...this.#threads].map((thread) => this.#endThread(thread)));
     this.#ownBytes = 0;
+    this.#ballast = undefined;
   }
 
   #send(batch: Batch): void {
@@ -171,6 +174,7 @@ export class PagePool {
     const bytes = sizeOf(page);
     if (bytes <= MAX_SENT_BYTES) this.#ownBytes += bytes + PAGE_COST_BYTES;
     else await this.makeRoom(LARGE_PAGE_BYTES);
+    if (this.#ownBytes >= bytesPerStart) this.#ballast ??= heapBallast();
     if (this.#ownBytes >= bytesPerStart && this.#threads.size < maxExtraThreads) {
       this.#ownBytes = 0;
       // The running threads may not have reached their full size yet.
