@@ -58,7 +58,7 @@ export function reportSetAside({ writer, post }: Omit<CommitDeps, "source">): vo
 const MIN_BATCH_MS = 3_000;
 /** A crash loses at most this much work. */
 const MAX_BATCH_MS = 30_000;
-/** The postings and terms of about 15,000 short pages. They are held in memory until they are committed. */
+/** The postings and terms of about 12,000 short pages. They are held in memory until they are committed. */
 const MAX_BATCH_BYTES = 32 * 1024 * 1024;
 
 /**

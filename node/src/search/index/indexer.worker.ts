@@ -137,7 +137,7 @@ try {
     await indexSkipped(deps, stop.signal);
     await retryFailed(deps, stop.signal);
     if (!stop.signal.aborted) await renewDocuments(deps, stop.signal);
-    // Each of these threads uses about 100 MB.
+    // Each of these threads uses up to 100 MB.
     await Promise.all([documents.end(), pages.end()]);
     if (await isIdle(deps)) post({ kind: "idle", commands: handled });
     await sleep(source.isLoading?.() === true ? LOADING_POLL_MS : options.pollMs);

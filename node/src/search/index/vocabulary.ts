@@ -9,7 +9,7 @@ import { FOUND, FoundWords } from "./found-words.ts";
 import { TermRecords } from "./term-records.ts";
 import { NONE, WordTable } from "./word-table.ts";
 
-/** Beyond this many words, a new vocabulary is started. A word takes up to 80 bytes, and the tables double at 2^19. */
+/** Beyond this many words, a new vocabulary is started. A word takes about 70 bytes. */
 const MAX_WORDS = 500_000;
 /**
  * The limit for the total characters of all terms. Lists of keys and checksums have 64-character words, which would

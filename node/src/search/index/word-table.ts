@@ -4,6 +4,8 @@ import { FOUND, type FoundWords } from "./found-words.ts";
 /** Numbers per slot: the word's two hashes, and the value plus one (0 marks an empty slot). */
 const SLOT = 3;
 const FIRST_SLOTS = 4_096;
+/** The table doubles when this share of its slots is used. */
+const MAX_LOAD = 0.7;
 export const NONE = -1;
 
 /** Takes the result of a loop that only loads memory, which the compiler would otherwise remove. */
@@ -49,7 +51,7 @@ export class WordTable {
 
   /** @param value - a non-negative integer */
   add(first: number, second: number, value: number): void {
-    if (this.#size * 2 * SLOT >= this.#slots.length) this.#grow();
+    if (this.#size > this.#mask * MAX_LOAD) this.#grow();
     this.#put(first, second, value + 1);
     this.#size += 1;
   }
