@@ -1,4 +1,6 @@
 /** Chooses the peers that a query is sent to, and says why the others are skipped. Pure. */
+import { isIndexPeer } from "../../contract/peer-roles.ts";
+import { MAX_SEARCH_PEERS } from "../../contract/search-peers.ts";
 import { type KnownPeer, maySearch } from "../peers/peer-calls.ts";
 import type { PeerHealth } from "./peer-health.ts";
 
@@ -125,8 +127,6 @@ function chooseSummaryCheck(unneeded: readonly KnownPeer[], rules: SelectionRule
 
 /** Default number of peers queried, trusted or not. */
 const DEFAULT_PEERS = 16;
-/** The default maximum if the additional peers are trusted and responsive. */
-const MAX_PEERS = 256;
 /**
  * Maximum number of peers that missed a query and are retried with the next. A peer may have missed it because this
  * node was busy, and its pages would otherwise be missing for minutes.
@@ -150,7 +150,7 @@ function choose(ready: readonly KnownPeer[], rules: SelectionRules): Chosen {
   if (maxPeers !== undefined) return chooseSome(ready, maxPeers, rules);
   const usual = chooseSome(ready, DEFAULT_PEERS, rules);
   const others = ready.filter((peer) => !usual.preferred.includes(peer) && !usual.exploratory.includes(peer));
-  const further = others.filter(({ isTrusted }) => isTrusted).slice(0, MAX_PEERS - DEFAULT_PEERS);
+  const further = others.filter(({ isTrusted }) => isTrusted).slice(0, MAX_SEARCH_PEERS - DEFAULT_PEERS);
   const hasMissed = mayMissAgain(rules);
   return {
     preferred: [...usual.preferred, ...further.filter((peer) => !hasMissed(peer))],
@@ -181,7 +181,7 @@ function skipReason(peer: KnownPeer, { isBreakerOpen, isThrottled }: SelectionRu
  * Sorts the peers by preference. Healthy ones come first, then trusted ones. Trust comes before missed responses,
  * because anyone can send queries with very short deadlines, and could so displace trusted peers in favour of untrusted
  * ones. Next come peers that responded to their last query; otherwise peers that never respond would keep their slots
- * forever. Then the weight decides, and then the expected gain.
+ * forever. Then come those with the role `index`, which answer for others. Then the weight decides, and then the expected gain.
  */
 const byPreference =
   ({ missesOf }: SelectionRules, gains: ReadonlyMap<string, number>) =>
@@ -192,6 +192,7 @@ const byPreference =
       suspicion(a) - suspicion(b) ||
       Number(b.isTrusted) - Number(a.isTrusted) ||
       missesOf(a.nodeId) - missesOf(b.nodeId) ||
+      Number(isIndexPeer(b.roles)) - Number(isIndexPeer(a.roles)) ||
       b.weight - a.weight ||
       gain(b) - gain(a) ||
       (a.nodeId < b.nodeId ? -1 : 1)

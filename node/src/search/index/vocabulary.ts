@@ -3,6 +3,7 @@
  * further work on a page uses the numbers.
  */
 
+import { trimWhenIdle } from "../../platform/lifecycle/idle-memory.ts";
 import { termOf } from "../text/analyzer.ts";
 import { STEMMERS } from "../text/stemmers.ts";
 import { FOUND, FoundWords } from "./found-words.ts";
@@ -11,6 +12,8 @@ import { NONE, WordTable } from "./word-table.ts";
 
 /** Beyond this many words, a new vocabulary is started. A word takes about 70 bytes. */
 const MAX_WORDS = 500_000;
+/** The same while few pages arrive. Stemming their words again takes little time. */
+const MAX_IDLE_WORDS = 50_000;
 /**
  * The limit for the total characters of all terms. Lists of keys and checksums have 64-character words, which would
  * take several times the memory.
@@ -25,10 +28,14 @@ export class Vocabulary {
   /** The words of each language. Languages without a stemmer share theirs. */
   readonly #words = new Map<string, WordTable>();
 
-  get isFull(): boolean {
+  get wordCount(): number {
     let words = 0;
     for (const table of this.#words.values()) words += table.size;
-    return words > MAX_WORDS || this.terms.characters > MAX_CHARACTERS;
+    return words;
+  }
+
+  get isFull(): boolean {
+    return this.wordCount > MAX_WORDS || this.terms.characters > MAX_CHARACTERS;
   }
 
   numberOf(term: string): number {
@@ -83,6 +90,10 @@ export class Vocabulary {
 }
 
 let current = new Vocabulary();
+
+trimWhenIdle(() => {
+  if (current.wordCount > MAX_IDLE_WORDS) current = new Vocabulary();
+});
 
 /** The vocabulary for the next page. Pages analysed with a full one keep it. */
 export function currentVocabulary(): Vocabulary {
