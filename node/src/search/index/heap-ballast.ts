@@ -6,9 +6,15 @@
 
 const BALLAST_BYTES = 24 * 1024 ** 2;
 
-/** A heap object that costs a collection nothing, because an array of fractions has no references. */
-export function heapBallast(): object {
-  const ballast = [0.5];
-  ballast.length = BALLAST_BYTES / Float64Array.BYTES_PER_ELEMENT;
-  return ballast;
+export class HeapBallast {
+  /** An array of fractions has no references, so it costs a collection nothing. */
+  readonly #fractions = [0.5];
+
+  hold(): void {
+    if (this.#fractions.length <= 1) this.#fractions.length = BALLAST_BYTES / Float64Array.BYTES_PER_ELEMENT;
+  }
+
+  release(): void {
+    this.#fractions.length = 0;
+  }
 }

@@ -6,7 +6,7 @@
 import { setImmediate } from "node:timers/promises";
 import { messageOf } from "../../contract/coded-error.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
-import { heapBallast } from "./heap-ballast.ts";
+import { HeapBallast } from "./heap-ballast.ts";
 import type { PackedDocument } from "./packed-document.ts";
 import { claim, type PageBatch, PageThread } from "./page-thread.ts";
 import type { PageInput, PreparePage, StoreKind } from "./prepare-page.ts";
@@ -73,10 +73,10 @@ export class PagePool {
   readonly #threads = new Set<PageThread>();
   /** Batches that were sent, and neither answered nor taken back. Oldest first. */
   readonly #offers = new Map<Batch, Offer>();
+  readonly #ballast = new HeapBallast();
   #open: Batch = { pages: [], bytes: 0 };
   #prepare: PreparePage | undefined;
   #ownBytes = 0;
-  #ballast: object | undefined;
   #sentBatches = 0;
 
   constructor(options: PagePoolOptions) {
@@ -118,7 +118,7 @@ export class PagePool {
     this.recall();
     await Promise.all([...this.#threads].map((thread) => this.#endThread(thread)));
     this.#ownBytes = 0;
-    this.#ballast = undefined;
+    this.#ballast.release();
   }
 
   #send(batch: Batch): void {
@@ -174,7 +174,7 @@ export class PagePool {
     const bytes = sizeOf(page);
     if (bytes <= MAX_SENT_BYTES) this.#ownBytes += bytes + PAGE_COST_BYTES;
     else await this.makeRoom(LARGE_PAGE_BYTES);
-    if (this.#ownBytes >= bytesPerStart) this.#ballast ??= heapBallast();
+    if (this.#ownBytes >= bytesPerStart) this.#ballast.hold();
     if (this.#ownBytes >= bytesPerStart && this.#threads.size < maxExtraThreads) {
       this.#ownBytes = 0;
       // The running threads may not have reached their full size yet.
