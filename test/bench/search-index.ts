@@ -18,6 +18,8 @@ export const PAGES = Number(process.env["BENCH_SEARCH_PAGES"] ?? 100_000);
 /** A hundred pages a second are fast enough. */
 const INDEX_MS = Math.max(30 * 60_000, PAGES * 10);
 const QUERY_MS = 30_000;
+const GENERATED = new URL("./synthetic-pages.ts", import.meta.url);
+const STORED = new URL("./stored-pages.ts", import.meta.url);
 
 export interface FillTime {
   readonly seconds: number;
@@ -53,7 +55,7 @@ export async function fillIndex(file: string, stored?: StoredPages): Promise<Fil
   const indexer = new Indexer(
     {
       file,
-      sourceModule: new URL(stored === undefined ? "./synthetic-pages.ts" : "./stored-pages.ts", import.meta.url).href,
+      sourceModule: (stored === undefined ? GENERATED : STORED).href,
       sourceOptions: stored ?? { pages: PAGES },
       pollMs: 60_000,
       program: "bench",
