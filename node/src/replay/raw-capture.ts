@@ -9,10 +9,10 @@ import { recordTimestamp } from "../archive/captures/record-date.ts";
 import { surt } from "../archive/captures/surt.ts";
 import type { AccessScope } from "../archive/catalog/access.ts";
 import type { CaptureReader, StoredCapture } from "../archive/catalog/stored-capture.ts";
-import type { FileSource } from "../archive/warc/byte-source.ts";
+import { endingWith, type FileSource } from "../archive/warc/byte-source.ts";
 import { digestKey, parseDigest } from "../archive/warc/digest.ts";
 import { openPayload } from "../archive/warc/payload.ts";
-import type { ArchiveRecord, ByteSource, HttpHead, RecordPlace } from "../archive/warc/record.ts";
+import type { ArchiveRecord, HttpHead } from "../archive/warc/record.ts";
 import { readRecordAt } from "../archive/warc/record-reader.ts";
 import { fieldOf } from "../contract/header-field.ts";
 import { isTruncated, TRUNCATED_FIELD } from "../contract/truncation.ts";
@@ -158,17 +158,6 @@ async function openRecord(
     await source[Symbol.asyncDispose]();
     throw error;
   }
-}
-
-/** Ends a file after a record whose length is known. The reader would otherwise read far ahead. */
-function endingWith(source: ByteSource, { offset, length, skip }: RecordPlace): ByteSource {
-  if (length === 0 || skip > 0) return source;
-  const size = Math.min(source.size, offset + length);
-  return {
-    size,
-    read: (position, wanted) => source.read(position, Math.max(0, Math.min(wanted, size - position))),
-    ...(source.readInto && { readInto: source.readInto.bind(source) }),
-  };
 }
 
 /**
