@@ -120,7 +120,7 @@ export class PageRewriter {
     const task = taskOf(capture, request, kind);
     // Other archives choose the ids of their captures, and nothing has checked them.
     const isIdentified = capture.contentId !== undefined && capture.heldBy === undefined;
-    const key = isIdentified ? JSON.stringify([capture.contentId, task]) : undefined;
+    const key = isIdentified ? JSON.stringify([capture.contentId, capture.fileVersion, task]) : undefined;
     const known = key === undefined ? undefined : this.#rewritten.get(key);
     if (known === undefined) return this.#readAndRewrite(capture, { task, kind, key }, signal);
     await capture[Symbol.asyncDispose]();

@@ -31,6 +31,8 @@ export interface RawCapture extends AsyncDisposable {
   readonly body: AsyncIterable<Uint8Array>;
   /** The places of its records, which are the same in every copy of their files. */
   readonly contentId?: string | undefined;
+  /** Of the file with its body. It changes when that file is damaged or repaired. */
+  readonly fileVersion?: string | undefined;
 }
 
 export interface RawCaptureDeps {
@@ -118,6 +120,7 @@ async function readCapture(
     status: http?.status ?? 200,
     headers: cause === undefined ? headers : [[TRUNCATED_FIELD, cause], ...headers],
     contentId: original === undefined ? id : `${id} ${original.id}`,
+    fileVersion: original === undefined ? file.version : original.fileVersion,
     length: held.length,
     body: closing(held.body, open),
     [Symbol.asyncDispose]: () => open.disposeAsync(),
@@ -135,6 +138,7 @@ function contentTypeOf({ contentType }: ArchiveRecord): readonly (readonly [stri
 
 interface HeldRecord extends AsyncDisposable {
   readonly id: string;
+  readonly fileVersion: string | undefined;
   readonly record: ArchiveRecord;
 }
 
@@ -148,6 +152,7 @@ async function openRecord(
     const opened = await readRecordAt(endingWith(source, place), place, signal);
     return {
       id: `${hash} ${place.offset} ${place.skip}`,
+      fileVersion: source.version,
       record: opened.record,
       [Symbol.asyncDispose]: async () => {
         await opened[Symbol.asyncDispose]();

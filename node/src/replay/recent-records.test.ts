@@ -11,7 +11,7 @@ const FILE = pageRecord("http://example.com/", "content");
 const CAPTURE = captureOf({ urlkey: "com,example)/", place: { offset: 0, length: 0, skip: 0 } });
 
 function archive() {
-  const file = { version: "1", isDamaged: false, reads: 0, open: 0 };
+  const file = { version: "1", isDamaged: false, isReusable: true, reads: 0, open: 0 };
   const recent = new RecentRecords({ has: () => file.isDamaged });
   const open = async () => {
     const source = memorySource(FILE);
@@ -24,7 +24,8 @@ function archive() {
       file.reads += 1;
       return source.read(...range);
     };
-    return { ...source, read, path: "", version: file.version, [Symbol.asyncDispose]: () => opened.disposeAsync() };
+    const { version, isReusable } = file;
+    return { ...source, read, path: "", version, isReusable, [Symbol.asyncDispose]: () => opened.disposeAsync() };
   };
   const deps = { captures: memoryCaptures([]), open, recent };
   const get = (capture: StoredCapture = CAPTURE) =>
@@ -57,12 +58,15 @@ test("a short body that is asked for again is kept, until its file changes", asy
   expect([await readsOfBody(), file.open]).toEqual([1, 0]);
 });
 
-test.each([{ version: "2" }, { isDamaged: true }])("a record is read again if its file has %j", async (change) => {
-  const { file, isRead } = archive();
-  await isRead();
-  Object.assign(file, change);
-  expect(await isRead()).toBe(true);
-});
+test.each([{ version: "2" }, { isDamaged: true }, { isReusable: false }])(
+  "a record is read again if its file has %j",
+  async (change) => {
+    const { file, isRead } = archive();
+    await isRead();
+    Object.assign(file, change);
+    expect(await isRead()).toBe(true);
+  },
+);
 
 test("the original of a revisit is looked up each time", async () => {
   const { get, isRead } = archive();

@@ -18,7 +18,7 @@ const BUFFER_BYTES = 300;
 const HEAD_BYTES = 600;
 const FIELD_BYTES = 150;
 
-type Head = Pick<RawCapture, "status" | "headers" | "length" | "contentId">;
+type Head = Pick<RawCapture, "status" | "headers" | "length" | "contentId" | "fileVersion">;
 type Body = Pick<RawCapture, "body"> & AsyncDisposable;
 
 export class RecentRecords {
@@ -38,18 +38,18 @@ export class RecentRecords {
     const { url, timestamp, hash, place, type } = capture;
     // The original of a revisit may get hidden, and a record deep in a member needs the deadline of the look-up.
     if (type === "revisit" || place.skip > 0) return read();
-    // Callers try other copies if a record cannot be opened.
-    if (this.#damaged.has(hash)) return read();
+    // Callers try other copies if a record cannot be opened, and only reading shows that a bucket or a server has failed.
+    if (this.#damaged.has(hash) || source.isReusable !== true) return read();
     const key = `${hash} ${place.offset} ${source.version}`;
     const known = this.#heads.get(key);
     if (known !== undefined) return { ...known, url, timestamp, ...this.#unreadBody(key, known, source, read) };
     const opened = await read();
-    const { status, headers, length, contentId } = opened;
+    const { status, headers, length, contentId, fileVersion } = opened;
     const sizeBytes = headers.reduce(
       (sum, [name, value]) => sum + FIELD_BYTES + name.length + value.length,
       HEAD_BYTES,
     );
-    this.#heads.set(key, { status, headers, length, contentId }, sizeBytes);
+    this.#heads.set(key, { status, headers, length, contentId, fileVersion }, sizeBytes);
     return opened;
   }
 
