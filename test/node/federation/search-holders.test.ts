@@ -72,9 +72,9 @@ test("archives that copy each other by a plain policy answer for each other", {
     await sendNodeCommand(dataDir, "policy-add", { name: "copies", include: ["default"], intervalSeconds: 10 });
 
   const atReader = open.use(new NodeArchive(reader));
-  const search = async () => (await atReader.get(`/api/v1/search?q=${file.word}&timeout_ms=10000`)).json;
-  const statuses = expect.arrayContaining(["ok", "covered"].map((status) => expect.objectContaining({ status })));
-  await expect
-    .poll(search, { timeout: SOON.deadlineMs, interval: SOON.everyMs })
-    .toMatchObject({ total: 2, totalIsLowerBound: false, peers: statuses });
+  const search = async () =>
+    (await atReader.get(`/api/v1/search?q=${file.word}&timeout_ms=10000`)).json as FederatedResponse;
+  const statuses = async () => (await search()).peers.map(({ status }) => status).sort();
+  await expect.poll(statuses, { timeout: SOON.deadlineMs, interval: SOON.everyMs }).toEqual(["covered", "ok"]);
+  expect(await search()).toMatchObject({ total: 2, totalIsLowerBound: false });
 });

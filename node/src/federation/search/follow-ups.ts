@@ -81,8 +81,8 @@ export function combine(first: Outcome, second: Outcome | undefined, { isForDisp
   // A larger size makes an archive list more hits, which could change the order.
   const keys = new Set(known.map(keyOf));
   const same = hits.filter((hit) => keys.has(keyOf(hit)));
-  const rest = same.length === hits.length ? second.leaf.rest : first.leaf.rest;
-  return { ...second, leaf: { ...second.leaf, hits: same, rest } };
+  const { rest, levels } = same.length === hits.length ? second.leaf : first.leaf;
+  return { ...second, leaf: { ...second.leaf, hits: same, rest, levels } };
 }
 
 const isComplete = ({ status }: Outcome): boolean => status === "ok" || status === "incompatible";

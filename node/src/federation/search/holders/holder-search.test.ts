@@ -138,7 +138,7 @@ test("each collection is searched once, so counts are exact, and hits still name
 
 const OVERLAPPING = { a: { files: [0, 2], pages: 170 }, b: { files: [2, 4], pages: 170 } };
 
-test.each([{}, { offset: 200 }, { sort: "oldest" }] as const)(
+test.each([{}, { offset: 50 }, { offset: 90 }, { offset: 200 }, { sort: "oldest" }] as const)(
   "holders whose files overlap give an exact total, although they send only some matches: %o",
   async (more) => {
     const { search } = await federation(OVERLAPPING, { own: { files: [4, 6], pages: 100 } });
@@ -336,4 +336,12 @@ test.each(["index", "owner"])("a collection that the %s lists as one part equals
   expect(resultOf(found)).toEqual(resultOf(await whole.searchAll()));
   const partial = await federation({ index: { files: [0, 1, 2] }, owner }, scenario);
   expect(statuses(await partial.search())).toMatchObject({ owner: "ok" });
+});
+
+test("an archive whose equal collections have shrunk is asked again while another one is silent", async () => {
+  const { search, peers } = await federation({ owner: { files: [0], isDoubled: true }, silent: { files: [2] } });
+  peers["owner"] = handlerOf(archiveOf({ files: [0], pages: 5, isDoubled: true }));
+  peers["silent"] = (_message, signal) => aborted(signal).then(() => ({ status: 504, body: undefined }));
+  const found = await search("plant", { timeoutMs: 2_000 });
+  expect([statuses(found), found.total]).toEqual([{ owner: "ok", silent: "timeout" }, 5]);
 });

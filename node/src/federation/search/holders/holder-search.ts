@@ -167,7 +167,7 @@ export class HolderSearch {
     this.#recordReplaced(patienceMs);
     this.#coverSkipped();
     finished.abort(FINISHED);
-    return new Map(this.#sent().map((nodeId) => [nodeId, this.#requests.get(nodeId)?.outcome]));
+    return new Map(this.#sent().map((nodeId) => [nodeId, this.#outcomeOf(nodeId)]));
   }
 
   /** Sometimes asks a covered peer in the background. Otherwise a holder that withholds matches would never be noticed. */
@@ -279,30 +279,39 @@ export class HolderSearch {
     if (unsent.length > 0) return unsent;
     using patience = new Deadline(this.#deps.clock, patienceMs, signal, noLongerNeeded);
     for (;;) {
-      const pending = holders.filter((nodeId) => this.#requests.get(nodeId)?.outcome === undefined);
+      const pending = holders.filter((nodeId) => this.#outcomeOf(nodeId) === undefined);
       const failed = holders.filter((nodeId) => !pending.includes(nodeId) && !this.#isComplete(nodeId));
       if (failed.length > 0 || pending.length === 0) return failed;
       if (patience.signal.aborted) return pending;
-      await untilAborted(
-        Promise.race(pending.flatMap((nodeId) => this.#requests.get(nodeId)?.done ?? [])),
-        patience.signal,
-      );
+      await untilAborted(Promise.race(this.#responsesOf(pending)), patience.signal);
     }
   }
 
   /**
    * Waits for all responses. A collection may have answered for an equal one of the same archive, and have shrunk since.
    *
-   * @returns the archives that were asked for some of their collections, and have fewer documents in them than listed
+   * @returns at once, the archives that were asked for some of their collections, and have fewer documents than listed
    */
   async #shrunkArchives(signal: AbortSignal): Promise<readonly string[]> {
     const sent = this.#sent();
-    const awaited = [this.#deps.self, ...sent];
-    await untilAborted(Promise.all(awaited.flatMap((nodeId) => this.#requests.get(nodeId)?.done ?? [])), signal);
-    const answered = sent.filter((nodeId) => this.#requests.get(nodeId)?.outcome?.status === "ok");
-    return answered.filter(
-      (nodeId) => this.isNarrowed(nodeId) && !this.#isComplete(nodeId) && !this.#failed.has(nodeId),
-    );
+    const partly = sent.filter((nodeId) => this.isNarrowed(nodeId) && !this.#failed.has(nodeId));
+    for (;;) {
+      const shrunk = partly.filter((nodeId) => this.#outcomeOf(nodeId)?.status === "ok" && !this.#isComplete(nodeId));
+      if (shrunk.length > 0) return shrunk;
+      const pending = partly.filter((nodeId) => this.#outcomeOf(nodeId) === undefined);
+      if (pending.length === 0 || signal.aborted) break;
+      await untilAborted(Promise.race(this.#responsesOf(pending)), signal);
+    }
+    await untilAborted(Promise.all(this.#responsesOf([this.#deps.self, ...sent])), signal);
+    return [];
+  }
+
+  #outcomeOf(nodeId: string): Outcome | undefined {
+    return this.#requests.get(nodeId)?.outcome;
+  }
+
+  #responsesOf(nodeIds: readonly string[]): readonly Promise<void>[] {
+    return nodeIds.flatMap((nodeId) => this.#requests.get(nodeId)?.done ?? []);
   }
 
   /** Fewer documents than listed mean that an index is being rebuilt, or that rules have become stricter. */
