@@ -19,6 +19,8 @@ export interface RawCapture extends AsyncDisposable {
   readonly body: AsyncIterable<Uint8Array>;
   /** Tells its content from that of other captures with the same URL and time; absent if nothing does. */
   readonly contentId?: string | undefined;
+  /** Of the local file with its body. It changes when that file is damaged or repaired. */
+  readonly fileVersion?: string | undefined;
   /** Id of the node or other archive that it comes from; absent: this one. */
   readonly heldBy?: string;
   /** The address from which it is read, if it comes from a Memento or CDX archive. */
