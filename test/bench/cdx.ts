@@ -19,6 +19,8 @@ import { percentile, table } from "./table.ts";
 const CAPTURES = Number(process.env["BENCH_CDX_CAPTURES"] ?? 1_000_000);
 const PER_FILE = 50_000;
 const LOOKUPS = 2_000;
+/** In the first round, node and client still compile their code. */
+const HTTPS_ROUNDS = 6;
 /** A large odd step visits URLs all over the index. */
 const STEP = 7_919;
 const BATCHES = 100;
@@ -27,6 +29,11 @@ const CALL_MS = 60_000;
 
 const urlOf = (id: number): string => `https://host${id % 5_000}.example.org/path/${id}/page.html?id=${id}`;
 
+/** No URL is in two rounds, so no cache helps. */
+function urlsOfRound(round: number): readonly string[] {
+  return Array.from({ length: LOOKUPS }, (_none, turn) => urlOf(((round * LOOKUPS + turn) * STEP) % CAPTURES));
+}
+
 export async function run(): Promise<void> {
   await using dir = await tempDir("bench-cdx");
   const dataDir = process.env["BENCH_CDX_DIR"] ?? dir.path;
@@ -34,7 +41,7 @@ export async function run(): Promise<void> {
   const index = new CaptureIndex({ files: catalogFiles(dataDir), readers: 2, onDamage: () => {} });
   await index.open(AbortSignal.timeout(60_000));
   await fill(index, dataDir);
-  const urls = Array.from({ length: LOOKUPS }, (_none, turn) => urlOf((turn * STEP) % CAPTURES));
+  const urls = urlsOfRound(0);
   const inProcess = await times(urls, async (url) => {
     const range = { keyFrom: surt(url), keyTo: undefined, timeFrom: undefined, timeTo: undefined, descending: false };
     let found = 0;
@@ -48,7 +55,9 @@ export async function run(): Promise<void> {
   const bare = await times(urls, (url) => statement.all(surt(url)).length);
   await using node = await startArchiveNode({ dataDir });
   await using archive = new NodeArchive(node);
-  const overHttps = await times(urls, async (url) => (await archive.cdx(url)).length);
+  const overHttps: number[][] = [];
+  for (let round = 0; round < HTTPS_ROUNDS; round += 1)
+    overHttps.push(await times(urlsOfRound(round), async (url) => (await archive.cdx(url)).length));
   const row = (name: string, values: readonly number[]) => [
     name,
     ...[0.5, 0.95, 0.99].map((p) => percentile(values, p)),
@@ -56,7 +65,8 @@ export async function run(): Promise<void> {
   const rows = [
     row("SQLite statement", bare),
     row("capture index", inProcess),
-    row("GET /cdx over HTTPS", overHttps),
+    row("GET /cdx over HTTPS, after the start", overHttps[0] ?? []),
+    row("GET /cdx over HTTPS, later", overHttps.slice(1).flat()),
     row(`${BATCH_ROWS} captures from the middle of a domain with all`, middle),
   ];
   console.log(table([`${CAPTURES} captures, ms`, "p50", "p95", "p99"], rows));
