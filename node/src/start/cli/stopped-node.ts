@@ -128,5 +128,5 @@ async function stoppedNode(dataDir: string, name: CommandName, opened: AsyncDisp
 }
 
 function needsNode(): never {
-  throw new Error("this command needs a running node, and none runs on this folder");
+  throw new ControlError("REFUSED", { message: "this command needs a running node, and none runs on this folder" });
 }
