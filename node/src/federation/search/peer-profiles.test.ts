@@ -10,6 +10,7 @@ import {
 import { fastPeer, localServices, onePageResponse, statuses } from "../../../../test/testkit/one-page-archives.ts";
 import { packSample } from "../../protocol/document-samples.ts";
 import { hostFilterOf } from "../../protocol/host-filter.ts";
+import { INVENTORY } from "../../protocol/inventory.ts";
 import type { ProfileMessage } from "../../protocol/profile.ts";
 import type { KnownPeer } from "../peers/peer-calls.ts";
 import { PeerProfiles } from "./peer-profiles.ts";
@@ -155,7 +156,8 @@ const PEER: KnownPeer = {
 /** The summaries of one peer, which responds with the current `response`. */
 async function summaryOf(response: () => Promise<number>) {
   const clock = createFakeClock();
-  const json = async () => ({ status: await response(), headers: {}, body: profileWith("www.peer.example") });
+  const headers = { [INVENTORY.header]: "1" };
+  const json = async () => ({ status: await response(), headers, body: profileWith("www.peer.example") });
   const profiles = new PeerProfiles({
     calls: { json },
     directory: { known: () => [PEER] },
@@ -189,6 +191,14 @@ test("a summary that was in flight when the archive was proved wrong is discarde
   later.resolve(200);
   await settled();
   expect(isKnown()).toBe(false);
+});
+
+test("an archive whose summary lacked a new page still has its inventory", async () => {
+  const { clock, profiles, isKnown } = await summaryOf(async () => 200);
+  profiles.disproved(PEER.nodeId);
+  clock.advance(30_000);
+  await settled();
+  expect([isKnown(), profiles.hasInventory("public", PEER.nodeId)]).toEqual([false, true]);
 });
 
 test("more than sixteen archives are queried if they are trusted and responsive", async () => {

@@ -37,7 +37,6 @@ export interface PeerProfilesDeps {
 interface CachedProfile {
   readonly profile: Profile;
   readonly etag: string | undefined;
-  readonly hasInventory: boolean;
   readonly atMs: number;
 }
 
@@ -46,6 +45,8 @@ export class PeerProfiles {
   readonly #profiles = new Map<string, CachedProfile>();
   /** Until when peers count as having no summary. */
   readonly #unavailableUntilMs = new Map<string, number>();
+  /** Node ids, by the key of the summary that announced it. An outdated summary says nothing about the inventory. */
+  readonly #withInventory = new Map<string, string>();
   readonly #activeUntilMs = new Map<Audience, number>();
   readonly #closed = new AbortController();
   /** Peers that were known at the last full refresh. */
@@ -65,7 +66,7 @@ export class PeerProfiles {
 
   /** Whether a peer announced its inventory with its summary. */
   readonly hasInventory = (audience: Audience, nodeId: string): boolean =>
-    this.#profiles.get(keyOf(audience, nodeId))?.hasInventory === true;
+    this.#withInventory.has(keyOf(audience, nodeId));
 
   /** Call for each query: starts fetching summaries for this audience, immediately for new peers. */
   want(audience: Audience): void {
@@ -145,9 +146,10 @@ export class PeerProfiles {
     // The last summary of an overloaded peer stays valid until it expires; without it the peer would get even more
     // queries. A summary requested before the peer was proved wrong is discarded.
     if (response === undefined || OVERLOAD_STATUSES.has(response.status) || this.#isUnavailable(nodeId)) return;
-    const hasInventory = response.headers[INVENTORY.header] !== undefined;
+    if (response.headers[INVENTORY.header] === undefined) this.#withInventory.delete(key);
+    else this.#withInventory.set(key, nodeId);
     if (response.status === 304 && known !== undefined) {
-      this.#profiles.set(key, { ...known, hasInventory, atMs: this.#nowMs });
+      this.#profiles.set(key, { ...known, atMs: this.#nowMs });
       return;
     }
     const profile = response.status === 200 ? readProfile(response.body, ANALYZER) : undefined;
@@ -156,12 +158,15 @@ export class PeerProfiles {
       if (isUnsupported(response.status)) this.#unavailableUntilMs.set(nodeId, this.#nowMs + UNAVAILABLE_RETRY_MS);
       return;
     }
-    this.#profiles.set(key, { profile, etag: response.headers["etag"], hasInventory, atMs: this.#nowMs });
+    this.#profiles.set(key, { profile, etag: response.headers["etag"], atMs: this.#nowMs });
     onProfile(audience, nodeId, profile);
   }
 
   #dropExpired(): void {
     for (const [key, { atMs }] of this.#profiles) if (this.#nowMs - atMs > TTL_MS) this.#profiles.delete(key);
+    for (const [key, nodeId] of this.#withInventory) {
+      if (!this.#profiles.has(key) && !this.#unavailableUntilMs.has(nodeId)) this.#withInventory.delete(key);
+    }
     for (const [nodeId, untilMs] of this.#unavailableUntilMs) {
       if (untilMs <= this.#nowMs) this.#unavailableUntilMs.delete(nodeId);
     }
