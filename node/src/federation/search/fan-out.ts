@@ -324,8 +324,9 @@ function merge(search: Search, outcomes: Outcomes, merging: Merging): Results {
     .map(({ peer: { nodeId }, status }) =>
       archiveReport({ nodeId, status, documents: statistics.documentsOf(request, nodeId) }),
     );
-  const silent = [...search.skipped, ...pendingTrials];
-  const skipped = silent.filter(({ node_id }) => search.holders?.isSkippedButCovered(node_id) !== true);
+  const { covered = [], skipped = [] } = Object.groupBy([...search.skipped, ...pendingTrials], ({ node_id }) =>
+    search.holders?.isSkippedButCovered(node_id) === true ? "covered" : "skipped",
+  );
   const responded = new Set(leaves.map(({ nodeId }) => nodeId));
   const missing = [self, ...outcomes.peers.keys(), ...skipped.map(({ node_id }) => node_id)]
     .filter((nodeId) => !responded.has(nodeId))
@@ -343,16 +344,16 @@ function merge(search: Search, outcomes: Outcomes, merging: Merging): Results {
       : mergeByDate(leaves, query.order, untrusted);
   // After the request for long lists there is nothing more to ask for.
   const settled = merging.front === undefined ? merged.settled : Number.POSITIVE_INFINITY;
-  return { outcomes, leaves, merged: { ...merged, settled }, skipped: [...skipped, ...coveredPeers(search, silent)] };
+  return { outcomes, leaves, merged: { ...merged, settled }, skipped: [...skipped, ...coveredPeers(search, covered)] };
 }
 
 /** Their documents are already in the statistics of those that answered for them. */
 function coveredPeers(
   { holders, statistics, request }: Search,
-  silent: readonly ArchiveReport[],
+  skippedButCovered: readonly ArchiveReport[],
 ): readonly ArchiveReport[] {
   if (holders === undefined) return [];
-  const skipped = silent.map(({ node_id }) => node_id).filter((nodeId) => holders.isSkippedButCovered(nodeId));
+  const skipped = skippedButCovered.map(({ node_id }) => node_id);
   return [...holders.covered.map(({ nodeId }) => nodeId), ...skipped].map((nodeId) =>
     holders.isUnrelated(nodeId)
       ? unrelatedReport(nodeId)

@@ -45,7 +45,7 @@ export class PeerProfiles {
   readonly #profiles = new Map<string, CachedProfile>();
   /** Until when peers count as having no summary. */
   readonly #unavailableUntilMs = new Map<string, number>();
-  /** Node ids, by the key of the summary that announced it. An outdated summary says nothing about the inventory. */
+  /** The peers that announced an inventory, by the key of their summary. They keep it if that summary proves wrong. */
   readonly #withInventory = new Map<string, string>();
   readonly #activeUntilMs = new Map<Audience, number>();
   readonly #closed = new AbortController();

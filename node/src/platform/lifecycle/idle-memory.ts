@@ -50,7 +50,7 @@ export class IdleMemory {
 
 const trims = new Set<() => void>();
 
-/** Has a cache of the calling thread shrunk every 30 s, unless the thread is busy. */
+/** Calls `trim` every 30 s while the calling thread is not busy. A function that is added twice runs once. */
 export function trimWhenIdle(trim: () => void): void {
   trims.add(trim);
 }

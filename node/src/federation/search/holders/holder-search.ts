@@ -290,7 +290,7 @@ export class HolderSearch {
   /**
    * Waits for all responses. A collection may have answered for an equal one of the same archive, and have shrunk since.
    *
-   * @returns at once, the archives that were asked for some of their collections, and have fewer documents than listed
+   * @returns as soon as there are any: the archives that searched only some collections, and found fewer documents than listed
    */
   async #shrunkArchives(signal: AbortSignal): Promise<readonly string[]> {
     const sent = this.#sent();
