@@ -9,8 +9,8 @@ import { runInNewContext } from "node:vm";
 const CHECK_MS = 30_000;
 /** Event loop utilization above which the thread is not idle. A collection takes about 0.1 s. */
 const BUSY = 0.2;
-/** Less is not worth a collection. */
-const GROWTH_BYTES = 8 * 1024 ** 2;
+/** Less is not worth a collection. Each of a node's dozen threads can keep this much garbage. */
+const GROWTH_BYTES = 2 * 1024 ** 2;
 /** A collection pauses its thread for longer the larger the heap, so larger heaps are not collected here. */
 const MAX_HEAP_BYTES = 128 * 1024 ** 2;
 /** Minimum time between collections, so that a lightly used archive does not collect constantly. */

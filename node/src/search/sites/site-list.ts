@@ -1,6 +1,6 @@
 /**
  * Lists the sites of collections. Each member of an archive derives them from its catalog: in the background once no files
- * have arrived for a moment, and whenever a reader asks. Without recent readers, the thread ends with its work.
+ * have arrived for a moment, and whenever a reader asks. Without recent readers, the thread ends when idle.
  */
 import { setTimeout as pause } from "node:timers/promises";
 import { isDarkCopy } from "../../archive/access.ts";
@@ -18,7 +18,7 @@ import type { Hiding } from "../../archive/withdrawals/hidden-captures.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { SiteSetting } from "../../contract/settings/sites.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
-import { WorkerCalls } from "../../platform/threads/worker-calls.ts";
+import { THREAD_IDLE_MS, WorkerCalls } from "../../platform/threads/worker-calls.ts";
 import { removeDatabase } from "../index/schema.ts";
 import type { ViewInput } from "./site-view.ts";
 
@@ -68,17 +68,21 @@ export class SiteList implements SiteListService {
   readonly #texts = new WeakMap<object, string>();
   #notes: { readonly of: readonly SiteSetting[]; readonly in: ReadonlyMap<string, SiteSetting[]> } | undefined;
   #following: Promise<void> = Promise.resolve();
-  /** Calls wait for it, so that they do not reach a thread that is ending. */
-  #ending: Promise<void> = Promise.resolve();
+  /** Calls wait for it, so that they do not reach a damaged database. */
+  #discarding: Promise<void> = Promise.resolve();
   /** Set while there are recent readers. */
   #readerTimer: NodeJS.Timeout | undefined;
-  /** Work that uses the thread. */
-  #jobs = 0;
 
   constructor(parts: SiteListParts) {
     this.#parts = parts;
     const url = new URL("./site-list.worker.ts", import.meta.url);
-    this.#thread = new WorkerCalls({ url, name: "site list", workerData: parts.files });
+    this.#thread = new WorkerCalls({
+      url,
+      name: "site list",
+      workerData: parts.files,
+      idleMs: THREAD_IDLE_MS,
+      isKept: () => this.#readerTimer !== undefined,
+    });
   }
 
   start(): void {
@@ -109,7 +113,6 @@ export class SiteList implements SiteListService {
   }
 
   async frontPages(collections: readonly string[], limit: number, signal: AbortSignal): Promise<readonly FrontPages[]> {
-    using _job = this.#beginJob();
     await this.#update(signal);
     const found: FrontPages[] = [];
     for (const collection of collections) {
@@ -122,10 +125,9 @@ export class SiteList implements SiteListService {
   }
 
   async #read<T>(collection: string, call: (view: ViewInput) => Promise<T>): Promise<T | undefined> {
-    using _job = this.#beginJob();
     clearTimeout(this.#readerTimer);
     this.#readerTimer = setTimeout(() => void this.#afterReaders(), READER_IDLE_MS).unref();
-    await this.#ending;
+    await this.#discarding;
     const config = this.#parts.settings.get("collections", collection)?.value;
     if (config === undefined) return undefined;
     return await call(this.#viewOf(config)).catch((error: unknown) => {
@@ -180,8 +182,7 @@ export class SiteList implements SiteListService {
   }
 
   async #update(signal: AbortSignal): Promise<void> {
-    using _job = this.#beginJob();
-    await this.#ending;
+    await this.#discarding;
     const views = this.#parts.settings
       .list("collections")
       .filter((config) => !isDarkCopy(config))
@@ -190,7 +191,7 @@ export class SiteList implements SiteListService {
     while (await this.#thread.call("isRunning", undefined, signal)) await pause(POLL_MS, undefined, { signal });
   }
 
-  /** Lets the counting that readers have caused finish; the thread then ends. */
+  /** Lets the counting that readers have caused finish; the thread then becomes idle. */
   async #afterReaders(): Promise<void> {
     const { signal } = this.#lifetime;
     this.#readerTimer = undefined;
@@ -201,23 +202,9 @@ export class SiteList implements SiteListService {
     });
   }
 
-  #beginJob(): Disposable {
-    this.#jobs += 1;
-    return {
-      [Symbol.dispose]: () => {
-        this.#jobs -= 1;
-        this.#endIfIdle();
-      },
-    };
-  }
-
-  #endIfIdle(): void {
-    if (this.#jobs === 0 && this.#readerTimer === undefined) this.#ending = this.#thread.abandon();
-  }
-
   #discardIfDamaged(error: unknown): void {
     if (!(error instanceof StorageError && error.code === "INDEX_DAMAGED")) return;
-    this.#ending = this.#thread
+    this.#discarding = this.#thread
       .abandon()
       .then(() => removeDatabase(this.#parts.files.sites))
       .catch(this.#parts.failed);
