@@ -11,9 +11,10 @@ import type { KnownPeer } from "../../peers/peer-calls.ts";
 import type { Leaf } from "../leaf-response.ts";
 import { noLongerNeeded, type Outcome, type PeerClient, type PeerQuery } from "../peer-client.ts";
 import type { PeerHealth } from "../peer-health.ts";
-import { type Cover, chooseHolders, coverOfSkipped, type Standing } from "./choose-holders.ts";
+import { type Cover, chooseHolders, type Standing } from "./choose-holders.ts";
 import type { PeerInventories } from "./peer-inventories.ts";
 import type { Share } from "./shares.ts";
+import { SkippedPeers } from "./skipped-peers.ts";
 
 export interface HolderSearchDeps {
   readonly self: string;
@@ -47,16 +48,13 @@ export class HolderSearch {
   readonly #peers: ReadonlyMap<string, KnownPeer>;
   readonly #shares: readonly Share[];
   readonly #byArchive: ReadonlyMap<string, readonly Share[]>;
-  /** The shares of the peers that were not selected. They answer for nobody, but others may answer for them. */
-  readonly #skipped: ReadonlyMap<string, readonly Share[]>;
+  readonly #skipped: SkippedPeers;
   /** The archives whose inventories have parts, also in collections that the request does not name. */
   readonly #listed: ReadonlySet<string>;
   readonly #order: ReadonlyMap<string, number>;
   readonly #failed = new Set<string>();
   readonly #requests = new Map<string, Request>();
   #cover: Cover;
-  /** By node id; known after the first responses. */
-  readonly #coverOfSkipped = new Map<string, Cover["answeredBy"]>();
 
   private constructor(
     deps: HolderSearchDeps,
@@ -70,10 +68,7 @@ export class HolderSearch {
     const isSelected = ({ nodeId }: Share): boolean => nodeId === deps.self || peers.has(nodeId);
     this.#shares = shares.filter(isSelected);
     this.#byArchive = Map.groupBy(this.#shares, ({ nodeId }) => nodeId);
-    this.#skipped = Map.groupBy(
-      shares.filter((share) => !isSelected(share)),
-      ({ nodeId }) => nodeId,
-    );
+    this.#skipped = new SkippedPeers(shares.filter((share) => !isSelected(share)));
     this.#order = new Map(Array.from(this.#byArchive.keys(), (nodeId) => [nodeId, deps.random()]));
     this.#cover = this.#choose();
   }
@@ -102,13 +97,12 @@ export class HolderSearch {
 
   /** Includes the skipped peers for which others have answered. */
   get cover(): Cover {
-    const ofSkipped = [...this.#coverOfSkipped.values()].flatMap((answeredBy) => [...answeredBy]);
-    return { ...this.#cover, answeredBy: new Map([...this.#cover.answeredBy, ...ofSkipped]) };
+    return { ...this.#cover, answeredBy: new Map([...this.#cover.answeredBy, ...this.#skipped.answeredBy]) };
   }
 
   /** Whether others have answered for a peer that was not selected, or it has none of the named collections. */
   isSkippedButCovered(nodeId: string): boolean {
-    return !this.#peers.has(nodeId) && (this.#coverOfSkipped.has(nodeId) || this.isUnrelated(nodeId));
+    return !this.#peers.has(nodeId) && (this.#skipped.isCovered(nodeId) || this.isUnrelated(nodeId));
   }
 
   get asked(): readonly KnownPeer[] {
@@ -165,7 +159,7 @@ export class HolderSearch {
       this.#cover = this.#choose();
     }
     this.#recordReplaced(patienceMs);
-    this.#coverSkipped();
+    this.#skipped.coverWith(this.#answered(), { self, standingOf: (nodeId) => this.#standingOf(nodeId) });
     finished.abort(FINISHED);
     return new Map(this.#sent().map((nodeId) => [nodeId, this.#outcomeOf(nodeId)]));
   }
@@ -189,17 +183,10 @@ export class HolderSearch {
     return this.asked.map(({ nodeId }) => nodeId).filter((nodeId) => this.#isSent(nodeId));
   }
 
-  #coverSkipped(): void {
-    if (this.#skipped.size === 0) return;
-    const complete = new Set([...this.#byArchive.keys()].filter((nodeId) => this.#isComplete(nodeId)));
-    const searched = new Set(
-      [...this.#cover.searched].filter(({ nodeId }) => complete.has(nodeId) && this.#isSent(nodeId)),
-    );
-    const rules = { self: this.#deps.self, standingOf: (nodeId: string) => this.#standingOf(nodeId) };
-    for (const [nodeId, shares] of this.#skipped) {
-      const answeredBy = coverOfSkipped(shares, searched, rules);
-      if (answeredBy !== undefined) this.#coverOfSkipped.set(nodeId, answeredBy);
-    }
+  /** The searched shares of the archives whose responses are complete. */
+  #answered(): ReadonlySet<Share> {
+    const complete = new Set([...this.#byArchive.keys()].filter((id) => this.#isComplete(id) && this.#isSent(id)));
+    return new Set([...this.#cover.searched].filter(({ nodeId }) => complete.has(nodeId)));
   }
 
   #recordReplaced(patienceMs: number): void {
