@@ -14,7 +14,7 @@ export function commandLinePage(): string {
     "# Command line",
     GENERATED,
     `\`archive-node COMMAND --help\` shows the same in a terminal. The commands \`crawl\`, \`peer\`, \`policy\` and \`withdraw\` work whether a node is running on the
-data folder or not. They work [in any pod](../guides/replicas.md#commands-in-any-pod). [Exit codes](errors.md#exit-codes).`,
+data folder or not, except \`peer check\`, \`peer invite\` and \`peer accept\`. They work [in any pod](../guides/replicas.md#commands-in-any-pod). [Exit codes](errors.md#exit-codes).`,
     table(
       ["command", "effect"],
       commands.map(([name, declaration]) => [`[${code(name)}](#${name.replaceAll(" ", "-")})`, summaryOf(declaration)]),

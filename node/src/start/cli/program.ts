@@ -11,7 +11,8 @@ export interface Invocation<N extends Name = Name> {
 
 const FOOTER = `
 archive-node COMMAND --help shows the options of a command.
-The commands crawl, session, peer, policy, relay, withdraw and withdraw-page work whether a node is running on the data folder or not.
+The commands crawl, session, peer, policy, relay, withdraw and withdraw-page work whether a node is running on the data folder or not,
+except peer check, peer invite and peer accept.
 A running read replica forwards commands to the primary, except verify.
 `;
 
