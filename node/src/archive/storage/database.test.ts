@@ -1,3 +1,4 @@
+import { statSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
@@ -36,4 +37,16 @@ test("a file of a later schema is refused with advice, and not modified", async 
   const database = openForWriting(file, [FIRST, SECOND]);
   expect(database.prepare("SELECT y FROM a").get()).toEqual({ y: "new" });
   database.close();
+});
+
+test("the write-ahead log shrinks again after a large transaction", async () => {
+  await using folder = await tempDir("wal");
+  const file = join(folder.path, "test.db");
+  using database = openForWriting(file, ["CREATE TABLE blobs(bytes BLOB)"]);
+  const walMibAfter = (bytes: number) => {
+    database.prepare("INSERT INTO blobs VALUES (zeroblob(?))").run(bytes);
+    return statSync(`${file}-wal`).size / 2 ** 20;
+  };
+  expect(walMibAfter(24 * 2 ** 20)).toBeGreaterThan(24);
+  expect(walMibAfter(1)).toBeLessThanOrEqual(16);
 });
