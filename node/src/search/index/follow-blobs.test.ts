@@ -3,9 +3,10 @@ import { IDLE_THREAD as THREAD } from "../../../../test/testkit/idle-thread.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { StorageError } from "../../archive/storage/errors.ts";
 import { removeWithdrawn } from "./commits.ts";
-import { type FollowDeps, followBlobs, retryFailed } from "./follow-blobs.ts";
+import { type FollowDeps, followBlobs, indexSkipped, retryFailed } from "./follow-blobs.ts";
 import { IndexWriter } from "./index-writer.ts";
 import type { IndexerEvent } from "./indexer.ts";
+import { loadExtraction } from "./load-extraction.ts";
 import { openReader, openWriter } from "./schema.ts";
 import type { IndexSource, SourceCapture } from "./source.ts";
 
@@ -345,4 +346,28 @@ test("while many blobs wait, the first pages are searchable after seconds, and l
   const visible = await visibleBefore(`${dir.path}/fulltext.db`, 100, 1_000);
   const commits = visible.filter((count, at) => at > 0 && count !== visible[at - 1]);
   expect(commits).toEqual([3, 6, 12, 24, 48, 78]);
+});
+
+test.each([
+  { kind: "without captures", isOff: false, isSkipped: false },
+  { kind: "whose full text is off", isOff: true, isSkipped: false },
+  { kind: "whose full text was switched on again", isOff: false, isSkipped: true },
+])("a command ends the work on many blobs $kind", async ({ isOff, isSkipped }) => {
+  await using dir = await tempDir("follow");
+  using database = openWriter(`${dir.path}/fulltext.db`);
+  const writer = new IndexWriter(database);
+  const blobs = Array.from({ length: 100 }, (_none, at) => ({ ...BLOB, sequence: at + 1 }));
+  const source: IndexSource = {
+    ...manyCaptures([], () => {}),
+    blobsAfter: async (sequence, limit) => blobs.slice(sequence, sequence + limit),
+    captures: async function* () {},
+  };
+  const deps = { source, writer, post: () => {}, nowMs: () => 0, ...THREAD, isOff: () => isOff };
+  const stop = new AbortController();
+  await loadExtraction();
+  if (isSkipped) await followBlobs({ ...deps, isOff: () => true }, stop.signal);
+  // Like a command or the heartbeat, this needs a turn of the event loop.
+  setImmediate(() => stop.abort());
+  await (isSkipped ? indexSkipped : followBlobs)(deps, stop.signal);
+  expect(isSkipped ? writer.skipped.firsts().get(BLOB.collection) : writer.cursor.sequence).toBeLessThan(5);
 });

@@ -4,6 +4,7 @@
  * that it does not stop the others.
  */
 
+import { setImmediate } from "node:timers/promises";
 import { isFileFault, StorageError } from "../../archive/storage/errors.ts";
 import { messageOf } from "../../contract/coded-error.ts";
 import {
@@ -70,20 +71,29 @@ async function indexAll(deps: FollowDeps, { blobs, ...pass }: WaitingBlobs, sign
   let commitsEachBlob = false;
   await using reader = new ReadAhead(deps);
   for (const [index, blob] of blobs.entries()) {
-    if (deps.isOff?.(blob.collection)) {
-      skip(deps, blob);
-      continue;
+    if (deps.isOff?.(blob.collection)) skip(deps, blob);
+    else {
+      const attempts = deps.writer.begin();
+      // A thread died in the batch that began here. Reading and committing blob by blob lets the next crash identify the blob.
+      commitsEachBlob ||= attempts > 1;
+      const following = () => blobs.slice(index + 1).filter(({ collection }) => !deps.isOff?.(collection));
+      const work = { blob, ...pass, ...(!commitsEachBlob && { ahead: { reader, following } }) };
+      await indexNext(deps, work, attempts, signal);
+      if (commitsEachBlob) commit(deps);
     }
-    const attempts = deps.writer.begin();
-    // A thread died in the batch that began here. Reading and committing blob by blob lets the next crash identify the blob.
-    commitsEachBlob ||= attempts > 1;
-    const following = () => blobs.slice(index + 1).filter(({ collection }) => !deps.isOff?.(collection));
-    const work = { blob, ...pass, ...(!commitsEachBlob && { ahead: { reader, following } }) };
-    await indexNext(deps, work, attempts, signal);
-    if (commitsEachBlob) commit(deps);
     // After a withdrawal, the list may contain blobs that are gone.
-    if (signal.aborted || (await removeWithdrawn(deps, signal)).size > 0) return;
+    if ((await afterBlob(deps, signal)).size > 0 || signal.aborted) return;
   }
+}
+
+/**
+ * Yields to commands and the heartbeat, which a blob with few captures does not do.
+ *
+ * @returns the sequences of the blobs that were withdrawn meanwhile
+ */
+export async function afterBlob(deps: FollowDeps, signal: AbortSignal): Promise<ReadonlySet<number>> {
+  await setImmediate();
+  return signal.aborted ? new Set() : await removeWithdrawn(deps, signal);
 }
 
 function skip(deps: FollowDeps, blob: SourceBlob): void {
@@ -104,7 +114,7 @@ export async function indexSkipped(deps: FollowDeps, signal: AbortSignal): Promi
     if (blob?.sequence === sequence) await indexSkippedBlob(deps, blob, signal);
     else deps.writer.skipped.remove(sequence);
     reportSkipped(deps);
-    await removeWithdrawn(deps, signal);
+    await afterBlob(deps, signal);
     await followBlobs(deps, signal);
   }
 }
@@ -138,12 +148,12 @@ const crashReason = ({ lastEnd }: FollowDeps, crashes: number): string =>
  * when no new blobs are waiting.
  */
 export async function retryFailed(deps: FollowDeps, signal: AbortSignal): Promise<void> {
-  const claim = () => deps.writer.claimFailed(deps.program, bucketTurn(deps));
-  for (let claimed = claim(); claimed !== undefined && !signal.aborted; claimed = claim()) {
+  const claim = () => (signal.aborted ? undefined : deps.writer.claimFailed(deps.program, bucketTurn(deps)));
+  for (let claimed = claim(); claimed !== undefined; claimed = claim()) {
     const [blob] = await deps.source.blobsAfter(claimed - 1, 1);
     if (blob?.sequence === claimed) await retry(deps, blob, signal);
     // A bucket request may be slow to fail. Changes made meanwhile must not wait for the next retry.
-    await removeWithdrawn(deps, signal);
+    await afterBlob(deps, signal);
     await followBlobs(deps, signal);
   }
 }

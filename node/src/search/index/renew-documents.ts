@@ -3,8 +3,8 @@
  * they take priority. The index stays searchable throughout.
  */
 import { setImmediate } from "node:timers/promises";
-import { CommitSchedule, commit, removeWithdrawn } from "./commits.ts";
-import { type FollowDeps, followBlobs } from "./follow-blobs.ts";
+import { CommitSchedule, commit } from "./commits.ts";
+import { afterBlob, type FollowDeps, followBlobs } from "./follow-blobs.ts";
 import { indexBlob } from "./index-blob.ts";
 import { isDatabaseError } from "./schema.ts";
 
@@ -15,7 +15,7 @@ export async function renewDocuments(deps: FollowDeps, signal: AbortSignal): Pro
   if (blobs.length > 0) post({ kind: "renewing", files: blobs.length });
   for (const sequence of blobs) {
     await renewBlob(deps, sequence, signal);
-    await removeWithdrawn(deps, signal);
+    await afterBlob(deps, signal);
     await followBlobs(deps, signal);
     if (signal.aborted) return;
   }
