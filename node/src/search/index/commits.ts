@@ -2,7 +2,7 @@
 import { setImmediate } from "node:timers/promises";
 import type { IndexWriter } from "./index-writer.ts";
 import type { IndexerEvent } from "./indexer.ts";
-import type { IndexSource } from "./source.ts";
+import type { IndexSource, WithdrawnBlob } from "./source.ts";
 
 /** Blobs fetched per listing. Their pages are committed at the end of the list at the latest. */
 export const BLOBS_PER_LISTING = 1_000;
@@ -35,14 +35,22 @@ export async function removeWithdrawn(
     if (withdrawn.length === 0) return removed;
     commit({ writer, post });
     for (const one of withdrawn) {
-      while (!writer.remove(one)) {
-        await setImmediate();
-        if (signal.aborted) return removed;
+      if (await removeBlob(writer, one, signal)) {
+        removed.add(one.blob);
+        post({ kind: "withdrawn", ...one });
       }
-      removed.add(one.blob);
-      post({ kind: "withdrawn", ...one });
+      if (signal.aborted) return removed;
     }
     reportSetAside({ writer, post });
+  }
+}
+
+/** Yields to commands and the heartbeat after each step, also the last. @returns whether nothing is left */
+async function removeBlob(writer: IndexWriter, blob: WithdrawnBlob, signal: AbortSignal): Promise<boolean> {
+  for (;;) {
+    const isDone = writer.remove(blob);
+    await setImmediate();
+    if (isDone || signal.aborted) return isDone;
   }
 }
 

@@ -371,3 +371,55 @@ test.each([
   await (isSkipped ? indexSkipped : followBlobs)(deps, stop.signal);
   expect(isSkipped ? writer.skipped.firsts().get(BLOB.collection) : writer.cursor.sequence).toBeLessThan(5);
 });
+
+test("a command ends the removal of many blobs without documents", async () => {
+  await using dir = await tempDir("follow");
+  using database = openWriter(`${dir.path}/fulltext.db`);
+  const writer = new IndexWriter(database);
+  const withdrawn = Array.from({ length: 100 }, (_none, at) => ({ sequence: at + 1, blob: at + 1, hash: BLOB.hash }));
+  const source = { ...manyCaptures([], () => {}), withdrawnAfter: async (after: number) => withdrawn.slice(after) };
+  const stop = new AbortController();
+  setImmediate(() => stop.abort());
+  await removeWithdrawn({ source, writer, post: () => {} }, stop.signal);
+  expect(writer.withdrawn).toBe(1);
+});
+
+test.each([["off web"], ["web off web"]])(
+  "the last of the blobs %s is set aside if it crashes the thread",
+  async (all) => {
+    await using dir = await tempDir("follow");
+    const blobs = all.split(" ").map((collection, at) => ({ ...BLOB, collection, sequence: at + 1 }));
+    const events: IndexerEvent[] = [];
+    for (let threads = 0; threads < 6 && !events.some(({ kind }) => kind === "failed"); threads += 1) {
+      // Closing it undoes the open batch, as a crash does.
+      using database = openWriter(`${dir.path}/fulltext.db`);
+      const crashed = Promise.withResolvers<void>();
+      const source: IndexSource = {
+        ...manyCaptures([], () => {}),
+        blobsAfter: async (sequence) => blobs.slice(sequence),
+        captures: async function* ({ sequence }) {
+          if (sequence === blobs.length) await new Promise(() => crashed.resolve());
+          yield listedPage(sequence);
+        },
+      };
+      const deps = { source, writer: new IndexWriter(database), nowMs: () => 0, ...THREAD, lastEnd: "out of memory" };
+      const post = (event: IndexerEvent): void => void events.push(event);
+      const following = followBlobs({ ...deps, post, isOff: (name) => name === "off" }, new AbortController().signal);
+      await Promise.race([following, crashed.promise]);
+    }
+    expect(events.filter(({ kind }) => kind === "failed")).toMatchObject([{ sequence: blobs.length }]);
+  },
+);
+
+test("a retry that is interrupted by a stop is repeated", async () => {
+  await using dir = await tempDir("follow");
+  using database = openWriter(`${dir.path}/fulltext.db`);
+  const writer = new IndexWriter(database);
+  writer.fail(BLOB, "cannot be parsed", "an earlier version");
+  const stop = new AbortController();
+  const deps = { source: manyCaptures([], () => stop.abort()), writer, post: () => {}, nowMs: () => 0, ...THREAD };
+  await retryFailed(deps, stop.signal);
+  expect(writer.setAside(1)).toHaveLength(1);
+  await retryFailed(deps, new AbortController().signal);
+  expect(writer.setAside(1)).toEqual([]);
+});

@@ -73,7 +73,7 @@ async function indexAll(deps: FollowDeps, { blobs, ...pass }: WaitingBlobs, sign
   for (const [index, blob] of blobs.entries()) {
     if (deps.isOff?.(blob.collection)) skip(deps, blob);
     else {
-      const attempts = deps.writer.begin();
+      const attempts = beginAttempt(deps);
       // A thread died in the batch that began here. Reading and committing blob by blob lets the next crash identify the blob.
       commitsEachBlob ||= attempts > 1;
       const following = () => blobs.slice(index + 1).filter(({ collection }) => !deps.isOff?.(collection));
@@ -84,6 +84,13 @@ async function indexAll(deps: FollowDeps, { blobs, ...pass }: WaitingBlobs, sign
     // After a withdrawal, the list may contain blobs that are gone.
     if ((await afterBlob(deps, signal)).size > 0 || signal.aborted) return;
   }
+}
+
+/** @returns how many attempts began at the cursor, this one included */
+function beginAttempt(deps: FollowDeps): number {
+  // A crash undoes the count in an open batch. Only a batch that began with an attempt has one that survives.
+  if (deps.writer.hasOnlySkips) commit(deps);
+  return deps.writer.begin();
 }
 
 /**
@@ -186,7 +193,7 @@ async function retry(deps: FollowDeps, blob: SourceBlob, signal: AbortSignal): P
   } catch (error) {
     if (isDatabaseError(error)) throw error;
     commit(deps);
-    if (signal.aborted) return;
+    if (signal.aborted) return deps.writer.releaseFailed(blob.sequence);
     deps.writer.recordFailure(blob.sequence, messageOf(error), retryMarker(deps, error));
     // The same long list would be sent for each file of the source.
     if (unavailableSource(error) === undefined) reportSetAside(deps);

@@ -114,6 +114,7 @@ const statements = (database: DatabaseSync) => ({
   recordFailure: database.prepare(
     "UPDATE failures SET reason = :reason, program = :program WHERE sequence = :sequence",
   ),
+  release: database.prepare("UPDATE failures SET program = '' WHERE sequence = ?"),
   recover: database.prepare("DELETE FROM failures WHERE sequence = ?"),
 });
 
@@ -140,6 +141,7 @@ export class IndexWriter {
   #mayWait: boolean;
   /** Blobs that were finished since the last commit. */
   #finished: IndexedBlob[] = [];
+  #onlySkips = false;
 
   /** @param store - for words and texts; by default they stay in the database */
   constructor(database: DatabaseSync, store?: TextStore) {
@@ -253,11 +255,18 @@ export class IndexWriter {
 
   /** Moves the cursor past a blob that is not to be read now. */
   skip(blob: SourceBlob): void {
+    const onlySkips = this.#onlySkips || !this.#database.isTransaction;
     this.#inBatch(() => {
       this.skipped.add(blob);
       this.#sql.moveCursor.run(blob.sequence, 0);
     });
     this.#finished.push({ sequence: blob.sequence, hash: blob.hash, captures: 0 });
+    this.#onlySkips = onlySkips;
+  }
+
+  /** Whether a batch is open that consists of skipped blobs. */
+  get hasOnlySkips(): boolean {
+    return this.#onlySkips && this.#database.isTransaction;
   }
 
   /** Sets aside a skipped blob that could not be indexed. See {@link fail}. */
@@ -293,7 +302,7 @@ export class IndexWriter {
   }
 
   /**
-   * Records that an attempt begins at the cursor. The record survives a crash.
+   * Records that an attempt begins at the cursor. The record survives a crash, unless a batch is open.
    *
    * @returns how many attempts began there, this one included
    */
@@ -334,6 +343,11 @@ export class IndexWriter {
     return sequence === undefined ? undefined : Number(sequence);
   }
 
+  /** Lets a blob be claimed again, because its retry was interrupted. */
+  releaseFailed(sequence: number): void {
+    this.#sql.release.run(sequence);
+  }
+
   /** Records why a blob that is set aside failed again, and in which version. */
   recordFailure(sequence: number, reason: string, program: string): void {
     this.#sql.recordFailure.run({ reason, program, sequence });
@@ -354,6 +368,7 @@ export class IndexWriter {
   /** Works in the transaction that the next {@link flush} commits. */
   #inBatch(work: () => void): void {
     if (!this.#database.isTransaction) this.#database.exec("BEGIN IMMEDIATE");
+    this.#onlySkips = false;
     this.#orRollBack(work);
   }
 
