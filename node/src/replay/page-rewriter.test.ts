@@ -96,6 +96,7 @@ test("the same content is rewritten once, for whatever time it is requested", as
 test.each<[object, object]>([
   [{ contentId: "b" }, {}],
   [{ contentId: undefined }, {}],
+  [{ fileVersion: "repaired" }, {}],
   [{ heldBy: "peer" }, {}],
   [{ timestamp: "20210101000000" }, {}],
   [{}, { collection: "~ticket" }],

@@ -21,6 +21,7 @@ test("memory is released once a thread is idle, and again only after it has grow
   expect(after(13, 0.5, 100)).toBe(1);
   expect(after(14, 0.01, 300)).toBe(1);
   expect(after(15, 0.01, 100)).toBe(2);
+  expect(after(25, 0.01, 33)).toBe(3);
 });
 
 test("caches are trimmed at each check that finds the thread idle, whatever the size of its heap", () => {
