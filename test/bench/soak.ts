@@ -8,21 +8,26 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type ArchiveNodeProcess, startArchiveNode } from "../testkit/archive-node-process.ts";
 import { addPeer, sendNodeCommand } from "../testkit/running-node.ts";
+import { tempDir } from "../testkit/temp-dir.ts";
 import { DEFAULT_COLLECTION, NodeArchive } from "../testkit/uploads.ts";
-import { repeat, runLoad } from "./soak/load.ts";
+import { preload, repeat, runLoad } from "./soak/load.ts";
 import { memoryLimit } from "./soak/memory-limit.ts";
 import { type Sample, soakReport } from "./soak/report.ts";
 import { usageOf } from "./soak/samples.ts";
 
 const DURATION_MS = Math.round(Number(process.env["BENCH_SOAK_MINUTES"] ?? 120) * 60_000);
 const RATE = Number(process.env["BENCH_SOAK_RATE"] ?? 1);
+const FILES_AT_START = Number(process.env["BENCH_SOAK_FILES"] ?? 0);
 const SAMPLES_FILE = process.env["BENCH_SOAK_SAMPLES"] ?? join(tmpdir(), "archive-soak.jsonl");
 const SAMPLE_EVERY_MS = Math.min(30_000, DURATION_MS / 30);
 const LIMIT_MIB = 512;
 
 export async function run(): Promise<void> {
   await using cleanUp = new AsyncDisposableStack();
-  const nodes = await Promise.all([1, 2].map((archive) => startLimited(archive, cleanUp)));
+  const root = cleanUp.use(await tempDir("bench-soak")).path;
+  const folders = ["1", "2"].map((name) => join(root, name));
+  if (FILES_AT_START > 0) await fill(folders);
+  const nodes = await Promise.all(folders.map((folder, at) => startLimited(at + 1, folder, cleanUp)));
   const policy = { name: "copies", include: [DEFAULT_COLLECTION], intervalSeconds: Math.ceil(30 / RATE) };
   for (const node of nodes) {
     for (const other of nodes) if (other !== node) await addPeer(node, other);
@@ -51,10 +56,26 @@ export async function printReport(): Promise<void> {
   console.log(soakReport(lines.map((line) => JSON.parse(line) as Sample)));
 }
 
+/** With processes of their own, so that the measured ones have done no bulk work. */
+async function fill(folders: readonly string[]): Promise<void> {
+  await using running = new AsyncDisposableStack();
+  const nodes = await Promise.all(folders.map(async (dataDir) => running.use(await startArchiveNode({ dataDir }))));
+  await preload(
+    nodes.map((node) => running.use(new NodeArchive(node))),
+    FILES_AT_START,
+  );
+}
+
 /** `bin/archive-node` runs the bundle with the same settings of V8 and glibc as the image. */
-async function startLimited(archive: number, cleanUp: AsyncDisposableStack): Promise<ArchiveNodeProcess> {
+async function startLimited(
+  archive: number,
+  dataDir: string,
+  cleanUp: AsyncDisposableStack,
+): Promise<ArchiveNodeProcess> {
   const limit = cleanUp.use(await memoryLimit(`archive-soak-${process.pid}-${archive}`, LIMIT_MIB * 2 ** 20));
-  const node = cleanUp.use(await startArchiveNode({ web: true, metrics: true, launcher: limit?.launcher ?? [] }));
+  const node = cleanUp.use(
+    await startArchiveNode({ dataDir, web: true, metrics: true, launcher: limit?.launcher ?? [] }),
+  );
   const limited = limit === undefined ? "not limited: cannot create a control group" : `limited to ${LIMIT_MIB} MiB`;
   console.log(`archive ${archive}: process ${node.pid}, ${limited}`);
   return node;

@@ -1,4 +1,5 @@
 /** The steady load on one archive: uploads of new pages, and federated searches. */
+import { hash } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
 import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
 import type { NodeArchive } from "../../testkit/uploads.ts";
@@ -8,6 +9,8 @@ import { htmlOf, makePage, randomNumbers, usualWords } from "../synthetic-pages.
 const PAGES_PER_FILE = 50;
 const UPLOAD_EVERY_MS = 10_000;
 const SEARCH_EVERY_MS = 2_000;
+/** That of no archive. */
+const PRELOAD_SEED = 0;
 
 export interface Counts {
   uploads: number;
@@ -27,12 +30,9 @@ export interface LoadOptions {
 export async function runLoad(archive: NodeArchive, options: LoadOptions, signal: AbortSignal): Promise<void> {
   const { seed, rate, counts } = options;
   const random = randomNumbers(seed);
-  let nextPage = seed * 100_000_000;
+  const files = generatedFiles(seed);
   const upload = async () => {
-    const records = Array.from({ length: PAGES_PER_FILE }, () => makePage(nextPage++)).map((page) =>
-      warcRecord({ uri: page.url, block: httpResponse({ body: htmlOf(page) }) }),
-    );
-    expectStatus(201, await archive.upload(gzipEach([warcinfo(), ...records])));
+    expectStatus(201, await archive.upload(files.next().value));
     counts.uploads += 1;
   };
   const search = async () => {
@@ -49,6 +49,26 @@ export async function runLoad(archive: NodeArchive, options: LoadOptions, signal
     repeat(UPLOAD_EVERY_MS / rate, () => upload().catch(failed), signal),
     repeat(SEARCH_EVERY_MS / rate, () => search().catch(failed), signal),
   ]);
+}
+
+/** Uploads the same files to all archives without a pause, and waits until they are searchable. */
+export async function preload(archives: readonly NodeArchive[], count: number): Promise<void> {
+  let lastHash = "";
+  for (const file of generatedFiles(PRELOAD_SEED).take(count)) {
+    for (const response of await Promise.all(archives.map((archive) => archive.upload(file))))
+      expectStatus(201, response);
+    lastHash = hash("sha256", file);
+  }
+  await Promise.all(archives.map((archive) => archive.searchable(lastHash)));
+}
+
+function* generatedFiles(seed: number): Generator<Buffer, never> {
+  for (let nextPage = seed * 100_000_000; ; ) {
+    const records = Array.from({ length: PAGES_PER_FILE }, () => makePage(nextPage++)).map((page) =>
+      warcRecord({ uri: page.url, block: httpResponse({ body: htmlOf(page) }) }),
+    );
+    yield gzipEach([warcinfo(), ...records]);
+  }
 }
 
 /** Keeps to a timetable: after a delay, the missed turns follow at once. */
