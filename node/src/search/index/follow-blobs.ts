@@ -100,7 +100,7 @@ function beginAttempt(deps: FollowDeps): number {
  */
 export async function afterBlob(deps: FollowDeps, signal: AbortSignal): Promise<ReadonlySet<number>> {
   await setImmediate();
-  return signal.aborted ? new Set() : await removeWithdrawn(deps, signal);
+  return signal.aborted ? new Set() : removeWithdrawn(deps, signal);
 }
 
 function skip(deps: FollowDeps, blob: SourceBlob): void {

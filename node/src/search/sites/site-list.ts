@@ -130,7 +130,7 @@ export class SiteList implements SiteListService {
     await this.#discarding;
     const config = this.#parts.settings.get("collections", collection)?.value;
     if (config === undefined) return undefined;
-    return await call(this.#viewOf(config)).catch((error: unknown) => {
+    return call(this.#viewOf(config)).catch((error: unknown) => {
       this.#discardIfDamaged(error);
       throw error;
     });
