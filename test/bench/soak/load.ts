@@ -54,7 +54,9 @@ export async function runLoad(archive: NodeArchive, options: LoadOptions, signal
 /** Uploads the same files to all archives without a pause, and waits until they are searchable. */
 export async function preload(archives: readonly NodeArchive[], count: number): Promise<void> {
   let lastHash = "";
-  for (const file of generatedFiles(PRELOAD_SEED).take(count)) {
+  const files = generatedFiles(PRELOAD_SEED);
+  for (let uploaded = 0; uploaded < count; uploaded += 1) {
+    const file = files.next().value;
     for (const response of await Promise.all(archives.map((archive) => archive.upload(file))))
       expectStatus(201, response);
     lastHash = hash("sha256", file);
