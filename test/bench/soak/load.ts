@@ -1,8 +1,7 @@
 /** The steady load on one archive: uploads of new pages, and federated searches. */
-import { hash } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
 import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
-import type { NodeArchive } from "../../testkit/uploads.ts";
+import { type NodeArchive, sha256Of } from "../../testkit/uploads.ts";
 import { gzipEach, httpResponse, warcinfo, warcRecord } from "../../testkit/warc-builder.ts";
 import { htmlOf, makePage, randomNumbers, usualWords } from "../synthetic-pages.ts";
 
@@ -59,7 +58,7 @@ export async function preload(archives: readonly NodeArchive[], count: number): 
     const file = files.next().value;
     for (const response of await Promise.all(archives.map((archive) => archive.upload(file))))
       expectStatus(201, response);
-    lastHash = hash("sha256", file);
+    lastHash = sha256Of(file);
   }
   await Promise.all(archives.map((archive) => archive.searchable(lastHash)));
 }
