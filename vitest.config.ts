@@ -33,7 +33,10 @@ const project = (name: string, include: string[], timeoutMs: number, options = {
     hookTimeout: timeoutMs,
     expect: POLL,
     setupFiles: ["test/testkit/buffer-equality.ts"],
-    tags: [{ name: "full", description: "Runs only in npm run test:full.", skip: !IS_FULL }],
+    tags: [
+      { name: "system", description: "Runs in npm run test:system." },
+      { name: "full", description: "Runs only in npm run test:full.", skip: !IS_FULL },
+    ],
     ...options,
   },
 });
