@@ -2,7 +2,6 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { node24Path } from "../cluster/images.mjs";
 import { keyOf } from "../cluster/once.mjs";
 import { logged, output } from "./command.mjs";
 import { locked } from "./lock.mjs";
@@ -11,6 +10,13 @@ import { PlainError, step } from "./steps.mjs";
 export const ROOT = fileURLToPath(new URL("../../", import.meta.url));
 const MARK = join(ROOT, "node_modules/.installed-from");
 const REQUIRED_MAJOR = 24;
+
+/** Path of the Node 24 runtime once npm dependencies are installed. */
+export function node24Path() {
+  const path = join(ROOT, `node_modules/node-${process.platform}-${process.arch}/bin/node`);
+  if (!existsSync(path)) throw new PlainError('The Node 24 runtime is not installed; run "npm install" first.');
+  return path;
+}
 
 /**
  * Makes node_modules agree with the lock file.
