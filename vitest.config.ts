@@ -32,7 +32,7 @@ const project = (name: string, include: string[], timeoutMs: number, options = {
     testTimeout: timeoutMs,
     hookTimeout: timeoutMs,
     expect: POLL,
-    setupFiles: ["test/testkit/buffer-equality.ts"],
+    setupFiles: ["test/testkit/processor-time.ts", "test/testkit/buffer-equality.ts"],
     tags: [
       { name: "system", description: "Runs in npm run test:system." },
       { name: "full", description: "Runs only in npm run test:full.", skip: !IS_FULL },

@@ -9,13 +9,13 @@ import { gzipSync } from "node:zlib";
 import { Client, type Dispatcher } from "undici";
 import { startPywb } from "../interop/pywb-server.ts";
 import { startArchiveNode } from "../testkit/archive-node-process.ts";
+import { bookFolder } from "../testkit/documentation-corpus.ts";
 import { NodeArchive } from "../testkit/uploads.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 import { httpResponse, warcRecord } from "../testkit/warc-builder.ts";
 import { processorMs } from "./processes.ts";
 import { percentile, table } from "./table.ts";
 
-const MANUAL = "/usr/share/doc/postgresql-doc-15/html";
 const SITE = "https://www.postgresql.org/docs/15/";
 const TIMESTAMP = "20260102030405";
 const CLIENTS = 4;
@@ -61,9 +61,10 @@ interface Round {
 }
 
 export async function run(): Promise<void> {
-  const names = (await readdir(MANUAL)).filter((name) => name.endsWith(".html"));
+  const manual = await bookFolder("postgresql");
+  const names = (await readdir(manual)).filter((name) => name.endsWith(".html"));
   const pages: Page[] = [];
-  for (const name of names) pages.push({ url: SITE + name, body: await readFile(join(MANUAL, name)) });
+  for (const name of names) pages.push({ url: SITE + name, body: await readFile(join(manual, name)) });
   const warc = warcOf(pages);
   await using started = await startArchiveNode({ web: true });
   await using archive = new NodeArchive(started);

@@ -2,12 +2,13 @@
  * The cluster's programs as others release them: Kubernetes, CoreDNS, kind and Helm of conda-forge, etcd of Debian. Installing them
  * takes seconds, compiling them (compiled-programs.mjs) minutes. Node 20, no dependencies.
  */
-import { mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { logged } from "../run/command.mjs";
 import { BIN, CACHE } from "./cache-folder.mjs";
-import { copyFromPackage } from "./debian-package.mjs";
+import { canUnpackPackages, copyFromPackage } from "./debian-package.mjs";
+import { goProgram } from "./go-module.mjs";
 import { keyOf } from "./once.mjs";
 
 const KUBERNETES = "1.34.3";
@@ -38,7 +39,7 @@ const INSTALL_MS = 20_000;
 /** @type {import("./programs.mjs").ProgramSource} */
 export const RELEASED = {
   version: `v${KUBERNETES}`,
-  key: keyOf([fileURLToPath(import.meta.url)]),
+  key: keyOf([], DEBIAN_SUITE, ...CONDA_PACKAGES),
   title: `Kubernetes ${KUBERNETES} and etcd`,
   expectedMs: INSTALL_MS,
   names: [...CONDA_PROGRAMS, "etcd"],
@@ -69,24 +70,16 @@ async function installFromConda() {
   }
 }
 
-/** Takes the program out of the package of a newer Debian; the machine's own package lists stay as they are. */
+/** Where Debian's package cannot be had, etcd alone is compiled, in the version that kube/ names. */
 async function installEtcd() {
-  const folder = join(CACHE, "etcd");
-  rmSync(folder, { recursive: true, force: true });
-  for (const name of ["lists/partial", "cache/archives/partial"]) mkdirSync(join(folder, name), { recursive: true });
-  const sources = join(folder, "sources.list");
-  const mirror = process.env.DEBIAN_MIRROR || "http://deb.debian.org/debian";
-  const keyring = "/usr/share/keyrings/debian-archive-keyring.gpg";
-  writeFileSync(sources, `deb [signed-by=${keyring}] ${mirror} ${DEBIAN_SUITE} main\n`);
-  const options = [
-    `Dir::Etc::SourceList=${sources}`,
-    "Dir::Etc::SourceParts=/dev/null",
-    `Dir::State::Lists=${join(folder, "lists")}`,
-    `Dir::Cache=${join(folder, "cache")}`,
-    "Acquire::Languages=none",
-    "Acquire::IndexTargets::deb::DEP-11::DefaultEnabled=false",
-    "APT::Sandbox::User=root", // the folder may be closed to apt's own user
-  ].flatMap((option) => ["-o", option]);
-  await logged("etcd-lists", "apt-get", [...options, "update"]);
-  await copyFromPackage({ packageName: "etcd-server", program: "etcd", folder, options });
+  if (await canUnpackPackages()) {
+    await copyFromPackage({ packageName: "etcd-server", program: "etcd", suite: DEBIAN_SUITE });
+    return;
+  }
+  const program = join(BIN, "etcd");
+  rmSync(program, { force: true });
+  await logged("build-etcd", await goProgram(), ["build", "-o", program, "go.etcd.io/etcd/server/v3"], {
+    cwd: fileURLToPath(new URL("./kube/", import.meta.url)),
+    env: { CGO_ENABLED: "0", GOFLAGS: "-buildvcs=false" },
+  });
 }

@@ -28,6 +28,8 @@ export interface ServerCommand {
 
 /** Lines of the log that an error message quotes. */
 const QUOTED_LINES = 15;
+/** Linux kills the server when we die, however we die. Other systems cannot, and there a killed test run leaves its servers behind. */
+const DIES_WITH_PARENT = process.platform === "linux" ? ["setpriv", "--pdeathsig", "KILL"] : [];
 
 export async function startServer(command: ServerCommand): Promise<ServerProcess> {
   let child = await spawned(command);
@@ -84,8 +86,8 @@ async function endOfLog(server: ServerProcess): Promise<string> {
 
 async function spawned(command: ServerCommand): Promise<ChildProcess> {
   const log = await open(command.logPath, "a");
-  // setpriv (util-linux): the kernel kills the server when we die, however we die. Nothing is left behind.
-  const child = spawn("setpriv", ["--pdeathsig", "KILL", command.program, ...command.args], {
+  const [program, ...leading] = [...DIES_WITH_PARENT, command.program];
+  const child = spawn(program, [...leading, ...command.args], {
     stdio: ["ignore", log.fd, log.fd],
     // Go servers live for minutes here, so they may use more memory to collect garbage less often.
     env: { GOGC: "300", ...process.env },

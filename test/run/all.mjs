@@ -1,46 +1,40 @@
 /**
- * `npm test`: prepares everything that tests need, checks the sources, runs all tests, and ends with one line
+ * `npm test`, `npm run test:system` and `npm run test:full`: prepares what the tests need, runs them, and ends with one line
  * `N passed, N failed, N skipped`. Node 20, no dependencies.
  *
- *   all.mjs [--full] [NAME...]  only test files whose path contains a NAME, and projects of that name; `--full` runs them with larger
- *                               numbers, and keeps its reports apart
- *   all.mjs --changed           only checks and tests that changes affect: see `changed-files.mjs`
+ *   all.mjs [--system | --full] [NAME...]  only test files whose path contains a NAME, and projects of that name
+ *   all.mjs [--system | --full] --changed  only checks and tests that changes affect: see `changed-files.mjs`
  */
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { CACHE } from "../cluster/cache-folder.mjs";
 import { affectedTestsIn, changedFiles } from "./changed-files.mjs";
 import { shown } from "./command.mjs";
 import { installDependencies, ROOT, toolEnv } from "./dependencies.mjs";
 import { alone } from "./lock.mjs";
-import { prepareTests, releaseCluster } from "./preparation.mjs";
-import { counts, filesByProject, PROJECTS, runProject } from "./projects.mjs";
+import { missingApiServer, missingChromium } from "./optional-tools.mjs";
+import { prepareSystemTests, releaseCluster } from "./preparation.mjs";
+import { filesByProject, runProject } from "./projects.mjs";
+import { readLines, reportsOf } from "./reports.mjs";
 import { runScript } from "./script.mjs";
-import { formatDuration, PlainError } from "./steps.mjs";
-import { closingLines, totalOf } from "./summary.mjs";
+import { formatDuration, PlainError, startBeside } from "./steps.mjs";
+import { SUITES } from "./suites.mjs";
+import { closingLines, counts, totalOf } from "./summary.mjs";
 
-const OPTIONS = new Set(process.argv.slice(2).filter((word) => word.startsWith("--")));
-const NAMES = process.argv.slice(2).filter((word) => !word.startsWith("--"));
-const IS_FULL = OPTIONS.has("--full");
-const REPORTS = join(CACHE, IS_FULL ? "test-reports-full" : "test-reports");
+const KNOWN_OPTIONS = ["--system", "--full", "--changed"];
+const OPTIONS = new Set(process.argv.slice(2).filter((word) => word.startsWith("-")));
+const NAMES = process.argv.slice(2).filter((word) => !word.startsWith("-"));
+const SUITE = [SUITES.full, SUITES.system].find(({ name }) => OPTIONS.has(`--${name}`)) ?? SUITES.standard;
+const REPORTS = reportsOf(SUITE.name);
 const FAILURES = join(REPORTS, "failures.ndjson");
-/** A run must end within 88 minutes, whatever hangs. `--full` may take as long as it needs, within a day. */
-const DEADLINE_MS = (IS_FULL ? 24 * 60 : 88) * 60_000;
-/**
- * Lanes run side by side, because the tests of Kubernetes mostly wait while those of the node compute. Some full-size tests
- * measure speeds, so they have one lane.
- */
-const LANES = IS_FULL
-  ? [PROJECTS]
-  : [
-      ["unit", "node"],
-      ["integration", "e2e"],
-    ];
+/** A run must end within 75 minutes, whatever hangs. `--full` may take as long as it needs, within a day. */
+const DEADLINE_MS = (SUITE === SUITES.full ? 24 * 60 : 75) * 60_000;
+/** Workers with different numbers choose different ports: see `free-port.ts`. */
+const WORKERS_PER_LANE = 8;
 
 /**
  * @typedef {object} Plan
  * @property {string[] | undefined} check arguments of `check.mjs`; `undefined`: it does not run
- * @property {Map<string, string[] | undefined>} files of each project that runs; `undefined`: all
+ * @property {Map<string, string[]>} files of each project that runs
  */
 
 /** @returns {Promise<Plan>} */
@@ -51,11 +45,16 @@ async function plan(env) {
     process.stdout.write(
       `${changed.length} files differ from the main branch; ${files.length} test files depend on them.\n`,
     );
-    return { check: changed.length === 0 ? undefined : changed, files: await filesByProject(files, env) };
+    return { check: changed.length === 0 ? undefined : changed, files: await filesByProject(SUITE, files, env) };
   }
-  if (NAMES.length === 0) return { check: [], files: new Map(PROJECTS.map((project) => [project, undefined])) };
-  const files = await filesByProject(NAMES, env);
-  if (files.size === 0) throw new PlainError(`No test file has one of these in its path: ${NAMES.join(", ")}`);
+  if (NAMES.length === 0)
+    return { check: SUITE === SUITES.system ? undefined : [], files: await filesByProject(SUITE, undefined, env) };
+  const files = await filesByProject(SUITE, NAMES, env);
+  if (files.size === 0) {
+    throw new PlainError(
+      `${SUITE.command} has no test file with one of these in its path: ${NAMES.join(", ")}. test/README.md says which command runs which tests.`,
+    );
+  }
   return { check: undefined, files };
 }
 
@@ -69,47 +68,64 @@ function within(signal, work) {
   });
 }
 
-/** A step that fails here counts as one failed test: the run continues, and the summary reports it. */
-async function attempt(what, work) {
-  try {
-    if ((await work()) !== false) return counts();
-  } catch (error) {
-    process.stderr.write(`\n${what}: ${error.message}\n`);
-  }
-  return counts({ failed: 1 });
+/**
+ * Runs one part of the run. An error counts as one failed test: the run continues, and the summary reports it.
+ *
+ * @returns {Promise<import("./summary.mjs").Part>}
+ */
+async function part(name, work) {
+  const start = performance.now();
+  const found = await work().catch((error) => {
+    process.stderr.write(`\n${name}: ${error.message}\n`);
+    return { failed: 1 };
+  });
+  return { name, ...counts(found), durationMs: Math.round(performance.now() - start) };
+}
+
+/**
+ * Begins to prepare for these projects.
+ *
+ * @returns {Promise<(project: string) => Promise<import("./optional-tools.mjs").Missing | undefined>>} resolves when the project can
+ *   run, or with the reason to skip it
+ */
+async function prepare(projects, env) {
+  if (SUITE !== SUITES.standard) return await prepareSystemTests(projects, env);
+  const apiServer = projects.includes("integration") ? startBeside(missingApiServer) : undefined;
+  return async (project) => (project === "integration" ? await apiServer : undefined);
 }
 
 /** @returns {Promise<import("./summary.mjs").Part[]>} */
 async function runAll({ check, files }, env, signal) {
-  const projects = PROJECTS.filter((name) => files.has(name));
-  const untilReady = await prepareTests(projects, env);
+  const untilReady = await prepare([...files.keys()], env);
   const parts = [];
-  /** Runs one part and records its result and duration. */
-  const part = async (name, work) => {
-    const start = performance.now();
-    const found = await work();
-    parts.push({ name, ...found, durationMs: Math.round(performance.now() - start) });
-  };
+  const lacking = (missing) => ({ missing: missing === undefined ? [] : [missing] });
   if (check !== undefined) {
     process.stdout.write("\n--- npm run check\n");
     const run = () => shown("node", ["test/run/check.mjs", ...check], { cwd: ROOT, env, signal });
-    await part("npm run check", () => attempt("npm run check", async () => (await run()) === 0));
+    parts.push(await part("npm run check", async () => ({ failed: (await run()) === 0 ? 0 : 1 })));
   }
-  const runLane = async (lane) => {
+  const browser = await part("Chromium", async () =>
+    lacking(files.has("node") ? await missingChromium(env) : undefined),
+  );
+  parts.push(browser);
+  // Neither tests nor nodes may find a browser that does not start.
+  const browserEnv = browser.missing.length === 0 ? {} : { ARCHIVE_NODE_CHROMIUM: "/nonexistent" };
+  const runLane = async (lane, number) => {
+    const laneEnv = { ...env, ...browserEnv, ARCHIVE_TEST_FIRST_WORKER: String(number * WORKERS_PER_LANE) };
     for (const project of lane.filter((name) => files.has(name))) {
-      await part(`ready for ${project}`, () => attempt(project, () => within(signal, untilReady(project))));
-      await part(project, () => runProject(project, { env, signal, reports: REPORTS, files: files.get(project) }));
+      const ready = await part(`ready for ${project}`, async () => lacking(await within(signal, untilReady(project))));
+      parts.push(ready);
+      if (ready.missing.length > 0) continue;
+      parts.push(
+        await part(project, () =>
+          runProject(project, { suite: SUITE, env: laneEnv, signal, files: files.get(project) }),
+        ),
+      );
       if (project === "e2e") await releaseCluster();
     }
   };
-  await Promise.all(LANES.map(runLane));
+  await Promise.all(SUITE.lanes.map(runLane));
   return parts;
-}
-
-function failures() {
-  if (!existsSync(FAILURES)) return [];
-  const lines = readFileSync(FAILURES, "utf8").split("\n");
-  return lines.filter((line) => line !== "").map((line) => JSON.parse(line));
 }
 
 /** Stops running programs at the deadline; results up to then are counted. */
@@ -124,18 +140,26 @@ function startDeadline() {
 }
 
 async function main() {
+  const unknown = [...OPTIONS].find((option) => !KNOWN_OPTIONS.includes(option));
+  if (unknown !== undefined)
+    throw new PlainError(`Unknown option ${unknown}. Name test files or projects, as in: npm test -- search`);
   const start = performance.now();
   const signal = startDeadline();
+  rmSync(REPORTS, { recursive: true, force: true });
   mkdirSync(REPORTS, { recursive: true });
-  for (const file of [join(REPORTS, "total.json"), FAILURES]) rmSync(file, { force: true });
   await installDependencies();
-  const env = { ...toolEnv(), ARCHIVE_TEST_FAILURES: FAILURES, ...(IS_FULL ? { ARCHIVE_TEST_FULL: "1" } : {}) };
+  const env = {
+    ...toolEnv(),
+    ARCHIVE_TEST_FAILURES: FAILURES,
+    ARCHIVE_TEST_SUITE: SUITE.name,
+    ...(SUITE === SUITES.full ? { ARCHIVE_TEST_FULL: "1" } : {}),
+  };
   const parts = await runAll(await plan(env), env, signal);
   const total = totalOf(parts, Math.round(performance.now() - start));
   writeFileSync(join(REPORTS, "total.json"), JSON.stringify(total, undefined, 1));
-  process.stdout.write(`${closingLines(total, failures(), REPORTS)}\n`);
+  process.stdout.write(`${closingLines(total, readLines(FAILURES), REPORTS)}\n`);
   const mayRunNone = OPTIONS.has("--changed");
   return total.failed === 0 && (mayRunNone || total.passed > 0) ? 0 : 1;
 }
 
-await runScript(() => alone("npm test", main));
+await runScript(() => alone("a test run", main));

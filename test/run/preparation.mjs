@@ -1,10 +1,10 @@
 /**
- * What test projects need beyond npm dependencies. It is downloaded, built and started in parallel with the checks and
+ * What the system tests need beyond npm dependencies. It is downloaded, built and started in parallel with
  * the tests that need less. Node 20, no dependencies.
  */
 import { basename } from "node:path";
 import { azuriteProgram } from "../cluster/azurite-program.mjs";
-import { checkHost, installPackages } from "../cluster/host.mjs";
+import { checkHost } from "../cluster/host.mjs";
 import { provideImages } from "../cluster/images.mjs";
 import { clusterDown, clusterUp } from "../cluster/kind.mjs";
 import { openSearchProgram } from "../cluster/opensearch-program.mjs";
@@ -15,35 +15,7 @@ import { s3Program } from "../cluster/s3-program.mjs";
 import { logged } from "./command.mjs";
 import { ROOT } from "./dependencies.mjs";
 import { startBeside, step } from "./steps.mjs";
-
-/**
- * gcc and libc6-dev build one program; the others are what tests start or crawl, and what the demo's commands need. The
- * Redis server is in redis-tools: Debian's package redis-server would also start one on this machine.
- */
-const PACKAGES = [
-  "gcc",
-  "libc6-dev",
-  "wget",
-  "openssl",
-  "python3-venv",
-  "postgresql-doc-15",
-  "procps",
-  "tinyproxy-bin",
-  "util-linux",
-  "curl",
-  "jq",
-  "redis-tools",
-  "unzip",
-];
-/** Tests that need these are skipped where they are unavailable. */
-const OPTIONAL_PACKAGES = ["haproxy", "nginx", "nftables", "chromium", "firefox-esr"];
-
-async function providePackages() {
-  await installPackages(PACKAGES);
-  for (const name of OPTIONAL_PACKAGES) {
-    await installPackages([name]).catch(({ message }) => process.stderr.write(`${message}\n`));
-  }
-}
+import { installSystemPackages } from "./system-packages.mjs";
 
 /**
  * Everything that node tests would download, because they run without a network. A failed download does not stop the
@@ -77,29 +49,26 @@ export async function releaseCluster() {
 /**
  * Checks the machine, and begins to prepare for these projects.
  *
- * @param {string[]} projects in the order in which they will run
+ * @param {string[]} projects
  * @returns {Promise<(project: string) => Promise<void>>} call it before a project runs: resolves when all is there, and rejects when it
  *   cannot be had
  * @throws {PlainError} the machine cannot run such tests: one line that says what to do
  */
-export async function prepareTests(projects, env) {
-  if (projects.every((name) => name === "unit")) return async () => {};
+export async function prepareSystemTests(projects, env) {
+  await installSystemPackages();
   await checkHost({ isWarm: programsAreBuilt() });
-  const packages = startBeside(providePackages);
-  const after = (work) => startBeside(() => packages.then(work));
   const prepared = new Map();
   if (projects.includes("node"))
     prepared.set(
       "node",
-      after(() => downloadForNodes(env)),
+      startBeside(() => downloadForNodes(env)),
     );
   if (projects.includes("integration") || projects.includes("e2e"))
     prepared.set(
       "integration",
-      after(() => Promise.all([buildPrograms(), promtool()])),
+      startBeside(() => Promise.all([buildPrograms(), promtool()])),
     );
   return async (project) => {
-    if (project === "unit") return;
     // The cluster starts no sooner than needed: it uses CPU even when idle.
     if (project === "e2e") await startBeside(() => prepared.get("integration").then(startCluster));
     else await prepared.get(project);

@@ -1,79 +1,64 @@
 /** Runs vitest projects and counts their results. Node 20, no dependencies. */
-import { appendFileSync, existsSync, readFileSync, rmSync } from "node:fs";
+import { appendFileSync, existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { output, shown, succeeds } from "./command.mjs";
+import { output, shown } from "./command.mjs";
 import { ROOT } from "./dependencies.mjs";
+import { CLOSED_NETWORK, missingClosedNetwork } from "./optional-tools.mjs";
+import { readLines, reportsOf } from "./reports.mjs";
+import { PlainError } from "./steps.mjs";
+import { mayHaveTests, SUITES, suiteOf } from "./suites.mjs";
+import { counts } from "./summary.mjs";
 
-/** In the order in which they run. */
-export const PROJECTS = ["unit", "node", "integration", "e2e"];
+const [PROJECTS] = SUITES.full.lanes;
 /**
- * Failed tests are retried once, because shared machines can stall. Most leave their state to the next test of their file,
- * so the whole file runs again. The files of these projects take too long for that.
+ * `npm test` retries nothing. The other suites depend on outside servers, and retry a failure once. Most tests leave their state to
+ * the next test of their file, so the whole file runs again. The files of these projects take too long for that.
  */
 const RETRIED_BY_TEST = ["e2e"];
 const MAX_RETRIED_FILES = 6;
-/** Creates an empty network namespace, in which tests can reach only each other. */
-const CLOSED_NETWORK = ["unshare", "--net", "--mount"];
 
 /**
- * @typedef {object} Counts
- * @property {number} passed
- * @property {number} failed
- * @property {number} skipped
- * @property {string[]} skippedNames
- * @property {number} fullOnly tests with the tag `full` that did not run; they do not count as skipped
- * @property {{path: string, durationMs: number, passed?: number, hasFailed?: boolean}[]} files
+ * @typedef {import("./summary.mjs").Counts} Counts
+ * @typedef {import("./suites.mjs").Suite} Suite
  */
 
-/** @returns {Counts} */
-export const counts = (some = {}) => ({
-  passed: 0,
-  failed: 0,
-  skipped: 0,
-  skippedNames: [],
-  fullOnly: 0,
-  files: [],
-  ...some,
-});
-
 /**
- * The test files whose path contains one of the names, by project. The name of a project stands for all of its files.
+ * The suite's test files whose path contains one of the names, by project. The name of a project stands for all of its files.
  *
- * @param {string[]} names
- * @returns {Promise<Map<string, string[] | undefined>>} `undefined`: all files
+ * @param {Suite} suite
+ * @param {string[] | undefined} names `undefined`: all files
+ * @param {Record<string, string>} env
+ * @returns {Promise<Map<string, string[]>>}
  */
-export async function filesByProject(names, env) {
-  const wanted = new Map(names.filter((name) => PROJECTS.includes(name)).map((name) => [name, undefined]));
-  const parts = names.filter((name) => !PROJECTS.includes(name));
-  if (parts.length === 0) return wanted;
-  const listed = JSON.parse(await output("vitest", ["list", "--filesOnly", ...parts, "--json"], { cwd: ROOT, env }));
+export async function filesByProject(suite, names, env) {
+  const wanted = new Map();
+  const listed = JSON.parse(await output("vitest", ["list", "--filesOnly", "--json"], { cwd: ROOT, env }));
   for (const { file, projectName } of listed) {
-    if (!wanted.has(projectName)) wanted.set(projectName, []);
-    wanted.get(projectName)?.push(file);
+    const isNamed = (name) =>
+      PROJECTS.includes(name) ? name === projectName : file.replace(ROOT, "./").includes(name.replace(ROOT, ""));
+    if (names?.some(isNamed) === false || !mayHaveTests(readFileSync(file, "utf8"), suite.name)) continue;
+    if (!suite.lanes.flat().includes(projectName)) throw new PlainError(`${file} needs "@module-tag system".`);
+    wanted.set(projectName, [...(wanted.get(projectName) ?? []), file]);
   }
   return wanted;
 }
 
 /**
  * @param {string} project
- * @param {{env: object, signal: AbortSignal, reports: string, files?: string[]}} options `files`: only these; `reports`: a folder
+ * @param {{suite: Suite, env: Record<string, string>, signal: AbortSignal, files: string[]}} options
  * @returns {Promise<Counts>}
  */
 export async function runProject(project, options) {
   process.stdout.write(`\n--- tests: ${project}\n`);
-  if (RETRIED_BY_TEST.includes(project)) return await runVitest(project, options);
-  if (project !== "node") return await runAndRetryFiles(project, options);
-  if (await succeeds(CLOSED_NETWORK[0], [...CLOSED_NETWORK.slice(1), "ip", "link", "set", "lo", "up"])) {
-    const packets = join(options.reports, "outbound-packets.txt");
-    rmSync(packets, { force: true });
-    const env = { ...options.env, ARCHIVE_TEST_NETWORK: "closed", ARCHIVE_TEST_PACKETS: packets };
-    const closed = await runAndRetryFiles(project, { ...options, env }, CLOSED_NETWORK);
-    // Packets belong to no file, so a successful retry must not hide them.
-    return existsSync(packets) ? { ...closed, failed: Math.max(closed.failed, 1) } : closed;
-  }
-  const found = await runAndRetryFiles(project, options);
-  const name = "node tests send no outbound packets (needs permission to create network namespaces)";
-  return { ...found, skipped: found.skipped + 1, skippedNames: [...found.skippedNames, name] };
+  const run = options.suite === SUITES.standard || RETRIED_BY_TEST.includes(project) ? runVitest : runAndRetryFiles;
+  if (project !== "node") return await run(project, options);
+  const missing = await missingClosedNetwork();
+  if (missing !== undefined) return { ...(await run(project, options)), missing: [missing] };
+  const packets = join(reportsOf(options.suite.name), "outbound-packets.txt");
+  const env = { ...options.env, ARCHIVE_TEST_NETWORK: "closed", ARCHIVE_TEST_PACKETS: packets };
+  const closed = await run(project, { ...options, env }, CLOSED_NETWORK);
+  // Packets belong to no file, so a successful retry must not hide them.
+  return existsSync(packets) ? { ...closed, failed: Math.max(closed.failed, 1) } : closed;
 }
 
 /** The failures of the first run stay in the summary. */
@@ -97,18 +82,18 @@ async function runAndRetryFiles(project, options, before = []) {
 }
 
 /** @param before command prefix that starts vitest */
-async function runVitest(project, { env, signal, reports, files = [], reportName = project }, before = []) {
-  const report = join(reports, `${reportName}.json`);
-  rmSync(report, { force: true });
+async function runVitest(project, { suite, env, signal, files, reportName = project }, before = []) {
+  const report = join(reportsOf(suite.name), `${reportName}.json`);
+  const times = join(reportsOf(suite.name), `${reportName}-times.ndjson`);
   const retries = RETRIED_BY_TEST.includes(project) ? ["--retry=1"] : [];
   const noting = `--reporter=${join(ROOT, "test/run/failure-reporter.mjs")}`;
   const reporters = ["--reporter=default", noting, "--reporter=json", `--outputFile.json=${report}`];
   // The tag's own `skip` is not enough: `runIf` and `skipIf` override it.
-  const tags = env.ARCHIVE_TEST_FULL === "1" ? [] : ["--tags-filter=!full"];
+  const tags = suite.tags === undefined ? [] : [`--tags-filter=${suite.tags}`];
   const args = ["run", "--project", project, "--passWithNoTests", ...tags, ...retries, ...reporters, ...files];
   const [program, ...all] = [...before, "vitest", ...args];
-  const code = await shown(program, all, { cwd: ROOT, env, signal });
-  return countTests(readReport(report), code, env.ARCHIVE_TEST_FULL === "1");
+  const code = await shown(program, all, { cwd: ROOT, env: { ...env, ARCHIVE_TEST_TIMES: times }, signal });
+  return countTests(readReport(report)?.testResults ?? [], code, suite, readLines(times));
 }
 
 function readReport(path) {
@@ -119,28 +104,40 @@ function readReport(path) {
   }
 }
 
+/** A tag that a test gets from another module is not found in the file's text, and then no command would run the test. */
+function checkSystemTags(files) {
+  for (const { name, assertionResults } of files) {
+    const hasSome = assertionResults.some(({ tags }) => suiteOf(tags) === "system");
+    if (hasSome && !mayHaveTests(readFileSync(name, "utf8"), "system")) {
+      throw new PlainError(`${name} has system tests, so its own text must contain tags: "system".`);
+    }
+  }
+}
+
 /** @returns {Counts} */
-function countTests(report, exitCode, isFull) {
-  const files = report?.testResults ?? [];
+function countTests(files, exitCode, suite, times) {
+  checkSystemTags(files);
   const pathOf = (file) => file.name.replace(ROOT, "");
   const tests = files.flatMap((file) =>
     file.assertionResults.map((one) => ({ ...one, name: `${pathOf(file)}: ${one.fullName}` })),
   );
   const withStatus = (status) => tests.filter((one) => one.status === status).length;
   const notRun = tests.filter((one) => !["passed", "failed"].includes(one.status));
-  const skippedNames = notRun.filter((one) => isFull || !one.tags.includes("full")).map((one) => one.name);
-  return {
+  const skippedNames = notRun
+    .filter((one) => suite === SUITES.full || suiteOf(one.tags) === suite.name)
+    .map((one) => one.name);
+  return counts({
     passed: withStatus("passed"),
     // A file that cannot be loaded, an error between tests, or a missing report is not attributed to any test.
     failed: Math.max(withStatus("failed"), exitCode === 0 ? 0 : 1),
     skipped: skippedNames.length,
     skippedNames,
-    fullOnly: notRun.length - skippedNames.length,
     files: files.map((file) => ({
       path: pathOf(file),
       durationMs: Math.round(file.endTime - file.startTime),
+      processorMs: times.find(({ path }) => path === file.name)?.processorMs ?? 0,
       passed: file.assertionResults.filter(({ status }) => status === "passed").length,
       hasFailed: file.status === "failed",
     })),
-  };
+  });
 }

@@ -1,13 +1,39 @@
 /** The summary of a test run. Pure. */
 import { formatDuration } from "./steps.mjs";
 
-const SLOWEST_FILES = 20;
+const SLOWEST_FILES = 10;
 const LISTED_FAILURES = 30;
 /** A part that ran no test and was done at once is not worth a line. */
 const WORTH_MS = 1_000;
 
+/** In the names of tests that need the fixture files. */
+const NEEDS_FIXTURES = /fixture/i;
+/** In the names of tests that need a driver which no package adds to a kernel. */
+const NEEDS_DRIVER = /\bFAT\b/;
+
 /**
- * @typedef {import("./projects.mjs").Counts & {name: string, durationMs: number}} Part
+ * @typedef {object} Counts
+ * @property {number} passed
+ * @property {number} failed
+ * @property {number} skipped tests of other suites do not count
+ * @property {string[]} skippedNames each as `FILE: TEST`
+ * @property {import("./optional-tools.mjs").Missing[]} missing
+ * @property {{path: string, durationMs: number, processorMs: number, passed?: number, hasFailed?: boolean}[]} files
+ */
+
+/** @returns {Counts} */
+export const counts = (some = {}) => ({
+  passed: 0,
+  failed: 0,
+  skipped: 0,
+  skippedNames: [],
+  missing: [],
+  files: [],
+  ...some,
+});
+
+/**
+ * @typedef {Counts & {name: string, durationMs: number}} Part
  * @typedef {{outcome: string, name: string, reason: string, place?: string}} Failure of the first try
  */
 
@@ -20,19 +46,51 @@ export function totalOf(parts, durationMs) {
     failed: sum("failed"),
     skipped: sum("skipped"),
     skippedNames,
-    fullOnly: sum("fullOnly"),
+    missing: parts.flatMap((one) => one.missing),
     durationMs,
     parts,
   };
 }
 
-function slowestFiles(parts) {
-  const files = parts.flatMap((one) => one.files).toSorted((a, b) => b.durationMs - a.durationMs);
-  return files.slice(0, SLOWEST_FILES).map((one) => `  ${formatDuration(one.durationMs).padEnd(16)}${one.path}`);
+/**
+ * What did not run although this machine could have had the tools.
+ *
+ * @param {ReturnType<typeof totalOf>} total
+ * @param {boolean} hasFixtures
+ * @returns {string[]}
+ */
+export function avoidableSkips({ skippedNames, missing }, hasFixtures) {
+  const isAvoidable = (name) => !NEEDS_DRIVER.test(name) && (hasFixtures || !NEEDS_FIXTURES.test(name));
+  return [...skippedNames.filter(isAvoidable), ...missing.map(({ skipped }) => skipped)];
 }
 
-function partLine({ name, passed, failed, skipped, durationMs }) {
-  return `  ${name.padEnd(16)}${formatDuration(durationMs).padEnd(16)}${passed} passed, ${failed} failed, ${skipped} skipped`;
+/** Continuous integration reads this line. */
+export const countsLine = ({ passed, failed, skipped }) => `${passed} passed, ${failed} failed, ${skipped} skipped`;
+
+function slowestFiles(parts) {
+  const files = parts.flatMap((one) => one.files).toSorted((a, b) => b.processorMs - a.processorMs);
+  const column = (ms) => formatDuration(ms).padEnd(16);
+  return files.slice(0, SLOWEST_FILES).map((one) => `  ${column(one.processorMs)}${column(one.durationMs)}${one.path}`);
+}
+
+function skippedLines({ skippedNames, missing }) {
+  const paths = [...new Set(skippedNames.map((name) => name.split(": ")[0]))];
+  const fixtures = {
+    skipped: "the tests with archive files of other tools",
+    remedy: "Set ARCHIVE_FIXTURES to a folder with them: see docs/internals/tests.md.",
+  };
+  const causes = skippedNames.some((name) => NEEDS_FIXTURES.test(name)) ? [...missing, fixtures] : missing;
+  return [
+    ...paths.map((path) => {
+      const names = skippedNames.filter((name) => name.startsWith(`${path}: `));
+      return `skipped: ${names.length === 1 ? names[0] : `${path}: ${names.length} tests`}`;
+    }),
+    ...causes.map(({ skipped, remedy }) => `Not run: ${skipped}.\n  ${remedy}`),
+  ];
+}
+
+function partLine({ name, durationMs, ...found }) {
+  return `  ${name.padEnd(24)}${formatDuration(durationMs).padEnd(16)}${countsLine(found)}`;
 }
 
 /** @param {Failure} failure */
@@ -44,19 +102,19 @@ function failureLines({ outcome, name, reason, place }) {
  * @param {ReturnType<typeof totalOf>} total
  * @param {Failure[]} failures
  * @param {string} reports folder
- * @returns {string} several lines; continuous integration reads the last one
+ * @returns {string} several lines
  */
 export function closingLines(total, failures, reports) {
   const slowest = slowestFiles(total.parts);
   return [
-    ...total.skippedNames.map((name) => `skipped: ${name}`),
-    ...(slowest.length === 0 ? [] : ["", "Slowest test files:", ...slowest]),
+    ...(slowest.length === 0 ? [] : ["", "Most expensive test files (processor time, elapsed time):", ...slowest]),
+    "",
+    ...skippedLines(total),
     ...(failures.length === 0 ? [] : ["", ...failures.slice(0, LISTED_FAILURES).map(failureLines)]),
     "",
     ...total.parts.filter((one) => one.files.length > 0 || one.failed > 0 || one.durationMs > WORTH_MS).map(partLine),
     "",
-    ...(total.fullOnly === 0 ? [] : [`${total.fullOnly} more tests run in npm run test:full.`]),
     `Reports: ${reports}. In ${formatDuration(total.durationMs)}:`,
-    `${total.passed} passed, ${total.failed} failed, ${total.skipped} skipped`,
+    countsLine(total),
   ].join("\n");
 }

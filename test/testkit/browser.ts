@@ -1,10 +1,9 @@
 /** The installed Chromium, headless. It makes no background requests and resolves no host except this machine. */
-import { execFileSync } from "node:child_process";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type Browser, chromium } from "playwright-core";
+import { findChromium } from "../../node/src/collect/browser/find-chromium.ts";
 import { DISABLE_FEATURES_SWITCH } from "../../node/src/collect/browser/playwright-switches.ts";
-import { runsWithoutError } from "./no-hard-links.ts";
 import { tempDir } from "./temp-dir.ts";
 
 const QUIET = [
@@ -22,14 +21,16 @@ const PARTITIONED_STORAGE = DISABLE_FEATURES_SWITCH.replace("ThirdPartyStoragePa
 const THIS_MACHINE = "MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost";
 const START_MS = 60_000;
 
-export const hasBrowser = () => runsWithoutError(() => execFileSync("chromium", ["--version"], { stdio: "ignore" }));
+const CHROMIUM = await findChromium().catch(() => undefined);
+
+export const hasBrowser = (): boolean => CHROMIUM !== undefined;
 
 /** @param hosts - names that resolve to this machine, and whose certificates are not verified */
 export async function openBrowser(
   hosts: readonly string[] = [],
-  { resolvesBelowLocalhost = true } = {},
+  { resolvesBelowLocalhost = true, chromiumSandbox = false } = {},
 ): Promise<Browser> {
-  const executablePath = execFileSync("which", ["chromium"], { encoding: "utf8" }).trim();
+  const executablePath = await findChromium();
   const belowLocalhost = resolvesBelowLocalhost ? ["EXCLUDE *.localhost"] : [];
   const rules = [...hosts.map((host) => `MAP ${host} 127.0.0.1`), THIS_MACHINE, ...belowLocalhost].join(", ");
   const args = [
@@ -38,7 +39,7 @@ export async function openBrowser(
     `--host-resolver-rules=${rules}`,
     ...(hosts.length > 0 ? ["--ignore-certificate-errors"] : []),
   ];
-  return chromium.launch({ executablePath, args, timeout: START_MS });
+  return chromium.launch({ executablePath, args, chromiumSandbox, timeout: START_MS });
 }
 
 /**
@@ -49,8 +50,8 @@ export async function openBrowser(
 export async function openBrowserIn(launcher: readonly string[]): Promise<Browser> {
   await using folder = await tempDir("browser");
   const executablePath = join(folder.path, "chromium");
-  const prefix = launcher.map((word) => `'${word}'`).join(" ");
-  await writeFile(executablePath, `#!/bin/sh\nexec ${prefix} chromium "$@"\n`, { mode: 0o700 });
+  const command = [...launcher, await findChromium()].map((word) => `'${word}'`).join(" ");
+  await writeFile(executablePath, `#!/bin/sh\nexec ${command} "$@"\n`, { mode: 0o700 });
   const args = [...QUIET, "--no-proxy-server", "--ignore-certificate-errors"];
   return await chromium.launch({ executablePath, args, timeout: START_MS });
 }

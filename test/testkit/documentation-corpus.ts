@@ -1,21 +1,18 @@
 /**
- * Real books as a corpus for search: documentation packages of Debian with the books' own indexes as known answers. They are
+ * Real books as a corpus for search: documentation packages of Debian 12 with the books' own indexes as known answers. They are
  * downloaded once with apt-get, without being installed, and unpacked in the cache folder. Run directly, this downloads all of
- * them: `npm test` does so before the tests lose the network.
+ * them: `npm run test:system` does so before the tests lose the network.
  */
-import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
-import { mkdir, mkdtemp, readdir, readFile, rename, rm } from "node:fs/promises";
+import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { promisify } from "node:util";
 import { Parser } from "htmlparser2";
 import { CACHE } from "../cluster/cache-folder.mjs";
+import { unpackPackage } from "../cluster/debian-package.mjs";
 import { needNetwork } from "./closed-network.ts";
 
-const run = promisify(execFile);
 const CORPORA = join(CACHE, "corpora");
-const DOWNLOAD_MS = 240_000;
 
 interface Book {
   readonly package: string;
@@ -74,31 +71,15 @@ export interface Corpus {
   readonly answers: readonly (readonly KnownAnswer[])[];
 }
 
-async function unpack(book: Book): Promise<string> {
+/** The folder with the book's pages, which is downloaded if necessary. */
+export async function bookFolder(name: BookName): Promise<string> {
+  const book: Book = BOOKS[name];
   const target = join(CORPORA, book.package);
-  if (existsSync(target)) return target;
-  needNetwork(`the Debian package ${book.package}`, "node test/testkit/documentation-corpus.ts");
-  await mkdir(CORPORA, { recursive: true });
-  const work = await mkdtemp(join(CORPORA, `.${book.package}-`));
-  try {
-    await download(book.package, work);
-    const deb = (await readdir(work)).find((name) => name.endsWith(".deb"));
-    if (deb === undefined) throw new Error(`apt-get download ${book.package} left no package`);
-    await run("dpkg-deb", ["-x", deb, "tree"], { cwd: work, timeout: DOWNLOAD_MS });
-    await rename(join(work, "tree"), target);
-  } finally {
-    await rm(work, { recursive: true, force: true });
+  if (!existsSync(target)) {
+    needNetwork(`the Debian package ${book.package}`, "node test/testkit/documentation-corpus.ts");
+    await unpackPackage({ packageName: book.package }, target);
   }
-  return target;
-}
-
-/** The machine's package lists may be missing or outdated. */
-async function download(name: string, folder: string): Promise<void> {
-  const attempt = () => run("apt-get", ["download", name], { cwd: folder, timeout: DOWNLOAD_MS });
-  await attempt().catch(async () => {
-    await run("apt-get", ["update"], { timeout: DOWNLOAD_MS });
-    await attempt();
-  });
+  return join(target, book.folder);
 }
 
 /** Navigation pages (indexes, search forms) are omitted: they match every query and have no content. */
@@ -190,7 +171,7 @@ export async function openCorpus(names: readonly BookName[]): Promise<Corpus> {
   const answers: (readonly KnownAnswer[])[] = [];
   for (const name of names) {
     const book: Book = BOOKS[name];
-    const root = join(await unpack(book), book.folder);
+    const root = await bookFolder(name);
     const own = await pagesOf(book, root);
     pages.push(...own);
     if (book.index !== undefined) answers.push(await answersOf(book, root, new Set(own.map(({ url }) => url))));
@@ -199,5 +180,5 @@ export async function openCorpus(names: readonly BookName[]): Promise<Corpus> {
 }
 
 if (import.meta.url === pathToFileURL(process.argv[1] ?? "").href) {
-  for (const book of Object.values(BOOKS)) console.log(await unpack(book));
+  for (const name of ALL_BOOKS) console.log(await bookFolder(name));
 }

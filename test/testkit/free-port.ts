@@ -12,10 +12,11 @@ const MAX_DRAWS = 200;
 
 /**
  * Concurrent test files use disjoint ports, by worker number: seconds can pass between picking a port and binding it,
- * while other workers pick theirs.
+ * while other workers pick theirs. Projects that run side by side number their workers from different starts.
  */
-const WORKERS = 8;
-const OWN = Number(process.env["VITEST_POOL_ID"] ?? 0) % WORKERS;
+const WORKERS = 16;
+const OWN =
+  (Number(process.env["ARCHIVE_TEST_FIRST_WORKER"] ?? 0) + Number(process.env["VITEST_POOL_ID"] ?? 0)) % WORKERS;
 const DRAWS = Math.floor((PORTS.end - PORTS.first) / WORKERS);
 
 /** The last ports that this process has returned, oldest first: their servers may not have bound them yet. */
@@ -51,7 +52,7 @@ async function holdAny(): Promise<HeldPort> {
 }
 
 /**
- * Distinct ports of 127.0.0.1 that nothing listens on now. A process gets none of its last thousand ports again, and processes of different workers
+ * Distinct ports of 127.0.0.1 that nothing listens on now. A process gets none of its last 500 ports again, and processes of different workers
  * never get the same; others draw at random.
  *
  * @param count - how many; integer >= 1

@@ -1,8 +1,8 @@
 /** Debian's registry for container images, on a folder that several processes can serve at once. */
 import { spawn } from "node:child_process";
-import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { BIN, CACHE } from "../cluster/cache-folder.mjs";
+import { BIN } from "../cluster/cache-folder.mjs";
 import { copyFromPackage } from "../cluster/debian-package.mjs";
 import { waitUntil } from "./wait-until.ts";
 
@@ -18,11 +18,7 @@ export async function startRegistry(
   port: number,
   within: readonly string[] = [],
 ): Promise<AsyncDisposable> {
-  if (!existsSync(join(BIN, PROGRAM))) {
-    const download = join(CACHE, PROGRAM);
-    mkdirSync(download, { recursive: true });
-    await copyFromPackage({ packageName: PROGRAM, program: PROGRAM, folder: download });
-  }
+  if (!existsSync(join(BIN, PROGRAM))) await copyFromPackage({ packageName: PROGRAM, program: PROGRAM });
   const config = join(folder, "config.json");
   const storage = { filesystem: { rootdirectory: join(folder, "images") } };
   writeFileSync(config, JSON.stringify({ version: "0.1", storage, http: { addr: `127.0.0.1:${port}` } }));

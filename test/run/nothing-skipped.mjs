@@ -1,0 +1,22 @@
+/** For continuous integration: fails if the last `npm test` or `npm run test:system` lacked a tool. Node 20, no dependencies. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { hasFixtures } from "./optional-tools.mjs";
+import { reportsOf } from "./reports.mjs";
+import { runScript } from "./script.mjs";
+import { PlainError } from "./steps.mjs";
+import { avoidableSkips, countsLine, totalOf } from "./summary.mjs";
+
+await runScript(() => {
+  const runs = ["standard", "system"].map((suite) =>
+    JSON.parse(readFileSync(join(reportsOf(suite), "total.json"), "utf8")),
+  );
+  const total = totalOf(
+    runs.flatMap(({ parts }) => parts),
+    0,
+  );
+  const avoidable = avoidableSkips(total, hasFixtures());
+  if (avoidable.length > 0)
+    throw new PlainError(`A needed tool was missing, so these did not run:\n${avoidable.join("\n")}`);
+  process.stdout.write(`Both commands:\n${countsLine(total)}\n`);
+});
