@@ -5,7 +5,7 @@ import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { embeddedConfig } from "../../../node/src/platform/config/config.ts";
 import { COVERAGE } from "../../../node/src/protocol/coverage-messages.ts";
-import { LAST_RELEASE, releasedProgram } from "../../cluster/released-program.mjs";
+import { releasedProgram } from "../../cluster/released-program.mjs";
 import { COVERAGE_RULES } from "../../conformance/coverage-rules.ts";
 import { Visit } from "../../conformance/rule.ts";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
@@ -233,7 +233,7 @@ test("a peer of an earlier release is asked by CDX, under the same restrictions"
   await writeFile(config, JSON.stringify({ ...defaults, collections }));
   await using released = await startArchiveNode({
     dataDir,
-    program: await releasedProgram(LAST_RELEASE),
+    program: await releasedProgram("d9011c4e"),
     args: ["--config", config],
   });
   await using api = new NodeArchive(released);

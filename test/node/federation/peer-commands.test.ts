@@ -214,7 +214,9 @@ test("a command on a stopped node does not drop a file that is not on the volume
   expect(await add()).toMatchObject({ exitCode: 0 });
 });
 
-test("what the commands of a released version wrote is moved to the journal once, and can be changed", async () => {
+test("what the commands of a released version wrote is moved to the journal once, and can be changed", {
+  tags: "system",
+}, async () => {
   await using folder = await tempDir("peers");
   const program = await releasedProgram("d9011c4e");
   const on = ["--data", folder.path];

@@ -57,7 +57,9 @@ test("commands add the role to the default ones, keep it through other changes, 
   expect(await rolesAt(node)).toBeUndefined();
 });
 
-test("a released node's ignoring of the option is reported, and its stored roles stay after the upgrade", async () => {
+test("a released node's ignoring of the option is reported, and its stored roles stay after the upgrade", {
+  tags: "system",
+}, async () => {
   await using folder = await tempDir("roles");
   const dataDir = folder.path;
   const program = await releasedProgram("d9011c4e");

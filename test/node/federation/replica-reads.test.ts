@@ -7,7 +7,7 @@ import { DOCUMENT_FILES } from "../../../node/src/contract/documents.ts";
 import { FEDERATION_PATH } from "../../../node/src/contract/federation-url.ts";
 import { MEMBER_PATHS } from "../../../node/src/contract/member-api.ts";
 import { documentDigest } from "../../../node/src/contract/sequenced-documents.ts";
-import { LAST_RELEASE, releasedProgram } from "../../cluster/released-program.mjs";
+import { releasedProgram } from "../../cluster/released-program.mjs";
 import { archiveMembers } from "../../testkit/archive-members.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { membersWithBucket } from "../../testkit/members-with-bucket.ts";
@@ -31,14 +31,22 @@ const ofPrimaryAlone = new Map<PeerReadKind, string>();
 let primary: ArchiveNodeProcess;
 let replica: ArchiveNodeProcess;
 let peer: ArchiveNodeProcess;
-let releasedPeer: ArchiveNodeProcess;
 let api: NodeArchive;
 /** The replica follows the journal through it. */
 let journalLink: ThrottlingProxy;
 let configFile: string;
+let trustFile: string;
 
 const portOf = (url = "") => Number(new URL(url).port);
 const openJournalLink = (port = 0) => throttlingProxy(() => portOf(primary.url), 1e9, port);
+
+/** Each call must name more peers than the one before, because their number is the document's sequence. */
+async function trust(...peers: readonly ArchiveNodeProcess[]): Promise<void> {
+  const entries = peers.map(({ nodeId }) => ({ nodeID: nodeId, pins: [] }));
+  const content = { node: "library", mode: "Private", require: "Key", entries, revoked: [] };
+  const issued = { sequence: peers.length, issuedAt: "2026-01-01T00:00:00Z", digest: documentDigest(content) };
+  await writeFile(trustFile, JSON.stringify({ ...content, ...issued }));
+}
 
 beforeAll(async () => {
   const members = cleanUp.use(await archiveMembers(2));
@@ -46,11 +54,8 @@ beforeAll(async () => {
   const config = { ...(JSON.parse(await readFile(configFile, "utf8")) as NodeConfig), collections: COLLECTIONS };
   await writeFile(configFile, JSON.stringify(config));
   peer = cleanUp.use(await startArchiveNode());
-  releasedPeer = cleanUp.use(await startArchiveNode({ program: await releasedProgram(LAST_RELEASE) }));
-  const entries = [peer, releasedPeer].map(({ nodeId }) => ({ nodeID: nodeId, pins: [] }));
-  const trust = { node: "library", mode: "Private", require: "Key", entries, revoked: [] };
-  const issued = { sequence: 1, issuedAt: "2026-01-01T00:00:00Z", digest: documentDigest(trust) };
-  await writeFile(join(members.federation, "../trust", DOCUMENT_FILES.trust), JSON.stringify({ ...trust, ...issued }));
+  trustFile = join(members.federation, "../trust", DOCUMENT_FILES.trust);
+  await trust(peer);
   const start = async (number: number, url: string | undefined, file: string) => {
     const place = { dataDir: members.places[number]?.dataDir ?? "", port: portOf(url), args: ["--config", file] };
     const env = { ARCHIVE_MEMBER: `library-${number}` };
@@ -132,24 +137,33 @@ test("the primary admits callers and reports invalid queries, and the token alon
   expect((await ofReplica.send("POST", `${MEMBER_PATHS.reads}/search`, {})).status).toBe(401);
 });
 
-test.each(["of the last release", "in a tunnel"])(
-  "the replica answers a peer %s until it is blocked",
-  async (which) => {
-    await using balancer = which === "in a tunnel" ? await nginx({ upstream: replica.webUrl ?? "" }) : undefined;
-    const node = balancer === undefined ? releasedPeer : peer;
-    await addPeer(node, { url: balancer?.url ?? primary.url, nodeId: primary.nodeId });
-    await using ofPeer = new NodeArchive(node);
-    let sent = 0;
-    // Each query differs, because the peer caches responses.
-    const search = async () =>
-      (await ofPeer.get(`/api/v1/search?q=${forPartners.word}+-no${sent++}&timeout_ms=10000`)).text;
-    const isFound = async () => (await fromReplica("search", search)).includes(forPartners.urls[0] ?? "");
-    await waitUntil("the page for partners", isFound, SOON);
-    const blocked = await runCommandInProcess("peer", "block", node.nodeId, "--data", primary.dataDir);
-    expect(blocked).toMatchObject({ exitCode: 0 });
-    expect(await search()).not.toContain(forPartners.urls[0]);
-  },
-);
+async function expectAnswersUntilBlocked(node: ArchiveNodeProcess, url: string): Promise<void> {
+  await addPeer(node, { url, nodeId: primary.nodeId });
+  await using ofPeer = new NodeArchive(node);
+  let sent = 0;
+  // Each query differs, because the peer caches responses.
+  const search = async () =>
+    (await ofPeer.get(`/api/v1/search?q=${forPartners.word}+-no${sent++}&timeout_ms=10000`)).text;
+  const isFound = async () => (await fromReplica("search", search)).includes(forPartners.urls[0] ?? "");
+  await waitUntil("the page for partners", isFound, SOON);
+  const blocked = await runCommandInProcess("peer", "block", node.nodeId, "--data", primary.dataDir);
+  expect(blocked).toMatchObject({ exitCode: 0 });
+  expect(await search()).not.toContain(forPartners.urls[0]);
+}
+
+test("the replica answers a peer of an earlier release until it is blocked", { tags: "system" }, async () => {
+  await using released = await startArchiveNode({ program: await releasedProgram("d9011c4e") });
+  await trust(peer, released);
+  const isTrusted = async () =>
+    (await runCommandInProcess("peer", "list", "--json", "--data", primary.dataDir)).stdout.includes(released.nodeId);
+  await waitUntil("the primary to trust the peer", isTrusted, SOON);
+  await expectAnswersUntilBlocked(released, primary.url);
+});
+
+test("the replica answers a peer in a tunnel until it is blocked", async () => {
+  await using balancer = await nginx({ upstream: replica.webUrl ?? "" });
+  await expectAnswersUntilBlocked(peer, balancer.url);
+});
 
 test.each([
   ["file", (file: SampleFile) => api.withdraw(file.sha256)],

@@ -9,7 +9,9 @@ import { runCommandInProcess } from "../../testkit/node-command.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 
-test("a released node starts with the members that the operator writes, but not with a larger maxPeers", async () => {
+test("a released node starts with the members that the operator writes, but not with a larger maxPeers", {
+  tags: "system",
+}, async () => {
   await using folder = await tempDir("limit");
   const options = { dataDir: folder.path, program: await releasedProgram("d9011c4e") };
   await (await startArchiveNode(options)).stop();

@@ -1,6 +1,6 @@
 /** Mirrors with a read replica, and with an owner of an earlier release. */
 import { expect, test } from "vitest";
-import { LAST_RELEASE, releasedProgram } from "../../cluster/released-program.mjs";
+import { releasedProgram } from "../../cluster/released-program.mjs";
 import { archiveMembers } from "../../testkit/archive-members.ts";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { MirrorArchive } from "../../testkit/mirror-archives.ts";
@@ -37,7 +37,7 @@ test("a read replica shows a mirror under the rules in force", { tags: "full" },
 test("a peer of an earlier release cannot be mirrored, and the message says so", { tags: "full" }, async () => {
   await using cleanUp = new AsyncDisposableStack();
   const { holder } = await MirrorArchive.startAll(cleanUp, "holder");
-  const released = cleanUp.use(await startArchiveNode({ program: await releasedProgram(LAST_RELEASE) }));
+  const released = cleanUp.use(await startArchiveNode({ program: await releasedProgram("d9011c4e") }));
   await addPeer(released, holder.node);
   await addPeer(holder.place, released);
   const entry = { name: "old", peer: released.nodeId, collection: "default" };
