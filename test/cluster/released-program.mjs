@@ -5,6 +5,8 @@ import { logged, output } from "../run/command.mjs";
 import { ROOT } from "../run/dependencies.mjs";
 import { CACHE } from "./cache-folder.mjs";
 import { once } from "./once.mjs";
+import { LAST_RELEASE as NEWEST } from "./releases.mjs";
+import { reusePackages } from "./reused-packages.mjs";
 
 /** The release from which `npm test` upgrades. */
 export const LAST_RELEASE = "d9011c4e";
@@ -16,7 +18,7 @@ const INSTALL = ["install", "--no-save", "--ignore-scripts", "--no-audit", "--no
 /**
  * @param {string} commit
  * @param {string} folder is replaced
- * @param {string[]} options of `npm install`
+ * @param {string[]} options of `npm install` that choose the packages; without any, all are installed
  */
 export async function installCommit(commit, folder, options = []) {
   rmSync(folder, { recursive: true, force: true });
@@ -24,6 +26,7 @@ export async function installCommit(commit, folder, options = []) {
   await output("bash", ["-o", "pipefail", "-c", 'git archive "$1" | tar -x -C "$2"', "export", commit, folder], {
     cwd: ROOT,
   });
+  if (options.length === 0 && reusePackages(folder)) return;
   await logged(`modules-${commit}`, "npm", [...INSTALL, ...options], { cwd: folder });
 }
 
@@ -51,4 +54,9 @@ export async function releasedFolder(commit) {
  */
 export async function releasedProgram(commit) {
   return join(await releasedFolder(commit), "node/bin/archive-node");
+}
+
+/** Installs the releases that system tests run, for tests that have no network. Those tagged `full` also run older ones. */
+export async function installReleases() {
+  for (const commit of ["d9011c4e", NEWEST]) await releasedFolder(commit);
 }
