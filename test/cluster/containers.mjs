@@ -2,9 +2,11 @@
  * The container engine for clusters: Docker where it can pull kind's published node image, else podman with a
  * separate store in the cache and a node image built here. Node 20, no dependencies.
  */
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { execFile } from "node:child_process";
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { output } from "../run/command.mjs";
+import { locked } from "../run/lock.mjs";
 import { step } from "../run/steps.mjs";
 import { BIN, CACHE } from "./cache-folder.mjs";
 import { keyOf } from "./once.mjs";
@@ -17,33 +19,51 @@ export const PODMAN_PACKAGES = ["podman", "netavark", "aardvark-dns", "runc", "c
  * @property {"docker" | "podman"} program
  * @property {boolean} offline the node image is built here
  * @property {Record<string, string>} env for the program itself, kind, kubectl and helm
+ * @property {string} [dockerProblem] why Docker was not chosen
  */
 
 /** Podman's runtime state, which is lost at a reboot. */
 export const RUN_FOLDER = `/run/archive-operator/${keyOf([], CACHE)}`;
+
+const BUILD_STORE_SETTINGS = join(CACHE, "build-storage.conf");
 
 /** Long enough for Docker on a busy machine. */
 const ASK_SECONDS = 10;
 /** For one image of 10 KB; a registry that does not respond in this time would take hours for the node image. */
 const PULL_SECONDS = 20;
 
-/** Kills the client at the timeout, so that a hung daemon does not block us. */
+/**
+ * Kills the client at the timeout, so that a hung daemon does not block us.
+ *
+ * @returns {Promise<{printed?: string, error?: NodeJS.ErrnoException | null, complaint: string}>} `printed` only after a success
+ */
 function docker(seconds, ...args) {
-  return output("timeout", ["--kill-after", "2", String(seconds), "docker", ...args]).catch(() => undefined);
+  return new Promise((resolve) => {
+    execFile("docker", args, { timeout: seconds * 1_000, killSignal: "SIGKILL" }, (error, stdout, stderr) =>
+      resolve({ printed: error ? undefined : stdout.trim(), error, complaint: stderr }),
+    );
+  });
 }
 
 /** Why Docker is not used; undefined when it is. */
 async function dockerProblem() {
   // podman's Docker emulation has no such field; for kind it is not Docker.
-  if (!(await docker(ASK_SECONDS, "info", "--format", "{{.ServerVersion}}"))) return "Docker does not respond";
-  if (await docker(ASK_SECONDS, "images", "--quiet", "kindest/node")) return undefined;
-  const pulled = await docker(PULL_SECONDS, "pull", "--quiet", "docker.io/library/hello-world");
-  return pulled === undefined ? "Docker cannot pull images here" : undefined;
+  const { printed, error, complaint } = await docker(ASK_SECONDS, "info", "--format", "{{.ServerVersion}}");
+  if (error?.code === "ENOENT") return "Docker is not installed";
+  if (!printed)
+    return /permission denied/i.test(complaint) ? "Docker denies this user access" : "Docker does not respond";
+  if ((await docker(ASK_SECONDS, "images", "--quiet", "kindest/node")).printed) return undefined;
+  const pull = await docker(PULL_SECONDS, "pull", "--quiet", "docker.io/library/hello-world");
+  return pull.error ? "Docker cannot pull images here" : undefined;
 }
 
 /** @returns {Promise<Containers>} */
 async function containersOf(program) {
-  if (program === "podman") return { program, offline: true, env: await writePodmanSettings() };
+  if (program === "podman") {
+    // For other users and systems, host.mjs explains why no cluster can run.
+    if (process.platform === "linux" && process.getuid() === 0) await writePodmanSettings();
+    return { program, offline: true, env: podmanEnv() };
+  }
   const env = { KIND_EXPERIMENTAL_PROVIDER: "docker", PATH: `${BIN}:${process.env.PATH}` };
   return { program: "docker", offline: false, env };
 }
@@ -60,14 +80,55 @@ export async function chooseContainers(recorded) {
   if (chosen === undefined) {
     await step("containers", async () => {
       const problem = await dockerProblem();
-      chosen = await containersOf(problem === undefined ? "docker" : "podman");
+      chosen = { ...(await containersOf(problem === undefined ? "docker" : "podman")), dockerProblem: problem };
       return problem === undefined ? "Docker, with kind's published node image" : `podman: ${problem}`;
     });
   }
   return chosen;
 }
 
-/** Settings of our separate store, so that the user's podman is not affected. */
+/**
+ * Runs commands that build or remove images. Many podman commands read all images of a store, and fail with "image not known" if
+ * one is removed meanwhile. So builds take turns in a store of their own, and no image is ever removed from that of the clusters.
+ * Docker's daemon coordinates its clients itself.
+ *
+ * @template T
+ * @param {Containers} containers
+ * @param {(store: Containers) => Promise<T>} work must not call this function again
+ * @returns {Promise<T>}
+ */
+export async function inBuildStore(containers, work) {
+  if (containers.program === "docker") return await work(containers);
+  const env = { ...containers.env, CONTAINERS_STORAGE_CONF: BUILD_STORE_SETTINGS };
+  return await locked("image builds", () => work({ ...containers, env }));
+}
+
+/** @type {(name: string, runFolder: string) => string} */
+const storeSettings = (name, runFolder) => `[storage]
+driver = "overlay"
+graphroot = "${join(CACHE, name)}"
+runroot = "${runFolder}"
+`;
+
+/**
+ * Atomic, because a podman that starts meanwhile would read empty settings, and not find its store.
+ *
+ * @param {string} path
+ * @param {string} text
+ */
+function replaceFile(path, text) {
+  writeFileSync(`${path}.${process.pid}`, text);
+  renameSync(`${path}.${process.pid}`, path);
+}
+
+const podmanEnv = () => ({
+  CONTAINERS_CONF: join(CACHE, "containers.conf"),
+  CONTAINERS_STORAGE_CONF: join(CACHE, "storage.conf"),
+  KIND_EXPERIMENTAL_PROVIDER: "podman",
+  PATH: `${BIN}:${process.env.PATH}`,
+});
+
+/** Settings of our separate stores, so that the user's podman is not affected. */
 async function writePodmanSettings() {
   mkdirSync(CACHE, { recursive: true });
   // kind mounts it into the node; a virtual machine with everything built into the kernel has none.
@@ -89,22 +150,11 @@ network_config_dir = "${join(CACHE, "networks")}"
 [containers]
 default_ulimits = ["nofile=${openFiles}:${openFiles}", "nproc=${processes}:${processes}"]
 `;
-  const storage = `[storage]
-driver = "overlay"
-graphroot = "${join(CACHE, "storage")}"
-runroot = "${RUN_FOLDER}"
-`;
-  writeFileSync(join(CACHE, "containers.conf"), containers);
-  writeFileSync(join(CACHE, "storage.conf"), storage);
-  const env = {
-    CONTAINERS_CONF: join(CACHE, "containers.conf"),
-    CONTAINERS_STORAGE_CONF: join(CACHE, "storage.conf"),
-    KIND_EXPERIMENTAL_PROVIDER: "podman",
-    PATH: `${BIN}:${process.env.PATH}`,
-  };
-  const lines = Object.entries(env).map(([name, value]) =>
+  replaceFile(join(CACHE, "containers.conf"), containers);
+  replaceFile(join(CACHE, "storage.conf"), storeSettings("storage", RUN_FOLDER));
+  replaceFile(BUILD_STORE_SETTINGS, storeSettings("build-storage", `${RUN_FOLDER}-build`));
+  const lines = Object.entries(podmanEnv()).map(([name, value]) =>
     name === "PATH" ? `export PATH="${BIN}:$PATH"` : `export ${name}="${value}"`,
   );
-  writeFileSync(join(CACHE, "env"), `${lines.join("\n")}\n`);
-  return env;
+  replaceFile(join(CACHE, "env"), `${lines.join("\n")}\n`);
 }

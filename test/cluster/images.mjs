@@ -7,16 +7,28 @@
  * sources are neither built nor loaded again, and changed ones reach the pods as a new version.
  */
 import { createHash } from "node:crypto";
-import { copyFileSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import {
+  copyFileSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
+import { basename, dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { logged, output, succeeds } from "../run/command.mjs";
 import { node24Path } from "../run/dependencies.mjs";
 import { locked } from "../run/lock.mjs";
 import { runScript } from "../run/script.mjs";
-import { PlainError } from "../run/steps.mjs";
+import { PlainError, step } from "../run/steps.mjs";
 import { CACHE } from "./cache-folder.mjs";
-import { chooseContainers } from "./containers.mjs";
+import { chooseContainers, inBuildStore } from "./containers.mjs";
 import { installPackages } from "./host.mjs";
 import { clusterUp, containersOf, loadImage, packagesFor } from "./kind.mjs";
 import { keyOf, once } from "./once.mjs";
@@ -24,6 +36,9 @@ import { keyOf, once } from "./once.mjs";
 const ROOT = fileURLToPath(new URL("../../", import.meta.url));
 const BROWSER_DOCKERFILE = join(ROOT, "node/browser/Dockerfile");
 const CONTEXTS = join(CACHE, "image-contexts");
+const ARCHIVES = join(CACHE, "images");
+/** The archive of an earlier version stays so long, because another run may be about to load it. */
+const KEPT_MS = 60 * 60_000;
 /** What the Dockerfiles name as their base; used where it can be pulled. */
 const PUBLISHED_BASE = "docker.io/library/node:24-bookworm-slim";
 const USER_ID = 65532;
@@ -81,10 +96,21 @@ async function makeBase(containers, tag) {
   writeFileSync(join(root, "etc/group"), `root:x:0:\nnonroot:x:${USER_ID}:\n`);
   const archive = join(CACHE, "base.tar");
   await output("tar", ["-C", root, "-cf", archive, "--owner=0", "--group=0", "."]);
-  await logged("import-base", containers.program, ["import", archive, tag], { env: containers.env });
   rmSync(root, { recursive: true, force: true });
-  rmSync(archive, { force: true });
+  await importBase(containers, archive, tag);
 }
+
+async function importBase(containers, archive, tag) {
+  await inBuildStore(containers, async ({ program, env }) => {
+    await logged("import-base", program, ["import", archive, tag], { env });
+    // The version that had this tag before.
+    await output(program, ["image", "prune", "--force"], { env });
+  });
+  rmSync(archive);
+}
+
+const hasBase = (containers, tag) =>
+  inBuildStore(containers, ({ program, env }) => succeeds(program, ["image", "exists", tag], { env }));
 
 /** Debian's Chromium and the Node 24 binary, as files of a base image. With `SOURCE_DATE_EPOCH` they are the same each time. */
 export async function packBrowserBase(archive) {
@@ -107,8 +133,7 @@ export async function packBrowserBase(archive) {
 async function makeBrowserBase(containers, tag) {
   const archive = join(CACHE, "browser-base.tar");
   await packBrowserBase(archive);
-  await logged("import-browser-base", containers.program, ["import", archive, tag], { env: containers.env });
-  rmSync(archive, { force: true });
+  await importBase(containers, archive, tag);
 }
 
 async function chooseBrowserBase(containers) {
@@ -119,7 +144,7 @@ async function chooseBrowserBase(containers) {
   await once("browser-base-image", inputs, () => makeBrowserBase(containers, tag), {
     title: "base image of Chromium",
     expectedMs: 90_000,
-    present: () => succeeds(containers.program, ["image", "inspect", tag], { env: containers.env }),
+    present: () => hasBase(containers, tag),
   });
   return { image: tag, key: inputs };
 }
@@ -132,7 +157,7 @@ export async function chooseBase(containers) {
   await once("base-image", inputs, () => makeBase(containers, tag), {
     title: "base image of Node 24",
     expectedMs: 5_000,
-    present: () => succeeds(containers.program, ["image", "inspect", tag], { env: containers.env }),
+    present: () => hasBase(containers, tag),
   });
   return { image: tag, key: inputs };
 }
@@ -167,6 +192,18 @@ function treeKey(folder) {
   return hash.digest("hex");
 }
 
+/** The path for the archive of this version. Deletes those of other versions that are no longer used. */
+function reserveArchive(name, tag) {
+  const folder = join(ARCHIVES, name);
+  const archive = join(folder, `${tag}.tar`);
+  mkdirSync(folder, { recursive: true });
+  for (const path of readdirSync(folder).map((file) => join(folder, file))) {
+    if (path === archive) utimesSync(path, new Date(), new Date());
+    else if (Date.now() - statSync(path).mtimeMs > KEPT_MS) rmSync(path);
+  }
+  return archive;
+}
+
 /**
  * Builds one image and saves it as an archive for `kind load image-archive`.
  *
@@ -175,31 +212,34 @@ function treeKey(folder) {
  */
 async function buildImage(containers, base, name) {
   const { repository, folder } = IMAGES[name];
-  const archive = join(CACHE, `${name}-image.tar`);
   const dockerfile = join(ROOT, folder, "Dockerfile");
   return await locked(`bundle of the ${name}`, async () => {
     await logged(`bundle-${name}`, process.execPath, [join(ROOT, "build/programs.mjs"), name]);
     const context = makeContext(name);
     const tag = `dev-${keyOf([dockerfile], base.key, treeKey(context))}`;
+    const archive = reserveArchive(name, tag);
     const parts = { containers, base: base.image, image: `${repository}:${tag}`, archive, dockerfile, context };
-    await once(`image-${name}`, tag, () => buildInto(parts), {
-      title: `image ${repository}`,
+    await step(`image ${repository}`, () => (existsSync(archive) ? "cached" : buildInto(parts)), {
       expectedMs: 10_000,
-      present: () => existsSync(archive),
     });
     return { repository, tag, archive };
   });
 }
 
 export async function buildInto({ containers, base, image, archive, dockerfile, context }) {
-  const { program, env, offline } = containers;
-  const pull = offline ? ["--pull=never"] : [];
-  const args = ["build", ...pull, "--build-arg", `BASE=${base}`, "-t", image, "-f", dockerfile, context];
-  await logged("image-build", program, args, { env });
-  rmSync(archive, { force: true });
-  await logged("image-save", program, ["save", "-o", archive, image], { env });
-  // Clusters load the archive, so old versions need not accumulate in the store.
-  await output(program, ["rmi", image], { env });
+  // Without a network, because podman's firewall rules are removed with the last cluster.
+  const offline = containers.offline ? ["--pull=never", "--network=none"] : [];
+  const args = ["build", ...offline, "--build-arg", `BASE=${base}`, "-t", image, "-f", dockerfile, context];
+  const log = `image-${basename(image).split(":")[0]}`;
+  const partial = `${archive}.partial`;
+  await inBuildStore(containers, async ({ program, env }) => {
+    await logged(log, program, args, { env });
+    rmSync(partial, { force: true });
+    await logged(`${log}-save`, program, ["save", "-o", partial, image], { env });
+    renameSync(partial, archive);
+    // Clusters load the archive, so old versions need not accumulate in the store.
+    await output(program, ["rmi", image], { env });
+  });
 }
 
 /**

@@ -22,7 +22,6 @@ make() {
     --customize-hook="'$here/node-image.sh' prepare \"\$1\"" bookworm - ${DEBIAN_MIRROR:-} |
     podman import -q --change 'ENTRYPOINT ["/usr/local/bin/entrypoint","/sbin/init"]' \
       --change 'ENV container=docker' --change 'STOPSIGNAL SIGRTMIN+3' - "$KIND_IMAGE"
-  podman image prune -f
 }
 
 prepare() {
