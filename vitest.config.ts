@@ -29,6 +29,8 @@ const project = (name: string, include: string[], timeoutMs: number, options = {
     environment: "node" as const,
     // Hundreds of files load the same modules: sharing a process halves the CPU time of a unit test.
     isolate: false,
+    // Node runs the sources itself, as it does outside tests. Vite would transform each module, and make each import a getter.
+    experimental: { viteModuleRunner: false, nodeLoader: false },
     testTimeout: timeoutMs,
     hookTimeout: timeoutMs,
     expect: POLL,

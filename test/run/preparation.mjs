@@ -10,7 +10,7 @@ import { clusterDown, clusterUp } from "../cluster/kind.mjs";
 import { openSearchProgram } from "../cluster/opensearch-program.mjs";
 import { buildPrograms, programsAreBuilt } from "../cluster/programs.mjs";
 import { promtool } from "../cluster/promtool.mjs";
-import { LAST_RELEASE, releasedFolder } from "../cluster/released-program.mjs";
+import { installReleases } from "../cluster/released-program.mjs";
 import { s3Program } from "../cluster/s3-program.mjs";
 import { logged } from "./command.mjs";
 import { ROOT } from "./dependencies.mjs";
@@ -28,7 +28,7 @@ async function downloadForNodes(env) {
     download("books for search", "test/testkit/documentation-corpus.ts"),
     s3Program(),
     azuriteProgram(),
-    releasedFolder(LAST_RELEASE),
+    installReleases(),
     openSearchProgram(2),
     ...(env.ARCHIVE_TEST_FULL === "1" ? [openSearchProgram(3)] : []),
   ];

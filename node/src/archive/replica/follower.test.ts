@@ -1,13 +1,13 @@
 import { join } from "node:path";
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
+import { skipPauses } from "../../../../test/testkit/no-pauses.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { NodeState } from "../../platform/lifecycle/node-state.ts";
 import { StorageError } from "../storage/errors.ts";
 import { Follower, type FollowerParts } from "./follower.ts";
 import { ReplicaProgress } from "./progress.ts";
 
-// The pauses between tries take no time.
-vi.mock("node:timers/promises", () => ({ setTimeout: () => new Promise((resolve) => setImmediate(resolve)) }));
+skipPauses();
 
 const HASH = "a".repeat(64);
 const LINE = Buffer.from(

@@ -2,6 +2,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { expect, test, vi } from "vitest";
+import { skipPauses } from "../../../../test/testkit/no-pauses.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { NodeState } from "../../platform/lifecycle/node-state.ts";
 import type { FetchFile } from "../ingest/ingest-lines.ts";
@@ -11,8 +12,7 @@ import { PrimaryRecovery, type ReplicaSource } from "./primary-recovery.ts";
 import { ReplicaProgress } from "./progress.ts";
 import { replicaUrls } from "./replica-urls.ts";
 
-// The pauses between tries take no time.
-vi.mock("node:timers/promises", () => ({ setTimeout: () => new Promise((resolve) => setImmediate(resolve)) }));
+skipPauses();
 
 const LINES = ["a", "b", "c"].map((digit) =>
   Buffer.from(
