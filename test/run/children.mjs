@@ -8,6 +8,8 @@ import { setTimeout as delay } from "node:timers/promises";
 /** Grace period for programs that save state on exit. */
 const GRACE_MS = 15_000;
 const CHECK_INTERVAL_MS = 50;
+/** One Ctrl-C can arrive twice: from the terminal, and forwarded by npm. */
+const SAME_SIGNAL_MS = 1_000;
 
 const running = new Set();
 let isManaged = false;
@@ -70,11 +72,11 @@ export async function endChildren() {
 /** From now on a signal ends all programs, then this process, by `leave(signal)`; a second one does not wait for them. */
 export function endChildrenOnSignals(leave) {
   isManaged = true;
-  let isFirst = true;
+  let firstMs;
   const onSignal = (signal) => {
-    if (isFirst) endChildren().then(() => leave(signal));
-    else for (const child of running) signalChild(child, "SIGKILL");
-    isFirst = false;
+    if (firstMs === undefined) endChildren().then(() => leave(signal));
+    firstMs ??= performance.now();
+    if (performance.now() - firstMs > SAME_SIGNAL_MS) for (const child of running) signalChild(child, "SIGKILL");
   };
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, onSignal);
 }

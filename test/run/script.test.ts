@@ -1,5 +1,5 @@
 /** The entry scripts as processes: what a user sees when running two at once, or stopping one. */
-import { type ChildProcess, spawn } from "node:child_process";
+import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
@@ -75,6 +75,8 @@ async function grandchild(name: string): Promise<number> {
 
 /** False for a zombie process. */
 async function isAlive(pid: number): Promise<boolean> {
+  if (process.platform !== "linux")
+    return /^\s*[^Z\s]/.test(String(spawnSync("ps", ["-o", "stat=", "-p", String(pid)]).stdout));
   const state = await readFile(`/proc/${pid}/stat`, "utf8").catch(() => "x (x) Z");
   return !/\) [ZX]/.test(state);
 }
@@ -127,4 +129,23 @@ test("a lock whose owner was killed is free", async () => {
   await endWork();
   expect(await second.exit).toBe(0);
   await waitUntil(`process ${left} to end`, async () => !(await isAlive(left)), { deadlineMs: 20_000, everyMs: 20 });
+});
+
+test("processes that compete for the lock of a killed owner hold it one at a time", async () => {
+  const killed = start("alone", "killed");
+  await grandchild("killed");
+  killed.child.kill("SIGKILL");
+  await killed.exit;
+  await endWork();
+  const count = join(folder.path, "count");
+  await writeFile(count, "0");
+  await writeFile(
+    join(folder.path, "locked.mjs"),
+    `import { readFile, writeFile } from "node:fs/promises";
+    import { locked } from "${ROOT}test/run/lock.mjs";
+    const increment = async () => writeFile("count", String(Number(await readFile("count", "utf8")) + 1));
+    for (let round = 0; round < 25; round++) await locked("the work", increment);`,
+  );
+  expect(await Promise.all(["a", "b", "c", "d"].map((name) => start("locked", name).exit))).toEqual([0, 0, 0, 0]);
+  expect(await readFile(count, "utf8")).toBe("100");
 });
