@@ -1,4 +1,5 @@
 # Makes a release of the chosen commit, and pushes it to the registry of this repository's owner.
+# Untested: it passes actionlint, but has not run on GitHub.
 name: release
 on: workflow_dispatch
 
@@ -11,34 +12,26 @@ permissions:
 jobs:
   test:
     uses: ./.github/workflows/test.yaml
-    with: { script: "test:full" }
+    with: { system-script: "test:full" }
     permissions: { contents: read }
 
   release:
     needs: test
-    runs-on: ubuntu-latest
-    # As on the machines on which the command is tested. Building images needs mounts.
-    container: { image: "node:24-bookworm", options: --privileged }
+    runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@v4
         # The version counts commits.
         with: { fetch-depth: 0 }
-      - run: |
-          git config --global --add safe.directory "$PWD"
-          curl -Ls https://micro.mamba.pm/api/micromamba/linux-64/latest | tar -xj -C /usr/local bin/micromamba
-          npm install --no-save
+      - uses: ./.github/actions/prepare-runner
+      - run: npm install --no-save
       - name: Log in to the registry
-        # Where podman, cosign, oras and syft all look.
-        run: |
-          mkdir -p ~/.docker
-          echo '{"auths": {"ghcr.io": {"auth": "'"$(printf '%s' "$ACTOR:$TOKEN" | base64 -w0)"'"}}}' > ~/.docker/config.json
-        env: { ACTOR: "${{ github.actor }}", TOKEN: "${{ github.token }}" }
-      - run: npm run release -- --registry "ghcr.io/$(echo "$OWNER" | tr '[:upper:]' '[:lower:]')"
-        env: { OWNER: "${{ github.repository_owner }}" }
+        # Writes root's ~/.docker/config.json, where podman, cosign, oras and syft all look.
+        run: printf '%s' "$TOKEN" | as-root docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin
+        env: { TOKEN: "${{ github.token }}" }
+      - run: as-root npm run release -- --registry "ghcr.io/${GITHUB_REPOSITORY_OWNER,,}"
       - name: Attach the files to a release on GitHub
         run: |
-          version=$(ls release/archive-operator-*.tgz | sed 's/.*operator-\(.*\)\.tgz/\1/')
-          apt-get update -qq && apt-get install -y -qq gh
+          version=$(echo release/archive-operator-*.tgz | sed 's/.*operator-\(.*\)\.tgz/\1/')
           gh release create "v$version" release/* --target "$GITHUB_SHA" --generate-notes
         env: { GH_TOKEN: "${{ github.token }}" }
 

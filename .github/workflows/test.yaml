@@ -1,26 +1,35 @@
-# Runs `npm test` for pull requests, and `npm run test:full` when the release workflow calls it.
+# Runs `npm test` and `npm run test:system` for pull requests. The release workflow replaces the latter with `test:full`.
+# Untested: it passes actionlint, but has not run on GitHub.
 name: test
 on:
   pull_request:
   workflow_call:
     inputs:
-      script: { type: string, required: true }
+      system-script: { type: string, required: true }
 
 permissions:
   contents: read
 
 jobs:
   test:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+        with: { persist-credentials: false }
+      - uses: ./.github/actions/prepare-runner
+      - run: npm test
+
+  # Not in a container: kind uses the runner's own Docker, and a nested engine would need cgroups prepared for it.
+  system:
+    runs-on: ubuntu-24.04
     timeout-minutes: 360
-    # The tests start a cluster and create network namespaces.
-    container: { image: "node:24-bookworm", options: --privileged }
     steps:
       - uses: actions/checkout@v4
         # Some tests install released commits.
         with: { fetch-depth: 0, persist-credentials: false }
-      - run: |
-          git config --global --add safe.directory "$PWD"
-          curl -Ls https://micro.mamba.pm/api/micromamba/linux-64/latest | tar -xj -C /usr/local bin/micromamba
-      - run: npm run "$SCRIPT"
-        env: { SCRIPT: "${{ inputs.script || 'test' }}" }
+      - uses: ./.github/actions/prepare-runner
+      - name: Free disk space for the cluster and its images
+        run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet
+      - run: as-root npm run "$SCRIPT"
+        env: { SCRIPT: "${{ inputs.system-script || 'test:system' }}" }
