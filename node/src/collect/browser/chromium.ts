@@ -2,10 +2,9 @@
 
 import { createHash, X509Certificate } from "node:crypto";
 import type { Browser } from "playwright-core";
-import { messageOf } from "../../contract/coded-error.ts";
-import { CrawlError } from "../crawl/errors.ts";
 import { findChromium, hasSandbox } from "./find-chromium.ts";
 import { DISABLE_FEATURES_SWITCH } from "./playwright-switches.ts";
+import { startFailure } from "./start-failure.ts";
 
 export interface BrowserProxy {
   readonly server: string;
@@ -58,8 +57,7 @@ export async function startChromium(proxy: BrowserProxy, certificate: string): P
       handleSIGTERM: false,
     });
   } catch (error) {
-    const [reason = ""] = messageOf(error).split("\n");
-    throw new CrawlError("BROWSER_FAILED", { reason }, { cause: error });
+    throw startFailure(error);
   }
 }
 

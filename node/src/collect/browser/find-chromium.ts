@@ -7,6 +7,8 @@ import { CrawlError } from "../crawl/errors.ts";
 
 /** Executable names used by distributions. */
 const NAMES = ["chromium", "chromium-browser", "google-chrome-stable", "google-chrome", "chrome"];
+/** On macOS, browsers are not on `PATH`. */
+const APPLICATIONS = ["Chromium", "Google Chrome"].map((name) => `/Applications/${name}.app/Contents/MacOS/${name}`);
 
 const ROOT = 0;
 
@@ -24,7 +26,9 @@ export async function checkBrowser(): Promise<void> {
 export async function findChromium(): Promise<string> {
   const { chromium, folders } = programLocations();
   const paths =
-    chromium === undefined ? folders.flatMap((folder) => NAMES.map((name) => join(folder, name))) : [chromium];
+    chromium === undefined
+      ? [...folders.flatMap((folder) => NAMES.map((name) => join(folder, name))), ...APPLICATIONS]
+      : [chromium];
   for (const place of paths) {
     const isExecutable = await access(place, constants.X_OK).then(
       () => true,

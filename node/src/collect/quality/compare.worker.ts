@@ -1,9 +1,9 @@
 /** The thread that compares replayed pages with their recordings. It and its browser run at the lowest priority. */
-import { constants, setPriority } from "node:os";
 import { setTimeout as delay } from "node:timers/promises";
 import { workerData } from "node:worker_threads";
 import { decodeHTML } from "entities";
 import { useTemporaryFolder } from "../../platform/config/env.ts";
+import { lowerThreadPriority } from "../../platform/threads/low-priority.ts";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import type { CompareCalls, ReplaySource } from "./compare-calls.ts";
 import { screenshotDifference, textDifference } from "./page-difference.ts";
@@ -21,8 +21,7 @@ function plainText(page: string): string {
   return start < 0 ? page : decodeHTML(page.slice(start + "<pre>".length, page.lastIndexOf("</pre>")));
 }
 
-// On Linux this affects only this thread. The browser that it starts inherits the priority.
-setPriority(constants.priority.PRIORITY_LOW);
+lowerThreadPriority();
 useTemporaryFolder(folder);
 const browser = new ReplayBrowser(replayProxy(source));
 

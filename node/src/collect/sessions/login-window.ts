@@ -2,12 +2,10 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 import type { BrowserContext } from "playwright-core";
-import { messageOf } from "../../contract/coded-error.ts";
-import { findChromium } from "../browser/find-chromium.ts";
-import { CrawlError } from "../crawl/errors.ts";
+import { findChromium, hasSandbox } from "../browser/find-chromium.ts";
+import { startFailure } from "../browser/start-failure.ts";
 import type { SessionState } from "./session-state.ts";
 
-const ROOT = 0;
 const POLL_MS = 500;
 const STORED = "[location.origin, Object.entries(localStorage)]";
 
@@ -19,10 +17,9 @@ export async function loginInWindow(url: string, signal: AbortSignal): Promise<S
   const executablePath = await findChromium();
   const { chromium } = (await import(import.meta.resolve("playwright-core"))) as typeof import("playwright-core");
   const browser = await chromium
-    // Chromium refuses to start as root with its sandbox.
-    .launch({ executablePath, headless: false, chromiumSandbox: process.getuid?.() !== ROOT })
+    .launch({ executablePath, headless: false, chromiumSandbox: hasSandbox() })
     .catch((error: unknown) => {
-      throw failure(error);
+      throw startFailure(error);
     });
   try {
     const context = await browser.newContext({ viewport: null });
@@ -33,14 +30,6 @@ export async function loginInWindow(url: string, signal: AbortSignal): Promise<S
   } finally {
     await browser.close();
   }
-}
-
-function failure(error: unknown): CrawlError {
-  const text = messageOf(error);
-  const reason = /\$DISPLAY|X server|ozone/i.test(text)
-    ? "this machine has no display. Log in on another machine, export the cookies and save them with archive-node session add"
-    : (text.split("\n", 1)[0] ?? "");
-  return new CrawlError("BROWSER_FAILED", { reason }, { cause: error });
 }
 
 /** Polls, because the state cannot be read once the browser is closed. */

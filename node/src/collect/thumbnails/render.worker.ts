@@ -1,8 +1,8 @@
 /** The thread that renders thumbnails of archived pages. It and its browser run at the lowest priority. */
-import { constants, setPriority } from "node:os";
 import { workerData } from "node:worker_threads";
 import { useTemporaryFolder } from "../../platform/config/env.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
+import { lowerThreadPriority } from "../../platform/threads/low-priority.ts";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import { replayProxy } from "../quality/replay-proxy.ts";
 import { ReplayBrowser } from "../quality/replayed-page.ts";
@@ -13,8 +13,7 @@ const PAGE_MS = 60_000;
 
 const { source, folder, interrupt } = workerData as RenderData;
 
-// On Linux this affects only this thread. The browser that it starts inherits the priority.
-setPriority(constants.priority.PRIORITY_LOW);
+lowerThreadPriority();
 useTemporaryFolder(folder);
 const browser = new ReplayBrowser(replayProxy(source));
 const interrupted = new AbortController();

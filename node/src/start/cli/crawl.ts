@@ -1,6 +1,7 @@
 /** `archive-node crawl URL`: archives a page, or a site, and prints the URL of the copy. */
 import { resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { isStartFailure } from "../../collect/browser/start-failure.ts";
 import type { CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import { CrawlError } from "../../collect/crawl/errors.ts";
 import { reportLines } from "../../collect/crawl/report/crawl-report.ts";
@@ -62,13 +63,20 @@ export async function crawl(input: Input<"crawl">, io: CommandIo): Promise<numbe
   const status = await followCrawl(started, io);
   const { collection, seed, timestamp } = status;
   await printReport(status, io);
-  if (timestamp === undefined) return moreSeeds.length > 0 && status.pages > 0 ? EXIT_CODES.ok : EXIT_CODES.damaged;
+  if (timestamp === undefined)
+    return moreSeeds.length > 0 && status.pages > 0 ? browserExitCode(status) : EXIT_CODES.damaged;
   const path = archivedPath(collection, timestamp, seed);
   const webUrl = started.webUrl();
   await print(io.stdout, `${webUrl ?? ""}${path}\n`);
   if (webUrl === undefined) await print(io.stderr, `to read it: archive-node serve --data ${dataDir}\n`);
   if (io.signal.aborted) return EXIT_CODES.interrupted;
-  return status.state === "unreachable" ? EXIT_CODES.damaged : EXIT_CODES.ok;
+  return status.state === "unreachable" ? EXIT_CODES.damaged : browserExitCode(status);
+}
+
+/** Single pages that hang or crash do not fail a crawl that has captured others. */
+function browserExitCode({ report, trouble = "" }: CrawlStatus): number {
+  const hasShownNothing = report?.captured === 0 && report.problems.some(({ kind }) => kind === "not-shown");
+  return isStartFailure(trouble) || hasShownNothing ? EXIT_CODES.damaged : EXIT_CODES.ok;
 }
 
 async function printReport(status: CrawlStatus, { stderr }: CommandIo): Promise<void> {
