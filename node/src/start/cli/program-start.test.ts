@@ -1,9 +1,10 @@
 import { execFile } from "node:child_process";
-import { cp, readdir, writeFile } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { cp, mkdir, readdir, writeFile } from "node:fs/promises";
+import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
+import { node24Path, ROOT } from "../../../../test/run/dependencies.mjs";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { helpText } from "./program.ts";
 
@@ -31,14 +32,39 @@ test("the program starts where no compile cache can be written", async () => {
   expect(await help({ HOME: "/proc/1" })).toBe(helpText([]));
 });
 
-test("on an older Node without a newer one next to it, prints the required version in one line", async () => {
-  await using folder = await tempDir("old-node");
+/** Runs a copy of the launcher, whose program prints "own". @param installed - a script in place of the Node from npm */
+async function launch(version: string, { installed = "", entry = "bin/archive-node" } = {}): Promise<string> {
+  await using folder = await tempDir("launcher");
+  const write = async (name: string, text: string) => {
+    await mkdir(dirname(join(folder.path, name)), { recursive: true });
+    await writeFile(join(folder.path, name), text, { mode: 0o755 });
+  };
   await cp(dirname(PROGRAM), join(folder.path, "bin"), { recursive: true });
-  const old = join(folder.path, "old.cjs");
-  await writeFile(old, 'Object.defineProperty(process, "versions", { value: { node: "20.1.0" } });');
-  const started = runProgram(process.execPath, ["--require", old, join(folder.path, "bin/archive-node"), "serve"]);
-  await expect(started).rejects.toMatchObject({
-    code: 2,
-    stderr: expect.stringMatching(/^archive-node needs Node 24 or newer.*\n$/) as string,
+  await write("dist/main.js", 'console.log("own");');
+  await write("version.cjs", `Object.defineProperty(process.versions, "node", { value: "${version}" });`);
+  if (installed !== "") await write(relative(ROOT, node24Path()), installed);
+  const { stdout } = await runProgram(process.execPath, ["--require", "./version.cjs", entry, "help"], {
+    cwd: folder.path,
   });
+  return stdout.trim();
+}
+
+test.each(["20.19.0", "24.8.0"])("Node %s is refused in one line, also without the launcher", async (version) => {
+  for (const entry of ["bin/archive-node", join(ROOT, "node/src/main.ts")])
+    await expect(launch(version, { entry })).rejects.toMatchObject({
+      code: 2,
+      stderr: expect.stringMatching(/^archive-node needs Node 24\.9 or newer.*\n$/) as string,
+    });
+});
+
+test.each(["20.19.0", "24.4.1", "26.0.0"])("the installed Node is preferred to %s", async (version) => {
+  expect(await launch(version, { installed: "#!/bin/sh\necho v24.21.0" })).toBe("v24.21.0");
+});
+
+test.each([
+  ["is missing", ""],
+  ["is too old", "#!/bin/sh\necho v22.12.0"],
+  ["cannot run", "#!/no/such/loader"],
+])("a Node that is new enough runs the program if the installed one %s", async (_case, installed) => {
+  expect(await launch("24.9.0", { installed })).toBe("own");
 });
