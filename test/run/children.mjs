@@ -4,6 +4,10 @@
  */
 import { spawn } from "node:child_process";
 import { setTimeout as delay } from "node:timers/promises";
+import { fileURLToPath } from "node:url";
+
+/** An option of Node, for a child whose standard input is a pipe. */
+export const END_WITH_PARENT = `--require=${fileURLToPath(new URL("end-with-parent.cjs", import.meta.url))}`;
 
 /** Grace period for programs that save state on exit. */
 const GRACE_MS = 15_000;
