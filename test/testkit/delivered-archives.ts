@@ -24,6 +24,16 @@ const object = (kind: string, name: string, spec: object) => ({
 });
 const select = (archive: string) => ({ matchLabels: { archive } });
 
+/** Runs in a pod, and polls there for some seconds, because each `kubectl exec` starts several processes. */
+const UNTIL_CONTAINED = `
+const contains = async ([path, text]) => (await (await fetch("http://127.0.0.1:8080" + path)).text()).includes(text);
+setTimeout(() => process.exit(1), 20000);
+for (const wanted of JSON.parse(process.argv[1])) {
+  console.error("waiting for", ...wanted);
+  while (!(await contains(wanted).catch(() => false))) await new Promise((resolve) => setTimeout(resolve, 500));
+}
+process.exit(0);`;
+
 export class DeliveredArchives {
   readonly #cluster: E2eCluster;
 
@@ -93,9 +103,12 @@ export class DeliveredArchives {
 
   /** Waits until the pod lists the file and serves its first page. */
   async untilHeld(pod: string, { sha256, urls, word }: SampleFile): Promise<void> {
-    const isHeld = async () =>
-      (await this.get(pod, `/api/v1/collections/${COLLECTION}/warcs`)).includes(sha256) &&
-      (await this.get(pod, `/${COLLECTION}/2030id_/${urls[0]}`)).includes(word);
+    const wanted = JSON.stringify([
+      [`/api/v1/collections/${COLLECTION}/warcs`, sha256],
+      [`/${COLLECTION}/2030id_/${urls[0]}`, word],
+    ]);
+    const program = ["node", "--input-type=module", "-e", UNTIL_CONTAINED, wanted];
+    const isHeld = () => this.kubectl("exec", pod, "--", ...program).then(() => true);
     await waitUntil(`${pod} to hold ${word}`, isHeld, CLUSTER_WAIT);
   }
 }
