@@ -11,11 +11,9 @@ const GO_MINIMUM = [1, 26];
 
 /**
  * @typedef {object} HostFacts
- * @property {string} platform
- * @property {number | undefined} userId
  * @property {boolean} isWarm the cluster's programs are there already
  * @property {boolean} mustCompile if they are not: they cannot be installed, so Go is needed
- * @property {boolean} hasGit
+ * @property {string[]} [tools] the missing programs, if only clients are needed, which users can install themselves
  * @property {string | undefined} goVersion what `go env GOVERSION` prints; undefined without Go
  * @property {number} freeBytes
  * @property {string} cache folder that `freeBytes` refers to
@@ -26,25 +24,27 @@ const GO_MINIMUM = [1, 26];
  * @returns {string | undefined} the first problem
  */
 export function hostProblem(facts) {
-  return rootProblem(facts) ?? gitProblem(facts) ?? goProblem(facts) ?? diskProblem(facts);
+  return goProblem(facts) ?? diskProblem(facts);
+}
+
+/**
+ * Without Docker, podman runs a node image that is made of Debian packages.
+ *
+ * @param {{platform: string, userId: number | undefined, hasApt: boolean, dockerProblem?: string}} facts
+ *   `dockerProblem`: absent if a cluster exists in podman already
+ * @returns {string | undefined}
+ */
+export function podmanProblem({ platform, userId, hasApt, dockerProblem = "The existing cluster runs in podman" }) {
+  const needsDocker = `${dockerProblem}. The cluster needs a Docker that this user may use and that can pull images (https://docs.docker.com/get-docker/).`;
+  if (platform !== "linux" || !hasApt) return needsDocker;
+  return userId === 0 ? undefined : `${needsDocker} As root, this command installs and uses podman instead.`;
 }
 
 /** @param {HostFacts} facts */
-function rootProblem({ platform, userId }) {
-  if (platform !== "linux") return "This needs Linux (Debian 12 or like it); run it in a virtual machine.";
-  if (userId === 0) return undefined;
-  return "This needs root: containers, mounts and Debian packages. Run the same command with sudo.";
-}
-
-/** @param {HostFacts} facts */
-function gitProblem({ hasGit }) {
-  return hasGit ? undefined : "git was not found: the checks ask it for the project's files. apt-get install git";
-}
-
-/** @param {HostFacts} facts */
-function goProblem({ isWarm, mustCompile, goVersion }) {
+function goProblem({ isWarm, mustCompile, goVersion, tools }) {
   if (isWarm || !mustCompile) return undefined;
-  const hint = `Put micromamba on PATH, which installs them in seconds, or Go ${GO_MINIMUM.join(".")} or newer (https://go.dev/dl/).`;
+  const start = tools === undefined ? "Put" : `Install ${tools.join(", ")}. Or put`;
+  const hint = `${start} micromamba on PATH, which installs them in seconds, or Go ${GO_MINIMUM.join(".")} or newer (https://go.dev/dl/).`;
   if (goVersion === undefined) return `Nothing here can provide the cluster's programs. ${hint}`;
   const [major = 0, minor = 0] = goVersion.replace(/^go/, "").split(".").map(Number);
   const isOld = major < GO_MINIMUM[0] || (major === GO_MINIMUM[0] && minor < GO_MINIMUM[1]);

@@ -1,7 +1,8 @@
-/** Checks the prerequisites of the machine (root, Go, disk space), and installs Debian packages. */
+/** Checks the prerequisites of the machine (Go, disk space), and installs Debian packages. */
 import { accessSync, constants, mkdirSync, statfsSync } from "node:fs";
 import { join } from "node:path";
-import { logged, output, succeeds } from "../run/command.mjs";
+import { logged, output } from "../run/command.mjs";
+import { locked } from "../run/lock.mjs";
 import { PlainError, step } from "../run/steps.mjs";
 import { CACHE } from "./cache-folder.mjs";
 import { hostProblem } from "./host-problem.mjs";
@@ -20,16 +21,12 @@ export const isOnPath = (name) => (process.env.PATH ?? "").split(":").some((fold
 /** True where `micromamba` cannot install the cluster's programs, and where `ARCHIVE_KUBERNETES=compiled` selects compiled ones. */
 export const mustCompile = () => process.env.ARCHIVE_KUBERNETES === "compiled" || !isOnPath("micromamba");
 
-async function hostFacts(isWarm) {
+async function hostFacts() {
   mkdirSync(CACHE, { recursive: true });
   const { bavail, bsize } = statfsSync(CACHE);
   const goVersion = await output("go", ["env", "GOVERSION"], { env: { GOTOOLCHAIN: "local" } }).catch(() => undefined);
   return {
-    platform: process.platform,
-    userId: process.getuid?.(),
-    isWarm,
     mustCompile: mustCompile(),
-    hasGit: await succeeds("git", ["--version"]),
     goVersion,
     freeBytes: bavail * bsize,
     cache: CACHE,
@@ -37,33 +34,44 @@ async function hostFacts(isWarm) {
 }
 
 /**
- * Checks root, Go and disk before any work starts. `isWarm`: the cluster's programs are there already.
+ * Checks Go and the disk before any work starts.
  *
+ * @param {Pick<import("./host-problem.mjs").HostFacts, "isWarm" | "tools">} needs
  * @throws {PlainError} one line that says what to do
  */
-export async function checkHost({ isWarm }) {
-  await step("this machine", async () => {
-    const problem = hostProblem(await hostFacts(isWarm));
-    if (problem !== undefined) throw new PlainError(problem);
-  });
+export async function checkHost(needs) {
+  const problem = hostProblem({ ...(await hostFacts()), ...needs });
+  if (problem !== undefined) throw new PlainError(problem);
 }
 
-/** Installs the Debian packages that are missing, and prints their names. */
+/**
+ * Installs the Debian packages that are missing, and prints their names.
+ *
+ * @param {readonly string[]} packages
+ * @throws {PlainError} some are missing, and this user or system cannot install them
+ */
 export async function installPackages(packages) {
-  await step("Debian packages", async () => {
-    const missing = [];
-    for (const name of packages) {
-      // biome-ignore lint/suspicious/noTemplateCurlyInString: the placeholder is dpkg-query's
-      const status = await output("dpkg-query", ["-W", "-f", "${Status}", name]).catch(() => "");
-      if (!status.endsWith(" installed")) missing.push(name);
-    }
-    if (missing.length === 0) return "cached";
-    if (!(await succeeds("apt-get", ["--version"]))) {
-      throw new PlainError(`Not found: ${missing.join(" ")}. apt-get is not available; install them manually.`);
-    }
-    const env = { DEBIAN_FRONTEND: "noninteractive" };
-    await logged("apt-update", "apt-get", ["update"], { env });
-    await logged("apt-install", "apt-get", ["install", "-y", "--no-install-recommends", ...missing], { env });
-    return missing.join(" ");
-  });
+  if (packages.length === 0) return;
+  // apt-get update fails while another one runs.
+  await step("Debian packages", () => locked("Debian packages", () => installMissing(packages)));
+}
+
+/** @param {readonly string[]} packages */
+async function installMissing(packages) {
+  const missing = [];
+  for (const name of packages) {
+    // biome-ignore lint/suspicious/noTemplateCurlyInString: the placeholder is dpkg-query's
+    const status = await output("dpkg-query", ["-W", "-f", "${Status}", name]).catch(() => "");
+    if (!status.endsWith(" installed")) missing.push(name);
+  }
+  if (missing.length === 0) return "cached";
+  const names = missing.join(" ");
+  if (!isOnPath("apt-get")) throw new PlainError(`This needs a system with apt-get, to install: ${names}`);
+  if (process.getuid?.() !== 0) throw new PlainError(`Packages are missing. Run: sudo apt-get install ${names}`);
+  const env = { DEBIAN_FRONTEND: "noninteractive" };
+  await logged("apt-update", "apt-get", ["update"], { env });
+  // A new machine may still be installing its automatic updates.
+  const options = ["-y", "--no-install-recommends", "-o", "DPkg::Lock::Timeout=300"];
+  await logged("apt-install", "apt-get", ["install", ...options, ...missing], { env });
+  return names;
 }

@@ -11,14 +11,16 @@ import { runScript } from "../run/script.mjs";
 import { PlainError, step } from "../run/steps.mjs";
 import { BIN, CACHE } from "./cache-folder.mjs";
 import { chooseContainers, PODMAN_PACKAGES, RUN_FOLDER } from "./containers.mjs";
-import { checkHost, installPackages } from "./host.mjs";
+import { checkHost, installPackages, isOnPath } from "./host.mjs";
+import { podmanProblem } from "./host-problem.mjs";
 import { removeLeftovers } from "./leftovers.mjs";
 import { makeNodeImage, nodeImage } from "./node-image.mjs";
 import { buildTools, missingTools, programsAreBuilt } from "./programs.mjs";
 
 /** All inside 198.18.0.0/15, reserved for tests (RFC 2544). Pod ranges end in .0 and are /24 or larger. */
 export const CLUSTERS = {
-  "archive-demo": { pods: "198.18.0.0/18", services: "198.19.0.0/20" },
+  // `nodePorts` are published on loopback. Kubernetes assigns those below 30086 last.
+  "archive-demo": { pods: "198.18.0.0/18", services: "198.19.0.0/20", nodePorts: [30080, 30081] },
   "archive-test": { pods: "198.18.64.0/18", services: "198.19.64.0/20" },
   "archive-other": { pods: "198.18.128.0/19", services: "198.19.128.0/20" },
   // Dual stack with IPv4 first (2001:2::/48 is reserved for tests, RFC 5180), and with MutatingAdmissionPolicies.
@@ -65,6 +67,9 @@ async function describe(name) {
   if (!(name in CLUSTERS))
     throw new PlainError(`Unknown cluster "${name}"; expected one of: ${Object.keys(CLUSTERS).join(", ")}.`);
   const containers = await chooseContainers(read(join(stateFolder(name), "containers")));
+  const machine = { platform: process.platform, userId: process.getuid?.(), hasApt: isOnPath("apt-get") };
+  const problem = containers.offline && podmanProblem({ ...machine, dockerProblem: containers.dockerProblem });
+  if (problem) throw new PlainError(problem);
   const kubeconfig = join(stateFolder(name), "kubeconfig");
   return { name, kubeconfig, containers, env: { ...containers.env, ...envFor(kubeconfig) } };
 }
@@ -86,11 +91,24 @@ function isReady({ env }) {
 /**
  * Checks the machine for `clusterUp`. Where kind can pull its node image and the three tools are there, Go is not needed.
  *
+ * @param {string} name of the cluster
  * @throws {PlainError} one line that says what to do
  */
-export async function checkClusterHost() {
-  const { offline } = await chooseContainers();
-  await checkHost({ isWarm: offline ? programsAreBuilt() : missingTools().length === 0 });
+export async function checkClusterHost(name) {
+  const { offline } = await containersOf(name);
+  const tools = missingTools();
+  await checkHost(offline ? { isWarm: programsAreBuilt() } : { isWarm: tools.length === 0, tools });
+}
+
+/**
+ * The port of 127.0.0.1 that leads to one of the cluster's `nodePorts`.
+ *
+ * @param {Cluster} cluster
+ * @param {number} nodePort
+ */
+export async function publishedPort({ name, containers: { program, env } }, nodePort) {
+  const address = await output(program, ["port", `${name}-control-plane`, `${nodePort}/tcp`], { env });
+  return Number(address.split(":").at(-1));
 }
 
 /** The container engine of the cluster, which also builds its images. */
@@ -109,7 +127,8 @@ export const packagesFor = (containers) => (containers.offline ? PODMAN_PACKAGES
 /**
  * Brings the cluster up and waits for its DNS; a running one is left as it is.
  *
- * A cluster whose processes are gone (a restarted machine, an ended session) is still listed by kind; it is recreated.
+ * A cluster whose processes are gone (a restarted machine, an ended session) is still listed by kind. It is recreated, as is one
+ * whose creation was interrupted or whose entry in CLUSTERS has changed.
  *
  * @param {{packages?: Promise<void>}} options `packages`: an installation under way that includes `packagesFor` this cluster
  * @returns {Promise<Cluster>}
@@ -123,22 +142,41 @@ export async function clusterUp(name, { packages } = {}) {
   return cluster;
 }
 
+/** @param {Cluster} cluster */
 async function bringUp(cluster) {
-  let detail;
-  if (await isListed(cluster)) {
-    if (await isReady(cluster)) return "cached";
-    detail = "the previous one had stopped";
-    await remove(cluster);
-  }
-  mkdirSync(stateFolder(cluster.name), { recursive: true });
+  const mark = join(stateFolder(cluster.name), "created");
+  const wanted = JSON.stringify(CLUSTERS[cluster.name]);
+  const exists = await isListed(cluster);
+  if (exists && read(mark) === wanted && (await isReady(cluster))) return "cached";
+  await withNetwork(async () => {
+    if (exists) await remove(cluster);
+    await create(cluster);
+  });
+  writeFileSync(mark, wanted);
+  return exists ? "the previous one was not usable" : undefined;
+}
+
+/**
+ * Clusters are created and removed one at a time. Until a new one has its container, the removal of another would take
+ * the shared network and podman's runtime state with it.
+ *
+ * @param {() => Promise<void>} work
+ */
+const withNetwork = (work) => locked("network", work);
+
+/** @param {Cluster} cluster */
+async function create(cluster) {
   const { name, env, kubeconfig, containers } = cluster;
+  // After `kind delete cluster` or `docker system prune`, the folder still says which images were loaded.
+  rmSync(stateFolder(name), { recursive: true, force: true });
+  mkdirSync(stateFolder(name), { recursive: true });
   writeFileSync(join(stateFolder(name), "containers"), containers.program);
-  if (containers.offline) await locked("network", () => provideNetwork(env));
+  if (containers.offline) await provideNetwork(env);
   const config = join(stateFolder(name), "kind.json");
   writeFileSync(config, JSON.stringify(containers.offline ? offlineConfig(name) : publishedConfig(name), undefined, 1));
-  const create = ["create", "cluster", "--config", config, "--kubeconfig", kubeconfig, "--wait", "120s"];
+  const args = ["create", "cluster", "--config", config, "--kubeconfig", kubeconfig, "--wait", "120s"];
   try {
-    await logged(`create-${name}`, "kind", create, { env });
+    await logged(`create-${name}`, "kind", args, { env });
     // kind waits for the node; DNS takes some seconds more.
     const available = [
       "wait",
@@ -153,7 +191,6 @@ async function bringUp(cluster) {
     await remove(cluster);
     throw error;
   }
-  return detail;
 }
 
 /** The network of all nodes; podman's own choice for it could be one that the machine uses. */
@@ -172,6 +209,15 @@ async function provideNetwork(env) {
   );
 }
 
+/**
+ * With Docker Desktop and rootless Docker, the node's own address is not reachable. Without `hostPort`, kind picks a free one.
+ *
+ * @param {string} name
+ */
+function portMappings(name) {
+  return (CLUSTERS[name].nodePorts ?? []).map((containerPort) => ({ containerPort, listenAddress: "127.0.0.1" }));
+}
+
 function publishedConfig(name) {
   const { pods, services } = CLUSTERS[name];
   const networking = { podSubnet: pods, serviceSubnet: services };
@@ -180,7 +226,7 @@ function publishedConfig(name) {
     apiVersion: "kind.x-k8s.io/v1alpha4",
     name,
     networking,
-    nodes: [{ role: "control-plane" }],
+    nodes: [{ role: "control-plane", extraPortMappings: portMappings(name) }],
   };
 }
 
@@ -204,6 +250,7 @@ function offlineConfig(name) {
       {
         role: "control-plane",
         image,
+        extraPortMappings: portMappings(name),
         extraMounts: [
           ...["/kind/components", LAYER].map((path) => ({ hostPath: components, containerPath: path, readOnly: true })),
           mount("network.json", JSON.stringify(bridgeNetwork(pods, ipv6?.pods)), "/etc/cni/net.d/10-bridge.conflist"),
@@ -276,10 +323,8 @@ function refuseStrayPackets(subnets) {
 async function remove({ name, env, kubeconfig, containers }) {
   await logged(`delete-${name}`, "kind", ["delete", "cluster", "--name", name, "--kubeconfig", kubeconfig], { env });
   if (containers.offline) {
-    await locked("network", async () => {
-      // Fails, as intended, while another cluster uses it.
-      if (await succeeds("podman", ["network", "rm", "kind"], { env })) await removeLeftovers(RUN_FOLDER);
-    });
+    // Fails, as intended, while another cluster uses it.
+    if (await succeeds("podman", ["network", "rm", "kind"], { env })) await removeLeftovers(RUN_FOLDER);
   }
   rmSync(stateFolder(name), { recursive: true, force: true });
 }
@@ -288,7 +333,7 @@ async function remove({ name, env, kubeconfig, containers }) {
 export async function clusterDown(name) {
   if (!(name in CLUSTERS) || existsSync(stateFolder(name))) {
     const cluster = await describe(name);
-    await step(`remove cluster ${name}`, () => remove(cluster));
+    await step(`remove cluster ${name}`, () => locked(`cluster-${name}`, () => withNetwork(() => remove(cluster))));
   } else await step(`remove cluster ${name}`, () => "there was none");
 }
 
@@ -318,9 +363,9 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
     const [verb, name = "archive-test"] = process.argv.slice(2);
     if (verb === "down") return await clusterDown(name);
     if (verb !== "up") throw new PlainError("usage: node test/cluster/kind.mjs up|down [NAME]");
-    await checkClusterHost();
+    await checkClusterHost(name);
     const { kubeconfig } = await clusterUp(name);
-    process.stdout.write(`export KUBECONFIG=${kubeconfig} PATH=${join(CACHE, "bin")}:$PATH\n`);
+    process.stdout.write(`export KUBECONFIG="${kubeconfig}" PATH="${BIN}:$PATH"\n`);
     return 0;
   });
 }

@@ -3,7 +3,7 @@
  * /run, all empty. They are removed only while empty, and podman recreates them, so the user's own podman may run
  * concurrently. Node 20, no dependencies.
  */
-import { readdirSync, rmdirSync, rmSync } from "node:fs";
+import { existsSync, readdirSync, rmdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { output, succeeds } from "../run/command.mjs";
 
@@ -57,6 +57,6 @@ function removeCgroups() {
 export async function removeLeftovers(runFolder) {
   await removeFirewallFrames();
   removeCgroups();
-  if (readdirSync("/run/netns", { withFileTypes: true }).length === 0) await succeeds("umount", ["/run/netns"]);
+  if (existsSync("/run/netns") && readdirSync("/run/netns").length === 0) await succeeds("umount", ["/run/netns"]);
   rmSync(runFolder, { recursive: true, force: true });
 }

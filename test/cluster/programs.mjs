@@ -12,6 +12,7 @@ import { COMPILED, compiledTools } from "./compiled-programs.mjs";
 import { checkHost, isOnPath, isProgram, mustCompile } from "./host.mjs";
 import { isDone, once } from "./once.mjs";
 import { RELEASED } from "./released-programs.mjs";
+import { releasedTools } from "./released-tools.mjs";
 
 /**
  * @typedef {object} ProgramSource
@@ -50,7 +51,7 @@ export const missingTools = () => TOOLS.filter((name) => !isProgram(join(BIN, na
 export async function buildTools() {
   const missing = missingTools();
   if (missing.length === 0) await step("kind, kubectl and helm", () => "cached");
-  else await provide(programSource() === RELEASED ? RELEASED : compiledTools(missing));
+  else await provide(mustCompile() ? compiledTools(missing) : releasedTools(missing));
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {

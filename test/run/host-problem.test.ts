@@ -1,16 +1,10 @@
-import { createServer } from "node:net";
 import { describe, expect, test } from "vitest";
-import { hostProblem } from "../cluster/host-problem.mjs";
-import { serveSite } from "../demo/documentation-site.mjs";
-import { PlainError } from "./steps.mjs";
+import { hostProblem, podmanProblem } from "../cluster/host-problem.mjs";
 
 const GIB = 2 ** 30;
 const READY = {
-  platform: "linux",
-  userId: 0,
   isWarm: false,
   mustCompile: true,
-  hasGit: true,
   goVersion: "go1.26.1",
   freeBytes: 50 * GIB,
   cache: "/big/disk",
@@ -18,9 +12,11 @@ const READY = {
 
 describe("a machine that cannot run clusters gets a hint", () => {
   test.each([
-    ["not Linux", { platform: "darwin" }, /needs Linux/],
-    ["not root", { userId: 1000 }, /needs root.*sudo/],
-    ["no git", { hasGit: false }, /git was not found.*apt-get install git/],
+    [
+      "Docker without tools",
+      { goVersion: undefined, tools: ["kind", "helm"] },
+      /Install kind, helm\. Or put micromamba/,
+    ],
     ["nothing to install or compile with", { goVersion: undefined }, /Nothing.*micromamba on PATH.*or Go 1\.26/],
     ["old Go", { goVersion: "go1.25.9" }, /go1\.25\.9, too old.*micromamba on PATH.*or Go 1\.26/],
     ["disk full", { freeBytes: 3.21 * GIB }, /Only 3\.2 GiB are free at \/big\/disk, 12 are needed.*ARCHIVE_CACHE/],
@@ -40,16 +36,10 @@ describe("a machine that cannot run clusters gets a hint", () => {
   ])("no problem reported: %s", (_name, change) => expect(hostProblem({ ...READY, ...change })).toBeUndefined());
 });
 
-test("a port in use is reported, with the command that shows its owner", async () => {
-  const other = createServer();
-  await new Promise<void>((resolve) => other.listen(0, "127.0.0.1", resolve));
-  const address = other.address();
-  const port = typeof address === "object" ? address?.port : undefined;
-  try {
-    const error: unknown = await serveSite(port).catch((reason: unknown) => reason);
-    expect(error).toBeInstanceOf(PlainError);
-    expect(String(error)).toContain(`ss -ltnp 'sport = :${port}'`);
-  } finally {
-    other.close();
-  }
+test("without Docker, only root on a system with apt-get gets podman", () => {
+  const debian = { platform: "linux", userId: 0, hasApt: true, dockerProblem: "Docker does not respond" };
+  expect(podmanProblem(debian)).toBeUndefined();
+  expect(podmanProblem({ ...debian, userId: 1000 })).toMatch(/^Docker does not respond\..*As root/);
+  for (const other of [{ platform: "darwin", userId: 501 }, { hasApt: false }])
+    expect(podmanProblem({ ...debian, ...other })).toMatch(/^Docker does not respond\.(?!.*root)/);
 });
