@@ -1,128 +1,90 @@
-# The demo's federation: two archives that peer with each other, and one that copies what the other has.
-# `kubectl explain archivenode.spec` (federationpeer, syncpolicy) lists the other fields; all are optional.
+# The demo's federation: two archives that search each other, one of which mirrors a collection of the other.
+# `kubectl explain archivenode.spec` (federationpeer, syncpolicy) lists the other fields.
 apiVersion: archivestream.io/v1alpha1
 kind: ArchiveNode
 metadata:
   name: library
-  namespace: demo
-  labels:
-    role: source
+  labels: { archive: library }
 spec:
-  storage:
-    # One volume of the cluster's default StorageClass. It can grow later, never shrink.
-    size: 2Gi
+  # One volume of the cluster's default StorageClass. It can grow later, never shrink.
+  storage: { size: 2Gi }
   appearance:
     name: Ferndale Library Web Archive
-    introduction: We keep the websites of free software, so that you can read, compare and cite them as they were.
+    introduction: We keep the websites of our town, so that you can read, compare and cite them as they were.
     accentColor: "#1d5c4d"
   collections:
-    # Uploads name the collection they go to; a public one can be read without a token.
-    - name: manuals
+    - name: town
       access: Public
-    # Sites at several dates, for visitors with a browser.
-    - name: python
-      access: Public
+      copies: { minCopies: 2 }
       description:
-        title: The Python community
-        text: The manuals of well-known Python projects, and how they changed over the years.
+        title: Life in Ferndale
+        text: The council, newspaper, shops and clubs of a fictitious town, and how their sites changed over the years.
         featured: true
       sites:
-        - {
-            host: docs.djangoproject.com,
-            title: Django,
-            description: A framework for web applications.,
-            featured: true,
-          }
-        - { host: flask.palletsprojects.com, title: Flask, description: A small web framework. }
-        - { host: docs.pytest.org, title: pytest, description: A tool for testing programs. }
-        - { host: requests.readthedocs.io, title: Requests, description: A client for HTTP. }
-        - { host: sphinx-doc.org, title: Sphinx, description: A generator of manuals. }
-        - { host: mkdocs.org, title: MkDocs, description: Web sites from Markdown files. }
-    - name: servers
+        - { host: council.example, description: "Decisions, plans and public notices.", featured: true }
+        - { host: courier.example, description: The valley's weekly newspaper. }
+        - { host: buses.example, description: "Routes, timetables and fares." }
+        - { host: bakery.example, description: "Bread, cakes and recipes." }
+        - { host: playhouse.example, description: The programme of the town's theatre. }
+        - { host: observatory.example, description: A club of amateur astronomers. }
+    - name: nature
       access: Public
       description:
-        title: Servers and databases
-        text: The sites of free software on which much of the web is built.
+        title: Nature in the valley
+        text: Surveys of the plants and animals around the fictitious town of Ferndale.
         featured: true
-  discovery:
-    # Archives that prove their identity become FederationPeers, which an administrator approves or blocks.
-    mode: Propose
-  endpoint:
-    service:
-      # The node's ports are opened on the cluster's machine, so that the demo needs no tunnel. List them with
-      #   kubectl -n demo get service library
-      type: NodePort
+  # The demo does not build the image with Chromium. The thumbnails come from screenshots in the WARC files.
+  browser: { mode: Never }
+  # Readers connect directly, not through an Ingress.
+  endpoint: { service: { type: NodePort } }
   resources:
-    requests:
-      cpu: 100m
-      memory: 256Mi
-    limits:
-      memory: 1Gi
+    requests: { cpu: 100m, memory: 256Mi }
+    limits: { memory: 1Gi }
 ---
 apiVersion: archivestream.io/v1alpha1
 kind: ArchiveNode
 metadata:
-  name: annex
-  namespace: demo
-  labels:
-    role: copy
+  name: museum
+  labels: { archive: museum }
 spec:
-  storage:
-    size: 2Gi
+  storage: { size: 2Gi }
+  appearance: { name: Ferndale Museum Web Archive }
   collections:
-    - name: manuals
+    - name: history
       access: Public
-  endpoint:
-    service:
-      type: NodePort
+      description:
+        title: Local history
+        text: The mills and railways of the fictitious town of Ferndale.
+        featured: true
+  browser: { mode: Never }
+  endpoint: { service: { type: NodePort } }
   resources:
-    requests:
-      cpu: 100m
-      memory: 256Mi
-    limits:
-      memory: 1Gi
+    requests: { cpu: 100m, memory: 256Mi }
+    limits: { memory: 1Gi }
 ---
-# The library trusts the annex. nodeRef names an ArchiveNode of this namespace; an archive elsewhere has nodeID and endpoints.
+# The library trusts the museum. nodeRef names an ArchiveNode of this namespace; an archive elsewhere has nodeID and endpoints.
 apiVersion: archivestream.io/v1alpha1
 kind: FederationPeer
-metadata:
-  name: annex
-  namespace: demo
+metadata: { name: museum }
 spec:
-  nodeRef:
-    name: annex
-  nodeSelector:
-    matchLabels:
-      role: source
+  nodeRef: { name: museum }
+  nodeSelector: { matchLabels: { archive: library } }
 ---
-# And the other direction: trust must be mutual.
+# Trust must be mutual.
 apiVersion: archivestream.io/v1alpha1
 kind: FederationPeer
-metadata:
-  name: library
-  namespace: demo
-  labels:
-    copied: "yes"
+metadata: { name: library }
 spec:
-  nodeRef:
-    name: library
-  nodeSelector:
-    matchLabels:
-      role: copy
+  nodeRef: { name: library }
+  nodeSelector: { matchLabels: { archive: museum } }
 ---
-# The annex copies the library's manuals that it does not have.
+# The museum keeps a read-only mirror, which follows the library's description, rules and withdrawals.
 apiVersion: archivestream.io/v1alpha1
 kind: SyncPolicy
-metadata:
-  name: manuals
-  namespace: demo
+metadata: { name: town }
 spec:
-  nodeSelector:
-    matchLabels:
-      role: copy
-  peerSelector:
-    matchLabels:
-      copied: "yes"
-  collections:
-    include: [manuals]
-  interval: 10s
+  nodeSelector: { matchLabels: { archive: museum } }
+  mirror:
+    name: town
+    peerRef: { name: library }
+    collection: town

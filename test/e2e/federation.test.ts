@@ -1,30 +1,18 @@
 /**
- * The demo's scenario in a real cluster, while operators and pods are killed: two archives that peer, search and
+ * A federation in a real cluster, while operators and pods are killed: two archives that peer, search and
  * copy, and others that are discovered, approved and blocked. The tests build on each other, in order.
  */
-import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { crawlSite } from "../demo/crawl.mjs";
-import {
-  approve,
-  copiedFilesCommand,
-  discoveredPeer,
-  GET_COMMAND,
-  holders,
-  pageCommand,
-  QUERIES,
-  queryCommand,
-  READY_COMMANDS,
-  until,
-  wideQueryCommand,
-} from "../demo/federation-story.mjs";
-import { allSearchable, fillArchive, partsOf } from "../demo/fill-archives.mjs";
-import { startOutsideArchive } from "../demo/outside-archive.mjs";
-import { approveCommand, PENDING_COMMAND, SEED_OPTION, shell } from "../demo/reader-commands.mjs";
+import type { FederatedResponse } from "../../node/src/archive/archive.ts";
 import { applyArchives, OPERATOR_NAMESPACE, RELEASE } from "../demo/release.mjs";
+import { output } from "../run/command.mjs";
+import { sampleWarcFiles } from "../samples/warc-files.mjs";
+import { startArchiveNode } from "../testkit/archive-node-process.ts";
 import { testAuthority } from "../testkit/certificate-authority.ts";
-import { e2eCluster, kubectl, provideRestrictedNamespace } from "../testkit/e2e-cluster.ts";
+import { e2eCluster, kubectl, machineAddress, provideRestrictedNamespace } from "../testkit/e2e-cluster.ts";
+import { freePort } from "../testkit/free-port.ts";
+import { nodeClient } from "../testkit/node-client.ts";
 import {
   applyBranch,
   applyObjects,
@@ -35,6 +23,7 @@ import {
 } from "../testkit/peering-in-cluster.ts";
 import { type ScriptedPeer, scriptedPeer } from "../testkit/scripted-peer.ts";
 import { type TempDir, tempDir } from "../testkit/temp-dir.ts";
+import { DEFAULT_COLLECTION, NodeArchive, sha256Of } from "../testkit/uploads.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const NAMESPACE = "archive-e2e-federation";
@@ -44,30 +33,68 @@ const SHORT_ID = 8;
 const SOON = { deadlineMs: 120_000, everyMs: 500 };
 /** From the change of a FederationPeer until every pod refuses the peer. */
 const BLOCKED_MS = 5_000;
+const COLLECTION = "manuals";
+const FILES = {
+  library: sampleWarcFiles("town"),
+  annex: sampleWarcFiles("history"),
+  outside: sampleWarcFiles("nature"),
+};
+const READY_COMMAND =
+  "kubectl -n $NAMESPACE wait anode/library anode/annex fpeer/library fpeer/annex spol/manuals --for=condition=Ready --timeout=180s";
+const PENDING_COMMAND =
+  "kubectl -n $NAMESPACE get fpeer -l archivestream.io/origin=discovered -o custom-columns=NAME:.metadata.name,ADMISSION:.spec.admission,NODEID:.spec.nodeID";
 
 const cluster = e2eCluster();
 let folder: TempDir;
-let parts: ReturnType<typeof partsOf>;
 let visitor: ScriptedPeer;
 const partners = await testAuthority("partners");
 
-const run = (command: string): Promise<string> => shell(cluster, NAMESPACE, command);
+const run = (command: string, namespace = NAMESPACE): Promise<string> =>
+  output("bash", ["-c", command], { env: { ...cluster.env, NAMESPACE: namespace } });
 const field = (object: string, path: string) => run(`kubectl -n $NAMESPACE get ${object} -o jsonpath='${path}'`);
 const nodeIdOf = (name: string) => field(`anode/${name}`, "{.status.nodeID}");
-const idOf = async (name: string) => (await nodeIdOf(name)).slice(0, SHORT_ID);
-/** Runs a command of the demo in the other team's namespace. */
-const runInBranch = (command: string) => run(command.replaceAll("$NAMESPACE", BRANCH.namespace));
-const federationUrl = (name: string) => run(`echo https://$HOST:$(port ${name} federation)`);
-const searchesAt = async (name: "library" | "annex") =>
-  searchRepeatedly(await run(`echo $${name.toUpperCase()}`), await run(`token ${name}`));
-const patch = (object: string, spec: object) =>
-  run(`kubectl -n $NAMESPACE patch ${object} --type=merge -p '${JSON.stringify({ spec })}'`);
+const addressOf = async (name: string, port: string) =>
+  `${await machineAddress(cluster)}:${await field(`service/${name}`, `{.spec.ports[?(@.name=="${port}")].nodePort}`)}`;
+const federationUrl = async (name: string) => `https://${await addressOf(name, "federation")}`;
+const webUrl = async (name: string) => `http://${await addressOf(name, "web")}`;
+const tokenOf = async (name: string) => atob(await field(`secret/${name}-access`, "{.data.token}"));
+const connect = async (name: string) =>
+  new NodeArchive({ token: await tokenOf(name), client: nodeClient(await webUrl(name)) });
+const searchesAt = async (name: string) => searchRepeatedly(await webUrl(name), await tokenOf(name));
+const patch = (object: string, spec: object, namespace = NAMESPACE) =>
+  run(`kubectl -n $NAMESPACE patch ${object} --type=merge -p '${JSON.stringify({ spec })}'`, namespace);
 const deploymentArgs = ["-n", OPERATOR_NAMESPACE, "deployment", RELEASE];
+
+async function fill(archive: NodeArchive, files: typeof FILES.library, collection: string): Promise<void> {
+  for (const { name, bytes } of files) {
+    await archive.upload(bytes, collection, `?filename=${name}`);
+    await archive.searchable(sha256Of(bytes), collection);
+  }
+}
+
+/** At the library, without a login. */
+async function search(q: string, limit = 100): Promise<FederatedResponse> {
+  const response = await fetch(`${await webUrl("library")}/api/v1/search?q=${encodeURIComponent(q)}&limit=${limit}`);
+  return (await response.json()) as FederatedResponse;
+}
+
+const hasHitsOf = async (nodeId: string) =>
+  (await search("river")).hits.some(({ sources }) => sources.includes(nodeId));
+
+/** Waits for the FederationPeer that discovery creates. */
+async function discovered(nodeId: string, namespace = NAMESPACE): Promise<string> {
+  const found = async () => (await run(PENDING_COMMAND, namespace)).split("\n").find((line) => line.includes(nodeId));
+  return `fpeer/${(await waitUntil(`${nodeId} to be discovered`, found, SOON)).split(/\s+/)[0]}`;
+}
+
+async function approve(peer: string, namespace = NAMESPACE): Promise<void> {
+  await patch(peer, { admission: "Approved" }, namespace);
+  await run(`kubectl -n $NAMESPACE wait ${peer} --for=condition=Ready --timeout=120s`, namespace);
+}
 
 beforeAll(async () => {
   folder = await tempDir("e2e-federation");
   await provideRestrictedNamespace(cluster, NAMESPACE);
-  parts = partsOf(await crawlSite());
   visitor = await scriptedPeer();
 });
 
@@ -77,13 +104,11 @@ afterAll(async () => {
 });
 
 test("one file creates two connected archives", async () => {
-  const file = join(folder.path, "federation.yaml");
-  const text = await readFile(new URL("../demo/federation.yaml", import.meta.url), "utf8");
-  await writeFile(file, text.replaceAll("namespace: demo", `namespace: ${NAMESPACE}`));
+  const file = join(import.meta.dirname, "federation.yaml");
   await applyBranch(cluster, BRANCH.namespace, BRANCH.name);
   await applyArchives(cluster, { namespace: NAMESPACE, names: ["library", "annex"], file });
-  for (const command of READY_COMMANDS) await run(command);
-  const shown = await run(GET_COMMAND);
+  await run(READY_COMMAND);
+  const shown = await run("kubectl -n $NAMESPACE get anode,fpeer,spol");
   expect(shown).toMatch(/fpeer|federationpeer/);
   expect(shown).toMatch(/syncpolicy.*\/manuals +True +1 +1 /);
   // Applied now, so that gossip for the later tests proceeds meanwhile.
@@ -104,30 +129,26 @@ test("one file creates two connected archives", async () => {
 });
 
 test("a search on one archive covers both", async () => {
-  for (const name of ["library", "annex"] as const) await fillArchive(cluster, NAMESPACE, name, parts[name]);
-  const both = [await idOf("library"), await idOf("annex")];
-  const command = queryCommand(QUERIES[0] ?? "");
-  await until("hits of both archives", cluster, NAMESPACE, command, (printed: string) =>
-    both.every((id) => holders(printed).has(id)),
-  );
-  const isComplete = (printed: string) =>
-    /^(?:at least )?[1-9]\d* pages in \d+ ms; 1 of 1 peers answered$/m.test(printed);
-  for (const query of QUERIES) {
-    // On a busy machine the peer's part may come too late at first.
-    const printed = await until("results from both", cluster, NAMESPACE, queryCommand(query), isComplete);
-    const [, ...hits] = printed.split("\n");
-    expect(hits).toHaveLength(9); // a title, a URL and the holders for each of three
+  for (const name of ["library", "annex"] as const) {
+    await using archive = await connect(name);
+    await fill(archive, FILES[name], COLLECTION);
   }
-  expect(await run(pageCommand())).toContain("sql-vacuum.html");
+  const both = await Promise.all(["library", "annex"].map(nodeIdOf));
+  await waitUntil("hits of both archives", async () => (await Promise.all(both.map(hasHitsOf))).every(Boolean), SOON);
+  for (const query of ["flood", "river bridge", '"the river"']) {
+    // On a busy machine the peer's part may come too late at first.
+    await expect
+      .poll(() => search(query, 3), { timeout: SOON.deadlineMs, interval: SOON.everyMs })
+      .toMatchObject({ coverage: { peers: { selected: 1, answered: 1 } }, hits: [{}, {}, {}] });
+  }
+  await using library = await connect("library");
+  expect(await library.cdx("council.example/about", COLLECTION)).toHaveLength(FILES.library.length);
 });
 
 test("an archive that a third one knows by gossip alone is approved there by a patch", async () => {
-  const annex = await nodeIdOf("annex");
-  const found = async () => (await runInBranch(PENDING_COMMAND)).split("\n").find((line) => line.includes(annex));
-  const [peer = ""] = (await waitUntil("the annex to be discovered", found, SOON)).split(/\s+/);
+  const peer = await discovered(await nodeIdOf("annex"), BRANCH.namespace);
   await patch("fpeer/branch", { nodeSelector: null });
-  await runInBranch(approveCommand(peer));
-  await runInBranch(`kubectl -n $NAMESPACE wait fpeer/${peer} --for=condition=Ready --timeout=120s`);
+  await approve(peer, BRANCH.namespace);
 });
 
 test("a peer that is blocked is refused by the last pod within five seconds", async () => {
@@ -173,10 +194,13 @@ test("the policy continues while the operator is down and the copying pod is kil
   try {
     await run("kubectl -n $NAMESPACE delete pod annex-0 --grace-period=0 --force");
     await run("kubectl -n $NAMESPACE rollout status statefulset/annex --timeout=120s");
-    await allSearchable(cluster, NAMESPACE, "annex", parts.library.length + parts.annex.length);
-    const names = (await run(copiedFilesCommand())).split("\n").map((line) => line.trim().split(/\s+/)[0] ?? "");
-    const wanted = [...parts.library, ...parts.annex].map((path) => path.split("/").at(-1) ?? "");
-    expect(new Set(names)).toEqual(new Set(wanted));
+    await using annex = await connect("annex");
+    const wanted = [...FILES.library, ...FILES.annex];
+    for (const { bytes } of wanted) await annex.searchable(sha256Of(bytes), COLLECTION);
+    const { blobs } = (await annex.get(`/api/v1/collections/${COLLECTION}/warcs`)).json as {
+      blobs: { filename: string }[];
+    };
+    expect(new Set(blobs.map(({ filename }) => filename))).toEqual(new Set(wanted.map(({ name }) => name)));
     for (const name of ["library", "annex"]) {
       expect((await visitor.handshake(await federationUrl(name), null)).status, "of a blocked peer").toBe(403);
     }
@@ -185,29 +209,24 @@ test("the policy continues while the operator is down and the copying pod is kil
     await kubectl(cluster, ["scale", ...deploymentArgs, "--replicas=2"]);
   }
   await kubectl(cluster, ["rollout", "status", `deployment/${RELEASE}`, "-n", OPERATOR_NAMESPACE, "--timeout=120s"]);
-  for (const command of READY_COMMANDS) await run(command);
+  await run(READY_COMMAND);
 });
 
 test("an archive outside the cluster is discovered, approved by a patch, and searched", async () => {
-  const outside = await startOutsideArchive(cluster, NAMESPACE, SEED_OPTION);
-  try {
-    await fillArchive(cluster, NAMESPACE, "outside", parts.outside);
-    const peer = String(await discoveredPeer(cluster, NAMESPACE, outside.nodeId));
-    const object = `fpeer/${peer}`;
-    expect(await field(object, "{.spec.origin}")).toBe("Discovered");
-    expect(await field(object, `{.status.conditions[?(@.type=="Ready")].reason}`)).toBe("AdmissionPending");
-    await approve(cluster, NAMESPACE, peer);
-    const query = wideQueryCommand(100);
-    await until("pages of the archive outside", cluster, NAMESPACE, query, (printed: string) =>
-      holders(printed).has(outside.nodeId.slice(0, SHORT_ID)),
-    );
-    await run(`kubectl -n $NAMESPACE patch ${object} --type=merge -p '{"spec":{"admission":"Blocked"}}'`);
-    await until("no page of a blocked archive", cluster, NAMESPACE, query, (printed: string) => {
-      return !holders(printed).has(outside.nodeId.slice(0, SHORT_ID));
-    });
-  } finally {
-    await outside.stop();
-  }
+  // The address of this machine in the cluster's network.
+  const [, host = ""] = / src (\S+)/.exec(await output("ip", ["route", "get", await machineAddress(cluster)])) ?? [];
+  const port = await freePort();
+  const args = ["--advertise", `https://${host}:${port}`, "--seed", await federationUrl("library")];
+  await using outside = await startArchiveNode({ host, port, web: true, args });
+  await using archive = new NodeArchive({ token: outside.token, client: nodeClient(outside.webUrl ?? "") });
+  await fill(archive, FILES.outside, DEFAULT_COLLECTION);
+  const peer = await discovered(outside.nodeId);
+  expect(await field(peer, "{.spec.origin}")).toBe("Discovered");
+  expect(await field(peer, `{.status.conditions[?(@.type=="Ready")].reason}`)).toBe("AdmissionPending");
+  await approve(peer);
+  await waitUntil("pages of the archive outside", () => hasHitsOf(outside.nodeId), SOON);
+  await patch(peer, { admission: "Blocked" });
+  await waitUntil("no page of a blocked archive", async () => !(await hasHitsOf(outside.nodeId)), SOON);
 });
 
 test("an outside archive with a certificate from a CA that the library trusts is approved automatically", async () => {
@@ -228,6 +247,5 @@ test("a stopped archive is reported as unreachable by its peer", async () => {
     async () => (await field("fpeer/annex", `{.status.conditions[?(@.type=="Reachable")].status}`)) !== "True",
     { deadlineMs: 180_000, everyMs: 1_000 },
   );
-  const printed = await run(queryCommand(QUERIES[0] ?? ""));
-  expect(printed).toMatch(/; 0 of \d+ peers answered$/m);
+  expect((await search("flood", 3)).coverage.peers.answered).toBe(0);
 });

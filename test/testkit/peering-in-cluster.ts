@@ -1,5 +1,5 @@
 /**
- * Helpers for the end-to-end peering tests, in addition to the demo: another team's archive in its own namespace,
+ * Helpers for the end-to-end peering tests: another team's archive in its own namespace,
  * continuous searches, and an archive with a certificate.
  */
 import { join } from "node:path";
@@ -62,9 +62,8 @@ export function searchRepeatedly(url: string, token: string): RepeatedSearches {
   const answered = new Set<string>();
   const failures: string[] = [];
   const ask = async (at: number) => {
-    // Each archive has a part of the PostgreSQL manual, most of whose pages mention tables. The other word makes each
-    // query unique.
-    const question = `${url}/api/v1/search?q=table%20-question${at}&timeout_ms=${PATIENT_MS}`;
+    // Each sample collection mentions the river. The other word makes each query unique.
+    const question = `${url}/api/v1/search?q=river%20-question${at}&timeout_ms=${PATIENT_MS}`;
     const answer = await fetch(question, { headers: { authorization: `Bearer ${token}` } });
     if (answer.status !== 200) throw new Error(`status ${answer.status}`);
     for (const { node_id, status } of ((await answer.json()) as FederatedResponse).peers) {

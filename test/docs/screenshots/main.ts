@@ -14,16 +14,16 @@ const WIDTH_PX = 1200;
 const THUMBNAILS = { deadlineMs: 300_000, everyMs: 3_000 };
 
 const VISITED = [
-  { name: "collection", heightPx: 1035, path: "/python/" },
-  { name: "site", heightPx: 735, path: "/_site?collection=python&host=docs.pytest.org" },
+  { name: "collection", heightPx: 1035, path: "/town/" },
+  { name: "site", heightPx: 735, path: "/_site?collection=town&host=council.example" },
   {
     name: "compare",
     heightPx: 1100,
-    path: "/_compare?collection=python&url=https://flask.palletsprojects.com/&after=20230610090000",
+    path: "/_compare?collection=town&url=https://council.example/&after=20230610090000",
   },
 ];
 
-/** An archive renders thumbnails after they were first requested, and serves a single pixel until then. */
+/** An archive makes thumbnails after they were first requested, and serves a single pixel until then. */
 async function hasThumbnails(page: Page): Promise<boolean> {
   await page.reload({ waitUntil: "networkidle" });
   return page.evaluate("[...document.images].every((image) => image.naturalWidth > 1)");
