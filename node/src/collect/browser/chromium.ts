@@ -2,6 +2,7 @@
 
 import { createHash, X509Certificate } from "node:crypto";
 import type { Browser } from "playwright-core";
+import { browserEnvironment } from "../../platform/config/env.ts";
 import { findChromium, hasSandbox } from "./find-chromium.ts";
 import { DISABLE_FEATURES_SWITCH } from "./playwright-switches.ts";
 import { startFailure } from "./start-failure.ts";
@@ -48,6 +49,7 @@ export async function startChromium(proxy: BrowserProxy, certificate: string): P
   try {
     return await chromium.launch({
       executablePath,
+      env: browserEnvironment(),
       proxy: { ...proxy, bypass: "<-loopback>" },
       chromiumSandbox: hasSandbox(),
       args: switchesFor(certificate),

@@ -17,11 +17,6 @@ const CAUSES: readonly (readonly [RegExp, string])[] = [
     /\$DISPLAY|X ?server/i,
     "this machine has no display. Log in on another machine, export the cookies and save them with archive-node session add",
   ],
-  [/--database is required/, "it cannot write to its user's home folder. Set HOME to a writable folder"],
-  [
-    /Socket path too long/,
-    "the path of its temporary folder is too long for a socket. Use a shorter path for the data folder or TMPDIR",
-  ],
   [/Timeout \d+ms exceeded/, "it did not respond in time. Check that the machine has free memory and processor time"],
 ];
 

@@ -2,6 +2,7 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 import type { BrowserContext } from "playwright-core";
+import { browserEnvironment } from "../../platform/config/env.ts";
 import { findChromium, hasSandbox } from "../browser/find-chromium.ts";
 import { startFailure } from "../browser/start-failure.ts";
 import type { SessionState } from "./session-state.ts";
@@ -17,7 +18,7 @@ export async function loginInWindow(url: string, signal: AbortSignal): Promise<S
   const executablePath = await findChromium();
   const { chromium } = (await import(import.meta.resolve("playwright-core"))) as typeof import("playwright-core");
   const browser = await chromium
-    .launch({ executablePath, headless: false, chromiumSandbox: hasSandbox() })
+    .launch({ executablePath, env: browserEnvironment(), headless: false, chromiumSandbox: hasSandbox() })
     .catch((error: unknown) => {
       throw startFailure(error);
     });

@@ -73,6 +73,15 @@ export function useTemporaryFolder(folder: string): void {
   process.env["TMPDIR"] = folder;
 }
 
+/** Chromium exits if the path of a socket in its temporary folder exceeds 103 bytes, of which it adds 46. */
+const MAX_BROWSER_TMPDIR_BYTES = 57;
+
+/** Playwright still creates the profile in this thread's temporary folder. */
+export function browserEnvironment(): NodeJS.ProcessEnv {
+  const { TMPDIR: folder = "", ...others } = process.env;
+  return Buffer.byteLength(folder) > MAX_BROWSER_TMPDIR_BYTES ? others : process.env;
+}
+
 export interface WebIdentity {
   readonly roleArn: string;
   /** Holds the identity token, which its issuer rotates before it expires. */
