@@ -14,7 +14,7 @@ const WIDTH_PX = 1200;
 const THUMBNAILS = { deadlineMs: 300_000, everyMs: 3_000 };
 
 const VISITED = [
-  { name: "collection", heightPx: 1035, path: "/town/" },
+  { name: "collection", heightPx: 1100, path: "/town/" },
   { name: "site", heightPx: 735, path: "/_site?collection=town&host=council.example" },
   {
     name: "compare",
