@@ -34,8 +34,9 @@ const project = (name: string, include: string[], timeoutMs: number, options = {
     testTimeout: timeoutMs,
     hookTimeout: timeoutMs,
     expect: POLL,
-    setupFiles: ["test/testkit/processor-time.ts", "test/testkit/buffer-equality.ts"],
+    setupFiles: ["test/run/record-processor-time.ts", "test/testkit/buffer-equality.ts"],
     tags: [
+      { name: "linux", description: "Needs /proc, GNU programs or loopback addresses other than 127.0.0.1." },
       { name: "system", description: "Runs in npm run test:system." },
       { name: "full", description: "Runs only in npm run test:full.", skip: !IS_FULL },
     ],

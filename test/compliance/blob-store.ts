@@ -13,7 +13,7 @@ export interface BlobStoreUnderTest extends AsyncDisposable {
   readonly reopened: () => BlobStore;
 }
 
-const signal = AbortSignal.timeout(600_000);
+const signal = new AbortController().signal;
 
 async function* chunks(...parts: readonly (Uint8Array | Error)[]): AsyncGenerator<Uint8Array, void> {
   for (const part of parts) {

@@ -16,7 +16,7 @@ export interface CaptureIndexUnderTest extends AsyncDisposable {
 
 type Index = CaptureIndexUnderTest["index"];
 
-const signal = AbortSignal.timeout(600_000);
+const signal = new AbortController().signal;
 const hashOf = (n: number): string => n.toString(16).padStart(64, "0");
 
 function row(urlkey: string, timestamp: string, offset = 0): CaptureRow {

@@ -2,6 +2,8 @@
  * One pass through what only a cluster can show: an upgrade, two archives that federate, a read replica, a restart, a
  * promotion, and deletion.
  * This is the end-to-end test of `npm run test:system`, so it does independent steps concurrently. The tests build on each other, in order.
+ *
+ * @module-tag system
  */
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";

@@ -319,7 +319,7 @@ test("a server with a certificate from another CA is rejected", async () => {
 });
 
 test("a long-lived process keeps no memory of past requests' signals", async () => {
-  const program = new URL("../testkit/request-memory.ts", import.meta.url).pathname;
+  const program = `${import.meta.dirname}/../testkit/request-memory.ts`;
   await using world = await proxiedNamespace(server);
   const child = spawn(process.execPath, ["--expose-gc", program, world.proxy.url]);
   const output: string[] = [];

@@ -1,4 +1,8 @@
-/** The health check that the manual gives for Argo CD, for each combination of conditions. */
+/**
+ * The health check that the manual gives for Argo CD, for each combination of conditions.
+ *
+ * @module-tag system
+ */
 import { expect, test } from "vitest";
 import { NEW_NODE_FACTS, statusOf } from "../testkit/archive-node-status.ts";
 import { startArgoHealth } from "../testkit/argo-health.ts";

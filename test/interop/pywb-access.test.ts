@@ -1,4 +1,8 @@
-/** Imported access rules show the same captures as pywb does, and never more, whatever is wrong with them. */
+/**
+ * Imported access rules show the same captures as pywb does, and never more, whatever is wrong with them.
+ *
+ * @module-tag system
+ */
 import { execFile } from "node:child_process";
 import { readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";

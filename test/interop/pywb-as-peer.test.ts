@@ -1,4 +1,8 @@
-/** A real pywb as another archive, through Memento and through its CDX server. */
+/**
+ * A real pywb as another archive, through Memento and through its CDX server.
+ *
+ * @module-tag system
+ */
 import { buffer } from "node:stream/consumers";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";

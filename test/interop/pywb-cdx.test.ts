@@ -1,4 +1,8 @@
-/** The same queries to pywb's CDX server and to ours, over the same index lines, give byte-identical responses. */
+/**
+ * The same queries to pywb's CDX server and to ours, over the same index lines, give byte-identical responses.
+ *
+ * @module-tag system
+ */
 import { execFile } from "node:child_process";
 import { access, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";

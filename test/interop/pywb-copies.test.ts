@@ -1,4 +1,8 @@
-/** A real pywb as another archive: adding it, asking it about sites, and copying from it. The tests build on each other. */
+/**
+ * A real pywb as another archive: adding it, asking it about sites, and copying from it. The tests build on each other.
+ *
+ * @module-tag system
+ */
 import { once } from "node:events";
 import { readFile } from "node:fs/promises";
 import { createServer, request as forward } from "node:http";

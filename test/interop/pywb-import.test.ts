@@ -1,4 +1,8 @@
-/** After an import, the same requests to pywb and to an archive below a path prefix give the same captures. */
+/**
+ * After an import, the same requests to pywb and to an archive below a path prefix give the same captures.
+ *
+ * @module-tag system
+ */
 import { readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";

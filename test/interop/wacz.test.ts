@@ -1,4 +1,8 @@
-/** A node's WACZ export passes validation by the reference implementation (py-wacz). */
+/**
+ * A node's WACZ export passes validation by the reference implementation (py-wacz).
+ *
+ * @module-tag system
+ */
 import { execFile } from "node:child_process";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";

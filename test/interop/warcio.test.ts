@@ -1,4 +1,8 @@
-/** Compares our reader with Python's warcio and cdxj-indexer: the same records, and byte-identical index lines. */
+/**
+ * Compares our reader with Python's warcio and cdxj-indexer: the same records, and byte-identical index lines.
+ *
+ * @module-tag system
+ */
 import { type ChildProcessByStdio, execFile, spawn } from "node:child_process";
 import { createHash } from "node:crypto";
 import { once } from "node:events";

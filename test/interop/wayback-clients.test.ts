@@ -1,4 +1,8 @@
-/** Existing clients for the Wayback Machine and for Archive-It read this archive when only the address is changed. */
+/**
+ * Existing clients for the Wayback Machine and for Archive-It read this archive when only the address is changed.
+ *
+ * @module-tag system
+ */
 import { execFile } from "node:child_process";
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";

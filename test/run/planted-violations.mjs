@@ -30,9 +30,9 @@ const PLANTED = {
   "sqlite-in-storage": { "node/src/archive/warc/planted-sql.ts": 'import "node:sqlite";\n' },
 };
 
-/** What dependency-cruiser finds in the layered folders, as it reports it. */
-export async function cruise(root, env) {
-  const args = [...LAYERED_FOLDERS, "--config", ".dependency-cruiser.mjs", "--output-type", "json"];
+/** What dependency-cruiser finds in these files and folders and what they import, as it reports it. */
+export async function cruise(root, env, paths = LAYERED_FOLDERS) {
+  const args = [...paths, "--config", ".dependency-cruiser.mjs", "--output-type", "json"];
   // Its exit code is the number of violations; the report is printed regardless.
   const script = '"$@" || true';
   return JSON.parse(await output("bash", ["-c", script, "bash", "depcruise", ...args], { cwd: root, env }));
@@ -55,7 +55,7 @@ export async function plantedViolationsFire(root, env) {
       mkdirSync(dirname(join(copy, path)), { recursive: true });
       writeFileSync(join(copy, path), text);
     }
-    const { summary } = await cruise(copy, env);
+    const { summary } = await cruise(copy, env, Object.values(PLANTED).flatMap(Object.keys));
     const fired = new Set(summary.violations.map((one) => one.rule.name));
     const silent = Object.keys(PLANTED).filter((rule) => !fired.has(rule));
     if (silent.length > 0) throw new PlainError(`Planted violations that no rule reported: ${silent.join(", ")}`);

@@ -1,4 +1,8 @@
-/** The entry scripts as processes: what a user sees when running two at once, or stopping one. */
+/**
+ * The entry scripts as processes: what a user sees when running two at once, or stopping one.
+ *
+ * @module-tag linux
+ */
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";

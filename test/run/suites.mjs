@@ -1,4 +1,4 @@
-/** Which tests each command runs. The tags `system` and `full` decide, on a test or on a whole file. Pure. */
+/** Which tests each command runs. The tags `system` and `full` decide, on a test or on a whole file. Node 20, no dependencies. */
 
 /**
  * @typedef {object} Suite
@@ -18,7 +18,7 @@ export const SUITES = {
   standard: {
     name: "standard",
     command: "npm test",
-    tags: "!system && !full",
+    tags: process.platform === "linux" ? "!system && !full" : "!system && !full && !linux",
     lanes: [["node"], ["integration", "unit"]],
   },
   system: {

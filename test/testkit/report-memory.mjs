@@ -5,7 +5,10 @@
 import { readFileSync } from "node:fs";
 
 process.on("exit", () => {
-  const kib = Number(/VmHWM:\s+(\d+) kB/.exec(readFileSync("/proc/self/status", "latin1"))?.[1]);
+  const kib =
+    process.platform !== "linux"
+      ? process.resourceUsage().maxRSS
+      : Number(/VmHWM:\s+(\d+) kB/.exec(readFileSync("/proc/self/status", "latin1"))?.[1]);
   const { userCPUTime, systemCPUTime } = process.resourceUsage();
   const cpuSeconds = (userCPUTime + systemCPUTime) / 1e6;
   process.stderr.write(`${JSON.stringify({ maxRssBytes: kib * 1024, cpuSeconds })}\n`);

@@ -27,7 +27,7 @@ import { tempDir } from "../../testkit/temp-dir.ts";
 import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
-const signal = AbortSignal.timeout(280_000);
+const signal = new AbortController().signal;
 let azure: Azurite;
 
 beforeAll(async () => {

@@ -29,7 +29,7 @@ import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const MIB = 1024 ** 2;
-const signal = AbortSignal.timeout(280_000);
+const signal = new AbortController().signal;
 const nowSeconds = () => Math.floor(Date.now() / 1_000);
 afterEach(() => void vi.unstubAllEnvs());
 

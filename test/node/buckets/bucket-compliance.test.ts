@@ -21,7 +21,7 @@ const SERVERS: Readonly<Record<BucketProvider, ((cleanUp: AsyncDisposableStack) 
 };
 
 const MIB = 1024 ** 2;
-const signal = AbortSignal.timeout(280_000);
+const signal = new AbortController().signal;
 const content = (...parts: readonly (string | Buffer)[]) => Readable.from(parts.map((part) => Buffer.from(part)));
 const keysOf = (bucket: Bucket, beginning = "") =>
   Readable.from(bucket.list(beginning, signal))

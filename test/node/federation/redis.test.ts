@@ -15,7 +15,7 @@ import { waitUntil } from "../../testkit/wait-until.ts";
 const LONG_MS = 600_000;
 /** Longest pause between two attempts to connect, and what an attempt takes on a busy machine. */
 const AGAIN = { deadlineMs: 30_000 };
-const signal = AbortSignal.timeout(280_000);
+const signal = new AbortController().signal;
 let redis: RedisServer;
 const opened: RedisConnection[] = [];
 

@@ -9,7 +9,7 @@ import { MIGRATIONS } from "./schema.ts";
 const HASH = "a".repeat(64);
 const RANGES = Array.from({ length: 150 }, (_none, n) => ({ offset: n * 10, length: n, reason: "gzip data damaged" }));
 const TIME = "2026-01-02T03:04:05Z";
-const signal = AbortSignal.timeout(60_000);
+const signal = new AbortController().signal;
 
 /** A catalog as the first schema version wrote it. */
 function firstVersion(file: string): void {

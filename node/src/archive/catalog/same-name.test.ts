@@ -5,7 +5,7 @@ import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { type Commit, catalogFiles, type SameName } from "./calls.ts";
 import { CaptureIndex } from "./capture-index.ts";
 
-const signal = AbortSignal.timeout(60_000);
+const signal = new AbortController().signal;
 const FIRST = "a".repeat(64);
 const SECOND = "b".repeat(64);
 

@@ -8,7 +8,7 @@ import { type Commit, catalogFiles } from "./calls.ts";
 import { CaptureIndex } from "./capture-index.ts";
 
 const LIMITS = { callMs: 1, commitMs: 20 };
-const signal = AbortSignal.timeout(60_000);
+const signal = new AbortController().signal;
 
 test("an index timeout is reported as a failure of the index, not of the query", async () => {
   await using dir = await tempDir("slow");

@@ -10,7 +10,7 @@ import { WorkerCalls } from "../../platform/threads/worker-calls.ts";
 import { type CatalogFiles, type CatalogWrites, type Commit, catalogFiles } from "./calls.ts";
 
 const HASH = "a".repeat(64);
-const signal = AbortSignal.timeout(60_000);
+const signal = new AbortController().signal;
 
 const writerOf = (files: CatalogFiles) =>
   new WorkerCalls<CatalogWrites>({

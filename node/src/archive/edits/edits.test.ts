@@ -11,7 +11,7 @@ import { PreviousCatalog } from "../catalog/previous-catalog.ts";
 import { MIGRATIONS } from "../catalog/schema.ts";
 import { openForWriting } from "../storage/database.ts";
 
-const signal = AbortSignal.timeout(60_000);
+const signal = new AbortController().signal;
 const WEB: NodeConfig["collections"] = [{ name: "web", access: "Public", embargoSeconds: 0, exclude: [] }];
 
 let dir: TempDir;

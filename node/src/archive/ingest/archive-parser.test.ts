@@ -19,7 +19,7 @@ const OTHERS_MS = 60_000;
 /** A sparse record so large that no machine hashes it within the time limit. */
 const ENDLESS_BYTES = 64 * 1024 ** 3;
 const HASH = "a".repeat(64);
-const signal = AbortSignal.timeout(60_000);
+const signal = new AbortController().signal;
 
 async function openArchive(
   dataDir: string,

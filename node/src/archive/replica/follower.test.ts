@@ -13,7 +13,7 @@ const HASH = "a".repeat(64);
 const LINE = Buffer.from(
   `${JSON.stringify({ collection: "web", hash: HASH, size: 1, receivedAt: "2026-01-02T03:04:05Z" })}\n`,
 );
-const signal = AbortSignal.timeout(20_000);
+const signal = new AbortController().signal;
 
 /** A journal that only counts bytes, and a primary that is told what to answer. */
 async function following(

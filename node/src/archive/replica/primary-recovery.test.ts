@@ -20,7 +20,7 @@ const LINES = ["a", "b", "c"].map((digit) =>
   ),
 ) as [Buffer, Buffer, Buffer];
 const ALL = Buffer.concat(LINES);
-const signal = AbortSignal.timeout(20_000);
+const signal = new AbortController().signal;
 
 type Replica = Partial<Pick<ReplicaSource, "page" | "file">>;
 

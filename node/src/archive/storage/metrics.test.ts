@@ -1,3 +1,4 @@
+/** @module-tag linux */
 import { execFileSync } from "node:child_process";
 import { tmpdir } from "node:os";
 import { Registry } from "prom-client";

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { type CrawlConfig, DEFAULT_CRAWL_LIMITS } from "../../contract/settings/crawls.ts";
+import { threadCpuMs } from "../../search/index/thread-time.ts";
 import { crawlProblem } from "./crawl-problem.ts";
 import { urlMatcher } from "./url-patterns.ts";
 
@@ -26,8 +27,8 @@ test.each([
 
 test("patterns that stall backtracking engines are matched quickly", () => {
   const isExcluded = urlMatcher(["(a*)*$b", "^https?://[^/]+/(x+x+)+y"]);
-  const begunMs = performance.now();
+  const begunMs = threadCpuMs();
   expect(isExcluded(`https://example.org/${"x".repeat(2_000)}`)).toBe(false);
   expect(isExcluded("https://example.org/xxy")).toBe(true);
-  expect(performance.now() - begunMs).toBeLessThan(4_000);
+  expect(threadCpuMs() - begunMs).toBeLessThan(4_000);
 });

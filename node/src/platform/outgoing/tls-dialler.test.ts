@@ -1,3 +1,4 @@
+/** @module-tag linux */
 import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import { syncBuiltinESMExports } from "node:module";

@@ -1,4 +1,8 @@
-/** Other programs can read the output, including ZIP64. */
+/**
+ * Other programs can read the output, including ZIP64.
+ *
+ * @module-tag system
+ */
 import { execFile } from "node:child_process";
 import { open, writeFile } from "node:fs/promises";
 import { join } from "node:path";

@@ -6,6 +6,7 @@ import { expect, test } from "vitest";
 import { commonWords, fillDenseIndex } from "../../../../test/testkit/dense-index.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { openReader, openWriter } from "../index/schema.ts";
+import { threadCpuMs } from "../index/thread-time.ts";
 import { parseQuery } from "../query-parser.ts";
 import { Matcher } from "./matcher.ts";
 
@@ -27,11 +28,6 @@ const QUERIES = {
 /** All terms with the same first letter have to be compared. */
 const MISSPELT = "prqeabcdef";
 
-const processorMs = (): number => {
-  const { user, system } = process.threadCpuUsage();
-  return (user + system) / 1_000;
-};
-
 test("a query ends soon after its deadline, with a partial result", { timeout: TEST_MS }, async () => {
   await using dir = await tempDir("query-deadline");
   const file = `${dir.path}/fulltext.db`;
@@ -41,12 +37,12 @@ test("a query ends soon after its deadline, with a partial result", { timeout: T
   const scopes = [{ name: "web", cutoff: undefined }];
   const ask = (q: string, budgetMs: number) => {
     // A new matcher has no cached lists from other queries.
-    const matcher = new Matcher(reader, processorMs);
+    const matcher = new Matcher(reader, threadCpuMs);
     matcher.refresh();
     const query = parseQuery(q, {}, scopes);
-    const startedMs = processorMs();
+    const startedMs = threadCpuMs();
     const found = matcher.match(query, { offset: 0, limit: 20 }, startedMs + budgetMs);
-    return { tookMs: processorMs() - startedMs, ...found };
+    return { tookMs: threadCpuMs() - startedMs, ...found };
   };
   // Warms up the JIT compiler.
   for (const q of Object.values(QUERIES)) ask(q, 100);

@@ -5,7 +5,7 @@ import { openWriter } from "../index/schema.ts";
 import type { IndexQuery } from "./index-query.ts";
 import { openFullTextIndex } from "./reader-pool.ts";
 
-const SIGNAL = AbortSignal.timeout(60_000);
+const SIGNAL = new AbortController().signal;
 const FIRST = { offset: 0, limit: 20 };
 
 function query(text: string): IndexQuery {

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { makeDocument } from "../index/document.ts";
+import { threadCpuMs } from "../index/thread-time.ts";
 import { DEFAULT_CAPS } from "./extraction-caps.ts";
 import { extractText } from "./text-extractor.ts";
 
@@ -78,7 +79,7 @@ test("text in attributes is limited to a plausible length", () => {
 });
 
 test("a style of several megabytes is processed quickly", () => {
-  const startedMs = performance.now();
+  const startedMs = threadCpuMs();
   documentOf(`<p style="${"/*".repeat(1_000_000)}">boots`);
-  expect(performance.now() - startedMs).toBeLessThan(2_000);
+  expect(threadCpuMs() - startedMs).toBeLessThan(2_000);
 });

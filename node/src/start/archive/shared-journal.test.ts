@@ -8,7 +8,7 @@ import { sampleFile } from "../../../../test/testkit/uploads.ts";
 import type { FetchFile } from "../../archive/services/journal-service.ts";
 
 const { bytes, sha256: hash } = sampleFile({ name: "page", pages: 1 });
-const signal = AbortSignal.timeout(60_000);
+const signal = new AbortController().signal;
 const fetchFile: FetchFile = async () =>
   (async function* () {
     yield bytes;

@@ -1,4 +1,8 @@
-/** What a login gives access to and what it protects, on the listener for local readers. */
+/**
+ * What a login gives access to and what it protects, on the listener for local readers.
+ *
+ * @module-tag linux
+ */
 import { once } from "node:events";
 import { type IncomingMessage, request } from "node:http";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";

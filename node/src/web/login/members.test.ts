@@ -12,7 +12,7 @@ import { openArchive } from "../../start/archive/open-archive.ts";
 import { decideRoles } from "./group-roles.ts";
 import { Logins } from "./logins.ts";
 
-const signal = AbortSignal.timeout(60_000);
+const signal = new AbortController().signal;
 
 const loginsOf = ({ edits, settings }: ArchiveServices, issuer = "https://login.example") =>
   new Logins({

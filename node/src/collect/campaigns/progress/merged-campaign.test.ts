@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { randomFrom, testSeed } from "../../../../../test/testkit/seeded-random.ts";
 import type { CampaignDefinition } from "../../../protocol/campaign.ts";
 import type { LogEntry, MemberStatus, SiteEntry } from "../../../protocol/campaign-reports.ts";
+import { threadCpuMs } from "../../../search/index/thread-time.ts";
 import type { HeldCampaign } from "../definitions/interfaces.ts";
 import { MergedCampaign } from "./merged-campaign.ts";
 import type { HeardStatus } from "./reports.ts";
@@ -333,9 +334,9 @@ test("after any reports, the view that followed them equals that of another memb
 test("100,000 sites are divided by capacity, a member that leaves moves only its own, and a report is cheap", () => {
   const campaign = campaignOf(names(100_000));
   for (const [at, id] of MEMBERS.entries()) campaign.status(id, { capacity: at + 1 });
-  const startMs = performance.now();
+  const startMs = threadCpuMs();
   campaign.view();
-  const wholeMs = performance.now() - startMs + timeOf(() => campaign.view().progress);
+  const wholeMs = threadCpuMs() - startMs + timeOf(() => campaign.view().progress);
   const before = campaign.rows();
   for (const [at, id] of MEMBERS.entries()) {
     expect(before.filter(({ crawler }) => crawler === id).length / 100_000).toBeCloseTo((at + 1) / 10, 2);
@@ -356,7 +357,7 @@ test("100,000 sites are divided by capacity, a member that leaves moves only its
 });
 
 function timeOf(work: () => unknown): number {
-  const startMs = performance.now();
+  const startMs = threadCpuMs();
   work();
-  return performance.now() - startMs;
+  return threadCpuMs() - startMs;
 }

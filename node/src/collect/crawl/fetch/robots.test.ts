@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { threadCpuMs } from "../../../search/index/thread-time.ts";
 import { hostMatcher, SiteRules } from "./robots.ts";
 
 const rulesOf = (text: string) =>
@@ -24,10 +25,10 @@ test("the group that names this crawler applies, otherwise the wildcard group", 
 
 test("thousands of names with thousands of rules are parsed quickly", async () => {
   const names = Array.from({ length: 8_000 }, (_, index) => `user-agent: r${index}`);
-  const begunMs = performance.now();
+  const begunMs = threadCpuMs();
   const rules = await rulesOf([...names, ...Array.from({ length: 8_000 }, () => "allow: /a")].join("\n"));
   expect(rules.allows("https://example.org/")).toBe(true);
-  expect(performance.now() - begunMs).toBeLessThan(2_000);
+  expect(threadCpuMs() - begunMs).toBeLessThan(2_000);
 });
 
 test("percent-encoding is ignored for unreserved characters only", async () => {

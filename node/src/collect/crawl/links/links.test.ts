@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { threadCpuMs } from "../../../search/index/thread-time.ts";
 import { readHtml, styleLinks } from "./links.ts";
 
 const PAGE = "https://example.org/docs/index.html";
@@ -130,9 +131,9 @@ test.each([
   ["variables in scripts", `<script>${"location = a + ".repeat(4_000)}</script>`],
   ["a million open elements", "<b>".repeat(1_000_000)],
 ])("%s do not keep the crawler busy", (_name, html) => {
-  const begunMs = performance.now();
+  const begunMs = threadCpuMs();
   readHtml(html, "https://example.org/");
-  expect(performance.now() - begunMs).toBeLessThan(4_000);
+  expect(threadCpuMs() - begunMs).toBeLessThan(4_000);
 });
 
 const needs = (html: string) => readHtml(html, "https://site.example/").needsBrowser;
@@ -161,9 +162,9 @@ test("pages with only text, images and data need no browser", () => {
 });
 
 test("pages with unterminated comments, tags or elements are parsed quickly", () => {
-  const begunMs = performance.now();
+  const begunMs = threadCpuMs();
   expect(needs("<!--".repeat(200_000))).toBe(false);
   expect(needs("<script ".repeat(200_000))).toBe(false);
   expect(needs(`${"<b>".repeat(500_000)}${"</i>".repeat(500_000)}`)).toBe(false);
-  expect(performance.now() - begunMs).toBeLessThan(5_000);
+  expect(threadCpuMs() - begunMs).toBeLessThan(5_000);
 });

@@ -1,4 +1,8 @@
-/** What a crawl reports as done is in files that the archive gets, also when files are lost on the way. */
+/**
+ * What a crawl reports as done is in files that the archive gets, also when files are lost on the way.
+ *
+ * @module-tag linux
+ */
 import { cp, readdir, readFile, rm, truncate } from "node:fs/promises";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";

@@ -1,4 +1,8 @@
-/** A crawl that is handed its sites, with a crawler in this thread and an archive that keeps the text of its files. */
+/**
+ * A crawl that is handed its sites, with a crawler in this thread and an archive that keeps the text of its files.
+ *
+ * @module-tag linux
+ */
 import { hash } from "node:crypto";
 import { readFile, rm } from "node:fs/promises";
 import { gunzipSync } from "node:zlib";

@@ -211,16 +211,20 @@ test("wherever it is interrupted, it resumes from the downloaded pieces", async 
   expect([isWhole, bytes <= FILE.length - here + 2 * MIB]).toEqual([true, true]);
 });
 
-test.skipIf(!canMount())("a volume that fills up midway blames no peer, and keeps the downloaded pieces", async () => {
-  using volume = smallVolume(24 * MIB);
-  const free = await volume.fill(9 * MIB);
-  const blamed: string[] = [];
-  const into = volume.path;
-  await expect(fetched({ a: {}, b: {} }, { into, blamed })).rejects.toMatchObject({ code: "DISK_FULL" });
-  await free();
-  const { isWhole, bytes } = await fetched({ a: {}, b: {} }, { into, blamed });
-  expect([isWhole, blamed, bytes <= FILE.length - 6 * MIB]).toEqual([true, [], true]);
-});
+test.skipIf(!canMount())(
+  "a volume that fills up midway blames no peer, and keeps the downloaded pieces",
+  { tags: "system" },
+  async () => {
+    using volume = smallVolume(24 * MIB);
+    const free = await volume.fill(9 * MIB);
+    const blamed: string[] = [];
+    const into = volume.path;
+    await expect(fetched({ a: {}, b: {} }, { into, blamed })).rejects.toMatchObject({ code: "DISK_FULL" });
+    await free();
+    const { isWhole, bytes } = await fetched({ a: {}, b: {} }, { into, blamed });
+    expect([isWhole, blamed, bytes <= FILE.length - 6 * MIB]).toEqual([true, [], true]);
+  },
+);
 
 test("an earlier sequential download is reused; a damaged piece of it is fetched again", async () => {
   await writeFile(partPath(folder, HASH), flipped(3 * MIB).subarray(0, 10 * MIB + 77));

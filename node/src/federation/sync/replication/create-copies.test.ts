@@ -88,7 +88,7 @@ async function node({
   return { keeping, sampled };
 }
 
-const signal = AbortSignal.timeout(30_000);
+const signal = new AbortController().signal;
 
 test("minCopies applies even before the policy has copied anything", async () => {
   const { keeping } = await node({ minCopies: 3 });

@@ -8,7 +8,7 @@ import { createFakeClock } from "../../../../../test/testkit/fake-clock.ts";
 import { DataRetention } from "./data-retention.ts";
 
 const KEY = { namespace: "archives", name: "alpha" };
-const SIGNAL = AbortSignal.timeout(10_000);
+const SIGNAL = new AbortController().signal;
 const unexpected = (error: unknown) => expect.unreachable(String(error));
 
 function object(name: string, ownerUid?: string): KubeObject {

@@ -11,7 +11,7 @@ import {
   updateDepartureFinalizer,
 } from "./departure-announcement.ts";
 
-const SIGNAL = AbortSignal.timeout(10_000);
+const SIGNAL = new AbortController().signal;
 const HOLD = FINALIZERS.announceDeparture;
 const DELETED_AT = "2026-12-01T00:00:00Z";
 

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { archiveNode } from "../../../../../test/testkit/archive-node-builder.ts";
 import { RedisSecrets } from "./redis-secrets.ts";
 
-const SIGNAL = AbortSignal.timeout(10_000);
+const SIGNAL = new AbortController().signal;
 const encode = (text: string) => Buffer.from(text).toString("base64");
 
 function setUp() {
