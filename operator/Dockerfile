@@ -1,7 +1,29 @@
-# Image of the operator. The context is made by test/cluster/images.mjs: `app` holds the bundle of the operator.
+# Image of the operator. In the root of the repository:
+#
+#   docker build -f operator/Dockerfile -t localhost/archive-operator .
 ARG BASE=docker.io/library/node:24-bookworm-slim
+
+# Tests, the demo and releases replace this stage by the bundle of their checkout: see build/image-files.mjs.
+FROM ${BASE} AS build
+WORKDIR /source
+COPY .npmrc package.json package-lock.json ./
+COPY crds/package.json crds/
+COPY kube-runtime/package.json kube-runtime/
+COPY node/package.json node/
+COPY operator/package.json operator/
+RUN npm install --no-save --ignore-scripts --cache /tmp/npm && rm -rf /tmp/npm
+COPY . .
+RUN node build/programs.mjs operator && node build/image-files.mjs operator /image
+
 FROM ${BASE}
-COPY app /app
+COPY --from=build /image/root /
+ARG VERSION=development
+ARG REVISION=unknown
+LABEL org.opencontainers.image.title="archive-operator" \
+  org.opencontainers.image.description="Kubernetes operator for ArchiveStream web archives" \
+  org.opencontainers.image.licenses="Apache-2.0" \
+  org.opencontainers.image.version="${VERSION}" \
+  org.opencontainers.image.revision="${REVISION}"
 ENV NODE_ENV=production
 # glibc keeps a heap for each thread that asks for memory, and each keeps what was freed: 20 to 30 MB less with one.
 ENV MALLOC_ARENA_MAX=1

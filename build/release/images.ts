@@ -2,6 +2,7 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { packBrowserBase } from "../../test/cluster/base-images.mjs";
 import { CACHE } from "../../test/cluster/cache-folder.mjs";
 import type { Containers } from "../../test/cluster/containers.mjs";
 import { logged, output } from "../../test/run/command.mjs";
@@ -27,7 +28,9 @@ const RECIPES: Readonly<Record<Program, Recipe>> = {
   // Chromium's packages run programs during installation, which needs a machine of that architecture.
   browser: { folder: "node/browser", architectures: ["amd64"] },
 };
-const PROGRAMS = Object.keys(RECIPES) as readonly Program[];
+
+const programsOf = ({ hasBrowser }: Release): readonly Program[] =>
+  hasBrowser ? ["node", "operator", "browser"] : ["node", "operator"];
 
 interface Building {
   readonly release: Release;
@@ -43,33 +46,30 @@ interface BuiltImage {
   readonly name: string;
 }
 
-/** The image contents defined by the commit's `test/cluster/images.mjs`. */
-interface ImageContents {
-  readonly makeContext: (program: Program, folder: string) => string;
-  readonly packBrowserBase: (archive: string) => Promise<void>;
-}
-
 export async function buildImages(building: Building): Promise<readonly BuiltImage[]> {
   const { sources, release } = building;
   await step("programs", async () => {
-    const build = [join(sources, "build/programs.mjs"), ...PROGRAMS];
+    const build = [join(sources, "build/programs.mjs"), ...programsOf(release)];
     await logged("release-programs", process.execPath, build, { cwd: sources });
   });
-  const module = pathToFileURL(join(sources, "test/cluster/images.mjs")).href;
-  const contents = (await import(module)) as ImageContents;
+  const module = pathToFileURL(join(sources, "build/image-files.mjs")).href;
+  const contents = (await import(module)) as typeof import("../image-files.mjs");
   const built: BuiltImage[] = [];
   for (const architecture of ARCHITECTURES) {
     const base = await buildBase(building, architecture, makeBase);
-    for (const program of PROGRAMS.filter((one) => RECIPES[one].architectures.includes(architecture))) {
+    for (const program of programsOf(release).filter((one) => RECIPES[one].architectures.includes(architecture))) {
       const { folder, target } = RECIPES[program];
       const name = `localhost/release/archive-${program}:${release.version}-${architecture}`;
       await step(`image ${program} for ${architecture}`, async () => {
-        const from = program === "browser" ? await buildBase(building, architecture, contents.packBrowserBase) : base;
-        // Not the default folder: a test run may be building its images there.
+        const from = program === "browser" ? await buildBase(building, architecture, packBrowserBase) : base;
         const context = contents.makeContext(program, join(CACHE, "release", "context"));
-        writeFileSync(join(context, "app/contents.spdx.json"), contentsOf(release, program, join(sources, folder)));
-        const dockerfile = ["-f", join(sources, folder, "Dockerfile"), ...(target ? ["--target", target] : [])];
-        await build(building, architecture, name, ["--build-arg", `BASE=${from}`, ...dockerfile, context]);
+        writeFileSync(
+          join(context, "root/app/contents.spdx.json"),
+          contentsOf(release, program, join(sources, folder)),
+        );
+        const values = [`BASE=${from}`, `VERSION=${release.version}`, `REVISION=${release.commit}`];
+        const args = [...values.flatMap((value) => ["--build-arg", value]), ...(target ? ["--target", target] : [])];
+        await build(building, architecture, name, [...args, context]);
       });
       built.push({ program, architecture, name });
     }
@@ -105,7 +105,15 @@ async function build(
   name: string,
   args: readonly string[],
 ): Promise<void> {
-  const fixed = ["--pull=never", "--platform", `linux/${architecture}`, "--timestamp", String(release.epoch)];
+  const fixed = [
+    "--pull=never",
+    "--network=none",
+    "--layers=false",
+    "--platform",
+    `linux/${architecture}`,
+    "--timestamp",
+    String(release.epoch),
+  ];
   await logged("release-image", containers.program, ["build", ...fixed, "-t", name, ...args], { env: containers.env });
 }
 
@@ -119,7 +127,7 @@ export async function pushImages({ release, containers, images, signer }: Pushin
   const { registry, version } = release;
   const podman = (...args: readonly string[]) =>
     logged("release-push", containers.program, [...args], { env: containers.env });
-  for (const program of PROGRAMS) {
+  for (const program of programsOf(release)) {
     const list = `localhost/release/archive-${program}:${version}`;
     const folder = join(CACHE, "release", "artifacts", program);
     rmSync(folder, { recursive: true, force: true });

@@ -16,19 +16,23 @@ export interface Release {
   readonly registry: string;
   /** The registry is on this machine and speaks plain HTTP. */
   readonly isLocal: boolean;
+  /** Whether the image of browser pods is built and pushed. */
+  readonly hasBrowser: boolean;
   /** Output folder for the release files. */
   readonly folder: string;
   /** Private key for the signatures; absent: the identity of the GitHub workflow signs. */
   readonly key: string | undefined;
 }
 
-const USAGE = `npm run release -- --registry HOST/PATH [--key FILE] [--out FOLDER]
+const USAGE = `npm run release -- --registry HOST/PATH [--key FILE] [--out FOLDER] [--skip-browser]
 
   --registry  where images, chart and files go, such as ghcr.io/my-archive; log in to it first:
               podman login HOST --authfile ~/.docker/config.json
   --key       private key that signs them, FILE.key; made if it is not there. COSIGN_PASSWORD holds its password.
               In a GitHub workflow with the permission id-token, the workflow signs without a key.
-  --out       folder for the manifests and npm packages; default: release. It must be empty, or hold an earlier release.`;
+  --out       folder for the manifests and npm packages; default: release. It must be empty, or hold an earlier release.
+  --skip-browser
+              leave out the image of browser pods, which is by far the largest`;
 
 const REGISTRY = /^[a-z0-9.-]+(:\d+)?(\/[a-z0-9._-]+)+$/;
 const RELEASE_FILE =
@@ -39,7 +43,11 @@ const LOCAL = /^(localhost|127\.0\.0\.1)(:|\/)/;
 export async function releaseOf(args: readonly string[]): Promise<Release> {
   const text = { type: "string" } as const;
   const { values } = parseOptions(() =>
-    parseArgs({ args: [...args], options: { registry: text, key: text, out: text }, allowPositionals: false }),
+    parseArgs({
+      args: [...args],
+      options: { registry: text, key: text, out: text, "skip-browser": { type: "boolean" } },
+      allowPositionals: false,
+    }),
   );
   const { registry, key, out = "release" } = values;
   if (registry === undefined) throw new PlainError(USAGE);
@@ -76,6 +84,7 @@ export async function releaseOf(args: readonly string[]): Promise<Release> {
     epoch: Number(await git("show", "--no-patch", "--format=%ct", "HEAD")),
     registry,
     isLocal: LOCAL.test(registry),
+    hasBrowser: values["skip-browser"] !== true,
     folder,
     key: key === undefined ? undefined : resolve(key),
   };

@@ -7,7 +7,7 @@
 import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { CACHE } from "../../test/cluster/cache-folder.mjs";
-import { chooseContainers, PODMAN_PACKAGES } from "../../test/cluster/containers.mjs";
+import { chooseContainers, inBuildStore, PODMAN_PACKAGES } from "../../test/cluster/containers.mjs";
 import { installPackages } from "../../test/cluster/host.mjs";
 import { runScript } from "../../test/run/script.mjs";
 import { step } from "../../test/run/steps.mjs";
@@ -24,7 +24,7 @@ await runScript(async () => {
   const { version, registry, folder } = release;
   process.stdout.write(`release ${version} of commit ${release.commit.slice(0, 12)}\n`);
   await installPackages(PODMAN_PACKAGES);
-  const containers = await chooseContainers("podman");
+  const podman = await chooseContainers("podman");
   await step("tools", installTools);
   await provideKey(release);
   const signer = createSigner(release);
@@ -35,12 +35,14 @@ await runScript(async () => {
   mkdirSync(folder, { recursive: true });
   // Debian's tools use this timestamp in their output.
   process.env["SOURCE_DATE_EPOCH"] = String(release.epoch);
-  const images = await buildImages({ release, containers, sources });
+  const images = await inBuildStore(podman, (containers) => buildImages({ release, containers, sources }));
   await step("packages", () => packPrograms(release, sources));
   const chart = await packChart(release, sources);
   await step("manifests", () => writeManifests(release, chart));
 
-  await step("push images", () => pushImages({ release, containers, images, signer }));
+  await step("push images", () =>
+    inBuildStore(podman, (containers) => pushImages({ release, containers, images, signer })),
+  );
   await step("push chart", () => pushChart(release, sources, chart, signer));
   await step("push files", () => pushFiles(release, signer));
   process.stdout.write(`

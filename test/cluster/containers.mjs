@@ -103,10 +103,10 @@ export async function inBuildStore(containers, work) {
   return await locked("image builds", () => work({ ...containers, env }));
 }
 
-/** @type {(name: string, runFolder: string) => string} */
-const storeSettings = (name, runFolder) => `[storage]
+/** @type {(folder: string, runFolder: string) => string} */
+export const storeSettings = (folder, runFolder) => `[storage]
 driver = "overlay"
-graphroot = "${join(CACHE, name)}"
+graphroot = "${folder}"
 runroot = "${runFolder}"
 `;
 
@@ -151,8 +151,8 @@ network_config_dir = "${join(CACHE, "networks")}"
 default_ulimits = ["nofile=${openFiles}:${openFiles}", "nproc=${processes}:${processes}"]
 `;
   replaceFile(join(CACHE, "containers.conf"), containers);
-  replaceFile(join(CACHE, "storage.conf"), storeSettings("storage", RUN_FOLDER));
-  replaceFile(BUILD_STORE_SETTINGS, storeSettings("build-storage", `${RUN_FOLDER}-build`));
+  replaceFile(join(CACHE, "storage.conf"), storeSettings(join(CACHE, "storage"), RUN_FOLDER));
+  replaceFile(BUILD_STORE_SETTINGS, storeSettings(join(CACHE, "build-storage"), `${RUN_FOLDER}-build`));
   const lines = Object.entries(podmanEnv()).map(([name, value]) =>
     name === "PATH" ? `export PATH="${BIN}:$PATH"` : `export ${name}="${value}"`,
   );

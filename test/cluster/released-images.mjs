@@ -2,15 +2,17 @@
 import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { output } from "../run/command.mjs";
+import { chooseBase } from "./base-images.mjs";
 import { CACHE } from "./cache-folder.mjs";
-import { buildInto, chooseBase } from "./images.mjs";
+import { buildInto } from "./images.mjs";
 import { loadImage } from "./kind.mjs";
 import { once } from "./once.mjs";
 import { installCommit, releasedFolder, UNBUNDLED } from "./released-program.mjs";
 
 const PROGRAMS = ["node", "operator"];
-const MAKE_CONTEXT =
-  'import { makeContext } from "./test/cluster/images.mjs"; makeContext(process.env.NAME, process.env.TO);';
+const MAKE_CONTEXT = "(await import(process.env.SCRIPT)).makeContext(process.env.NAME, process.env.TO);";
+/** Commits that have the first script also write the Dockerfile into the context. */
+const CONTEXT_SCRIPTS = ["./build/image-files.mjs", "./test/cluster/images.mjs"];
 
 const contextOf = (commit, folder, name) => (UNBUNDLED.has(commit) ? folder : join(folder, name));
 
@@ -23,8 +25,9 @@ async function installUnbundled(commit, folder) {
 
 /** Uses the scripts of that commit. */
 async function copyBundles(commit, folder, sources) {
+  const script = CONTEXT_SCRIPTS.find((path) => existsSync(join(sources, path)));
   for (const name of PROGRAMS) {
-    const env = { ...process.env, NAME: name, TO: contextOf(commit, folder, name) };
+    const env = { SCRIPT: script, NAME: name, TO: contextOf(commit, folder, name) };
     await output(process.execPath, ["--input-type=module", "-e", MAKE_CONTEXT], { cwd: sources, env });
   }
 }
@@ -49,8 +52,7 @@ async function provideContexts(commit, folder) {
  * @param {string} commit
  */
 export async function provideReleased(cluster, commit) {
-  // One layer: podman takes seconds for each layer above thousands of files.
-  const containers = { ...cluster.containers, env: { ...cluster.containers.env, BUILDAH_LAYERS: "false" } };
+  const { containers } = cluster;
   const context = join(CACHE, "released-images", commit);
   const sources = await provideContexts(commit, context);
   const provide = async (name) => {
@@ -58,7 +60,9 @@ export async function provideReleased(cluster, commit) {
     const archive = `${context}-${name}.tar`;
     const build = async () => {
       const { image: base } = await chooseBase(containers);
-      const dockerfile = join(sources, name, "Dockerfile");
+      const dockerfile = [context, sources]
+        .map((folder) => join(folder, name, "Dockerfile"))
+        .find((path) => existsSync(path));
       await buildInto({
         containers,
         base,

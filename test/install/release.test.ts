@@ -20,6 +20,8 @@ import { copiedRepository } from "../testkit/copied-repository.ts";
 import { freePort } from "../testkit/free-port.ts";
 import { startRegistry } from "../testkit/image-registry.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
+import { waitUntil } from "../testkit/wait-until.ts";
+import { containerHost, WAIT } from "./container-host.ts";
 
 const TEST_MS = 60 * 60_000;
 const CLUSTER = "archive-other";
@@ -111,6 +113,43 @@ test(
   },
   TEST_MS,
 );
+
+test("a release can skip the browser; its node image has labels and licences, and runs", {
+  timeout: TEST_MS,
+}, async () => {
+  await using host = await containerHost();
+  const port = await freePort();
+  await using folder = await tempDir("registry");
+  await using _registry = await startRegistry(folder.path, port);
+  await using repository = await copiedRepository();
+  const registry = `localhost:${port}/archives`;
+  const options = ["--registry", registry, "--key", join(folder.path, "cosign.key"), "--skip-browser"];
+  await output("npm", ["run", "release", "--", ...options], { cwd: repository.path, env: { COSIGN_PASSWORD: "" } });
+  const pushed = await output(tool("oras"), ["repo", "ls", "--plain-http", registry]);
+  expect(pushed.split("\n")).toEqual(["archive-node", "archive-operator", "charts/archive-operator", "release"]);
+
+  const layout = `${join(folder.path, "layout")}:node`;
+  await output(tool("oras"), [
+    "cp",
+    "--from-plain-http",
+    "--to-oci-layout",
+    `${registry}/archive-node:${VERSION}`,
+    layout,
+  ]);
+  await host.run("env", "-C", folder.path, "podman", "run", "-d", "--name=node", "--network=host", "oci:layout:node");
+  await waitUntil("the archive", () => host.curl("http://127.0.0.1:8080/readyz"), WAIT);
+  expect(await host.podman("exec", "node", "archive-node", "--version")).toContain(VERSION);
+  expect(
+    JSON.parse(await host.podman("container", "inspect", "--format", "{{json .Config.Labels}}", "node")),
+  ).toMatchObject({
+    "org.opencontainers.image.version": VERSION,
+    "org.opencontainers.image.revision": await output("git", ["rev-parse", "HEAD"], { cwd: repository.path }),
+  });
+  for (const path of ["doc/libc6/copyright", "doc/libstdc++6/copyright", "common-licenses/LGPL-2.1"]) {
+    const text = await host.podman("exec", "node", "node", "-p", `fs.readFileSync("/usr/share/${path}", "utf8")`);
+    expect(text).toContain("Free Software Foundation");
+  }
+});
 
 test("a version is not replaced, also while the registry cannot say what it holds", async () => {
   await installTools();
