@@ -1,0 +1,9 @@
+# Configuration of one archive behind Caddy. All members: docs/reference/configuration.md.
+name: archive.example.org
+publicUrl: https://archive.example.org
+# replayHost: https://replay.example.org
+dataDir: /var/lib/archive-node
+listen:
+  web: 127.0.0.1:8080
+# Only a proxy on this machine may name the client's address in X-Forwarded-For.
+behindProxy: false
