@@ -56,7 +56,7 @@ export async function startArchive(plan: ArchivePlan, folder: string, attempt = 
   }
   const error = await ended;
   // Another program can take a port after it was found to be free.
-  if (error.message.includes("EADDRINUSE") && attempt < ATTEMPTS) return startArchive(plan, folder, attempt + 1);
+  if (error.message.includes("EADDRINUSE") && attempt < ATTEMPTS) return await startArchive(plan, folder, attempt + 1);
   throw error;
 }
 
