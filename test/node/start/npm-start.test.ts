@@ -69,5 +69,6 @@ test("npm start finishes an interrupted start, stops cleanly, and keeps changes 
   const printed = await second.prints(RUNNING);
   expect(printed).toContain(found);
   expect(printed).not.toContain("no answer");
-  expect(await (await fetch(new URL("/", loginLinks(printed)[0]))).text()).toContain("Renamed");
+  const home = await fetch(new URL("/", loginLinks(printed)[0]), { headers: { accept: "text/html" } });
+  expect(await home.text()).toContain("Renamed");
 });

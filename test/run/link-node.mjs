@@ -1,0 +1,4 @@
+/** Runs after a plain `npm install`. Node 20, no dependencies. */
+import { linkNode } from "./dependencies.mjs";
+
+linkNode();
