@@ -72,9 +72,9 @@ async function fill(archive: NodeArchive, files: typeof FILES.library, collectio
   }
 }
 
-/** At the library, without a login. */
-async function search(q: string, limit = 100): Promise<FederatedResponse> {
-  const response = await fetch(`${await webUrl("library")}/api/v1/search?q=${encodeURIComponent(q)}&limit=${limit}`);
+/** Without a login. */
+async function search(q: string, limit = 100, archive = "library"): Promise<FederatedResponse> {
+  const response = await fetch(`${await webUrl(archive)}/api/v1/search?q=${encodeURIComponent(q)}&limit=${limit}`);
   return (await response.json()) as FederatedResponse;
 }
 
@@ -172,6 +172,12 @@ test("a peer that is blocked is refused by the last pod within five seconds", as
 test("an archive moves to a new identity while the operators are killed, and no federated search fails", async () => {
   const before = await nodeIdOf("annex");
   const library = await nodeIdOf("library");
+  // The tests before have just changed the peers.
+  for (const name of ["library", "annex"]) {
+    const missing = async () =>
+      (await search("river", 1, name)).peers.filter(({ status }) => !["ok", "covered"].includes(status));
+    await expect.poll(missing, { timeout: SOON.deadlineMs, interval: SOON.everyMs }).toEqual([]);
+  }
   await using toLibrary = await searchesAt("library");
   await using toAnnex = await searchesAt("annex");
   await waitUntil("responses from both", () => toLibrary.answered.has(before) && toAnnex.answered.has(library), SOON);
