@@ -16,7 +16,7 @@ const RUFFLE_FILES = readdirSync(RUFFLE).filter((name) => !name.endsWith(".map")
 
 const PROGRAMS = {
   node: {
-    entries: { main: "node/src/main.ts" },
+    entries: { main: "node/src/main.ts", "in-process": "node/src/in-process.ts" },
     sources: "node/src",
     out: "node/dist",
     parts: {

@@ -36,7 +36,7 @@ export async function run(): Promise<void> {
   await addBucket(configFile, s3);
   await cp(join(source, EMBEDDED), primary.dataDir, { recursive: true });
   const snapshot = await firstSnapshot(primary);
-  const primaryCpuMs = await processorMs(primary.node.pid);
+  const primaryCpuMs = await processorMs(primary.process.pid);
 
   const startedMs = performance.now();
   await using api = new NodeArchive(await reader.start());
@@ -44,7 +44,7 @@ export async function run(): Promise<void> {
   const captures = await api.cdx(resourceUrl(pages - 1, 1));
   const hits = await api.search(`"${last.title}"`);
   if (captures.length !== 1 || !hits.includes(last.url)) throw new Error("the reader lacks the last page");
-  const seconds = [performance.now() - startedMs, await processorMs(reader.node.pid), primaryCpuMs].map(
+  const seconds = [performance.now() - startedMs, await processorMs(reader.process.pid), primaryCpuMs].map(
     (ms) => ms / 1_000,
   );
   const parts = [snapshot.journal, snapshot.catalog, snapshot.fullText ?? [], snapshot.marks].flat();

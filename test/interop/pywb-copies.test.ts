@@ -13,7 +13,7 @@ import type { ArchiveCopy } from "../../node/src/contract/archive-copies.ts";
 import { blobPath, dataFiles } from "../../node/src/platform/config/data-files.ts";
 import { checkCoverage } from "../testkit/coverage-checks.ts";
 import { freePort } from "../testkit/free-port.ts";
-import { MirrorArchive } from "../testkit/mirror-archives.ts";
+import { killable, MirrorArchive } from "../testkit/mirror-archives.ts";
 import { runCommandInProcess } from "../testkit/node-command.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
 import { gzipEach, httpResponse, warcRecord } from "../testkit/warc-builder.ts";
@@ -118,7 +118,7 @@ async function startStalled(collection: string): Promise<string> {
 describe.skipIf(python === undefined)("pywb as another archive", () => {
   beforeAll(async () => {
     const pywb = cleanUp.use(await startPywb({ web: gzipEach(RECORDS) }));
-    ({ here } = await MirrorArchive.startAll(cleanUp, "here"));
+    ({ here } = await MirrorArchive.startAll(cleanUp, killable("here")));
     base = `${await startFront(pywb.url)}/web`;
     const exclude = ["town.example/secret/*", "banned.example"];
     await here.declare(...COLLECTIONS.map((name) => ({ name })), { name: "strict", exclude });

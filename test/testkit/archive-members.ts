@@ -74,7 +74,8 @@ export async function archiveMembers(count: number, settings: Partial<NodeConfig
       if (primary === undefined) throw new Error("the archive has no members");
       const text = await readFile(at("config.json"), "utf8");
       await writeFile(at("config.json"), JSON.stringify(withoutReplicas(JSON.parse(text) as NodeConfig)));
-      const node = await primary.start();
+      await primary.start();
+      const node = primary.process;
       await writeFile(at("config.json"), text);
       return node;
     },

@@ -1,11 +1,11 @@
 /** Coverage checks through the HTTP API of a real node. */
 import type { Static } from "typebox";
 import type { CheckMessage, SiteSchema } from "../../node/src/web/features/coverage/exports.ts";
-import type { ArchiveNodeProcess } from "./archive-node-process.ts";
+import type { TestNode } from "./test-node.ts";
 import { waitUntil } from "./wait-until.ts";
 
 export type SiteMessage = Static<typeof SiteSchema>;
-type Api = Pick<ArchiveNodeProcess, "webUrl" | "token">;
+type Api = Pick<TestNode, "webUrl" | "token">;
 
 export function callCoverage({ webUrl, token }: Api, path: string, body?: string | Uint8Array): Promise<Response> {
   const headers = { authorization: `Bearer ${token}`, "content-type": "application/octet-stream" };

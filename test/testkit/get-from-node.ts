@@ -1,6 +1,6 @@
 /** One GET request to a node's federation listener, trusting its certificate. */
 import { request } from "node:https";
-import type { ArchiveNodeProcess } from "./archive-node-process.ts";
+import type { TestNode } from "./test-node.ts";
 
 const GET_MS = 30_000;
 
@@ -11,7 +11,7 @@ export interface NodeReply {
 }
 
 export function getFrom(
-  node: Pick<ArchiveNodeProcess, "url" | "caPem">,
+  node: Pick<TestNode, "url" | "caPem">,
   path: string,
   headers: Readonly<Record<string, string>> = {},
 ): Promise<NodeReply> {

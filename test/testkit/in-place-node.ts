@@ -5,7 +5,7 @@ import type { NodeConfig } from "../../node/src/contract/config-schema.ts";
 import type { SourceConfig } from "../../node/src/contract/settings/sources.ts";
 import type { SourceView } from "../../node/src/contract/source-view.ts";
 import { startArchiveNode } from "./archive-node-process.ts";
-import { runNodeCommand } from "./node-command.ts";
+import { runCommandInProcess } from "./node-command.ts";
 import { configuredNode } from "./node-config.ts";
 import { tempDir } from "./temp-dir.ts";
 import { NodeArchive } from "./uploads.ts";
@@ -67,7 +67,7 @@ export async function inPlaceNode(
       return checked(name);
     },
     replay: (url: string) => running.archive.get(`/default/2020id_/${url}`),
-    command: (...args: readonly string[]) => runNodeCommand(...args, "--data", data.path),
+    command: (...args: readonly string[]) => runCommandInProcess(...args, "--data", data.path),
     /** The archive files in the data folder. */
     ownFiles: async () =>
       (await readdir(join(data.path, "blobs"), { recursive: true })).filter((name) => /[0-9a-f]{64}/.test(name)),

@@ -1,5 +1,5 @@
 /** A logged-in user of the web pages, without a browser, which takes seconds to start. */
-import type { ArchiveNodeProcess } from "./archive-node-process.ts";
+import type { TestNode } from "./test-node.ts";
 
 export interface PageResponse {
   readonly status: number;
@@ -16,7 +16,7 @@ export interface LoggedIn {
 
 const TYPED = { "sec-fetch-site": "none", accept: "text/html" };
 
-export async function logIn({ loginLink = "", webUrl = "" }: ArchiveNodeProcess): Promise<LoggedIn> {
+export async function logIn({ loginLink = "", webUrl = "" }: TestNode): Promise<LoggedIn> {
   const login = await fetch(loginLink, { redirect: "manual", headers: TYPED });
   const cookie = login.headers.get("set-cookie")?.split(";")[0] ?? "";
   const get = async (path: string): Promise<PageResponse> => {

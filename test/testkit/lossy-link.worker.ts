@@ -4,7 +4,7 @@ import { federationUrl } from "../../node/src/contract/federation-url.ts";
 import { FAULTS } from "../../node/src/federation/sync/pieces/verdict.ts";
 import { freePort } from "./free-port.ts";
 import { FAR_ADDRESS, lossyLink } from "./lossy-link.ts";
-import { startSyncNode, stopNodes, untilCopied, upload } from "./sync-nodes.ts";
+import { startSyncProcess, stopNodes, untilCopied, upload } from "./sync-nodes.ts";
 import { sampleFile, sha256Of } from "./uploads.ts";
 
 /** The larger one takes dozens of round trips and is not batched. */
@@ -18,8 +18,8 @@ const ENOUGH_MS = 280_000;
 
 const { packets } = await lossyLink({ delayMs: 100, loss: Number(process.argv[2]) });
 const port = await freePort();
-const a = await startSyncNode(["--listen", `0.0.0.0:${port}`]);
-const b = await startSyncNode();
+const a = await startSyncProcess(["--listen", `0.0.0.0:${port}`]);
+const b = await startSyncProcess();
 await a.ask("peer-add", { endpoint: federationUrl(b.node.url) ?? "", nodeId: b.node.nodeId });
 await b.ask("peer-add", { endpoint: federationUrl(`https://${FAR_ADDRESS}:${port}`) ?? "", nodeId: a.node.nodeId });
 for (const [at, file] of FILES.entries()) await upload(a, file, `${at}.warc.gz`);

@@ -2,8 +2,8 @@
 import { expect } from "vitest";
 import type { CollectionRules } from "../../node/src/contract/collection-rules.ts";
 import { RETURNED_EDITS_PATH } from "../../node/src/contract/primary-assignment.ts";
-import type { ArchiveNodeProcess } from "./archive-node-process.ts";
 import { nodeClient } from "./node-client.ts";
+import type { TestNode } from "./test-node.ts";
 import type { NodeArchive } from "./uploads.ts";
 
 /** Makes a collection, or restricts it, without a browser. */
@@ -25,7 +25,7 @@ export async function returnCollection(at: NodeArchive, name: string, value: Col
 }
 
 /** The collections that a reader without a token sees. */
-export async function publicCollections({ url, caPem }: ArchiveNodeProcess): Promise<readonly string[]> {
+export async function publicCollections({ url, caPem }: TestNode): Promise<readonly string[]> {
   await using client = nodeClient(url, { ca: caPem });
   const { json } = await client.call("/api/v1/collections");
   return (json as { readonly collections: readonly { readonly name: string }[] }).collections.map(({ name }) => name);

@@ -5,17 +5,24 @@ import { expect } from "vitest";
 import type { MirrorStatus, PendingConsent } from "../../node/src/contract/mirror-status.ts";
 import type { CollectionConfig } from "../../node/src/contract/settings/collections.ts";
 import type { MirrorSetting } from "../../node/src/contract/settings/mirrors.ts";
-import type { ArchiveNodeProcess } from "./archive-node-process.ts";
 import { freePort } from "./free-port.ts";
 import { type LoggedIn, logIn } from "./logged-in.ts";
 import { SyncNode } from "./sync-nodes.ts";
 import { type TempDir, tempDir } from "./temp-dir.ts";
+import type { TestNode } from "./test-node.ts";
 import { NodeArchive, type SampleFile } from "./uploads.ts";
 import { waitUntil } from "./wait-until.ts";
 
 const SOON = { deadlineMs: 120_000 };
 
 type Declared = Pick<CollectionConfig, "name"> & Partial<CollectionConfig>;
+
+type Named<N extends string> = N | { readonly killable: N };
+
+/** In place of a name: the archive runs in a process of its own instead of the test's. */
+export const killable = <N extends string>(name: N): Named<N> => ({ killable: name });
+
+const nameOf = (named: Named<string>): string => (typeof named === "string" ? named : named.killable);
 
 export class MirrorArchive implements AsyncDisposable {
   /** For commands (`ask`), stored files and metrics. */
@@ -26,39 +33,41 @@ export class MirrorArchive implements AsyncDisposable {
   #running: { readonly api: NodeArchive; user?: Promise<LoggedIn> } | undefined;
   #id = "";
 
-  private constructor(folder: TempDir, port: number, args: readonly string[]) {
+  private constructor(folder: TempDir, port: number, args: readonly string[], isKillable: boolean) {
     this.#folder = folder;
     this.place = new SyncNode(
       join(folder.path, "data"),
       port,
       ["--config", join(folder.path, "config.json"), ...args],
-      {},
+      isKillable ? {} : undefined,
     );
   }
 
   /** Starts one archive for each name. They trust each other. */
-  static startAll<N extends string>(cleanUp: AsyncDisposableStack, ...names: readonly N[]) {
+  static startAll<N extends string>(cleanUp: AsyncDisposableStack, ...names: readonly Named<N>[]) {
     return MirrorArchive.#start(cleanUp, names, []);
   }
 
   /** The same with archives that also admit untrusted peers. */
-  static startPublic<N extends string>(cleanUp: AsyncDisposableStack, ...names: readonly N[]) {
+  static startPublic<N extends string>(cleanUp: AsyncDisposableStack, ...names: readonly Named<N>[]) {
     return MirrorArchive.#start(cleanUp, names, ["--trust", "Public"]);
   }
 
   static async #start<N extends string>(
     cleanUp: AsyncDisposableStack,
-    names: readonly N[],
+    names: readonly Named<N>[],
     args: readonly string[],
   ): Promise<Readonly<Record<N, MirrorArchive>>> {
     const archives: MirrorArchive[] = [];
     for (const name of names)
-      archives.push(cleanUp.use(new MirrorArchive(await tempDir(name), await freePort(), args)));
+      archives.push(
+        cleanUp.use(new MirrorArchive(await tempDir(nameOf(name)), await freePort(), args, typeof name !== "string")),
+      );
     await Promise.all(archives.map((archive) => archive.configure({}).then(() => archive.start())));
     for (const { place } of archives) {
       for (const other of archives) if (other.place !== place) await place.addPeer(other.place);
     }
-    return Object.fromEntries(names.map((name, at) => [name, archives[at]])) as Record<N, MirrorArchive>;
+    return Object.fromEntries(names.map((name, at) => [nameOf(name), archives[at]])) as Record<N, MirrorArchive>;
   }
 
   /** Its node id, also while it does not run. */
@@ -66,7 +75,7 @@ export class MirrorArchive implements AsyncDisposable {
     return this.#id;
   }
 
-  get node(): ArchiveNodeProcess {
+  get node(): TestNode {
     return this.place.node;
   }
 

@@ -1,18 +1,13 @@
 /** For tests of code that pauses between attempts. */
-import { syncBuiltinESMExports } from "node:module";
-import timers from "node:timers/promises";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { beforeAll, vi } from "vitest";
+import { background } from "../../node/src/platform/scheduling/background.ts";
 
-/** `setTimeout` of `node:timers/promises` takes no time while the calling file runs, also in modules that are already loaded. */
+/** The pauses of background work take no time while the calling file runs. */
 export function skipPauses(): void {
   beforeAll(() => {
-    const pause = vi
-      .spyOn(timers, "setTimeout")
-      .mockImplementation((_ms, value, options) => timers.setImmediate(value, { signal: options?.signal }));
-    syncBuiltinESMExports();
-    return () => {
-      pause.mockRestore();
-      syncBuiltinESMExports();
-    };
+    const pause = vi.spyOn(background, "pause");
+    pause.mockImplementation((_ms, options) => nextTurn(undefined, { signal: options?.signal }));
+    return () => pause.mockRestore();
   });
 }

@@ -1,7 +1,9 @@
 /** Runs an `archive-node` command to completion. */
+
+import { AsyncLocalStorage } from "node:async_hooks";
 import { execFile } from "node:child_process";
 import { resolve } from "node:path";
-import { runCommandLine } from "../../node/src/start/cli/command-line.ts";
+import { nodeProgram } from "./node-program.ts";
 
 export const PROGRAM = resolve(import.meta.dirname, "../../node/bin/archive-node");
 const COMMAND_MS = 60_000;
@@ -20,26 +22,36 @@ export function runNodeCommand(...args: readonly string[]): Promise<CommandResul
   });
 }
 
-/** The same in this process, for tests that run many: starting a process takes seconds of CPU time. One at a time. */
+const output = new AsyncLocalStorage<{ stdout: string; stderr: string }>();
+let running = 0;
+let restorers: readonly (() => void)[] = [];
+
+/** The same in this process, which saves the processor time of a start. Commands may run at the same time. */
 export async function runCommandInProcess(...args: readonly string[]): Promise<CommandResult> {
+  const { runCommandLine } = await nodeProgram();
   const said = { stdout: "", stderr: "" };
-  const writers = (["stdout", "stderr"] as const).map((name) => {
-    const write = process[name].write.bind(process[name]);
-    process[name].write = (text: string | Uint8Array, ...more: readonly unknown[]): boolean => {
-      said[name] += text.toString();
-      const written = more.at(-1) as (() => void) | string | undefined;
-      if (typeof written === "function") written();
-      return true;
-    };
-    return () => {
-      process[name].write = write;
-    };
-  });
+  if (running++ === 0) restorers = [capture("stdout"), capture("stderr")];
   try {
-    return { exitCode: await runCommandLine(args), ...said };
+    return { exitCode: await output.run(said, runCommandLine, args), ...said };
   } finally {
-    for (const restore of writers) restore();
+    if (--running === 0) for (const restore of restorers) restore();
   }
+}
+
+/** Gives what is written to the command that wrote it. @returns a function that restores the stream */
+function capture(name: "stdout" | "stderr"): () => void {
+  const write = process[name].write.bind(process[name]);
+  process[name].write = (text: string | Uint8Array, ...more: readonly unknown[]): boolean => {
+    const said = output.getStore();
+    if (said === undefined) return write(text, ...(more as []));
+    said[name] += text.toString();
+    const written = more.at(-1) as (() => void) | string | undefined;
+    if (typeof written === "function") written();
+    return true;
+  };
+  return () => {
+    process[name].write = write;
+  };
 }
 
 /** The output of a command with `--json`. @throws {Error} with its standard error if the exit code is not 0 */

@@ -1,7 +1,7 @@
 /** The requests of peers that read replicas can answer, and who answered them. */
 import { FEDERATION_PATH } from "../../node/src/contract/federation-url.ts";
-import type { ArchiveNodeProcess } from "./archive-node-process.ts";
 import type { NodeResponse } from "./node-client.ts";
+import type { TestNode } from "./test-node.ts";
 import type { NodeArchive } from "./uploads.ts";
 
 interface Wanted {
@@ -29,15 +29,15 @@ export const PEER_READS = {
 export type PeerReadKind = keyof typeof PEER_READS;
 export const PEER_READ_KINDS = Object.keys(PEER_READS) as readonly PeerReadKind[];
 
-export function answeredBy(member: ArchiveNodeProcess, kind: PeerReadKind): Promise<number> {
+export function answeredBy(member: TestNode, kind: PeerReadKind): Promise<number> {
   return counter(member, `archivestream_peer_reads_total{kind="${kind}"}`);
 }
 
-export function fallbacksOf(primary: ArchiveNodeProcess, reason: string): Promise<number> {
+export function fallbacksOf(primary: TestNode, reason: string): Promise<number> {
   return counter(primary, `archivestream_peer_read_fallbacks_total{reason="${reason}"}`);
 }
 
-async function counter({ metricsUrl }: ArchiveNodeProcess, series: string): Promise<number> {
+async function counter({ metricsUrl }: TestNode, series: string): Promise<number> {
   const lines = (await (await fetch(`${metricsUrl}/metrics`)).text()).split("\n");
   return Number(lines.find((line) => line.startsWith(`${series} `))?.slice(series.length) ?? 0);
 }

@@ -1,9 +1,9 @@
 /** Fills an archive with content, so that every web page has something to show, and lists these pages. */
-import type { ArchiveNodeProcess } from "./archive-node-process.ts";
 import { freePort } from "./free-port.ts";
 import type { LoggedIn } from "./logged-in.ts";
 import { pngImage } from "./png-image.ts";
 import { addPeer, sendNodeCommand } from "./running-node.ts";
+import type { TestNode } from "./test-node.ts";
 import { NodeArchive, sha256Of } from "./uploads.ts";
 import { waitUntil } from "./wait-until.ts";
 import { gzipEach, httpResponse, warcRecord } from "./warc-builder.ts";
@@ -113,7 +113,7 @@ export const SAMPLE_PAGES: readonly string[] = [
   `/check?collection=town&timestamp=20140506070809&url=${HOME}`,
 ];
 
-export async function addSampleContent(node: ArchiveNodeProcess, person: LoggedIn): Promise<void> {
+export async function addSampleContent(node: TestNode, person: LoggedIn): Promise<void> {
   const send = async (path: string, fields: Readonly<Record<string, string | Blob>>) => {
     const status = await person.send("/tokens", path, fields);
     if (status >= 400) throw new Error(`POST ${path} returned ${status}`);

@@ -5,13 +5,17 @@ import type { CommandName, CommandParams, CommandResults } from "../../node/src/
 import type { PolicyRow } from "../../node/src/start/control/reports.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "./archive-node-process.ts";
 import { freePort } from "./free-port.ts";
-import { runNodeCommand } from "./node-command.ts";
+import { runCommandInProcess } from "./node-command.ts";
+import { startTestNode } from "./node-in-process.ts";
 import { addPeer, sendNodeCommand } from "./running-node.ts";
 import { tempDir } from "./temp-dir.ts";
+import type { TestNode } from "./test-node.ts";
 import { DEFAULT_COLLECTION, NodeArchive, type SampleFile } from "./uploads.ts";
 import { waitUntil } from "./wait-until.ts";
 
 export const SYNC_TIMEOUT_MS = 120_000;
+
+type Environment = Readonly<Record<string, string>>;
 
 const ended: (() => Promise<unknown>)[] = [];
 
@@ -25,30 +29,38 @@ export class SyncNode {
   readonly dataDir: string;
   readonly #port: number;
   readonly #args: readonly string[];
-  readonly #env: Readonly<Record<string, string>>;
-  #node: ArchiveNodeProcess | undefined;
+  readonly #env: Environment | undefined;
+  #process: ArchiveNodeProcess | undefined;
+  #node: TestNode | undefined;
 
-  constructor(dataDir: string, port: number, args: readonly string[], env: Readonly<Record<string, string>>) {
+  /** @param env - if given, the node runs in a process of its own, which can be killed */
+  constructor(dataDir: string, port: number, args: readonly string[], env?: Environment) {
     this.dataDir = dataDir;
     this.#port = port;
     this.#args = args;
     this.#env = env;
   }
 
-  get node(): ArchiveNodeProcess {
+  get node(): TestNode {
     if (this.#node === undefined) throw new Error("the node does not run");
     return this.#node;
   }
 
-  async start(): Promise<ArchiveNodeProcess> {
-    const args = this.#args;
+  get process(): ArchiveNodeProcess {
+    if (this.#process === undefined) throw new Error("the node has no process: use startSyncProcess or killable");
+    return this.#process;
+  }
+
+  async start(): Promise<TestNode> {
+    const options = { dataDir: this.dataDir, port: this.#port, metrics: true, args: this.#args };
     const env = this.#env;
-    this.#node = await startArchiveNode({ dataDir: this.dataDir, port: this.#port, metrics: true, args, env });
+    if (env !== undefined) this.#process = await startArchiveNode({ ...options, env });
+    this.#node = this.#process ?? (await startTestNode(options));
     return this.#node;
   }
 
   async kill(): Promise<void> {
-    await this.node.kill();
+    await this.process.kill();
     this.#node = undefined;
   }
 
@@ -85,16 +97,16 @@ export class SyncNode {
   }
 
   async command(...args: readonly string[]): Promise<void> {
-    const { exitCode, stderr } = await runNodeCommand(...args, "--data", this.dataDir);
+    const { exitCode, stderr } = await runCommandInProcess(...args, "--data", this.dataDir);
     if (exitCode !== 0) throw new Error(`${args.join(" ")}: ${stderr}`);
   }
 }
 
-/** Starts a node. The test kills it, or `stopNodes` stops it. */
-export async function startSyncNode(
-  args: readonly string[] = [],
-  env: Readonly<Record<string, string>> = {},
-): Promise<SyncNode> {
+/** Starts a node in a process of its own. The test kills it, or `stopNodes` stops it. */
+export const startSyncProcess = (args: readonly string[] = []): Promise<SyncNode> => startSyncNode(args, {});
+
+/** Starts a node, in the test's process unless it has an environment. `stopNodes` stops it. */
+export async function startSyncNode(args: readonly string[] = [], env?: Environment): Promise<SyncNode> {
   const dir = await tempDir("federation-sync");
   const made = new SyncNode(dir.path, await freePort(), args, env);
   ended.push(() => dir.remove());
@@ -104,13 +116,13 @@ export async function startSyncNode(
 }
 
 /**
- * Two private nodes that added each other.
+ * Two private nodes that added each other, each in a process of its own.
  *
  * @param wayToFirst - the address at which the second reaches the first, such as a proxy; default: its own
  */
 export async function startNodePair(wayToFirst: (a: SyncNode) => string = (a) => a.node.url) {
-  const a = await startSyncNode();
-  const b = await startSyncNode();
+  const a = await startSyncProcess();
+  const b = await startSyncProcess();
   await a.addPeer(b);
   await b.addPeer(a, wayToFirst(a));
   return { a, b };

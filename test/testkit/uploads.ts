@@ -3,8 +3,8 @@ import { createHash } from "node:crypto";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import type { BlobState } from "../../node/src/archive/archive.ts";
-import type { ArchiveNodeProcess } from "./archive-node-process.ts";
 import { type NodeClient, type NodeResponse, nodeClient } from "./node-client.ts";
+import type { TestNode } from "./test-node.ts";
 import { waitUntil } from "./wait-until.ts";
 import { gzipEach, httpResponse, warcinfo, warcRecord } from "./warc-builder.ts";
 
@@ -65,7 +65,7 @@ export class NodeArchive implements AsyncDisposable {
   readonly #token: string;
   readonly #client: NodeClient;
 
-  constructor({ url, caPem, token }: Pick<ArchiveNodeProcess, "url" | "caPem" | "token">);
+  constructor({ url, caPem, token }: Pick<TestNode, "url" | "caPem" | "token">);
   /** @param client - for an in-process node; it is disposed of with this object */
   constructor(node: { readonly token: string; readonly client: NodeClient });
   constructor(node: { readonly token: string } & ({ readonly client: NodeClient } | { url: string; caPem: string })) {

@@ -5,6 +5,7 @@ import type { SettingsView } from "../archive/settings/settings.ts";
 import { RELAY_KEY } from "../contract/settings/relay.ts";
 import type { Component } from "../platform/lifecycle/component.ts";
 import type { Logger } from "../platform/observability/logging.ts";
+import { background, type Timer } from "../platform/scheduling/background.ts";
 import type { Peering } from "./create-peering.ts";
 import type { Gossip } from "./gossip/gossip.ts";
 import { IncomingControls } from "./reverse/incoming-controls.ts";
@@ -99,16 +100,16 @@ export function createReverse({ peers, gossip, settings, serve, logger, registry
   });
   table.onChange((change) => outgoing.peerChanged(change));
   settings.onChange("relay", () => relay.applySetting());
-  let releases: NodeJS.Timeout | undefined;
+  let releases: Timer | undefined;
   const component: Component = {
     name: "control connections",
     start: async () => {
       relay.applySetting();
       outgoing.start();
-      releases = setInterval(releaseUnneeded, RELEASE_CHECK_MS).unref();
+      releases = background.every(RELEASE_CHECK_MS, releaseUnneeded, { ref: false });
     },
     stop: async () => {
-      clearInterval(releases);
+      releases?.cancel();
       stopping.abort();
       outgoing.stop();
       streams.close();

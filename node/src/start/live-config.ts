@@ -3,7 +3,6 @@
  * node's components are created again while its ports stay open.
  */
 
-import { setTimeout as delay } from "node:timers/promises";
 import type { Settings } from "../archive/settings/settings.ts";
 import { messageOf } from "../contract/coded-error.ts";
 import { SETTING_KINDS, type WrittenEntries } from "../contract/settings/kinds.ts";
@@ -14,6 +13,7 @@ import { type ConfigProblem, logConfigProblems } from "../platform/config/config
 import { FileWatcher } from "../platform/config/file-watcher.ts";
 import type { Component } from "../platform/lifecycle/component.ts";
 import type { Logger } from "../platform/observability/logging.ts";
+import { background } from "../platform/scheduling/background.ts";
 
 /** An editor may write the file in several steps, and its first part can be valid without the restrictions of the rest. */
 const SETTLE_MS = 300;
@@ -141,7 +141,7 @@ export class LiveConfig {
   }
 
   async #settled(path: string): Promise<ConfigFile> {
-    for (let previous: Uint8Array | undefined; ; await delay(SETTLE_MS)) {
+    for (let previous: Uint8Array | undefined; ; await background.pause(SETTLE_MS)) {
       const file = await readConfigFile(path, this.#options.data);
       if (previous !== undefined && Buffer.compare(previous, file.bytes) === 0) return file;
       previous = file.bytes;

@@ -4,7 +4,6 @@
  * or hits of a peer that any owner has blocked or removed since.
  */
 import { hash, randomUUID } from "node:crypto";
-import { setTimeout as pause } from "node:timers/promises";
 import packageJson from "../../package.json" with { type: "json" };
 import type { ArchiveServices, FederatedSearchService } from "../archive/archive.ts";
 import type { Coordination } from "../federation/coordination/coordination.ts";
@@ -12,6 +11,7 @@ import type { NodeIdentity } from "../federation/identity/node-identity.ts";
 import { SearchCache } from "../federation/search/search-cache.ts";
 import type { Component } from "../platform/lifecycle/component.ts";
 import { untilAborted } from "../platform/lifecycle/unless-aborted.ts";
+import { background } from "../platform/scheduling/background.ts";
 
 interface ResponseCacheParts {
   readonly services: Pick<
@@ -84,7 +84,7 @@ export class ResponseCache implements Component {
       // Until the digest is current again, the keys are those of this process alone.
       const isCurrent = await this.#catchUp(signal).catch(() => false);
       if (isCurrent) await untilAborted(news, signal);
-      await pause(POLL_MS, undefined, { signal }).catch(() => undefined);
+      await background.pause(POLL_MS, { signal }).catch(() => undefined);
     }
   }
 

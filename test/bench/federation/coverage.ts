@@ -3,7 +3,7 @@
  * feature: one CDX query for each site at each archive.
  */
 import { checkCoverage, type SiteMessage } from "../../testkit/coverage-checks.ts";
-import { type SyncNode, startSyncNode, stopNodes } from "../../testkit/sync-nodes.ts";
+import { type SyncNode, startSyncProcess, stopNodes } from "../../testkit/sync-nodes.ts";
 import { NodeArchive } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
@@ -54,7 +54,7 @@ async function askCdx({ node }: SyncNode, archive: number): Promise<void> {
 
 async function measure(nodes: readonly SyncNode[], work: () => Promise<unknown>): Promise<readonly number[]> {
   const usedMs = async () =>
-    (await Promise.all(nodes.map(({ node }) => processorMs(node.pid)))).reduce((sum, one) => sum + one, 0);
+    (await Promise.all(nodes.map((one) => processorMs(one.process.pid)))).reduce((sum, one) => sum + one, 0);
   const [beforeMs, startedMs] = [await usedMs(), performance.now()];
   await work();
   return [(performance.now() - startedMs) / 1_000, ((await usedMs()) - beforeMs) / 1_000];
@@ -62,10 +62,10 @@ async function measure(nodes: readonly SyncNode[], work: () => Promise<unknown>)
 
 export async function run(): Promise<void> {
   try {
-    const asking = await startSyncNode();
+    const asking = await startSyncProcess();
     const nodes = [asking];
     while (nodes.length < ARCHIVES) {
-      const peer = await startSyncNode();
+      const peer = await startSyncProcess();
       await peer.addPeer(asking);
       await asking.addPeer(peer);
       nodes.push(peer);

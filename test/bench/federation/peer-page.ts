@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
 import { type NodeClient, nodeClient } from "../../testkit/node-client.ts";
-import { type SyncNode, startSyncNode, stopNodes } from "../../testkit/sync-nodes.ts";
+import { type SyncNode, startSyncProcess, stopNodes } from "../../testkit/sync-nodes.ts";
 import { NodeArchive } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { gzipEach, httpResponse, pageRecord, warcRecord } from "../../testkit/warc-builder.ts";
@@ -87,7 +87,7 @@ async function load(client: NodeClient, site: string): Promise<number> {
 
 export async function run(): Promise<void> {
   try {
-    const [reader, peer] = await Promise.all([startSyncNode(), startSyncNode()]);
+    const [reader, peer] = await Promise.all([startSyncProcess(), startSyncProcess()]);
     using link = await distantLink(Number(new URL(peer.node.url).port));
     await using archive = new NodeArchive(peer.node);
     await archive.upload(gzipEach([...SITES.flatMap(recordsOf), pageRecord(pageOf("ready"))]));
@@ -102,9 +102,9 @@ export async function run(): Promise<void> {
     for (const site of [LOCAL, ...SITES]) {
       for (const visit of ["first", "second"]) {
         const before = await requestsAt(peer);
-        const usedMs = await processorMs(reader.node.pid);
+        const usedMs = await processorMs(reader.process.pid);
         const seconds = await load(client, site);
-        const cpuMs = (await processorMs(reader.node.pid)) - usedMs;
+        const cpuMs = (await processorMs(reader.process.pid)) - usedMs;
         rows.push([`${site} page, ${visit} visit`, seconds, cpuMs, (await requestsAt(peer)) - before]);
       }
     }

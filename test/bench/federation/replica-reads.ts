@@ -35,7 +35,8 @@ export async function run(): Promise<void> {
   const running: ArchiveNodeProcess[] = [];
   const rows = LOADS.map((): (string | number)[][] => []);
   for (const place of members.places) {
-    running.push(await place.start());
+    await place.start();
+    running.push(place.process);
     await using ofMember = new NodeArchive(place.node);
     await ofMember.searchable(last);
   }

@@ -2,16 +2,17 @@
 import { createHash } from "node:crypto";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
 import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
 import { httpResponse, pageRecord, warcRecord } from "../../testkit/warc-builder.ts";
 
 const WARCS = "/api/v1/collections/default/warcs";
-let node: ArchiveNodeProcess;
+let node: TestNode;
 let archive: NodeArchive;
 
 beforeAll(async () => {
-  node = await startArchiveNode({ web: true, metrics: true });
+  node = await startTestNode({ web: true, metrics: true });
   archive = new NodeArchive(node);
 });
 afterAll(async () => {

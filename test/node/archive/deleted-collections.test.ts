@@ -5,9 +5,9 @@ import { DELETED_COLLECTION } from "../../../node/src/contract/collection-rules.
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { configOf, startedArchive, storeFile } from "../../testkit/archive-in-process.ts";
 import { archiveMembers } from "../../testkit/archive-members.ts";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { logIn } from "../../testkit/logged-in.ts";
 import { makeCollection, publicCollections, returnCollection } from "../../testkit/made-collection.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
@@ -30,7 +30,7 @@ test("a deletion needs the name, frees what no other collection has, and continu
   await stopped.services.settings.remove("collections", "crashed", "");
   await stopped.stop(AbortSignal.timeout(30_000));
 
-  await using node = await startArchiveNode({ dataDir: dir.path });
+  await using node = await startTestNode({ dataDir: dir.path });
   await using archive = new NodeArchive(node);
   await waitUntil("the file of the crashed deletion to go", async () => !(await isStored(dir.path, left)), SOON);
   const person = await logIn(node);

@@ -5,11 +5,12 @@ import { readFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { type NodeClient, nodeClient } from "../../testkit/node-client.ts";
 import { configuredNode } from "../../testkit/node-config.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { rawTls } from "../../testkit/raw-tls.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
 import { NodeArchive, sampleFile, sha256Of } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import {
@@ -25,11 +26,11 @@ import {
 
 const ROOT = resolve(import.meta.dirname, "../../..");
 const FIXTURES = resolve(ROOT, process.env["ARCHIVE_FIXTURES"] ?? "../shared/fixtures");
-let node: ArchiveNodeProcess;
+let node: TestNode;
 let archive: NodeArchive;
 
 beforeAll(async () => {
-  node = await startArchiveNode({ metrics: true });
+  node = await startTestNode({ metrics: true });
   archive = new NodeArchive(node);
 });
 afterAll(async () => {
@@ -191,7 +192,7 @@ test("embargo and exclusion apply to lookup, replay, search and downloads; a dis
     check: (at: NodeArchive, anonymous: NodeClient) => Promise<void>,
   ) => {
     await using settings = await configuredNode({ dataDir: dir.path, collections: [...collections] });
-    await using running = await startArchiveNode({ dataDir: dir.path, args: ["--config", settings.configFile] });
+    await using running = await startTestNode({ dataDir: dir.path, args: ["--config", settings.configFile] });
     await using at = new NodeArchive(running);
     await using anonymous = nodeClient(running.url, { ca: running.caPem });
     await check(at, anonymous);

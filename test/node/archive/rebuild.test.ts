@@ -6,9 +6,9 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { EXIT_CODES } from "../../../node/src/contract/exit-codes.ts";
 import { exitCodeOf, messageOf } from "../../../node/src/start/cli/exit-code.ts";
 import { openFolder } from "../../testkit/archive-in-process.ts";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { runCommandInProcess, runNodeCommand } from "../../testkit/node-command.ts";
 import { configuredNode } from "../../testkit/node-config.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
 import { NodeArchive, nothingIncoming, type SampleFile, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
@@ -92,7 +92,7 @@ test.each([
 
 test("damage detected at run time degrades the node and stops uploads", async () => {
   await using dir = await filled();
-  await using node = await startArchiveNode({ dataDir: dir.path });
+  await using node = await startTestNode({ dataDir: dir.path });
   await using archive = new NodeArchive(node);
   await overwritePages(join(dir.path, "catalog.db"), 1);
   const seen = async () => {

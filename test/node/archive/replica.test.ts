@@ -17,11 +17,13 @@ import { ensureLocalIdentity } from "../../../node/src/federation/identity/local
 import { blobPath, dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { certificateKey } from "../../../node/src/platform/outgoing/spki.ts";
 import { type ArchiveMembers, archiveMembers } from "../../testkit/archive-members.ts";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
+import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { nodeClient } from "../../testkit/node-client.ts";
 import { runCommandInProcess } from "../../testkit/node-command.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { addPeer } from "../../testkit/running-node.ts";
 import type { SyncNode } from "../../testkit/sync-nodes.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
 import { NodeArchive, type SampleFile, sampleFile, sha256Of } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { gzipEach, httpResponse, pageRecord, warcRecord } from "../../testkit/warc-builder.ts";
@@ -44,7 +46,7 @@ async function membersOf(
   return { ...members, primary, replica };
 }
 
-function clientOf(node: ArchiveNodeProcess): NodeArchive {
+function clientOf(node: TestNode): NodeArchive {
   const archive = new NodeArchive(node);
   cleanUp.push(archive);
   return archive;
@@ -183,7 +185,7 @@ test("a replica forwards resumable uploads, also with an overridden method", asy
 
 test("a replica's host for an archived site serves captures that only a peer has", async () => {
   const { startNewPrimary, replica, configFile, federation } = await membersOf(2);
-  await using peer = await startArchiveNode();
+  await using peer = await startTestNode();
   await using ofPeer = new NodeArchive(peer);
   const image = (name: string, status: number, date = "2026-01-02T03:04:05Z") =>
     warcRecord({ uri: `https://town.example/${name}.png`, date, block: httpResponse({ status, body: `${status}` }) });

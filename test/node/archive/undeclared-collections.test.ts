@@ -2,10 +2,10 @@
 import { readFile } from "node:fs/promises";
 import { expect, test } from "vitest";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { logIn } from "../../testkit/logged-in.ts";
 import { publicCollections } from "../../testkit/made-collection.ts";
 import { configuredNode } from "../../testkit/node-config.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
@@ -14,7 +14,7 @@ import { waitUntil } from "../../testkit/wait-until.ts";
 async function messageWith(dataDir: string, names: readonly string[], use: (archive: NodeArchive) => Promise<void>) {
   const collections = names.map((name) => ({ name, access: "Public" as const, embargoSeconds: 0, exclude: [] }));
   await using configured = await configuredNode({ dataDir, collections });
-  await using node = await startArchiveNode({ dataDir, args: ["--config", configured.configFile] });
+  await using node = await startTestNode({ dataDir, args: ["--config", configured.configFile] });
   await using archive = new NodeArchive(node);
   await use(archive);
   return (await configured.status()).message;
@@ -45,7 +45,7 @@ test("the files of a private collection stay closed when it is no longer declare
     const rules = { access: "Private" as const, embargoSeconds: 0, exclude: [] };
     const collections = ["default", "staff"].map((name) => ({ name, ...rules }));
     await using configured = await configuredNode({ dataDir: dir.path, collections });
-    await using node = await startArchiveNode({
+    await using node = await startTestNode({
       dataDir: dir.path,
       web: true,
       args: ["--config", configured.configFile],
@@ -67,7 +67,7 @@ test("the files of a private collection stay closed when it is no longer declare
     const isStored = async () => (await readFile(dataFiles(dir.path).journal, "utf8")).includes('"Private"');
     await waitUntil("the rules of default in the journal", isStored, { deadlineMs: 30_000 });
   }
-  await using node = await startArchiveNode({ dataDir: dir.path });
+  await using node = await startTestNode({ dataDir: dir.path });
   const person = await logIn(node);
   const create = (access: string) => person.send("/collection", "/collection", { name: "staff", new: "true", access });
   expect([await create("Public"), await create("Federation"), await create("Private")]).toEqual([400, 400, 303]);

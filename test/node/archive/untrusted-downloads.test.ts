@@ -5,16 +5,17 @@ import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
 import { request } from "node:https";
 import { expect, test } from "vitest";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { addPeer } from "../../testkit/running-node.ts";
 import { scriptedPeer } from "../../testkit/scripted-peer.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
 import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const PER_NETWORK = 16;
 
 /** A download whose body is not read yet. */
-async function open(node: ArchiveNodeProcess, path: string, localAddress = "127.0.0.1"): Promise<IncomingMessage> {
+async function open(node: TestNode, path: string, localAddress = "127.0.0.1"): Promise<IncomingMessage> {
   const { port } = new URL(node.url);
   const sent = request({ host: "127.0.0.1", port, path, localAddress, agent: false, rejectUnauthorized: false });
   sent.on("error", () => undefined).end();
@@ -23,7 +24,7 @@ async function open(node: ArchiveNodeProcess, path: string, localAddress = "127.
 }
 
 test("one network is limited to sixteen concurrent downloads; other networks and trusted peers are unaffected", async () => {
-  await using node = await startArchiveNode({ args: ["--trust", "Public"] });
+  await using node = await startTestNode({ args: ["--trust", "Public"] });
   await using archive = new NodeArchive(node);
   // Larger than the socket buffers of a stalled reader.
   const file = sampleFile({ name: "large", pages: 16, padding: randomBytes(2 * 1024 * 1024) });

@@ -6,6 +6,7 @@ import { expect, test } from "vitest";
 import { openFolder } from "../../testkit/archive-in-process.ts";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { runCommandInProcess, runNodeCommand } from "../../testkit/node-command.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { randomFrom, testSeed } from "../../testkit/seeded-random.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { NodeArchive, nothingIncoming, type SampleFile, sampleFile } from "../../testkit/uploads.ts";
@@ -128,7 +129,7 @@ test("the command works on the folder of a running and of a stopped node, and re
   const second = sampleFile({ name: "stopped", pages: 2 });
   const command = (hash: string, ...more: string[]) => runNodeCommand("withdraw", hash, "--data", dir.path, ...more);
   {
-    await using node = await startArchiveNode({ dataDir: dir.path });
+    await using node = await startTestNode({ dataDir: dir.path });
     await using archive = new NodeArchive(node);
     for (const { bytes } of [first, second]) await archive.upload(bytes);
     await expectHeld(archive, first);
@@ -147,7 +148,7 @@ test("the command works on the folder of a running and of a stopped node, and re
   expect((await command(second.sha256)).exitCode).toBe(0);
   expect(await blobFiles(dir.path)).toEqual([]);
   expect((await command(second.sha256)).exitCode).toBe(0);
-  await using node = await startArchiveNode({ dataDir: dir.path });
+  await using node = await startTestNode({ dataDir: dir.path });
   await using archive = new NodeArchive(node);
   for (const file of [first, second]) await expectGone(archive, file);
 });
@@ -238,7 +239,7 @@ test(
       last = await oneLife(dir.path, round, random, last);
       for (const { sha256 } of last.acknowledged) gone.add(sha256);
     }
-    await using node = await startArchiveNode({ dataDir: dir.path });
+    await using node = await startTestNode({ dataDir: dir.path });
     await using archive = new NodeArchive(node);
     await checkAll(archive, last, dir.path);
     await nothingIncoming(dir.path);

@@ -1,9 +1,9 @@
 /** Pages withdrawn by URL are hidden from all callers in every response, and shown again when the withdrawal is undone. */
 import { expect, test } from "vitest";
 import { configOf, openFolder, startedArchive, storeFile } from "../../testkit/archive-in-process.ts";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { logIn } from "../../testkit/logged-in.ts";
 import { runCommandInProcess } from "../../testkit/node-command.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
 import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
@@ -86,7 +86,7 @@ test(
 test(
   "a page is withdrawn in the browser after a preview; readers see a notice and cannot download the file",
   async () => {
-    await using node = await startArchiveNode();
+    await using node = await startTestNode();
     await using archive = new NodeArchive(node);
     await archive.upload(FILE);
     const typed = { "sec-fetch-site": "none", accept: "text/html" };
@@ -146,7 +146,7 @@ test(
       await earlier.services.withdrawnPages.withdraw("default", { ...dates, reason: "a test", tellReaders: true }, "");
     }
     await earlier.stop(AbortSignal.timeout(DEADLINE_MS));
-    await using node = await startArchiveNode({ dataDir: dir.path });
+    await using node = await startTestNode({ dataDir: dir.path });
     await using archive = new NodeArchive(node);
     expect(await archive.cdx(`${PERSON}*`)).toHaveLength(1);
     const reported = { problem: expect.stringContaining("impossible") as string };
@@ -173,7 +173,7 @@ test(
     const named = async (...args: string[]) => (await run(...args)).stderr.match(/(?<=--collection )\w+/g)?.toSorted();
     expect(await named("withdraw-page", PERSON, "--reason", "a test")).toEqual(["news", "staff"]);
 
-    await using node = await startArchiveNode({ dataDir: dir.path });
+    await using node = await startTestNode({ dataDir: dir.path });
     const created = await run("token", "create", "ann", "--role", "administrator", "--collection", "default");
     const authorization = `Bearer ${created.stdout.trim()}`;
     const headers = { authorization, "content-type": "application/json" };

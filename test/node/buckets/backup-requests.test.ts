@@ -1,7 +1,7 @@
 /** Backups and restores on request, with a real S3 service. The tests build on each other. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { BackupRequests } from "../../../node/src/contract/backup-requests.ts";
-import { runNodeCommand } from "../../testkit/node-command.ts";
+import { runCommandInProcess } from "../../testkit/node-command.ts";
 import { type OperatedMember, operatedArchive } from "../../testkit/operated-archive.ts";
 import { type S3Bucket, s3Bucket } from "../../testkit/s3-bucket.ts";
 import { S3_PROGRAM } from "../../testkit/s3-service.ts";
@@ -30,7 +30,7 @@ describe.skipIf(S3_PROGRAM === undefined)("with a bucket", () => {
     const archive = await operatedArchive(1, { ...settings, primary: undefined as never });
     const [member] = archive.members as [OperatedMember];
     const request = (requests: BackupRequests) => archive.publish({ requests });
-    const command = (...args: readonly string[]) => runNodeCommand(...args, "--data", member.place.dataDir);
+    const command = (...args: readonly string[]) => runCommandInProcess(...args, "--data", member.place.dataDir);
     return { ...archive, ...member, request, command };
   }
 

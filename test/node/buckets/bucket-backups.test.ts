@@ -3,9 +3,9 @@ import { randomBytes } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { runNodeCommand } from "../../testkit/node-command.ts";
 import { type ConfiguredNode, configuredNode } from "../../testkit/node-config.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { s3Bucket } from "../../testkit/s3-bucket.ts";
 import { S3_PROGRAM } from "../../testkit/s3-service.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
@@ -19,7 +19,7 @@ const stored = (dataDir: string, hash: string) =>
 
 async function running(dataDir: string, { configFile }: ConfiguredNode) {
   const cleanUp = new AsyncDisposableStack();
-  const node = cleanUp.use(await startArchiveNode({ dataDir, args: ["--config", configFile] }));
+  const node = cleanUp.use(await startTestNode({ dataDir, args: ["--config", configFile] }));
   const archive = cleanUp.use(new NodeArchive(node));
   return { nodeId: node.nodeId, archive, [Symbol.asyncDispose]: () => cleanUp.disposeAsync() };
 }

@@ -1,11 +1,11 @@
 /** Backups and the archive's own bucket get files that stay in place only on request. */
 import { randomBytes } from "node:crypto";
 import { expect, test } from "vitest";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { BUCKET_WAIT, isOnVolume } from "../../testkit/archive-with-bucket.ts";
 import { membersWithBucket } from "../../testkit/members-with-bucket.ts";
 import { runCommandInProcess } from "../../testkit/node-command.ts";
 import { type ConfiguredNodeOptions, configuredNode } from "../../testkit/node-config.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { sendNodeCommand } from "../../testkit/running-node.ts";
 import { s3Bucket } from "../../testkit/s3-bucket.ts";
 import { S3_PROGRAM } from "../../testkit/s3-service.ts";
@@ -27,7 +27,7 @@ async function startNode(options: Omit<ConfiguredNodeOptions, "dataDir">) {
   const cleanUp = new AsyncDisposableStack();
   const dataDir = cleanUp.use(await tempDir("in-place")).path;
   const { configFile, status } = cleanUp.use(await configuredNode({ ...options, dataDir }));
-  const node = cleanUp.use(await startArchiveNode({ dataDir, args: ["--config", configFile] }));
+  const node = cleanUp.use(await startTestNode({ dataDir, args: ["--config", configFile] }));
   return {
     ...{ dataDir, status, nodeId: node.nodeId },
     archive: cleanUp.use(new NodeArchive(node)),

@@ -1,7 +1,7 @@
 /** Campaigns of real nodes through failures, limits and schedules. What they fetched is counted at the web servers. */
 import { expect, test } from "vitest";
 import { type CampaignWebsite, DeclaredCampaign, holdPage, startSites } from "../../testkit/campaign-archives.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
+import { killable, MirrorArchive } from "../../testkit/mirror-archives.ts";
 import type { SiteHandler } from "../../testkit/website.ts";
 
 const FULL = { tags: "full", timeout: 480_000 };
@@ -13,7 +13,13 @@ const idsOf = (...archives: readonly MirrorArchive[]) => archives.map(({ id }) =
 
 test("four archives crawl 200 sites, although one is killed and ten seeds are added", FULL, async () => {
   await using cleanUp = new AsyncDisposableStack();
-  const { owner, second, third, lost } = await MirrorArchive.startAll(cleanUp, "owner", "second", "third", "lost");
+  const { owner, second, third, lost } = await MirrorArchive.startAll(
+    cleanUp,
+    "owner",
+    "second",
+    "third",
+    killable("lost"),
+  );
   const sites = await startSites(cleanUp, 210);
   const campaign = new DeclaredCampaign(owner);
   const invite = idsOf(second, third, lost);
@@ -53,7 +59,7 @@ test("four archives crawl 200 sites, although one is killed and ten seeds are ad
 
 test("a campaign ends while its owner is away, and a restarted participant continues its site", FULL, async () => {
   await using cleanUp = new AsyncDisposableStack();
-  const { owner, one, other } = await MirrorArchive.startAll(cleanUp, "owner", "one", "other");
+  const { owner, one, other } = await MirrorArchive.startAll(cleanUp, killable("owner"), "one", killable("other"));
   const sites = await startSites(cleanUp, 12);
   const releases = sites.map((site) => holdPage(site, "/two"));
   const campaign = new DeclaredCampaign(owner);
@@ -77,7 +83,7 @@ test("a campaign ends while its owner is away, and a restarted participant conti
 
 test("a scheduled run stores only what has changed, also where its site has moved", FULL, async () => {
   await using cleanUp = new AsyncDisposableStack();
-  const { owner, first, next } = await MirrorArchive.startAll(cleanUp, "owner", "first", "next");
+  const { owner, first, next } = await MirrorArchive.startAll(cleanUp, killable("owner"), "first", "next");
   const sites = await startSites(cleanUp, 2);
   const campaign = new DeclaredCampaign(owner);
   const invite = idsOf(first, next);

@@ -5,6 +5,7 @@ import type { SourceConfig } from "../../../node/src/contract/settings/sources.t
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { nodeClient } from "../../testkit/node-client.ts";
 import { configuredNode } from "../../testkit/node-config.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { type S3Bucket, s3Bucket } from "../../testkit/s3-bucket.ts";
 import { S3_PROGRAM } from "../../testkit/s3-service.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
@@ -41,8 +42,7 @@ test.skipIf(S3_PROGRAM === undefined)("files of a bucket are imported once, and 
   };
   const sources = Object.entries(from).map(([name, one]) => ({ name, collection: "default", from: one }));
   await using configured = await configuredNode({ dataDir: data.path, sources });
-  const start = () =>
-    startArchiveNode({ dataDir: data.path, args: ["--config", configured.configFile], metrics: true });
+  const start = () => startTestNode({ dataDir: data.path, args: ["--config", configured.configFile], metrics: true });
   const taken = async (node: Awaited<ReturnType<typeof start>>) => {
     const metrics = await (await fetch(`${node.metricsUrl}/metrics`)).text();
     const count = /source_files_total\{source="crawls",outcome="stored"\} (\d)/.exec(metrics)?.[1];

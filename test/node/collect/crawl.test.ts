@@ -7,10 +7,12 @@ import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import type { CrawlConfig } from "../../../node/src/contract/settings/crawls.ts";
 import { DEFAULT_CRAWL_LIMITS } from "../../../node/src/contract/settings/crawls.ts";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
+import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { nodeClient } from "../../testkit/node-client.ts";
 import { configuredNode } from "../../testkit/node-config.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { type SiteHandler, startWebsite, type Website } from "../../testkit/website.ts";
 
@@ -35,7 +37,7 @@ test("headers are kept byte for byte, and a Location is resolved as in a browser
   });
   await using folder = await disposable();
   await using configured = await configuredNode({ dataDir: folder.path, crawls: [crawlOf(`${site.url}/docs/`)] });
-  await using node = await startArchiveNode({ dataDir: folder.path, args: ["--config", configured.configFile] });
+  await using node = await startTestNode({ dataDir: folder.path, args: ["--config", configured.configFile] });
   await waitUntil("the last page", async () => (await captured(node, site)).includes("/docs/m%FCll"), {
     deadlineMs: SOON_MS,
   });
@@ -46,7 +48,7 @@ test("headers are kept byte for byte, and a Location is resolved as in a browser
 });
 
 /** URLs in the capture index, without scheme and host. */
-async function captured(node: ArchiveNodeProcess, site: Website): Promise<readonly string[]> {
+async function captured(node: TestNode, site: Website): Promise<readonly string[]> {
   await using client = nodeClient(node.url, { ca: node.caPem });
   const { text } = await client.call(`/default/cdx?url=${site.url}/&matchType=prefix&output=json&limit=1000`);
   const lines = text.split("\n").filter((line) => line !== "");
@@ -69,7 +71,7 @@ test("a crawl follows links in its scope, fetches embedded resources, and obeys 
   });
   await using folder = await disposable();
   await using configured = await configuredNode({ dataDir: folder.path, crawls: [crawlOf(`${site.url}/docs/`)] });
-  await using node = await startArchiveNode({
+  await using node = await startTestNode({
     dataDir: folder.path,
     args: ["--config", configured.configFile],
     metrics: true,
@@ -111,7 +113,7 @@ test("a page behind a cookie is stored, and no other site gets the cookie", asyn
   await using folder = await disposable();
   const crawl = crawlOf(`${site.url}/`, { seeds: [`${site.url}/`, `${other.url}/`] });
   await using configured = await configuredNode({ dataDir: folder.path, crawls: [crawl] });
-  await using node = await startArchiveNode({ dataDir: folder.path, args: ["--config", configured.configFile] });
+  await using node = await startTestNode({ dataDir: folder.path, args: ["--config", configured.configFile] });
   await waitUntil("the end of the crawl", () => node.log().includes('"state":"finished"'), { deadlineMs: SOON_MS });
   await using client = nodeClient(node.url, { ca: node.caPem });
   await waitUntil(
@@ -146,7 +148,7 @@ test("for a page that sets a cookie and reloads, only the final content is store
   await using folder = await disposable();
   const crawl = crawlOf("", { seeds: paths.map((path) => `${site.url}${path}`) });
   await using configured = await configuredNode({ dataDir: folder.path, crawls: [crawl] });
-  await using node = await startArchiveNode({ dataDir: folder.path, args: ["--config", configured.configFile] });
+  await using node = await startTestNode({ dataDir: folder.path, args: ["--config", configured.configFile] });
   await waitUntil("the pages", async () => (await captured(node, site)).includes("/script"), { deadlineMs: SOON_MS });
   expect((await captured(node, site)).filter((path) => path in gates).sort()).toEqual(paths.toSorted());
   await using client = nodeClient(node.url, { ca: node.caPem });
@@ -177,7 +179,7 @@ test("sitemaps lead to pages without links, and a missing one is not stored", as
   await using folder = await disposable();
   const crawl = crawlOf(`${named.url}/`, { scope: "Host", seeds: [named, usual, none].map(({ url }) => `${url}/`) });
   await using configured = await configuredNode({ dataDir: folder.path, crawls: [crawl] });
-  await using node = await startArchiveNode({ dataDir: folder.path, args: ["--config", configured.configFile] });
+  await using node = await startTestNode({ dataDir: folder.path, args: ["--config", configured.configFile] });
   await waitUntil("the orphans", async () => (await captured(node, usual)).includes("/orphan.html"), {
     deadlineMs: SOON_MS,
   });
@@ -206,7 +208,7 @@ test("a feed adds the pages of its new entries, on any site", async () => {
   await using folder = await disposable();
   const run = async (crawl: CrawlConfig) => {
     await using configured = await configuredNode({ dataDir: folder.path, crawls: [crawl] });
-    await using node = await startArchiveNode({ dataDir: folder.path, args: ["--config", configured.configFile] });
+    await using node = await startTestNode({ dataDir: folder.path, args: ["--config", configured.configFile] });
     await waitUntil("the end of the crawl", () => node.log().includes('"state":"finished"'), { deadlineMs: SOON_MS });
   };
   const seeds = [`${site.url}/feed`, `${other.url}/b`];
@@ -235,7 +237,7 @@ test("identical content under two URLs is stored once, and both URLs replay", as
     dataDir: folder.path,
     crawls: [crawlOf(`${site.url}/`, { perHost: 1 })],
   });
-  await using node = await startArchiveNode({ dataDir: folder.path, args: ["--config", configured.configFile] });
+  await using node = await startTestNode({ dataDir: folder.path, args: ["--config", configured.configFile] });
   await waitUntil("both pictures", async () => (await captured(node, site)).includes("/two.gif"), {
     deadlineMs: SOON_MS,
   });
@@ -274,7 +276,7 @@ test("a crawl obeys its settings: seed file, patterns, host limits, robots.txt a
     perHost: 1,
   });
   await using configured = await configuredNode({ dataDir: folder.path, crawls: [crawl] });
-  await using node = await startArchiveNode({ dataDir: folder.path, args: ["--config", configured.configFile] });
+  await using node = await startTestNode({ dataDir: folder.path, args: ["--config", configured.configFile] });
   await waitUntil("the end of the crawl", () => node.log().includes('"state":"finished"'), { deadlineMs: SOON_MS });
   expect(seen).toMatchObject([
     { "user-agent": "archive-node/1.0 (web archive; crawler@example.org)", "accept-language": "de" },
@@ -297,7 +299,7 @@ test("a redirect to another site captures the target page, and a moved site is c
   // Only sites of seeds may have private addresses. The folders that are named here do not exist.
   const seeds = [`${short.url}/x7`, `${old.url}/`, `${other.url}/none/`, `${current.url}/none/`];
   await using configured = await configuredNode({ dataDir: folder.path, crawls: [crawlOf("", { seeds })] });
-  await using node = await startArchiveNode({ dataDir: folder.path, args: ["--config", configured.configFile] });
+  await using node = await startTestNode({ dataDir: folder.path, args: ["--config", configured.configFile] });
   await waitUntil("the end of the crawl", () => node.log().includes('"state":"finished"'), { deadlineMs: SOON_MS });
   expect(current.asked).toContain("/next");
   expect(other.asked).toContain("/news");
@@ -323,7 +325,7 @@ test("the report lists an endless calendar and substitute pages, and neither use
   await using folder = await disposable();
   const crawl = crawlOf(`${site.url}/`, { limits: { ...DEFAULT_CRAWL_LIMITS, pages: 200 } });
   await using configured = await configuredNode({ dataDir: folder.path, crawls: [crawl] });
-  await using node = await startArchiveNode({ dataDir: folder.path, args: ["--config", configured.configFile] });
+  await using node = await startTestNode({ dataDir: folder.path, args: ["--config", configured.configFile] });
   await waitUntil("the end of the crawl", () => node.log().includes('"state":"finished"'), { deadlineMs: SOON_MS });
   expect(site.asked).toEqual(expect.arrayContaining(articles));
   expect(site.asked.length).toBeLessThan(600);
@@ -343,7 +345,7 @@ test("a page is captured once whatever session ids its links have, and all of th
   });
   await using folder = await disposable();
   await using configured = await configuredNode({ dataDir: folder.path, crawls: [crawlOf(`${site.url}/`)] });
-  await using node = await startArchiveNode({ dataDir: folder.path, args: ["--config", configured.configFile] });
+  await using node = await startTestNode({ dataDir: folder.path, args: ["--config", configured.configFile] });
   await waitUntil("the news", async () => (await captured(node, site)).includes("/news"), { deadlineMs: SOON_MS });
   expect(site.asked.filter((path) => path.startsWith("/news"))).toEqual(["/news"]);
   await using client = nodeClient(node.url, { ca: node.caPem });
@@ -408,7 +410,7 @@ test("a crawl follows a redirected robots.txt, applies its delay, and truncates 
   const bytes = 16 * 1024 ** 2;
   const crawl = crawlOf(`${site.url}/`, { delayMs: 500, limits: { ...DEFAULT_CRAWL_LIMITS, bytes } });
   await using configured = await configuredNode({ dataDir: folder.path, crawls: [crawl] });
-  await using node = await startArchiveNode({ dataDir: folder.path, args: ["--config", configured.configFile] });
+  await using node = await startTestNode({ dataDir: folder.path, args: ["--config", configured.configFile] });
   await waitUntil("the end of the crawl", () => node.log().includes('"state":"byte-limit"'), { deadlineMs: SOON_MS });
   expect(site.asked).not.toContain("/private");
   expect((times.get("page") ?? 0) - (times.get("rules") ?? 0)).toBeGreaterThan(450);
@@ -430,11 +432,11 @@ test("captures of a private collection stay there when the crawl's collection ch
   }));
   const nodeWith = (crawl: CrawlConfig) => configuredNode({ dataDir: folder.path, collections, crawls: [crawl] });
   await using before = await nodeWith(crawlOf(`${site.url}/`, { collection: "private", perHost: 1 }));
-  const first = await startArchiveNode({ dataDir: folder.path, args: ["--config", before.configFile] });
+  const first = await startTestNode({ dataDir: folder.path, args: ["--config", before.configFile] });
   await waitUntil("some pages", () => site.asked.length > 10, { deadlineMs: SOON_MS });
   await first.stop();
   await using after = await nodeWith(crawlOf(`${site.url}/page-199.html`, { scope: "Page" }));
-  await using second = await startArchiveNode({ dataDir: folder.path, args: ["--config", after.configFile] });
+  await using second = await startTestNode({ dataDir: folder.path, args: ["--config", after.configFile] });
   await waitUntil(
     "the page of the second crawl",
     async () => (await captured(second, site)).includes("/page-199.html"),

@@ -2,9 +2,10 @@
 import { rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { type LoggedIn, logIn } from "../../testkit/logged-in.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { startWebsite, type Website } from "../../testkit/website.ts";
 
@@ -14,7 +15,7 @@ const PAGE = "<title>Ferns</title><p>The maidenhair spleenwort grows on walls.</
 const cleanUp = new AsyncDisposableStack();
 let folder: string;
 let site: Website;
-let node: ArchiveNodeProcess;
+let node: TestNode;
 let person: LoggedIn;
 
 async function replace(name: string, text: string): Promise<void> {
@@ -37,7 +38,7 @@ beforeAll(async () => {
   site = cleanUp.use(await startWebsite({ "/silent": () => undefined, "/first": PAGE, "/second": PAGE }));
   await configure();
   const args = ["--config", join(folder, "config.json")];
-  node = cleanUp.use(await startArchiveNode({ dataDir: join(folder, "data"), args }));
+  node = cleanUp.use(await startTestNode({ dataDir: join(folder, "data"), args }));
   person = await logIn(node);
 }, SOON.deadlineMs);
 afterAll(() => cleanUp.disposeAsync());

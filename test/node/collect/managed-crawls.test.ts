@@ -2,10 +2,11 @@
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { type LoggedIn, logIn } from "../../testkit/logged-in.ts";
 import { runNodeCommand } from "../../testkit/node-command.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { type SiteHandler, startWebsite, type Website } from "../../testkit/website.ts";
 
@@ -14,7 +15,7 @@ const LINKS = ["slow", "print/1", "print/2", "gone", "closed/a", "map.zip", "../
 
 let folder: TempDir;
 let site: Website;
-let node: ArchiveNodeProcess;
+let node: TestNode;
 let person: LoggedIn;
 let crawl: string;
 let isSlow = true;
@@ -44,7 +45,7 @@ afterAll(async () => {
 });
 
 async function start(): Promise<void> {
-  node = await startArchiveNode({ dataDir: folder.path });
+  node = await startTestNode({ dataDir: folder.path });
   person = await logIn(node);
 }
 

@@ -5,6 +5,7 @@ import { expect, test } from "vitest";
 import { callRunningNode } from "../../../node/src/start/control/control-client.ts";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { runNodeCommand } from "../../testkit/node-command.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { type SiteHandler, startWebsite } from "../../testkit/website.ts";
@@ -21,7 +22,7 @@ const herbarium = () =>
 
 test("a page is in the archive as soon as the command ends, at the address that it prints", async () => {
   await using site = await herbarium();
-  await using node = await startArchiveNode();
+  await using node = await startTestNode();
   const begunMs = performance.now();
   const ended = await runNodeCommand("crawl", `${site.url}/ferns.html`, "--data", node.dataDir);
   expect(ended.stderr).toContain("finished: 1 page");
@@ -43,7 +44,7 @@ test("without a running node, the command opens the archive itself", async () =>
   const ended = await runNodeCommand("crawl", `${site.url}/ferns.html`, "--data", folder.path);
   expect(ended.stderr).toContain(`archive-node serve --data ${folder.path}`);
   expect(ended.exitCode).toBe(0);
-  await using node = await startArchiveNode({ dataDir: folder.path });
+  await using node = await startTestNode({ dataDir: folder.path });
   const copy = await fetch(`${node.webUrl}${ended.stdout.trim().replace(/\/(\d{14})\//, "/$1id_/")}`);
   expect(await copy.text()).toContain("spleenwort");
   const found = await fetch(`${node.webUrl}/api/v1/search?q=spleenwort`);
@@ -73,7 +74,7 @@ test("a crawl resumes after a restart, until it is stopped", async () => {
   const id = begun?.result ?? "";
   await waitUntil("a linked page", () => site.asked.includes("/page-0.html"), { deadlineMs: SOON_MS });
   await first.kill();
-  await using second = await startArchiveNode({ dataDir: folder.path });
+  await using second = await startTestNode({ dataDir: folder.path });
   await waitUntil("another one after the restart", () => site.asked.includes("/page-1.html"), { deadlineMs: SOON_MS });
   await callRunningNode(folder.path, "crawl-stop", { id });
   const statusOf = async () => (await callRunningNode(folder.path, "crawl-status", { id }))?.result;
@@ -88,7 +89,7 @@ test("a crawl resumes after a restart, until it is stopped", async () => {
 });
 
 test("what cannot be crawled is refused with a reason", async () => {
-  await using node = await startArchiveNode();
+  await using node = await startTestNode();
   const refusal = async (...args: readonly string[]) => {
     const ended = await runNodeCommand("crawl", ...args, "--data", node.dataDir);
     expect(ended.exitCode).toBeGreaterThan(0);
@@ -102,7 +103,7 @@ test("what cannot be crawled is refused with a reason", async () => {
 
 test("the command and the API read a list as a spreadsheet saves it, and say what they skipped", async () => {
   await using site = await herbarium();
-  await using node = await startArchiveNode({ args: ["--public-url", "https://archive.localhost"] });
+  await using node = await startTestNode({ args: ["--public-url", "https://archive.localhost"] });
   await using folder = await tempDir("listed-crawl");
   const file = join(folder.path, "sites.csv");
   const rows = [

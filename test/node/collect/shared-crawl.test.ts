@@ -4,7 +4,13 @@ import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
 import { type CrawlConfig, DEFAULT_CRAWL_LIMITS } from "../../../node/src/contract/settings/crawls.ts";
 import { embeddedConfig } from "../../../node/src/platform/config/config.ts";
-import { SYNC_TIMEOUT_MS, type SyncNode, startSyncNode, stopNodes } from "../../testkit/sync-nodes.ts";
+import {
+  SYNC_TIMEOUT_MS,
+  type SyncNode,
+  startSyncNode,
+  startSyncProcess,
+  stopNodes,
+} from "../../testkit/sync-nodes.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { NodeArchive } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
@@ -45,8 +51,8 @@ test("two nodes that trust each other divide the sites of a crawl", async () => 
     return writeFile(configFile, JSON.stringify({ ...config, crawls, capabilities: ["store", "search", "crawl"] }));
   };
   await configure([]);
-  const a = await startSyncNode(["--config", configFile]);
-  const b = await startSyncNode(["--config", configFile]);
+  const a = await startSyncProcess(["--config", configFile]);
+  const b = await startSyncProcess(["--config", configFile]);
   await a.addPeer(b);
   await b.addPeer(a);
   for (const one of [a, b]) await one.kill();
@@ -105,7 +111,7 @@ test("when one of four nodes is killed, none finishes before every site is in a 
   await waitUntil("the others to do their part", async () => others.every(hasDoneItsPart), SOON);
   for (const one of others) expect(statesOf(one)).not.toContain("finished");
 
-  for (const { node } of others) process.kill(node.pid, "SIGUSR2");
+  for (const one of others) process.kill(one.process.pid, "SIGUSR2");
   const hasFinished = (one: SyncNode) => statesOf(one).includes("finished");
   await waitUntil("one node to finish", async () => others.some(hasFinished), SOON);
   const captured = await Promise.all(others.map((one) => capturedBy(one, sites)));
@@ -122,7 +128,7 @@ test("a site that is done is in the archive while other sites are still being cr
   const configFile = join(folder.path, "config.json");
   const { files: _own, ...config } = embeddedConfig(folder.path);
   await writeFile(configFile, JSON.stringify({ ...config, crawls, capabilities: ["store", "search", "crawl"] }));
-  const one = await startSyncNode(["--config", configFile]);
+  const one = await startSyncProcess(["--config", configFile]);
   await waitUntil("the quick site", async () => (await capturedBy(one, [quick])).length > 0, SOON);
   expect(one.node.log()).not.toContain('"state":"finished"');
 });

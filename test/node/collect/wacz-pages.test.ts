@@ -1,8 +1,8 @@
 /** The page list of an exported collection contains only pages that replay tools can open. */
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { exportedPackage } from "../../testkit/exported-package.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { NodeArchive } from "../../testkit/uploads.ts";
 import { arcHeader, arcRecord, gzipEach, httpResponse, pageRecord, zstdEach } from "../../testkit/warc-builder.ts";
 
@@ -10,7 +10,7 @@ const url = (name: string) => `http://${name}.example/`;
 const page = (name: string) => pageRecord(url(name), name);
 
 test("pages of ARC files, of files packed by zstd and inside one compressed member are not listed", async () => {
-  await using node = await startArchiveNode({ web: true });
+  await using node = await startTestNode({ web: true });
   await using archive = new NodeArchive(node);
   const files = [
     gzipEach([page("each"), page("both")]),

@@ -1,7 +1,7 @@
 /** Text that browsers rendered is searchable, even if the recorded bytes do not contain it. */
 import { expect, test } from "vitest";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { exportedPackage } from "../../testkit/exported-package.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
 import { waczFile } from "../../testkit/wacz-builder.ts";
 import { gzipEach, pageRecord, warcRecord } from "../../testkit/warc-builder.ts";
@@ -20,7 +20,7 @@ interface Found {
 }
 
 test("pages that scripts build are found by the text that a browser showed", async () => {
-  await using node = await startArchiveNode({ web: true });
+  await using node = await startTestNode({ web: true });
   await using archive = new NodeArchive(node);
   const app = "https://app.example/";
   const noted = "https://noted.example/";
@@ -79,7 +79,7 @@ test("pages that scripts build are found by the text that a browser showed", asy
 });
 
 test("a package that is sent to the path of archive files keeps its texts too", async () => {
-  await using node = await startArchiveNode();
+  await using node = await startTestNode();
   await using archive = new NodeArchive(node);
   const url = "https://timetable.example/";
   const wacz = await waczFile({

@@ -6,7 +6,6 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type UploadResponse, uploadOutcome } from "../../../kubectl/src/upload-outcome.ts";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { exportedPackage } from "../../testkit/exported-package.ts";
 import { failingVolume } from "../../testkit/failing-volume.ts";
 import { fixturePath } from "../../testkit/fixtures.ts";
@@ -22,11 +21,11 @@ const VOLUME_BYTES = 1024 * MIB;
 const onFailingDisk = test.skipIf(!runsWithoutError(() => failingVolume(VOLUME_BYTES)[Symbol.dispose]()));
 const placeOf = (dataDir: string, { sha256 }: SampleFile) =>
   join(dataDir, "blobs/sha256", sha256.slice(0, 2), sha256.slice(2, 4), sha256);
-let node: ArchiveNodeProcess;
+let node: TestNode;
 let archive: NodeArchive;
 
 beforeAll(async () => {
-  node = await startArchiveNode({ web: true });
+  node = await startTestNode({ web: true });
   archive = new NodeArchive(node);
 });
 afterAll(async () => {
@@ -146,7 +145,7 @@ test("a collection is exported as a package that other tools read and another ar
   await writeFile(path, wacz);
   // Checks the CRC of each entry.
   await run("python3", ["-m", "zipfile", "-t", path]);
-  await using other = await startArchiveNode();
+  await using other = await startTestNode();
   await using receiver = new NodeArchive(other);
   const receipt = (await receiver.uploadWacz(wacz)).json as Receipt;
   expect(receipt.refused).toEqual([]);
@@ -175,7 +174,7 @@ test("a collection is exported as a package that other tools read and another ar
 });
 
 test("a signed package whose only archive file was edited is rejected as changed, not as badly transferred", async () => {
-  await using signer = await startArchiveNode({ web: true });
+  await using signer = await startTestNode({ web: true });
   await using files = new NodeArchive(signer);
   await files.upload(sampleFile({ name: "edited", pages: 1 }).bytes);
   await using folder = await tempDir("wacz");
@@ -217,6 +216,9 @@ with zipfile.ZipFile(sys.argv[1]) as old, zipfile.ZipFile(sys.argv[2], "w") as n
     if change == "twice": new.writestr("pages/pages.jsonl", b"{}")
 `;
 
+import { startTestNode } from "../../testkit/node-in-process.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
+
 async function changed(path: string, change: string): Promise<Buffer> {
   await run("python3", ["-W", "ignore", "-c", CHANGE, path, `${path}.changed`, change]);
   return readFile(`${path}.changed`);
@@ -234,7 +236,7 @@ async function expectOther(webUrl: string | undefined, lost: SampleFile, kept: S
 }
 
 test("a file that the volume has damaged or lost is reported and does not block the export of the others", async () => {
-  await using own = await startArchiveNode({ web: true });
+  await using own = await startTestNode({ web: true });
   await using files = new NodeArchive(own);
   const lost = sampleFile({ name: "lost", pages: 1 });
   const kept = sampleFile({ name: "kept", pages: 1 });
@@ -249,7 +251,7 @@ test("a file that the volume has damaged or lost is reported and does not block 
 
 onFailingDisk("so does one that the disk cannot read to its end", async () => {
   using volume = failingVolume(VOLUME_BYTES);
-  await using own = await startArchiveNode({ dataDir: join(volume.path, "data"), web: true });
+  await using own = await startTestNode({ dataDir: join(volume.path, "data"), web: true });
   await using files = new NodeArchive(own);
   const kept = sampleFile({ name: "readable", pages: 1 });
   const lost = sampleFile({ name: "unreadable", pages: 1, padding: randomBytes(5 * MIB) });

@@ -6,8 +6,8 @@ import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
 import { blobPath, dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import type { Archive } from "../../../node/src/start/archive/open-archive.ts";
 import { CALLERS, configOf, federationApp, startedArchive, storeFile } from "../../testkit/archive-in-process.ts";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { configuredNode } from "../../testkit/node-config.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
 import { NodeArchive, sampleFile, sha256Of } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
@@ -128,7 +128,7 @@ test("result pages link to each other", async () => {
 });
 
 test("another node imports all files through its WASAPI source", { timeout: 4 * SOON_MS }, async () => {
-  await using service = await startArchiveNode({ web: true });
+  await using service = await startTestNode({ web: true });
   await using offering = new NodeArchive(service);
   const files = ["one", "two"].map((name) => file(name));
   for (const bytes of files) expect(await offering.upload(bytes)).toMatchObject({ status: 201 });
@@ -136,7 +136,7 @@ test("another node imports all files through its WASAPI source", { timeout: 4 * 
   const from = { wasapi: `${service.webUrl}${LIST}`, sourceCollection: "default" };
   const sources = [{ name: "institution", collection: "default", from }];
   await using configured = await configuredNode({ dataDir: data.path, sources });
-  await using client = await startArchiveNode({ dataDir: data.path, args: ["--config", configured.configFile] });
+  await using client = await startTestNode({ dataDir: data.path, args: ["--config", configured.configFile] });
   await using taking = new NodeArchive(client);
   const hashes = files.map(sha256Of).toSorted();
   await waitUntil("both files", async () => (await taking.hashes()).length === 2, { deadlineMs: SOON_MS });

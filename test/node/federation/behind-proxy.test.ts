@@ -6,14 +6,15 @@ import { afterEach, expect, test } from "vitest";
 import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
 import { ensureLocalIdentity } from "../../../node/src/federation/identity/local-identity.ts";
 import { embeddedConfig } from "../../../node/src/platform/config/config.ts";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { type IssuedPair, testAuthority } from "../../testkit/certificate-authority.ts";
 import { freePort } from "../../testkit/free-port.ts";
 import { haproxy, hasHaproxy } from "../../testkit/haproxy.ts";
 import { nodeClient } from "../../testkit/node-client.ts";
 import { runNodeCommand } from "../../testkit/node-command.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { addPeer } from "../../testkit/running-node.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
 import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
@@ -25,7 +26,7 @@ afterEach(async () => {
 });
 
 interface Behind {
-  readonly node: ArchiveNodeProcess;
+  readonly node: TestNode;
   /** At the proxy. */
   readonly url: string;
   readonly file: SampleFile;
@@ -50,7 +51,7 @@ async function nodeBehind(
   await writeFile(configFile, JSON.stringify({ ...config, tlsEndsAt }));
   const url = `https://${HOST}:${at.port}`;
   const args = ["--config", configFile, "--trust", "Private", "--advertise", url];
-  const node = await startArchiveNode({ dataDir: folder.path, port: at.nodePort, args });
+  const node = await startTestNode({ dataDir: folder.path, port: at.nodePort, args });
   open.push(node);
   const file = sampleFile({ name, pages: 1 });
   await using archive = new NodeArchive({ ...node, caPem: ca });

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
+import { killable, MirrorArchive } from "../../testkit/mirror-archives.ts";
 import { nodeClient } from "../../testkit/node-client.ts";
 import { gzipEach, type HttpSpec, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
 
@@ -41,7 +41,7 @@ function untilVerified(archive: MirrorArchive, path: string): Promise<string> {
 }
 
 beforeAll(async () => {
-  archives = await MirrorArchive.startAll(open, "origin", "partner", "third");
+  archives = await MirrorArchive.startAll(open, killable("origin"), "partner", "third");
   const { origin, partner, third } = archives;
   await origin.declare(
     { name: "town" },

@@ -10,7 +10,7 @@ import { releasedProgram } from "../../cluster/released-program.mjs";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { runCommandInProcess } from "../../testkit/node-command.ts";
 import { addPeer } from "../../testkit/running-node.ts";
-import { SYNC_TIMEOUT_MS, type SyncNode, startSyncNode, stopNodes, upload } from "../../testkit/sync-nodes.ts";
+import { SYNC_TIMEOUT_MS, type SyncNode, startSyncProcess, stopNodes, upload } from "../../testkit/sync-nodes.ts";
 import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
@@ -26,7 +26,7 @@ async function counting(
   replication: { minCopies: number; targetCopies: number; maxCopies: number },
   files: readonly SampleFile[],
 ) {
-  const nodes = await Promise.all([startSyncNode(), startSyncNode(), startSyncNode()]);
+  const nodes = await Promise.all([startSyncProcess(), startSyncProcess(), startSyncProcess()]);
   for (const one of nodes) {
     for (const { node } of nodes.filter((other) => other !== one)) {
       await one.ask("peer-add", { endpoint: federationUrl(node.url) ?? "", nodeId: node.nodeId });
@@ -148,7 +148,7 @@ test("the copies of a released node are claimed, and never verified", async () =
   await using old = await startArchiveNode({ program: await releasedProgram("d9011c4e") });
   await using archive = new NodeArchive(old);
   await archive.upload(sampleFile({ name: "released", pages: 1 }).bytes);
-  const current = await startSyncNode();
+  const current = await startSyncProcess();
   await Promise.all([addPeer(current, old), addPeer(old, current.node)]);
   await current.ask("policy-add", { name: "two", intervalSeconds: 1, replication: { minCopies: 2 } });
   await mapIs(current, {

@@ -10,7 +10,7 @@ import { COVERAGE_RULES } from "../../conformance/coverage-rules.ts";
 import { Visit } from "../../conformance/rule.ts";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { callCoverage, checkCoverage, type SiteMessage } from "../../testkit/coverage-checks.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
+import { killable, MirrorArchive } from "../../testkit/mirror-archives.ts";
 import { runNodeCommand } from "../../testkit/node-command.ts";
 import { addPeer } from "../../testkit/running-node.ts";
 import { scriptedPeer } from "../../testkit/scripted-peer.ts";
@@ -52,7 +52,7 @@ async function expectResults(expected: Readonly<Record<string, string>>, node = 
 }
 
 beforeAll(async () => {
-  ({ here, there } = await MirrorArchive.startAll(cleanUp, "here", "there"));
+  ({ here, there } = await MirrorArchive.startAll(cleanUp, "here", killable("there")));
   await here.declare(
     { name: "second" },
     { name: "staff", access: "Private" },

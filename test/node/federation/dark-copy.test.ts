@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { readNodeKeys } from "../../../node/src/federation/identity/key-files.ts";
 import { archiveMembers } from "../../testkit/archive-members.ts";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { runCommandInProcess } from "../../testkit/node-command.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { addPeer, sendNodeCommand } from "../../testkit/running-node.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
@@ -23,7 +23,7 @@ test("a dark copy is closed on every member of the custodian", { tags: "full", t
     ownerConfig,
     JSON.stringify({ collections: [{ name: "news", access: "Private", custodians: [nodeId] }] }),
   );
-  await using owner = await startArchiveNode({ args: ["--config", ownerConfig] });
+  await using owner = await startTestNode({ args: ["--config", ownerConfig] });
   await using atOwner = new NodeArchive(owner);
   await atOwner.upload(file.bytes, "news");
   const added = {

@@ -1,8 +1,8 @@
 /** A node fetches the page of a peer's hit: to show it to a reader, and to verify the peer's claims. */
 
 import { expect, test } from "vitest";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { nodeClient } from "../../testkit/node-client.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { addPeer } from "../../testkit/running-node.ts";
 import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
@@ -14,8 +14,8 @@ const RESULT = /^archivestream_search_checked_hits_total\{result="(\w+)"\} [1-9]
 test("the page of a peer's hit is fetched, verified, and shown to readers", {
   timeout: 2 * SOON_MS,
 }, async () => {
-  await using asking = await startArchiveNode({ metrics: true });
-  await using peer = await startArchiveNode({ args: ["--trust", "Public"] });
+  await using asking = await startTestNode({ metrics: true });
+  await using peer = await startTestNode({ args: ["--trust", "Public"] });
   await using archive = new NodeArchive(peer);
   const page = "<html><title>Old boats</title><h1>Boats</h1><p>All boats of the old harbour.</p></html>";
   const file = gzipEach([warcinfo(), pageRecord("https://harbour.example.org/boats?of=all", page)]);

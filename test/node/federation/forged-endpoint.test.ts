@@ -6,7 +6,7 @@ import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { expect, test } from "vitest";
 import { FEDERATION_PATH } from "../../../node/src/contract/federation-url.ts";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { type ScriptedPeer, scriptedPeer } from "../../testkit/scripted-peer.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
@@ -34,7 +34,7 @@ async function bystander() {
 
 test("an address that three unknown peers forged is called once and never relayed", async () => {
   await using victim = await bystander();
-  await using node = await startArchiveNode({ args: ["--trust", "Public", "--allow-net", "127.0.0.0/8"] });
+  await using node = await startTestNode({ args: ["--trust", "Public", "--allow-net", "127.0.0.0/8"] });
   const forgers = await Promise.all([scriptedPeer(), scriptedPeer(), scriptedPeer()]);
   await using honest = await scriptedPeer({ answer: (_request, response) => void response.writeHead(200).end() });
   const tell = async (peer: ScriptedPeer, endpoint: string) => {

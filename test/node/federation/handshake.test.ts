@@ -8,14 +8,15 @@ import type { TrustDocument } from "../../../node/src/contract/documents.ts";
 import { documentDigest } from "../../../node/src/contract/sequenced-documents.ts";
 import { writeDurably } from "../../../node/src/platform/files/durable-file.ts";
 import { type FirstResponse, HANDSHAKE_PATH } from "../../../node/src/protocol/handshake.ts";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { runNodeCommand } from "../../testkit/node-command.ts";
+import { runCommandInProcess } from "../../testkit/node-command.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import {
   type ScriptedConnection,
   type ScriptedPeer,
   type SecondRoundChange,
   scriptedPeer,
 } from "../../testkit/scripted-peer.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
 import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
@@ -25,8 +26,8 @@ afterEach(async () => {
   for (const one of open.splice(0).reverse()) await one[Symbol.asyncDispose]();
 });
 
-async function node(mode: "Public" | "Private"): Promise<ArchiveNodeProcess> {
-  const started = await startArchiveNode({ args: ["--trust", mode], metrics: true });
+async function node(mode: "Public" | "Private"): Promise<TestNode> {
+  const started = await startTestNode({ args: ["--trust", mode], metrics: true });
   open.push(started);
   return started;
 }
@@ -38,7 +39,7 @@ async function peer(...options: Parameters<typeof scriptedPeer>): Promise<Script
 }
 
 /** Reissues the node's trust document. */
-async function editTrust(of: ArchiveNodeProcess, change: (held: TrustDocument) => TrustDocument): Promise<void> {
+async function editTrust(of: TestNode, change: (held: TrustDocument) => TrustDocument): Promise<void> {
   const file = join(of.dataDir, "trust.json");
   const held = JSON.parse(await readFile(file, "utf8")) as TrustDocument;
   const changed = { ...change(held), sequence: held.sequence + 1 };
@@ -53,7 +54,7 @@ const authorization = (body: Record<string, unknown>) => ({
 });
 
 /** Requests a file without reading it, so that the response stays in progress. */
-async function slowTransfer(of: ArchiveNodeProcess, hash: string, session: string) {
+async function slowTransfer(of: TestNode, hash: string, session: string) {
   const { hostname, port, host } = new URL(of.url);
   const socket = connect({ host: hostname, port: Number(port), rejectUnauthorized: false });
   await once(socket, "secureConnect");
@@ -211,7 +212,7 @@ describe.each(["block", "remove"])("peer %s", (command) => {
   test("has ended the peer's sessions and connections when it returns", async () => {
     const answerer = await node("Private");
     const caller = await peer();
-    const tell = (...args: readonly string[]) => runNodeCommand("peer", ...args, "--data", answerer.dataDir);
+    const tell = (...args: readonly string[]) => runCommandInProcess("peer", ...args, "--data", answerer.dataDir);
     expect((await caller.handshake(answerer.url, answerer.nodeId)).status).toBe(202);
     expect(await tell("approve", caller.nodeId)).toMatchObject({ exitCode: 0, stderr: "" });
     const met = await caller.handshake(answerer.url, answerer.nodeId);

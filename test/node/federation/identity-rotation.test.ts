@@ -10,11 +10,13 @@ import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
 import { ensureLocalIdentity } from "../../../node/src/federation/identity/local-identity.ts";
 import { rotateIdentityKey } from "../../../node/src/federation/identity/rotate-identity.ts";
 import type { PeerRow } from "../../../node/src/federation/settings/peer-rows.ts";
-import { type ArchiveNodeProcess, localFiles, startArchiveNode } from "../../testkit/archive-node-process.ts";
+import { localFiles, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { nodeClient } from "../../testkit/node-client.ts";
-import { runNodeCommand } from "../../testkit/node-command.ts";
+import { runCommandInProcess } from "../../testkit/node-command.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { addPeer, peersOf } from "../../testkit/running-node.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
 import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
@@ -29,8 +31,8 @@ test.concurrent.each([
 ])(
   "a running node that $calls moves to a new identity, and no query to it fails",
   async ({ args }) => {
-    await using peer = await startArchiveNode({ metrics: true });
-    await using node = await startArchiveNode({ args });
+    await using peer = await startTestNode({ metrics: true });
+    await using node = await startTestNode({ args });
     await Promise.all([addPeer(peer, node), args.length === 0 ? addPeer(node, peer) : undefined]);
     // A peer that has none of the query's terms is not queried.
     const file = sampleFile({ name: "held", pages: 1 });
@@ -84,12 +86,12 @@ test("peers of a Private federation follow a node to its new identity, and refus
     join(folder.path, name),
   ) as [string, string, string, string];
   const command = async (...args: readonly string[]) => {
-    const ended = await runNodeCommand(...args);
+    const ended = await runCommandInProcess(...args);
     expect(ended.exitCode, ended.stderr).toBe(0);
     return ended.stdout.trim();
   };
   const before = await command("identity", "protect", recoveryKey, "--data", own);
-  const running: ArchiveNodeProcess[] = [];
+  const running: TestNode[] = [];
   const start = async (dataDir: string, port?: number) => {
     const node = await startArchiveNode({ dataDir, ...(port === undefined ? {} : { port }) });
     running.push(node);
@@ -102,7 +104,7 @@ test("peers of a Private federation follow a node to its new identity, and refus
     await command("peer", "add", node.url, "--node-id", before, "--data", others);
     await command("peer", "add", peer.url, "--node-id", peer.nodeId, "--data", own);
     await meets("the node", others);
-    const whileRunning = await runNodeCommand("identity", "rotate", "--data", own);
+    const whileRunning = await runCommandInProcess("identity", "rotate", "--data", own);
     expect([whileRunning.exitCode === 0, whileRunning.stderr.includes("stop it first")]).toEqual([false, true]);
 
     await node.stop();

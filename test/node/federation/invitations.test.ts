@@ -17,7 +17,7 @@ import { runCommandInProcess } from "../../testkit/node-command.ts";
 import { operatedArchive } from "../../testkit/operated-archive.ts";
 import { peersOf } from "../../testkit/running-node.ts";
 import { type ScriptedPeer, scriptedPeer } from "../../testkit/scripted-peer.ts";
-import { type SyncNode, startSyncNode, stopNodes, upload } from "../../testkit/sync-nodes.ts";
+import { type SyncNode, startSyncNode, startSyncProcess, stopNodes, upload } from "../../testkit/sync-nodes.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
@@ -27,7 +27,7 @@ const SOON = { deadlineMs: 90_000 };
 let a: SyncNode;
 let b: SyncNode;
 beforeAll(async () => {
-  [a, b] = await Promise.all([startSyncNode(), startSyncNode()]);
+  [a, b] = await Promise.all([startSyncProcess(), startSyncNode()]);
 });
 afterAll(stopNodes);
 

@@ -6,22 +6,23 @@ import { connect } from "node:tls";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { FEDERATION_PATH } from "../../../node/src/contract/federation-url.ts";
 import { HTTP_LIMITS } from "../../../node/src/web/app.ts";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { testAuthority } from "../../testkit/certificate-authority.ts";
 import { freePort } from "../../testkit/free-port.ts";
-import { runNodeCommand } from "../../testkit/node-command.ts";
+import { runCommandInProcess } from "../../testkit/node-command.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { type ScriptedPeer, scriptedPeer } from "../../testkit/scripted-peer.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
 
 /** Shorter than the idle timeout of a connection. */
 const CLOSED_MS = HTTP_LIMITS.keepAliveMs - 3_000;
 
-let node: ArchiveNodeProcess;
+let node: TestNode;
 let peer: ScriptedPeer;
 let port: number;
 
 beforeAll(async () => {
   port = await freePort();
-  node = await startArchiveNode({ args: ["--trust", "Private", "--mtls", `127.0.0.1:${port}`] });
+  node = await startTestNode({ args: ["--trust", "Private", "--mtls", `127.0.0.1:${port}`] });
   peer = await scriptedPeer();
 }, 180_000);
 afterAll(async () => {
@@ -61,7 +62,7 @@ test("the certificate in a trusted peer's record identifies that peer until it i
   expect(await ask("/peers", tls), "before it is known").toBe(401);
   expect((await peer.handshake(node.url, node.nodeId)).status).toBe(202);
   expect(await ask("/peers", tls), "before it is approved").toBe(401);
-  const tell = (command: string) => runNodeCommand("peer", command, peer.nodeId, "--data", node.dataDir);
+  const tell = (command: string) => runCommandInProcess("peer", command, peer.nodeId, "--data", node.dataDir);
   expect(await tell("approve")).toMatchObject({ exitCode: 0 });
   expect(await ask("/peers", tls)).toBe(200);
   expect(await ask("/peers"), "without a certificate").toBe(401);
@@ -79,7 +80,7 @@ test("a server-only certificate also identifies a peer, since public CAs issue n
   const tls = await (await testAuthority()).issue({ commonName: "archive.example.org", usage: "serverAuth" });
   await using certified = await scriptedPeer({ tls });
   expect((await certified.handshake(node.url, node.nodeId)).status).toBe(202);
-  expect(await runNodeCommand("peer", "approve", certified.nodeId, "--data", node.dataDir)).toMatchObject({
+  expect(await runCommandInProcess("peer", "approve", certified.nodeId, "--data", node.dataDir)).toMatchObject({
     exitCode: 0,
   });
   expect(await ask("/peers", tls)).toBe(200);

@@ -6,14 +6,15 @@ import { passedCommand } from "../../../kubectl/src/passed-commands.ts";
 import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
 import { siteLabel } from "../../../node/src/contract/site-host.ts";
 import { blobPath, dataFiles } from "../../../node/src/platform/config/data-files.ts";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { hasBrowser, openBrowser } from "../../testkit/browser.ts";
 import { freePort } from "../../testkit/free-port.ts";
 import { runCommandInProcess } from "../../testkit/node-command.ts";
 import { configuredNode } from "../../testkit/node-config.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { type SimulatedArchive, simulatedArchive } from "../../testkit/other-archives.ts";
 import { sendNodeCommand } from "../../testkit/running-node.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
 import { NodeArchive } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
@@ -27,7 +28,7 @@ const open = new AsyncDisposableStack();
 /** The live site, which has nothing. */
 let site: Website;
 let other: SimulatedArchive;
-let node: ArchiveNodeProcess & { readonly webUrl: string };
+let node: TestNode & { readonly webUrl: string };
 let own: NodeArchive;
 
 const at = (path: string) => `${site.url}/${path}`;
@@ -55,7 +56,7 @@ async function startNode(into: AsyncDisposableStack, port: number, config: Parti
   const { path: dataDir } = into.use(await tempDir("other-archives"));
   const { configFile } = into.use(await configuredNode({ ...config, dataDir }));
   const args = ["--config", configFile, "--web", `127.0.0.1:${port}`];
-  return { ...into.use(await startArchiveNode({ dataDir, args, metrics: true })), webUrl: `http://127.0.0.1:${port}` };
+  return { ...into.use(await startTestNode({ dataDir, args, metrics: true })), webUrl: `http://127.0.0.1:${port}` };
 }
 
 beforeAll(async () => {

@@ -12,6 +12,7 @@ import { releasedProgram } from "../../cluster/released-program.mjs";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { logIn } from "../../testkit/logged-in.ts";
 import { nodeCommandJson, runCommandInProcess, runNodeCommand } from "../../testkit/node-command.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { peersOf, sendNodeCommand } from "../../testkit/running-node.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
@@ -78,7 +79,7 @@ test("a stopped node's folder needs an identity first, then accepts peers and po
   await tellAll(folder.path);
   const before = await documentsIn(folder.path);
   for (const document of Object.values(before)) expect(document.digest).toBe(documentDigest(document));
-  await using node = await startArchiveNode({ dataDir: folder.path });
+  await using node = await startTestNode({ dataDir: folder.path });
   expect(`${node.nodeId}\n`).toBe(id.stdout);
   expect(await runNodeCommand("identity", "--data", folder.path)).toEqual(id);
   expect(await documentsIn(folder.path)).toEqual(before);
@@ -112,7 +113,7 @@ test("peers and policies of the configuration file are read-only, and commands h
   const file = join(folder.path, "config.json");
   const peers = [{ nodeID: PEER, name: "Town", endpoints: [BASE] }];
   await writeFile(file, JSON.stringify({ peers, policies: [{ name: "declared", intervalSeconds: 60 }] }));
-  await using node = await startArchiveNode({ args: ["--config", file] });
+  await using node = await startTestNode({ args: ["--config", file] });
   const run = (...args: readonly string[]) => runCommandInProcess(...args, "--data", node.dataDir);
   expect(await peersOf(node)).toMatchObject([{ node_id: PEER, name: "Town", admission: "approved" }]);
   for (const args of [
@@ -147,7 +148,7 @@ test("peers and policies of the configuration file are read-only, and commands h
 test("the trust mode is as given, else by seeds in a new folder, else as before", async () => {
   await using folder = await tempDir("peers");
   const modeAfter = async (...args: readonly string[]) => {
-    const node = await startArchiveNode({ dataDir: folder.path, args });
+    const node = await startTestNode({ dataDir: folder.path, args });
     await node.stop();
     return (await documentsIn(folder.path)).trust.mode;
   };
@@ -172,7 +173,7 @@ test.each([
 });
 
 test("the status page and the policy list name a blocked peer, an unknown collection and a deleted file", async () => {
-  await using node = await startArchiveNode();
+  await using node = await startTestNode();
   const on = ["--data", node.dataDir];
   for (const args of [
     ["peer", "add", ADDRESS, "--node-id", PEER],

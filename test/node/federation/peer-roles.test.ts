@@ -4,38 +4,37 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { releasedProgram } from "../../cluster/released-program.mjs";
 import { AdministratorInBrowser } from "../../testkit/administrator-in-browser.ts";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
+import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { hasBrowser, openBrowser } from "../../testkit/browser.ts";
 import { editFederationDocument } from "../../testkit/federation-document.ts";
 import { logIn } from "../../testkit/logged-in.ts";
 import { runCommandInProcess } from "../../testkit/node-command.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { peersOf } from "../../testkit/running-node.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
 
 const PEER = "ab".repeat(32);
 const ADDRESS = "https://127.0.0.1:9";
 const BASE = `${ADDRESS}/api/v1/federation`;
 const ALL = ["crawl", "search", "store", "index"];
 
-const peer = ({ dataDir }: ArchiveNodeProcess, ...args: readonly string[]) =>
+const peer = ({ dataDir }: TestNode, ...args: readonly string[]) =>
   runCommandInProcess("peer", ...args, "--data", dataDir);
 
-async function rolesAt(node: ArchiveNodeProcess): Promise<readonly string[] | undefined> {
+async function rolesAt(node: TestNode): Promise<readonly string[] | undefined> {
   const rows = await peersOf(node);
   expect(rows).toHaveLength(1);
   return rows[0]?.roles;
 }
 
-async function rolesAfter(
-  node: ArchiveNodeProcess,
-  ...args: readonly string[]
-): Promise<readonly string[] | undefined> {
+async function rolesAfter(node: TestNode, ...args: readonly string[]): Promise<readonly string[] | undefined> {
   expect(await peer(node, ...args)).toMatchObject({ exitCode: 0 });
   return rolesAt(node);
 }
 
 test("commands add the role to the default ones, keep it through other changes, and restore the default", async () => {
-  await using node = await startArchiveNode();
+  await using node = await startTestNode();
   expect(await rolesAfter(node, "add", ADDRESS, "--node-id", PEER, "--index", "true")).toEqual(ALL);
   expect((await peer(node, "list")).stdout).toMatch(/ROLES.*\n.* crawl,search,store,index/);
   expect(await rolesAfter(node, "set", PEER, "--weight", "5")).toEqual(ALL);
@@ -70,7 +69,7 @@ test("a released node's ignoring of the option is reported, and its stored roles
   await former.stop();
   await editFederationDocument(dataDir, { peers: [{ nodeID: PEER, endpoints: [BASE], roles: ["store"] }] });
 
-  await using node = await startArchiveNode({ dataDir });
+  await using node = await startTestNode({ dataDir });
   expect(await rolesAt(node)).toEqual(["store"]);
   expect(await rolesAfter(node, "set", PEER, "--index", "false")).toEqual(["store"]);
   expect(await rolesAfter(node, "set", PEER, "--index", "true")).toEqual(["store", "search", "index"]);
@@ -81,7 +80,7 @@ test("the roles of a peer in the configuration file are shown, and cannot be cha
   await using folder = await tempDir("roles");
   const file = join(folder.path, "config.json");
   await writeFile(file, JSON.stringify({ peers: [{ nodeID: PEER, endpoints: [BASE], roles: ["search", "index"] }] }));
-  await using node = await startArchiveNode({ args: ["--config", file] });
+  await using node = await startTestNode({ args: ["--config", file] });
   expect((await peer(node, "set", PEER, "--index", "false")).stderr).toContain("only in the configuration file");
   const admin = await logIn(node);
   const path = `/peer?id=${PEER}`;
@@ -96,8 +95,8 @@ test("the roles of a peer in the configuration file are shown, and cannot be cha
 });
 
 test.skipIf(!hasBrowser())("a peer that came by invitation gets and loses the role on its page", async () => {
-  await using node = await startArchiveNode();
-  await using index = await startArchiveNode();
+  await using node = await startTestNode();
+  await using index = await startTestNode();
   expect(await rolesAfter(node, "accept", (await peer(index, "invite")).stdout, "--name", "Union")).toBeUndefined();
   await using browser = await openBrowser();
   const admin = await AdministratorInBrowser.logIn(browser, node);

@@ -1,12 +1,15 @@
-/** Node processes that are configured on the command line connect, disconnect and find each other again. */
+/** Nodes that are configured on the command line connect, disconnect and find each other again. */
 
 import { expect, test } from "vitest";
 import type { PeerRow } from "../../../node/src/federation/settings/peer-rows.ts";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
+import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { getFrom } from "../../testkit/get-from-node.ts";
-import { runNodeCommand } from "../../testkit/node-command.ts";
+import { runCommandInProcess } from "../../testkit/node-command.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { addPeer, peersOf } from "../../testkit/running-node.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
+import { testNetwork } from "../../testkit/test-network.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 /** The documented bound. */
@@ -14,13 +17,13 @@ const MEET_MS = 60_000;
 const FIND_OUT_MS = 90_000;
 const PEERS = "/api/v1/federation/peers";
 
-async function tell(node: ArchiveNodeProcess, ...args: readonly string[]): Promise<void> {
-  const ended = await runNodeCommand(...args, "--data", node.dataDir);
+async function tell(node: TestNode, ...args: readonly string[]): Promise<void> {
+  const ended = await runCommandInProcess(...args, "--data", node.dataDir);
   expect(ended).toMatchObject({ exitCode: 0, stderr: "" });
 }
 
-function sees(node: ArchiveNodeProcess, other: ArchiveNodeProcess, as: Partial<PeerRow>, deadlineMs: number) {
-  return waitUntil(
+function sees(node: TestNode, other: TestNode, as: Partial<PeerRow>, deadlineMs: number, until = waitUntil) {
+  return until(
     `a peer seen as ${JSON.stringify(as)}`,
     async () => {
       const row = (await peersOf(node)).find(({ node_id }) => node_id === other.nodeId);
@@ -34,10 +37,10 @@ function sees(node: ArchiveNodeProcess, other: ArchiveNodeProcess, as: Partial<P
 
 test("two Private nodes that added each other see each other alive; a killed one becomes suspect, then recovers", async () => {
   await using folder = await tempDir("peer-b");
-  await using a = await startArchiveNode();
+  await using a = await startTestNode();
   let b = await startArchiveNode({ dataDir: folder.path });
   try {
-    const claimed = await runNodeCommand("peer", "add", b.url, "--data", a.dataDir);
+    const claimed = await runCommandInProcess("peer", "add", b.url, "--data", a.dataDir);
     expect([claimed.exitCode, claimed.stdout]).toEqual([1, ""]);
     expect(claimed.stderr).toContain(`--node-id ${b.nodeId}`);
     await Promise.all([addPeer(a, b), addPeer(b, a)]);
@@ -68,17 +71,18 @@ test("two Private nodes that added each other see each other alive; a killed one
 });
 
 test("a third node is found by gossip, is counted, waits for approval, and is dialled after it", async () => {
-  await using a = await startArchiveNode({ metrics: true });
-  await using b = await startArchiveNode({ args: ["--trust", "Public"] });
-  await using c = await startArchiveNode({
+  await using network = await testNetwork(0);
+  await using a = await startTestNode({ metrics: true });
+  await using b = await startTestNode({ args: ["--trust", "Public"] });
+  await using c = await startTestNode({
     args: ["--trust", "Public", "--seed", b.url, "--allow-net", "127.0.0.0/8"],
   });
   await Promise.all([addPeer(a, b), addPeer(b, a), addPeer(b, c)]);
-  await sees(a, c, { origin: "discovered", admission: "pending", state: "unknown" }, FIND_OUT_MS);
+  await sees(a, c, { origin: "discovered", admission: "pending", state: "unknown" }, FIND_OUT_MS, network.until);
   const counted = async () => (await fetch(`${a.metricsUrl}/metrics`)).text();
   expect(await counted()).toMatch(/^archivestream_discovered_peers 1$/m);
   await tell(a, "peer", "approve", c.nodeId);
-  await sees(a, c, { origin: "authored", admission: "approved", state: "alive" }, MEET_MS);
+  await sees(a, c, { origin: "authored", admission: "approved", state: "alive" }, MEET_MS, network.until);
   expect(await counted()).toMatch(/^archivestream_discovered_peers 0$/m);
   const told = await getFrom(b, PEERS);
   expect(told.status).toBe(200);
@@ -92,23 +96,25 @@ test("a third node is found by gossip, is counted, waits for approval, and is di
 });
 
 test("a Private node lists its seed, explains how to approve it, and calls it after approval", async () => {
-  await using seed = await startArchiveNode({ args: ["--trust", "Public"] });
-  await using node = await startArchiveNode({ args: ["--trust", "Private", "--seed", seed.url] });
-  await sees(node, seed, { origin: "discovered", admission: "pending", state: "unknown" }, MEET_MS);
-  await waitUntil("the command", () => node.log().includes(`archive-node peer approve ${seed.nodeId}`), {
+  await using network = await testNetwork(0);
+  await using seed = await startTestNode({ args: ["--trust", "Public"] });
+  await using node = await startTestNode({ args: ["--trust", "Private", "--seed", seed.url] });
+  await sees(node, seed, { origin: "discovered", admission: "pending", state: "unknown" }, MEET_MS, network.until);
+  await network.until("the command", () => node.log().includes(`archive-node peer approve ${seed.nodeId}`), {
     deadlineMs: MEET_MS,
   });
   await tell(node, "peer", "approve", seed.nodeId);
-  await sees(node, seed, { admission: "approved", state: "alive", trust: "verified" }, MEET_MS);
+  await sees(node, seed, { admission: "approved", state: "alive", trust: "verified" }, MEET_MS, network.until);
 });
 
 test("a different key at a peer's address is rejected, and the list says which node responds there", async () => {
-  await using a = await startArchiveNode();
-  await using absent = await startArchiveNode();
-  await using impostor = await startArchiveNode({ args: ["--trust", "Public"] });
+  await using network = await testNetwork(0);
+  await using a = await startTestNode();
+  await using absent = await startTestNode();
+  await using impostor = await startTestNode({ args: ["--trust", "Public"] });
   await tell(a, "peer", "add", impostor.url, "--node-id", absent.nodeId);
   const findsOut = async () => (await peersOf(a)).find(({ failure }) => failure !== undefined);
-  const row = await waitUntil("the node to find out", findsOut, { deadlineMs: FIND_OUT_MS });
+  const row = await network.until("the node to find out", findsOut, { deadlineMs: FIND_OUT_MS });
   expect(row).toMatchObject({ node_id: absent.nodeId, state: "unknown", trust: "unknown" });
   expect(row.failure?.reason).toBe("IdentityMismatch");
   expect(row.failure?.message).toContain(`found ${impostor.nodeId}; correct the node id or the address`);

@@ -7,6 +7,7 @@ import {
   SYNC_TIMEOUT_MS,
   type SyncNode,
   startSyncNode,
+  startSyncProcess,
   stopNodes,
   untilPolicy,
   upload,
@@ -23,8 +24,8 @@ const sentBy = (at: SyncNode) => at.metric('archivestream_sync_bytes_total{direc
 test("two senders serve one file; after the receiver and then a sender are killed, no stored piece is fetched again", {
   tags: "full",
 }, async () => {
-  const a = await startSyncNode();
-  const b = await startSyncNode();
+  const a = await startSyncProcess();
+  const b = await startSyncProcess();
   const c = await startSyncNode();
   const file = sampleFile({ name: "several", pages: 12, padding: randomBytes(4 * MIB) });
   for (const sender of [a, c]) {

@@ -5,17 +5,19 @@ import { join } from "node:path";
 import { connect } from "node:tls";
 import { expect, test } from "vitest";
 import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
-import { type ArchiveNodeProcess, localFiles, startArchiveNode } from "../../testkit/archive-node-process.ts";
+import { localFiles } from "../../testkit/archive-node-process.ts";
 import { nodeClient } from "../../testkit/node-client.ts";
 import { runNodeCommand } from "../../testkit/node-command.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { addPeer } from "../../testkit/running-node.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
 import { throttlingProxy } from "../../testkit/throttling-proxy.ts";
 import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const WAIT = { deadlineMs: 120_000 };
 
-function servedSerial(node: ArchiveNodeProcess): Promise<string | undefined> {
+function servedSerial(node: TestNode): Promise<string | undefined> {
   return new Promise((done, failed) => {
     const port = Number(new URL(node.url).port);
     const socket = connect({ port, host: "127.0.0.1", servername: "localhost", rejectUnauthorized: false }, () => {
@@ -27,9 +29,9 @@ function servedSerial(node: ArchiveNodeProcess): Promise<string | undefined> {
 }
 
 test("a peer with a new certificate answers a query that needs a new connection", async () => {
-  await using asking = await startArchiveNode();
-  await using peer = await startArchiveNode();
-  await using other = await startArchiveNode();
+  await using asking = await startTestNode();
+  await using peer = await startTestNode();
+  await using other = await startTestNode();
   await using proxy = await throttlingProxy(() => Number(new URL(peer.url).port), 1e9);
   const address = `https://127.0.0.1:${proxy.port}`;
   await runNodeCommand("peer", "add", address, "--node-id", peer.nodeId, "--data", asking.dataDir);

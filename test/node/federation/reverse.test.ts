@@ -13,11 +13,12 @@ import { freePort } from "../../testkit/free-port.ts";
 import { type LoggedIn, logIn } from "../../testkit/logged-in.ts";
 import { hasNginx, nginx } from "../../testkit/nginx.ts";
 import { nodeClient } from "../../testkit/node-client.ts";
-import { runCommandInProcess, runNodeCommand } from "../../testkit/node-command.ts";
+import { runCommandInProcess } from "../../testkit/node-command.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { addPeer, peersOf, sendNodeCommand } from "../../testkit/running-node.ts";
 import { scriptedPeer } from "../../testkit/scripted-peer.ts";
 import { controlMessages, scriptedStream } from "../../testkit/scripted-stream.ts";
-import { type SyncNode, startSyncNode, stopNodes, upload } from "../../testkit/sync-nodes.ts";
+import { type SyncNode, startSyncNode, startSyncProcess, stopNodes, upload } from "../../testkit/sync-nodes.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
@@ -79,7 +80,7 @@ describe.skipIf(!hasNginx())("two archives without an incoming port", { shuffle:
   beforeAll(async () => {
     const web = `127.0.0.1:${await freePort()}`;
     // B does not know that nobody can call it: its address is on loopback, which the others may not learn.
-    [a, b, c] = await Promise.all([startSyncNode(["--web", web]), startSyncNode(), startSyncNode(NO_PORT)]);
+    [a, b, c] = await Promise.all([startSyncProcess(["--web", web]), startSyncNode(), startSyncNode(NO_PORT)]);
     balancer = await nginx({ upstream: `http://${web}`, directives: "proxy_read_timeout 25s;" });
     await Promise.all([upload(b, ofB, "b.warc.gz"), upload(c, ofC, "c.warc.gz")]);
     admin = await logIn(a.node);
@@ -201,7 +202,7 @@ describe.skipIf(!hasNginx())("two archives without an incoming port", { shuffle:
 
   test("lose their relayed connections when the relay is switched off", async () => {
     await waitUntil("a relayed connection", async () => (await a.metric("archivestream_relay_connections")) > 0, MEET);
-    expect((await runNodeCommand("relay", "off", "--data", a.dataDir)).stdout).toBe("relay switched off\n");
+    expect((await runCommandInProcess("relay", "off", "--data", a.dataDir)).stdout).toBe("relay switched off\n");
     await measures(a, "archivestream_relay_connections", 0);
     expect(await a.ask("relay-status", {})).toMatchObject({ enabled: false, maxBytesPerSecond: 20 * 1024 ** 2 });
     expect(await Promise.all([a, b, c].map(({ node }) => node.stop()))).toEqual([0, 0, 0]);
@@ -213,10 +214,10 @@ test("the configuration file owns the setting, and a change applies while the no
 }, async () => {
   await using folder = await tempDir("relay");
   const file = `${folder.path}/config.json`;
-  const { stdout } = await runNodeCommand("relay", "on", "--bandwidth", "1Mi", "--data", folder.path);
+  const { stdout } = await runCommandInProcess("relay", "on", "--bandwidth", "1Mi", "--data", folder.path);
   expect(stdout).toBe("relay switched on\n");
   await writeFile(file, "{}");
-  await using node = await startArchiveNode({ dataDir: folder.path, web: true, args: ["--config", file] });
+  await using node = await startTestNode({ dataDir: folder.path, web: true, args: ["--config", file] });
   const status = () => sendNodeCommand(folder.path, "relay-status", {});
   expect(await status()).toEqual({ enabled: true, maxBytesPerSecond: 1024 ** 2, owner: "user", peers: [] });
   await writeFile(file, JSON.stringify({ relay: { enabled: false } }));

@@ -6,6 +6,7 @@ import { releasedProgram } from "../../cluster/released-program.mjs";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { editFederationDocument } from "../../testkit/federation-document.ts";
 import { runCommandInProcess } from "../../testkit/node-command.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 
@@ -19,20 +20,20 @@ test("a released node starts with the members that the operator writes, but not 
   await (await startArchiveNode(options)).stop();
   await editFederationDocument(folder.path, { search: { maxPeers: 256 } });
   await expect(startArchiveNode(options)).rejects.toThrow("maxPeers");
-  await (await startArchiveNode({ dataDir: folder.path })).stop();
+  await (await startTestNode({ dataDir: folder.path })).stop();
 });
 
 test("raisedMaxPeers replaces maxPeers", async () => {
   await using cleanUp = new AsyncDisposableStack();
   const { path: dataDir } = cleanUp.use(await tempDir("limit"));
-  await (await startArchiveNode({ dataDir })).stop();
+  await (await startTestNode({ dataDir })).stop();
   await editFederationDocument(dataDir, { search: { maxPeers: 1, raisedMaxPeers: 256 } });
-  const reader = cleanUp.use(new NodeArchive(cleanUp.use(await startArchiveNode({ dataDir }))));
+  const reader = cleanUp.use(new NodeArchive(cleanUp.use(await startTestNode({ dataDir }))));
   // Different files with the same word, so that neither peer answers for the other.
   const files = [1, 2].map((pages) => sampleFile({ name: "limit", pages }));
   const nodeIds: string[] = [];
   for (const { bytes } of files) {
-    const peer = cleanUp.use(await startArchiveNode());
+    const peer = cleanUp.use(await startTestNode());
     nodeIds.push(peer.nodeId);
     await cleanUp.use(new NodeArchive(peer)).upload(bytes);
     const { stdout: invitation } = await runCommandInProcess("peer", "invite", "--data", peer.dataDir);

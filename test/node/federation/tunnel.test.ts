@@ -13,6 +13,7 @@ import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { freePort } from "../../testkit/free-port.ts";
 import { hasNginx, nginx } from "../../testkit/nginx.ts";
 import { nodeClient } from "../../testkit/node-client.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { addPeer, peersOf } from "../../testkit/running-node.ts";
 import { scriptedPeer } from "../../testkit/scripted-peer.ts";
 import { scriptedTunnel } from "../../testkit/scripted-tunnel.ts";
@@ -146,7 +147,7 @@ describe.skipIf(!hasNginx())("behind nginx", () => {
     await uses(c, a.node.nodeId, "tunnel");
     const port = Number(new URL(a.node.url).port);
     await using _forwarded = await throttlingProxy(() => port, Number.POSITIVE_INFINITY, closed);
-    process.kill(b.node.pid, "SIGUSR2");
+    process.kill(b.process.pid, "SIGUSR2");
     await uses(b, a.node.nodeId, "direct");
   });
 
@@ -173,7 +174,7 @@ test("a tunnel serves only peers' routes, is no reading room, and counts against
   const configFile = `${folder.path}/config.json`;
   await writeFile(configFile, JSON.stringify({ ...config, collections: [room] }));
   const args = ["--config", configFile, "--trust", "Public"];
-  await using node = await startArchiveNode({ dataDir: folder.path, web: true, args });
+  await using node = await startTestNode({ dataDir: folder.path, web: true, args });
   const file = sampleFile({ name: "room", pages: 1 });
   await using archive = new NodeArchive(node);
   expect((await archive.upload(file.bytes)).status).toBe(201);

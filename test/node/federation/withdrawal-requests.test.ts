@@ -3,8 +3,8 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { json } from "node:stream/consumers";
 import { expect, test } from "vitest";
 import { type SignedWithdrawalRequest, signWithdrawalRequest } from "../../../node/src/protocol/withdrawal-request.ts";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { logIn } from "../../testkit/logged-in.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { sendNodeCommand } from "../../testkit/running-node.ts";
 import { scriptedPeer } from "../../testkit/scripted-peer.ts";
 import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
@@ -17,7 +17,7 @@ test(
   "a trusted peer requests the withdrawal of a page and a file, users decide, and the peer learns the outcome",
   async () => {
     await using peer = await scriptedPeer();
-    await using node = await startArchiveNode();
+    await using node = await startTestNode();
     await using archive = new NodeArchive(node);
     const first = sampleFile({ name: "first", pages: 1 });
     const second = sampleFile({ name: "second", pages: 1 });
@@ -72,7 +72,7 @@ test(
         .end(JSON.stringify(state));
     };
     await using peer = await scriptedPeer({ answer: (request, response) => void answer(request, response) });
-    await using node = await startArchiveNode();
+    await using node = await startTestNode();
     await using archive = new NodeArchive(node);
     const file = sampleFile({ name: "first", pages: 1 });
     await archive.upload(file.bytes);

@@ -2,7 +2,7 @@
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
+import { killable, MirrorArchive } from "../../testkit/mirror-archives.ts";
 import { runNodeCommand } from "../../testkit/node-command.ts";
 import { s3Bucket } from "../../testkit/s3-bucket.ts";
 import { S3_PROGRAM } from "../../testkit/s3-service.ts";
@@ -13,7 +13,7 @@ const sample = (name: string) => sampleFile({ name, pages: 2 });
 const [news, secret, withdrawn] = [sample("news"), sample("secret"), sample("withdrawn")];
 
 async function mirrored(cleanUp: AsyncDisposableStack, ofHolder: object) {
-  const { owner, holder } = await MirrorArchive.startAll(cleanUp, "owner", "holder");
+  const { owner, holder } = await MirrorArchive.startAll(cleanUp, killable("owner"), killable("holder"));
   await holder.kill();
   await holder.configure(ofHolder);
   await holder.start();

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { Visit } from "../../conformance/rule.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
+import { killable, MirrorArchive } from "../../testkit/mirror-archives.ts";
 import { type NodeResponse, nodeClient } from "../../testkit/node-client.ts";
 import { runNodeCommand } from "../../testkit/node-command.ts";
 import { type ScriptedPeer, scriptedPeer } from "../../testkit/scripted-peer.ts";
@@ -120,11 +120,11 @@ test("a lost owner is rebuilt from its key and one mirror", { tags: "full", time
   await using cleanUp = new AsyncDisposableStack();
   const { owner, lost, damaged, ...others } = await MirrorArchive.startPublic(
     cleanUp,
-    "owner",
-    "lost",
-    "damaged",
-    "c",
-    "d",
+    killable("owner"),
+    killable("lost"),
+    killable("damaged"),
+    killable("c"),
+    killable("d"),
   );
   const holders = [lost, damaged, others.c, others.d];
   const survivors = holders.slice(1);

@@ -1,7 +1,7 @@
 /** Mirrors follow their owner, and wait for consent where a stolen key could do harm. The tests share three archives. */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { SiteListing } from "../../../node/src/archive/services/site-list.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
+import { killable, MirrorArchive } from "../../testkit/mirror-archives.ts";
 import { pngImage } from "../../testkit/png-image.ts";
 import { type SampleFile, sampleFile } from "../../testkit/uploads.ts";
 import { httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
@@ -29,7 +29,7 @@ async function tag(collection: string, url = "", tags: string): Promise<void> {
 }
 
 beforeAll(async () => {
-  ({ owner, holder, other } = await MirrorArchive.startAll(cleanUp, "owner", "holder", "other"));
+  ({ owner, holder, other } = await MirrorArchive.startAll(cleanUp, killable("owner"), "holder", killable("other")));
   await owner.declare(
     ...["news", "files", "merged", "orphan", "town"].map((name) => ({ name })),
     { name: "rules", custodians: [holder.id] },

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { keyDigest } from "../../../node/src/collect/sources/imported-files.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
+import { killable, MirrorArchive } from "../../testkit/mirror-archives.ts";
 import { runCommandInProcess, runNodeCommand } from "../../testkit/node-command.ts";
 import { sourceFolder } from "../../testkit/source-folder.ts";
 import { type SampleFile, sampleFile } from "../../testkit/uploads.ts";
@@ -27,7 +27,7 @@ const replayed = async ({ urls }: SampleFile) => (await owner.api.get(`/city/202
 
 beforeAll(async () => {
   folder = cleanUp.use(await sourceFolder(...ALL));
-  ({ owner, partner } = await MirrorArchive.startAll(cleanUp, "owner", "partner"));
+  ({ owner, partner } = await MirrorArchive.startAll(cleanUp, killable("owner"), "partner"));
   await owner.configure({ allowInBrowser: { folders: [folder.path] } });
   await command("collection", "add", "city");
   const user = await owner.user();

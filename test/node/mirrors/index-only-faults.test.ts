@@ -5,7 +5,7 @@ import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { ALL_ARCHIVES } from "../../../node/src/contract/replay-path.ts";
 import { checkCoverage } from "../../testkit/coverage-checks.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
+import { killable, MirrorArchive } from "../../testkit/mirror-archives.ts";
 import { sampleFile } from "../../testkit/uploads.ts";
 import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
 
@@ -20,7 +20,7 @@ const [news, shared] = [sample("news"), sample("shared")];
 describe("an archive with an index-only mirror", { tags: "full", timeout: 300_000 }, () => {
   beforeAll(async () => {
     [{ owner }, { index }] = await Promise.all([
-      MirrorArchive.startAll(cleanUp, "owner"),
+      MirrorArchive.startAll(cleanUp, killable("owner")),
       MirrorArchive.startAll(cleanUp, "index"),
     ]);
     // An identity must have its recovery key before it first runs.

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
 import { FEDERATION_PATH } from "../../../node/src/contract/federation-url.ts";
 import { ALL_ARCHIVES } from "../../../node/src/contract/replay-path.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
+import { killable, MirrorArchive } from "../../testkit/mirror-archives.ts";
 import { sampleFile } from "../../testkit/uploads.ts";
 import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
 
@@ -33,7 +33,12 @@ const statusOf = ({ peers }: FederatedResponse, { id }: MirrorArchive) =>
 
 describe("an index archive", { tags: "full", timeout: 300_000 }, () => {
   beforeAll(async () => {
-    ({ owner, index, reader } = await MirrorArchive.startAll(cleanUp, "owner", "index", "reader"));
+    ({ owner, index, reader } = await MirrorArchive.startAll(
+      cleanUp,
+      killable("owner"),
+      killable("index"),
+      killable("reader"),
+    ));
     await Promise.all([
       reader.place.ask("peer-set", { nodeId: index.id, fields: { index: "true" } }),
       restartWith(index, { limits: { uploadBytes: 100_000 } }),

@@ -6,8 +6,8 @@ import { DOCUMENT_FILES } from "../../../node/src/contract/documents.ts";
 import { federationUrl } from "../../../node/src/contract/federation-url.ts";
 import { documentDigest } from "../../../node/src/contract/sequenced-documents.ts";
 import { archiveMembers } from "../../testkit/archive-members.ts";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { nodeClient } from "../../testkit/node-client.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { addPeer } from "../../testkit/running-node.ts";
 import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 
@@ -22,7 +22,7 @@ function issue(path: string, content: object): Promise<void> {
 test("a read replica has the index, also without its primary", { tags: "full" }, async () => {
   const { bytes, urls, word } = sampleFile({ name: "indexed", pages: 1 });
   const [url = ""] = urls;
-  await using owner = await startArchiveNode();
+  await using owner = await startTestNode();
   await using atOwner = new NodeArchive(owner);
   await atOwner.upload(bytes);
   const nodeID = owner.nodeId;

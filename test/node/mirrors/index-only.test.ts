@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { CopyMap } from "../../../node/src/contract/copy-map.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
+import { killable, MirrorArchive } from "../../testkit/mirror-archives.ts";
 import { type SampleFile, sampleFile } from "../../testkit/uploads.ts";
 
 const cleanUp = new AsyncDisposableStack();
@@ -42,7 +42,12 @@ const copyMap = async (at: MirrorArchive, name: string) =>
   (await at.api.get(`/api/v1/collections/${name}/copies`)).json as CopyMap;
 
 beforeAll(async () => {
-  ({ owner, index, other } = await MirrorArchive.startAll(cleanUp, "owner", "index", "other"));
+  ({ owner, index, other } = await MirrorArchive.startAll(
+    cleanUp,
+    killable("owner"),
+    killable("index"),
+    killable("other"),
+  ));
   await owner.declare({ name: "news", copies: { minCopies: 2 } }, { name: "files" });
   await owner.upload("news", news);
   await index.addMirror("their-news", owner, { collection: "news", indexOnly: true });

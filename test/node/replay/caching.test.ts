@@ -4,12 +4,13 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Agent, request } from "undici";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { freePort } from "../../testkit/free-port.ts";
 import { hasNginx, type Nginx, nginx } from "../../testkit/nginx.ts";
 import { type NodeClient, nodeClient } from "../../testkit/node-client.ts";
 import { runCommandInProcess } from "../../testkit/node-command.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
 import { NodeArchive } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
@@ -52,7 +53,7 @@ const MODES = {
 
 const cleanUp = new AsyncDisposableStack();
 let folder: string;
-let node: ArchiveNodeProcess;
+let node: TestNode;
 let archive: NodeArchive;
 let direct: NodeClient;
 let proxy: Nginx;
@@ -74,7 +75,7 @@ beforeAll(async () => {
   folder = cleanUp.use(await tempDir("caching")).path;
   await configure({});
   const hosts = ["--public-url", "http://www.archive.localhost", "--replay-host", `http://${REPLAY_HOST}`];
-  node = cleanUp.use(await startArchiveNode({ web: true, args: ["--config", join(folder, "config.json"), ...hosts] }));
+  node = cleanUp.use(await startTestNode({ web: true, args: ["--config", join(folder, "config.json"), ...hosts] }));
   archive = cleanUp.use(new NodeArchive(node));
   direct = cleanUp.use(nodeClient(node.webUrl ?? ""));
   const pages = ["page", "withdrawn", "replaced", "unmodified", "recent"].map((page) => record(page));

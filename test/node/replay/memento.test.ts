@@ -1,17 +1,18 @@
 /** What Memento clients (RFC 7089) expect of an archive, in the order of their requests. */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
 import { NodeArchive } from "../../testkit/uploads.ts";
 import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
 
 const PAGE = "http://example.org/page?a=1&b=2";
 const page = (date: string, body: string) => warcRecord({ uri: PAGE, date, block: httpResponse({ body }) });
 
-let node: ArchiveNodeProcess;
+let node: TestNode;
 let archive: NodeArchive;
 
 beforeAll(async () => {
-  node = await startArchiveNode();
+  node = await startTestNode();
   archive = new NodeArchive(node);
   const records = [
     page("2019-01-01T00:00:00Z", "first"),

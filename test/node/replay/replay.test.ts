@@ -2,7 +2,8 @@
 import { createHash } from "node:crypto";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { toBase32 } from "../../../node/src/archive/warc/digest.ts";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
 import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
 import { arcHeader, arcRecord, gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
 
@@ -10,11 +11,11 @@ const THEN = "2020-01-01T00:00:00Z";
 const NOW = "2026-01-01T00:00:00Z";
 const ELSEWHERE = "http://original.example.org/";
 
-let node: ArchiveNodeProcess;
+let node: TestNode;
 let archive: NodeArchive;
 
 beforeAll(async () => {
-  node = await startArchiveNode();
+  node = await startTestNode();
   archive = new NodeArchive(node);
 });
 afterAll(async () => {

@@ -2,13 +2,13 @@
 import { afterAll, expect, test } from "vitest";
 import { logIn } from "../../testkit/logged-in.ts";
 import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { startSyncNode, stopNodes } from "../../testkit/sync-nodes.ts";
+import { startSyncProcess, stopNodes } from "../../testkit/sync-nodes.ts";
 import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 
 afterAll(stopNodes);
 
 test("a collection without full text is found by URL, searches say so, and its text is indexed later", async () => {
-  const place = await startSyncNode();
+  const place = await startSyncProcess();
   const command = (...args: string[]) => runCommandInProcess("collection", ...args, "--data", place.dataDir);
   const file = (name: string) => sampleFile({ name, pages: 2 });
   const [before, during, withdrawn, other] = [file("before"), file("during"), file("withdrawn"), file("other")];

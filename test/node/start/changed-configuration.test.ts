@@ -2,10 +2,11 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { keepReading } from "../../testkit/continuous-reads.ts";
 import { type LoggedIn, logIn } from "../../testkit/logged-in.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
 import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { startWebsite } from "../../testkit/website.ts";
@@ -13,7 +14,7 @@ import { startWebsite } from "../../testkit/website.ts";
 const OPEN = "  - { name: default, access: Public }";
 const file = sampleFile({ name: "live", pages: 3 });
 let folder: TempDir;
-let node: ArchiveNodeProcess;
+let node: TestNode;
 let archive: NodeArchive;
 let person: LoggedIn;
 
@@ -29,7 +30,7 @@ const logged = (text: string) => until(text, () => node.log().includes(text));
 beforeAll(async () => {
   folder = await tempDir("live");
   await configure("notifications:", `  webhookFile: ${join(folder.path, "webhook")}`);
-  node = await startArchiveNode({ args: ["--config", join(folder.path, "config.yaml")] });
+  node = await startTestNode({ args: ["--config", join(folder.path, "config.yaml")] });
   archive = new NodeArchive(node);
   person = await logIn(node);
 });

@@ -3,9 +3,9 @@ import { readFile, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { readNodeKeys } from "../../../node/src/federation/identity/key-files.ts";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { logIn } from "../../testkit/logged-in.ts";
 import { runCommandInProcess } from "../../testkit/node-command.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 
 const DEADLINE_MS = 120_000;
@@ -19,7 +19,7 @@ test(
     await using dir = await tempDir("identity-export");
     const file = join(dir.path, "config.json");
     await writeFile(file, JSON.stringify({ collections }));
-    await using node = await startArchiveNode({ args: ["--config", file] });
+    await using node = await startTestNode({ args: ["--config", file] });
     const person = await logIn(node);
     const send = (passphrase: string, repeated: string) =>
       person.send("/identity", "/identity", { passphrase, repeated });

@@ -5,8 +5,8 @@
 import { expect, test } from "vitest";
 import { FEDERATION_PATH } from "../../../node/src/contract/federation-url.ts";
 import { signRequest } from "../../../node/src/protocol/message-signature.ts";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { freePort } from "../../testkit/free-port.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { startRedis } from "../../testkit/redis-server.ts";
 import { scriptedPeer } from "../../testkit/scripted-peer.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
@@ -21,7 +21,7 @@ test("a signed request is accepted once, even across a restart, and rejected wit
   await using peer = await scriptedPeer();
   const port = await freePort();
   const args = ["--trust", "Public", "--redis", redis.urlFile, "--redis-ca", redis.caFile];
-  const start = () => startArchiveNode({ dataDir: folder.path, port, args, metrics: true });
+  const start = () => startTestNode({ dataDir: folder.path, port, args, metrics: true });
   let node = await start();
   try {
     const signed = (aheadMs = 0) => {

@@ -3,12 +3,13 @@ import { createHash } from "node:crypto";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { type LoggedIn, logIn } from "../../testkit/logged-in.ts";
 import { type NodeClient, nodeClient } from "../../testkit/node-client.ts";
 import { runCommandInProcess } from "../../testkit/node-command.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { pngImage } from "../../testkit/png-image.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
 import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
@@ -23,7 +24,7 @@ const COLLECTIONS = [
 ];
 const cleanUp = new AsyncDisposableStack();
 let folder: string;
-let node: ArchiveNodeProcess;
+let node: TestNode;
 let person: LoggedIn;
 let web: NodeClient;
 let replay: NodeClient;
@@ -42,7 +43,7 @@ const tagOf = async (path: string, client = web, headers = {}) =>
 beforeAll(async () => {
   folder = cleanUp.use(await tempDir("appearance")).path;
   await configure({});
-  node = cleanUp.use(await startArchiveNode({ args: ["--config", join(folder, "config.json")], replay: true }));
+  node = cleanUp.use(await startTestNode({ args: ["--config", join(folder, "config.json")], replay: true }));
   person = await logIn(node);
   web = cleanUp.use(nodeClient(node.webUrl ?? ""));
   replay = cleanUp.use(nodeClient(node.replayUrl ?? ""));

@@ -5,9 +5,10 @@ import type { IncomingMessage } from "node:http";
 import { get } from "node:https";
 import { finished } from "node:stream/promises";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { type LoggedIn, logIn } from "../../testkit/logged-in.ts";
-import { runNodeCommand } from "../../testkit/node-command.ts";
+import { runCommandInProcess } from "../../testkit/node-command.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
 import { NodeArchive, sampleFile, sha256Of } from "../../testkit/uploads.ts";
 import { httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
 
@@ -32,7 +33,7 @@ const PATHS = {
 };
 
 const cleanUp = new AsyncDisposableStack();
-let node: ArchiveNodeProcess;
+let node: TestNode;
 let archive: NodeArchive;
 let person: LoggedIn;
 
@@ -57,7 +58,7 @@ async function completed(change: () => Promise<unknown>, token?: string): Promis
 }
 
 beforeAll(async () => {
-  node = cleanUp.use(await startArchiveNode());
+  node = cleanUp.use(await startTestNode());
   archive = cleanUp.use(new NodeArchive(node));
   person = await logIn(node);
   for (const bytes of [FILE, LISTED]) expect((await archive.upload(bytes)).status).toBe(201);
@@ -76,7 +77,7 @@ test("a new rule ends whole files and lists, and a capture only if it hides it",
 });
 
 test("responses that stay allowed are not disturbed, until their token is revoked", async () => {
-  const command = (...args: readonly string[]) => runNodeCommand("token", ...args, "--data", node.dataDir);
+  const command = (...args: readonly string[]) => runCommandInProcess("token", ...args, "--data", node.dataDir);
   const { stdout } = await command("create", "script", "--role", "reader");
   const [token = "", id = ""] = /archivenode_([0-9a-f]+)_[0-9a-f]+/.exec(stdout) ?? [];
   const changes = async () => {

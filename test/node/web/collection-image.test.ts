@@ -1,9 +1,9 @@
 /** The image of a collection: what is accepted, who sees it, and that replicas and a rebuild have it. */
 import { randomBytes } from "node:crypto";
 import { expect, test } from "vitest";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { logIn } from "../../testkit/logged-in.ts";
 import { runCommandInProcess } from "../../testkit/node-command.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { pngImage } from "../../testkit/png-image.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 
@@ -14,7 +14,7 @@ const LARGE = pngImage(990, 1_000, randomBytes(990_000));
 test("an image is checked by content, follows the access of its collection, and survives a rebuild", async () => {
   await using dir = await tempDir("collection-image");
   {
-    await using node = await startArchiveNode({ dataDir: dir.path });
+    await using node = await startTestNode({ dataDir: dir.path });
     const person = await logIn(node);
     const send = (path: string, fields: Record<string, string | Blob>) => person.send("/collection", path, fields);
     const upload = (bytes: Buffer | string, more = {}) =>
@@ -38,7 +38,7 @@ test("an image is checked by content, follows the access of its collection, and 
     await send("/collection", { name: "maps", access: "Public", do: "save" });
   }
   expect(await runCommandInProcess("rebuild", "--data", dir.path)).toMatchObject({ exitCode: 0 });
-  await using node = await startArchiveNode({ dataDir: dir.path });
+  await using node = await startTestNode({ dataDir: dir.path });
   const response = await fetch(`${node.webUrl}${PATH}`);
   expect(LARGE.equals(Buffer.from(await response.arrayBuffer()))).toBe(true);
   expect(Object.fromEntries(response.headers)).toMatchObject({

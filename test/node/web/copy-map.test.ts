@@ -3,10 +3,11 @@ import { appendFile, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { CopyMap, CopyState } from "../../../node/src/contract/copy-map.ts";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { type LoggedIn, logIn } from "../../testkit/logged-in.ts";
 import { runCommandInProcess } from "../../testkit/node-command.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { addPeer, sendNodeCommand } from "../../testkit/running-node.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
 import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
@@ -16,8 +17,8 @@ const PAGE = "/copies?collection=default";
 const POLICY = { name: "shared", include: ["default"], intervalSeconds: 300, replication: { minCopies: 2 } };
 const file = sampleFile({ name: "minutes", pages: 1 });
 const open = new AsyncDisposableStack();
-let owner: ArchiveNodeProcess;
-let holder: ArchiveNodeProcess;
+let owner: TestNode;
+let holder: TestNode;
 let person: LoggedIn;
 
 const call = (path: string, method = "GET", token = owner.token) =>
@@ -35,7 +36,7 @@ const mapIn = (state: CopyState) =>
   );
 
 beforeAll(async () => {
-  const start = async (metrics: boolean) => open.use(await startArchiveNode({ metrics }));
+  const start = async (metrics: boolean) => open.use(await startTestNode({ metrics }));
   [owner, holder] = await Promise.all([start(true), start(false)]);
   person = await logIn(owner);
   await open.use(new NodeArchive(owner)).upload(file.bytes, "default", "?filename=minutes.warc.gz");

@@ -3,9 +3,10 @@ import { once } from "node:events";
 import { get, type IncomingMessage } from "node:http";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { pdfFile } from "../../testkit/document-builder.ts";
 import { type LoggedIn, logIn } from "../../testkit/logged-in.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
 import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { httpResponse, pageRecord, warcRecord } from "../../testkit/warc-builder.ts";
@@ -55,7 +56,7 @@ const SEARCH = "/api/v1/search/export";
 const WITHOUT_LARGE = { exclude: "b.example" };
 
 const cleanUp = new AsyncDisposableStack();
-let node: ArchiveNodeProcess;
+let node: TestNode;
 let person: LoggedIn;
 
 async function setRules(fields: Readonly<Record<string, string>>): Promise<void> {
@@ -83,7 +84,7 @@ async function read(started: IncomingMessage) {
 const exported = async (path: string, isLoggedIn = true) => read(await begin(path, isLoggedIn));
 
 beforeAll(async () => {
-  node = cleanUp.use(await startArchiveNode());
+  node = cleanUp.use(await startTestNode());
   const archive = cleanUp.use(new NodeArchive(node));
   person = await logIn(node);
   for (const bytes of [SMALL, LARGE]) expect((await archive.upload(bytes)).status).toBe(201);

@@ -4,10 +4,11 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { ensureLocalIdentity } from "../../../node/src/federation/identity/local-identity.ts";
 import { embeddedConfig } from "../../../node/src/platform/config/config.ts";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { type CallOptions, type NodeClient, type NodeResponse, nodeClient } from "../../testkit/node-client.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { parseResponse, rawTls } from "../../testkit/raw-tls.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const UPLOAD_LIMIT = 1024 * 1024;
@@ -17,7 +18,7 @@ const TOO_MANY = 4_000;
 const AT_ONCE = 250;
 const WARCS = "/api/v1/collections/default/warcs";
 let folder: TempDir;
-let node: ArchiveNodeProcess;
+let node: TestNode;
 let client: NodeClient;
 let bearer: { readonly authorization: string };
 
@@ -41,7 +42,7 @@ beforeAll(async () => {
   );
   const file = join(folder.path, "config.json");
   await writeFile(file, JSON.stringify(config));
-  node = await startArchiveNode({ dataDir: folder.path, args: ["--config", file] });
+  node = await startTestNode({ dataDir: folder.path, args: ["--config", file] });
   client = nodeClient(node.url, { ca: node.caPem });
   bearer = { authorization: `Bearer ${node.token}` };
 });
@@ -271,7 +272,7 @@ test("a URL with invalid percent-encoding gets a problem response", async () => 
 });
 
 test("an address that requests too many lists gets a retry time; pages, files and the token are not limited", async () => {
-  await using own = await startArchiveNode();
+  await using own = await startTestNode();
   await using calls = nodeClient(own.url, { ca: own.caPem });
   // Rejected for its query, but counted: the cheapest request that uses up the limit.
   const path = "/nothing/cdx?url=a";

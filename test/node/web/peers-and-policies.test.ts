@@ -1,13 +1,14 @@
 /** Two archives are connected and copy a collection, using only the forms of their pages, with scripts turned off. */
 import type { Browser, Page } from "playwright-core";
 import { expect, test } from "vitest";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { hasBrowser, openBrowser } from "../../testkit/browser.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
 import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 
 const SOON = { timeout: 90_000, interval: 500 };
 
-async function administratorOf({ loginLink = "", webUrl = "" }: ArchiveNodeProcess, browser: Browser) {
+async function administratorOf({ loginLink = "", webUrl = "" }: TestNode, browser: Browser) {
   const page = await browser.newPage({ baseURL: webUrl, javaScriptEnabled: false, locale: "en" });
   await page.goto(loginLink);
   const press = (name: string | RegExp) => page.getByRole("button", { name, exact: true }).click();
@@ -27,7 +28,7 @@ const shows = (page: Page, text: string) =>
 test.skipIf(!hasBrowser())(
   "two archives are connected and copy a collection that was created in the browser",
   async () => {
-    const [town, library] = await Promise.all([startArchiveNode(), startArchiveNode()]);
+    const [town, library] = await Promise.all([startTestNode(), startTestNode()]);
     await using _town = town;
     await using _library = library;
     await using browser = await openBrowser();
@@ -124,7 +125,7 @@ test.skipIf(!hasBrowser())(
 );
 
 test.skipIf(!hasBrowser())("an invitation connects two archives, which then search and copy", async () => {
-  const [town, library] = await Promise.all([startArchiveNode(), startArchiveNode()]);
+  const [town, library] = await Promise.all([startTestNode(), startTestNode()]);
   await using _town = town;
   await using _library = library;
   await using browser = await openBrowser();

@@ -7,9 +7,10 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { DEFAULT_LIMITS, type NodeConfig } from "../../../node/src/contract/config-schema.ts";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { type NodeClient, type NodeResponse, nodeClient } from "../../testkit/node-client.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
 import { NodeArchive } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { gzipEach, pageRecord } from "../../testkit/warc-builder.ts";
@@ -21,7 +22,7 @@ const SECRET = "a-b_c.d";
 const BROWSER = { "sec-fetch-site": "same-origin" };
 
 const open = new AsyncDisposableStack();
-let node: ArchiveNodeProcess;
+let node: TestNode;
 let client: NodeClient;
 let config: NodeConfig;
 let folder: string;
@@ -74,7 +75,7 @@ beforeAll(async () => {
     logLevel: "info",
   };
   await writeFile(join(folder, "config.json"), JSON.stringify(config));
-  node = open.use(await startArchiveNode({ args: ["--config", join(folder, "config.json"), "--public-url", PUBLIC] }));
+  node = open.use(await startTestNode({ args: ["--config", join(folder, "config.json"), "--public-url", PUBLIC] }));
   client = open.use(nodeClient(node.webUrl ?? ""));
 }, SOON.deadlineMs);
 afterAll(() => open.disposeAsync());
@@ -186,7 +187,7 @@ test("under a path prefix from the configuration file, the login and the logout 
   provider.prefix = "/archive";
   const file = join(folder, "prefix.json");
   await writeFile(file, JSON.stringify({ ...config, publicUrl: `${PUBLIC}/archive/` }));
-  await using prefixed = await startArchiveNode({ args: ["--config", file] });
+  await using prefixed = await startTestNode({ args: ["--config", file] });
   await using proxy = nodeClient(prefixed.webUrl ?? "");
   const begun = await proxy.call("/archive/login/openid?next=/manage", { headers: BROWSER });
   const { state, nonce, redirect_uri: redirectUri } = targetOf(begun);

@@ -1,8 +1,8 @@
 /** Citations and exports on the command line, and exports of a read replica, with restrictions. */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { archiveMembers } from "../../testkit/archive-members.ts";
-import type { ArchiveNodeProcess } from "../../testkit/archive-node-process.ts";
 import { runCommandInProcess } from "../../testkit/node-command.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
 import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
@@ -14,11 +14,10 @@ const KEPT = Buffer.concat([page("kept"), page("kept", 2022), page("excluded"), 
 const REMOVED = page("in-withdrawn-file");
 
 const cleanUp = new AsyncDisposableStack();
-let primary: ArchiveNodeProcess;
-let replica: ArchiveNodeProcess;
+let primary: TestNode;
+let replica: TestNode;
 
-const command = (node: ArchiveNodeProcess, ...args: readonly string[]) =>
-  runCommandInProcess(...args, "--data", node.dataDir);
+const command = (node: TestNode, ...args: readonly string[]) => runCommandInProcess(...args, "--data", node.dataDir);
 const urlsIn = (lines: string) => [...new Set(lines.match(/(?<="url":")[^"]+/g))].join();
 
 beforeAll(async () => {

@@ -4,10 +4,11 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { ListedSite } from "../../../node/src/archive/services/site-list.ts";
 import { archiveMembers } from "../../testkit/archive-members.ts";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { type LoggedIn, logIn } from "../../testkit/logged-in.ts";
 import { runCommandInProcess } from "../../testkit/node-command.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
 import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { gzipEach, type HttpSpec, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
@@ -41,12 +42,12 @@ const ALL = ["town.example Scandal 2012-2020 4", "blogs.example Ärger <b> 2015-
 const WITHOUT_NEW = ["www.town.example Town hall 2012-2013 3", ALL[1]];
 
 let folder: Awaited<ReturnType<typeof tempDir>>;
-let node: ArchiveNodeProcess;
+let node: TestNode;
 let archive: NodeArchive;
 let person: LoggedIn;
 
 async function start(): Promise<void> {
-  node = await startArchiveNode({ web: true, dataDir: folder.path });
+  node = await startTestNode({ web: true, dataDir: folder.path });
   archive = new NodeArchive(node);
   person = await logIn(node);
 }

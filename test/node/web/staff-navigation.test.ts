@@ -3,23 +3,24 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { archiveMembers } from "../../testkit/archive-members.ts";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { freePort } from "../../testkit/free-port.ts";
 import { type LoggedIn, logIn } from "../../testkit/logged-in.ts";
 import { nodeClient } from "../../testkit/node-client.ts";
 import { runCommandInProcess } from "../../testkit/node-command.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { addPeer, sendNodeCommand } from "../../testkit/running-node.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
 import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const DEADLINE_MS = 120_000;
 const PARTNER = "ab".repeat(32);
 
-let node: ArchiveNodeProcess;
+let node: TestNode;
 let admin: LoggedIn;
 
 beforeAll(async () => {
-  node = await startArchiveNode({ web: true });
+  node = await startTestNode({ web: true });
   admin = await logIn(node);
 }, DEADLINE_MS);
 afterAll(() => node[Symbol.asyncDispose]());

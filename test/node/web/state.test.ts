@@ -1,12 +1,12 @@
 /** The status page of the archive and its peers. */
 import { expect, test } from "vitest";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { freePort } from "../../testkit/free-port.ts";
 import { runNodeCommand } from "../../testkit/node-command.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 
 test("the status page names an unreachable peer and a remedy", async () => {
   const unreachableUrl = `https://127.0.0.1:${await freePort()}`;
-  await using node = await startArchiveNode();
+  await using node = await startTestNode();
   const peer = "ab".repeat(32);
   const added = await runNodeCommand("peer", "add", unreachableUrl, "--node-id", peer, "--data", node.dataDir);
   expect(added).toMatchObject({ exitCode: 0 });

@@ -1,8 +1,8 @@
 /** Tags that users give to pages, searching by tag, and exporting results. */
 import { gunzipSync } from "node:zlib";
 import { expect, test } from "vitest";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { logIn } from "../../testkit/logged-in.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
 import { gzipEach, pageRecord } from "../../testkit/warc-builder.ts";
 
@@ -14,7 +14,7 @@ const FILE = gzipEach([
 ]);
 
 test("a tagged page is found by its tag, and results are downloaded as CSV and WARC", async () => {
-  await using node = await startArchiveNode();
+  await using node = await startTestNode();
   await using archive = new NodeArchive(node);
   await archive.upload(FILE);
   await archive.searchable(sha256Of(FILE));

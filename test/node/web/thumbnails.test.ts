@@ -5,12 +5,13 @@ import { join } from "node:path";
 import jpeg from "jpeg-js";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { archiveMembers } from "../../testkit/archive-members.ts";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { hasBrowser } from "../../testkit/browser.ts";
 import { nodeClient } from "../../testkit/node-client.ts";
 import { runNodeCommand } from "../../testkit/node-command.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { pngImage } from "../../testkit/png-image.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
 import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
 import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
 import { startWebsite } from "../../testkit/website.ts";
@@ -38,7 +39,7 @@ const pathOf = (collection: string, url: string, timestamp = TIME) =>
   `/_thumbnails/${collection}/${timestamp}?url=${encodeURIComponent(url)}`;
 
 const open = new AsyncDisposableStack();
-let node: ArchiveNodeProcess;
+let node: TestNode;
 let archive: NodeArchive;
 let configFile: string;
 
@@ -57,9 +58,7 @@ beforeAll(async () => {
   const { path } = open.use(await tempDir("thumbnails"));
   configFile = join(path, "archive.json");
   await configure("Never");
-  node = open.use(
-    await startArchiveNode({ dataDir: join(path, "data"), args: ["--config", configFile], metrics: true }),
-  );
+  node = open.use(await startTestNode({ dataDir: join(path, "data"), args: ["--config", configFile], metrics: true }));
   archive = open.use(new NodeArchive(node));
 }, WAIT.timeout);
 afterAll(() => open.disposeAsync());
@@ -230,7 +229,7 @@ test.skipIf(!hasBrowser())("the first reader gets the thumbnails of front pages,
   await using folder = await tempDir("thumbnails");
   const file = join(folder.path, "archive.json");
   await writeFile(file, JSON.stringify({ appearance: { renderThumbnails: "Always" } }));
-  await using own = await startArchiveNode({ args: ["--config", file], metrics: true });
+  await using own = await startTestNode({ args: ["--config", file], metrics: true });
   await using writer = new NodeArchive(own);
   await writer.upload(gzipEach([response("https://ahead.example/", html(50))]));
   await runNodeCommand("crawl", `${live.url}/`, "--browser", "--data", own.dataDir);

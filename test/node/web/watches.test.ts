@@ -8,10 +8,10 @@ import { json } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { WatchRow } from "../../../node/src/start/control/watch-commands.ts";
 import { type ArchiveMembers, archiveMembers } from "../../testkit/archive-members.ts";
-import type { ArchiveNodeProcess } from "../../testkit/archive-node-process.ts";
 import { nodeClient } from "../../testkit/node-client.ts";
 import { runCommandInProcess } from "../../testkit/node-command.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
 import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
@@ -24,7 +24,7 @@ const cleanUp = new AsyncDisposableStack();
 const received: { readonly event: string; readonly text: string; readonly url: string }[] = [];
 let isWebhookUp = true;
 let members: ArchiveMembers;
-let node: ArchiveNodeProcess;
+let node: TestNode;
 
 function capture(uri: string, day: string, text: string, markup = ""): Buffer {
   const body = `<html><title>Town &amp; river</title>${markup}<p>${text}</p></html>`;
@@ -245,7 +245,7 @@ test("what could not be sent survives a restart, is sent once, and omits what wa
 
   const [primary, second] = members.places;
   const replica = await second?.start();
-  const feeds = async (at: ArchiveNodeProcess | undefined) =>
+  const feeds = async (at: TestNode | undefined) =>
     Promise.all(["q=heron", "url=lock.example"].map(async (query) => (await get(`/_feed?${query}`, {}, at)).text));
   const expected = (await feeds(node)).join();
   await waitUntil(

@@ -3,7 +3,7 @@
  * are computed in a worker thread at the first request, and then stored.
  */
 
-import { setTimeout as delay } from "node:timers/promises";
+import { background } from "../../platform/scheduling/background.ts";
 import { WorkerCalls } from "../../platform/threads/worker-calls.ts";
 import type { LocationSettings } from "../locations/file-locations.ts";
 
@@ -69,7 +69,7 @@ export class ChecksumThread implements ChecksumService {
       if ((await this.#thread.call("waiting", undefined, signal)) === 0) {
         return new Map(await this.#thread.call("known", query, signal));
       }
-      await delay(POLL_MS, undefined, { signal });
+      await background.pause(POLL_MS, { signal });
     }
   }
 

@@ -5,9 +5,9 @@
  * - The files, tags, notes on sites, description and image of a deleted collection are removed.
  * - The restrictions of a declared collection are added to the entry that would take its place without the declaration.
  */
-import { setTimeout as pause } from "node:timers/promises";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
+import { background } from "../../platform/scheduling/background.ts";
 import type { ArchiveServices, WithdrawalService } from "../archive.ts";
 import { FREED_COPY } from "../withdrawals/freed-copy-edit.ts";
 
@@ -57,7 +57,7 @@ export class CollectionUpkeep implements Component {
         if (!signal.aborted) report(`cannot apply a change of collections to the stored files: ${String(error)}`);
       }
       unsubscribe();
-      await pause(PAUSE_MS, undefined, { signal }).catch(() => undefined);
+      await background.pause(PAUSE_MS, { signal }).catch(() => undefined);
     }
   }
 

@@ -6,6 +6,7 @@ import { createHash, randomBytes } from "node:crypto";
 import { open, rm } from "node:fs/promises";
 import { readIfExists } from "../../platform/files/durable-file.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
+import { background, type Timer } from "../../platform/scheduling/background.ts";
 import type { Edit, EditService, NewEdit } from "./edits.ts";
 
 export interface Change {
@@ -129,7 +130,7 @@ export class AuditLog implements AuditLogService, Component {
   readonly name = "audit log";
   readonly #parts: AuditLogParts;
   #batch: readonly NewEdit[] = [];
-  #timer: NodeJS.Timeout | undefined;
+  #timer: Timer | undefined;
   /** Resolves when the previous batch is stored. */
   #storing: Promise<void> = Promise.resolve();
 
@@ -156,11 +157,11 @@ export class AuditLog implements AuditLogService, Component {
   async record(author: string, change: ChangeDetails): Promise<void> {
     const at = this.#parts.now().toISOString();
     this.#batch = [...this.#batch, editOf({ at, author, ...change }, randomBytes(8).toString("hex"))];
-    this.#timer ??= setTimeout(() => void this.#store(), BATCH_MS);
+    this.#timer ??= background.after(BATCH_MS, () => void this.#store());
   }
 
   async #store(): Promise<void> {
-    clearTimeout(this.#timer);
+    this.#timer?.cancel();
     this.#timer = undefined;
     const batch = this.#batch;
     this.#batch = [];

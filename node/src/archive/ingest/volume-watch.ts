@@ -2,6 +2,8 @@
  * Tracks whether the volume is writable. After a failed write, a probe every few seconds detects when it is writable
  * again, so that the node recovers automatically once space is freed.
  */
+
+import { background, type Timer } from "../../platform/scheduling/background.ts";
 import { StorageError } from "../storage/errors.ts";
 
 export interface VolumeWatchOptions {
@@ -16,7 +18,7 @@ const VOLUME_ERRORS: ReadonlySet<string> = new Set(["DISK_FULL", "DISK_READ_ONLY
 
 export class VolumeWatch {
   readonly #options: VolumeWatchOptions;
-  #timer: NodeJS.Timeout | undefined;
+  #timer: Timer | undefined;
   #failing = false;
   /** Counts failures. A failure during a probe overrides the probe's result. */
   #failures = 0;
@@ -26,12 +28,11 @@ export class VolumeWatch {
   }
 
   start(): void {
-    this.#timer = setInterval(() => void this.#probe(), PROBE_MS);
-    this.#timer.unref();
+    this.#timer = background.every(PROBE_MS, () => void this.#probe(), { ref: false });
   }
 
   stop(): void {
-    clearInterval(this.#timer);
+    this.#timer?.cancel();
   }
 
   /** Runs a change and records failures caused by the volume. */

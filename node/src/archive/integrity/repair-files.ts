@@ -1,6 +1,7 @@
 /** Repairs missing and damaged files: each as soon as it is found, and again at growing intervals. */
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
+import { background } from "../../platform/scheduling/background.ts";
 import type { StoredFiles } from "../services/stored-files.ts";
 import { pauseAfterListMs } from "./damaged-files.ts";
 import type { CatalogFile } from "./file-integrity.ts";
@@ -96,7 +97,7 @@ async function attempt(
 async function pause(ms: number, early: Promise<void> | undefined, signal: AbortSignal): Promise<void> {
   if (ms <= 0) return;
   const { promise, resolve } = Promise.withResolvers<void>();
-  const timer = Number.isFinite(ms) ? setTimeout(resolve, ms).unref() : undefined;
+  const timer = Number.isFinite(ms) ? background.after(ms, resolve, { ref: false }) : undefined;
   await untilAborted(early === undefined ? promise : Promise.race([promise, early]), signal);
-  clearTimeout(timer);
+  timer?.cancel();
 }

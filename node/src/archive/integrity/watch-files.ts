@@ -2,8 +2,8 @@
  * Finds files that vanished or were truncated, without waiting for a reader: at the start, and then periodically. Also
  * notices damaged files that were put back by hand. It reads only metadata.
  */
-import { setTimeout as delay } from "node:timers/promises";
 import type { Logger } from "../../platform/observability/logging.ts";
+import { background } from "../../platform/scheduling/background.ts";
 import { pauseAfterListMs } from "./damaged-files.ts";
 import type { CatalogFile, FileIntegrity } from "./file-integrity.ts";
 
@@ -25,7 +25,7 @@ export async function watchFiles(parts: WatchParts, signal: AbortSignal): Promis
         if (!signal.aborted) parts.logger.error({ err: error }, "cannot check the stored files; will retry");
         return PRESENCE.minPauseMs;
       });
-      await delay(pauseMs, undefined, { signal, ref: false }).catch(() => undefined);
+      await background.pause(pauseMs, { signal, ref: false }).catch(() => undefined);
     }
   };
   await Promise.all([repeat(checkPresence), repeat(reviewDamaged)]);

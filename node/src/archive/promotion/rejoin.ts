@@ -5,7 +5,6 @@
  */
 
 import { existsSync } from "node:fs";
-import { setTimeout as delay } from "node:timers/promises";
 import { messageOf } from "../../contract/coded-error.ts";
 import type { PrimaryAssignment } from "../../contract/primary-assignment.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
@@ -13,6 +12,7 @@ import type { Component } from "../../platform/lifecycle/component.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import { aborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
+import { background } from "../../platform/scheduling/background.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";
 import type { ArchiveServices } from "../archive.ts";
 import type { Primary } from "../replica/primary.ts";
@@ -76,7 +76,7 @@ async function rejoin(parts: RejoinParts, signal: AbortSignal): Promise<void> {
       note(`this replica cannot rejoin the promoted primary ${assignment.name} yet, and keeps its files: ${reason}`);
       logger.warn({ err: error }, "cannot rejoin the promoted primary yet");
     }
-    await delay(backoffMs(RETRY, failures), undefined, { signal });
+    await background.pause(backoffMs(RETRY, failures), { signal });
   }
 }
 

@@ -3,12 +3,12 @@
  * replica never deletes anything because the primary lacks it.
  */
 
-import { setTimeout as pause } from "node:timers/promises";
 import { messageOf } from "../../contract/coded-error.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
+import { background } from "../../platform/scheduling/background.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";
 import type { JournalPage, JournalPosition, JournalService } from "../archive.ts";
 import { StorageError } from "../storage/errors.ts";
@@ -122,7 +122,7 @@ export class Follower implements Component {
         failures += 1;
         pauseMs = backoffMs(RETRY, failures);
       }
-      await pause(pauseMs, undefined, { signal }).catch(() => undefined);
+      await background.pause(pauseMs, { signal }).catch(() => undefined);
     }
   }
 

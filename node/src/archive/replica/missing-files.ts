@@ -2,10 +2,10 @@
  * Files in a primary's journal that no read replica could supply. They are recorded, retried at each start, and listed
  * in the status until they arrive.
  */
-import { setTimeout as pause } from "node:timers/promises";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
+import { background } from "../../platform/scheduling/background.ts";
 import type { HoldingQueries, JournalService, WithdrawalService } from "../archive.ts";
 import type { JournalEntry, Withdrawal } from "../catalog/journal.ts";
 import type { Primary } from "./primary.ts";
@@ -69,7 +69,7 @@ export class MissingFiles {
   async watch(signal: AbortSignal): Promise<void> {
     const { memory } = this.#parts;
     while (memory.missing.length > 0) {
-      await pause(CHECK_INTERVAL_MS, undefined, { signal });
+      await background.pause(CHECK_INTERVAL_MS, { signal });
       for (const entry of memory.missing) if (await this.#isSettled(entry, signal)) await memory.settled(entry);
       this.#report();
     }

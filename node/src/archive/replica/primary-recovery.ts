@@ -5,11 +5,11 @@
  */
 import { createHash } from "node:crypto";
 import { rm } from "node:fs/promises";
-import { setTimeout as pause } from "node:timers/promises";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
+import { background } from "../../platform/scheduling/background.ts";
 import type { JournalPage, JournalPosition, JournalService } from "../archive.ts";
 import { StorageError } from "../storage/errors.ts";
 import { estimateLines, lastLines, lineGroups } from "./line-groups.ts";
@@ -129,7 +129,7 @@ export class PrimaryRecovery implements Component {
     const mayLack = !isLate && (this.#goal !== undefined || place.bytes === 0);
     const isWaiting = mayLack && found.some(({ kind }) => kind === "silent");
     if (!isOther && source === undefined && !isWaiting) return true;
-    await pause(PAUSE_MS, undefined, { signal });
+    await background.pause(PAUSE_MS, { signal });
     return false;
   }
 
@@ -187,7 +187,7 @@ export class PrimaryRecovery implements Component {
         restart();
         return;
       }
-      await pause(PAUSE_MS, undefined, { signal });
+      await background.pause(PAUSE_MS, { signal });
     }
   }
 
@@ -256,7 +256,7 @@ export class PrimaryRecovery implements Component {
       // A local storage error does not mean that the file is unavailable, so it is not skipped.
       if (error instanceof StorageError) this.#attempts.clear();
       logger.warn({ err: error, replica: replica.url }, "could not recover files from a read replica; will retry");
-      await pause(PAUSE_MS, undefined, { signal });
+      await background.pause(PAUSE_MS, { signal });
     }
   }
 

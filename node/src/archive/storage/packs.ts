@@ -8,8 +8,9 @@ import { randomUUID } from "node:crypto";
 import { mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
 import { open, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { setTimeout as delay, setImmediate as nextTurn } from "node:timers/promises";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { syncFolder } from "../../platform/files/folder-sync.ts";
+import { background } from "../../platform/scheduling/background.ts";
 import { frameHead, readFrames } from "../../protocol/blob-batch.ts";
 import { storageErrorOf } from "./errors.ts";
 
@@ -94,7 +95,7 @@ export class Packs {
   async #flushLater(pack: string, paths: readonly string[]): Promise<void> {
     const { signal } = this.#ending;
     try {
-      await delay(REST_MS, undefined, { signal, ref: false });
+      await background.pause(REST_MS, { signal, ref: false });
       await flush(paths, signal);
       await rm(pack, { force: true });
     } catch {

@@ -3,7 +3,6 @@
  * across restarts.
  */
 import { rm } from "node:fs/promises";
-import { setTimeout as delay } from "node:timers/promises";
 import type { HoldingQueries, OffloadService } from "../../archive/archive.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
@@ -12,6 +11,7 @@ import type { Component } from "../../platform/lifecycle/component.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
+import { background } from "../../platform/scheduling/background.ts";
 
 export interface MissingFilesParts {
   readonly config: Pick<NodeConfig, "dataDir">;
@@ -96,7 +96,7 @@ async function* removals(
     after = files.at(-1)?.sequence ?? after;
     if (files.length > 0) continue;
     await unlessAborted(changed, signal);
-    await delay(PAUSE_MS, undefined, { signal });
+    await background.pause(PAUSE_MS, { signal });
   }
 }
 

@@ -1,12 +1,12 @@
 /** Runs restores into the running archive, one at a time: those that the federation document requests, and those of the command line. */
 import { randomUUID } from "node:crypto";
-import { setTimeout as delay } from "node:timers/promises";
 import { type RestoreReport, RestoreReportSchema, type RestoreRequest } from "../../contract/backup-requests.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
+import { background } from "../../platform/scheduling/background.ts";
 import { BackupError } from "./errors.ts";
 import { parseReport, type RequestSource, reportedMessage } from "./requests.ts";
 import type { RestoreMissingParts, RestoreProgress } from "./restore-missing.ts";
@@ -97,7 +97,7 @@ export class Restores implements Component {
       if (queued !== undefined) {
         this.#manual = await this.#run(queued, (report) => (this.#manual = report), signal);
       } else if (due === undefined) {
-        await delay(RETRY_MS, undefined, { signal: AbortSignal.any([signal, this.#wake.signal]) }).catch(() => {});
+        await background.pause(RETRY_MS, { signal: AbortSignal.any([signal, this.#wake.signal]) }).catch(() => {});
       } else {
         await this.#runRequested(due, signal);
       }

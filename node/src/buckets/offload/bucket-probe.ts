@@ -1,6 +1,5 @@
 /** Checks regularly whether the bucket responds, and how fast. It only lists, so read replicas use it too. */
 
-import { setTimeout as pause } from "node:timers/promises";
 import { READ_ONLY } from "../../archive/bucket/access.ts";
 import type { Bucket } from "../../archive/bucket/bucket.ts";
 import { openBucket } from "../../archive/bucket/open-bucket.ts";
@@ -8,6 +7,7 @@ import type { AdminObjectStore } from "../../contract/admin-api.ts";
 import type { ObjectStoreConfig } from "../../contract/config-schema.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
+import { background } from "../../platform/scheduling/background.ts";
 import { reasonOf } from "./errors.ts";
 import { type Identity, possibleFolders } from "./own-folder.ts";
 
@@ -58,7 +58,7 @@ export class BucketProbe implements Component {
       this.#status = status;
       changed(status);
       const due = AbortSignal.any([signal, AbortSignal.timeout(INTERVAL.longestMs)]);
-      await pause(INTERVAL.shortestMs, undefined, { signal }).catch(() => undefined);
+      await background.pause(INTERVAL.shortestMs, { signal }).catch(() => undefined);
       if (status.isWell === true) await untilAborted(fileChange, due);
     }
   }

@@ -5,7 +5,6 @@
  * A checkpoint stores the captures first and the remaining tasks afterwards. After a crash, the tasks since the last one
  * are repeated, and captures that the collection holds are not added again.
  */
-import { setTimeout as sleep } from "node:timers/promises";
 import type { IntakeService } from "../../archive/archive.ts";
 import { surt } from "../../archive/captures/surt.ts";
 import { isOfSite, siteKeyOf, withoutStartPage } from "../../archive/catalog/sites/site-keys.ts";
@@ -13,6 +12,7 @@ import { type ArchiveCopy, COPY_LIMITS } from "../../contract/archive-copies.ts"
 import { messageOf } from "../../contract/coded-error.ts";
 import { OtherArchiveError } from "../../federation/other-archives/errors.ts";
 import type { OtherArchive, OtherArchives, OtherRawCapture } from "../../federation/other-archives/other-archive.ts";
+import { background } from "../../platform/scheduling/background.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";
 import { HAS_REFERENCES, referencesOf } from "../capture-references.ts";
 import { type HeldBody, streamOf } from "../crawl/warc/held-body.ts";
@@ -147,7 +147,7 @@ export class CopyRun {
           this.#giveUp(task, error);
           break;
         }
-        await sleep(backoffMs(RETRY, attempt), undefined, { signal });
+        await background.pause(backoffMs(RETRY, attempt), { signal });
       }
     }
     if (!this.#isFull) this.#tasks.splice(at, 1);

@@ -6,7 +6,6 @@
 import { mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
-import { setTimeout as delay } from "node:timers/promises";
 import type {
   CaptureListService,
   FileCaptureService,
@@ -23,6 +22,7 @@ import { epochSecondsOf } from "../../contract/timestamp.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
+import { background } from "../../platform/scheduling/background.ts";
 import { WorkerCalls } from "../../platform/threads/worker-calls.ts";
 import type { BrowserLimit, BrowserPermit } from "../browser/browser-limit.ts";
 import type { CompareCalls, ReplaySource } from "./compare-calls.ts";
@@ -218,7 +218,7 @@ export class Comparisons implements ComparisonService, Component {
     await this.#queueFirst(page, wasOpened);
     const endMs = performance.now() + PAGE_MS;
     while (wasOpened && this.isWaiting(page) && performance.now() < endMs && !(await this.#parts.isCrawling())) {
-      await delay(POLL_MS, undefined, { signal });
+      await background.pause(POLL_MS, { signal });
     }
   }
 
@@ -292,7 +292,7 @@ export class Comparisons implements ComparisonService, Component {
         browsers.setWaiting("comparisons", []);
         // It may have been queued again meanwhile.
         if (this.#waiting.get(pageKey(page)) === page) this.#waiting.delete(pageKey(page));
-        await delay(PAUSE_MS, undefined, { signal: this.#lifetime.signal });
+        await background.pause(PAUSE_MS, { signal: this.#lifetime.signal });
       }
     } finally {
       const hasBegun = (await thread.usage()) !== undefined;

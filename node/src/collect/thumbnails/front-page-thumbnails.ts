@@ -1,10 +1,10 @@
 /** Prepares the thumbnails of the sites that readers see first, so that the first reader does not get placeholders. */
-import { setTimeout as delay } from "node:timers/promises";
 import { isDarkCopy } from "../../archive/access.ts";
 import type { ArchiveServices } from "../../archive/archive.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
+import { background } from "../../platform/scheduling/background.ts";
 import type { BrowserLimit } from "../browser/browser-limit.ts";
 import type { PageRef } from "../quality/page-ref.ts";
 import type { Thumbnails, ThumbnailsParts } from "./thumbnails.ts";
@@ -52,7 +52,7 @@ export class FrontPageThumbnails implements Component {
 
   async #follow(signal: AbortSignal): Promise<void> {
     const { services, logger } = this.#parts;
-    const pause = (ms: number) => delay(ms, undefined, { signal, ref: false }).catch(() => undefined);
+    const pause = (ms: number) => background.pause(ms, { signal, ref: false }).catch(() => undefined);
     for (await pause(DELAY_MS); !signal.aborted; await pause(DELAY_MS)) {
       this.#changed = Promise.withResolvers();
       const changed = Promise.race([this.#changed.promise, services.holdings.nextChange()]);

@@ -1,7 +1,7 @@
 /** Renders thumbnails one at a time, with a browser that runs only while pages wait for it. */
 import { mkdir, rm } from "node:fs/promises";
-import { setTimeout as delay } from "node:timers/promises";
 import type { Logger } from "../../platform/observability/logging.ts";
+import { background } from "../../platform/scheduling/background.ts";
 import { WorkerCalls } from "../../platform/threads/worker-calls.ts";
 import type { BrowserLimit, BrowserPermit } from "../browser/browser-limit.ts";
 import type { OpenReplay } from "../quality/comparisons.ts";
@@ -77,7 +77,7 @@ export class RenderQueue {
         this.#waiting.clear();
         return PAUSE_MS;
       });
-      await delay(pauseMs, undefined, { signal: lifetime, ref: false }).catch(() => undefined);
+      await background.pause(pauseMs, { signal: lifetime, ref: false }).catch(() => undefined);
     } while (this.#waiting.size > 0 && !lifetime.aborted);
     browsers.setWaiting(CLIENT, []);
     this.#working = undefined;

@@ -10,6 +10,7 @@ import { epochSecondsOf } from "../../contract/timestamp.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { unlessAborted, untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
+import { background, type Timer } from "../../platform/scheduling/background.ts";
 import { type PageRef, pageKey, viewOf } from "../quality/page-ref.ts";
 import { createThumbnailMetrics, type ThumbnailMetrics } from "./metrics.ts";
 import { readScreenshot, type ScreenshotServices, screenshotOf } from "./recorded-screenshots.ts";
@@ -51,7 +52,7 @@ export class Thumbnails implements ThumbnailService, Component {
   readonly #store: ThumbnailStore;
   readonly #queue: RenderQueue;
   readonly #metrics: ThumbnailMetrics;
-  #timer: NodeJS.Timeout | undefined;
+  #timer: Timer | undefined;
   #sweeping: Promise<void> | undefined;
 
   constructor(parts: ThumbnailsParts) {
@@ -75,13 +76,13 @@ export class Thumbnails implements ThumbnailService, Component {
   }
 
   async start(): Promise<void> {
-    this.#timer = setInterval(this.#sweep, SWEEP_MS).unref();
+    this.#timer = background.every(SWEEP_MS, this.#sweep, { ref: false });
     this.#sweep();
   }
 
   async stop(): Promise<void> {
     this.#lifetime.abort(new DOMException("the node is stopping", "AbortError"));
-    clearInterval(this.#timer);
+    this.#timer?.cancel();
     await Promise.all([this.#queue.idle(), this.#scaler.idle(), this.#sweeping]);
   }
 

@@ -6,9 +6,9 @@
  * is full or refuses this user. The URL and the CA are re-read for each connection, because their Secret may have
  * changed.
  */
-import { setTimeout as pause } from "node:timers/promises";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
+import { background } from "../../platform/scheduling/background.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";
 import { CoordinationError } from "./errors.ts";
 import { CONNECT_MS, newClient, type RedisClient, type RedisFiles, settingsIn } from "./redis-client.ts";
@@ -114,7 +114,7 @@ export class RedisConnection implements Component {
       }
       this.#open?.client.disconnect();
       this.#open = undefined;
-      await pause(backoffMs(RETRY, failures + 1, this.#options.random), undefined, { signal }).catch(() => {});
+      await background.pause(backoffMs(RETRY, failures + 1, this.#options.random), { signal }).catch(() => {});
     }
   }
 }

@@ -3,11 +3,11 @@
  * when someone asks, or else before the first scrub, whose results it stores.
  */
 import { existsSync } from "node:fs";
-import { setTimeout as delay } from "node:timers/promises";
 import type { CopySummary } from "../../contract/copy-map.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { unlessAborted, untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
+import { background } from "../../platform/scheduling/background.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";
 import { Wakeup } from "../../platform/scheduling/wakeup.ts";
 import { Mapping } from "./mapping.ts";
@@ -158,7 +158,7 @@ export class CopyMapRunner implements Component {
     if (!mapping.isIdle) this.#ticksLeft = TICKS_AFTER_WAKEUP;
     if (this.#ticksLeft > 0) this.#ticksLeft -= 1;
     else await this.#wakeup.wait(signal, IDLE_MS);
-    await delay(TICK_MS, undefined, { signal, ref: false });
+    await background.pause(TICK_MS, { signal, ref: false });
   }
 
   async #watchFiles(signal: AbortSignal): Promise<void> {
@@ -183,5 +183,5 @@ export class CopyMapRunner implements Component {
 }
 
 function pause(delayMs: number, signal: AbortSignal): Promise<void> {
-  return delay(delayMs, undefined, { signal, ref: false }).catch(() => undefined);
+  return background.pause(delayMs, { signal, ref: false }).catch(() => undefined);
 }

@@ -1,8 +1,8 @@
 /** Audits a sample of the files that each holder claims: once a day, sooner after a doubt, and after "Verify now". */
 
-import { setTimeout as delay } from "node:timers/promises";
 import type { HolderState } from "../../contract/copy-map.ts";
 import { TokenBuckets } from "../../platform/limits/token-buckets.ts";
+import { background } from "../../platform/scheduling/background.ts";
 import type { Holding } from "./holder-exchange.ts";
 import type { CopyMapParts } from "./parts.ts";
 import { VALID_MS } from "./plan.ts";
@@ -55,7 +55,7 @@ export class HolderAudits {
     const { peer } = holder;
     const at = { collection: collection.name, peer };
     for (let waitMs = this.#rates.take(peer); waitMs > 0; waitMs = this.#rates.take(peer))
-      await delay(waitMs, undefined, { signal, ref: false });
+      await background.pause(waitMs, { signal, ref: false });
     const outcome = await audit(peer, { ...file, collection: collection.name }, signal);
     // A mirror serves every file to its owner. To others, a holder may deny a file that it has.
     const isOwed = collection.owner === nodeId() && !holder.isSameName;

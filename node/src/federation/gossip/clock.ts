@@ -1,5 +1,5 @@
 /** The clock that gossip uses, so that tests can replace it. */
-import { setTimeout as delay } from "node:timers/promises";
+import { background } from "../../platform/scheduling/background.ts";
 
 export interface GossipClock {
   /** Monotonic, for measuring durations. */
@@ -15,7 +15,7 @@ export interface GossipClock {
 export const SYSTEM_CLOCK: GossipClock = {
   nowMs: () => performance.now(),
   epochMs: () => Date.now(),
-  sleep: (ms, signal) => delay(ms, undefined, { signal, ref: false }),
+  sleep: (ms, signal) => background.pause(ms, { signal, ref: false }),
   within: (ms, stop) => {
     // Measured times can be fractional, and timers accept only integers.
     const late = AbortSignal.timeout(Math.ceil(ms));

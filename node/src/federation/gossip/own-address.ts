@@ -3,11 +3,11 @@
  * would see no error and simply appear in no peer list. The problem is also shown in the node's status until some peer
  * reaches it.
  */
-import { setTimeout as delay } from "node:timers/promises";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { Report } from "../../platform/lifecycle/node-state.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { peerText } from "../../platform/outgoing/errors.ts";
+import { background } from "../../platform/scheduling/background.ts";
 import { PROBE } from "../../protocol/probe.ts";
 import type { PeerLinks } from "../peers/peer-links.ts";
 
@@ -68,7 +68,7 @@ export class OwnAddress implements Component {
   async #run(signal: AbortSignal): Promise<void> {
     const { firstMs, nextMs } = this.#parts.pauses ?? PAUSES;
     for (let isAnswered = false; !signal.aborted; ) {
-      await delay(isAnswered ? nextMs : firstMs, undefined, { signal, ref: false }).catch(() => undefined);
+      await background.pause(isAnswered ? nextMs : firstMs, { signal, ref: false }).catch(() => undefined);
       // Failing peers are reported by the probes.
       if (!signal.aborted) isAnswered = await this.#ask(signal).catch(() => false);
     }

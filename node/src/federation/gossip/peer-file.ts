@@ -7,6 +7,7 @@ import { NodeIdSchema } from "../../contract/documents.ts";
 import { PeerRouteSchema, TrustLevelSchema } from "../../contract/federation-reports.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { writeDurably } from "../../platform/files/durable-file.ts";
+import { background, type Timer } from "../../platform/scheduling/background.ts";
 import { checkPeerRecord, SignedPeerRecordSchema } from "../../protocol/peer-record.ts";
 import type { PeerEntry, PeerTable } from "../peers/peer-table.ts";
 
@@ -64,7 +65,7 @@ export class PeerFile {
   readonly #file: string;
   readonly #kept: () => readonly PeerEntry[];
   readonly #failed: (error: unknown) => void;
-  #timer: NodeJS.Timeout | undefined;
+  #timer: Timer | undefined;
   #writing: Promise<void> = Promise.resolve();
 
   constructor(dataDir: string, table: PeerTable, failed: (error: unknown) => void) {
@@ -82,12 +83,11 @@ export class PeerFile {
 
   #scheduleWrite(): void {
     if (this.#timer !== undefined) return;
-    this.#timer = setTimeout(() => this.#write(), WRITE_AFTER_MS);
-    this.#timer.unref();
+    this.#timer = background.after(WRITE_AFTER_MS, () => this.#write(), { ref: false });
   }
 
   #write(): void {
-    clearTimeout(this.#timer);
+    this.#timer?.cancel();
     this.#timer = undefined;
     this.#writing = this.#writing.then(() => writeDurably(this.#file, fileText(this.#kept()))).catch(this.#failed);
   }

@@ -2,6 +2,7 @@
  * Calls back when a peer's trust period ends. The trust document does not change then, so nothing else would notice.
  */
 import type { TrustDocument } from "../../contract/documents.ts";
+import { background } from "../../platform/scheduling/background.ts";
 import { nextExpiryMs } from "./trust.ts";
 
 /**
@@ -20,9 +21,8 @@ export interface ExpiryClock {
 export const SYSTEM_EXPIRY_CLOCK: ExpiryClock = {
   nowMs: () => Date.now(),
   after: (delayMs, callback) => {
-    const timer = setTimeout(callback, delayMs);
-    timer.unref();
-    return () => clearTimeout(timer);
+    const timer = background.after(delayMs, callback, { ref: false });
+    return () => timer.cancel();
   },
 };
 

@@ -2,6 +2,7 @@
 import type { Duplex } from "node:stream";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
+import { background, type Timer } from "../../platform/scheduling/background.ts";
 import { type Backoff, backoffMs } from "../../platform/scheduling/backoff.ts";
 import { type ControlMessage, REVERSE } from "../../protocol/reverse.ts";
 import { ControlConnection } from "./control-connection.ts";
@@ -50,7 +51,7 @@ export class OutgoingControl {
   /** Whether the host kept the last connection; `undefined` before the first. */
   #isNeeded: boolean | undefined;
   #control: ControlConnection | undefined;
-  #timer: NodeJS.Timeout | undefined;
+  #timer: Timer | undefined;
   #failures = 0;
 
   /** @param hostCount - to how many hosts this node offers a control connection */
@@ -83,14 +84,14 @@ export class OutgoingControl {
 
   stop(): void {
     this.#stopping.abort();
-    clearTimeout(this.#timer);
+    this.#timer?.cancel();
     this.#control?.close();
   }
 
   #wait(state: "waiting" | "released", ms: number): void {
     this.#state = state;
-    clearTimeout(this.#timer);
-    if (!this.#stopping.signal.aborted) this.#timer = setTimeout(() => void this.#attempt(), ms).unref();
+    this.#timer?.cancel();
+    if (!this.#stopping.signal.aborted) this.#timer = background.after(ms, () => void this.#attempt(), { ref: false });
   }
 
   async #attempt(): Promise<void> {

@@ -3,7 +3,6 @@
  * reports status.
  */
 
-import { setTimeout as delay } from "node:timers/promises";
 import { AccessPolicy } from "../../archive/access.ts";
 import type {
   BlobContents,
@@ -23,6 +22,7 @@ import { dataFiles } from "../../platform/config/data-files.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
+import { background } from "../../platform/scheduling/background.ts";
 import type { CollectionAccess } from "../../protocol/sync-messages.ts";
 import type { Bans } from "../peers/bans.ts";
 import type { PeerCalls } from "../peers/peer-calls.ts";
@@ -210,8 +210,8 @@ export function createSync(parts: SyncParts): Sync {
       await stopped.load();
       isStarted = true;
       follower.start();
-      const background = { ...parts, ...throttles, items, changes, mirrors, puller, peerLists };
-      checking = runBackgroundTasks(background, copies, lifetime.signal);
+      const taskParts = { ...parts, ...throttles, items, changes, mirrors, puller, peerLists };
+      checking = runBackgroundTasks(taskParts, copies, lifetime.signal);
     },
     stop: async () => {
       lifetime.abort(new DOMException("the node is stopping", "AbortError"));
@@ -402,7 +402,7 @@ function createPuller(parts: PullerParts): { readonly puller: Puller; readonly i
     get nodeId() {
       return parts.signer().nodeId;
     },
-    sleep: (ms: number, signal: AbortSignal) => delay(ms, undefined, { signal }),
+    sleep: (ms: number, signal: AbortSignal) => background.pause(ms, { signal }),
     blamed: (hash: string, blamed: Blamed) => blame(parts, hash, blamed),
     left: (hash: string, peer: string, error: unknown) =>
       logger.info({ err: error, hash, peer }, "the download continues without this peer"),

@@ -4,6 +4,7 @@
  */
 import { stat } from "node:fs/promises";
 import type { Component } from "../lifecycle/component.ts";
+import { background, type Timer } from "../scheduling/background.ts";
 
 const POLL_MS = 5_000;
 
@@ -24,7 +25,7 @@ export class FileWatcher implements Component {
   readonly #pollMs: number;
   readonly #seen = new Map<WatchedFiles, string>();
   #stopped = new AbortController();
-  #timer: NodeJS.Timeout | undefined;
+  #timer: Timer | undefined;
   #poll: Promise<void> = Promise.resolve();
 
   constructor(
@@ -44,16 +45,19 @@ export class FileWatcher implements Component {
 
   async stop(): Promise<void> {
     this.#stopped.abort();
-    clearTimeout(this.#timer);
+    this.#timer?.cancel();
     await this.#poll;
   }
 
   #schedule(): void {
     if (this.#stopped.signal.aborted || this.#watched.length === 0) return;
-    this.#timer = setTimeout(() => {
-      this.#poll = this.#pollAll().then(() => this.#schedule());
-    }, this.#pollMs);
-    this.#timer.unref();
+    this.#timer = background.after(
+      this.#pollMs,
+      () => {
+        this.#poll = this.#pollAll().then(() => this.#schedule());
+      },
+      { ref: false },
+    );
   }
 
   /** Polls all files together, so that an idle node wakes up once rather than once per file. */

@@ -3,6 +3,9 @@
  * of them, V8 rejects the compiled code of Node's own modules, and each thread that starts from then on takes 30 ms longer.
  */
 import { setFlagsFromString } from "node:v8";
+import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
+
+const KEPT = "archive-node/engine-flags-kept";
 
 /** The threads that every node needs are running by then. */
 const STARTED_MS = 5_000;
@@ -17,5 +20,10 @@ export function tuneEngineForFiles(): void {
  * reaches them, and a search for a common word would take a third longer.
  */
 export function tuneEngineForSearch(): void {
-  setFlagsFromString("--no-maglev-inlining");
+  if (getEnvironmentData(KEPT) !== true) setFlagsFromString("--no-maglev-inlining");
+}
+
+/** For a process that runs many short-lived nodes: their search threads must not slow down the start of all later threads. */
+export function keepEngineFlags(): void {
+  setEnvironmentData(KEPT, true);
 }

@@ -1,9 +1,13 @@
 /** JSON lines on standard error; messages are constant, data is in keys. */
-import { type Logger as PinoLogger, pino } from "pino";
+import { type DestinationStream, type Logger as PinoLogger, pino } from "pino";
 
 export type Logger = PinoLogger;
 
-export function createLogger(level: "debug" | "info" | "warn" | "error", name: string): Logger {
+export function createLogger(
+  level: "debug" | "info" | "warn" | "error",
+  name: string,
+  destination: DestinationStream = pino.destination({ fd: 2, sync: true }),
+): Logger {
   return pino(
     {
       level,
@@ -11,7 +15,7 @@ export function createLogger(level: "debug" | "info" | "warn" | "error", name: s
       timestamp: pino.stdTimeFunctions.isoTime,
       formatters: { level: (label) => ({ level: label }) },
     },
-    pino.destination({ fd: 2, sync: true }),
+    destination,
   );
 }
 

@@ -10,7 +10,15 @@ const RESOLUTION_MS = 200;
 /** Interval of the library's own event loop metric, which cannot be disabled. Each sample wakes the process. */
 const LIBRARY_RESOLUTION_MS = 2_000;
 
+/** Their observers cannot be stopped. One set for each registry would keep every stopped node in memory. */
+let processMetrics: Registry | undefined;
+
 export function createRegistry(): Registry {
+  processMetrics ??= observeProcess();
+  return Registry.merge([processMetrics]);
+}
+
+function observeProcess(): Registry {
   const registry = new Registry();
   collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: LIBRARY_RESOLUTION_MS });
   const delay = monitorEventLoopDelay({ resolution: RESOLUTION_MS });

@@ -1,5 +1,6 @@
 /** Runs one task on a schedule and on request. Its runs never overlap. */
-import { type Clock, SYSTEM_CLOCK } from "../lifecycle/deadline.ts";
+import type { Clock } from "../lifecycle/deadline.ts";
+import { background } from "./background.ts";
 import type { Schedule } from "./schedule.ts";
 import { Timetable } from "./timetable.ts";
 
@@ -28,7 +29,11 @@ interface SchedulerClock extends Pick<Clock, "after"> {
   readonly random: () => number;
 }
 
-export const WALL_CLOCK: SchedulerClock = { after: SYSTEM_CLOCK.after, nowMs: () => Date.now(), random: Math.random };
+export const WALL_CLOCK: SchedulerClock = {
+  after: (delayMs, task) => background.after(delayMs, task).cancel,
+  nowMs: () => Date.now(),
+  random: Math.random,
+};
 
 export class Scheduler {
   readonly #task: ScheduledTask;

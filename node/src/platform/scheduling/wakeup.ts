@@ -1,5 +1,6 @@
 /** Lets one loop sleep without a timer until it has work. A wake-up that comes before the wait is not lost. */
 import { untilAborted } from "../lifecycle/unless-aborted.ts";
+import { background } from "./background.ts";
 
 export class Wakeup {
   #woken = Promise.withResolvers<void>();
@@ -8,8 +9,9 @@ export class Wakeup {
 
   /** Also resolves when the signal aborts, and after `atMostMs`. */
   async wait(signal: AbortSignal, atMostMs?: number): Promise<void> {
-    using _timer = atMostMs === undefined ? undefined : setTimeout(this.wake, atMostMs).unref();
+    const timer = atMostMs === undefined ? undefined : background.after(atMostMs, this.wake, { ref: false });
     await untilAborted(this.#woken.promise, signal);
+    timer?.cancel();
     this.#woken = Promise.withResolvers();
   }
 }

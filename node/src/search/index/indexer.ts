@@ -263,13 +263,15 @@ export class Indexer {
   #watch(worker: Worker, beat: Int32Array, onHang: (error: Error) => void): NodeJS.Timeout {
     const { stallMs } = this.#options;
     let last = Atomics.load(beat, 0);
-    let sinceMs = performance.now();
+    // Not `performance.now`: a test network advances it, while the thread beats in real time.
+    const uptimeMs = (): number => process.uptime() * 1_000;
+    let sinceMs = uptimeMs();
     const timer = setInterval(() => {
       const now = Atomics.load(beat, 0);
-      if (now !== last) sinceMs = performance.now();
+      if (now !== last) sinceMs = uptimeMs();
       last = now;
       const limitMs = now === 0 ? Math.max(stallMs, START_MS) : stallMs;
-      if (performance.now() - sinceMs < limitMs) return;
+      if (uptimeMs() - sinceMs < limitMs) return;
       onHang(new FullTextError("WORKER_LOST", { reason: `unresponsive for ${Math.round(limitMs / 1_000)} s` }));
       void worker.terminate();
     }, heartbeatMs(stallMs));

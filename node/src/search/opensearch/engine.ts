@@ -3,11 +3,11 @@
  * verified and whenever OpenSearch fails. It is deleted only when the configuration says so and OpenSearch serves.
  */
 import { existsSync } from "node:fs";
-import { setTimeout as delay } from "node:timers/promises";
 import type { CaptureIndex } from "../../archive/catalog/capture-index.ts";
 import type { AdminOpenSearch, OpenSearchConfig } from "../../contract/opensearch.ts";
 import type { Report } from "../../platform/lifecycle/node-state.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
+import { background } from "../../platform/scheduling/background.ts";
 import { type FullTextEngine, type Indexing, Progress } from "../engine.ts";
 import type { ExportOptions, ExportState } from "../index/indexer.ts";
 import { removeDatabase } from "../index/schema.ts";
@@ -243,7 +243,7 @@ export class OpenSearchEngine {
         if (!signal.aborted) this.#parts.logger.warn({ err: error }, "could not check the full-text indexes");
       }
       this.#report();
-      await delay(PROBE_EVERY_MS, undefined, { signal: AbortSignal.any([signal, this.#wake.signal]) }).catch(() => {});
+      await background.pause(PROBE_EVERY_MS, { signal: AbortSignal.any([signal, this.#wake.signal]) }).catch(() => {});
     }
   }
 

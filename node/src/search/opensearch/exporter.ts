@@ -2,8 +2,8 @@
  * Copies the changes of the ledger to OpenSearch, verifies the copy, and switches searches to it. Every step can be repeated, and all
  * state is in the ledger or in OpenSearch, so the process may be killed at any point. A failed step is retried without limit.
  */
-import { setTimeout as delay } from "node:timers/promises";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
+import { background } from "../../platform/scheduling/background.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";
 import type { ExportState, IndexerEvent } from "../index/indexer.ts";
 import type { Change, Ledger } from "../index/ledger.ts";
@@ -259,4 +259,4 @@ function nextBulk(ledger: Ledger): { readonly changes: readonly Change[]; readon
   return { changes, lines: Buffer.concat(parts) };
 }
 
-const pause = (ms: number, signal: AbortSignal): Promise<void> => delay(ms, undefined, { signal }).catch(() => {});
+const pause = (ms: number, signal: AbortSignal): Promise<void> => background.pause(ms, { signal }).catch(() => {});

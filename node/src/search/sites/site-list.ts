@@ -2,7 +2,6 @@
  * Lists the sites of collections. Each member of an archive derives them from its catalog: in the background once no files
  * have arrived for a moment, and whenever a reader asks. Without recent readers, the thread ends when idle.
  */
-import { setTimeout as pause } from "node:timers/promises";
 import { isDarkCopy } from "../../archive/access.ts";
 import type { LocationSettings } from "../../archive/locations/file-locations.ts";
 import type {
@@ -18,6 +17,7 @@ import type { Hiding } from "../../archive/withdrawals/hidden-captures.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { SiteSetting } from "../../contract/settings/sites.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
+import { background } from "../../platform/scheduling/background.ts";
 import { THREAD_IDLE_MS, WorkerCalls } from "../../platform/threads/worker-calls.ts";
 import { removeDatabase } from "../index/schema.ts";
 import type { ViewInput } from "./site-view.ts";
@@ -107,7 +107,7 @@ export class SiteList implements SiteListService {
       const found = await this.#read(collection, (view) => this.#thread.call("find", { view, host }, signal));
       if (!found?.isPending || waitedMs >= PENDING_MS) return { site: found?.site, isUpdating: !!found?.isUpdating };
       const delayMs = 3 + waitedMs / 2;
-      await pause(delayMs, undefined, { signal });
+      await background.pause(delayMs, { signal });
       waitedMs += delayMs;
     }
   }
@@ -174,7 +174,7 @@ export class SiteList implements SiteListService {
   async #quietPosition(signal: AbortSignal): Promise<number> {
     let position = await this.#parts.catalogPosition(signal);
     for (let checks = 0, before = -1; position !== before && checks < MAX_CHECKS; checks += 1) {
-      await pause(QUIET_MS, undefined, { signal });
+      await background.pause(QUIET_MS, { signal });
       before = position;
       position = await this.#parts.catalogPosition(signal);
     }
@@ -188,7 +188,7 @@ export class SiteList implements SiteListService {
       .filter((config) => !isDarkCopy(config))
       .map((config) => this.#viewOf(config));
     await this.#thread.call("update", views, signal);
-    while (await this.#thread.call("isRunning", undefined, signal)) await pause(POLL_MS, undefined, { signal });
+    while (await this.#thread.call("isRunning", undefined, signal)) await background.pause(POLL_MS, { signal });
   }
 
   /** Lets the counting that readers have caused finish; the thread then becomes idle. */

@@ -27,26 +27,44 @@ import type { Input } from "./declarations/all-commands.ts";
 const DRAIN_MS = 40_000;
 const STOP_MS = 15_000;
 
+/** What a node needs from the process that runs it. */
+export interface Host {
+  readonly stop: AbortSignal;
+  /** Receives the text for standard output each time that the node is ready. */
+  readonly ready: (announcement: string) => void;
+  /** Receives the log instead of standard error. */
+  readonly log?: { readonly write: (line: string) => void };
+}
+
 export async function serve(options: Input<"serve">): Promise<number> {
-  const loaded = await loadConfig(options);
-  const logger = createLogger(loaded.config.logLevel, loaded.config.name);
-  const live = new LiveConfig(loaded, options, logger);
-  const stop = stopSignal();
   releaseMemoryWhenIdle();
   tuneEngineForFiles();
+  const ready = (announcement: string): void => {
+    // Otherwise Node keeps the cache in memory until it exits, and a node that is killed never writes it.
+    flushCompileCache();
+    process.stdout.write(announcement);
+  };
+  await serveUntilStopped(options, { stop: stopSignal(), ready });
+  return EXIT_CODES.ok;
+}
+
+export async function serveUntilStopped(options: Input<"serve">, host: Host): Promise<void> {
+  const { stop, log } = host;
+  const loaded = await loadConfig(options);
+  const logger = createLogger(loaded.config.logLevel, loaded.config.name, log);
+  const live = new LiveConfig(loaded, options, logger);
   await using ports = new KeptPorts(logger, stop);
   while (!stop.aborted) {
     try {
-      await run({ ...(await assumeRole(live.loaded, ports)), ...(live.isWatched && { ports }) }, live, logger, stop);
+      await run({ ...(await assumeRole(live.loaded, ports)), ...(live.isWatched && { ports }) }, live, logger, host);
     } catch (error) {
       if (!live.revert(error)) throw error;
     }
   }
-  return EXIT_CODES.ok;
 }
 
 /** Runs the node until the process stops or the node must be recreated. */
-async function run(loaded: Role, live: LiveConfig, logger: Logger, stop: AbortSignal): Promise<void> {
+async function run(loaded: Role, live: LiveConfig, logger: Logger, { stop, ready }: Host): Promise<void> {
   const { primary, outgoing } = loaded.config;
   useOutgoingConfig(outgoing);
   const proxies = proxiesInUse();
@@ -74,9 +92,7 @@ async function run(loaded: Role, live: LiveConfig, logger: Logger, stop: AbortSi
   }
   live.started();
   if (node.state.phase === "Starting") node.state.setPhase("Serving");
-  // Otherwise Node keeps the cache in memory until it exits, and a node that is killed never writes it.
-  flushCompileCache();
-  announce(loaded, node, logger);
+  announce(loaded, node, logger, ready);
   await aborted(ending);
   if (node.outdated.aborted) {
     // Accepting another file now would fork the archive's journal.
@@ -94,7 +110,8 @@ async function run(loaded: Role, live: LiveConfig, logger: Logger, stop: AbortSi
 }
 
 /** Prints the ready line with the address, the node id and the options for `curl`. */
-function announce(loaded: LoadedConfig, node: Node, logger: Logger): void {
+function announce(loaded: LoadedConfig, node: Node, logger: Logger, ready: Host["ready"]): void {
+  const lines: string[] = [];
   const { nodeId } = node.identity.keys();
   const web = node.webAt();
   const caFile = certificateFile(loaded.config.files.keys);
@@ -103,14 +120,15 @@ function announce(loaded: LoadedConfig, node: Node, logger: Logger): void {
   if (loaded.embedded && web !== undefined) {
     const origin = loaded.config.publicUrl ?? `http://${displayAddress(web)}`;
     const link = `${origin}/login?code=${node.logins.newCode()}`;
-    process.stdout.write(`To log in with a browser, open this link within 10 minutes. It works once:\n  ${link}\n`);
+    lines.push(`To log in with a browser, open this link within 10 minutes. It works once:\n  ${link}\n`);
   }
   const replayMode = configuredHosts(loaded.config).modeOf(true);
   // Without a public address, readers are usually on this machine, where each site has its own host.
-  if (loaded.embedded && loaded.config.publicUrl !== undefined) process.stdout.write(`${REPLAY_ADVICE[replayMode]}\n`);
-  process.stdout.write(
+  if (loaded.embedded && loaded.config.publicUrl !== undefined) lines.push(`${REPLAY_ADVICE[replayMode]}\n`);
+  lines.push(
     `archive-node ready url=https://${displayAddress(node.boundTo())} node=${nodeId} cacert=${caFile} token=${node.identity.tokenFile}${web === undefined ? "" : ` web=http://${displayAddress(web)}`}\n`,
   );
+  ready(lines.join(""));
   logger.info({ nodeId, listen: node.boundTo(), replayMode }, "node started");
 }
 

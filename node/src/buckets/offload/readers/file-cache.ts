@@ -6,7 +6,6 @@
 import { randomUUID } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { setTimeout as pause } from "node:timers/promises";
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { READ_ONLY } from "../../../archive/bucket/access.ts";
 import type { Bucket } from "../../../archive/bucket/bucket.ts";
@@ -18,6 +17,7 @@ import { dataFiles } from "../../../platform/config/data-files.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
+import { background } from "../../../platform/scheduling/background.ts";
 import { backoffMs } from "../../../platform/scheduling/backoff.ts";
 import { downloadVerified } from "../download-verified.ts";
 import { evictFiles } from "../evict-files.ts";
@@ -73,7 +73,7 @@ export class FileCache implements Component {
         if (!signal.aborted) logger.warn({ err: error }, "the file cache could not be updated");
         return true;
       });
-      await pause(PAUSE.firstMs, undefined, { signal }).catch(() => undefined);
+      await background.pause(PAUSE.firstMs, { signal }).catch(() => undefined);
       const due = AbortSignal.timeout(isUnfinished ? backoffMs(PAUSE, retries) : PAUSE.maxMs);
       const hasChanged = await untilAborted(changed, AbortSignal.any([signal, due]));
       retries = hasChanged === true ? 1 : retries + 1;

@@ -7,7 +7,6 @@ import { createReadStream } from "node:fs";
 import { rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import { createInterface } from "node:readline";
-import { setTimeout as pause } from "node:timers/promises";
 import { createGunzip } from "node:zlib";
 import { READ_ONLY } from "../../../archive/bucket/access.ts";
 import { BucketError } from "../../../archive/bucket/errors.ts";
@@ -25,6 +24,7 @@ import { writeDurably } from "../../../platform/files/durable-file.ts";
 import { syncFolder } from "../../../platform/files/folder-sync.ts";
 import type { Report } from "../../../platform/lifecycle/node-state.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
+import { background } from "../../../platform/scheduling/background.ts";
 import { backoffMs } from "../../../platform/scheduling/backoff.ts";
 import { downloadVerified } from "../download-verified.ts";
 import { OffloadError, reasonOf } from "../errors.ts";
@@ -68,7 +68,7 @@ export async function restoreSnapshot(parts: RestoreSnapshotParts, signal: Abort
       logger.warn({ err: error }, "could not restore an index snapshot");
       await discardUnfinished(dataDir);
     }
-    await pause(backoffMs(RETRY, failures), undefined, { signal });
+    await background.pause(backoffMs(RETRY, failures), { signal });
   }
   note(undefined);
 }

@@ -3,7 +3,6 @@
  * on the volume names it; all other objects below `snapshots/` are left over and are deleted, also after a crash.
  */
 
-import { setTimeout as pause } from "node:timers/promises";
 import packageJson from "../../../../package.json" with { type: "json" };
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { openBucket } from "../../../archive/bucket/open-bucket.ts";
@@ -16,6 +15,7 @@ import { readIfExists, writeDurably } from "../../../platform/files/durable-file
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
+import { background } from "../../../platform/scheduling/background.ts";
 import { backoffMs } from "../../../platform/scheduling/backoff.ts";
 import { reasonOf } from "../errors.ts";
 import { readOffloadState } from "../offloading.ts";
@@ -117,7 +117,7 @@ export class IndexSnapshots implements Component, SnapshotSource {
         (waits) => this.#succeeded(waits),
         (error: unknown) => this.#failed(error, signal),
       );
-      await pause(PAUSE.shortestMs, undefined, { signal }).catch(() => undefined);
+      await background.pause(PAUSE.shortestMs, { signal }).catch(() => undefined);
       if (!isWaiting) await untilAborted(changed, AbortSignal.any([signal, AbortSignal.timeout(PAUSE.idleMs)]));
     }
   }
@@ -134,7 +134,7 @@ export class IndexSnapshots implements Component, SnapshotSource {
     this.#failure = reasonOf(error);
     this.#parts.logger.warn({ err: error }, "index snapshots in the bucket could not be updated");
     this.#failures += 1;
-    await pause(backoffMs(RETRY, this.#failures), undefined, { signal }).catch(() => undefined);
+    await background.pause(backoffMs(RETRY, this.#failures), { signal }).catch(() => undefined);
     return true;
   }
 
@@ -188,7 +188,7 @@ export class IndexSnapshots implements Component, SnapshotSource {
     const untilSent = async (sequence: number): Promise<void> => {
       const limit = AbortSignal.timeout(SENDING_MS);
       while (!limit.aborted && !(await this.#isSent(sequence, signal))) {
-        await pause(PAUSE.shortestMs, undefined, { signal });
+        await background.pause(PAUSE.shortestMs, { signal });
       }
     };
     const snapshot = await writeSnapshot({ dataDir: config.dataDir, bucket, folder, services, untilSent }, signal);

@@ -1,5 +1,6 @@
 /** Lets the participants of a campaign connect to each other, although each trusts only its owner. */
 import { isDeepStrictEqual } from "node:util";
+import { background, type Timer } from "../../../platform/scheduling/background.ts";
 import type { CampaignDefinitions } from "./interfaces.ts";
 
 type Addresses = ReadonlyMap<string, readonly string[]>;
@@ -17,7 +18,7 @@ export function followGuests(
   admit: (guests: Addresses) => void,
 ): () => void {
   let admitted: Addresses = new Map();
-  let timer: NodeJS.Timeout | undefined;
+  let timer: Timer | undefined;
   const named = (): Addresses =>
     new Map(
       campaigns
@@ -34,15 +35,19 @@ export function followGuests(
     const present = named();
     use(new Map([...admitted, ...present]));
     if (admitted.size === present.size) return;
-    timer ??= setTimeout(() => {
-      timer = undefined;
-      use(named());
-    }, LINGER_MS).unref();
+    timer ??= background.after(
+      LINGER_MS,
+      () => {
+        timer = undefined;
+        use(named());
+      },
+      { ref: false },
+    );
   };
   const unsubscribe = campaigns.onChange(follow);
   follow();
   return () => {
     unsubscribe();
-    clearTimeout(timer);
+    timer?.cancel();
   };
 }

@@ -1,5 +1,6 @@
 /** The reports of one campaign at this archive, and the polls by which it follows the other members. */
 import { isDeepStrictEqual } from "node:util";
+import { background, type Timer } from "../../../platform/scheduling/background.ts";
 import type { MemberStatus } from "../../../protocol/campaign-reports.ts";
 import type { HeldCampaign } from "../definitions/interfaces.ts";
 import type { HeardStatus } from "../progress/reports.ts";
@@ -46,8 +47,8 @@ export class CampaignExchange {
   #revision = 0;
   #isLoaded = false;
   #isCaughtUp = false;
-  #catchingUp: NodeJS.Timeout | undefined;
-  #acknowledging: NodeJS.Timeout | undefined;
+  #catchingUp: Timer | undefined;
+  #acknowledging: Timer | undefined;
 
   constructor(held: HeldCampaign, parts: ExchangeParts) {
     this.#parts = parts;
@@ -68,7 +69,8 @@ export class CampaignExchange {
       held: () => this.#held,
       outdated: () => this.own.renew(),
       progressed: (isFirst) => {
-        this.#catchingUp?.refresh();
+        this.#catchingUp?.cancel();
+        this.#catchingUp &&= background.after(CATCH_UP_MS, this.#caughtUp, { ref: false });
         if (isFirst) this.#askForAll();
       },
     });
@@ -127,7 +129,7 @@ export class CampaignExchange {
   follow(members: readonly string[]): void {
     this.endPolls(members);
     for (const peer of members) if (peer !== this.#nodeId() && !this.#polls.has(peer)) this.#poll(peer);
-    if (!this.#isCaughtUp) this.#catchingUp ??= setTimeout(this.#caughtUp, CATCH_UP_MS).unref();
+    if (!this.#isCaughtUp) this.#catchingUp ??= background.after(CATCH_UP_MS, this.#caughtUp, { ref: false });
     this.#polled();
   }
 
@@ -144,7 +146,7 @@ export class CampaignExchange {
     const last = this.heard().get(this.#nodeId())?.status;
     if (last !== undefined) this.publish({ ...last, state: "left", claims: [] });
     this.endPolls();
-    clearTimeout(this.#catchingUp);
+    this.#catchingUp?.cancel();
     this.#catchingUp = undefined;
     this.#isCaughtUp = false;
   }
@@ -173,8 +175,8 @@ export class CampaignExchange {
     const { claims } = this.own;
     if (!this.own.publish(status)) return;
     if (claims !== this.own.claims) {
-      clearTimeout(this.#acknowledging);
-      this.#acknowledging = setTimeout(this.#changed, ACKNOWLEDGEMENT_MS + 10).unref();
+      this.#acknowledging?.cancel();
+      this.#acknowledging = background.after(ACKNOWLEDGEMENT_MS + 10, this.#changed, { ref: false });
     }
     this.#changed();
   }
@@ -185,7 +187,7 @@ export class CampaignExchange {
 
   async stop(): Promise<void> {
     this.endPolls();
-    for (const timer of [this.#catchingUp, this.#acknowledging]) clearTimeout(timer);
+    for (const timer of [this.#catchingUp, this.#acknowledging]) timer?.cancel();
     await Promise.all([...this.#running, this.own.stop()]);
     await Promise.all([this.logs.settled(), this.statuses.stop()]);
   }
@@ -208,7 +210,7 @@ export class CampaignExchange {
   };
 
   readonly #caughtUp = (): void => {
-    clearTimeout(this.#catchingUp);
+    this.#catchingUp?.cancel();
     this.#catchingUp = undefined;
     this.#isCaughtUp = true;
     this.#changed();

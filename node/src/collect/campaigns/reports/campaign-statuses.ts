@@ -1,4 +1,6 @@
 /** The latest status of each member of one campaign, and its lease. Clocks of different nodes are never compared. */
+
+import { background, type Timer } from "../../../platform/scheduling/background.ts";
 import { backoffMs } from "../../../platform/scheduling/backoff.ts";
 import {
   compareReports,
@@ -34,7 +36,7 @@ interface Saving {
   /** Of the stored status. */
   terms: string;
   writes: number;
-  timer?: NodeJS.Timeout | undefined;
+  timer?: Timer | undefined;
 }
 
 /** A member whose status changes all the time must not fill the journal. The first few changes are stored at once. */
@@ -51,7 +53,7 @@ export class CampaignStatuses {
   readonly #known = new Map<string, Known>();
   readonly #saving = new Map<string, Saving>();
   #writes: Promise<void> = Promise.resolve();
-  #expiry: NodeJS.Timeout | undefined;
+  #expiry: Timer | undefined;
 
   constructor(parts: StatusesParts) {
     this.#parts = parts;
@@ -82,7 +84,7 @@ export class CampaignStatuses {
     const saving = this.#saving.get(member) ?? { terms: "", writes: 0 };
     this.#saving.set(member, saving);
     if (saving.terms === termsOf(status.signed)) return;
-    saving.timer ??= setTimeout(() => this.#save(member), backoffMs(SAVING, saving.writes)).unref();
+    saving.timer ??= background.after(backoffMs(SAVING, saving.writes), () => this.#save(member), { ref: false });
   }
 
   /** @param after - only a status that has arrived after this revision */
@@ -101,19 +103,19 @@ export class CampaignStatuses {
 
   /** Call it when the length of leases may have changed. */
   watchLeases(): void {
-    clearTimeout(this.#expiry);
+    this.#expiry?.cancel();
     const left = Array.from(this.#known.values(), (known) => this.#leaseLeft(known)).filter((ms) => ms > 0);
     if (left.length === 0) return;
     const expire = (): void => {
       this.watchLeases();
       this.#parts.expired();
     };
-    this.#expiry = setTimeout(expire, Math.min(...left) + 1).unref();
+    this.#expiry = background.after(Math.min(...left) + 1, expire, { ref: false });
   }
 
   /** Stores what is waiting for that. */
   async stop(): Promise<void> {
-    clearTimeout(this.#expiry);
+    this.#expiry?.cancel();
     for (const member of this.#saving.keys()) this.#save(member);
     await this.#writes;
   }
@@ -140,7 +142,7 @@ export class CampaignStatuses {
   #save(member: string): void {
     const [saving, signed] = [this.#saving.get(member), this.#known.get(member)?.status.signed];
     if (saving === undefined || signed === undefined) return;
-    clearTimeout(saving.timer);
+    saving.timer?.cancel();
     saving.timer = undefined;
     if (saving.terms === termsOf(signed)) return;
     saving.terms = termsOf(signed);

@@ -1,5 +1,6 @@
 /** Keeps an exchange of reports for each campaign that is held here, and deletes the reports of those that are gone. */
 import { PeerWatches } from "../../../federation/mirrors/records/peer-watches.ts";
+import { background, type Timer } from "../../../platform/scheduling/background.ts";
 import type { LogEntry, MemberStatus } from "../../../protocol/campaign-reports.ts";
 import { type DefinitionStore, isOwn, keyOf, ownRef } from "../definitions/definition-store.ts";
 import { refOf } from "../definitions/follower.ts";
@@ -24,7 +25,7 @@ interface Open {
   readonly exchange: CampaignExchange;
   readonly loaded: Promise<void>;
   /** Set when the campaign is no longer held. */
-  leaving?: NodeJS.Timeout | undefined;
+  leaving?: Timer | undefined;
 }
 
 /** The others fetch the last results of an archive that leaves, and its status, while they are still its guests. */
@@ -112,7 +113,7 @@ export class HeldReports implements CampaignReports {
     for (const [key, open] of this.#open) if (!all.has(key)) this.#leave(key, open);
     for (const [key, held] of all) {
       const open = this.#open.get(key) ?? this.#begin(key, held);
-      clearTimeout(open.leaving);
+      open.leaving?.cancel();
       open.leaving = undefined;
       open.exchange.update(held);
       this.#follow(open);
@@ -133,7 +134,7 @@ export class HeldReports implements CampaignReports {
         this.#follow(open);
       } catch (error) {
         this.#close(key, open);
-        setTimeout(this.#update, RELOAD_MS).unref();
+        background.after(RELOAD_MS, this.#update, { ref: false });
         throw error;
       }
     };
@@ -154,12 +155,12 @@ export class HeldReports implements CampaignReports {
       this.#close(key, open);
       void this.#inTurn(() => this.#deleteUnused());
     };
-    open.leaving = setTimeout(end, LINGER_MS).unref();
+    open.leaving = background.after(LINGER_MS, end, { ref: false });
     open.exchange.leave();
   }
 
   #close(key: string, open: Open): void {
-    clearTimeout(open.leaving);
+    open.leaving?.cancel();
     if (this.#open.get(key) === open) this.#open.delete(key);
     this.server.revise();
     void this.#inTurn(() => open.exchange.stop());

@@ -1,6 +1,6 @@
 /** Follows the reports that one other member has of one campaign. */
-import { setTimeout as pause } from "node:timers/promises";
 import type { PeerWatches } from "../../../federation/mirrors/records/peer-watches.ts";
+import { background } from "../../../platform/scheduling/background.ts";
 import { type Backoff, backoffMs } from "../../../platform/scheduling/backoff.ts";
 import type { ReportIntake } from "./report-intake.ts";
 
@@ -62,7 +62,7 @@ export class MemberPoll {
       await this.#pull(signal);
       if (signal.aborted) return;
       this.#parts.polled();
-      const rest = (ms: number) => pause(ms, undefined, { signal }).catch(() => undefined);
+      const rest = (ms: number) => background.pause(ms, { signal }).catch(() => undefined);
       await rest(this.#failures === 0 ? PAUSE_MS : RETRY.firstMs);
       const woken = this.#waiting.signal;
       // A failed wait is followed by a request, which shows whether the peer can be reached.
@@ -89,7 +89,7 @@ export class MemberPoll {
   async #wait(signal: AbortSignal): Promise<void> {
     const state = this.#since;
     if (this.#failures > 0 || state === undefined)
-      return pause(backoffMs(RETRY, this.#failures), undefined, { signal });
+      return background.pause(backoffMs(RETRY, this.#failures), { signal });
     for (let isUnchanged = true; isUnchanged; )
       isUnchanged = await this.#parts.watches.isUnchanged(this.#peer, state, signal);
   }

@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { NodeIdentity } from "../../../federation/identity/node-identity.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
+import { background, type Timer } from "../../../platform/scheduling/background.ts";
 import {
   isAhead,
   keyed,
@@ -40,7 +41,7 @@ export class OwnReports {
   readonly #order = new Semaphore();
   #status: MemberStatus | undefined;
   #signedAt = Number.NEGATIVE_INFINITY;
-  #due: { readonly at: number; readonly timer: NodeJS.Timeout } | undefined;
+  #due: { readonly at: number; readonly timer: Timer } | undefined;
   #claims = { version: 0, at: Number.NEGATIVE_INFINITY };
   #isStopped = false;
 
@@ -94,7 +95,7 @@ export class OwnReports {
   /** Signs a change that is still waiting. */
   async stop(): Promise<void> {
     this.#isStopped = true;
-    clearTimeout(this.#due?.timer);
+    this.#due?.timer.cancel();
     const signed = this.#parts.statuses.of(this.#parts.keys().nodeId)?.signed.report.status;
     if (!isDeepStrictEqual(signed, this.#status)) await this.#sign();
     (await this.#order.acquire()).release();
@@ -103,9 +104,9 @@ export class OwnReports {
   #signWithin(sinceLastMs: number): void {
     const at = this.#signedAt + sinceLastMs;
     if (this.#isStopped || (this.#due !== undefined && this.#due.at <= at)) return;
-    clearTimeout(this.#due?.timer);
+    this.#due?.timer.cancel();
     const sign = () => void this.#sign().catch(this.#parts.failed);
-    this.#due = { at, timer: setTimeout(sign, Math.max(0, at - performance.now())).unref() };
+    this.#due = { at, timer: background.after(Math.max(0, at - performance.now()), sign, { ref: false }) };
   }
 
   async #sign(): Promise<void> {

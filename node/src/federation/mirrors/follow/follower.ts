@@ -1,5 +1,4 @@
 /** Follows the entries of mirrors on the primary: one task for each, which watches the owner's record and applies it. */
-import { setTimeout as delay } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { type FollowedEntries, followEntries } from "../../../archive/settings/follow-entries.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
@@ -8,6 +7,7 @@ import type { MirrorSetting } from "../../../contract/settings/mirrors.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import { unlessAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
+import { background } from "../../../platform/scheduling/background.ts";
 import { admittedBy, type CollectionRef, recordRules } from "../../../protocol/collection-record.ts";
 import type { PeerDirectory } from "../../peers/peer-calls.ts";
 import type { CollectionClient, StoredRecord } from "../records/interfaces.ts";
@@ -166,7 +166,7 @@ export class Follower implements Component, FollowedMirrors {
       } catch (error) {
         progress.failure = messageOf(error);
       }
-      await delay(CONFLICT_RETRY_MS, undefined, { signal }).catch(() => undefined);
+      await background.pause(CONFLICT_RETRY_MS, { signal }).catch(() => undefined);
     }
     this.#progress.delete(setting.name);
     this.refresh();

@@ -2,9 +2,9 @@
  * Waits for new records of one collection, or definitions of one campaign: at its owner, and at other holders for as long
  * as the owner gives none.
  */
-import { setTimeout as delay } from "node:timers/promises";
 import { messageOf } from "../../../contract/coded-error.ts";
 import type { MirrorHolder } from "../../../contract/mirror-status.ts";
+import { background } from "../../../platform/scheduling/background.ts";
 import { type Backoff, backoffMs } from "../../../platform/scheduling/backoff.ts";
 import type { PullResult } from "../records/interfaces.ts";
 
@@ -106,7 +106,7 @@ export class RecordWatch {
       this.#parts.changed();
       wait = contact.state === "confirmed";
       failures = wait ? 0 : failures + 1;
-      await delay(wait ? PAUSE_MS : backoffMs(retry, failures), undefined, { signal }).catch(() => undefined);
+      await background.pause(wait ? PAUSE_MS : backoffMs(retry, failures), { signal }).catch(() => undefined);
     }
   }
 

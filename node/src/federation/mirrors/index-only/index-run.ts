@@ -11,6 +11,7 @@ import { DAY_MS } from "../../../contract/time-units.ts";
 import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { Throttle } from "../../../platform/limits/throttle.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
+import { background } from "../../../platform/scheduling/background.ts";
 import { backoffMs } from "../../../platform/scheduling/backoff.ts";
 import { type CollectionRef, recordRules } from "../../../protocol/collection-record.ts";
 import { FILE_INDEX } from "../../../protocol/file-index.ts";
@@ -99,9 +100,9 @@ export class IndexRun {
         return missingReasonOf(error);
       });
       failures = this.#reason === undefined ? 0 : failures + 1;
-      const timer = setTimeout(this.#woken.resolve, failures === 0 ? RETRY.maxMs : backoffMs(RETRY, failures));
+      const timer = background.after(failures === 0 ? RETRY.maxMs : backoffMs(RETRY, failures), this.#woken.resolve);
       await untilAborted(this.#woken.promise, signal);
-      clearTimeout(timer);
+      timer.cancel();
     }
   }
 

@@ -3,7 +3,6 @@
  * moment that a peer asks for it in this process, so a restored archive signs nothing before it has heard its mirrors.
  */
 import { randomBytes } from "node:crypto";
-import { setTimeout as pause } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { COLLECTION_IMAGE } from "../../../archive/collections/collection-images.ts";
@@ -12,6 +11,7 @@ import { messageOf } from "../../../contract/coded-error.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { type Permit, Semaphore } from "../../../platform/limits/semaphore.ts";
+import { background } from "../../../platform/scheduling/background.ts";
 import { blocksOf, type FeedBlock, type FeedEntry, mergedEntries } from "../../../protocol/collection-feed.ts";
 import { type CollectionRecord, type KnownMirror, signCollectionRecord } from "../../../protocol/collection-record.ts";
 import type { NodeKeys } from "../../identity/key-files.ts";
@@ -120,10 +120,10 @@ export class Publisher implements Component {
         });
       }
       if (!signal.aborted) this.#parts.report(problems[0]);
-      await pause(PAUSE_MS, undefined, { signal }).catch(() => undefined);
-      const timer = setTimeout(this.wake, CHECK_MS);
+      await background.pause(PAUSE_MS, { signal }).catch(() => undefined);
+      const timer = background.after(CHECK_MS, this.wake);
       await untilAborted(this.#changed.promise, signal);
-      clearTimeout(timer);
+      timer.cancel();
     }
   }
 

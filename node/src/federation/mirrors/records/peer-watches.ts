@@ -1,6 +1,6 @@
 /** One long poll for each peer, shared by all mirrors that follow it, so that they do not use up its connections. */
-import { setTimeout as pause } from "node:timers/promises";
 import { unlessAborted } from "../../../platform/lifecycle/unless-aborted.ts";
+import { background } from "../../../platform/scheduling/background.ts";
 import type { RecordCalls } from "./record-calls.ts";
 
 interface Watch {
@@ -26,7 +26,7 @@ export class PeerWatches {
     signal.throwIfAborted();
     const watch = this.#watches.get(peer) ?? this.#begin(peer, state);
     // One of the two states is outdated.
-    if (watch.state !== state) return pause(MIN_POLL_MS, false, { signal });
+    if (watch.state !== state) return background.pause(MIN_POLL_MS, { signal }).then(() => false);
     watch.waiting += 1;
     try {
       return (await unlessAborted(watch.next, signal)) === state;
@@ -38,7 +38,7 @@ export class PeerWatches {
 
   #begin(peer: string, state: string): Watch {
     const ended = new AbortController();
-    const next = Promise.all([this.#calls.nextState(peer, state, ended.signal), pause(MIN_POLL_MS)])
+    const next = Promise.all([this.#calls.nextState(peer, state, ended.signal), background.pause(MIN_POLL_MS)])
       .then(([found]) => found)
       .finally(() => this.#end(peer, watch));
     const watch: Watch = { state, next, ended, waiting: 0 };

@@ -2,7 +2,7 @@
  * Keeps an archive that was restored or rebuilt from signing an older state over its mirrors' records. It asks its
  * mirrors before it signs, notices versions that it does not know, and restores them.
  */
-import { setTimeout as pause } from "node:timers/promises";
+import { setTimeout as delay } from "node:timers/promises";
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { PeerCaller } from "../../../archive/caller.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
@@ -10,6 +10,7 @@ import { typedAddress } from "../../../contract/federation-url.ts";
 import type { RestoreStatus } from "../../../contract/restore-status.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
+import { background } from "../../../platform/scheduling/background.ts";
 import { Wakeup } from "../../../platform/scheduling/wakeup.ts";
 import type { CollectionOffer, RecordQuery } from "../../../protocol/collection-messages.ts";
 import { isKnownVersion, versionEdit } from "../owner/known-versions.ts";
@@ -170,7 +171,7 @@ export class Recovery implements Component {
     if (after !== undefined && caller.isTrusted) await this.#compare(collection, caller.nodeId, after);
     else if (store.own(collection) === undefined && mayHave()) await this.#survey(connected());
     const running = this.#pending.get(collection)?.running;
-    if (running !== undefined) await Promise.race([running, pause(WAIT_MS, undefined, { ref: false })]);
+    if (running !== undefined) await Promise.race([running, delay(WAIT_MS, undefined, { ref: false })]);
   }
 
   /** The mirrors of one collection may keep others that the first mirror does not. */
@@ -262,7 +263,12 @@ export class Recovery implements Component {
   }
 
   async #retry(signal: AbortSignal): Promise<void> {
-    while (await pause(RETRY_MS, true, { signal }).catch(() => false)) {
+    while (
+      await background
+        .pause(RETRY_MS, { signal })
+        .then(() => true)
+        .catch(() => false)
+    ) {
       for (const pending of this.#pending.values()) if (pending.running === undefined) await this.#resume(pending);
       if (this.#pending.size === 0) await this.#attempted.wait(signal);
     }

@@ -1,10 +1,10 @@
 /** The collections whose files are being copied back from their mirrors. The sync component does the copying. */
-import { setTimeout as pause } from "node:timers/promises";
 import Type, { type Static } from "typebox";
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import type { CachedEdits, NewEdit } from "../../../archive/edits/edits.ts";
 import { lazyValidator } from "../../../platform/lazy-validator.ts";
+import { background } from "../../../platform/scheduling/background.ts";
 import { Wakeup } from "../../../platform/scheduling/wakeup.ts";
 import { filesIn } from "../../../protocol/collection-feed.ts";
 import type { MirrorSource } from "../../sync/mirrors/mirror-source.ts";
@@ -98,7 +98,7 @@ export class ReturningFiles implements MirrorSource {
         await this.#check(collection, signal).catch((error: unknown) => signal.aborted || this.#parts.failed(error));
       }
       if (this.#cached.all().length === 0) await changed.wait(signal);
-      await pause(CHECK_MS, undefined, { signal }).catch(() => undefined);
+      await background.pause(CHECK_MS, { signal }).catch(() => undefined);
     }
   }
 

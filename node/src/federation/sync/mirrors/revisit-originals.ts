@@ -2,11 +2,11 @@
  * Finds the files to which the revisit records of a divided or limited mirror refer, so that the mirror keeps them too.
  * It searches each stored file once, and asks the sources for the originals that are not here.
  */
-import { setTimeout as delay } from "node:timers/promises";
 import type { HoldingQueries } from "../../../archive/archive.ts";
 import type { FileSelectionService, RevisitTarget } from "../../../archive/services/file-selection.ts";
 import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
+import { background } from "../../../platform/scheduling/background.ts";
 import { backoffMs } from "../../../platform/scheduling/backoff.ts";
 import { FILE_SELECTION } from "../../../protocol/file-selection.ts";
 import type { PeerLists } from "../target/peer-lists.ts";
@@ -61,10 +61,10 @@ export class RevisitOriginals {
           if (!signal.aborted) logger.error({ err: error, collection }, "could not search for revisits; will retry");
         });
       }
-      const timer = setTimeout(wake, RETRY.firstMs).unref();
+      const timer = background.after(RETRY.firstMs, wake, { ref: false });
       await untilAborted(woken.promise, signal);
-      clearTimeout(timer);
-      await delay(PAUSE_MS, undefined, { signal, ref: false }).catch(() => undefined);
+      timer.cancel();
+      await background.pause(PAUSE_MS, { signal, ref: false }).catch(() => undefined);
     }
   }
 

@@ -2,12 +2,12 @@
  * Announces new files to peers so that they can fetch them immediately. Policies that announce
  * select the peers and collections. Mirrors announce to the other holders. Each peer decides for itself whether to fetch.
  */
-import { setTimeout as delay } from "node:timers/promises";
 import type { HoldingQueries } from "../../../archive/archive.ts";
 import type { PolicyEntry } from "../../../contract/documents.ts";
 import type { SyncTarget } from "../../../contract/federation-reports.ts";
 import { unlessAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
+import { background } from "../../../platform/scheduling/background.ts";
 import { SYNC_LIMITS } from "../../../protocol/sync-messages.ts";
 import type { PeerCalls } from "../../peers/peer-calls.ts";
 import { missingReasonOf, retryAfterMsOf, statusError } from "../errors.ts";
@@ -103,14 +103,14 @@ class Announcement {
         this.#state = { state: "Synced" };
         failures = 0;
         await unlessAborted(changed, signal);
-        await delay(BATCH_DELAY_MS, undefined, { signal });
+        await background.pause(BATCH_DELAY_MS, { signal });
       } catch (error) {
         if (signal.aborted) return;
         failures += 1;
         this.#state = { state: "Failed", reason: missingReasonOf(error) };
         this.#log(error);
         const waitMs = Math.max(peerRetryMs({ failures, random }), retryAfterMsOf(error));
-        await delay(waitMs, undefined, { signal }).catch(() => undefined);
+        await background.pause(waitMs, { signal }).catch(() => undefined);
       }
     }
   }

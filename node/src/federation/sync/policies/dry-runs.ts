@@ -2,13 +2,13 @@
  * Counts the files that `DryRun` policies would copy. Reads the peers' lists like a real run, but fetches nothing and
  * keeps only the totals.
  */
-import { setTimeout as sleep } from "node:timers/promises";
 import type { HoldingQueries } from "../../../archive/archive.ts";
 import { isWider } from "../../../contract/collection-rules.ts";
 import type { PolicyEntry } from "../../../contract/documents.ts";
 import type { DryRun } from "../../../contract/federation-reports.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
+import { background } from "../../../platform/scheduling/background.ts";
 import { type Backoff, backoffMs } from "../../../platform/scheduling/backoff.ts";
 import type { Change, CollectionAccess } from "../../../protocol/sync-messages.ts";
 import { SyncError } from "../errors.ts";
@@ -86,7 +86,7 @@ export class DryRuns implements PolicyRunner {
       if (signal.aborted) return;
       this.#updateReport({ ...nameAndUid(policy), ...result });
       failures = result.isComplete ? 0 : failures + 1;
-      await sleep(failures === 0 ? RECOUNT_MS : backoffMs(RETRY, failures), undefined, { signal, ref: false });
+      await background.pause(failures === 0 ? RECOUNT_MS : backoffMs(RETRY, failures), { signal, ref: false });
     }
   }
 

@@ -2,10 +2,10 @@
  * Tells the targets what happens to files in this archive without them: files that are withdrawn or found missing or
  * damaged, and files that arrive by another way, such as an upload, a repair or another peer.
  */
-import { setTimeout as delay } from "node:timers/promises";
 import type { HeldFile, HoldingQueries, OffloadService, StoredFiles } from "../../../archive/archive.ts";
 import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
+import { background } from "../../../platform/scheduling/background.ts";
 import type { WantedStore } from "../wanted/store.ts";
 
 export interface LocalChangesParts {
@@ -60,7 +60,7 @@ export class LocalChanges {
         if (!signal.aborted) logger.error({ err: error }, "could not update the files that policies want; will retry");
       }
       await untilAborted(changed, isSettled ? signal : AbortSignal.any([signal, AbortSignal.timeout(RETRY_MS)]));
-      await delay(PAUSE_MS, undefined, { signal, ref: false }).catch(() => undefined);
+      await background.pause(PAUSE_MS, { signal, ref: false }).catch(() => undefined);
     }
   }
 

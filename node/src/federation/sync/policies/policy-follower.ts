@@ -2,6 +2,7 @@
 
 import type { FederationDocument } from "../../../contract/documents.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
+import { background, type Timer } from "../../../platform/scheduling/background.ts";
 import type { MirrorPlan } from "../mirrors/mirror-source.ts";
 import type { PlanInput } from "./plan.ts";
 
@@ -47,7 +48,7 @@ export class PolicyFollower {
   readonly #source: PlanSource;
   readonly #runners: Readonly<Record<Section, PolicyRunner>>;
   readonly #following = new Map<Section, Following>();
-  #timer: NodeJS.Timeout | undefined;
+  #timer: Timer | undefined;
   #isStopped = false;
 
   constructor(source: PlanSource, runners: Readonly<Record<Section, PolicyRunner>>) {
@@ -61,12 +62,12 @@ export class PolicyFollower {
   }
 
   planSoon(): void {
-    this.#timer ??= setTimeout(() => this.#apply(), DEBOUNCE_MS).unref();
+    this.#timer ??= background.after(DEBOUNCE_MS, () => this.#apply(), { ref: false });
   }
 
   async stop(): Promise<void> {
     this.#isStopped = true;
-    clearTimeout(this.#timer);
+    this.#timer?.cancel();
     const stopped = [...this.#following].map(async ([section, { superseded, applied }]) => {
       superseded.abort(new DOMException("the node is stopping", "AbortError"));
       await applied;

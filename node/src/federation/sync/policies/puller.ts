@@ -2,11 +2,11 @@
 
 import { mkdir, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
 import type { PolicyEntry } from "../../../contract/documents.ts";
 import type { MissingReason } from "../../../contract/federation-reports.ts";
 import { aborted, untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { allOf, Throttle } from "../../../platform/limits/throttle.ts";
+import { background } from "../../../platform/scheduling/background.ts";
 import { Wakeup } from "../../../platform/scheduling/wakeup.ts";
 import { missingReasonOf } from "../errors.ts";
 import { DailyQuota } from "../limits/daily-quota.ts";
@@ -161,7 +161,7 @@ export class Puller implements PolicyRunner {
         if (superseded.aborted) return;
         this.#report(planned, missingReasonOf(error));
         logger.error({ err: error }, "could not apply the policies; will retry");
-        await untilAborted(delay(RETRY_MS, undefined, { ref: false }), superseded);
+        await untilAborted(background.pause(RETRY_MS, { ref: false }), superseded);
       }
     }
   }
@@ -242,7 +242,7 @@ export class Puller implements PolicyRunner {
         const { peer, collection } = target.planned;
         target.halt(missingReasonOf(error));
         this.#deps.logger.error({ err: error, peer, collection }, "pulling from a peer failed; will retry");
-        await untilAborted(delay(RETRY_MS, undefined, { ref: false }), signal);
+        await untilAborted(background.pause(RETRY_MS, { ref: false }), signal);
       }
     }
   }

@@ -1,11 +1,11 @@
 /** Periodically reads all stored files, to find damage that no reader has met. */
 
-import { setTimeout as delay } from "node:timers/promises";
 import type { StoredFiles } from "../../../archive/archive.ts";
 import { StorageError } from "../../../archive/storage/errors.ts";
 import { READ_BYTES } from "../../../archive/warc/byte-source.ts";
 import { DAY_MS } from "../../../contract/time-units.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
+import { background } from "../../../platform/scheduling/background.ts";
 
 export interface ScrubDeps {
   readonly stored: Pick<StoredFiles, "all" | "check" | "isLocal">;
@@ -36,13 +36,13 @@ const LONGEST_WAIT_MS = DAY_MS;
 /** Checks the stored files repeatedly until the signal aborts. */
 export async function scrub(deps: ScrubDeps, pace: ScrubPace, signal: AbortSignal): Promise<void> {
   try {
-    await delay(pace.restMs, undefined, { signal, ref: false });
+    await background.pause(pace.restMs, { signal, ref: false });
     for (;;) {
       await pass(deps, pace, signal).catch((error: unknown) => {
         if (!signal.aborted) deps.logger.error({ err: error }, "stored files cannot be listed: check the volume");
       });
       for (let restMs = pace.passMs; restMs > 0; restMs -= LONGEST_WAIT_MS) {
-        await delay(Math.min(restMs, LONGEST_WAIT_MS), undefined, { signal, ref: false });
+        await background.pause(Math.min(restMs, LONGEST_WAIT_MS), { signal, ref: false });
       }
     }
   } catch (error) {
@@ -61,6 +61,6 @@ async function pass({ stored, logger }: ScrubDeps, { bytesPerSecond }: ScrubPace
       const isOutage = error instanceof StorageError && error.code === "SOURCE_UNAVAILABLE";
       if (!signal.aborted && !isOutage) logger.error({ err: error, hash }, "a stored file cannot be checked");
     }
-    await delay((bytes / bytesPerSecond) * 1_000, undefined, { signal, ref: false });
+    await background.pause((bytes / bytesPerSecond) * 1_000, { signal, ref: false });
   }
 }

@@ -1,8 +1,8 @@
 /** Audits peers in the background, one file at a time. An audit reads only a few bytes on either side. */
 import { randomBytes } from "node:crypto";
-import { setTimeout as delay } from "node:timers/promises";
 import type { HoldingQueries } from "../../../archive/archive.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
+import { background } from "../../../platform/scheduling/background.ts";
 import type { AuditChallenge } from "../../../protocol/audit.ts";
 import { shuffled } from "../../peers/shuffled.ts";
 import { type AuditedFile, type AuditOutcome, type AuditParts, auditPeer, challengeOf } from "./audit-peer.ts";
@@ -51,12 +51,12 @@ export class Audits {
   async run({ restMs, pauseMs }: AuditPace, signal: AbortSignal): Promise<void> {
     const { random, logger } = this.#parts;
     try {
-      await delay(restMs, undefined, { signal, ref: false });
+      await background.pause(restMs, { signal, ref: false });
       for (;;) {
         await this.#auditNext(signal).catch((error: unknown) => {
           if (!signal.aborted) logger.error({ err: error }, "could not audit peers; will retry");
         });
-        await delay(pauseMs * (0.5 + random()), undefined, { signal, ref: false });
+        await background.pause(pauseMs * (0.5 + random()), { signal, ref: false });
       }
     } catch (error) {
       if (!signal.aborted) throw error;

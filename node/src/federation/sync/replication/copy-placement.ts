@@ -1,6 +1,6 @@
 /** Collects the known copies of files and the candidate nodes, as input for the placement of replication policies. */
-import { setTimeout as delay } from "node:timers/promises";
 import type { Logger } from "../../../platform/observability/logging.ts";
+import { background } from "../../../platform/scheduling/background.ts";
 import type { PlacedFilesOf } from "../policies/dry-runs.ts";
 import type { ReportedTarget } from "../report.ts";
 import type { DueItem } from "../wanted/calls.ts";
@@ -85,7 +85,7 @@ export class CopyPlacement {
   async run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       this.#watch();
-      await delay(WATCH_MS, undefined, { signal, ref: false }).catch(() => undefined);
+      await background.pause(WATCH_MS, { signal, ref: false }).catch(() => undefined);
     }
   }
 

@@ -3,6 +3,7 @@
  * made under a higher limit. Only copies made by a policy are freed, and only when enough peers promise to keep theirs.
  */
 import type { Logger } from "../../../platform/observability/logging.ts";
+import { background, type Timer } from "../../../platform/scheduling/background.ts";
 import { itemRetryMs } from "../limits/backoff.ts";
 import type { PeerLists } from "../target/peer-lists.ts";
 import type { CopyName } from "../wanted/calls.ts";
@@ -37,7 +38,7 @@ export class SpareCopies {
   #isDueAgain = false;
   /** Number of consecutive rounds that postponed a file. */
   #postponedRounds = 0;
-  #timer: NodeJS.Timeout | undefined;
+  #timer: Timer | undefined;
 
   constructor(parts: SpareCopiesParts) {
     this.#parts = parts;
@@ -53,7 +54,7 @@ export class SpareCopies {
 
   /** Resolves when no check is running. */
   async ended(): Promise<void> {
-    clearTimeout(this.#timer);
+    this.#timer?.cancel();
     await this.#running;
   }
 
@@ -96,10 +97,9 @@ export class SpareCopies {
    * Nodes that try to free the same file at the same time refuse each other. A random delay lets one of them go first.
    */
   #scheduleRetry(): void {
-    clearTimeout(this.#timer);
+    this.#timer?.cancel();
     const pauseMs = itemRetryMs({ failures: this.#postponedRounds, random: this.#parts.random });
-    this.#timer = setTimeout(() => this.check(), pauseMs);
-    this.#timer.unref();
+    this.#timer = background.after(pauseMs, () => this.check(), { ref: false });
   }
 
   async #free(copy: CopyName): Promise<Outcome> {

@@ -1,5 +1,6 @@
 /** Tells each peer which of its collections the policies of this node want and may not copy. */
-import { setTimeout as delay } from "node:timers/promises";
+
+import { background } from "../../../platform/scheduling/background.ts";
 import { STOP_NOTICE } from "../../../protocol/sync-messages.ts";
 import type { PeerCalls } from "../../peers/peer-calls.ts";
 import type { ReportedTarget } from "../report.ts";
@@ -41,6 +42,6 @@ export async function sendStopNotices(parts: StopNoticesParts, signal: AbortSign
     const byPeer = Map.groupBy(stopped, ({ planned }) => planned.peer);
     await Promise.all([...new Set([...byPeer.keys(), ...sent.keys()])].map((peer) => notify(peer, byPeer.get(peer))));
     if (targets().length === 0 && sent.size === 0) await nextTargets(signal);
-    await delay(CHECK_MS, undefined, { signal, ref: false }).catch(() => undefined);
+    await background.pause(CHECK_MS, { signal, ref: false }).catch(() => undefined);
   }
 }

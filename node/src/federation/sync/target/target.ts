@@ -10,6 +10,7 @@ import type { MissingReason, SyncTarget } from "../../../contract/federation-rep
 import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import type { Throttle } from "../../../platform/limits/throttle.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
+import { background } from "../../../platform/scheduling/background.ts";
 import { COPY_ACCESS_HEADER, type CollectionAccess } from "../../../protocol/sync-messages.ts";
 import type { BatchFetch } from "../download/batch-fetch.ts";
 import type { ItemFetch, ItemOutcome } from "../download/item-fetch.ts";
@@ -592,8 +593,8 @@ export class Target implements ReportedTarget {
     const idleMs = this.#clock.idleMs(dueMs && Math.max(dueMs, renewedMs ?? 0), RETRY_MS);
     const reviewMs = Math.min(...[this.#reviewMs, this.#arrivalsDueMs].flatMap((atMs) => atMs ?? []));
     const reviewInMs = reviewMs - this.#deps.nowMs();
-    const timer = setTimeout(resolve, Math.max(0, Math.min(idleMs, reviewInMs)));
+    const timer = background.after(Math.max(0, Math.min(idleMs, reviewInMs)), resolve);
     await untilAborted(promise, signal);
-    clearTimeout(timer);
+    timer.cancel();
   }
 }
