@@ -9,7 +9,6 @@ import { exceptIntoMirrors } from "../archive/ingest/except-into-mirrors.ts";
 import { PartialUploads } from "../archive/ingest/partial-uploads.ts";
 import { verifyAll } from "../archive/integrity/verify-all.ts";
 import { createMemberRepair } from "../archive/replica/repair-from-member.ts";
-import { lockDataFolder } from "../archive/storage/data-lock.ts";
 import { createWithheld } from "../archive/withdrawals/withheld.ts";
 import { createRestore } from "../buckets/backup/backups.ts";
 import { createMissingFileCheck } from "../buckets/backup/missing-files.ts";
@@ -92,7 +91,7 @@ import { createPrimaryRecovery, replicasOf } from "./primary-recovery.ts";
 import { modeOfReaders } from "./replay-hosts.ts";
 import { ResponseCache } from "./response-cache.ts";
 import { memberStatus } from "./role.ts";
-import { createLogins, displayAddress, lockComponent, type Node, tokenReporter } from "./running-node.ts";
+import { createLogins, displayAddress, type Node, tokenReporter } from "./running-node.ts";
 import { sessionSealing } from "./session-sealing.ts";
 import { sourceReports } from "./source-reports.ts";
 import { Watcher } from "./watches/watcher.ts";
@@ -102,7 +101,6 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
   const { config } = loaded;
   let nameOfPeer: ((nodeId: string) => string | undefined) | undefined;
   const logger = withPeerNames(nodeLogger, (peer) => nameOfPeer?.(peer));
-  const lock = lockDataFolder(config.dataDir);
   const now = () => new Date();
   const monotonicMs = () => performance.now();
   const registry = createRegistry();
@@ -683,7 +681,6 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
   return {
     // They start in this order and stop in reverse.
     components: [
-      lockComponent(lock),
       // Probes are served while the archive starts, which can take long after a crash, so that the pod is not killed.
       ...probes,
       createRestore({ config, collectionList: services.collectionList, nodeId, logger }),

@@ -11,7 +11,6 @@ import { createPeerReadMetrics, createReplicaMetrics } from "../archive/replica/
 import { createPrimary } from "../archive/replica/primary.ts";
 import { ReplicaProgress } from "../archive/replica/progress.ts";
 import { createMemberRepair } from "../archive/replica/repair-from-member.ts";
-import { lockDataFolder } from "../archive/storage/data-lock.ts";
 import { createBucketReader } from "../buckets/offload/readers/create-reader.ts";
 import { ReadCounts } from "../buckets/offload/readers/read-counts.ts";
 import { MEMBER_NAME_HEADER } from "../contract/member-api.ts";
@@ -53,14 +52,13 @@ import { replicaCaptures } from "./replica-captures.ts";
 import { partnersOfPrimary } from "./replica-partners.ts";
 import { ResponseCache } from "./response-cache.ts";
 import { connectToPrimary, memberStatus, setUpRejoin } from "./role.ts";
-import { createLogins, lockComponent, type Node, tokenReporter } from "./running-node.ts";
+import { createLogins, type Node, tokenReporter } from "./running-node.ts";
 
 /** Allowance for the round trip to the primary. */
 const ROUND_TRIP_MS = 500;
 
 export async function createReplica(loaded: LoadedConfig, primaryUrl: string, logger: Logger): Promise<Node> {
   const { config } = loaded;
-  const lock = lockDataFolder(config.dataDir);
   const identity = await openIdentity(loaded, () => new Date());
   const registry = createRegistry();
   const state = new NodeState();
@@ -167,7 +165,6 @@ export async function createReplica(loaded: LoadedConfig, primaryUrl: string, lo
   );
   return {
     components: [
-      lockComponent(lock),
       ...(await probeListener({ ...base, registry })),
       watcher,
       // The operator sees the progress of a snapshot's download.

@@ -68,12 +68,3 @@ export async function createLogins(
 function serviceKeyBytes({ serviceKey }: ReturnType<NodeIdentity["keys"]>): Buffer {
   return serviceKey.export({ type: "pkcs8", format: "der" });
 }
-
-/** Holds the lock on the data folder until everything else has stopped. */
-export function lockComponent(lock: Disposable): Component {
-  return {
-    name: "data folder lock",
-    start: async () => {},
-    stop: async () => lock[Symbol.dispose](),
-  };
-}

@@ -4,6 +4,7 @@
  */
 
 import { flushCompileCache } from "node:module";
+import { lockDataFolder } from "../../archive/storage/data-lock.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { REPLAY_ADVICE } from "../../contract/replay-mode.ts";
 import { certificateFile } from "../../federation/identity/local-identity.ts";
@@ -69,6 +70,7 @@ async function run(loaded: Role, live: LiveConfig, logger: Logger, { stop, ready
   useOutgoingConfig(outgoing);
   const proxies = proxiesInUse();
   if (proxies !== undefined) logger.info(proxies, "outgoing connections use a proxy");
+  using _lock = lockDataFolder(loaded.config.dataDir);
   const isReplica = loaded.member === "replica" && primary !== undefined;
   const node = await (isReplica
     ? (await import("../replica.ts")).createReplica(loaded, primary.url, logger)
