@@ -34,7 +34,11 @@ const project = (name: string, include: string[], timeoutMs: number, options = {
     testTimeout: timeoutMs,
     hookTimeout: timeoutMs,
     expect: POLL,
-    setupFiles: ["test/run/record-processor-time.ts", "test/testkit/buffer-equality.ts"],
+    setupFiles: [
+      "test/run/record-processor-time.ts",
+      "test/testkit/buffer-equality.ts",
+      "test/testkit/bundled-threads.ts",
+    ],
     tags: [
       { name: "linux", description: "Needs /proc, GNU programs or loopback addresses other than 127.0.0.1." },
       { name: "system", description: "Runs in npm run test:system." },

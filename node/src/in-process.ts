@@ -1,6 +1,5 @@
 /** The entry point for tests that run nodes and commands of the bundle in their own process. It is not a public API. */
 // biome-ignore lint/performance/noBarrelFile: a bundle exports only what its entry points do
-export { keepEngineFlags } from "./platform/lifecycle/engine-flags.ts";
 export { useBackgroundClock } from "./platform/scheduling/background.ts";
 export { runCommandLine } from "./start/cli/command-line.ts";
 export { parseArguments } from "./start/cli/program.ts";

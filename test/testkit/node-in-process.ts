@@ -8,8 +8,7 @@ import { prepareNode, type TestNode, type TestNodeOptions } from "./test-node.ts
 
 /** Starts a node and waits until it is ready. @throws {Error} with the cause and the log if it does not start */
 export async function startTestNode(options: TestNodeOptions = {}): Promise<TestNode> {
-  const { keepEngineFlags, parseArguments, serveUntilStopped } = await nodeProgram();
-  keepEngineFlags();
+  const { parseArguments, serveUntilStopped } = await nodeProgram();
   const { args, temporary, describe } = await prepareNode(options);
   const stopping = new AbortController();
   const ready = Promise.withResolvers<string>();
