@@ -2,14 +2,14 @@
 import { type Profiler, Session } from "node:inspector";
 
 export interface CoverageProbe {
-  /** True when code ran since the last call that had not run before, or a loop ran far more often. */
-  foundNew(): boolean;
+  /** True when code of these script URLs ran since the last call that had not run before, or a loop ran far more often. */
+  foundNew(watched: RegExp): boolean;
   readonly seen: number;
   close(): void;
 }
 
-/** Watches the calling thread. @param watched - script URLs */
-export function startCoverage(watched: RegExp): CoverageProbe {
+/** Watches the calling thread. Only functions that are compiled afterwards have counters. */
+export function startCoverage(): CoverageProbe {
   const session = new Session();
   session.connect();
   session.post("Profiler.enable");
@@ -19,7 +19,7 @@ export function startCoverage(watched: RegExp): CoverageProbe {
     get seen() {
       return seen.size;
     },
-    foundNew() {
+    foundNew(watched) {
       const before = seen.size;
       for (const script of takeCoverage(session)) if (watched.test(script.url)) addRanges(script, seen);
       return seen.size > before;
@@ -40,8 +40,11 @@ function takeCoverage(session: Session): Profiler.ScriptCoverage[] {
 
 /** Blocks that did not run are informative too: V8 omits blocks that ran as often as their parent. */
 function addRanges(script: Profiler.ScriptCoverage, seen: Set<string>): void {
-  for (const { ranges } of script.functions) {
-    if (ranges[0]?.count === 0) continue;
+  for (const { ranges, isBlockCoverage } of script.functions) {
+    if (!isBlockCoverage || ranges[0]?.count === 0) continue;
+    seen.add(`${script.scriptId}:${ranges[0]?.startOffset}`);
+    // V8 omits such a function once it is inlined, and when that happens depends on the machine's load.
+    if (ranges.length === 1) continue;
     for (const { startOffset, endOffset, count } of ranges) {
       const often = count === 0 ? "never" : Math.min(16, Math.floor(Math.log2(count)));
       seen.add(`${script.scriptId}:${startOffset}:${endOffset}:${often}`);

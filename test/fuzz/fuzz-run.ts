@@ -9,10 +9,7 @@ import { tempDir } from "../testkit/temp-dir.ts";
 import { MAX_INPUT_BYTES } from "./mutate.ts";
 import type { TargetName } from "./targets.ts";
 
-export interface FuzzShare {
-  readonly target: TargetName;
-  readonly seed: number;
-  readonly durationMs: number;
+export interface FuzzShare extends FuzzOptions {
   /** Two int32: number of inputs started, length of the current one. */
   readonly state: SharedArrayBuffer;
   readonly input: SharedArrayBuffer;
@@ -23,6 +20,8 @@ export interface FuzzShare {
 export interface FuzzWorkerMessage {
   readonly runs: number;
   readonly corpus: number;
+  /** Of all inputs in their order. */
+  readonly checksum: number;
   /** Parts of the code reached by the seeds alone, and at the end. */
   readonly coverageAtStart: number;
   readonly coverage: number;
@@ -35,11 +34,16 @@ export interface FuzzResult extends FuzzWorkerMessage {
 export interface FuzzOptions {
   readonly target: TargetName;
   readonly seed: number;
-  readonly durationMs: number;
+  /** A number of mutated inputs, or processor time. The seed alone decides which inputs come, and in what order. */
+  readonly length: { readonly mutants: number } | { readonly cpuMs: number };
+  /** Processor time after which an input counts as a hang. */
+  readonly hangCpuMs?: number;
 }
 
-/** Far more than a 64 KiB input takes on a busy machine, so it catches only hangs; `maxCpuMs` catches slow inputs. */
-const MAX_INPUT_MS = 60_000;
+/** Far more than a 64 KiB input takes, so it catches only hangs; `maxCpuMs` catches slow inputs. */
+const HANG_CPU_MS = 60_000;
+/** How long one input may wait for events. It is longer than the deadlines of the parsers themselves. */
+const HANG_IDLE_MS = 180_000;
 /** Growth of the whole process that no input of 64 KiB may cause, bytes. */
 const MAX_GROWTH_BYTES = 1 << 30;
 const WATCH_MS = 250;
@@ -72,7 +76,11 @@ export async function fuzz(options: FuzzOptions): Promise<FuzzResult> {
   const stop = new AbortController();
   try {
     const message = once(worker, "message", { signal: stop.signal }) as Promise<[FuzzWorkerMessage]>;
-    const [summary] = await Promise.race([message, watch(share, stop.signal)]);
+    const [summary] = await Promise.race([
+      message,
+      watch(worker, share, stop.signal),
+      unexpectedExit(worker, stop.signal),
+    ]);
     return { ...summary, seed: options.seed };
   } catch (error) {
     throw await findingOf(error, share);
@@ -82,18 +90,29 @@ export async function fuzz(options: FuzzOptions): Promise<FuzzResult> {
   }
 }
 
-/** Never resolves: throws when an input takes too long or memory grows without bound. */
-async function watch(share: FuzzShare, signal: AbortSignal): Promise<never> {
+/** A thread exits without an error when it awaits a promise that nothing can settle. */
+async function unexpectedExit(worker: Worker, signal: AbortSignal): Promise<never> {
+  await once(worker, "exit", { signal });
+  throw new Error("waits for a promise that never settles");
+}
+
+/** Never resolves: throws when an input hangs or memory grows without bound. Waiting for a processor does not count. */
+async function watch(worker: Worker, share: FuzzShare, signal: AbortSignal): Promise<never> {
+  const { hangCpuMs = HANG_CPU_MS } = share;
   const state = new Int32Array(share.state);
   const startBytes = process.memoryUsage.rss();
-  let counter = -1;
-  let since = performance.now();
+  let since = { input: 0, cpuMs: 0, idleMs: 0 };
   for (;;) {
     await delay(WATCH_MS, undefined, { signal });
-    const now = performance.now();
-    if (Atomics.load(state, 0) !== counter) since = now;
-    counter = Atomics.load(state, 0);
-    if (now - since > MAX_INPUT_MS) throw new Error(`no end after ${MAX_INPUT_MS} ms`);
+    const usage = await worker.cpuUsage().catch(() => undefined);
+    // The thread is starting or has just ended.
+    if (usage === undefined) continue;
+    const input = Atomics.load(state, 0);
+    const cpuMs = (usage.user + usage.system) / 1_000;
+    const idleMs = worker.performance.eventLoopUtilization().idle;
+    if (input !== since.input) since = { input, cpuMs, idleMs };
+    if (input > 0 && cpuMs - since.cpuMs > hangCpuMs) throw new Error(`no end after ${hangCpuMs} ms of processor time`);
+    if (idleMs - since.idleMs > HANG_IDLE_MS) throw new Error(`no end after waiting for ${HANG_IDLE_MS} ms`);
     const grown = process.memoryUsage.rss() - startBytes;
     if (grown > MAX_GROWTH_BYTES) throw new Error(`memory grew by ${Math.round(grown / 1e6)} MB`);
   }

@@ -1,6 +1,6 @@
 /**
  * `npm run fuzz -- [--target NAME] [--seconds N] [--seed N] [FILE...]`: fuzzes every parser of untrusted input in turn,
- * or one: ten minutes for the archive reader, two for each other. With files, runs each of them once on the target
+ * or one: ten processor minutes for the archive reader, two for each other. With files, runs each of them once on the target
  * instead, to reproduce a finding.
  */
 import { readFile } from "node:fs/promises";
@@ -34,6 +34,6 @@ for (const target of wanted()) {
   const seed = Number(values.seed ?? Math.floor(Math.random() * 2 ** 31));
   const seconds = Number(values.seconds ?? TARGETS[target].seconds);
   console.log(`${target}: ${seconds} s, seed ${seed}`);
-  const { runs, corpus, coverageAtStart, coverage } = await fuzz({ target, seed, durationMs: seconds * 1000 });
+  const { runs, corpus, coverageAtStart, coverage } = await fuzz({ target, seed, length: { cpuMs: seconds * 1000 } });
   console.log(`${runs} inputs, ${corpus} kept, coverage ${coverageAtStart} -> ${coverage}, no finding`);
 }

@@ -2,7 +2,7 @@
 import type { FuzzTarget } from "./target.ts";
 
 export interface TargetPlace {
-  /** Duration in `npm run fuzz` and in full-size tests, seconds. Coverage of small parsers saturates much earlier. */
+  /** Processor time in `npm run fuzz` and in full-size tests, seconds. Coverage of small parsers saturates much earlier. */
   readonly seconds: number;
   readonly load: () => Promise<FuzzTarget>;
 }
@@ -27,6 +27,9 @@ export const TARGETS = {
   planted: { seconds: 0, load: async () => (await import("./targets/planted.ts")).planted },
   /** Not a real parser: proves that slow inputs are found. */
   slow: { seconds: 0, load: async () => (await import("./targets/planted-slow.ts")).plantedSlow },
+  /** Not real parsers: prove that hangs are found. */
+  loop: { seconds: 0, load: async () => (await import("./targets/planted-hangs.ts")).plantedLoop },
+  wait: { seconds: 0, load: async () => (await import("./targets/planted-hangs.ts")).plantedWait },
 } as const satisfies Readonly<Record<string, TargetPlace>>;
 
 export type TargetName = keyof typeof TARGETS;

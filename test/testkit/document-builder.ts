@@ -99,8 +99,10 @@ export async function officeFile(
   { isPacked }: { readonly isPacked: boolean } = { isPacked: true },
 ): Promise<Buffer> {
   const zip = new ZipFile();
+  // Equal contents give equal bytes, as seeds of the fuzzer must.
+  const mtime = new Date(2026, 0, 2);
   for (const [path, content] of Object.entries(parts))
-    zip.addBuffer(Buffer.from(content), path, { compress: isPacked });
+    zip.addBuffer(Buffer.from(content), path, { compress: isPacked, mtime });
   zip.end();
   return buffer(zip.outputStream);
 }

@@ -12,15 +12,17 @@ export async function waczFile(
   stated: Readonly<Record<string, string>> = {},
 ): Promise<Buffer> {
   const zip = new ZipFile();
+  // Equal contents give equal bytes, as seeds of the fuzzer must.
+  const mtime = new Date(2026, 0, 2);
   const resources = Object.entries(files).map(([path, bytes]) => {
-    zip.addBuffer(Buffer.from(bytes), path, { compress: false });
+    zip.addBuffer(Buffer.from(bytes), path, { compress: false, mtime });
     return { name: path, path, hash: `sha256:${stated[path] ?? sha256Of(bytes)}`, bytes: bytes.length };
   });
   for (const [path, sha256] of Object.entries(stated)) {
     if (!(path in files)) resources.push({ name: path, path, hash: `sha256:${sha256}`, bytes: 1 });
   }
   const description = { profile: "data-package", wacz_version: "1.1.1", resources };
-  zip.addBuffer(Buffer.from(JSON.stringify(description)), "datapackage.json");
+  zip.addBuffer(Buffer.from(JSON.stringify(description)), "datapackage.json", { mtime });
   zip.end();
   return buffer(zip.outputStream);
 }

@@ -49,7 +49,6 @@ const service = createCdxService({
   captures: reader,
   scopeOf: (name) => ({ name, cutoff: undefined }),
 });
-const DEADLINE_MS = 60_000;
 
 export const cdx: FuzzTarget = {
   watched: /\/node\/src\/|\/node_modules\/re2js\//,
@@ -58,7 +57,7 @@ export const cdx: FuzzTarget = {
   maxCpuMs: 2_000,
   exercise: async (bytes) => {
     const params = new URLSearchParams(Buffer.from(bytes).toString("utf8"));
-    const signal = AbortSignal.timeout(DEADLINE_MS);
+    const { signal } = new AbortController();
     await check(() => service.query("default", params, signal));
     await check(() => waybackResponse({ captures: reader, scope: openScope("cdx"), now: new Date(0) }, params, signal));
   },

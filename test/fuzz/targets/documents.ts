@@ -1,5 +1,5 @@
 /** JSON input of the node: trust and federation documents, delegations, its configuration. */
-import { createHash, createPublicKey, generateKeyPairSync } from "node:crypto";
+import { createHash, createPublicKey } from "node:crypto";
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { signDelegation } from "../../../node/src/contract/delegation.ts";
@@ -11,9 +11,10 @@ import { DocumentHolder, type Sequenced } from "../../../node/src/federation/ide
 import { embeddedConfig, loadConfig } from "../../../node/src/platform/config/config.ts";
 import { StartError } from "../../../node/src/platform/config/errors.ts";
 import { type FuzzTarget, mustHold, plainSeeds, unlessRefused } from "../target.ts";
+import { fixedKeyPair } from "./fixed-keys.ts";
 
-const identity = generateKeyPairSync("ed25519");
-const service = generateKeyPairSync("ed25519");
+const identity = fixedKeyPair("identity");
+const service = fixedKeyPair("service");
 const period = { notBefore: 0, notAfter: 4_000_000_000_000 };
 const ID = "0123456789abcdef".repeat(4);
 const common = { sequence: 7, issuedAt: "2026-01-02T03:04:05Z", node: "a", digest: `sha256:${ID}` };

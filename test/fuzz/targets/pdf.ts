@@ -1,10 +1,18 @@
 /** PDFs: for any input, the reader thread returns text or a typed error, and continues with the next. */
+import { createDocumentReader, DOCUMENT_LIMITS } from "../../../node/src/search/documents/document-reader.ts";
 import { DocumentError } from "../../../node/src/search/documents/errors.ts";
 import { readDocument } from "../../../node/src/search/documents/read-document.ts";
+import { DEFAULT_CAPS } from "../../../node/src/search/text/extraction-caps.ts";
 import { pdfFile } from "../../testkit/document-builder.ts";
 import { type FuzzTarget, mustHold, plainSeeds } from "../target.ts";
 
 const LIMITS = { bodyChars: 10_000, headingChars: 1_000, titleChars: 100, isLate: () => false };
+/**
+ * The library repairs some damaged files in quadratic time, which the node limits by ending the reader thread. So longer inputs
+ * go through that thread. Shorter ones are read in the fuzzer's thread, where their coverage can be seen.
+ */
+const MAX_UNGUARDED_BYTES = 8_192;
+const reader = createDocumentReader({ ...DOCUMENT_LIMITS, cpuMs: 500, graceMs: 1_000 });
 const SEEDS = [
   pdfFile({ pages: [["One"]] }),
   pdfFile({
@@ -16,7 +24,7 @@ const SEEDS = [
 ];
 
 export const pdf: FuzzTarget = {
-  watched: /\/node\/src\/|\/node_modules\/pdfjs-dist\//,
+  watched: /\/documents\/(?:pdf-text|read-document|document-text|document-types)\.ts$|\/node_modules\/pdfjs-dist\//,
   seeds: () => plainSeeds(SEEDS),
   words: [
     "endobj",
@@ -46,12 +54,15 @@ export const pdf: FuzzTarget = {
     "TJ",
     "Do",
   ],
-  // A page can take arbitrarily long: the timeout is enforced outside the thread.
+  // The first input also loads the library.
   maxCpuMs: 15_000,
   exercise: async (bytes) => {
-    const text = await readDocument(new Uint8Array(bytes), LIMITS).catch((error: unknown) => {
+    const document = new Uint8Array(bytes);
+    const isGuarded = document.length > MAX_UNGUARDED_BYTES;
+    const reading = isGuarded ? reader.read(document, new AbortController().signal) : readDocument(document, LIMITS);
+    const text = await reading.catch((error: unknown) => {
       if (!(error instanceof DocumentError)) throw error;
     });
-    mustHold((text?.body.length ?? 0) <= LIMITS.bodyChars, "more text than asked for");
+    mustHold((text?.body.length ?? 0) <= (isGuarded ? DEFAULT_CAPS : LIMITS).bodyChars, "more text than asked for");
   },
 };

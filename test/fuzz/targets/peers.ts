@@ -1,5 +1,5 @@
 /** Input from unauthenticated peers: peer records, handshakes, challenges and session tokens, cursors. */
-import { generateKeyPairSync, type KeyObject } from "node:crypto";
+import type { KeyObject } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import Value from "typebox/value";
 import { signDelegation } from "../../../node/src/contract/delegation.ts";
@@ -14,12 +14,13 @@ import { checkPeerRecord, type PeerRecord, signPeerRecord } from "../../../node/
 import { openChallenge, openSession, sealChallenge, sealSession } from "../../../node/src/protocol/sealed.ts";
 import { ChangesResponseSchema, formatCursor, parseCursor } from "../../../node/src/protocol/sync-messages.ts";
 import { type FuzzTarget, mustHold, plainSeeds } from "../target.ts";
+import { fixedKeyPair } from "./fixed-keys.ts";
 
 const NOW_MS = Date.UTC(2026, 0, 2, 3, 4, 5);
 const DAY_MS = 24 * 3_600_000;
-const identity = generateKeyPairSync("ed25519");
-const service = generateKeyPairSync("ed25519");
-const otherKey = generateKeyPairSync("ed25519");
+const identity = fixedKeyPair("identity");
+const service = fixedKeyPair("service");
+const otherKey = fixedKeyPair("otherKey");
 const period = { notBefore: NOW_MS - DAY_MS, notAfter: NOW_MS + DAY_MS };
 const delegation = signDelegation(identity.privateKey, service.publicKey, period);
 const ID = delegation.delegation.node_id;
@@ -48,8 +49,9 @@ const first = {
   record: signed,
 };
 const challengeOf = { from: ID, authority: "a.example:443", firstRoundHash: firstRoundHash(first) };
-const challenge = sealChallenge(service.privateKey, challengeOf, NOW_MS);
-const session = sealSession(service.privateKey, { nodeId: ID, scope: ["sync"] }, NOW_MS);
+const fixedBytes = (size: number) => Buffer.alloc(size, "nonce");
+const challenge = sealChallenge(service.privateKey, challengeOf, NOW_MS, fixedBytes);
+const session = sealSession(service.privateKey, { nodeId: ID, scope: ["sync"] }, NOW_MS, fixedBytes);
 const change = { seq: 1, op: "have", hash: ID, size: 10, t: 0, media: "application/warc", filename: "a.warc" };
 const SEEDS = [
   signed,

@@ -1,4 +1,5 @@
 /** A parser that is slow for one input every time, and for its first input once, as if the machine had been paused. */
+import { threadCpuMs } from "../../../node/src/search/index/thread-time.ts";
 import { type FuzzTarget, plainSeeds } from "../target.ts";
 
 const SLOW_MS = 100;
@@ -16,9 +17,6 @@ export const plantedSlow: FuzzTarget = {
 };
 
 function useProcessor(ms: number): void {
-  const before = process.threadCpuUsage();
-  for (let used = 0; used < ms * 1_000; ) {
-    const { user, system } = process.threadCpuUsage(before);
-    used = user + system;
-  }
+  const endMs = threadCpuMs() + ms;
+  while (threadCpuMs() < endMs);
 }

@@ -3,6 +3,7 @@
  * Content-Type and URL.
  */
 import { makeDocument } from "../../../node/src/search/index/document.ts";
+import { threadCpuMs } from "../../../node/src/search/index/thread-time.ts";
 import type { Occurrence } from "../../../node/src/search/query/features.ts";
 import { makeSnippet } from "../../../node/src/search/query/snippet.ts";
 import { DEFAULT_CAPS } from "../../../node/src/search/text/extraction-caps.ts";
@@ -62,7 +63,7 @@ export const text: FuzzTarget = {
   exercise: (bytes) => {
     const [contentType, url, body] = parts(Buffer.from(bytes));
     const mime = (contentType.split(";", 1)[0] ?? "").trim().toLowerCase();
-    const page = extractText({ url, mime, contentType, body }, DEFAULT_CAPS, () => performance.now());
+    const page = extractText({ url, mime, contentType, body }, DEFAULT_CAPS, threadCpuMs);
     for (const part of [page.title, page.headings, page.body]) mustHold(part.isWellFormed(), "half a character");
     mustHold(!page.title.includes("\n") || !mime.includes("html"), "a title of several lines");
     const document = makeDocument(captureOf(url, mime), page);

@@ -47,3 +47,17 @@ trailer <</Root 1 0 R>>
   expect(await reader.read(pdf, signal)).toMatchObject({ title: "", body: "" });
   expect((await reader.read(HONEST, signal)).body.trim()).toBe("An honest page");
 });
+
+test.each([
+  ["dictionaries", "3 0 obj\n<< /Type /Page "],
+  ["arrays", "3 0 obj\n[ 1 2 3 4 5 6 7 8 "],
+  ["strings", "3 0 obj\n(text "],
+])("a PDF with many unclosed %s, whose repair takes quadratic time, is ended at the limit", async (_name, part) => {
+  const strict = createDocumentReader({ ...DOCUMENT_LIMITS, cpuMs: 0, graceMs: 1_000 });
+  await using _end = { [Symbol.asyncDispose]: strict.end };
+  const read = strict.read(Buffer.from(`%PDF-1.7\n${part.repeat(20_000)}`), signal);
+  await expect(read).rejects.toMatchObject({
+    code: "TOO_MUCH",
+    message: expect.stringContaining("processor time") as string,
+  });
+});
