@@ -24,6 +24,9 @@ spec:
       subresources:
         status: {}
       additionalPrinterColumns:
+        - name: Peer
+          type: string
+          jsonPath: .status.displayName
         - name: Origin
           type: string
           jsonPath: .spec.origin
@@ -39,6 +42,9 @@ spec:
         - name: Reachable
           type: string
           jsonPath: .status.conditions[?(@.type=="Reachable")].reason
+        - name: Route
+          type: string
+          jsonPath: .status.route
         - name: Connected
           type: integer
           jsonPath: .status.nodes.connected
@@ -94,14 +100,33 @@ spec:
                   type: string
                   minLength: 64
                   maxLength: 128
-                  pattern: ^[0-9a-f]{64}$
-                  description: "Identity: SHA-256 of its public key, lower-case hexadecimal. Immutable once set. Absent: `nodeRef` must be set, or `admission` to `Pending`: then the id that the address claims is reported."
+                  pattern: ^[0-9a-fA-F]{64}$
+                  description: "Identity: SHA-256 of its public key, in hexadecimal. Immutable once set. Absent: `nodeRef` or `invitationRef` must be set, or `admission` to `Pending`: then the id that the address claims is reported."
                 nodeRef:
                   type: object
                   required:
                     - name
                   x-kubernetes-map-type: atomic
-                  description: "Instead of `nodeID` and `endpoints`: an ArchiveNode of this namespace, so that nodes and their peering can be applied together. Absent: `nodeID` identifies the peer."
+                  description: "Instead of `nodeID` and `endpoints`: an ArchiveNode of this cluster, so that nodes and their peering can be applied together. Absent: `nodeID` or `invitationRef` identifies the peer."
+                  properties:
+                    name:
+                      type: string
+                      minLength: 1
+                      maxLength: 253
+                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                      description: Name of the ArchiveNode.
+                    namespace:
+                      type: string
+                      minLength: 1
+                      maxLength: 63
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      description: "Its namespace. The reference applies only to ArchiveNodes that an approved FederationPeer there names in turn. Absent: This namespace."
+                invitationRef:
+                  type: object
+                  required:
+                    - name
+                  x-kubernetes-map-type: atomic
+                  description: "Instead of `nodeID` and `endpoints`: a Secret with an invitation of the peer in the key `invitation`. An invitation is valid for one archive, so set `nodeName` if the namespace has several. Absent: `nodeID` or `nodeRef` identifies the peer."
                   properties:
                     name:
                       type: string
@@ -109,20 +134,83 @@ spec:
                       maxLength: 253
                       pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                       description: Name of the object, in this namespace.
+                displayName:
+                  type: string
+                  minLength: 1
+                  maxLength: 100
+                  pattern: ^[^\x00-\x1f\x7f-\x9f]*$
+                  description: "Its name in status, Events and on the archive's pages. Absent: The name that the peer announces."
                 origin:
                   type: string
                   enum:
                     - Authored
                     - Discovered
+                    - Invited
                   maxLength: 10
-                  description: "Whether a user or discovery created the object. Immutable. Absent: `Authored`."
+                  description: "Whether the object comes from a user, from discovery, or from an invitation that was made or accepted at an archive. Immutable. Absent: `Authored`."
+                protocol:
+                  type: string
+                  enum:
+                    - asfp
+                    - memento
+                    - cdx
+                  maxLength: 7
+                  description: "`memento` or `cdx` for an archive that runs other software, such as pywb or the Wayback Machine. It receives the addresses that readers look up. It is never trusted, and no SyncPolicy selects it. Absent: `asfp`."
+                url:
+                  type: string
+                  maxLength: 2048
+                  minLength: 1
+                  description: "For `memento`, the base to which `timemap/link/` is appended. For `cdx`, the CDX server. Absent: Required with `memento` and `cdx`."
+                  x-kubernetes-validations:
+                    - rule: self.matches('^https?://[^/?#@ ]+(/[^?# ]*)?$')
+                      message: url must be an http or https URL without user, query, fragment or space
+                      reason: FieldValueInvalid
+                replayURL:
+                  type: string
+                  maxLength: 2048
+                  minLength: 1
+                  description: "For `memento` and `cdx`: the base to which `TIMESTAMPid_/URL` is appended. OutbackCDX needs it. Absent: Taken from the TimeMap, or derived from `url`."
+                  x-kubernetes-validations:
+                    - rule: self.matches('^https?://[^/?#@ ]+(/[^?# ]*)?$')
+                      message: replayURL must be an http or https URL without user, query, fragment or space
+                      reason: FieldValueInvalid
+                requestsPerMinute:
+                  type: integer
+                  format: int32
+                  minimum: 1
+                  maximum: 60000
+                  description: "For `memento` and `cdx`: the limit for requests to its index, from each ArchiveNode. Absent: The limit that a well-known service has published, or else a default."
+                invitedBy:
+                  type: object
+                  required:
+                    - name
+                    - nodeID
+                  x-kubernetes-map-type: atomic
+                  description: "For the origin `Invited`: the ArchiveNode that made or accepted the invitation. No other one trusts the peer, not even a later one with the same name and another identity."
+                  properties:
+                    name:
+                      type: string
+                      minLength: 1
+                      maxLength: 253
+                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                      description: Its name.
+                    nodeID:
+                      type: string
+                      minLength: 64
+                      maxLength: 128
+                      pattern: ^[0-9a-fA-F]{64}$
+                      description: Its node id, by which it is recognised in a rebuilt cluster.
+                    uid:
+                      type: string
+                      maxLength: 64
+                      description: Its UID, by which it is recognised after a rotation of its identity.
                 endpoints:
                   type: array
                   maxItems: 8
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
-                  description: "The peer's endpoints. Absent: The addresses from gossip, once the peer is trusted."
+                  description: "The peer's endpoints. Absent: Those of the invitation, else those that the peer announces. A peer without any is reached over its own connection."
                   items:
                     type: object
                     required:
@@ -140,7 +228,7 @@ spec:
                         type: string
                         maxLength: 2048
                         minLength: 1
-                        description: https URL.
+                        description: https URL of its federation port, or its web address, at which nodes open a tunnel.
                         x-kubernetes-validations:
                           - rule: self.startsWith('https://')
                             message: "endpoints[].url must start with https://: nodes support TLS 1.3 only"
@@ -207,7 +295,7 @@ spec:
                     - Pending
                     - Blocked
                   maxLength: 8
-                  description: "Whether the peer is admitted. Absent: `Approved` when authored, `Pending` when discovered."
+                  description: "Whether the peer is admitted. Absent: `Approved` when authored, otherwise `Pending`."
                 nodeSelector:
                   type: object
                   x-kubernetes-map-type: atomic
@@ -262,6 +350,12 @@ spec:
                     - rule: "!has(self.matchExpressions) || self.matchExpressions.all(one, one.key.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$') && (one.operator in ['In', 'NotIn']) == (has(one.values) && one.values.size() > 0))"
                       message: nodeSelector.matchExpressions[] must have a valid label key; values are required with In and NotIn, and not allowed with Exists and DoesNotExist
                       reason: FieldValueInvalid
+                nodeName:
+                  type: string
+                  minLength: 1
+                  maxLength: 253
+                  pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                  description: "Instead of `nodeSelector`: the one ArchiveNode of this namespace that peers with it. Absent: `nodeSelector` decides."
                 weight:
                   type: integer
                   format: int32
@@ -272,7 +366,7 @@ spec:
                   type: array
                   maxItems: 8
                   x-kubernetes-list-type: set
-                  description: "What the peer is used for: `search` sends it queries, `store` lets policies copy files from it, `crawl` shares crawls with it. Absent: All capabilities that it advertises."
+                  description: "What the peer is used for: `search` sends it queries, `store` lets policies copy files from it, `crawl` shares crawls with it. With `search` and `index`, it is preferred for searches, and answers for all peers whose pages it has. A list replaces the default, so name every role that it keeps. Absent: All capabilities that it advertises, except `index`."
                   items:
                     type: string
                     enum:
@@ -287,7 +381,7 @@ spec:
                   description: "Keep trust as it is, but do not connect. Absent: false."
               x-kubernetes-validations:
                 - rule: "!(has(self.nodeID) && has(self.nodeRef))"
-                  message: "a peer must not have two identities: remove nodeRef (remote node) or nodeID (ArchiveNode of this namespace)"
+                  message: "a peer must not have two identities: remove nodeRef (remote node) or nodeID (ArchiveNode of this cluster)"
                   reason: FieldValueInvalid
                 - rule: "!(has(self.nodeRef) && has(self.endpoints))"
                   message: "the operator knows the address of nodeRef: remove endpoints, or use nodeID instead of nodeRef"
@@ -309,10 +403,42 @@ spec:
                   message: "nodeSelector is for authored peers: remove it, or write an authored peer with this nodeID"
                   fieldPath: .nodeSelector
                   reason: FieldValueForbidden
-                - rule: "has(self.nodeID) || has(self.nodeRef) || (has(self.admission) ? self.admission != 'Approved' : (has(self.origin) && self.origin == 'Discovered'))"
-                  message: "an approved peer needs an identity: set nodeID or nodeRef, or set admission to Pending to learn the id from its address"
+                - rule: "has(self.nodeID) || has(self.nodeRef) || (has(self.admission) ? self.admission != 'Approved' : (has(self.origin) && self.origin == 'Discovered')) || has(self.invitationRef) || (has(self.protocol) && self.protocol != 'asfp')"
+                  message: "an approved peer needs an identity: set nodeID, nodeRef or invitationRef, or set admission to Pending to learn the id from its address"
                   fieldPath: .nodeID
                   reason: FieldValueRequired
+                - rule: "!has(self.invitationRef) || (!has(self.nodeID) && !has(self.nodeRef) && (!has(self.origin) || self.origin == 'Authored'))"
+                  message: "the invitation identifies the peer: remove nodeID, nodeRef and origin, or remove invitationRef"
+                  fieldPath: .invitationRef
+                  reason: FieldValueForbidden
+                - rule: "!has(self.nodeName) || (!has(self.nodeSelector) && (!has(self.origin) || self.origin == 'Authored'))"
+                  message: "nodeName is for authored peers without a nodeSelector: remove one of them"
+                  fieldPath: .nodeName
+                  reason: FieldValueForbidden
+                - rule: "!has(self.invitedBy) || (has(self.origin) && self.origin == 'Invited' && has(self.nodeID) && !has(self.nodeSelector))"
+                  message: "invitedBy needs origin Invited and a nodeID, and excludes nodeSelector: for other ArchiveNodes, write an authored peer with this nodeID"
+                  fieldPath: .invitedBy
+                  reason: FieldValueForbidden
+                - rule: "!has(self.protocol) || self.protocol == 'asfp' || has(self.url)"
+                  message: "the protocols memento and cdx need an address: set url"
+                  fieldPath: .url
+                  reason: FieldValueRequired
+                - rule: "!has(self.url) || (has(self.protocol) && self.protocol != 'asfp')"
+                  message: "url needs the protocol memento or cdx: set that, or remove url"
+                  fieldPath: .protocol
+                  reason: FieldValueRequired
+                - rule: "!has(self.replayURL) || (has(self.protocol) && self.protocol != 'asfp')"
+                  message: "replayURL needs the protocol memento or cdx: set that, or remove replayURL"
+                  fieldPath: .protocol
+                  reason: FieldValueRequired
+                - rule: "!has(self.requestsPerMinute) || (has(self.protocol) && self.protocol != 'asfp')"
+                  message: "requestsPerMinute needs the protocol memento or cdx: set that, or remove requestsPerMinute"
+                  fieldPath: .protocol
+                  reason: FieldValueRequired
+                - rule: "!has(self.protocol) || self.protocol == 'asfp' || ((has(self.origin) ? self.origin : 'Authored') == 'Authored' && !(has(self.nodeID) || has(self.nodeRef) || has(self.invitationRef) || has(self.endpoints) || has(self.trust) || has(self.weight) || has(self.roles)))"
+                  message: "an archive that speaks memento or cdx is never trusted as a node: set url, and remove nodeID, nodeRef, invitationRef, endpoints, trust, weight, roles and origin"
+                  fieldPath: .protocol
+                  reason: FieldValueForbidden
             status:
               type: object
               description: What the operator and the nodes observed.
@@ -336,10 +462,68 @@ spec:
                   maxLength: 2048
                   minLength: 1
                   description: The server that nodes connect to first.
+                displayName:
+                  type: string
+                  minLength: 1
+                  maxLength: 100
+                  pattern: ^[^\x00-\x1f\x7f-\x9f]*$
+                  description: "`spec.displayName`, else the name that the archive's administrators gave it, else the one that it announces, else the name of an authored object."
+                route:
+                  type: string
+                  maxLength: 16
+                  description: "How the first connected node reaches it: `Direct`, `Tunnel`, `Reverse`, `Relay`, `Memento` or `CDX`."
+                invitation:
+                  type: object
+                  required:
+                    - secretName
+                    - nodeID
+                    - expires
+                  description: The last valid invitation in `spec.invitationRef`, without its secret.
+                  properties:
+                    secretName:
+                      type: string
+                      minLength: 1
+                      maxLength: 253
+                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                      description: The Secret that it was read from.
+                    nodeID:
+                      type: string
+                      minLength: 64
+                      maxLength: 128
+                      pattern: ^[0-9a-fA-F]{64}$
+                      description: Node id of the inviter.
+                    expires:
+                      type: string
+                      maxLength: 20
+                      pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
+                      format: date-time
+                      description: Until when it can be accepted. Peering continues afterwards.
+                    name:
+                      type: string
+                      minLength: 1
+                      maxLength: 100
+                      pattern: ^[^\x00-\x1f\x7f-\x9f]*$
+                      description: Name of the inviter.
+                    endpoints:
+                      type: array
+                      maxItems: 8
+                      x-kubernetes-list-type: atomic
+                      description: Addresses of the inviter.
+                      items:
+                        type: string
+                        maxLength: 2048
+                        minLength: 1
+                        description: URL.
                 advertised:
                   type: object
                   description: Facts that the peer claims about itself.
                   properties:
+                    name:
+                      type: string
+                      minLength: 1
+                      maxLength: 100
+                      pattern: ^[^\x00-\x1f\x7f-\x9f]*$
+                      description: The name that it announces.
                     version:
                       type: string
                       maxLength: 64
@@ -388,7 +572,7 @@ spec:
                       format: int32
                       minimum: 0
                       maximum: 2147483647
-                      description: Those that `nodeSelector` matches.
+                      description: Those that should peer with it.
                     connected:
                       type: integer
                       format: int32
@@ -405,7 +589,7 @@ spec:
                       type: string
                       minLength: 64
                       maxLength: 128
-                      pattern: ^[0-9a-f]{64}$
+                      pattern: ^[0-9a-fA-F]{64}$
                       description: Its current node id.
                     manifest:
                       type: string
@@ -459,7 +643,7 @@ spec:
                         type: string
                         minLength: 1
                         maxLength: 316
-                        description: One of Accepted, Ready, Trusted, Reachable, Compatible, Reconciling, Stalled, Shadowed, Moved, Banned, Suspended.
+                        description: One of Accepted, InvitationAccepted, Ready, Trusted, Reachable, Compatible, Reconciling, Stalled, Shadowed, Moved, Banned, Suspended.
                       status:
                         type: string
                         enum:

@@ -51,6 +51,13 @@ spec:
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
+        - name: Mirror
+          type: string
+          jsonPath: .status.mirror.state
+        - name: Transfer
+          type: string
+          jsonPath: .status.transfer.summary
+          description: Files, bytes, rate and estimated remaining time of running transfers.
         - name: Reason
           type: string
           jsonPath: .status.conditions[?(@.type=="Ready")].reason
@@ -133,7 +140,7 @@ spec:
                 peerSelector:
                   type: object
                   x-kubernetes-map-type: atomic
-                  description: "FederationPeers of this namespace; `{}` matches all. Discovered ones carry `archivestream.io/origin: discovered`. Absent: The object is rejected."
+                  description: "FederationPeers of this namespace; `{}` matches all. Discovered ones carry `archivestream.io/origin: discovered`. Absent: `mirror` must be set."
                   properties:
                     matchLabels:
                       type: object
@@ -184,6 +191,139 @@ spec:
                     - rule: "!has(self.matchExpressions) || self.matchExpressions.all(one, one.key.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$') && (one.operator in ['In', 'NotIn']) == (has(one.values) && one.values.size() > 0))"
                       message: peerSelector.matchExpressions[] must have a valid label key; values are required with In and NotIn, and not allowed with Exists and DoesNotExist
                       reason: FieldValueInvalid
+                mirror:
+                  type: object
+                  required:
+                    - name
+                    - peerRef
+                    - collection
+                  description: "Makes the policy a mirror: a read-only collection that follows one collection of a peer, with its description, rules and withdrawals. Of the other fields, it can have `nodeSelector`, `limits.bandwidth`, `priority` and `suspend`. A suspended mirror copies no files, but still follows rules and withdrawals. Absent: Files are merged into the collections of the same names."
+                  properties:
+                    name:
+                      type: string
+                      minLength: 1
+                      maxLength: 63
+                      description: Name of the local collection, and the first part of its URLs.
+                      x-kubernetes-validations:
+                        - rule: self.matches('^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$')
+                          message: mirror.name must consist of lower-case letters, digits, - and _, and begin and end with a letter or digit
+                          reason: FieldValueInvalid
+                        - rule: "!(self in ['api', 'cdx', 'wasapi', 'timegate', 'timemap', 'memento', 'healthz', 'readyz', 'metrics', 'console'])"
+                          message: "mirror.name must not be one of api cdx wasapi timegate timemap memento healthz readyz metrics console: the node serves those paths itself"
+                          reason: FieldValueInvalid
+                    peerRef:
+                      type: object
+                      required:
+                        - name
+                      x-kubernetes-map-type: atomic
+                      description: The FederationPeer that owns the collection.
+                      properties:
+                        name:
+                          type: string
+                          minLength: 1
+                          maxLength: 253
+                          pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                          description: Name of the object, in this namespace.
+                    collection:
+                      type: string
+                      minLength: 1
+                      maxLength: 63
+                      pattern: ^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$
+                      description: Name of the collection at the owner.
+                    sites:
+                      type: array
+                      minItems: 1
+                      maxItems: 100
+                      x-kubernetes-list-type: set
+                      description: "Copies only files with captures of these hosts or their subdomains. Absent: All sites."
+                      items:
+                        type: string
+                        maxLength: 253
+                        pattern: ^[^\s/*?#@]+$
+                        description: Host, such as `example.org`.
+                    from:
+                      type: string
+                      maxLength: 10
+                      pattern: ^[0-9]{4}(-[0-9]{2}){0,2}$
+                      description: 'Copies only files with captures from this year, month or day on, such as `"2014"` or `"2014-05"`. Absent: No limit.'
+                    to:
+                      type: string
+                      maxLength: 10
+                      pattern: ^[0-9]{4}(-[0-9]{2}){0,2}$
+                      description: "Copies only files with captures up to this year, month or day, inclusive. Absent: No limit."
+                    divided:
+                      type: boolean
+                      description: "Divides the files among the holders by the owner's numbers of copies, instead of copying all. Absent: false."
+                    indexOnly:
+                      type: boolean
+                      description: "Keeps only the captures and texts, answers searches, and replays from the holders. It does not count as a copy. Absent: false."
+                    rules:
+                      type: object
+                      description: "Restrictions that apply here in addition to those of the owner. Absent: Only the owner's rules apply."
+                      properties:
+                        access:
+                          type: string
+                          enum:
+                            - Public
+                            - Federation
+                            - Private
+                          maxLength: 10
+                          description: "Who may read it at most. Absent: As at the owner."
+                        embargo:
+                          type: string
+                          minLength: 2
+                          maxLength: 32
+                          pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                          description: "Captures younger than this are not shown. Whole files then need the access token. Absent: None."
+                        exclude:
+                          type: array
+                          maxItems: 1000
+                          x-kubernetes-list-type: atomic
+                          description: "Captures to hide from all read paths: URLs or URL prefixes (`https://example.org/private`), hosts (`example.org`, `*.example.org` for all subdomains), SURT prefixes (`org,example)/private`). Query parameters are compared in alphabetical order. The Accepted condition reports invalid entries. Whole files then need the access token."
+                          items:
+                            type: string
+                            minLength: 1
+                            maxLength: 2048
+                            description: URL, host or SURT prefix.
+                        visibilityRules:
+                          type: array
+                          maxItems: 1000
+                          x-kubernetes-list-type: atomic
+                          description: "Allow lists, exceptions and periods. A rule is `allow` or `exclude`, an address as in `exclude` or `*`, and options: `exact`, `literal`, `from=2014`, `to=2015-06`, `newer=30d`, `older=10y`, `ignore-embargo`. The rule with the longest address decides. Pods of releases without these rules hide at least as much. Absent: None."
+                          items:
+                            type: string
+                            maxLength: 2200
+                            pattern: ^(allow|exclude) +[^ ]
+                            description: One rule, such as `allow example.org/press to=2015`.
+                    consent:
+                      type: object
+                      description: "Changes of the owner that are accepted in advance. Others wait, and the ConsentPending condition names them. Stricter rules always apply at once. Absent: Each of these changes needs consent."
+                      properties:
+                        deletions:
+                          type: boolean
+                          description: "Deletes the files that the owner withdraws. Otherwise they are hidden and kept. Absent: false."
+                        fewerCopies:
+                          type: boolean
+                          description: "Accepts lower numbers of copies. Absent: false."
+                        opening:
+                          type: boolean
+                          description: "Accepts rules that show more, and the end of withdrawals. Absent: false."
+                        custodians:
+                          type: boolean
+                          description: "Accepts new custodians, who may then copy restricted files from this archive. Absent: false."
+                    takeOver:
+                      type: boolean
+                      description: "Turns the existing collection `name` into the mirror, without copying its files again. Files that the owner lacks move to a new collection. Absent: false."
+                  x-kubernetes-validations:
+                    - rule: self.name == oldSelf.name && self.collection == oldSelf.collection
+                      message: "mirror.name and mirror.collection cannot change: create another SyncPolicy"
+                      reason: FieldValueForbidden
+                    - rule: (has(self.indexOnly) && self.indexOnly) == (has(oldSelf.indexOnly) && oldSelf.indexOnly)
+                      message: "mirror.indexOnly cannot change: remove the mirror with its files, and create another SyncPolicy"
+                      reason: FieldValueForbidden
+                    - rule: "!has(self.indexOnly) || !self.indexOnly || !(has(self.sites) || has(self.from) || has(self.to) || has(self.divided) || has(self.takeOver))"
+                      message: "an index-only mirror covers the whole collection: remove sites, from, to, divided, takeOver"
+                      reason: FieldValueForbidden
                 direction:
                   type: string
                   enum:
@@ -221,7 +361,7 @@ spec:
                   minLength: 6
                   maxLength: 128
                   pattern: ^(@[a-z]+|[-0-9A-Za-z*/,?#]+( +[-0-9A-Za-z*/,?#]+){4})$
-                  description: "When runs start, in `timeZone`. Absent: `interval` must be set."
+                  description: "When runs start, in `timeZone`. Absent: `interval` or `mirror` must be set."
                   x-kubernetes-validations:
                     - rule: self.matches('^(@(hourly|daily|midnight|weekly|monthly|yearly|annually)|(?i:([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L))(,([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L)))*))$')
                       message: schedule must have minute (0-59), hour (0-23), day of month (1-31), month (1-12) and day of week (0-7), as in 30 2 * * *, or one of @hourly @daily @weekly @monthly @yearly
@@ -231,7 +371,7 @@ spec:
                   minLength: 2
                   maxLength: 32
                   pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
-                  description: "Time between the starts of runs, `10s` to `8760h`. Values outside this range are clamped. Absent: `schedule` must be set."
+                  description: "Time between the starts of runs, `10s` to `8760h`. Values outside this range are clamped. Absent: `schedule` or `mirror` must be set."
                 timeZone:
                   type: string
                   minLength: 1
@@ -439,13 +579,21 @@ spec:
                   message: "nodeSelector is required, since an absent one matches nothing: set it; {} matches every ArchiveNode"
                   fieldPath: .nodeSelector
                   reason: FieldValueRequired
-                - rule: has(self.peerSelector)
+                - rule: has(self.peerSelector) || has(self.mirror)
                   message: "peerSelector is required, since an absent one matches nothing: set it; {} matches every FederationPeer"
                   fieldPath: .peerSelector
                   reason: FieldValueRequired
-                - rule: has(self.schedule) != has(self.interval)
+                - rule: has(self.schedule) != has(self.interval) || has(self.mirror)
                   message: exactly one of schedule and interval must be set
                   reason: FieldValueInvalid
+                - rule: "!has(self.mirror) || !(has(self.peerSelector) || has(self.direction) || has(self.collections) || has(self.schedule) || has(self.interval) || has(self.timeZone) || has(self.jitter) || has(self.windows) || has(self.verification) || has(self.conflict) || has(self.failure) || has(self.replication) || has(self.mode))"
+                  message: "a mirror follows one collection of one peer at all times: remove peerSelector, direction, collections, schedule, interval, timeZone, jitter, windows, verification, conflict, failure, replication, mode"
+                  fieldPath: .mirror
+                  reason: FieldValueForbidden
+                - rule: "!has(self.mirror) || !has(self.limits) || !(has(self.limits.dailyQuota) || has(self.limits.concurrency) || has(self.limits.maxItemSize))"
+                  message: "of the limits, a mirror has only bandwidth: remove dailyQuota, concurrency, maxItemSize"
+                  fieldPath: .limits
+                  reason: FieldValueForbidden
             status:
               type: object
               description: What the operator observed.
@@ -543,6 +691,40 @@ spec:
                         type: string
                         maxLength: 64
                         description: Why files are missing, as one word; the most severe reason.
+                      mirror:
+                        type: object
+                        required:
+                          - state
+                          - files
+                          - bytes
+                        description: The mirror at this node.
+                        properties:
+                          state:
+                            type: string
+                            enum:
+                              - Conflict
+                              - Refused
+                              - Closed
+                              - OwnerUnreachable
+                              - Waiting
+                              - Following
+                            maxLength: 16
+                            description: Whether it follows its owner.
+                          files:
+                            type: integer
+                            format: int32
+                            minimum: 0
+                            maximum: 2147483647
+                            description: Files that this node stores.
+                          bytes:
+                            type: integer
+                            format: int64
+                            minimum: 0
+                            maximum: 9007199254740991
+                            description: Their size.
+                          dark:
+                            type: boolean
+                            description: It keeps content that the public may not see.
                 targetsOmitted:
                   type: integer
                   format: int32
@@ -589,6 +771,91 @@ spec:
                     incomplete:
                       type: boolean
                       description: Some node has not counted yet, or cannot read a peer's list.
+                mirror:
+                  type: object
+                  description: Present for a mirror.
+                  properties:
+                    state:
+                      type: string
+                      enum:
+                        - Conflict
+                        - Refused
+                        - Closed
+                        - OwnerUnreachable
+                        - Waiting
+                        - Following
+                      maxLength: 16
+                      description: The most severe state at any node; see the reasons of the Ready condition.
+                    owner:
+                      type: object
+                      required:
+                        - peer
+                        - nodeID
+                      description: The owner. The mirror keeps it if its FederationPeer is deleted or loses its node id.
+                      properties:
+                        peer:
+                          type: string
+                          minLength: 1
+                          maxLength: 253
+                          pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                          description: Name of the FederationPeer.
+                        nodeID:
+                          type: string
+                          minLength: 64
+                          maxLength: 128
+                          pattern: ^[0-9a-fA-F]{64}$
+                          description: Its node id.
+                transfer:
+                  type: object
+                  required:
+                    - summary
+                    - files
+                    - totalFiles
+                    - bytes
+                    - totalBytes
+                    - bytesPerSecond
+                  description: The transfers of the policy at all nodes. Absent while none runs.
+                  properties:
+                    summary:
+                      type: string
+                      maxLength: 128
+                      description: The other fields as text.
+                    files:
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 2147483647
+                      description: Files that have been copied.
+                    totalFiles:
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 2147483647
+                      description: These and the files that are still to be copied.
+                    bytes:
+                      type: integer
+                      format: int64
+                      minimum: 0
+                      maximum: 9007199254740991
+                      description: Bytes that have been copied.
+                    totalBytes:
+                      type: integer
+                      format: int64
+                      minimum: 0
+                      maximum: 9007199254740991
+                      description: These and the bytes that are still to be copied.
+                    bytesPerSecond:
+                      type: integer
+                      format: int64
+                      minimum: 0
+                      maximum: 9007199254740991
+                      description: Current rate.
+                    remainingSeconds:
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 2147483647
+                      description: Estimated time until the last one ends.
                 conditions:
                   type: array
                   maxItems: 32
@@ -610,7 +877,7 @@ spec:
                         type: string
                         minLength: 1
                         maxLength: 316
-                        description: One of Accepted, ResolvedRefs, Programmed, Conflicted, Ready, Reconciling, Stalled, Suspended.
+                        description: One of Accepted, ResolvedRefs, Programmed, Conflicted, Ready, CopiesSufficient, CopyingStopped, ConsentPending, Reconciling, Stalled, Suspended.
                       status:
                         type: string
                         enum:

@@ -1,21 +1,20 @@
 /** The kinds stay compatible with what was released, and the gate finds every incompatible change planted into them. */
-import { readFileSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { incompatibilities } from "./compatibility.ts";
-import { KINDS, type KindName } from "./kinds.ts";
+import { KINDS } from "./kinds.ts";
 import { type CustomResourceDefinition, customResourceDefinition } from "./manifest.ts";
 
-const released = (kind: KindName) =>
-  parse(
-    readFileSync(join(import.meta.dirname, "../released", `${KINDS[kind].plural}.yaml`), "utf8"),
-  ) as CustomResourceDefinition;
+const RELEASED = join(import.meta.dirname, "../released");
+const MANIFESTS = Object.values(KINDS).flatMap((kind) =>
+  globSync(`**/${kind.plural}.yaml`, { cwd: RELEASED }).map((file) => [file, kind] as const),
+);
 
-const RELEASED_KINDS = ["ArchiveNode", "FederationPeer", "SyncPolicy"] as const;
-
-it.each(RELEASED_KINDS)("%s accepts every object that the released schema accepted", (kind) => {
-  expect(incompatibilities(released(kind), customResourceDefinition(KINDS[kind]))).toEqual([]);
+it.each(MANIFESTS)("every object that the released %s accepted is still accepted", (file, kind) => {
+  const released = parse(readFileSync(join(RELEASED, file), "utf8")) as CustomResourceDefinition;
+  expect(incompatibilities(released, customResourceDefinition(kind))).toEqual([]);
 });
 
 /** Where the fields of the spec are in a manifest. */

@@ -205,3 +205,37 @@ test("an archive uses an Azure container and identity that the same program crea
     spec: { storage: { objectStore }, podTemplate: { azureIdentity: { clientID: "client" } } },
   });
 });
+
+test("the released arguments and resource types stay, so that an existing stack replaces nothing", async () => {
+  const { ArchiveNodeObject, CrawlObject, FederationPeerObject, Operator, SyncPolicyObject } = await import(
+    "./index.ts"
+  );
+  const chart = { chart: "oci://example.org/chart", version: "0.1.0", namespace: "system" };
+  const proxy = { url: "http://proxy.example.org:3128", noProxy: [".example.org"] };
+  const outgoingProxy = { ...proxy, credentials: { username: "archive", password: "hidden" } };
+  const operator = new Operator("released", { ...chart, outgoingProxy, additionalCAs: "PEM", values: { replicas: 1 } });
+  await settled(operator.release.status);
+  expect(find("archivestream:k8s:Operator", "released")).toBeDefined();
+  expect(find("kubernetes:helm.sh/v3:Release", "released")?.inputs).toMatchObject({
+    ...chart,
+    values: { replicas: 1, outgoingProxy: proxy, additionalCAs: { configMap: "released-cas" } },
+  });
+
+  const place = { namespace: "archives", labels: { tier: "trusted" } };
+  const args = { ...place, objectName: "named" };
+  const crawl = { nodes: [{ name: "library" }], collection: "news", seeds: ["https://example.org/"] };
+  for (const [token, kind, { object }] of [
+    ["Node", "ArchiveNode", new ArchiveNodeObject("released", { ...args, spec: {} })],
+    ["Peer", "FederationPeer", new FederationPeerObject("released", { ...args, invitation: "text" })],
+    [
+      "SyncPolicy",
+      "SyncPolicy",
+      new SyncPolicyObject("released", { ...args, spec: { nodeSelector: {}, peerSelector: {} } }),
+    ],
+    ["Crawl", "Crawl", new CrawlObject("released", { ...args, spec: crawl, waitFor: "Complete" })],
+  ] as const) {
+    expect(await settled(object.metadata)).toMatchObject({ ...place, name: "named" });
+    expect(find(`archivestream:k8s:${token}`, "released")).toBeDefined();
+    expect(find(`kubernetes:archivestream.io/v1alpha1:${kind}`, "released")).toBeDefined();
+  }
+});

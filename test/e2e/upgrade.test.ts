@@ -1,5 +1,7 @@
 /** Upgrades from the released commits, with their own charts and images, stored files and peers. */
+
 import { afterAll, describe, expect, test } from "vitest";
+import { RELEASES, releasesSince } from "../cluster/releases.mjs";
 import { helmArguments, OPERATOR_NAMESPACE, RELEASE } from "../demo/release.mjs";
 import { CLUSTER_WAIT, DeliveredArchives, kindName, NAMESPACE } from "../testkit/delivered-archives.ts";
 import { e2eCluster, helm, kubectl, provideRestrictedNamespace, reinstallOperator } from "../testkit/e2e-cluster.ts";
@@ -9,13 +11,14 @@ import { type SampleFile, sampleFile } from "../testkit/uploads.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const TEST_MS = 20 * 60_000;
-const RELEASES = [
-  // It had no read replicas, and accepted peers and policies without acting on them.
-  { commit: "99d930e", pods: ["library-0"], copies: false },
-  { commit: "6c026ec4", pods: ["library-0", "library-1"], copies: true },
-  { commit: "d9011c4e", pods: ["library-0", "library-1"], copies: true },
-];
-const CASES = RELEASES.flatMap((release) => ["--reuse-values", "--reset-values"].map((flag) => ({ ...release, flag })));
+const CASES = RELEASES.flatMap((commit) => {
+  // The first release had no read replicas, and accepted peers and policies without acting on them.
+  const copies = releasesSince("6c026ec4").includes(commit);
+  const pods = copies ? ["library-0", "library-1"] : ["library-0"];
+  return ["--reuse-values", "--reset-values"].map((flag) => ({ commit, pods, copies, flag }));
+});
+/** These have the current storage format, so a rollback to them is allowed. */
+const SAME_FORMAT = releasesSince("9619e632");
 
 const cluster = e2eCluster();
 const name = kindName(cluster);
@@ -43,7 +46,7 @@ describe.runIf(name !== undefined)("helm upgrade", () => {
   afterAll(() => reinstallOperator(cluster));
 
   test.each(CASES)(
-    "from $commit with $flag keeps files, identities, peers and readers, and cannot be rolled back by accident",
+    "from $commit with $flag keeps files, identities, peers and readers, and cannot be rolled back to an older format",
     async ({ commit, pods, copies, flag }) => {
       const image = await installReleased(cluster, commit, ["--set", "replicas=1"]);
       await provideRestrictedNamespace(cluster, NAMESPACE);
@@ -72,7 +75,10 @@ describe.runIf(name !== undefined)("helm upgrade", () => {
         expect(answered).toBeGreaterThan(50);
       }
 
-      await expectRollbackRefused();
+      if (SAME_FORMAT.includes(commit)) {
+        await helm(cluster, ["rollback", RELEASE, "1", "-n", OPERATOR_NAMESPACE]);
+        expect(await operatorImage()).toContain(commit);
+      } else await expectRollbackRefused();
     },
     TEST_MS,
   );

@@ -9,6 +9,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { embeddedConfig } from "../../node/src/platform/config/config.ts";
 import { releasedProgram } from "../cluster/released-program.mjs";
+import { releasesSince } from "../cluster/releases.mjs";
 import { startArchiveNode } from "../testkit/archive-node-process.ts";
 import { logIn } from "../testkit/logged-in.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
@@ -19,9 +20,13 @@ import { type SiteHandler, startWebsite } from "../testkit/website.ts";
 const WAIT = { deadlineMs: 120_000 };
 const TEST_MS = 10 * 60_000;
 
-test.each(["kill", "stop"] as const)(
-  "crawls of d9011c4e continue after a %s, and fetch nothing twice",
-  async (end) => {
+const CASES = releasesSince("d9011c4e").flatMap((commit) =>
+  (["kill", "stop"] as const).map((end) => ({ commit, end })),
+);
+
+test.each(CASES)(
+  "crawls of $commit continue after a $end, and fetch nothing twice",
+  async ({ commit, end }) => {
     const pages: Record<string, string | SiteHandler> = {
       "/": '<title>Start</title><p>Plants of walls.</p><a href="/slow">slow</a><a href="/last">last</a>',
       "/slow": () => undefined,
@@ -44,7 +49,7 @@ test.each(["kill", "stop"] as const)(
     await writeFile(configFile, JSON.stringify({ ...config, crawls, capabilities: ["store", "search", "crawl"] }));
     const place = { dataDir, args: ["--config", configFile] };
     {
-      await using former = await startArchiveNode({ ...place, program: await releasedProgram("d9011c4e") });
+      await using former = await startArchiveNode({ ...place, program: await releasedProgram(commit) });
       const form = { seeds: `${ofUser.url}/`, scope: "Host", collection: "default", private: "on" };
       expect(await (await logIn(former)).send("/crawls/new", "/crawls/new", form)).toBe(303);
       const isHalfway = async () =>

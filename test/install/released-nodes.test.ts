@@ -3,12 +3,14 @@
  *
  * @module-tag full
  */
+
 import { execFile } from "node:child_process";
 import { cp, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { describe, expect, test } from "vitest";
 import { releasedProgram } from "../cluster/released-program.mjs";
+import { RELEASES, releasesSince } from "../cluster/releases.mjs";
 import { type ArchiveNodeProcess, startArchiveNode } from "../testkit/archive-node-process.ts";
 import { freePort } from "../testkit/free-port.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
@@ -36,12 +38,9 @@ async function copies(by: Member, from: Member): Promise<void> {
   await command(by, "policy", "add", "all", "--peer", from.node.nodeId, "--interval", "10s");
 }
 
-const VERSIONS = [
-  // It could neither withdraw files nor copy them.
-  { commit: "99d930e", isWhole: false },
-  { commit: "6c026ec4", isWhole: true },
-  { commit: "d9011c4e", isWhole: true },
-] as const;
+/** The first release could neither withdraw files nor federate. */
+const FEDERATING = releasesSince("6c026ec4");
+const VERSIONS = RELEASES.map((commit) => ({ commit, isWhole: FEDERATING.includes(commit) }));
 
 describe.each(VERSIONS)("version $commit", ({ commit, isWhole }) => {
   test.each(["node/src/contract/index.ts", "crds/src/index.ts", "pulumi/src/index.ts"])(
@@ -159,7 +158,7 @@ describe.each(VERSIONS)("version $commit", ({ commit, isWhole }) => {
 });
 
 /** Peers upgrade independently, so versions between the releases count too. 70ca40c searches peers and cannot serve them captures. */
-describe.each(["70ca40c", "6c026ec4", "d9011c4e"])("a peer of version %s", (commit) => {
+describe.each(["70ca40c", ...FEDERATING])("a peer of version %s", (commit) => {
   test(
     "searches the current version and is searched by it, without dead links",
     async () => {
@@ -193,7 +192,7 @@ describe.each(["70ca40c", "6c026ec4", "d9011c4e"])("a peer of version %s", (comm
   );
 });
 
-test.each(["6c026ec4", "d9011c4e"])(
+test.each(FEDERATING)(
   "version %s and the current one count each other's matches, also those that are sent without text",
   async (commit) => {
     const program = await releasedProgram(commit);
@@ -220,11 +219,14 @@ test.each(["6c026ec4", "d9011c4e"])(
       expect(await search()).toMatchObject({ total: 140, peers: [{ status: "ok" }] });
     }
     expect((await currentArchive.get(`${path}absent`)).status).toBe(404);
-    // The former version cannot sort, and takes part with its most relevant hits.
-    expect((await currentArchive.get(`${path}default&sort=oldest&offset=120&collapse=none`)).json).toMatchObject({
-      hits: { length: 20 },
+    // A version that cannot sort takes part with its most relevant hits.
+    const unsorted = {
       notice: expect.stringContaining("cannot sort by date") as string,
       peers: [{ status: "partial", returned: 100 }],
+    };
+    expect((await currentArchive.get(`${path}default&sort=oldest&offset=120&collapse=none`)).json).toMatchObject({
+      hits: { length: 20 },
+      ...(releasesSince("9619e632").includes(commit) ? { peers: [{ status: "ok" }] } : unsorted),
     });
   },
   TEST_MS,

@@ -1,4 +1,5 @@
 /** The chart on a real API server: installed, upgraded, removed by helm, and applied again and again as GitOps tools do. */
+
 import { execFile } from "node:child_process";
 import { copyFile, mkdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -8,6 +9,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
 import { type ApiServer, startApiServer } from "../cluster/api-server.ts";
 import { BIN } from "../cluster/cache-folder.mjs";
+import { RELEASES } from "../cluster/releases.mjs";
 import { type ApiUser, apiUser } from "../testkit/api-user.ts";
 import { type Manifest, renderIn } from "../testkit/chart.ts";
 import { type KindStatus, makeNamespace, pathOf } from "../testkit/kinds-in-cluster.ts";
@@ -156,19 +158,16 @@ describe("helm upgrade --reuse-values", () => {
     await helmIn(namespace, ["install", "archive-operator", folder.path, "--create-namespace", ...SET]);
   }
 
-  it.each(["99d930e", "6c026ec4", "d9011c4e"])(
-    "from the chart of %s keeps its values and adds new defaults",
-    async (commit) => {
-      const values = join(RELEASED, `values-${commit}.yaml`);
-      const namespace = `from-${commit}`;
-      await installReleased(values, namespace);
-      await helmIn(namespace, ["upgrade", "archive-operator", CHART, "--reuse-values"]);
-      const upgraded = await helmIn(namespace, ["get", "manifest", "archive-operator"]);
-      const explicit = ["template", "archive-operator", CHART, "--skip-tests", "--values", values, ...SET];
-      expect(manifestsIn(upgraded)).toEqual(manifestsIn(await helmIn(namespace, explicit)));
-      expect(manifestsIn(upgraded).length).toBeGreaterThan(10);
-    },
-  );
+  it.each(RELEASES)("from the chart of %s keeps its values and adds new defaults", async (commit) => {
+    const values = join(RELEASED, `values-${commit}.yaml`);
+    const namespace = `from-${commit}`;
+    await installReleased(values, namespace);
+    await helmIn(namespace, ["upgrade", "archive-operator", CHART, "--reuse-values"]);
+    const upgraded = await helmIn(namespace, ["get", "manifest", "archive-operator"]);
+    const explicit = ["template", "archive-operator", CHART, "--skip-tests", "--values", values, ...SET];
+    expect(manifestsIn(upgraded)).toEqual(manifestsIn(await helmIn(namespace, explicit)));
+    expect(manifestsIn(upgraded).length).toBeGreaterThan(10);
+  });
 });
 
 describe("GitOps", () => {

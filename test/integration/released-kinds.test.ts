@@ -16,7 +16,9 @@ const RELEASED = ["archivenodes", "federationpeers", "syncpolicies"] as const;
 const SEEDS = ["https://example.org/"];
 
 async function releasedKind(plural: string): Promise<KubeObject> {
-  return parse(await readFile(new URL(`../../crds/released/${plural}.yaml`, import.meta.url), "utf8")) as KubeObject;
+  return parse(
+    await readFile(new URL(`../../crds/released/d9011c4e/${plural}.yaml`, import.meta.url), "utf8"),
+  ) as KubeObject;
 }
 
 test("archives work without the kind Crawl, and Crawls run once it is installed", { tags: "full" }, async () => {

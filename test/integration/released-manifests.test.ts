@@ -1,8 +1,10 @@
 /** Manifests that were written for released versions are applied as `kubectl apply` does it, and take effect. */
+
 import { readFile } from "node:fs/promises";
 import type { KindName } from "@archivestream/crds";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
+import { RELEASES } from "../cluster/releases.mjs";
 import { type ApiUser, apiUser } from "../testkit/api-user.ts";
 import type { ArchiveNamespace } from "../testkit/archive-namespace.ts";
 import { pathOf } from "../testkit/kinds-in-cluster.ts";
@@ -10,7 +12,7 @@ import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-en
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const WAIT = { deadlineMs: 90_000 };
-const SAMPLES = ["samples-99d930e.yaml", "samples-6c026ec4.yaml", "samples-d9011c4e.yaml"];
+const SAMPLES = RELEASES.map((commit) => `samples-${commit}.yaml`);
 const VALUES = "values-of-99d930e.yaml";
 
 interface Manifest {
@@ -60,7 +62,9 @@ async function acceptedOf({ namespace }: ArchiveNamespace, { kind, metadata }: M
 
 test.each(SAMPLES)("%s: every object is accepted, and the archives become ready", async (file) => {
   const { place, objects } = await applyAll(file);
-  expect(new Set(objects.map(({ kind }) => kind))).toEqual(new Set(["ArchiveNode", "FederationPeer", "SyncPolicy"]));
+  expect(objects.map(({ kind }) => kind)).toEqual(
+    expect.arrayContaining(["ArchiveNode", "FederationPeer", "SyncPolicy"]),
+  );
   for (const object of objects) {
     const accepted = await waitUntil(`${object.metadata.name} to be accepted`, () => acceptedOf(place, object), WAIT);
     expect(accepted).toMatchObject({ status: "True", reason: "Accepted" });

@@ -1,5 +1,6 @@
 /** What this version writes is read with the schemas of the releases: old and new run side by side during an upgrade. */
-import { readFileSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import type { TSchema } from "typebox";
 import Value from "typebox/value";
 import { expect, test } from "vitest";
@@ -9,9 +10,9 @@ import { NodeConfigSchema } from "./config-schema.ts";
 import { DOCUMENTS } from "./sequenced-documents.ts";
 
 type Released = Readonly<Record<"config" | "trust" | "federation" | "adminStatus", TSchema>>;
-const RELEASES = ["99d930e", "d9011c4e"].map(
-  (commit) =>
-    JSON.parse(readFileSync(new URL(`../../released/contract-${commit}.json`, import.meta.url), "utf8")) as Released,
+const RECORDED = join(import.meta.dirname, "../../released");
+const RELEASES = globSync("contract-*.json", { cwd: RECORDED }).map(
+  (file) => JSON.parse(readFileSync(join(RECORDED, file), "utf8")) as Released,
 );
 
 test.each([
@@ -21,6 +22,7 @@ test.each([
   ["adminStatus", SAMPLE_STATUS, AdminStatusSchema],
 ] as const)("today's fullest %s is read by this release and by earlier ones", (name, sample, schema) => {
   expect(Value.Errors(schema, sample)).toEqual([]);
+  expect(RELEASES).not.toHaveLength(0);
   for (const released of RELEASES) expect(Value.Errors(released[name], sample)).toEqual([]);
 });
 

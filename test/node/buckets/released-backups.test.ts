@@ -1,11 +1,13 @@
 /**
  * Backups are exchanged with a released version in both directions.
  *
- * @module-tag full
+ * @module-tag system
  */
+
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { releasedProgram } from "../../cluster/released-program.mjs";
+import { LAST_RELEASE, releasesSince } from "../../cluster/releases.mjs";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { runNodeCommand } from "../../testkit/node-command.ts";
 import { configuredNode } from "../../testkit/node-config.ts";
@@ -14,37 +16,39 @@ import { S3_PROGRAM } from "../../testkit/s3-service.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 
-test.skipIf(S3_PROGRAM === undefined)(
-  "backups of d9011c4e are restored, counted and continued, and it restores the new ones",
-  async () => {
-    await using s3 = await s3Bucket();
-    await using folder = await tempDir("released-backups");
-    const released = { program: await releasedProgram("d9011c4e") };
-    const backup = { destination: s3.secrets.all, schedule: "0 0 29 2 *" };
-    const restoreFrom = s3.secrets.all;
-    const [first, second] = [sampleFile({ name: "first", pages: 1 }), sampleFile({ name: "second", pages: 1 })];
-    const [old, other] = [join(folder.path, "old"), join(folder.path, "other")];
-    const backUp = async () => expect(await runNodeCommand("backup", "--data", old)).toMatchObject({ exitCode: 0 });
-    const restored = async (name: string, version: object) => {
-      const dataDir = join(other, name);
-      await using config = await configuredNode({ dataDir, restoreFrom });
-      await using node = await startArchiveNode({ ...version, dataDir, args: ["--config", config.configFile] });
-      await using archive = new NodeArchive(node);
-      return await archive.hashes();
-    };
-    await using config = await configuredNode({ dataDir: old, backup });
-    for (const [version, file] of [
-      [released, first],
-      [{}, second],
-    ] as const) {
-      await using node = await startArchiveNode({ ...version, dataDir: old, args: ["--config", config.configFile] });
-      await using archive = new NodeArchive(node);
-      await archive.upload(file.bytes);
-      await backUp();
-      if (version === released) expect(await restored("current", {})).toEqual([first.sha256]);
-      else expect((await config.status()).backup?.backups).toMatchObject([{ files: 2 }, { files: 1 }]);
-    }
-    expect(await restored("released", released)).toEqual([second.sha256, first.sha256]);
-  },
-  10 * 60_000,
-);
+for (const commit of releasesSince("d9011c4e")) {
+  test.skipIf(S3_PROGRAM === undefined)(
+    `backups of ${commit} are restored, counted and continued, and it restores the new ones`,
+    { tags: commit === LAST_RELEASE ? [] : ["full"], timeout: 10 * 60_000 },
+    async () => {
+      await using s3 = await s3Bucket();
+      await using folder = await tempDir("released-backups");
+      const released = { program: await releasedProgram(commit) };
+      const backup = { destination: s3.secrets.all, schedule: "0 0 29 2 *" };
+      const restoreFrom = s3.secrets.all;
+      const [first, second] = [sampleFile({ name: "first", pages: 1 }), sampleFile({ name: "second", pages: 1 })];
+      const [old, other] = [join(folder.path, "old"), join(folder.path, "other")];
+      const backUp = async () => expect(await runNodeCommand("backup", "--data", old)).toMatchObject({ exitCode: 0 });
+      const restored = async (name: string, version: object) => {
+        const dataDir = join(other, name);
+        await using config = await configuredNode({ dataDir, restoreFrom });
+        await using node = await startArchiveNode({ ...version, dataDir, args: ["--config", config.configFile] });
+        await using archive = new NodeArchive(node);
+        return await archive.hashes();
+      };
+      await using config = await configuredNode({ dataDir: old, backup });
+      for (const [version, file] of [
+        [released, first],
+        [{}, second],
+      ] as const) {
+        await using node = await startArchiveNode({ ...version, dataDir: old, args: ["--config", config.configFile] });
+        await using archive = new NodeArchive(node);
+        await archive.upload(file.bytes);
+        await backUp();
+        if (version === released) expect(await restored("current", {})).toEqual([first.sha256]);
+        else expect((await config.status()).backup?.backups).toMatchObject([{ files: 2 }, { files: 1 }]);
+      }
+      expect(await restored("released", released)).toEqual([second.sha256, first.sha256]);
+    },
+  );
+}
