@@ -12,7 +12,7 @@ import { hiddenKeys } from "../testkit/hidden-keys.ts";
 import type { ListedCapture } from "../testkit/listed-captures.ts";
 
 export type FullTextUnderTest = Pick<FullTextArchive, "add" | "ask" | "index" | "withdraw"> & AsyncDisposable;
-type Rules = Pick<FullTextArchiveOptions, "scopeOf" | "taggedKeys">;
+export type Rules = Pick<FullTextArchiveOptions, "scopeOf" | "taggedKeys">;
 
 const page = (path: string, text: string, more: Partial<ListedCapture> = {}): ListedCapture => ({
   url: `https://example.org/${path}`,
@@ -47,7 +47,12 @@ const SENTENCES: Readonly<Record<string, readonly [word: string, sentence: strin
   pt: ["meninos", "Os meninos brincavam na rua enquanto a mãe deles preparava o jantar"],
 };
 
-export function fullTextIndexCompliance(name: string, make: (rules?: Rules) => Promise<FullTextUnderTest>): void {
+/** @param makeOwn - makes an archive that is closed on disposal, if `make` reuses one */
+export function fullTextIndexCompliance(
+  name: string,
+  make: (rules?: Rules) => Promise<FullTextUnderTest>,
+  makeOwn = make,
+): void {
   const urlsOf = async (archive: FullTextUnderTest, q: string, request = {}) =>
     (await archive.ask(q, request)).hits.map((hit) => new URL(hit.url).pathname).toSorted();
 
@@ -302,7 +307,7 @@ export function fullTextIndexCompliance(name: string, make: (rules?: Rules) => P
   });
 
   test(`${name}: an aborted query is rejected, and so is a query on a closed index`, async () => {
-    const archive = await make();
+    const archive = await makeOwn();
     await archive.add([page("a", "word", { mime: "text/plain" })]);
     const query: IndexQuery = {
       groups: [[{ kind: "words", field: "any", text: "word", exact: false }]],

@@ -15,6 +15,18 @@ export interface OpenSearchServer extends AsyncDisposable {
 }
 
 const READY_MS = 240_000;
+/** Without the optimizing compiler, and without verifying thousands of classes. */
+const SHORT_LIVED_JAVA = [
+  "-XX:TieredStopAtLevel=1",
+  "-XX:+UnlockDiagnosticVMOptions",
+  "-XX:-BytecodeVerificationRemote",
+];
+const SHORT_LIVED_SERVER = [
+  "-XX:ReservedCodeCacheSize=128m",
+  "-XX:-UseG1GC",
+  "-XX:+UseSerialGC",
+  "-XX:-AlwaysPreTouch",
+];
 
 /** Whether this version can be installed on this machine. Tests that need it are skipped otherwise. */
 export async function hasOpenSearch(major: 2 | 3): Promise<boolean> {
@@ -25,7 +37,7 @@ export interface OpenSearchOptions {
   readonly heapMb?: number;
   /** A folder for the indexes that is kept. Otherwise they are temporary. */
   readonly dataDir?: string;
-  /** Leaves out Java's optimizing compiler, which takes more CPU time in the first minutes than it saves. Not for benchmarks. */
+  /** Saves processor time in the first minutes, and is slower later. Not for benchmarks. */
   readonly isShortLived?: boolean;
 }
 
@@ -51,15 +63,22 @@ export async function startOpenSearch(
     "node.name": "test",
     "discovery.type": "single-node",
     "cluster.routing.allocation.disk.threshold_enabled": false,
+    // The serial collector lets garbage fill the heap, which this breaker would take for an overload.
+    "indices.breaker.total.use_real_memory": !isShortLived,
     "path.data": dataDir ?? at("data"),
     "path.logs": at("logs"),
   };
-  const compilers = isShortLived ? " -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m" : "";
+  const options = [
+    `-Xms${heapMb}m -Xmx${heapMb}m -Xlog:disable -XX:-HeapDumpOnOutOfMemoryError`,
+    ...(isShortLived ? SHORT_LIVED_SERVER : []),
+  ];
   const environment = [
     `OPENSEARCH_JAVA_HOME=${program.javaHome}`,
     `OPENSEARCH_PATH_CONF=${at("config")}`,
     `OPENSEARCH_TMPDIR=${at("tmp")}`,
-    `OPENSEARCH_JAVA_OPTS=-Xms${heapMb}m -Xmx${heapMb}m -Xlog:disable -XX:-HeapDumpOnOutOfMemoryError${compilers}`,
+    `OPENSEARCH_JAVA_OPTS=${options.join(" ")}`,
+    // The start script runs several small Java programs first, which this variable reaches too.
+    ...(isShortLived ? [`JDK_JAVA_OPTIONS=${SHORT_LIVED_JAVA.join(" ")}`] : []),
   ];
   // OpenSearch refuses to run as root. In a user namespace of its own it has another user id.
   const asUser = process.getuid?.() === 0 ? ["unshare", "--user"] : [];

@@ -1,12 +1,17 @@
-/** Full text in a real OpenSearch. All cases are in this one file, because they share a server and some of them break it. */
+/**
+ * Full text in a real OpenSearch. All cases are in this one file, because they share a server and some of them break it.
+ *
+ * @module-tag system
+ */
 import { randomBytes } from "node:crypto";
 import { afterAll, beforeAll, describe } from "vitest";
 import { fullTextDatesCompliance } from "../../compliance/full-text-dates.ts";
-import { fullTextIndexCompliance } from "../../compliance/full-text-index.ts";
+import { fullTextIndexCompliance, type Rules } from "../../compliance/full-text-index.ts";
 import { temporaryFullTextArchive } from "../../testkit/full-text-archive.ts";
 import { hasOpenSearch, type OpenSearchServer, startOpenSearch } from "../../testkit/opensearch-server.ts";
 import { failureCases } from "./opensearch/failures.ts";
 import { migrationCases } from "./opensearch/migration.ts";
+import { reusedArchive } from "./opensearch/reused-archive.ts";
 import { sameResultsCases } from "./opensearch/same-results.ts";
 import { IS_FULL, type OpenSearchUnderTest } from "./opensearch/searching-node.ts";
 import { sharingCases } from "./opensearch/sharing.ts";
@@ -25,12 +30,13 @@ for (const major of VERSIONS) {
       newIndex: () => ({ endpoints: [server.url], index: `test-${randomBytes(6).toString("hex")}` }),
     };
 
-    fullTextIndexCompliance("index", (rules) =>
-      temporaryFullTextArchive({ ...rules, openSearch: openSearch.newIndex() }),
-    );
-    fullTextDatesCompliance("dates", (rules) =>
-      temporaryFullTextArchive({ ...rules, openSearch: openSearch.newIndex() }),
-    );
+    describe("compliance", () => {
+      const open = (rules?: Rules) => temporaryFullTextArchive({ ...rules, openSearch: openSearch.newIndex() });
+      const reused = reusedArchive(open);
+      afterAll(() => reused[Symbol.asyncDispose]());
+      fullTextIndexCompliance("index", reused.borrow, open);
+      fullTextDatesCompliance("dates", reused.borrow);
+    });
     sameResultsCases(openSearch);
     failureCases(openSearch);
     describe("long scenarios", { tags: "full" }, () => {
