@@ -2,6 +2,8 @@
  * The fuzzing loop, in a worker thread. The current input is in shared memory, so the main thread still has it after a
  * hang.
  */
+import crypto from "node:crypto";
+import { syncBuiltinESMExports } from "node:module";
 import { setImmediate } from "node:timers/promises";
 import { parentPort, workerData } from "node:worker_threads";
 import { crc32 } from "node:zlib";
@@ -21,6 +23,10 @@ const current = new Uint8Array(share.input);
 // Parsers that work in time slices would take other paths on a busy machine, and other inputs would be kept.
 Date.now = () => Date.UTC(2026, 0, 2);
 performance.now = () => 0;
+// So would hash tables with random seeds.
+const hashSeeds = seededRandom(share.seed);
+crypto.randomInt = (limit: number) => hashSeeds.below(limit);
+syncBuiltinESMExports();
 const coverage = startCoverage();
 const target = await TARGETS[share.target].load();
 let checksum = 0;
