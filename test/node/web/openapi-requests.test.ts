@@ -8,6 +8,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
+import { CACHE } from "../../cluster/cache-folder.mjs";
 import { PYTHON_PINS, pythonEnv } from "../../interop/python-env.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { nodeClient } from "../../testkit/node-client.ts";
@@ -121,15 +122,23 @@ test(
     const args = ["run", `${node.url}/api/v1/openapi.json`, "--tls-verify", node.caFile, "--no-color"];
     // Shrinking a large body takes longer than the whole test may, and then the failure is never printed.
     const limits = ["--max-examples", String(EXAMPLES), "--seed", SEED, "--phases", PHASES, "--no-shrink"];
+    // Examples of earlier runs would change the requests.
+    const fresh = ["--generation-database", "none"];
     // A slow machine is not a failure.
     const patience = ["--request-timeout", "60", "--suppress-health-check", "too_slow"];
     // With the token, so that the rate limit for anonymous clients does not interfere.
     const token = ["--header", `Authorization: Bearer ${node.token}`, "--exclude-checks", "ignored_auth"];
-    const run = await promisify(execFile)(join(bin, "schemathesis"), [...args, ...limits, ...patience, ...token], {
-      cwd: cwd.path,
-      timeout: RUN_MS,
-      maxBuffer: 64 * 1024 * 1024,
-    }).catch((error: { stdout?: string; stderr?: string }) => ({
+    const run = await promisify(execFile)(
+      join(bin, "schemathesis"),
+      [...args, ...limits, ...fresh, ...patience, ...token],
+      {
+        cwd: cwd.path,
+        // Keeps the Unicode tables, which take seconds to compute.
+        env: { ...process.env, HYPOTHESIS_STORAGE_DIRECTORY: join(CACHE, "hypothesis") },
+        timeout: RUN_MS,
+        maxBuffer: 64 * 1024 * 1024,
+      },
+    ).catch((error: { stdout?: string; stderr?: string }) => ({
       stdout: `FAILED\n${error.stdout ?? ""}`,
       stderr: error.stderr ?? "",
     }));
