@@ -5,11 +5,9 @@ import { logged, output } from "../run/command.mjs";
 import { ROOT } from "../run/dependencies.mjs";
 import { CACHE } from "./cache-folder.mjs";
 import { once } from "./once.mjs";
-import { LAST_RELEASE as NEWEST } from "./releases.mjs";
+import { LAST_RELEASE } from "./releases.mjs";
 import { reusePackages } from "./reused-packages.mjs";
 
-/** The release from which `npm test` upgrades. */
-export const LAST_RELEASE = "d9011c4e";
 /** These run their sources. Later commits run a bundle. */
 export const UNBUNDLED = new Set(["99d930e", "70ca40c", "6c026ec4"]);
 /** Some of their lock files lack packages for other machines, which `npm ci` refuses. */
@@ -58,5 +56,5 @@ export async function releasedProgram(commit) {
 
 /** Installs the releases that system tests run, for tests that have no network. Those tagged `full` also run older ones. */
 export async function installReleases() {
-  for (const commit of ["d9011c4e", NEWEST]) await releasedFolder(commit);
+  for (const commit of ["d9011c4e", LAST_RELEASE]) await releasedFolder(commit);
 }
