@@ -204,6 +204,8 @@ test.each(FEDERATING)(
     const own = sampleFile({ name: "own", pages: 20 });
     for (const [archive, file] of [
       [formerArchive, shared],
+      // A peer is not asked if all its files are here. This one repeats a capture.
+      [formerArchive, sampleFile({ name: "shared", pages: 1 })],
       [currentArchive, shared],
       [currentArchive, own],
     ] as const) {

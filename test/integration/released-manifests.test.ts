@@ -65,13 +65,25 @@ test.each(SAMPLES)("%s: every object is accepted, and the archives become ready"
   expect(objects.map(({ kind }) => kind)).toEqual(
     expect.arrayContaining(["ArchiveNode", "FederationPeer", "SyncPolicy"]),
   );
-  for (const object of objects) {
+  for (const object of objects.filter(({ kind }) => kind !== "Crawl")) {
     const accepted = await waitUntil(`${object.metadata.name} to be accepted`, () => acceptedOf(place, object), WAIT);
     expect(accepted).toMatchObject({ status: "True", reason: "Accepted" });
   }
   // The larger sample asks for a load balancer, which this cluster lacks.
   await place.until("my-archive", "Ready", "True");
   await place.until("library", "Available", "True");
+
+  // The sample crawl needs more than the sample archive has. The campaign names further archives, and is only stored.
+  const crawl = objects.find(({ metadata }) => metadata.name === "town-hall");
+  if (crawl === undefined) return;
+  const { collections = [] } = (await place.node("library"))?.spec ?? {};
+  await place.edit("ArchiveNode", "library", {
+    spec: {
+      allowInCrawls: { collections: ["news"] },
+      collections: [...collections, { name: "news", access: "Public" }],
+    },
+  });
+  await expect.poll(() => acceptedOf(place, crawl), { timeout: WAIT.deadlineMs }).toMatchObject({ reason: "Accepted" });
 });
 
 test("fields and values that had no effect or were refused later are accepted, with their present effect", async () => {
