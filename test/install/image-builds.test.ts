@@ -76,14 +76,15 @@ test("the node's image has the locked packages, and starts with a volume", LONG,
     await host.podman("run", "--rm", "--network=none", "--entrypoint=cat", image, `/app/node/dist/${NOTICES}`),
   ).toBe(notices.trimEnd());
   await host.podman("run", "-d", "--name=node", "--network=host", "-v", `data:${DATA}`, image);
-  await ready().finally(() => host.podman("stop", "node"));
+  await ready();
+  await host.podman("stop", "node");
 });
 
 test("the operator's image starts", LONG, async () => {
   await starts(await build("operator", "operator"), '"msg":"starting"');
 });
 
-test("the browser's image has a Chromium, with which the systemd unit crawls", LONG, async () => {
+test("the browser's image has a Chromium, with which the systemd unit crawls", LONG, async ({ onTestFailed }) => {
   const image = await build("browser", "node/browser");
   await starts(image, "ready for the node", `--env=ARCHIVE_NODE_ID=${"a".repeat(64)}`);
   const installed = "/opt/archive-node/node_modules";
@@ -108,6 +109,9 @@ test("the browser's image has a Chromium, with which the systemd unit crawls", L
     "-c",
     boot,
   );
+  onTestFailed(async () => {
+    process.stderr.write(await host.podman("exec", "server", "journalctl", "--lines=50"));
+  });
   await host.podman("exec", "-d", "server", "node", "-e", SITE);
   await waitUntil("the site", () => host.curl("http://127.0.0.1:9000/"), WAIT);
   await ready();

@@ -147,7 +147,7 @@ CMD ["caddy", "run", "--config", "/etc/caddy/Caddyfile", "--adapter", "caddyfile
       "Caddy's certificate",
       async () => {
         await host.podman("cp", "archive-caddy-1:/data/caddy/pki/authorities/local/root.crt", path("root.crt"));
-        return await curl(`${ORIGIN}/readyz`);
+        return curl(`${ORIGIN}/readyz`);
       },
       WAIT,
     );
