@@ -1,6 +1,8 @@
 /**
  * The thresholds and durations of the alerts, with hand-written series. `test/alerts` causes the real faults, in
  * `npm run test:full`.
+ *
+ * @module-tag system
  */
 import { readFile } from "node:fs/promises";
 import { expect, it } from "vitest";

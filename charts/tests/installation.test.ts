@@ -1,4 +1,8 @@
-/** What an installation contains: CRDs, permissions, notes, and which values it rejects. */
+/**
+ * What an installation contains: CRDs, permissions, notes, and which values it rejects.
+ *
+ * @module-tag system
+ */
 import { describe, expect, it } from "vitest";
 import { firstArchive, type Manifest, render, renderNotes, renderText } from "../../test/testkit/chart.ts";
 

@@ -1,4 +1,8 @@
-/** A rollback to a release that cannot read the archives' indexes is refused by the API server, before anything changes. */
+/**
+ * A rollback to a release that cannot read the archives' indexes is refused by the API server, before anything changes.
+ *
+ * @module-tag system
+ */
 import { cp, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";

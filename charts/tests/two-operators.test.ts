@@ -1,4 +1,8 @@
-/** Two releases in one cluster: the guide's commands install them side by side, and they share no object. */
+/**
+ * Two releases in one cluster: the guide's commands install them side by side, and they share no object.
+ *
+ * @module-tag system
+ */
 import { readFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, it } from "vitest";

@@ -1,4 +1,8 @@
-/** The hook that removes finalizers after `helm uninstall` is rendered only where it is run as a hook, and has the access that it needs. */
+/**
+ * The hook that removes finalizers after `helm uninstall` is rendered only where it is run as a hook, and has the access that it needs.
+ *
+ * @module-tag system
+ */
 import { expect, test } from "vitest";
 import { render, renderForCluster } from "../../test/testkit/chart.ts";
 

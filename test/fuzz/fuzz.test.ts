@@ -1,3 +1,4 @@
+/** @module-tag system */
 import { readFile, rm } from "node:fs/promises";
 import { expect, test } from "vitest";
 import { testSeed } from "../testkit/seeded-random.ts";

@@ -1,6 +1,8 @@
 /**
  * The packages as users get them: packed and installed by npm in folders outside this checkout. What is not in npm's cache
  * comes from the package registry.
+ *
+ * @module-tag system
  */
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";

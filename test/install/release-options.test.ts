@@ -1,4 +1,8 @@
-/** Options of `npm run release` that are refused before anything is built or deleted. */
+/**
+ * Options of `npm run release` that are refused before anything is built or deleted.
+ *
+ * @module-tag system
+ */
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";

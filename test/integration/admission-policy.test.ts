@@ -1,4 +1,8 @@
-/** The chart's admission policies on a real API server: who may write what, and that volumes never shrink. */
+/**
+ * The chart's admission policies on a real API server: who may write what, and that volumes never shrink.
+ *
+ * @module-tag system
+ */
 import { afterAll, beforeAll, expect, it } from "vitest";
 import type { ApiServer } from "../cluster/api-server-handle.ts";
 import { type ApiResponse, type ApiUser, apiUser } from "../testkit/api-user.ts";

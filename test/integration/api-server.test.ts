@@ -1,4 +1,8 @@
-/** The test API server behaves as the other integration tests assume. */
+/**
+ * The test API server behaves as the other integration tests assume.
+ *
+ * @module-tag system
+ */
 import { execFile } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";

@@ -1,4 +1,8 @@
-/** The manifest of the guide to autoscaling, with the HorizontalPodAutoscaler controller of kube-controller-manager. */
+/**
+ * The manifest of the guide to autoscaling, with the HorizontalPodAutoscaler controller of kube-controller-manager.
+ *
+ * @module-tag system
+ */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";

@@ -1,4 +1,8 @@
-/** Backups and restores that the spec requests, and volumes that grow automatically, against a real API server. */
+/**
+ * Backups and restores that the spec requests, and volumes that grow automatically, against a real API server.
+ *
+ * @module-tag system
+ */
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import type { AdminStatus, FederationDocument } from "@archivestream/node/contract";
 import { afterAll, beforeAll, expect, test } from "vitest";

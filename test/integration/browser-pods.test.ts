@@ -1,4 +1,8 @@
-/** The browser pods of an archive exist only while crawls need them, also where pods must be `restricted`. */
+/**
+ * The browser pods of an archive exist only while crawls need them, also where pods must be `restricted`.
+ *
+ * @module-tag system
+ */
 import type { ArchiveNodeSpec } from "@archivestream/crds";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { StatefulSetObject } from "../../operator/src/cluster/workload-objects.ts";

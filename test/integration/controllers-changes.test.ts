@@ -1,4 +1,8 @@
-/** Changes that users make to a running archive: its children, its volumes, and suspension. */
+/**
+ * Changes that users make to a running archive: its children, its volumes, and suspension.
+ *
+ * @module-tag system
+ */
 
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { ADMIN_PATHS } from "@archivestream/node/contract";

@@ -1,4 +1,8 @@
-/** Faults around the operator: revoked permissions, modified children, a deleted namespace. */
+/**
+ * Faults around the operator: revoked permissions, modified children, a deleted namespace.
+ *
+ * @module-tag system
+ */
 
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";

@@ -1,4 +1,8 @@
-/** A node's identity is generated once, outlives the operator and the ArchiveNode, and is never replaced. */
+/**
+ * A node's identity is generated once, outlives the operator and the ArchiveNode, and is never replaced.
+ *
+ * @module-tag system
+ */
 import { createPrivateKey, createPublicKey, generateKeyPairSync } from "node:crypto";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";

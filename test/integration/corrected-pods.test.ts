@@ -1,4 +1,8 @@
-/** An archive of several pods that was created with a wrong image or memory limit starts when that is corrected. */
+/**
+ * An archive of several pods that was created with a wrong image or memory limit starts when that is corrected.
+ *
+ * @module-tag system
+ */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { createAndCorrect, WRONG_IMAGE, WRONG_MEMORY_LIMIT } from "../testkit/mistaken-archives.ts";
 import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";

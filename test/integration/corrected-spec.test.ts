@@ -1,4 +1,8 @@
-/** An archive of several pods that was created with a mistake starts when the mistake is corrected. */
+/**
+ * An archive of several pods that was created with a mistake starts when the mistake is corrected.
+ *
+ * @module-tag system
+ */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { PodObject } from "../../operator/src/cluster/workload-objects.ts";
 import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";

@@ -1,4 +1,8 @@
-/** Deletion of an ArchiveNode: its data follows the last spec, however late that was written, and peers are notified. */
+/**
+ * Deletion of an ArchiveNode: its data follows the last spec, however late that was written, and peers are notified.
+ *
+ * @module-tag system
+ */
 
 import { FINALIZERS } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";

@@ -1,6 +1,8 @@
 /**
  * Discovered peers with several writers: users decide, GitOps tools prune what is no longer in Git, a rule
  * approves, and the chart's admission policies apply to all of them.
+ *
+ * @module-tag system
  */
 import type { FederationPeer } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";

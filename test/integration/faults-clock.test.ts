@@ -3,6 +3,8 @@
  *
  * Only displayed times and certificates use the wall clock; all decisions of the operator use the
  * monotonic one.
+ *
+ * @module-tag system
  */
 
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";

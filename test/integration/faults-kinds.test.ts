@@ -1,4 +1,8 @@
-/** Kinds that are installed late, briefly not served, or deleted: ours, and an optional one. */
+/**
+ * Kinds that are installed late, briefly not served, or deleted: ours, and an optional one.
+ *
+ * @module-tag system
+ */
 import { ArchiveNodeDefinition, customResourceDefinition } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";

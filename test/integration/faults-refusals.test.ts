@@ -1,4 +1,8 @@
-/** Denied requests and broken objects: quotas, read permissions, finalizers, corrupt keys, volumes, 429. */
+/**
+ * Denied requests and broken objects: quotas, read permissions, finalizers, corrupt keys, volumes, 429.
+ *
+ * @module-tag system
+ */
 
 import type { KubeObject, ResourceType } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";

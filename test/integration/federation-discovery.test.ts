@@ -1,4 +1,8 @@
-/** From a discovery that a pod reports to a FederationPeer that a user decides on, against a real API server. */
+/**
+ * From a discovery that a pod reports to a FederationPeer that a user decides on, against a real API server.
+ *
+ * @module-tag system
+ */
 import type { FederationPeer } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { EVENTS } from "@archivestream/kube-runtime/runtime/event-recorder.ts";

@@ -4,6 +4,8 @@
  *
  * Here the operator resyncs only every 30 minutes, and the pods' volumes are not updated. So a document that
  * arrives within seconds came through the watch of the Secret and the admin port.
+ *
+ * @module-tag system
  */
 import type { FederationPeer } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";

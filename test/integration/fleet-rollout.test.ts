@@ -1,4 +1,8 @@
-/** After an operator upgrade, archives with unchanged specs are rolled out one at a time. */
+/**
+ * After an operator upgrade, archives with unchanged specs are rolled out one at a time.
+ *
+ * @module-tag system
+ */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
 import type { RunningOperator } from "../testkit/running-operator.ts";

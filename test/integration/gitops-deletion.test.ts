@@ -1,4 +1,8 @@
-/** GitOps tools adopt, prune and delete in an order of their own. No order leaves a namespace or a CRD terminating. */
+/**
+ * GitOps tools adopt, prune and delete in an order of their own. No order leaves a namespace or a CRD terminating.
+ *
+ * @module-tag system
+ */
 import { API_VERSION, FINALIZERS } from "@archivestream/crds";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { envFor } from "../cluster/kind.mjs";

@@ -1,4 +1,8 @@
-/** The health that Argo CD and Flux compute for objects of all kinds, with the status that the operator wrote. */
+/**
+ * The health that Argo CD and Flux compute for objects of all kinds, with the status that the operator wrote.
+ *
+ * @module-tag system
+ */
 import { API_VERSION, type KindName } from "@archivestream/crds";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { compiledProgram } from "../cluster/go-programs.mjs";

@@ -1,6 +1,8 @@
 /**
  * Tests delete things: they use a cluster of their own or, where that does no harm, the one of ARCHIVE_TEST_KUBECONFIG,
  * never that of KUBECONFIG.
+ *
+ * @module-tag system
  */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";

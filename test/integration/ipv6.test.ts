@@ -1,4 +1,8 @@
-/** A cluster without IPv4: the API server, Services, pods and peers have only IPv6 addresses. */
+/**
+ * A cluster without IPv4: the API server, Services, pods and peers have only IPv6 addresses.
+ *
+ * @module-tag system
+ */
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type FederationObjects, federationObjects } from "../testkit/federation-objects.ts";

@@ -1,4 +1,8 @@
-/** Writing only what differs: applies and deletes, counted at the proxy before a real API server. */
+/**
+ * Writing only what differs: applies and deletes, counted at the proxy before a real API server.
+ *
+ * @module-tag system
+ */
 
 import { APPLIED_HASH_ANNOTATION, type CachedObject, createApply } from "@archivestream/kube-runtime/client/apply.ts";
 import { type Clock, systemClock } from "@archivestream/kube-runtime/client/clock.ts";

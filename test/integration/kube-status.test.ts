@@ -1,4 +1,8 @@
-/** A status is written only when it changes, and is rate-limited; counted at the proxy before a real API server. */
+/**
+ * A status is written only when it changes, and is rate-limited; counted at the proxy before a real API server.
+ *
+ * @module-tag system
+ */
 
 import { NO_KUBE_METRICS } from "@archivestream/kube-runtime/client/metrics.ts";
 import type { KubeObject, ResourceType } from "@archivestream/kube-runtime/client/objects.ts";

@@ -1,4 +1,8 @@
-/** Retry-After, sockets and credentials of the transport, against a real API server. */
+/**
+ * Retry-After, sockets and credentials of the transport, against a real API server.
+ *
+ * @module-tag system
+ */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { chmod, readFile, rename, writeFile } from "node:fs/promises";

@@ -1,4 +1,8 @@
-/** `kubectl archive` as a user calls it, against a real API server with the real operator. */
+/**
+ * `kubectl archive` as a user calls it, against a real API server with the real operator.
+ *
+ * @module-tag system
+ */
 import { execFile } from "node:child_process";
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";

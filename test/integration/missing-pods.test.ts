@@ -1,4 +1,8 @@
-/** Pods that are not created or do not terminate: cause and recovery are reported. An ordinary restart is not a Warning. */
+/**
+ * Pods that are not created or do not terminate: cause and recovery are reported. An ordinary restart is not a Warning.
+ *
+ * @module-tag system
+ */
 import { ANNOTATIONS, type ArchiveNodeSpec } from "@archivestream/crds";
 import { type KubeObject, keyOf, type ResourceType } from "@archivestream/kube-runtime/client/objects.ts";
 import { EVENTS } from "@archivestream/kube-runtime/runtime/event-recorder.ts";

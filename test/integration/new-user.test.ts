@@ -1,4 +1,8 @@
-/** Typical mistakes of a new user, on a real API server: every refusal and every condition names the next step. */
+/**
+ * Typical mistakes of a new user, on a real API server: every refusal and every condition names the next step.
+ *
+ * @module-tag system
+ */
 import type { ArchiveNodeSpec } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, it } from "vitest";

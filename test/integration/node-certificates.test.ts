@@ -1,4 +1,8 @@
-/** User-provided certificates, against a real API server. */
+/**
+ * User-provided certificates, against a real API server.
+ *
+ * @module-tag system
+ */
 
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";

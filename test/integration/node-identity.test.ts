@@ -1,4 +1,8 @@
-/** Identities that users provide, lose, replace and restore, against a real API server. */
+/**
+ * Identities that users provide, lose, replace and restore, against a real API server.
+ *
+ * @module-tag system
+ */
 import { generateKeyPairSync } from "node:crypto";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";

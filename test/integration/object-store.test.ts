@@ -1,4 +1,8 @@
-/** An ArchiveNode whose files are in a bucket, against a real API server. */
+/**
+ * An ArchiveNode whose files are in a bucket, against a real API server.
+ *
+ * @module-tag system
+ */
 
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";

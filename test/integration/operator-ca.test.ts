@@ -1,4 +1,8 @@
-/** The operator's CA in its Secret: rotated without a pod noticing, regenerated when damaged, reported when forbidden. */
+/**
+ * The operator's CA in its Secret: rotated without a pod noticing, regenerated when damaged, reported when forbidden.
+ *
+ * @module-tag system
+ */
 import { generateKeyPairSync, X509Certificate } from "node:crypto";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";

@@ -1,6 +1,8 @@
 /**
  * Two operators in one cluster: each has the ArchiveNodes of its class, and leaves the pods of the other alone. Of two of one
  * class, one works, unless one of them is limited to some namespaces: it keeps these.
+ *
+ * @module-tag system
  */
 
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";

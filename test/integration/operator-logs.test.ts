@@ -1,4 +1,8 @@
-/** The operator's log and Events: each change once, nothing in a steady state, and repeated failures. */
+/**
+ * The operator's log and Events: each change once, nothing in a steady state, and repeated failures.
+ *
+ * @module-tag system
+ */
 
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { EVENTS } from "@archivestream/kube-runtime/runtime/event-recorder.ts";

@@ -1,4 +1,8 @@
-/** The operator's secure metrics port against a real API server, with only the permissions that the chart grants. */
+/**
+ * The operator's secure metrics port against a real API server, with only the permissions that the chart grants.
+ *
+ * @module-tag system
+ */
 import { request } from "node:https";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { renderIn } from "../testkit/chart.ts";

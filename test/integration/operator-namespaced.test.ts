@@ -1,6 +1,8 @@
 /**
  * `rbac.scope: Namespaced` and a class: with the chart's Roles and nothing else, the whole lifecycle of a node in one namespace.
  * The chart's notes lead a user to it.
+ *
+ * @module-tag system
  */
 import { generateKeyPairSync } from "node:crypto";
 import type { KubeObject, ObjectKey, ResourceType } from "@archivestream/kube-runtime/client/objects.ts";

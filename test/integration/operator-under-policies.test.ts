@@ -1,4 +1,8 @@
-/** The operator does its work while the chart's admission policies bind it, as they do where the chart is installed. */
+/**
+ * The operator does its work while the chart's admission policies bind it, as they do where the chart is installed.
+ *
+ * @module-tag system
+ */
 import type { FederationPeer } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { ADMIN_PATHS } from "@archivestream/node/contract";

@@ -1,4 +1,8 @@
-/** Third-party kinds that may be installed while the operator runs: certificates of cert-manager, and routes of the Gateway API. */
+/**
+ * Third-party kinds that may be installed while the operator runs: certificates of cert-manager, and routes of the Gateway API.
+ *
+ * @module-tag system
+ */
 import { readFile } from "node:fs/promises";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";

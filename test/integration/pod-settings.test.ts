@@ -1,4 +1,8 @@
-/** The example of docs/guides/pods.md on a real API server, in a namespace that enforces Pod Security `restricted`. */
+/**
+ * The example of docs/guides/pods.md on a real API server, in a namespace that enforces Pod Security `restricted`.
+ *
+ * @module-tag system
+ */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";

@@ -1,4 +1,8 @@
-/** Promotions, requested with `kubectl archive promote` and automatic, against a real API server. The tests build on each other. */
+/**
+ * Promotions, requested with `kubectl archive promote` and automatic, against a real API server. The tests build on each other.
+ *
+ * @module-tag system
+ */
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";

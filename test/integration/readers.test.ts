@@ -1,4 +1,8 @@
-/** The readers of an archive whose files are in a bucket, and the conditions of S3 and Redis, against a real API server. */
+/**
+ * The readers of an archive whose files are in a bucket, and the conditions of S3 and Redis, against a real API server.
+ *
+ * @module-tag system
+ */
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { ClaimObject, StatefulSetObject } from "../../operator/src/cluster/workload-objects.ts";

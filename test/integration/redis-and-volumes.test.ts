@@ -1,4 +1,8 @@
-/** The Redis and the volumes that an ArchiveNode names, against a real API server. */
+/**
+ * The Redis and the volumes that an ArchiveNode names, against a real API server.
+ *
+ * @module-tag system
+ */
 
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";

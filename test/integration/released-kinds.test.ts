@@ -1,4 +1,8 @@
-/** The operator is upgraded before its CRDs, as happens where those are installed by other means. */
+/**
+ * The operator is upgraded before its CRDs, as happens where those are installed by other means.
+ *
+ * @module-tag system
+ */
 import { readFile } from "node:fs/promises";
 import { inspect } from "node:util";
 import { API_VERSION, type Crawl } from "@archivestream/crds";

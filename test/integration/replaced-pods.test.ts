@@ -5,6 +5,8 @@
  * These releases turn the feature gate MaxUnavailableStatefulSet on by default, and 1.35.4 turns it off again. The code
  * behind the gate (`updateStatefulSetAfterInvariantEstablished` in pkg/controller/statefulset) decides the same way in
  * 1.34, so the test turns it on. The first test fails if the controller behaves differently.
+ *
+ * @module-tag system
  */
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";

@@ -1,4 +1,8 @@
-/** After a restore of etcd, resource versions go back. A watch that resumed from its last version would see nothing. */
+/**
+ * After a restore of etcd, resource versions go back. A watch that resumed from its last version would see nothing.
+ *
+ * @module-tag system
+ */
 import { cp, rm } from "node:fs/promises";
 import { systemClock } from "@archivestream/kube-runtime/client/clock.ts";
 import { SILENT } from "@archivestream/kube-runtime/runtime/log.ts";

@@ -1,4 +1,8 @@
-/** Series, budgets and length limits of Events, counted at a proxy in front of a real API server. */
+/**
+ * Series, budgets and length limits of Events, counted at a proxy in front of a real API server.
+ *
+ * @module-tag system
+ */
 
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { createEventRecorder, EVENTS } from "@archivestream/kube-runtime/runtime/event-recorder.ts";

@@ -1,4 +1,8 @@
-/** Only one process leads at a time despite failures of the leader, lease or network. Uses a real API server. */
+/**
+ * Only one process leads at a time despite failures of the leader, lease or network. Uses a real API server.
+ *
+ * @module-tag system
+ */
 
 import { systemClock } from "@archivestream/kube-runtime/client/clock.ts";
 import { NO_CONTROLLER_METRICS } from "@archivestream/kube-runtime/runtime/controller-metrics.ts";

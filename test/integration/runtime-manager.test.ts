@@ -1,4 +1,8 @@
-/** Order of start and stop, warm standby and readiness of a whole manager, against a real API server. */
+/**
+ * Order of start and stop, warm standby and readiness of a whole manager, against a real API server.
+ *
+ * @module-tag system
+ */
 
 import { systemClock } from "@archivestream/kube-runtime/client/clock.ts";
 import { keyText } from "@archivestream/kube-runtime/client/objects.ts";

@@ -1,4 +1,8 @@
-/** A user's change overtakes thousands of keys that were queued at startup. Uses a real API server. */
+/**
+ * A user's change overtakes thousands of keys that were queued at startup. Uses a real API server.
+ *
+ * @module-tag system
+ */
 
 import { systemClock } from "@archivestream/kube-runtime/client/clock.ts";
 import { NO_CONTROLLER_METRICS } from "@archivestream/kube-runtime/runtime/controller-metrics.ts";

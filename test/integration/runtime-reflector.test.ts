@@ -1,4 +1,8 @@
-/** Watches that are cut, stalled or refused recover without missing an event. Uses a real API server. */
+/**
+ * Watches that are cut, stalled or refused recover without missing an event. Uses a real API server.
+ *
+ * @module-tag system
+ */
 
 import { systemClock } from "@archivestream/kube-runtime/client/clock.ts";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";

@@ -1,4 +1,8 @@
-/** A process whose lease may have expired starts no write, however long it was paused. Uses a real API server. */
+/**
+ * A process whose lease may have expired starts no write, however long it was paused. Uses a real API server.
+ *
+ * @module-tag system
+ */
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";

@@ -1,4 +1,8 @@
-/** An admission webhook may take as long as Kubernetes lets it by default: what the leader writes waits for it. */
+/**
+ * An admission webhook may take as long as Kubernetes lets it by default: what the leader writes waits for it.
+ *
+ * @module-tag system
+ */
 import { once } from "node:events";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { createServer } from "node:https";

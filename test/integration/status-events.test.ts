@@ -1,4 +1,8 @@
-/** Events of an ArchiveNode report each change once, even while the cache still has the previous status. */
+/**
+ * Events of an ArchiveNode report each change once, even while the cache still has the previous status.
+ *
+ * @module-tag system
+ */
 import type { ArchiveNode, ArchiveNodeStatus } from "@archivestream/crds";
 import { systemClock } from "@archivestream/kube-runtime/client/clock.ts";
 import { NO_KUBE_METRICS } from "@archivestream/kube-runtime/client/metrics.ts";

@@ -1,4 +1,8 @@
-/** How fast a changed record reaches all nodes with 20% of calls lost. A round is ten seconds, as in production. */
+/**
+ * How fast a changed record reaches all nodes with 20% of calls lost. A round is ten seconds, as in production.
+ *
+ * @module-tag system
+ */
 import { expect, test } from "vitest";
 import { GOSSIP_LIMITS } from "../../node/src/federation/gossip/timing.ts";
 import { testSeed } from "../testkit/seeded-random.ts";

@@ -1,4 +1,8 @@
-/** A federation keeps the required number of copies, makes few new ones after an outage, and never has too few. */
+/**
+ * A federation keeps the required number of copies, makes few new ones after an outage, and never has too few.
+ *
+ * @module-tag system
+ */
 import { expect, test } from "vitest";
 import { testSeed } from "../testkit/seeded-random.ts";
 import { CopyFederation } from "./copies.ts";

@@ -1,6 +1,8 @@
 /**
  * Eclipse attack: one owner runs 90% of the nodes that a victim knows, and they advertise only each other. The victim
  * still gets timely updates of honest nodes, although none of them can call it, for a day and after a restart.
+ *
+ * @module-tag system
  */
 import { expect, test } from "vitest";
 import { GOSSIP_LIMITS } from "../../node/src/federation/gossip/timing.ts";

@@ -1,4 +1,8 @@
-/** Which peers are declared dead when nodes stop, calls are lost, or routes work in only one direction. */
+/**
+ * Which peers are declared dead when nodes stop, calls are lost, or routes work in only one direction.
+ *
+ * @module-tag system
+ */
 import { expect, test } from "vitest";
 import { testSeed } from "../testkit/seeded-random.ts";
 import { Federation, type SimulatedNode } from "./federation.ts";

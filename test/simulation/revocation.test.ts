@@ -1,4 +1,8 @@
-/** All nodes learn of a revocation soon after one node has received it. */
+/**
+ * All nodes learn of a revocation soon after one node has received it.
+ *
+ * @module-tag system
+ */
 import { generateKeyPairSync } from "node:crypto";
 import { expect, test } from "vitest";
 import { signRevocation } from "../../node/src/protocol/revocation.ts";

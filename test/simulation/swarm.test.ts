@@ -1,4 +1,8 @@
-/** How well many nodes that fetch the same file concurrently share the upload work. */
+/**
+ * How well many nodes that fetch the same file concurrently share the upload work.
+ *
+ * @module-tag system
+ */
 import { expect, test } from "vitest";
 import { testSeed } from "../testkit/seeded-random.ts";
 import { swarm } from "./swarm.ts";

@@ -1,4 +1,8 @@
-/** An owner of many nodes cannot fill a node's table, supply all its partners, or get a peer declared dead. */
+/**
+ * An owner of many nodes cannot fill a node's table, supply all its partners, or get a peer declared dead.
+ *
+ * @module-tag system
+ */
 import { expect, test } from "vitest";
 import { choosePartners } from "../../node/src/federation/gossip/partners.ts";
 import { GOSSIP_LIMITS } from "../../node/src/federation/gossip/timing.ts";

@@ -1,4 +1,8 @@
-/** Full or read-only volumes: uploads are rejected with a reason, reads continue, and the node recovers by itself. */
+/**
+ * Full or read-only volumes: uploads are rejected with a reason, reads continue, and the node recovers by itself.
+ *
+ * @module-tag system
+ */
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";

@@ -1,4 +1,8 @@
-/** Acknowledged uploads survive any failure; unacknowledged ones are stored completely or not at all. */
+/**
+ * Acknowledged uploads survive any failure; unacknowledged ones are stored completely or not at all.
+ *
+ * @module-tag system
+ */
 import { randomBytes } from "node:crypto";
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";

@@ -1,4 +1,8 @@
-/** Checks in the node's system calls what is flushed before an upload is acknowledged: a kill alone keeps the page cache. */
+/**
+ * Checks in the node's system calls what is flushed before an upload is acknowledged: a kill alone keeps the page cache.
+ *
+ * @module-tag system
+ */
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";

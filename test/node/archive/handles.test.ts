@@ -1,4 +1,8 @@
-/** A process without free file descriptors rejects requests with a reason, marks no file as damaged, and recovers. */
+/**
+ * A process without free file descriptors rejects requests with a reason, marks no file as damaged, and recovers.
+ *
+ * @module-tag system
+ */
 import { execFileSync } from "node:child_process";
 import { readdir } from "node:fs/promises";
 import { expect, test } from "vitest";

@@ -1,4 +1,8 @@
-/** Read replicas read files that stay in place at their source, like the primary. The tests build on each other. */
+/**
+ * Read replicas read files that stay in place at their source, like the primary. The tests build on each other.
+ *
+ * @module-tag system
+ */
 import { readFile, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";

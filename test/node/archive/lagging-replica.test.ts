@@ -1,4 +1,8 @@
-/** A read replica with outdated rules asks its primary for the captures of a divided collection. */
+/**
+ * A read replica with outdated rules asks its primary for the captures of a divided collection.
+ *
+ * @module-tag system
+ */
 import { Readable } from "node:stream";
 import { expect, test } from "vitest";
 import { throughPrimary } from "../../../node/src/federation/captures/through-primary.ts";

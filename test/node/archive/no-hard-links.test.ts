@@ -1,4 +1,8 @@
-/** An archive on a volume without hard links stores and serves files, survives a kill, and rolls back rejected uploads. */
+/**
+ * An archive on a volume without hard links stores and serves files, survives a kill, and rolls back rejected uploads.
+ *
+ * @module-tag system
+ */
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { expect, test } from "vitest";

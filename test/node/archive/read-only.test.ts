@@ -1,4 +1,8 @@
-/** A whole volume that takes no writes, under a node that runs and under one that starts. */
+/**
+ * A whole volume that takes no writes, under a node that runs and under one that starts.
+ *
+ * @module-tag system
+ */
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";

@@ -1,5 +1,7 @@
 /**
  * One damaged byte or a truncation in a real archive loses at most the affected record, and its byte range is reported.
+ *
+ * @module-tag system
  */
 import { readFile } from "node:fs/promises";
 import { gunzipSync } from "node:zlib";

@@ -1,4 +1,8 @@
-/** Reading from a node: search and replay of every kind of file, under load, and with access rules. */
+/**
+ * Reading from a node: search and replay of every kind of file, under load, and with access rules.
+ *
+ * @module-tag system
+ */
 import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";

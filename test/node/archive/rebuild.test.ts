@@ -1,4 +1,8 @@
-/** Damaged and lost index files are detected, reported with a remedy, and rebuilt from the stored files and the journal. */
+/**
+ * Damaged and lost index files are detected, reported with a remedy, and rebuilt from the stored files and the journal.
+ *
+ * @module-tag system
+ */
 import { appendFile, cp, open as openFile, readFile, rename, rm, stat, truncate, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { DatabaseSync } from "node:sqlite";

@@ -1,4 +1,8 @@
-/** Read replicas serve everything that the primary accepts, and keep serving while it is down. */
+/**
+ * Read replicas serve everything that the primary accepts, and keep serving while it is down.
+ *
+ * @module-tag system
+ */
 
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";

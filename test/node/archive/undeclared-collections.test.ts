@@ -1,4 +1,8 @@
-/** Files do not disappear without notice when their collection is no longer in the configuration. */
+/**
+ * Files do not disappear without notice when their collection is no longer in the configuration.
+ *
+ * @module-tag system
+ */
 import { readFile } from "node:fs/promises";
 import { expect, test } from "vitest";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";

@@ -1,4 +1,8 @@
-/** Withdrawn files are removed atomically from all responses and from the disk, and the withdrawal is recorded. */
+/**
+ * Withdrawn files are removed atomically from all responses and from the disk, and the withdrawal is recorded.
+ *
+ * @module-tag system
+ */
 import { appendFile, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";

@@ -1,4 +1,8 @@
-/** Nodes keep files and backups in Azure Blob Storage and import from it, with each kind of credentials. */
+/**
+ * Nodes keep files and backups in Azure Blob Storage and import from it, with each kind of credentials.
+ *
+ * @module-tag system
+ */
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { readFile, rm, writeFile } from "node:fs/promises";

@@ -1,4 +1,8 @@
-/** Backups and restores on request, with a real S3 service. The tests build on each other. */
+/**
+ * Backups and restores on request, with a real S3 service. The tests build on each other.
+ *
+ * @module-tag system
+ */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { BackupRequests } from "../../../node/src/contract/backup-requests.ts";
 import { runCommandInProcess } from "../../testkit/node-command.ts";

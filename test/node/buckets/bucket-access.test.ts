@@ -1,4 +1,8 @@
-/** Access requirements of real S3 buckets: a role instead of access keys, checksums, and virtual-host addressing. */
+/**
+ * Access requirements of real S3 buckets: a role instead of access keys, checksums, and virtual-host addressing.
+ *
+ * @module-tag system
+ */
 
 import { randomBytes, randomUUID } from "node:crypto";
 import { once } from "node:events";

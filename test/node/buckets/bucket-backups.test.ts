@@ -1,4 +1,8 @@
-/** An archive is backed up to a real S3 bucket, and another one is restored from it. */
+/**
+ * An archive is backed up to a real S3 bucket, and another one is restored from it.
+ *
+ * @module-tag system
+ */
 import { randomBytes } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";

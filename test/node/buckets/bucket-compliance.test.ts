@@ -1,4 +1,8 @@
-/** What every provider of buckets must do, checked against a real server of each. A new provider adds one line here. */
+/**
+ * What every provider of buckets must do, checked against a real server of each. A new provider adds one line here.
+ *
+ * @module-tag system
+ */
 import { randomBytes } from "node:crypto";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";

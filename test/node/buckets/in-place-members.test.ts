@@ -1,4 +1,8 @@
-/** Backups and the archive's own bucket get files that stay in place only on request. */
+/**
+ * Backups and the archive's own bucket get files that stay in place only on request.
+ *
+ * @module-tag system
+ */
 import { randomBytes } from "node:crypto";
 import { expect, test } from "vitest";
 import { BUCKET_WAIT, isOnVolume } from "../../testkit/archive-with-bucket.ts";

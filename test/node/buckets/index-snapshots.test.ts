@@ -1,4 +1,8 @@
-/** Unusual or damaged index snapshots in a real S3 bucket. */
+/**
+ * Unusual or damaged index snapshots in a real S3 bucket.
+ *
+ * @module-tag system
+ */
 import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { Registry } from "prom-client";

@@ -1,4 +1,8 @@
-/** An archive loses its volume and its identity, but not its backups. The tests build on each other. */
+/**
+ * An archive loses its volume and its identity, but not its backups. The tests build on each other.
+ *
+ * @module-tag system
+ */
 import { cp, mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";

@@ -1,4 +1,8 @@
-/** Faults of the bucket that holds an archive's files must never lose a file or cause a wrong response. */
+/**
+ * Faults of the bucket that holds an archive's files must never lose a file or cause a wrong response.
+ *
+ * @module-tag system
+ */
 import { randomBytes } from "node:crypto";
 import { expect, test } from "vitest";
 import {

@@ -1,4 +1,8 @@
-/** Archives that keep their files in a bucket, and peers that copy from them and repair their files. */
+/**
+ * Archives that keep their files in a bucket, and peers that copy from them and repair their files.
+ *
+ * @module-tag system
+ */
 
 import { randomBytes } from "node:crypto";
 import { writeFile } from "node:fs/promises";

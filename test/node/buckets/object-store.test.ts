@@ -1,4 +1,8 @@
-/** An archive whose files are in a real S3 bucket, and on the volume only until they are uploaded. */
+/**
+ * An archive whose files are in a real S3 bucket, and on the volume only until they are uploaded.
+ *
+ * @module-tag system
+ */
 
 import { randomBytes } from "node:crypto";
 import { cp } from "node:fs/promises";

@@ -1,4 +1,8 @@
-/** The owner of a campaign fetches files from archives in this process. The test takes the place of the reports. */
+/**
+ * The owner of a campaign fetches files from archives in this process. The test takes the place of the reports.
+ *
+ * @module-tag system
+ */
 import { hash as digestOf } from "node:crypto";
 import { afterEach, expect, onTestFinished, test } from "vitest";
 import type { HeldCampaign } from "../../../node/src/collect/campaigns/definitions/interfaces.ts";

@@ -1,4 +1,8 @@
-/** Definitions between real nodes in Private mode, of which the participants trust only the owner. */
+/**
+ * Definitions between real nodes in Private mode, of which the participants trust only the owner.
+ *
+ * @module-tag system
+ */
 import { rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";

@@ -1,4 +1,8 @@
-/** A participant whose requests to the web get no response. */
+/**
+ * A participant whose requests to the web get no response.
+ *
+ * @module-tag system
+ */
 import { expect, test } from "vitest";
 import { DeclaredCampaign, holdPage, startSites } from "../../testkit/campaign-archives.ts";
 import { MirrorArchive } from "../../testkit/mirror-archives.ts";

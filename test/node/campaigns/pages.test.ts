@@ -1,4 +1,8 @@
-/** Two archivists follow a running campaign in their browsers. */
+/**
+ * Two archivists follow a running campaign in their browsers.
+ *
+ * @module-tag system
+ */
 import { expect, test } from "vitest";
 import { AdministratorInBrowser } from "../../testkit/administrator-in-browser.ts";
 import { hasBrowser, openBrowser } from "../../testkit/browser.ts";

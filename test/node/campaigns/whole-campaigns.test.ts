@@ -1,4 +1,8 @@
-/** Campaigns of real nodes through failures, limits and schedules. What they fetched is counted at the web servers. */
+/**
+ * Campaigns of real nodes through failures, limits and schedules. What they fetched is counted at the web servers.
+ *
+ * @module-tag system
+ */
 import { expect, test } from "vitest";
 import { type CampaignWebsite, DeclaredCampaign, holdPage, startSites } from "../../testkit/campaign-archives.ts";
 import { killable, MirrorArchive } from "../../testkit/mirror-archives.ts";

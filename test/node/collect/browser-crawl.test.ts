@@ -1,4 +1,8 @@
-/** Script-generated sites, crawled with Chromium and replayed while the original is offline. */
+/**
+ * Script-generated sites, crawled with Chromium and replayed while the original is offline.
+ *
+ * @module-tag system
+ */
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { createServer } from "node:https";

@@ -1,4 +1,8 @@
-/** A node's remote browser, started as in a browser pod. The test's proxy generates all pages. */
+/**
+ * A node's remote browser, started as in a browser pod. The test's proxy generates all pages.
+ *
+ * @module-tag system
+ */
 import { once } from "node:events";
 import { performServerHandshake } from "node:http2";
 import { join } from "node:path";

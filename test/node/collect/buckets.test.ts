@@ -1,4 +1,8 @@
-/** A node imports archive files from real S3 buckets, and reports why it cannot read a bucket. */
+/**
+ * A node imports archive files from real S3 buckets, and reports why it cannot read a bucket.
+ *
+ * @module-tag system
+ */
 import { randomBytes } from "node:crypto";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { SourceConfig } from "../../../node/src/contract/settings/sources.ts";

@@ -1,4 +1,8 @@
-/** After a crawl with a browser, the archive compares its pages with what the crawl saw, and lists those that differ most first. */
+/**
+ * After a crawl with a browser, the archive compares its pages with what the crawl saw, and lists those that differ most first.
+ *
+ * @module-tag system
+ */
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";

@@ -1,4 +1,8 @@
-/** A node crawls a local site: what it fetches, what it skips, and how it resumes after `kill -9`. */
+/**
+ * A node crawls a local site: what it fetches, what it skips, and how it resumes after `kill -9`.
+ *
+ * @module-tag system
+ */
 import { randomBytes } from "node:crypto";
 import { writeFile } from "node:fs/promises";
 import type { IncomingHttpHeaders } from "node:http";

@@ -1,4 +1,8 @@
-/** A node serves files from a real bucket and from a web server by ranges, and a load resumes after a kill. */
+/**
+ * A node serves files from a real bucket and from a web server by ranges, and a load resumes after a kill.
+ *
+ * @module-tag system
+ */
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { createServer } from "node:http";

@@ -1,4 +1,8 @@
-/** A user manages a crawl with the archive's forms, without scripts. The tests build on each other. */
+/**
+ * A user manages a crawl with the archive's forms, without scripts. The tests build on each other.
+ *
+ * @module-tag system
+ */
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";

@@ -1,4 +1,8 @@
-/** On request, missing resources of an archived page are fetched from a peer and from the live site, and then shown. */
+/**
+ * On request, missing resources of an archived page are fetched from a peer and from the live site, and then shown.
+ *
+ * @module-tag system
+ */
 import { rm } from "node:fs/promises";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";

@@ -1,4 +1,8 @@
-/** The browser of a crawl, with pages designed to block it. */
+/**
+ * The browser of a crawl, with pages designed to block it.
+ *
+ * @module-tag system
+ */
 import { request } from "node:http";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { PageBrowser } from "../../../node/src/collect/browser/page-browser.ts";

@@ -1,4 +1,8 @@
-/** What a crawl's browser finds by observing a page and trying its controls, and what it never sends meanwhile. */
+/**
+ * What a crawl's browser finds by observing a page and trying its controls, and what it never sends meanwhile.
+ *
+ * @module-tag system
+ */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import {
   PageBrowser,

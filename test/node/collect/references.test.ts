@@ -1,4 +1,8 @@
-/** Crawls with and without a browser fetch everything that a page refers to, and ask for it as a browser would. */
+/**
+ * Crawls with and without a browser fetch everything that a page refers to, and ask for it as a browser would.
+ *
+ * @module-tag system
+ */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { hasBrowser } from "../../testkit/browser.ts";

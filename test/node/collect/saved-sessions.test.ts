@@ -1,4 +1,8 @@
-/** Crawls behind a login: what they see, where their cookies are sent, and that no archive file contains the cookies. */
+/**
+ * Crawls behind a login: what they see, where their cookies are sent, and that no archive file contains the cookies.
+ *
+ * @module-tag system
+ */
 import { readdir, readFile, writeFile } from "node:fs/promises";
 import type { IncomingMessage } from "node:http";
 import { join } from "node:path";

@@ -1,4 +1,8 @@
-/** The check finds what the scripts of a replayed page request in vain, in the mode that readers get, and fetches it. */
+/**
+ * The check finds what the scripts of a replayed page request in vain, in the mode that readers get, and fetches it.
+ *
+ * @module-tag system
+ */
 import { describe, expect, test } from "vitest";
 import type { ReplayMode } from "../../../node/src/contract/replay-mode.ts";
 import { hasBrowser } from "../../testkit/browser.ts";

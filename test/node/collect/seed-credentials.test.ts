@@ -1,4 +1,8 @@
-/** A user name and password in a seed URL go to its origin, and nowhere else. */
+/**
+ * A user name and password in a seed URL go to its origin, and nowhere else.
+ *
+ * @module-tag system
+ */
 import { once } from "node:events";
 import { readdir, readFile, writeFile } from "node:fs/promises";
 import { createServer as createHttpServer } from "node:http";

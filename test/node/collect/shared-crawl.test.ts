@@ -1,4 +1,8 @@
-/** Nodes that trust each other and have the same crawl divide its sites, and fetch each site once. */
+/**
+ * Nodes that trust each other and have the same crawl divide its sites, and fetch each site once.
+ *
+ * @module-tag system
+ */
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";

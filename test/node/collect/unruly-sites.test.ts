@@ -1,4 +1,8 @@
-/** Crawls of sites that break the rules of HTTP, end bodies early, or limit the rate of requests. */
+/**
+ * Crawls of sites that break the rules of HTTP, end bodies early, or limit the rate of requests.
+ *
+ * @module-tag system
+ */
 import { once } from "node:events";
 import { readdir, readFile } from "node:fs/promises";
 import { type AddressInfo, createServer } from "node:net";

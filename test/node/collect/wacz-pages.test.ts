@@ -1,4 +1,8 @@
-/** The page list of an exported collection contains only pages that replay tools can open. */
+/**
+ * The page list of an exported collection contains only pages that replay tools can open.
+ *
+ * @module-tag system
+ */
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { exportedPackage } from "../../testkit/exported-package.ts";

@@ -1,4 +1,8 @@
-/** Text that browsers rendered is searchable, even if the recorded bytes do not contain it. */
+/**
+ * Text that browsers rendered is searchable, even if the recorded bytes do not contain it.
+ *
+ * @module-tag system
+ */
 import { expect, test } from "vitest";
 import { exportedPackage } from "../../testkit/exported-package.ts";
 import { startTestNode } from "../../testkit/node-in-process.ts";

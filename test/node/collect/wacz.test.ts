@@ -10,7 +10,9 @@ import { exportedPackage } from "../../testkit/exported-package.ts";
 import { failingVolume } from "../../testkit/failing-volume.ts";
 import { fixturePath } from "../../testkit/fixtures.ts";
 import { runsWithoutError } from "../../testkit/no-hard-links.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
 import { NodeArchive, nothingIncoming, type SampleFile, sampleFile, sha256Of } from "../../testkit/uploads.ts";
 import { waczFile } from "../../testkit/wacz-builder.ts";
 
@@ -72,7 +74,9 @@ test("nested packages are all imported", async () => {
   expect((answer.json as Receipt).files.map(({ hash }) => hash)).toEqual([one.sha256, two.sha256]);
 });
 
-test("a package that was zipped again with its folder, and a ZIP file of archive files, are accepted", async () => {
+test("a package that was zipped again with its folder, and a ZIP file of archive files, are accepted", {
+  tags: "system",
+}, async () => {
   const inner = sampleFile({ name: "rezipped", pages: 1 });
   const loose = sampleFile({ name: "loose", pages: 1 });
   const listed = { url: inner.urls[0], ts: "2026-01-02T03:04:05Z", title: "Again", text: "written on the page" };
@@ -133,7 +137,9 @@ test("an invalid, truncated or empty package is rejected and leaves nothing", as
   await nothingIncoming(node.dataDir);
 });
 
-test("a collection is exported as a package that other tools read and another archive imports completely", async () => {
+test("a collection is exported as a package that other tools read and another archive imports completely", {
+  tags: "system",
+}, async () => {
   const one = sampleFile({ name: "exportone", pages: 3 });
   const two = sampleFile({ name: "exporttwo", pages: 1, padding: randomBytes(2 * MIB) });
   for (const { bytes } of [one, two]) await archive.upload(bytes, "default", "?filename=page.warc.gz");
@@ -173,7 +179,9 @@ test("a collection is exported as a package that other tools read and another ar
   expect((await exportedPackage(node.webUrl)).verifiedRecords).toBeGreaterThanOrEqual(4);
 });
 
-test("a signed package whose only archive file was edited is rejected as changed, not as badly transferred", async () => {
+test("a signed package whose only archive file was edited is rejected as changed, not as badly transferred", {
+  tags: "system",
+}, async () => {
   await using signer = await startTestNode({ web: true });
   await using files = new NodeArchive(signer);
   await files.upload(sampleFile({ name: "edited", pages: 1 }).bytes);
@@ -216,9 +224,6 @@ with zipfile.ZipFile(sys.argv[1]) as old, zipfile.ZipFile(sys.argv[2], "w") as n
     if change == "twice": new.writestr("pages/pages.jsonl", b"{}")
 `;
 
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import type { TestNode } from "../../testkit/test-node.ts";
-
 async function changed(path: string, change: string): Promise<Buffer> {
   await run("python3", ["-W", "ignore", "-c", CHANGE, path, `${path}.changed`, change]);
   return readFile(`${path}.changed`);
@@ -235,7 +240,9 @@ async function expectOther(webUrl: string | undefined, lost: SampleFile, kept: S
   expect(pages).not.toContain(lost.urls[0]);
 }
 
-test("a file that the volume has damaged or lost is reported and does not block the export of the others", async () => {
+test("a file that the volume has damaged or lost is reported and does not block the export of the others", {
+  tags: "system",
+}, async () => {
   await using own = await startTestNode({ web: true });
   await using files = new NodeArchive(own);
   const lost = sampleFile({ name: "lost", pages: 1 });
@@ -249,7 +256,7 @@ test("a file that the volume has damaged or lost is reported and does not block 
   expect((await fetch(`${own.webUrl}/api/v1/collections/default/wacz`)).status).toBe(503);
 });
 
-onFailingDisk("so does one that the disk cannot read to its end", async () => {
+onFailingDisk("so does one that the disk cannot read to its end", { tags: "system" }, async () => {
   using volume = failingVolume(VOLUME_BYTES);
   await using own = await startTestNode({ dataDir: join(volume.path, "data"), web: true });
   await using files = new NodeArchive(own);

@@ -2,6 +2,8 @@
  * Real archives go through a seeded random sequence of changes and faults. Every claim of their API must agree with an
  * independent model and with their disks: what is held is readable and correct, what is restricted is served nowhere, what
  * is missing is reported, the copy maps count only copies that exist, and the members of a campaign agree on its results.
+ *
+ * @module-tag system
  */
 import { expect, test } from "vitest";
 import { randomFrom, testSeed } from "../../testkit/seeded-random.ts";

@@ -1,4 +1,8 @@
-/** An archive announces new files to a peer whose next poll is an hour away. */
+/**
+ * An archive announces new files to a peer whose next poll is an hour away.
+ *
+ * @module-tag system
+ */
 import { createHash } from "node:crypto";
 import { afterEach, expect, test } from "vitest";
 import { storeFile } from "../../testkit/archive-in-process.ts";

@@ -1,4 +1,8 @@
-/** Nodes with CA certificates behind a real proxy, with TLS passthrough and with re-encryption. */
+/**
+ * Nodes with CA certificates behind a real proxy, with TLS passthrough and with re-encryption.
+ *
+ * @module-tag system
+ */
 
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";

@@ -1,4 +1,8 @@
-/** Two nodes use client certificates where that port is reachable, and fall back to sessions where it is not. */
+/**
+ * Two nodes use client certificates where that port is reachable, and fall back to sessions where it is not.
+ *
+ * @module-tag system
+ */
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { afterEach, expect, test } from "vitest";

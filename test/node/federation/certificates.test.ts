@@ -1,4 +1,8 @@
-/** Nodes that admit each other by certificates of a CA, which can be replaced at run time. */
+/**
+ * Nodes that admit each other by certificates of a CA, which can be replaced at run time.
+ *
+ * @module-tag system
+ */
 
 import { X509Certificate } from "node:crypto";
 import { readFile } from "node:fs/promises";

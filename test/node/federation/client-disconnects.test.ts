@@ -1,4 +1,8 @@
-/** Clients that disconnect early, send invalid body lengths, or never finish leak no descriptors and no files. */
+/**
+ * Clients that disconnect early, send invalid body lengths, or never finish leak no descriptors and no files.
+ *
+ * @module-tag system
+ */
 import { readdir, readlink } from "node:fs/promises";
 import { connect, type Socket } from "node:net";
 import { join } from "node:path";

@@ -1,4 +1,8 @@
-/** Nodes with wrong clocks sync and gossip like any other node. */
+/**
+ * Nodes with wrong clocks sync and gossip like any other node.
+ *
+ * @module-tag system
+ */
 import { afterEach, expect, test } from "vitest";
 import { type SyncNode, startSyncNode, stopNodes, untilCopied, upload } from "../../testkit/sync-nodes.ts";
 import { sampleFile } from "../../testkit/uploads.ts";

@@ -1,4 +1,8 @@
-/** When its cursor in a peer's list is lost, a puller reconciles both collections or reads the whole list. */
+/**
+ * When its cursor in a peer's list is lost, a puller reconciles both collections or reads the whole list.
+ *
+ * @module-tag system
+ */
 import type { ServerResponse } from "node:http";
 import { afterEach, expect, test, vi } from "vitest";
 import { storeFile } from "../../testkit/archive-in-process.ts";

@@ -1,4 +1,8 @@
-/** This node passes the conformance rules, and the rules detect a node that violates them. */
+/**
+ * This node passes the conformance rules, and the rules detect a node that violates them.
+ *
+ * @module-tag system
+ */
 
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";

@@ -1,4 +1,8 @@
-/** The routes that syncing peers use: paged lists, range requests, offers, and their errors. */
+/**
+ * The routes that syncing peers use: paged lists, range requests, offers, and their errors.
+ *
+ * @module-tag system
+ */
 import { randomBytes } from "node:crypto";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Archive } from "../../../node/src/start/archive/open-archive.ts";

@@ -1,4 +1,8 @@
-/** A custodian with a read replica keeps a private collection. Nothing there shows it or changes it. */
+/**
+ * A custodian with a read replica keeps a private collection. Nothing there shows it or changes it.
+ *
+ * @module-tag system
+ */
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";

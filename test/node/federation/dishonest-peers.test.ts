@@ -1,4 +1,8 @@
-/** Peers lie about files that an honest peer also has: every file arrives intact, and only the dishonest one is banned. */
+/**
+ * Peers lie about files that an honest peer also has: every file arrives intact, and only the dishonest one is banned.
+ *
+ * @module-tag system
+ */
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import type { ServerResponse } from "node:http";

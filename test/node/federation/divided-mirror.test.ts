@@ -1,4 +1,8 @@
-/** Real nodes: the primary and the read replica of an archive show the files that only another holder keeps. */
+/**
+ * Real nodes: the primary and the read replica of an archive show the files that only another holder keeps.
+ *
+ * @module-tag system
+ */
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";

@@ -1,4 +1,8 @@
-/** A node fetches the page of a peer's hit: to show it to a reader, and to verify the peer's claims. */
+/**
+ * A node fetches the page of a peer's hit: to show it to a reader, and to verify the peer's claims.
+ *
+ * @module-tag system
+ */
 
 import { expect, test } from "vitest";
 import { nodeClient } from "../../testkit/node-client.ts";

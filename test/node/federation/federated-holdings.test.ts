@@ -2,6 +2,8 @@
  * Archives with distinct pages publish summaries of their holdings. A query for one page goes to few of them and misses
  * nothing, even if all have pages of the same site; a query of common words finds the top ten pages of a single
  * combined index.
+ *
+ * @module-tag system
  */
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";

@@ -1,6 +1,8 @@
 /**
  * One query to peers that are healthy, killed, unresponsive from the start, or unresponsive to searches: it returns in
  * time with the status of each peer, and peers that recover are queried again.
+ *
+ * @module-tag system
  */
 
 import { generateKeyPairSync } from "node:crypto";

@@ -1,6 +1,8 @@
 /**
  * Queries to many live, authenticated peers, most of which send invalid responses of various kinds. The healthy ones
  * are found, no query exceeds its deadline, and the node's memory does not grow.
+ *
+ * @module-tag system
  */
 import { readFile } from "node:fs/promises";
 import { expect, test } from "vitest";

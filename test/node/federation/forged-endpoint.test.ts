@@ -1,6 +1,8 @@
 /**
  * Unknown peers advertise a third party's address so that nodes call it. That address gets one small connection,
  * however many peers do so, and no node relays an address at which it did not reach the peer.
+ *
+ * @module-tag system
  */
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";

@@ -1,4 +1,8 @@
-/** An archive that syncs with a full volume reports it, loses nothing, and resumes when there is space. */
+/**
+ * An archive that syncs with a full volume reports it, loses nothing, and resumes when there is space.
+ *
+ * @module-tag system
+ */
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { expect, test } from "vitest";

@@ -1,3 +1,4 @@
+/** @module-tag system */
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { readFile } from "node:fs/promises";

@@ -1,6 +1,8 @@
 /**
  * Peers that are configured with a node's old id keep trusting its new identity, if the move is signed with the old
  * key or, after a theft, with the recovery key. The holder of a stolen or revoked key is refused.
+ *
+ * @module-tag system
  */
 
 import { cp } from "node:fs/promises";

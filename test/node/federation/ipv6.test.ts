@@ -1,4 +1,8 @@
-/** Archives without an IPv4 address. */
+/**
+ * Archives without an IPv4 address.
+ *
+ * @module-tag system
+ */
 import { afterEach, expect, test } from "vitest";
 import { freePort } from "../../testkit/free-port.ts";
 import { type SyncNode, startSyncNode, stopNodes, untilCopied } from "../../testkit/sync-nodes.ts";

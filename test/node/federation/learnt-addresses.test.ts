@@ -1,4 +1,8 @@
-/** Checks at packet level that a node sends nothing to a forbidden address that it learnt from peers. */
+/**
+ * Checks at packet level that a node sends nothing to a forbidden address that it learnt from peers.
+ *
+ * @module-tag system
+ */
 import { execFile } from "node:child_process";
 import { resolve } from "node:path";
 import { promisify } from "node:util";

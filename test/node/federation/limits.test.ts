@@ -1,4 +1,8 @@
-/** The limits of a policy's transfers, and of concurrent transfers to one peer. */
+/**
+ * The limits of a policy's transfers, and of concurrent transfers to one peer.
+ *
+ * @module-tag system
+ */
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { get, type IncomingMessage, type ServerResponse } from "node:http";

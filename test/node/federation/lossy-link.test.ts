@@ -1,4 +1,8 @@
-/** Files arrive intact over a link with packet loss and high latency, and no peer is blamed. */
+/**
+ * Files arrive intact over a link with packet loss and high latency, and no peer is blamed.
+ *
+ * @module-tag system
+ */
 import { execFile } from "node:child_process";
 import { resolve } from "node:path";
 import { promisify } from "node:util";

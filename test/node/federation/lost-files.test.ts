@@ -1,4 +1,8 @@
-/** Real nodes whose files vanish or change on the volume, and whose data folder is put back to an older copy. */
+/**
+ * Real nodes whose files vanish or change on the volume, and whose data folder is put back to an older copy.
+ *
+ * @module-tag system
+ */
 import { randomBytes } from "node:crypto";
 import { cp, readFile, rm, truncate, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";

@@ -1,4 +1,8 @@
-/** What readers of a node get from Memento and CDX archives, and what those archives learn. */
+/**
+ * What readers of a node get from Memento and CDX archives, and what those archives learn.
+ *
+ * @module-tag system
+ */
 import { readFile } from "node:fs/promises";
 import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";

@@ -1,4 +1,8 @@
-/** Captures that only a peer holds are replayed and listed, except to callers from whom the peer hides them. */
+/**
+ * Captures that only a peer holds are replayed and listed, except to callers from whom the peer hides them.
+ *
+ * @module-tag system
+ */
 import { createHash } from "node:crypto";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";

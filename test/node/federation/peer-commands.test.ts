@@ -1,4 +1,8 @@
-/** `peer` and `policy` commands on the folder of a running and of a stopped node. */
+/**
+ * `peer` and `policy` commands on the folder of a running and of a stopped node.
+ *
+ * @module-tag system
+ */
 import { execFile } from "node:child_process";
 import { mkdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";

@@ -1,4 +1,8 @@
-/** Administrators give a peer the role `index` and take it away, by command and on the peer's page. */
+/**
+ * Administrators give a peer the role `index` and take it away, by command and on the peer's page.
+ *
+ * @module-tag system
+ */
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";

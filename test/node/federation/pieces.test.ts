@@ -1,4 +1,8 @@
-/** A large file is fetched from two real nodes while one of the processes is killed. */
+/**
+ * A large file is fetched from two real nodes while one of the processes is killed.
+ *
+ * @module-tag system
+ */
 import { randomBytes } from "node:crypto";
 import { stat } from "node:fs/promises";
 import { join } from "node:path";

@@ -1,4 +1,8 @@
-/** A restriction stops a custodian's policy at once, although its list of the peer's collections is outdated. */
+/**
+ * A restriction stops a custodian's policy at once, although its list of the peer's collections is outdated.
+ *
+ * @module-tag system
+ */
 import { hash as digestOf, randomBytes } from "node:crypto";
 import { afterEach, expect, test } from "vitest";
 import type { CollectionConfig } from "../../../node/src/contract/settings/collections.ts";

@@ -1,4 +1,8 @@
-/** Real nodes send what the protocol reference shows. `npm run conformance:examples` regenerates the examples. */
+/**
+ * Real nodes send what the protocol reference shows. `npm run conformance:examples` regenerates the examples.
+ *
+ * @module-tag system
+ */
 import { readFile } from "node:fs/promises";
 import { expect, test } from "vitest";
 import { FEDERATION_PATH } from "../../../node/src/contract/federation-url.ts";

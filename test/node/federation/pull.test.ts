@@ -1,4 +1,8 @@
-/** Pulling files from another archive and from servers that violate the protocol. */
+/**
+ * Pulling files from another archive and from servers that violate the protocol.
+ *
+ * @module-tag system
+ */
 import { randomBytes } from "node:crypto";
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";

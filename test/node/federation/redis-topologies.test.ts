@@ -1,4 +1,8 @@
-/** What the pods of an archive share through real Redis servers: a single one, one behind a sentinel, and a cluster. */
+/**
+ * What the pods of an archive share through real Redis servers: a single one, one behind a sentinel, and a cluster.
+ *
+ * @module-tag system
+ */
 import { writeFile } from "node:fs/promises";
 import { Registry } from "prom-client";
 import { expect, test } from "vitest";

@@ -1,4 +1,8 @@
-/** Coordination through a real Redis over TLS, with a least-privilege user, and its failure modes. */
+/**
+ * Coordination through a real Redis over TLS, with a least-privilege user, and its failure modes.
+ *
+ * @module-tag system
+ */
 import { writeFile } from "node:fs/promises";
 import { Registry } from "prom-client";
 import { afterAll, beforeAll, expect, test } from "vitest";

@@ -1,4 +1,8 @@
-/** A peer that renews its certificate is still queried, even if the connection to it broke meanwhile. */
+/**
+ * A peer that renews its certificate is still queried, even if the connection to it broke meanwhile.
+ *
+ * @module-tag system
+ */
 import { X509Certificate } from "node:crypto";
 import { copyFile } from "node:fs/promises";
 import { join } from "node:path";

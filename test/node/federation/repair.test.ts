@@ -1,4 +1,8 @@
-/** Files that are corrupted on the volume are detected and repaired from a peer, piece by piece. */
+/**
+ * Files that are corrupted on the volume are detected and repaired from a peer, piece by piece.
+ *
+ * @module-tag system
+ */
 import { randomBytes } from "node:crypto";
 import { open, readFile, stat, truncate, writeFile } from "node:fs/promises";
 import { afterEach, expect, test } from "vitest";

@@ -1,4 +1,8 @@
-/** Read replicas answer the searches and capture requests of peers, but only as the primary would. */
+/**
+ * Read replicas answer the searches and capture requests of peers, but only as the primary would.
+ *
+ * @module-tag system
+ */
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";

@@ -1,4 +1,8 @@
-/** Three archives without an open port for peers are connected in the browser, and then work together. */
+/**
+ * Three archives without an open port for peers are connected in the browser, and then work together.
+ *
+ * @module-tag system
+ */
 import { test } from "vitest";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { networkNamespace } from "../../testkit/network-namespace.ts";

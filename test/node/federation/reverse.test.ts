@@ -1,4 +1,8 @@
-/** Archives without an incoming port: called in the reverse direction, and through a relay. */
+/**
+ * Archives without an incoming port: called in the reverse direction, and through a relay.
+ *
+ * @module-tag system
+ */
 import { randomBytes } from "node:crypto";
 import { writeFile } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";

@@ -1,4 +1,8 @@
-/** Real nodes: a reader's archive asks only one of an owner and its mirror, and says so. */
+/**
+ * Real nodes: a reader's archive asks only one of an owner and its mirror, and says so.
+ *
+ * @module-tag system
+ */
 import { expect, test } from "vitest";
 import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";

@@ -1,4 +1,8 @@
-/** Limits of more than 64 peers per search, at this release and at an earlier one. */
+/**
+ * Limits of more than 64 peers per search, at this release and at an earlier one.
+ *
+ * @module-tag system
+ */
 import { expect, test } from "vitest";
 import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
 import { searchPeersMembers } from "../../../node/src/contract/search-peers.ts";

@@ -1,4 +1,8 @@
-/** When the route to one of a peer's two addresses becomes slow, queries use the other without delay. */
+/**
+ * When the route to one of a peer's two addresses becomes slow, queries use the other without delay.
+ *
+ * @module-tag system
+ */
 import { expect, test } from "vitest";
 import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
 import { nodeClient } from "../../testkit/node-client.ts";

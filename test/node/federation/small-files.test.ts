@@ -1,4 +1,8 @@
-/** Small files arrive in batches with their names, and a crash of the receiver loses none that it has reported. */
+/**
+ * Small files arrive in batches with their names, and a crash of the receiver loses none that it has reported.
+ *
+ * @module-tag system
+ */
 import { readdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";

@@ -1,4 +1,8 @@
-/** Two archives that fetch the same file concurrently exchange the pieces they have. */
+/**
+ * Two archives that fetch the same file concurrently exchange the pieces they have.
+ *
+ * @module-tag system
+ */
 import { randomBytes } from "node:crypto";
 import { afterEach, expect, test } from "vitest";
 import { storeFile } from "../../testkit/archive-in-process.ts";

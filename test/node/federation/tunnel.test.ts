@@ -74,7 +74,7 @@ async function firstRounds(address: string, client: string, count: number, inner
   return status;
 }
 
-describe.skipIf(!hasNginx())("behind nginx", () => {
+describe.skipIf(!hasNginx())("behind nginx", { tags: "system" }, () => {
   test("an archive is a full peer at its web address with a path prefix, also after restarts", async () => {
     const { node: a, address, front } = await nodeBehindNginx(["--mtls", `127.0.0.1:${await freePort()}`], "/wayback");
     const b = await startSyncNode();

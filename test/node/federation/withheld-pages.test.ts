@@ -1,4 +1,8 @@
-/** Two real nodes: what an archive withdrew, excluded or restricted is not served from the copy of a peer. */
+/**
+ * Two real nodes: what an archive withdrew, excluded or restricted is not served from the copy of a peer.
+ *
+ * @module-tag system
+ */
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";

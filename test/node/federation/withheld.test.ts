@@ -1,4 +1,8 @@
-/** A withdrawn capture does not come back through a peer's copy. */
+/**
+ * A withdrawn capture does not come back through a peer's copy.
+ *
+ * @module-tag system
+ */
 import { expect, test } from "vitest";
 import { createWithheld } from "../../../node/src/archive/withdrawals/withheld.ts";
 import { configOf, startedArchive, storeFile } from "../../testkit/archive-in-process.ts";

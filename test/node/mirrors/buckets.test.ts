@@ -1,4 +1,8 @@
-/** Mirrors whose files or backups are in the bucket of a real S3 service. */
+/**
+ * Mirrors whose files or backups are in the bucket of a real S3 service.
+ *
+ * @module-tag system
+ */
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";

@@ -1,6 +1,8 @@
 /**
  * Five archives keep three copies of a public, an embargoed and a private collection. The owner and a holder are
  * destroyed, files of another are damaged, and the owner is rebuilt from its key and the address of one mirror.
+ *
+ * @module-tag system
  */
 import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";

@@ -1,4 +1,8 @@
-/** Mirrors with a read replica, and with an owner of an earlier release. */
+/**
+ * Mirrors with a read replica, and with an owner of an earlier release.
+ *
+ * @module-tag system
+ */
 import { expect, test } from "vitest";
 import { releasedProgram } from "../../cluster/released-program.mjs";
 import { archiveMembers } from "../../testkit/archive-members.ts";

@@ -1,4 +1,8 @@
-/** Mirrors follow their owner, and wait for consent where a stolen key could do harm. The tests share three archives. */
+/**
+ * Mirrors follow their owner, and wait for consent where a stolen key could do harm. The tests share three archives.
+ *
+ * @module-tag system
+ */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { SiteListing } from "../../../node/src/archive/services/site-list.ts";
 import { killable, MirrorArchive } from "../../testkit/mirror-archives.ts";

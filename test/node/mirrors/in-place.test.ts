@@ -1,4 +1,8 @@
-/** Files that stay in place are mirrored, counted, repaired, withdrawn and copied like others. The tests build on each other. */
+/**
+ * Files that stay in place are mirrored, counted, repaired, withdrawn and copied like others. The tests build on each other.
+ *
+ * @module-tag system
+ */
 import { randomBytes } from "node:crypto";
 import { mkdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";

@@ -1,4 +1,8 @@
-/** Index files are not taken for copies, and recover from damage and from a stolen key. The tests share two archives. */
+/**
+ * Index files are not taken for copies, and recover from damage and from a stolen key. The tests share two archives.
+ *
+ * @module-tag system
+ */
 import { cp, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";

@@ -1,4 +1,8 @@
-/** An archive with an index-only mirror takes work off a small owner. The tests share three archives. */
+/**
+ * An archive with an index-only mirror takes work off a small owner. The tests share three archives.
+ *
+ * @module-tag system
+ */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
 import { FEDERATION_PATH } from "../../../node/src/contract/federation-url.ts";

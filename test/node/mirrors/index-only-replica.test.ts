@@ -1,4 +1,8 @@
-/** Real nodes: the read replica of an index archive searches its index-only mirror, and replays through the primary. */
+/**
+ * Real nodes: the read replica of an index archive searches its index-only mirror, and replays through the primary.
+ *
+ * @module-tag system
+ */
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";

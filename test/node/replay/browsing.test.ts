@@ -1,6 +1,8 @@
 /**
  * Archived pages with rewritten URLs in a real browser. The original site is reachable but must get no requests.
  * Frames, and browsers without service workers, use this mode.
+ *
+ * @module-tag system
  */
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";

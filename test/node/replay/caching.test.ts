@@ -1,4 +1,8 @@
-/** Replay behind a caching nginx, configured as in its guide. */
+/**
+ * Replay behind a caching nginx, configured as in its guide.
+ *
+ * @module-tag system
+ */
 
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";

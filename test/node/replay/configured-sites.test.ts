@@ -1,4 +1,8 @@
-/** Archived sites below a configured domain, behind a proxy with a certificate for all of its hosts, in a real browser. */
+/**
+ * Archived sites below a configured domain, behind a proxy with a certificate for all of its hosts, in a real browser.
+ *
+ * @module-tag system
+ */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { hasBrowser, openBrowser } from "../../testkit/browser.ts";

@@ -1,4 +1,8 @@
-/** Replay in Firefox, in every mode. The original server is reachable, but must get no connection. */
+/**
+ * Replay in Firefox, in every mode. The original server is reachable, but must get no connection.
+ *
+ * @module-tag system
+ */
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";

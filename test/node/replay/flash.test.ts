@@ -1,4 +1,8 @@
-/** Flash movies play in every replay mode, with a player and data from the archive only. */
+/**
+ * Flash movies play in every replay mode, with a player and data from the archive only.
+ *
+ * @module-tag system
+ */
 import { PNG } from "pngjs";
 import { describe, expect, test } from "vitest";
 import type { ReplayMode } from "../../../node/src/contract/replay-mode.ts";

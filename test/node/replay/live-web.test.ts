@@ -1,4 +1,8 @@
-/** Archived pages whose URLs are not rewritten, in a real browser. Their original server is reachable but must get no requests. */
+/**
+ * Archived pages whose URLs are not rewritten, in a real browser. Their original server is reachable but must get no requests.
+ *
+ * @module-tag system
+ */
 
 import { once } from "node:events";
 import { readFile } from "node:fs/promises";

@@ -1,4 +1,8 @@
-/** Archived sites of collections that are not public, on hosts of their own, in a real browser. */
+/**
+ * Archived sites of collections that are not public, on hosts of their own, in a real browser.
+ *
+ * @module-tag system
+ */
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";

@@ -1,4 +1,8 @@
-/** Archived sites on the replay host, which they all share, in a real browser. */
+/**
+ * Archived sites on the replay host, which they all share, in a real browser.
+ *
+ * @module-tag system
+ */
 
 import { hash } from "node:crypto";
 import { once } from "node:events";

@@ -1,6 +1,8 @@
 /**
  * What the scripts of a page with rewritten URLs see and load, in a real browser. Each case is a script element of one
  * archived page, and reports a value.
+ *
+ * @module-tag system
  */
 import type { Browser, Frame, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";

@@ -1,4 +1,8 @@
-/** Archived sites on their own hosts, in a real browser. The original server is reachable but must get no requests. */
+/**
+ * Archived sites on their own hosts, in a real browser. The original server is reachable but must get no requests.
+ *
+ * @module-tag system
+ */
 
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";

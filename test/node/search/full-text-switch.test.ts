@@ -1,4 +1,8 @@
-/** The full text of a collection is switched off and on again, in the browser and with commands. */
+/**
+ * The full text of a collection is switched off and on again, in the browser and with commands.
+ *
+ * @module-tag system
+ */
 import { afterAll, expect, test } from "vitest";
 import { logIn } from "../../testkit/logged-in.ts";
 import { runCommandInProcess } from "../../testkit/node-command.ts";

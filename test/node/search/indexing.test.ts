@@ -1,4 +1,8 @@
-/** Input that could block an indexer: bombs are read with limits, locks are waited for, and skipped files are reported. */
+/**
+ * Input that could block an indexer: bombs are read with limits, locks are waited for, and skipped files are reported.
+ *
+ * @module-tag system
+ */
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { gzipSync } from "node:zlib";

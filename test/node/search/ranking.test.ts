@@ -2,6 +2,8 @@
  * Ranking, checked against the indexes of real books: their entries are queries, and the pages that they name are the
  * correct results. One archive must be clearly better than SQLite's plain `bm25()` over the same texts. Several that
  * hold parts of the books must rank like one that holds everything, which simpler merge strategies do not.
+ *
+ * @module-tag system
  */
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";

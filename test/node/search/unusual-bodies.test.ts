@@ -1,4 +1,8 @@
-/** Text that is in the recorded bytes, though their headers or their length make it hard to reach. */
+/**
+ * Text that is in the recorded bytes, though their headers or their length make it hard to reach.
+ *
+ * @module-tag system
+ */
 import { hash, randomBytes } from "node:crypto";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";

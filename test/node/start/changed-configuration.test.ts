@@ -1,4 +1,8 @@
-/** A configuration file that changes while its node runs. */
+/**
+ * A configuration file that changes while its node runs.
+ *
+ * @module-tag system
+ */
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";

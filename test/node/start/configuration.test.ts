@@ -1,4 +1,8 @@
-/** A configuration file outside Kubernetes, as docs/reference/configuration.md shows it. */
+/**
+ * A configuration file outside Kubernetes, as docs/reference/configuration.md shows it.
+ *
+ * @module-tag system
+ */
 import { readFile, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { expect, test } from "vitest";

@@ -1,4 +1,8 @@
-/** Outgoing connections through tinyproxy, to servers on this machine whose names only the proxy can resolve. */
+/**
+ * Outgoing connections through tinyproxy, to servers on this machine whose names only the proxy can resolve.
+ *
+ * @module-tag system
+ */
 import { once } from "node:events";
 import { mkdir, readdir, readFile, writeFile } from "node:fs/promises";
 import { createServer as createHttpsServer } from "node:https";

@@ -1,4 +1,8 @@
-/** A primary and a read replica as processes that share a real Redis. */
+/**
+ * A primary and a read replica as processes that share a real Redis.
+ *
+ * @module-tag system
+ */
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";

@@ -1,6 +1,8 @@
 /**
  * A node process with a real Redis: a signed request is valid once, also across restarts, and never while replay cannot
  * be checked.
+ *
+ * @module-tag system
  */
 import { expect, test } from "vitest";
 import { FEDERATION_PATH } from "../../../node/src/contract/federation-url.ts";

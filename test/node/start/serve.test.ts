@@ -1,4 +1,8 @@
-/** `archive-node serve` as a process: identity, restarts, hot reload, drain, startup errors. */
+/**
+ * `archive-node serve` as a process: identity, restarts, hot reload, drain, startup errors.
+ *
+ * @module-tag system
+ */
 import { spawn, spawnSync } from "node:child_process";
 import { createPublicKey, randomBytes, X509Certificate } from "node:crypto";
 import { once } from "node:events";

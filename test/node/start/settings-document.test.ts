@@ -1,4 +1,8 @@
-/** A primary and a read replica that get their entries from the operator. The tests build on each other. */
+/**
+ * A primary and a read replica that get their entries from the operator. The tests build on each other.
+ *
+ * @module-tag system
+ */
 import { existsSync } from "node:fs";
 import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";

@@ -1,4 +1,8 @@
-/** Runs the commands of the getting-started pages unchanged, except for folders and addresses. */
+/**
+ * Runs the commands of the getting-started pages unchanged, except for folders and addresses.
+ *
+ * @module-tag system
+ */
 import { type ChildProcess, execFile, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFile } from "node:fs/promises";

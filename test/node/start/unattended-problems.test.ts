@@ -1,4 +1,8 @@
-/** A real node reports problems that nobody would notice otherwise, to the operator and on its status page. */
+/**
+ * A real node reports problems that nobody would notice otherwise, to the operator and on its status page.
+ *
+ * @module-tag system
+ */
 import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
 import { createServer } from "node:http";

@@ -1,4 +1,8 @@
-/** Every web page in Chromium: WCAG 2.2 AA in both themes, phone width, keyboard use, and both languages. */
+/**
+ * Every web page in Chromium: WCAG 2.2 AA in both themes, phone width, keyboard use, and both languages.
+ *
+ * @module-tag system
+ */
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import type { Result } from "axe-core";

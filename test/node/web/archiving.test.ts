@@ -1,4 +1,8 @@
-/** Archiving a page by URL in a browser, and the audit log. The website is on this machine. */
+/**
+ * Archiving a page by URL in a browser, and the audit log. The website is on this machine.
+ *
+ * @module-tag system
+ */
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { Browser, Page } from "playwright-core";

@@ -1,4 +1,8 @@
-/** Access rules that change while a response is running, or after it was cached. */
+/**
+ * Access rules that change while a response is running, or after it was cached.
+ *
+ * @module-tag system
+ */
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";

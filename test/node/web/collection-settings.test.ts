@@ -1,4 +1,8 @@
-/** Collections that users create, describe and restrict in the browser. */
+/**
+ * Collections that users create, describe and restrict in the browser.
+ *
+ * @module-tag system
+ */
 import { expect, test } from "vitest";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { hasBrowser, openBrowser } from "../../testkit/browser.ts";

@@ -1,4 +1,8 @@
-/** The web pages: navigated in Chromium, and checked as text for what they must never reveal. */
+/**
+ * The web pages: navigated in Chromium, and checked as text for what they must never reveal.
+ *
+ * @module-tag system
+ */
 import type { Browser, BrowserContextOptions, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";

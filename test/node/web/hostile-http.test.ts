@@ -1,4 +1,8 @@
-/** Malicious requests to the federation and web ports, and malicious archived pages, have no effect. */
+/**
+ * Malicious requests to the federation and web ports, and malicious archived pages, have no effect.
+ *
+ * @module-tag system
+ */
 import { connect } from "node:net";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";

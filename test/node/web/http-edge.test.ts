@@ -1,4 +1,8 @@
-/** Requests that the node must not serve: every rejection is a problem response with a stable code. */
+/**
+ * Requests that the node must not serve: every rejection is a problem response with a stable code.
+ *
+ * @module-tag system
+ */
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";

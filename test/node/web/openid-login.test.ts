@@ -1,4 +1,8 @@
-/** Logging in with an account of an OpenID provider, and which role its groups give. */
+/**
+ * Logging in with an account of an OpenID provider, and which role its groups give.
+ *
+ * @module-tag system
+ */
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";

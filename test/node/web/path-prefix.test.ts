@@ -1,4 +1,8 @@
-/** An archive under `/wayback/`, behind a proxy that keeps the prefix and one that removes it. */
+/**
+ * An archive under `/wayback/`, behind a proxy that keeps the prefix and one that removes it.
+ *
+ * @module-tag system
+ */
 import type { Browser } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";

@@ -1,4 +1,8 @@
-/** Two archives are connected and copy a collection, using only the forms of their pages, with scripts turned off. */
+/**
+ * Two archives are connected and copy a collection, using only the forms of their pages, with scripts turned off.
+ *
+ * @module-tag system
+ */
 import type { Browser, Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { hasBrowser, openBrowser } from "../../testkit/browser.ts";

@@ -1,4 +1,8 @@
-/** Administrators manage sources, notifications and login roles in the browser while the node runs. */
+/**
+ * Administrators manage sources, notifications and login roles in the browser while the node runs.
+ *
+ * @module-tag system
+ */
 import { once } from "node:events";
 import { mkdir, readFile, utimes, writeFile } from "node:fs/promises";
 import type { AddressInfo } from "node:net";

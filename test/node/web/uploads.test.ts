@@ -1,4 +1,8 @@
-/** Resumable uploads: from the archive's page in a browser, and with a tus client. */
+/**
+ * Resumable uploads: from the archive's page in a browser, and with a tus client.
+ *
+ * @module-tag system
+ */
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { mkdir, readdir, stat, writeFile } from "node:fs/promises";
