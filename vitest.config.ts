@@ -10,7 +10,7 @@ const IS_FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
 /** Timeout of `expect.poll`: a browser on a busy machine needs more than the default of one second. */
 const POLL = { poll: { timeout: 30_000 } };
 
-/** For projects that start archive nodes. */
+/** For projects that start archive nodes or their threads. */
 const BUNDLED_NODE = { setup: "test/testkit/bundled-node.ts", env: { ARCHIVE_TEST_BUNDLE: "1" } };
 
 /** The faults behind the alerts take minutes, and need the S3 server besides an API server. */
@@ -65,6 +65,7 @@ export default defineConfig({
         ],
         // A test takes a second or less, but shared machines can be slow for minutes.
         120_000,
+        { globalSetup: [BUNDLED_NODE.setup], env: { ARCHIVE_TEST_BUNDLE: "threads" } },
       ),
       project("node", ["test/node/**/*.test.ts", "test/interop/**/*.test.ts", "test/fuzz/**/*.test.ts"], 300_000, {
         globalSetup: [BUNDLED_NODE.setup, "test/testkit/closed-network.ts", "test/testkit/s3-service.ts"],

@@ -23,7 +23,7 @@ function bundledThreads(): ReadonlyMap<string, URL> {
 }
 
 keepEngineFlags();
-if (process.env["ARCHIVE_TEST_BUNDLE"] === "1" && threads.Worker.name !== "BundledWorker") {
+if (process.env["ARCHIVE_TEST_BUNDLE"] !== undefined && threads.Worker.name !== "BundledWorker") {
   const bundled = bundledThreads();
   threads.Worker = class BundledWorker extends threads.Worker {
     constructor(source: string | URL, options?: WorkerOptions) {

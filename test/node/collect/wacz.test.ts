@@ -74,9 +74,7 @@ test("nested packages are all imported", async () => {
   expect((answer.json as Receipt).files.map(({ hash }) => hash)).toEqual([one.sha256, two.sha256]);
 });
 
-test("a package that was zipped again with its folder, and a ZIP file of archive files, are accepted", {
-  tags: "system",
-}, async () => {
+test("a package that was zipped again with its folder, and a ZIP file of archive files, are accepted", async () => {
   const inner = sampleFile({ name: "rezipped", pages: 1 });
   const loose = sampleFile({ name: "loose", pages: 1 });
   const listed = { url: inner.urls[0], ts: "2026-01-02T03:04:05Z", title: "Again", text: "written on the page" };
