@@ -1,4 +1,8 @@
-/** The chart on a real API server: installed, upgraded, removed by helm, and applied again and again as GitOps tools do. */
+/**
+ * The chart on a real API server: installed, upgraded, removed by helm, and applied again and again as GitOps tools do.
+ *
+ * @module-tag system
+ */
 
 import { execFile } from "node:child_process";
 import { copyFile, mkdir, readFile } from "node:fs/promises";

@@ -1,4 +1,8 @@
-/** Manifests that were written for released versions are applied as `kubectl apply` does it, and take effect. */
+/**
+ * Manifests that were written for released versions are applied as `kubectl apply` does it, and take effect.
+ *
+ * @module-tag system
+ */
 
 import { readFile } from "node:fs/promises";
 import type { KindName } from "@archivestream/crds";

@@ -3,7 +3,7 @@
  * interpreters.
  *
  * Each is in the cache folder, named by a digest of its pinned packages, so that a new pin creates a new environment.
- * Run directly, this creates all of them and prints the interpreters' paths: `npm test` does so before it isolates the
+ * Run directly, this creates all of them and prints the interpreters' paths: `npm run test:system` does so before it isolates the
  * network.
  */
 import { execFile } from "node:child_process";

@@ -172,7 +172,7 @@ const samples = await readdir(THEIR_FOLDER).catch(() => []);
 const COUNT = Number(process.env["ARCHIVE_TEST_CASES"] ?? 60);
 
 describe.skipIf(peer === undefined)("imported rules and pywb (needs PyPI)", () => {
-  test.skipIf(samples.length === 0)("pywb's samples decide alike, also for its users", async () => {
+  test.skipIf(samples.length === 0)("pywb's fixtures decide alike, also for its users", async () => {
     const texts = await Promise.all(samples.map((name) => readFile(join(THEIR_FOLDER, name), "utf8")));
     const cases = texts.flatMap((text, index) => {
       // One rule is out of order. pywb misses it and shows the page, which the import hides.

@@ -150,14 +150,14 @@ async function documentsIn(path: string): Promise<ReadonlyMap<string, Buffer>> {
   return found;
 }
 
-test.skipIf(REAL === undefined)("extracts the words of real files from Google Docs and LibreOffice", async () => {
+test.skipIf(REAL === undefined)("extracts the words of fixture files from Google Docs and LibreOffice", async () => {
   const found = await documentsIn(REAL ?? "");
   const files = [...found].filter(([url]) => /\.(?:pptx|odp|ods|docx|odt|xlsx)$/.test(url));
   expect(files).toHaveLength(6);
   for (const [url, body] of files) expect((await read(body)).body.toLowerCase(), url).toMatch(/archives\s+unleashed/);
 });
 
-test.skipIf(REAL_PDF === undefined)("extracts title and text of a real paper", async () => {
+test.skipIf(REAL_PDF === undefined)("extracts title and text of a paper among the fixtures", async () => {
   const files = [...(await documentsIn(REAL_PDF ?? "")).values()].filter((body) => body.includes("%PDF-"));
   const texts = await Promise.all(files.map((body) => read(body)));
   expect(texts.map(({ title }) => title)).toContain("The Cost of a WARC: Analyzing Web Archives in the Cloud");
