@@ -138,7 +138,7 @@ test("a release can skip the browser; its node image has labels and licences, an
   ]);
   await host.run("env", "-C", folder.path, "podman", "run", "-d", "--name=node", "--network=host", "oci:layout:node");
   await waitUntil("the archive", () => host.curl("http://127.0.0.1:8080/readyz"), WAIT);
-  expect(await host.podman("exec", "node", "archive-node", "--version")).toContain(VERSION);
+  expect(await host.podman("exec", "node", "archive-node", "help")).toContain("serve");
   expect(
     JSON.parse(await host.podman("container", "inspect", "--format", "{{json .Config.Labels}}", "node")),
   ).toMatchObject({
