@@ -1,10 +1,10 @@
 /** One archive for many tests in turn, because starting its threads takes much more processor time than a test. */
-import type { FullTextUnderTest, Rules } from "../../../compliance/full-text-index.ts";
+import type { Rules } from "../../../compliance/full-text-index.ts";
 import type { FullTextArchive } from "../../../testkit/full-text-archive.ts";
 
 export interface ReusedArchive extends AsyncDisposable {
   /** Its files are numbered from 1, as in a new archive. Disposing of it withdraws them. */
-  readonly borrow: (rules?: Rules) => Promise<FullTextUnderTest>;
+  readonly borrow: (rules?: Rules) => Promise<FullTextArchive>;
 }
 
 export function reusedArchive(open: (rules: Rules) => Promise<FullTextArchive>): ReusedArchive {
@@ -19,11 +19,11 @@ export function reusedArchive(open: (rules: Rules) => Promise<FullTextArchive>):
       });
       return borrowed(opened);
     },
-    [Symbol.asyncDispose]: async () => await opened?.[Symbol.asyncDispose](),
+    [Symbol.asyncDispose]: async () => opened?.[Symbol.asyncDispose](),
   };
 }
 
-function borrowed(archive: FullTextArchive): FullTextUnderTest {
+function borrowed(archive: FullTextArchive): FullTextArchive {
   const stored = new Set<number>();
   let offset: number | undefined;
   return {
