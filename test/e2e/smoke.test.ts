@@ -13,7 +13,7 @@ import { output } from "../run/command.mjs";
 import { CLUSTER_WAIT, COLLECTION, DeliveredArchives, NAMESPACE } from "../testkit/delivered-archives.ts";
 import { e2eCluster, helm, kubectl, provideRestrictedNamespace, reinstallOperator } from "../testkit/e2e-cluster.ts";
 import { type ClusterReader, readInCluster } from "../testkit/reader-in-cluster.ts";
-import { canInstallReleased, installReleased, LAST_RELEASE, untilUpgraded } from "../testkit/released-operator.ts";
+import { canInstallReleased, installReleased, UPGRADED_RELEASE, untilUpgraded } from "../testkit/released-operator.ts";
 import { sampleFile } from "../testkit/uploads.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
@@ -46,11 +46,11 @@ afterAll(async () => {
   if (process.env["ARCHIVE_TEST_FULL"]) await reinstallOperator(cluster);
 });
 
-test.runIf(canInstallReleased(cluster, LAST_RELEASE))(
+test.runIf(canInstallReleased(cluster, UPGRADED_RELEASE))(
   "an upgrade from the last release keeps files and identities, and no read fails meanwhile",
   async () => {
     const old = sampleFile({ name: "old", pages: 1 });
-    const image = await installReleased(cluster, LAST_RELEASE, []);
+    const image = await installReleased(cluster, UPGRADED_RELEASE, []);
     await provideRestrictedNamespace(cluster, NAMESPACE);
     await archives.applyPair(LIBRARY);
     await archives.ready("archivenode/library", "archivenode/annex");

@@ -5,7 +5,7 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { output, shown } from "./command.mjs";
+import { output } from "./command.mjs";
 import { installDependencies, ROOT, toolEnv } from "./dependencies.mjs";
 import { generatedFilesAreCurrent } from "./generated-files.mjs";
 import { missingLinks, missingMapPaths } from "./map-paths.mjs";
@@ -18,13 +18,12 @@ const FEWEST_MODULES = 60;
 
 function tool(program, args) {
   return async () => {
-    try {
-      await output(program, args, { cwd: ROOT, env: toolEnv() });
-    } catch {
-      // Run again for the user: tools colour and format their output on a terminal.
-      await shown(program, args, { cwd: ROOT, env: toolEnv() });
-      throw new PlainError(`${program} reported problems.`);
-    }
+    // Most tools report on standard output, and a failure quotes only standard error.
+    await output("sh", ["-c", '"$@" >&2', "sh", program, ...args], { cwd: ROOT, env: toolEnv() }).catch(
+      ({ message }) => {
+        throw new PlainError(message.replace(/.*/, `${program} reported problems:`));
+      },
+    );
   };
 }
 
@@ -74,7 +73,7 @@ const CHECKS = [
     /^\.dependency-cruiser|^biome|planted-violations/,
     () => plantedViolationsFire(ROOT, toolEnv()),
   ],
-  ["unused code", CODE, tool("knip", [])],
+  ["unused code", CODE, tool("knip", ["--cache"])],
   ["format and lint", ANYTHING, tool("biome", ["check", "--error-on-warnings", "."])],
   ["documentation", ANYTHING, documentationIsRight],
 ];

@@ -16,6 +16,8 @@ const [PROJECTS] = SUITES.full.lanes;
  */
 const RETRIED_BY_TEST = ["e2e"];
 const MAX_RETRIED_FILES = 6;
+/** These are deterministic, so a failure is a finding even if it does not repeat. */
+const NEVER_RETRIED = /^test\/(fuzz|simulation)\//;
 
 /**
  * @typedef {import("./summary.mjs").Counts} Counts
@@ -67,6 +69,7 @@ async function runAndRetryFiles(project, options, before = []) {
   const failed = first.files.filter(({ hasFailed }) => hasFailed);
   const files = failed.map(({ path }) => path);
   if (files.length === 0 || files.length > MAX_RETRIED_FILES || options.signal.aborted) return first;
+  if (files.some((path) => NEVER_RETRIED.test(path))) return first;
   process.stdout.write(`\n--- tests: ${project}, second run of ${files.join(", ")}\n`);
   const second = await runVitest(project, { ...options, files, reportName: `${project}-retry` }, before);
   if (second.failed === 0) {

@@ -66,9 +66,9 @@ export function searchRepeatedly(url: string, token: string): RepeatedSearches {
     const question = `${url}/api/v1/search?q=river%20-question${at}&timeout_ms=${PATIENT_MS}`;
     const answer = await fetch(question, { headers: { authorization: `Bearer ${token}` } });
     if (answer.status !== 200) throw new Error(`status ${answer.status}`);
-    for (const { node_id, name, status, reason } of ((await answer.json()) as FederatedResponse).peers) {
+    for (const { node_id, status, reason } of ((await answer.json()) as FederatedResponse).peers) {
       if (status === "ok" || status === "covered") answered.add(node_id);
-      else failures.push(`question ${at} to ${url}: ${name} (${node_id}) ${status}: ${reason}`);
+      else failures.push(`question ${at} to ${url}: ${node_id} ${status}: ${reason}`);
     }
   };
   const asking = (async () => {

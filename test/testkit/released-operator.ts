@@ -8,7 +8,7 @@ import { type E2eCluster, helm, removeOperator } from "./e2e-cluster.ts";
 import { waitUntil } from "./wait-until.ts";
 
 /** The last release with an older storage format. The smoke test upgrades from it, and `upgrade.test.ts` from all releases. */
-export const LAST_RELEASE = "d9011c4e";
+export const UPGRADED_RELEASE = "d9011c4e";
 
 /** The images are built from the git history, which a shallow clone lacks, and are loaded into a kind cluster. */
 export function canInstallReleased(cluster: E2eCluster, commit: string): boolean {

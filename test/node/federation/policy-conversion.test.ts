@@ -1,4 +1,8 @@
-/** Two real nodes: a restriction stops a policy, and a mirror takes over its files. */
+/**
+ * Two real nodes: a restriction stops a policy, and a mirror takes over its files.
+ *
+ * @module-tag system
+ */
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";

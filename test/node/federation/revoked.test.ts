@@ -1,4 +1,8 @@
-/** A peer is blocked during the transfer of a large file: first by the sender, then by the receiver. */
+/**
+ * A peer is blocked during the transfer of a large file: first by the sender, then by the receiver.
+ *
+ * @module-tag system
+ */
 import { randomBytes } from "node:crypto";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
