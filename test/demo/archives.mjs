@@ -1,19 +1,30 @@
 /** Makes the demo's archives reachable from this machine, and calls their HTTP API. Node 20, no dependencies. */
 import { CLUSTERS, publishedPort } from "../cluster/kind.mjs";
 import { output } from "../run/command.mjs";
+import { MANUAL_HOST, manualWarcFile } from "../samples/npm-manual.mjs";
+import { COLLECTIONS } from "../samples/sites.mjs";
+import { sampleWarcFiles } from "../samples/warc-files.mjs";
 
 export const CLUSTER = "archive-demo";
 export const NAMESPACE = "demo";
 /** The archives of federation.yaml, with the sample collections that they own. */
-export const OWNED = { library: ["town", "nature"], museum: ["history"] };
+export const OWNED = { library: ["town", "nature"], museum: ["history", "software"] };
 export const MIRRORED = "town";
-/** Has hits in every collection. */
-export const QUERY = "flood";
-export const SEARCH_PATH = `/api/v1/search?q=${QUERY}&limit=50`;
+/** Words to search for, with the collections in which they have hits. */
+export const QUERIES = { flood: ["town", "nature", "history"], shrinkwrap: ["software"] };
 const REQUEST_MS = 30_000;
 
 /** @typedef {import("../cluster/kind.mjs").Cluster} Cluster */
 /** @typedef {{name: keyof typeof OWNED, url: string, token: string}} Archive */
+
+/** @param {string} query */
+export const searchPath = (query) => `/api/v1/search?q=${query}&limit=50`;
+
+/** @param {string} collection */
+export const filesOf = (collection) => (collection in COLLECTIONS ? sampleWarcFiles(collection) : [manualWarcFile()]);
+
+/** @type {(collection: string) => string[]} */
+export const hostsOf = (collection) => COLLECTIONS[collection]?.sites.map(({ host }) => host) ?? [MANUAL_HOST];
 
 /** @type {(cluster: Cluster, args: string[], input?: string) => Promise<string>} */
 export const kubectl = ({ env }, args, input) => output("kubectl", ["-n", NAMESPACE, ...args], { env, input });

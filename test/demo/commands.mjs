@@ -2,8 +2,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { BIN, CACHE } from "../cluster/cache-folder.mjs";
-import { sampleWarcFiles } from "../samples/warc-files.mjs";
-import { MIRRORED, NAMESPACE, OWNED, SEARCH_PATH, tokenArguments, uploadPath } from "./archives.mjs";
+import { filesOf, MIRRORED, NAMESPACE, OWNED, searchPath, tokenArguments, uploadPath } from "./archives.mjs";
 import { KINDS } from "./health.mjs";
 
 const FILES = join(CACHE, "demo-files");
@@ -26,7 +25,7 @@ const curlAsAdmin = (archive) => `curl -fsS -H "Authorization: Bearer $(${tokenC
 
 /** @type {(archive: Archive, collection: string) => string[]} */
 const writeUploads = (archive, collection) =>
-  sampleWarcFiles(collection).map(({ name, bytes }) => {
+  filesOf(collection).map(({ name, bytes }) => {
     const path = join(FILES, name);
     writeFileSync(path, bytes);
     const url = archive.url + uploadPath(collection, name);
@@ -50,7 +49,7 @@ export function writeCommands({ cluster, helm, manifest, archives }) {
     "# Upload the sample sites.",
     ...archives.flatMap((archive) => OWNED[archive.name].flatMap((collection) => writeUploads(archive, collection))),
     "# Search both archives, and count the copies.",
-    `curl -fsS ${shellLine(library.url + SEARCH_PATH)} | jq -c '.hits[] | {title, url, sourceNames}'`,
+    `curl -fsS ${shellLine(library.url + searchPath("flood"))} | jq -c '.hits[] | {title, url, sourceNames}'`,
     `${curlAsAdmin(library)} ${library.url}/api/v1/collections/${MIRRORED}/copies | jq .summary`,
   ].join("\n");
 }

@@ -11,8 +11,19 @@ import { installDependencies } from "../run/dependencies.mjs";
 import { alone } from "../run/lock.mjs";
 import { runScript } from "../run/script.mjs";
 import { formatDuration, PlainError, startBeside, step } from "../run/steps.mjs";
-import { sampleWarcFiles } from "../samples/warc-files.mjs";
-import { CLUSTER, kubectl, MIRRORED, NAMESPACE, OWNED, publishArchive, QUERY, request, upload } from "./archives.mjs";
+import { downloadManual } from "../samples/npm-manual.mjs";
+import {
+  CLUSTER,
+  filesOf,
+  kubectl,
+  MIRRORED,
+  NAMESPACE,
+  OWNED,
+  publishArchive,
+  QUERIES,
+  request,
+  upload,
+} from "./archives.mjs";
 import { exportCommand, tokenCommand, writeCommands } from "./commands.mjs";
 import { checkObjects, checkSearch, checkThumbnails, KINDS, search, untilHealthy } from "./health.mjs";
 import { applyArchives, helmArguments } from "./release.mjs";
@@ -41,7 +52,7 @@ async function prepare() {
   const building = startBeside(() =>
     Promise.all([packages, installDependencies()]).then(() => buildImages(containers)),
   );
-  const [cluster] = await Promise.all([clusterUp(CLUSTER, { packages }), building]);
+  const [cluster] = await Promise.all([clusterUp(CLUSTER, { packages }), building, startBeside(downloadManual)]);
   return { cluster, images: await provideImages(cluster, building) };
 }
 
@@ -51,7 +62,7 @@ async function fill(archive) {
   await untilHealthy(() => request(archive, "/api/v1/collections").then(() => []));
   let captures = 0;
   for (const collection of OWNED[archive.name])
-    for (const file of sampleWarcFiles(collection)) captures += await upload(archive, collection, file);
+    for (const file of filesOf(collection)) captures += await upload(archive, collection, file);
   return `${captures} captures`;
 }
 
@@ -61,14 +72,16 @@ async function checkHealth(cluster, archives) {
   await step(`every object is Ready, and each file of "${MIRRORED}" has two verified copies`, () =>
     untilHealthy(() => checkObjects(cluster)),
   );
-  await step("each archive finds and shows the pages of both", () => inAll(checkSearch));
+  await step("each archive finds and shows the pages of both", async () => {
+    for (const query of Object.keys(QUERIES)) await inAll((archive) => checkSearch(archive, query));
+  });
   await step("every site has its thumbnail", () => inAll(checkThumbnails));
 }
 
-/** @param {Archive} archive */
-async function printSearch(archive) {
-  const { hits } = await search(archive);
-  print(`\nA search for "${QUERY}" at the ${archive.name} finds ${hits.length} pages, among them:`);
+/** @type {(archive: Archive, query: string) => Promise<void>} */
+async function printSearch(archive, query) {
+  const { hits } = await search(archive, query);
+  print(`\nA search for "${query}" at the ${archive.name} finds ${hits.length} pages, among them:`);
   const firstOfEach = hits.filter((hit) => hit === hits.find(({ collection }) => collection === hit.collection));
   for (const { title, url, sourceNames } of firstOfEach)
     print(`  ${title}\n    ${url}, from ${sourceNames.join(" and ")}`);
@@ -95,7 +108,7 @@ async function runDemo(isVerbose) {
 
   const [library, museum] = archives;
   print(`\n${await kubectl(cluster, ["get", KINDS, ...(isVerbose ? [] : ["-o", FEW_COLUMNS])])}`);
-  await printSearch(library);
+  for (const query of Object.keys(QUERIES)) await printSearch(library, query);
   if (isVerbose) print(`\n${writeCommands({ cluster, helm, manifest: MANIFEST, archives })}`);
   print(`
 Use kubectl:         ${exportCommand(cluster)}

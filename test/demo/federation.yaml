@@ -56,6 +56,11 @@ spec:
         title: Local history
         text: The mills and railways of the fictitious town of Ferndale.
         featured: true
+    - name: software
+      access: Public
+      description:
+        title: Software manuals
+        text: The manual of the npm command, by npm, Inc. and contributors, under the Artistic License 2.0.
   browser: { mode: Never }
   endpoint: { service: { type: NodePort } }
   resources:

@@ -1,8 +1,8 @@
 /** Checks the demo as its user would: with kubectl, and as a reader without a login. Node 20, no dependencies. */
 import { setTimeout as delay } from "node:timers/promises";
 import { formatDuration, PlainError } from "../run/steps.mjs";
-import { COLLECTIONS, DATES } from "../samples/sites.mjs";
-import { kubectl, MIRRORED, OWNED, QUERY, request, SEARCH_PATH } from "./archives.mjs";
+import { DATES } from "../samples/sites.mjs";
+import { hostsOf, kubectl, MIRRORED, OWNED, QUERIES, request, searchPath } from "./archives.mjs";
 import { objectProblems, searchProblems } from "./problems.mjs";
 
 export const KINDS = "archivenodes,federationpeers,syncpolicies";
@@ -42,23 +42,24 @@ export async function checkObjects(cluster) {
   ];
 }
 
-/** @type {(archive: Archive) => Promise<import("./problems.mjs").SearchResult>} */
-export const search = async (archive) => JSON.parse((await request(archive, SEARCH_PATH)).text);
+/** @type {(archive: Archive, query: string) => Promise<import("./problems.mjs").SearchResult>} */
+export const search = async (archive, query) => JSON.parse((await request(archive, searchPath(query))).text);
 
 /**
  * Also opens a hit of each collection, including one that only the peer has.
  *
  * @param {Archive} archive
+ * @param {keyof typeof QUERIES} query
  */
-export async function checkSearch(archive) {
-  const collections = Object.values(OWNED).flat();
-  const result = await search(archive);
+export async function checkSearch(archive, query) {
+  const collections = QUERIES[query];
+  const result = await search(archive, query);
   const problems = searchProblems(result, collections);
   if (problems.length > 0) return problems;
   for (const name of collections) {
     const { replay, url } = result.hits.find(({ collection }) => collection === name);
     const page = replay && (await request(archive, replay));
-    if (!page?.text.toLowerCase().includes(QUERY)) problems.push(`The ${archive.name} does not show ${url}`);
+    if (!page?.text.toLowerCase().includes(query)) problems.push(`The ${archive.name} does not show ${url}`);
   }
   return problems;
 }
@@ -69,7 +70,7 @@ export async function checkThumbnails(archive) {
   for (const collection of new Set([...OWNED[archive.name], MIRRORED])) {
     const { text } = await request(archive, `/${collection}/`, { headers: { accept: "text/html" } });
     const paths = Array.from(text.matchAll(/<img src="(\/_thumbnails\/[^"]+)"/g), ([, path]) => path);
-    for (const { host } of COLLECTIONS[collection].sites) {
+    for (const host of hostsOf(collection)) {
       const path = paths.find((one) => one.includes(host));
       // The placeholder is a GIF.
       if (path === undefined || (await request(archive, path)).type !== "image/jpeg")

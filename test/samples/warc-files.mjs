@@ -8,6 +8,9 @@ import { gzipSync } from "node:zlib";
 import { siteFiles, thumbnailFile, yearOf } from "./site-files.mjs";
 import { COLLECTIONS, DATES } from "./sites.mjs";
 
+/** @typedef {{host: string, files: Map<string, {type: string, body: Buffer}>, thumbnail: URL}} Capture a site at one date */
+/** @typedef {{name: string, bytes: Buffer}} WarcFile */
+
 /** @param {string | Buffer} data */
 const sha256 = (data) => createHash("sha256").update(data).digest("hex");
 
@@ -24,7 +27,7 @@ function record(fields, block) {
 }
 
 /**
- * @param {import("./sites.mjs").Site} site
+ * @param {Capture} site
  * @param {string} date
  */
 function recordsOf(site, date) {
@@ -35,35 +38,48 @@ function recordsOf(site, date) {
     "WARC-Payload-Digest": `sha256:${sha256(payload)}`,
     "Content-Type": type,
   });
-  const responses = Array.from(siteFiles(site, date), ([path, { type, body }]) => {
+  const responses = Array.from(site.files, ([path, { type, body }]) => {
     const head = `HTTP/1.1 200 OK\r\nContent-Type: ${type}\r\nContent-Length: ${body.length}\r\n\r\n`;
     const fields = fieldsOf("response", `https://${site.host}${path}`, "application/http; msgtype=response", body);
     return record(fields, Buffer.concat([Buffer.from(head), body]));
   });
   // With a recorded screenshot, an archive needs no browser to show a thumbnail.
-  const screenshot = readFileSync(thumbnailFile(site, date));
+  const screenshot = readFileSync(site.thumbnail);
   return [
     ...responses,
     record(fieldsOf("resource", `urn:thumbnail:https://${site.host}/`, "image/jpeg", screenshot), screenshot),
   ];
 }
 
+/** @type {(name: string, description: string, date: string, sites: Capture[]) => WarcFile} */
+export function warcFile(name, description, date, sites) {
+  const info = record(
+    { "WARC-Type": "warcinfo", "WARC-Date": date, "WARC-Filename": name, "Content-Type": "application/warc-fields" },
+    Buffer.from(`description: ${description}, not crawled. Addresses and dates are assigned.\r\n`),
+  );
+  return { name, bytes: Buffer.concat([info, ...sites.flatMap((site) => recordsOf(site, date))]) };
+}
+
+/** @type {(collection: keyof typeof COLLECTIONS, date: string) => Capture[]} */
+export const sampleCaptures = (collection, date) =>
+  COLLECTIONS[collection].sites.map((site) => ({
+    host: site.host,
+    files: siteFiles(site, date),
+    thumbnail: thumbnailFile(site, date),
+  }));
+
 /**
  * One file for each date, the oldest first.
  *
  * @param {keyof typeof COLLECTIONS} collection
- * @returns {{name: string, bytes: Buffer}[]}
+ * @returns {WarcFile[]}
  */
-export function sampleWarcFiles(collection) {
-  return DATES.map((date) => {
-    const name = `${collection}-${yearOf(date)}.warc.gz`;
-    const info = record(
-      { "WARC-Type": "warcinfo", "WARC-Date": date, "WARC-Filename": name, "Content-Type": "application/warc-fields" },
-      Buffer.from("description: Fictitious sample sites, not crawled. Addresses and dates are assigned.\r\n"),
-    );
-    return {
-      name,
-      bytes: Buffer.concat([info, ...COLLECTIONS[collection].sites.flatMap((site) => recordsOf(site, date))]),
-    };
-  });
-}
+export const sampleWarcFiles = (collection) =>
+  DATES.map((date) =>
+    warcFile(
+      `${collection}-${yearOf(date)}.warc.gz`,
+      "Fictitious sample sites",
+      date,
+      sampleCaptures(collection, date),
+    ),
+  );
