@@ -43,8 +43,8 @@ withCurl.each(["README.md", "docs/start/one-node.md"])(
         .replaceAll("127.0.0.1:8080", `127.0.0.1:${port}`)
         // The default HTTPS port may be in use by another archive on this machine.
         .replace("archive-node serve", "archive-node serve --listen 127.0.0.1:0");
-    expect(start).toMatch(/^npm install\n.*\narchive-node serve --data \S+ --web \S+/);
-    await using shell = new Shell(here(start.replace("npm install\n", "")).replace(/( #.*)?$/, " &"));
+    expect(start).toMatch(/^npm install --no-save\n.*\narchive-node serve --data \S+ --web \S+/);
+    await using shell = new Shell(here(start.replace("npm install --no-save\n", "")).replace(/( #.*)?$/, " &"));
     const isReady = async () => shell.output.includes("archive-node ready");
     await waitUntil("the archive to be ready", isReady, WAIT);
     const run = async (line: string) => (await runProgram("bash", ["-euc", here(line)], { cwd: ROOT })).stdout;
