@@ -34,7 +34,10 @@ interface SearchAnswer {
 withCurl.each(["README.md", "docs/start/one-node.md"])(
   "%s: an archive starts, accepts a file and finds it",
   async (page) => {
-    const [start = "", store = "", ...asking] = await shellBlocks(page);
+    const blocks = await shellBlocks(page);
+    const [start = "", store = "", ...asking] = blocks.slice(
+      blocks.findIndex((block) => block.includes("archive-node serve")),
+    );
     await using folder = await tempDir("start-page");
     const port = await freePort();
     const here = (text: string) =>
