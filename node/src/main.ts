@@ -6,7 +6,7 @@ const MINIMUM_NODE = { major: 24, minor: 9 };
 const USAGE = 2;
 
 const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
-if ((major - MINIMUM_NODE.major || minor - MINIMUM_NODE.minor) < 0) {
+if (major < MINIMUM_NODE.major || (major === MINIMUM_NODE.major && minor < MINIMUM_NODE.minor)) {
   const needed = `${MINIMUM_NODE.major}.${MINIMUM_NODE.minor}`;
   process.stderr.write(`archive-node needs Node ${needed} or newer, and this is ${process.version}.\n`);
   process.exitCode = USAGE;

@@ -25,7 +25,7 @@ import { keyOf } from "./once.mjs";
 const ROOT = fileURLToPath(new URL("../../", import.meta.url));
 const CONTEXTS = join(CACHE, "image-contexts");
 const ARCHIVES = join(CACHE, "images");
-/** The archive of an earlier version stays so long, because another run may be about to load it. */
+/** The archive of an earlier version is kept for this time, because another run may be about to load it. */
 const KEPT_MS = 60 * 60_000;
 
 /** Names and contents of all files below a folder. */

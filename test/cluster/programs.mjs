@@ -11,8 +11,7 @@ import { BIN } from "./cache-folder.mjs";
 import { COMPILED, compiledTools } from "./compiled-programs.mjs";
 import { checkHost, isOnPath, isProgram, mustCompile } from "./host.mjs";
 import { isDone, once } from "./once.mjs";
-import { RELEASED } from "./released-programs.mjs";
-import { releasedTools } from "./released-tools.mjs";
+import { RELEASED, releasedTools } from "./released-programs.mjs";
 
 /**
  * @typedef {object} ProgramSource

@@ -12,13 +12,9 @@ import { goProgram } from "./go-module.mjs";
 import { keyOf } from "./once.mjs";
 
 const KUBERNETES = "1.34.3";
-const CONDA_PACKAGES = [
-  `kubernetes-server=${KUBERNETES}`,
-  `kubernetes-client=${KUBERNETES}`,
-  "kubernetes-helm=4.2.0",
-  "kubernetes-kind=0.31.0",
-  "coredns=1.8.4",
-];
+/** kubectl may differ by one minor version from the image that this kind uses, which has Kubernetes 1.35. */
+const TOOL_PACKAGES = [`kubernetes-client=${KUBERNETES}`, "kubernetes-helm=4.2.0", "kubernetes-kind=0.31.0"];
+const CONDA_PACKAGES = [`kubernetes-server=${KUBERNETES}`, ...TOOL_PACKAGES, "coredns=1.8.4"];
 const CONDA_PROGRAMS = [
   "kube-apiserver",
   "kube-controller-manager",
@@ -31,7 +27,6 @@ const CONDA_PROGRAMS = [
   "kind",
   "coredns",
 ];
-const CONDA_FOLDER = join(CACHE, "kubernetes");
 /** conda-forge's etcd is 3.4, which lacks what the API server needs to answer lists from its cache; this suite has 3.5. */
 const DEBIAN_SUITE = "trixie";
 const INSTALL_MS = 20_000;
@@ -44,29 +39,41 @@ export const RELEASED = {
   expectedMs: INSTALL_MS,
   names: [...CONDA_PROGRAMS, "etcd"],
   provide: async () => {
-    await Promise.all([installFromConda(), installEtcd()]);
+    await Promise.all([installFromConda("kubernetes", CONDA_PACKAGES, CONDA_PROGRAMS), installEtcd()]);
   },
 };
 
-async function installFromConda() {
+/**
+ * kind, kubectl and helm alone, for a cluster whose servers are in kind's published image.
+ *
+ * @param {string[]} names those that the machine lacks
+ * @returns {import("./programs.mjs").ProgramSource}
+ */
+export const releasedTools = (names) => ({
+  version: RELEASED.version,
+  key: keyOf([], ...TOOL_PACKAGES),
+  title: names.join(", "),
+  expectedMs: 10_000,
+  names,
+  provide: () => installFromConda("cluster-tools", TOOL_PACKAGES, names),
+});
+
+/**
+ * @param {string} folderName in the cache
+ * @param {string[]} packages
+ * @param {string[]} programs are linked into BIN
+ */
+async function installFromConda(folderName, packages, programs) {
+  const prefix = join(CACHE, folderName);
   const downloads = join(CACHE, "conda-downloads");
-  rmSync(CONDA_FOLDER, { recursive: true, force: true });
-  const folders = ["--root-prefix", downloads, "--prefix", CONDA_FOLDER];
-  const args = [
-    "create",
-    "--yes",
-    "--quiet",
-    ...folders,
-    "--override-channels",
-    "-c",
-    "conda-forge",
-    ...CONDA_PACKAGES,
-  ];
-  await logged("install-kubernetes", "micromamba", args);
+  rmSync(prefix, { recursive: true, force: true });
+  const folders = ["--root-prefix", downloads, "--prefix", prefix];
+  const args = ["create", "--yes", "--quiet", ...folders, "--override-channels", "-c", "conda-forge", ...packages];
+  await logged(`install-${folderName}`, "micromamba", args);
   rmSync(downloads, { recursive: true, force: true });
-  for (const name of CONDA_PROGRAMS) {
+  for (const name of programs) {
     rmSync(join(BIN, name), { force: true });
-    symlinkSync(join(CONDA_FOLDER, "bin", name), join(BIN, name));
+    symlinkSync(join(prefix, "bin", name), join(BIN, name));
   }
 }
 

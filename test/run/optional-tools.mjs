@@ -23,12 +23,8 @@ export const hasFixtures = () => existsSync(resolve(ROOT, process.env.ARCHIVE_FI
  * @returns {Promise<Missing | undefined>}
  */
 export async function missingChromium(env) {
-  const cause = await output("node", ["test/run/try-chromium.ts"], { cwd: ROOT, env });
-  if (cause === "") return undefined;
-  return {
-    skipped: "the tests of pages and crawls in a browser",
-    remedy: `${cause} Install Chromium or Google Chrome, or set ARCHIVE_NODE_CHROMIUM to the path of one that works.`,
-  };
+  const remedy = await output("node", ["test/run/try-chromium.ts"], { cwd: ROOT, env });
+  return remedy === "" ? undefined : { skipped: "the tests of pages and crawls in a browser", remedy };
 }
 
 /**

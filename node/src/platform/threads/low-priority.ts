@@ -1,7 +1,7 @@
 /** Lets the background work of a thread give way to requests. */
 import { constants, setPriority } from "node:os";
 
-/** Programs that the thread starts inherit the priority. Other systems than Linux would slow down the whole node for good. */
+/** Programs that the thread starts inherit the priority. Outside Linux, the call would permanently lower that of the whole process. */
 export function lowerThreadPriority(): void {
   if (process.platform === "linux") setPriority(constants.priority.PRIORITY_LOW);
 }

@@ -263,7 +263,7 @@ export class Indexer {
   #watch(worker: Worker, beat: Int32Array, onHang: (error: Error) => void): NodeJS.Timeout {
     const { stallMs } = this.#options;
     let last = Atomics.load(beat, 0);
-    // Not `performance.now`: a test network advances it, while the thread beats in real time.
+    // Not `performance.now`: a test network advances it, while the thread's heartbeat follows real time.
     const uptimeMs = (): number => process.uptime() * 1_000;
     let sinceMs = uptimeMs();
     const timer = setInterval(() => {

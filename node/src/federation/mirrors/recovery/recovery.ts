@@ -263,12 +263,9 @@ export class Recovery implements Component {
   }
 
   async #retry(signal: AbortSignal): Promise<void> {
-    while (
-      await background
-        .pause(RETRY_MS, { signal })
-        .then(() => true)
-        .catch(() => false)
-    ) {
+    for (;;) {
+      await background.pause(RETRY_MS, { signal }).catch(() => undefined);
+      if (signal.aborted) return;
       for (const pending of this.#pending.values()) if (pending.running === undefined) await this.#resume(pending);
       if (this.#pending.size === 0) await this.#attempted.wait(signal);
     }
