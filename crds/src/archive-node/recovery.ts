@@ -26,7 +26,7 @@ export const restore = object(
       }),
       archive: nodeID({
         description: "Node id of the archive that made the backup.",
-        absent: "The key `archive` of the Secret, else this archive, else the only one in the bucket.",
+        absent: "The key `archive` of the Secret, else this archive.",
       }),
     },
   },
@@ -109,6 +109,7 @@ export const backupResults = {
       },
       optional: {
         backup: backupName({ description: "The backup that is restored." }),
+        archive: nodeID({ description: "Node id of the archive that made it." }),
         missing: count({ description: "Files that were to be added." }),
         added: count({ description: "Files that were added; in steps of a tenth while the restore runs." }),
         withdrawn: count({ description: "Files that were left out because they were withdrawn." }),
@@ -117,6 +118,24 @@ export const backupResults = {
     },
   ),
 };
+
+export const restoredFrom = object(
+  { description: "The backup that `spec.restoreFrom.backupRef` restored last." },
+  {
+    required: {
+      backup: backupName({ description: "Its name." }),
+      archive: nodeID({ description: "Node id of the archive that made it." }),
+      files: count({ description: "Number of files in it." }),
+      time: time({ description: "When it was restored." }),
+    },
+    optional: {
+      name: string(
+        { description: "Namespace and name of that archive, as far as the backup records them." },
+        { maxLength: 320 },
+      ),
+    },
+  },
+);
 
 export const primary = object(
   { description: "The primary: the pod that accepts writes. Present with read replicas, and after a promotion." },

@@ -18,7 +18,7 @@ import { boolean, enumOf, mapList, object, string } from "../schema/structure.ts
 import { transferProgress } from "../schema/transfer-progress.ts";
 import { collectionCopies } from "./copies.ts";
 import { crawlResults } from "./crawl-results.ts";
-import { backupResults, primary } from "./recovery.ts";
+import { backupResults, primary, restoredFrom } from "./recovery.ts";
 import { sourceStatus } from "./source-status.ts";
 
 const CONDITION_TYPES = Object.keys(ARCHIVE_NODE_CONDITIONS) as ArchiveNodeConditionType[];
@@ -177,6 +177,7 @@ export const ArchiveNodeStatusSchema = object(
       sources: sourceStatus,
       storage,
       backup,
+      restoredFrom,
       primary,
       conditions: conditions(CONDITION_TYPES),
     },

@@ -348,7 +348,7 @@ export const restoreFrom = object(
     optional: {
       backupRef: reference({
         description:
-          "Secret as in `backup.destinationRef`. If the bucket has backups of several archives, its key `archive` selects one by node id.",
+          "Secret as in `backup.destinationRef`. To restore an archive of another name or namespace, put its node id into the key `archive`.",
       }),
       backup: backupName({
         description: "Name of the backup at `backupRef`. What later backups record as withdrawn stays withdrawn.",
@@ -356,7 +356,7 @@ export const restoreFrom = object(
       }),
       ifPresent: boolean({
         description:
-          "`true` restores whenever the volume never had files, and starts empty if the bucket has no backup of an archive with this name or node id. A bucket that cannot be read stops the pod. With it, `restoreFrom` can be added later and stay in the manifest.",
+          "`true` restores whenever the volume never had files, and starts empty if the bucket has no backup with this node id, or with this name and namespace. A bucket that cannot be read stops the pod. With it, `restoreFrom` can be added later and stay in the manifest.",
         absent: "`false`: a missing backup stops the pod.",
       }),
       peerRef: reference({

@@ -24,7 +24,7 @@ export interface Buckets extends Pick<Offloading, "recover"> {
   readonly restores: Restores;
   readonly components: readonly Component[];
   /** Their part of the status. */
-  readonly status: () => Pick<AdminStatus, "backup" | "restore" | "objectStore">;
+  readonly status: () => Pick<AdminStatus, "backup" | "restore" | "restoredFrom" | "objectStore">;
 }
 
 export function createBuckets({ services, registry, ...parts }: BucketsParts): Buckets {
@@ -56,8 +56,13 @@ export function createBuckets({ services, registry, ...parts }: BucketsParts): B
       const backup = backups.status();
       const storing = offloading.status();
       const objectStore = (storing?.isWell === true ? snapshots?.failure : undefined) ?? storing;
-      const restore = restores.requested;
-      return { ...(backup && { backup }), ...(restore && { restore }), ...(objectStore && { objectStore }) };
+      const { requested: restore, atStart: restoredFrom } = restores;
+      return {
+        ...(backup && { backup }),
+        ...(restore && { restore }),
+        ...(restoredFrom && { restoredFrom }),
+        ...(objectStore && { objectStore }),
+      };
     },
   };
 }

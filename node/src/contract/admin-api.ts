@@ -3,7 +3,7 @@
  * and carry `CN=archive-operator`; the server certificate is for every `<pod>.<headless service>.<namespace>.svc` of the node.
  */
 import Type, { type Static } from "typebox";
-import { BACKUP_REPORT, RestoreReportSchema } from "./backup-requests.ts";
+import { BACKUP_REPORT, RestoredBackupSchema, RestoreReportSchema } from "./backup-requests.ts";
 import { BrowserDemandSchema } from "./browser-pods.ts";
 import { NodeIdSchema } from "./documents.ts";
 import { MAX_REPORTED_SOURCES, SourceReportSchema } from "./in-place-status.ts";
@@ -185,6 +185,7 @@ export const AdminStatusSchema = Type.Object({
   /** Other archives mirror a collection of this one. Absent as for `keepsCopies`. */
   isMirrored: Type.Optional(Type.Boolean()),
   restore: Type.Optional(RestoreReportSchema),
+  restoredFrom: Type.Optional(RestoredBackupSchema),
   role: Type.Optional(RoleReportSchema),
   /** Absent on read replicas, and on nodes that get no settings document. */
   browsers: Type.Optional(BrowserDemandSchema),

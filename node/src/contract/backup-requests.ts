@@ -40,6 +40,19 @@ const CountedBackupSchema = Type.Object({
 });
 export type CountedBackup = Static<typeof CountedBackupSchema>;
 
+/** The backup from which a new volume was filled. */
+export const RestoredBackupSchema = Type.Object({
+  backup: BackupName,
+  /** Node id of the archive that made it. */
+  archive: Sha256Hex,
+  /** Of that archive, as `NAMESPACE/NAME` or `NAME`, as far as the backup records them. */
+  name: Type.Optional(Type.String({ maxLength: 320 })),
+  files: Count,
+  /** When the restore ended, RFC 3339 in whole seconds. */
+  time: Type.String({ pattern: BACKUP_NAME_PATTERN }),
+});
+export type RestoredBackup = Static<typeof RestoredBackupSchema>;
+
 /** Members of the backup status. */
 export const BACKUP_REPORT = {
   /** Of the last backup. */
@@ -79,6 +92,8 @@ export const RestoreReportSchema = Type.Object({
     Type.Literal("Failed"),
   ]),
   backup: Type.Optional(BackupName),
+  /** Node id of the archive that made it. */
+  archive: Type.Optional(Sha256Hex),
   /** In the backup and not in the archive when the restore began, without withdrawn ones. */
   missing: Count,
   added: Count,

@@ -133,6 +133,14 @@ export const NodeConfigSchema = Type.Object({
     description: "Name of the archive in its log: the ArchiveNode, or the host outside Kubernetes.",
     "x-absent": "the host name",
   }),
+  namespace: Type.Optional(
+    Type.String({
+      minLength: 1,
+      maxLength: 63,
+      description: "Distinguishes the backups of archives that have the same name. The operator sets it.",
+      "x-absent": "none",
+    }),
+  ),
   dataDir: Type.String({ ...PATH, description: "The data folder.", "x-absent": "`--data` must name it" }),
   capabilities: Type.Array(CapabilitySchema, {
     maxItems: 4,

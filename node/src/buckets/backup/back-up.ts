@@ -77,6 +77,7 @@ export async function backUp(parts: BackupParts, signal: AbortSignal): Promise<M
   const { lastUnchecked } = compared;
   const origin = {
     name: own.name,
+    ...(own.namespace === undefined ? {} : { namespace: own.namespace }),
     firstBackup: firstBackup ?? at,
     collections: collections.map((one) => ({ name: one.name, ...storedRules(one) })),
     predecessors: [...predecessors],

@@ -192,7 +192,7 @@ class ScheduledBackups implements Backups {
 
   get #inspected(): Inspected {
     const { config, nodeId } = this.#parts;
-    const own = { nodeId: nodeId(), name: config.name };
+    const own = { nodeId: nodeId(), name: config.name, namespace: config.namespace };
     return { place: this.#place, own, journal: dataFiles(config.dataDir).journal };
   }
 

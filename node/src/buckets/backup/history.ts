@@ -10,7 +10,10 @@ import type { BackupOrigin } from "./summary.ts";
 export interface ArchiveIdentity {
   readonly nodeId: string;
   readonly name: string;
+  readonly namespace?: string | undefined;
 }
+
+type ArchiveName = Omit<ArchiveIdentity, "nodeId">;
 
 export interface History {
   /** Oldest first. */
@@ -21,7 +24,9 @@ export interface History {
   readonly predecessors: readonly BackupId[];
   /** Name of the first backup of the node id; `undefined` if it has none. */
   readonly firstBackup: string | undefined;
-  /** Other node ids whose backups do not name their archive, if the bucket has more than one archive that could be meant. */
+  /** Other node ids whose backups record no namespace, although the archive has one. They may be a namesake's. */
+  readonly unconfirmed: readonly string[];
+  /** Other node ids that could be meant, if the bucket has more than one such archive. */
   readonly uncertain: readonly string[];
 }
 
@@ -40,18 +45,35 @@ export async function readHistory(reader: BackupReader, identity: ArchiveIdentit
   const own = all.find(({ last }) => last.archive === identity.nodeId);
   const others = all.filter((series) => series !== own);
   const name = own?.origin?.name ?? identity.name;
-  const related = own === undefined ? likelyPredecessors(others, name) : relatedTo(own, others, name);
+  const archive = { name, namespace: own?.origin?.namespace ?? identity.namespace };
+  const related = own === undefined ? likelyPredecessors(others, archive) : relatedTo(own, others, archive);
   const members = own === undefined ? related : [own, ...related];
-  const backups = reader.backups.filter(({ archive }) => members.some(({ last }) => last.archive === archive));
+  const backups = reader.backups.filter((backup) => members.some(({ last }) => last.archive === backup.archive));
   const candidates = backups.filter((backup) => !members.some(({ origin }) => origin && supersedes(origin, backup)));
-  const isAmbiguous = others.filter(({ origin }) => origin?.name !== name).length > 1;
+  const heads = await compareJournals(reader, candidates);
+  const unconfirmed = related.filter(
+    ({ origin }) => archive.namespace !== undefined && origin?.namespace === undefined,
+  );
+  const isNameNeeded = others.filter((series) => !hasName(series, archive)).length > 1;
+  const uncertain = [
+    ...related.filter(({ origin }) => isNameNeeded && origin === undefined),
+    ...ifSeveral(unconfirmed.filter(({ last }) => heads.some((head) => head.archive === last.archive))),
+    ...(own === undefined ? ifSeveral(related.filter((one) => !related.some((other) => precedes(one, other)))) : []),
+  ];
   return {
     backups,
-    heads: await compareJournals(reader, candidates),
-    predecessors: related.map(({ last: { archive, at } }) => ({ archive, at })),
-    firstBackup: own?.origin?.firstBackup ?? backups.find(({ archive }) => archive === identity.nodeId)?.at,
-    uncertain: related.flatMap(({ origin, last }) => (isAmbiguous && origin === undefined ? last.archive : [])),
+    heads,
+    predecessors: related.map(({ last }) => ({ archive: last.archive, at: last.at })),
+    firstBackup: own?.origin?.firstBackup ?? backups.find((backup) => backup.archive === identity.nodeId)?.at,
+    unconfirmed: unconfirmed.map(({ last }) => last.archive),
+    uncertain: uncertain.map(({ last }) => last.archive),
   };
+}
+
+const ifSeveral = (series: readonly Series[]): readonly Series[] => (series.length > 1 ? series : []);
+
+function hasName({ origin }: Series, { name, namespace }: ArchiveName): boolean {
+  return origin?.name === name && origin.namespace === namespace;
 }
 
 async function seriesOf(reader: BackupReader, backups: readonly StoredBackup[]): Promise<readonly Series[]> {
@@ -64,16 +86,26 @@ async function seriesOf(reader: BackupReader, backups: readonly StoredBackup[]):
   return [{ last, origin: undefined }];
 }
 
-/** For a node id without backups: the archives of the same name, or else those whose name is unknown. */
-function likelyPredecessors(others: readonly Series[], name: string): readonly Series[] {
-  const namesakes = others.filter(({ origin }) => origin?.name === name);
-  if (namesakes.length === 0) return others.filter(({ origin }) => origin === undefined);
-  return others.filter((series) => namesakes.some((one) => one === series || precedes(series, one)));
+/**
+ * For a node id without backups: the archives of the same name and namespace, or else those of the same name that record
+ * no namespace, or else those whose name is unknown.
+ */
+function likelyPredecessors(others: readonly Series[], archive: ArchiveName): readonly Series[] {
+  const withPredecessors = (found: readonly Series[]) =>
+    others.filter((series) => found.some((one) => one === series || precedes(series, one)));
+  const same = others.filter((series) => hasName(series, archive));
+  if (same.length > 0) return withPredecessors(same);
+  // Backups that an archive of another name or namespace has continued belong to that one.
+  const unclaimed = others.filter(
+    ({ last }) => !others.some(({ origin }) => origin?.namespace !== undefined && supersedes(origin, last)),
+  );
+  const namesakes = unclaimed.filter((series) => hasName(series, { name: archive.name }));
+  return namesakes.length > 0 ? withPredecessors(namesakes) : unclaimed.filter(({ origin }) => origin === undefined);
 }
 
 /** Its predecessors, and the archives that took its place while it made no backups. */
-function relatedTo(own: Series, others: readonly Series[], name: string): readonly Series[] {
-  const isSuccessor = ({ origin }: Series) => origin?.name === name && origin.firstBackup > own.last.at;
+function relatedTo(own: Series, others: readonly Series[], archive: ArchiveName): readonly Series[] {
+  const isSuccessor = (other: Series) => hasName(other, archive) && (other.origin?.firstBackup ?? "") > own.last.at;
   return others.filter((other) => precedes(other, own) || (isSuccessor(other) && precedes(own, other)));
 }
 

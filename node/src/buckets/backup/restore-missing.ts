@@ -55,7 +55,9 @@ export async function restoreMissing(parts: RestoreMissingParts, signal: AbortSi
   await using bucket = await openBucketOfSecret(parts.from, READ_ONLY);
   const named = parts.archive ?? (await optionalSetting(parts.from, "archive"));
   const reader = await readBackups(bucket, signal);
-  const { own, backup: at, ifPresent } = parts;
+  const { own, backup: at } = parts;
+  // Unlike the setting of the bucket, an archive that the request names is meant exactly.
+  const ifPresent = parts.ifPresent === true && (parts.archive === undefined || reader.backups.length === 0);
   const selected = await selectBackup(reader, { own, named, at, ifPresent }, bucket.name);
   if (selected === undefined) return { missing: 0, added: 0, withdrawn: 0, failed: 0 };
   const { backup } = selected;
@@ -65,6 +67,7 @@ export async function restoreMissing(parts: RestoreMissingParts, signal: AbortSi
   const missing = lacking.filter(({ hash, origin }) => !hasLeftFiles || objects.has(hash) || origin?.kind !== "source");
   let progress: RestoreProgress = {
     backup: backup.at,
+    archive: backup.archive,
     missing: missing.length,
     added: 0,
     withdrawn,

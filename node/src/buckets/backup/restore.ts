@@ -31,6 +31,7 @@ import { editsIn, heldFiles } from "./journal-lines.ts";
 import { COLLECTION_RULES, laterRestrictions } from "./later-restrictions.ts";
 import { recordMissingFiles } from "./missing-files.ts";
 import { madeCollections, neededRules, requiredRules } from "./required-rules.ts";
+import { recordRestoredBackup } from "./restored-backup.ts";
 import { selectBackup } from "./select-backup.ts";
 
 interface RestoreParts {
@@ -51,8 +52,8 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
   await using bucket = await openBucketOfSecret(from, READ_ONLY);
   const named = await optionalSetting(from, "archive");
   const reader = await readBackups(bucket, signal);
-  const { name, restoreBackup: at, restoreIfPresent: ifPresent } = config;
-  const own = { nodeId: nodeId(), name };
+  const { name, namespace, restoreBackup: at, restoreIfPresent: ifPresent } = config;
+  const own = { nodeId: nodeId(), name, namespace };
   const selected = await selectBackup(reader, { own, named, at, ifPresent }, bucket.name);
   if (selected === undefined) {
     logger.info({ bucket: bucket.name }, "the bucket has no backup of this archive; starting empty");
@@ -85,6 +86,7 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
   await keepOwnValues(dataDir, draft, [...rules, ...required.map(rulesEdit)]);
   // The backup may be older than the use of an invitation.
   await rm(dataFiles(dataDir).invitationEpoch, { force: true });
+  await recordRestoredBackup(dataDir, backup, await reader.summary(backup));
   await rename(draft, journal);
   await syncFolder(dataDir);
   logger.info({ files: objects.size, missing: missing.size }, "restored the backup; indexing its files");

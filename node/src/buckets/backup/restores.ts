@@ -1,6 +1,11 @@
 /** Runs restores into the running archive, one at a time: those that the federation document requests, and those of the command line. */
 import { randomUUID } from "node:crypto";
-import { type RestoreReport, RestoreReportSchema, type RestoreRequest } from "../../contract/backup-requests.ts";
+import {
+  type RestoredBackup,
+  type RestoreReport,
+  RestoreReportSchema,
+  type RestoreRequest,
+} from "../../contract/backup-requests.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
@@ -10,6 +15,7 @@ import { background } from "../../platform/scheduling/background.ts";
 import { BackupError } from "./errors.ts";
 import { parseReport, type RequestSource, reportedMessage } from "./requests.ts";
 import type { RestoreMissingParts, RestoreProgress } from "./restore-missing.ts";
+import { readRestoredBackup } from "./restored-backup.ts";
 
 export interface RestoresParts extends Pick<RestoreMissingParts, "services"> {
   readonly config: NodeConfig;
@@ -43,6 +49,7 @@ export class Restores implements Component {
   #attempted: { readonly request: string; readonly retryAtMs: number } | undefined;
   #requested: RestoreReport | undefined;
   #manual: RestoreReport | undefined;
+  #atStart: RestoredBackup | undefined;
   #queued: (RestoreOptions & RestoreRequest) | undefined;
 
   constructor(parts: RestoresParts) {
@@ -57,6 +64,11 @@ export class Restores implements Component {
   /** Report of the last restore that the command line started. */
   get manual(): RestoreReport | undefined {
     return this.#manual;
+  }
+
+  /** The backup from which the volume was filled, at this start or an earlier one. */
+  get atStart(): RestoredBackup | undefined {
+    return this.#atStart;
   }
 
   /** While this is true, no backup may be deleted. */
@@ -75,6 +87,7 @@ export class Restores implements Component {
 
   async start(): Promise<void> {
     this.#requested = parseReport(RestoreReportSchema, await readIfExists(this.#file));
+    this.#atStart = await readRestoredBackup(this.#parts.config.dataDir);
     this.#parts.requests.onChange(() => this.#wake.abort());
     this.#following = this.#follow(this.#lifetime.signal);
   }
@@ -143,7 +156,7 @@ export class Restores implements Component {
       await backupEnded();
       const { restoreMissing } = await import("./restore-missing.ts");
       const { journal } = dataFiles(config.dataDir);
-      const own = { nodeId: nodeId(), name: config.name };
+      const own = { nodeId: nodeId(), name: config.name, namespace: config.namespace };
       const parts = { ...selection, from: folder, own, journal, services, onProgress };
       const result = await restoreMissing(parts, signal);
       logger.info(result, "the backup is restored into the archive");

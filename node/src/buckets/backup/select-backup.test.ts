@@ -34,14 +34,14 @@ async function bucketWith(...made: readonly Made[]) {
     const before = await read();
     objects.set(journalKey(id(letter), time(index + 1)), journal);
     if (name === undefined) continue;
-    const history = await readHistory(before, { nodeId: id(letter), name });
+    const history = await readHistory(before, as(letter, name).own);
     const uncontinued = await uncontinuedBackups(before, history, await knownFacts(streamOf(journal)));
     const after = await read();
     const [counts] = await Promise.all(after.backups.slice(-1).map(after.summary));
     const firstBackup = history.firstBackup ?? time(index + 1);
     const lastUnchecked = await lastUncheckedBackup(before, history);
     const origin = {
-      name,
+      ...as(letter, name).own,
       firstBackup,
       collections: [],
       predecessors: history.predecessors,
@@ -53,7 +53,11 @@ async function bucketWith(...made: readonly Made[]) {
   return read();
 }
 
-const as = (letter: string, name = "library") => ({ own: { nodeId: id(letter), name } });
+/** @param qualified - `NAME` or `NAMESPACE/NAME` */
+function as(letter: string, qualified = "library") {
+  const [name = "", namespace] = qualified.split("/").reverse();
+  return { own: { nodeId: id(letter), name, namespace } };
+}
 
 /** @returns the day of the selected backup */
 async function selected(made: readonly Made[], selection: Selection): Promise<number | undefined> {
@@ -243,8 +247,8 @@ test.each([
   ["removed a login role", [edit("login-role", "staff", null)], edit("login-role", "staff", null)],
 ])("the withdrawals to add to a backup of an archive that later %s", async (_name, later, expected) => {
   const reader = await bucketWith(...["", ...later].map((lines): Made => ["a", files("1") + lines, L]));
-  const first = await selectBackup(reader, { ...as("a"), at: time(1) }, "bucket");
-  expect(first && (await laterRestrictions(reader, first)).withdrawals).toBe(expected);
+  const oldest = await selectBackup(reader, { ...as("a"), at: time(1) }, "bucket");
+  expect(oldest && (await laterRestrictions(reader, oldest)).withdrawals).toBe(expected);
 });
 
 test("two archives of the same name that both make backups end up apart", async () => {
@@ -278,4 +282,46 @@ test.each<[string, readonly Made[], string | undefined]>([
 ])("the last backup of an earlier version is known after it %s", async (_name, later, name) => {
   const reader = await bucketWith(["a", files("1")], ...later);
   expect(await lastUncheckedBackup(reader, await readHistory(reader, as("a").own))).toBe(name);
+});
+
+const [EAST, WEST] = ["east/library", "west/library"];
+const first = (name: string): Made => ["a", files("12"), name];
+const second = (name: string, digits = "3"): Made => ["b", files(digits, 2), name];
+
+test.each<[string, readonly Made[], string, number | undefined]>([
+  ["ignores a namesake in another namespace", [first(WEST)], "c", undefined],
+  ["ignores another name without a namespace", [first("annex")], "c", undefined],
+  ["ignores old backups that another namespace has continued", [first(L), second(WEST, "123")], "c", undefined],
+  ["finds its name and namespace", [first(EAST), second(WEST)], "c", 1],
+  ["finds its name without a namespace", [first(L)], "c", 1],
+  ["finds its name after it started empty", [first(L), second(EAST, "")], "b", 1],
+  ["prefers its namespace to none", [first(L), second(EAST)], "c", 2],
+  ["prefers its node id to its namespace", [first(WEST), second(EAST)], "a", 1],
+  ["prefers its node id to an earlier namesake", [first(L), second(L)], "b", 2],
+  ["prefers its node id to a namesake that took its backup", [first(L), second(L, "123")], "a", 1],
+])("an archive in a namespace %s", async (_name, made, own, day) => {
+  expect(await selected(made, { ...as(own, EAST), ifPresent: true })).toBe(day);
+  const required = selected(made, as(own, EAST));
+  if (day === undefined) await expect(required).rejects.toThrow(`${id("a")} for `);
+  else expect(await required).toBe(day);
+});
+
+test.each<[string, readonly Made[]]>([
+  ["without namespaces", [first(L), second(L)]],
+  ["without namespaces, after an empty start", [first(L), second(L), ["c", "", EAST]]],
+  ["in two clusters", [first(EAST), second(EAST), first(EAST), second(EAST), first(EAST)]],
+])("namesakes %s need a reference", async (_name, made) => {
+  const selection = { ...as("c", EAST), ifPresent: true };
+  await expect(selected(made, selection)).rejects.toThrow("several that could be this one");
+  expect(await selected(made, { ...selection, named: id("b") })).toBe(made.findLastIndex(([one]) => one === "b") + 1);
+});
+
+test("a reference to another archive applies until the copy has backed up files", async () => {
+  const selection = { ...as("c", EAST), named: id("a"), ifPresent: true };
+  expect(await selected([first(WEST), second(EAST, "")], selection)).toBe(1);
+  expect(await selected([first(WEST), second(EAST, "123"), first(WEST)], selection)).toBe(2);
+});
+
+test("a namesake in another namespace is not reported as a loss", async () => {
+  expect((await readHistory(await bucketWith(first(WEST)), as("b", EAST).own)).backups).toEqual([]);
 });

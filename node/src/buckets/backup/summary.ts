@@ -13,6 +13,8 @@ const BackupIds = Type.Array(Type.Object({ archive: Type.String(), at: Type.Stri
 const OriginSchema = Type.Object({
   /** Name of the archive. Unlike its node id, it survives the loss of the identity key. */
   name: Type.String(),
+  /** Absent if the archive has none, or if an earlier version made the backup. */
+  namespace: Type.Optional(Type.String()),
   /** Name of the first backup of its node id, which may have expired. */
   firstBackup: Type.String(),
   /** The collections of its configuration, which are not in the journal. */
@@ -25,6 +27,10 @@ const OriginSchema = Type.Object({
   lastUnchecked: Type.Optional(Type.String({ pattern: BACKUP_NAME_PATTERN })),
 });
 export type BackupOrigin = Static<typeof OriginSchema>;
+
+export function qualifiedName({ name, namespace }: BackupOrigin): string {
+  return namespace === undefined ? name : `${namespace}/${name}`;
+}
 
 const SummarySchema = Type.Object({
   files: Type.Integer({ minimum: 0 }),

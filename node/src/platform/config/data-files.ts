@@ -75,6 +75,8 @@ export function dataFiles(dataDir: string) {
     backup: at("backup.json"),
     /** Result of the last restore that the federation document requested. */
     restore: at("restore.json"),
+    /** The backup from which the volume was filled. */
+    restoredBackup: at("restored-backup.json"),
     /** The last promotion that this member's journal was checked against. */
     term: at("term.json"),
     /** Journal lines that this member had and a promoted primary lacked, one file for each time. They were sent to the primary. */

@@ -109,10 +109,12 @@ export function backupPolicyOf(spec: EffectiveNode["spec"]): BackupPolicy {
 }
 
 function backupOf({
+  namespace,
   spec,
-}: EffectiveNode): Pick<NodeConfig, "backup" | "restoreFrom" | "restoreBackup" | "restoreIfPresent"> {
+}: EffectiveNode): Pick<NodeConfig, "namespace" | "backup" | "restoreFrom" | "restoreBackup" | "restoreIfPresent"> {
   const backup = { destination: MOUNTS.backup, ...backupPolicyOf(spec) };
   return {
+    ...((spec.backup?.destinationRef ?? spec.restoreFrom?.backupRef) && { namespace }),
     ...(spec.backup?.destinationRef === undefined ? {} : { backup }),
     ...(spec.restoreFrom?.backupRef === undefined ? {} : { restoreFrom: MOUNTS.restore }),
     ...(spec.restoreFrom?.backup === undefined ? {} : { restoreBackup: spec.restoreFrom.backup }),

@@ -16,7 +16,7 @@ import { balancerUrl, isBalanced } from "../../../cluster/service-addresses.ts";
 import { mergeConditions, type Verdict, wholeSeconds } from "../../../model/kstatus.ts";
 import { primaryPod } from "../../../model/primary-record.ts";
 import type { ContestedField } from "../children/contested-fields.ts";
-import { podResponses, reportOf } from "../observed.ts";
+import { podResponses, primaryResponse, reportOf } from "../observed.ts";
 import { primaryStatus } from "../promotion/promotion-status.ts";
 import { hasMtls } from "../resources/ports.ts";
 import { missingPods } from "./available-condition.ts";
@@ -94,6 +94,7 @@ export function archiveNodeStatus(object: ArchiveNode, input: ConditionInput): A
     ...sourcesStatus(input, stored),
     storage: storageStatus(input),
     ...backupStatus(input, stored),
+    ...defined("restoredFrom", primaryResponse(node, observed)?.status.restoredFrom),
     ...primaryStatus(input, stored.primary, input.now),
     conditions: conditionsOf(object, input),
   };

@@ -59,7 +59,14 @@ export function transitionNotes(before: ArchiveNodeStatus | undefined, after: Ar
     (isFirstRollout && isStep(was, is)) ||
     isWaiting(is, isFirstRollout);
   const ofConditions = notesOf({ types: ANNOUNCED, badWhenTrue: BAD_WHEN_TRUE, isQuiet }, before, after);
-  return [...ofConditions, ...crawlNotes(before, after)];
+  return [...ofConditions, ...crawlNotes(before, after), ...restoreNotes(before, after)];
+}
+
+function restoreNotes(before: ArchiveNodeStatus | undefined, { restoredFrom }: ArchiveNodeStatus): EventNote[] {
+  if (restoredFrom === undefined || restoredFrom.time === before?.restoredFrom?.time) return [];
+  const { backup, files, archive, name = "an archive" } = restoredFrom;
+  const note = `restored backup ${backup} (${files} files) of ${name} with the node id ${archive}`;
+  return [{ type: "Normal", reason: "RestoredFromBackup", action: "Restore", note }];
 }
 
 /**
