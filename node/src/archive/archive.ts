@@ -258,6 +258,7 @@ export interface BlobContents {
    * Bytes of a blob that the collection holds; `undefined` when it does not. A chunk is valid until the next one is requested.
    *
    * @param range - inclusive offsets; absent: all
+   * @param options - `isUncached`: the bytes come from the storage, as a proof that it has them
    * @throws {StorageError} if the file is missing or damaged: here, or before the last chunk
    */
   read(
@@ -265,6 +266,7 @@ export interface BlobContents {
     hash: string,
     range: { readonly start: number; readonly end: number } | undefined,
     signal: AbortSignal,
+    options?: { readonly isUncached: boolean },
   ): Promise<AsyncIterable<Uint8Array> | undefined>;
 }
 

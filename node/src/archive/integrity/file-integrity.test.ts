@@ -90,3 +90,20 @@ test.each(["EIO", "EACCES"])("%s is the fault of a file only if the rest of the 
   await integrity.checkPresence(file);
   expect(integrity.damaged.size).toBe(1);
 });
+
+test("only a check counts as a verification, because readers may get their bytes from a cache", async () => {
+  await using stored = await storedFile({ isDamaged: false });
+  const { integrity, file, bytes } = stored;
+  const verified: string[] = [];
+  integrity.onVerified((hash) => verified.push(hash));
+  await stored.range(0, file.size);
+  expect(verified).toEqual([]);
+  expect(await integrity.check(file.hash)).toBe(true);
+  expect(verified).toEqual([file.hash]);
+
+  const range = { start: MIB + 7, end: file.size - 9 };
+  const parts: Buffer[] = [];
+  for await (const chunk of await integrity.read(file, { range, isReused: true, isUncached: true }))
+    parts.push(Buffer.from(chunk));
+  expect(Buffer.concat(parts).equals(bytes.subarray(range.start, range.end + 1))).toBe(true);
+});

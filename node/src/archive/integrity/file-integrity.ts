@@ -10,6 +10,7 @@ import type { BlobStore } from "../storage/blob-store.ts";
 import { isFileFault, StorageError } from "../storage/errors.ts";
 import { chunksBetween, type FileSource, isCompressed, reusedChunks } from "../warc/byte-source.ts";
 import { type Damage, type DamagedFiles, type DamageList, pauseAfterListMs } from "./damaged-files.ts";
+import { uncachedChunks } from "./uncached-chunks.ts";
 import { UnverifiedBytes } from "./unverified-bytes.ts";
 import { hashMismatch, verifiedChunks } from "./verified-chunks.ts";
 
@@ -33,6 +34,17 @@ interface ByteRange {
   readonly start: number;
   readonly end: number;
 }
+
+interface ReadOptions {
+  readonly range?: ByteRange | undefined;
+  /** A chunk is valid only until the next one is requested. */
+  readonly isReused: boolean;
+  /** Bypasses the caches. Its chunks are always reused. */
+  readonly isUncached?: boolean;
+}
+
+/** `served`: checks the bytes that readers get, which may come from a cache. It can only find damage, never rule it out. */
+type CheckKind = "served" | "stored" | "complete";
 
 /** A file that was verified is not hashed again for this time, unless the volume reports a change. */
 const TRUSTED_MS = 3_600_000;
@@ -63,7 +75,7 @@ export class FileIntegrity {
     return this.#parts.damaged;
   }
 
-  /** Registers a listener that is called whenever all bytes of a stored file were found to match its hash. */
+  /** Registers a listener that is called whenever a file was stored, or all its stored bytes matched its hash. */
   onVerified(listener: (hash: string) => void): void {
     this.#listeners.add(listener);
   }
@@ -72,12 +84,11 @@ export class FileIntegrity {
    * Reads a file or a range of it. A range of a large file is not verified itself, but the file is before its ranges
    * add up to its size.
    *
-   * @param options - `isReused`: a chunk is valid only until the next one is requested
    * @throws {StorageError} here, or before the last chunk
    */
   async read(
     file: CatalogFile,
-    { range, isReused }: { readonly range?: ByteRange | undefined; readonly isReused: boolean },
+    { range, isReused, isUncached = false }: ReadOptions,
   ): Promise<AsyncIterable<Uint8Array>> {
     const { hash, size } = file;
     const { start, end } = range ?? { start: 0, end: size - 1 };
@@ -85,7 +96,8 @@ export class FileIntegrity {
     const state = await this.#usableState(file, isWhole);
     const source = await this.#reporting(hash, state, this.#parts.blobs.open(hash));
     if (source.version !== undefined && source.version !== state?.version) this.#verified.delete(hash);
-    const chunks = (isReused ? reusedChunks : chunksBetween)(source, start, end);
+    const cachedChunks = isReused ? reusedChunks : chunksBetween;
+    const chunks = isUncached ? uncachedChunks(source, state, start, end) : cachedChunks(source, start, end);
     if (this.#isTrusted(hash, state)) return this.#watched(chunks, hash, state, false);
     const counted = state?.location.isLocal === true ? this.#counted(chunks, file, state, isWhole) : chunks;
     return this.#watched(isWhole ? verifiedChunks(counted, file) : counted, hash, state, isWhole);
@@ -152,16 +164,20 @@ export class FileIntegrity {
   };
 
   /**
-   * Reads a file, and updates the list. Of a file that is only in a bucket and not on the list, it reads just the
-   * beginning: the service verifies the content, and this detects a deleted or replaced object.
+   * Reads a file past the caches, and updates the list. Of a file that is only in a bucket and not on the list, it reads
+   * just the beginning: the service verifies the content, and this detects a deleted or replaced object.
    *
    * @param isComplete - reads all bytes of a file in a bucket too
    * @returns false if the file is missing or damaged
    * @throws {StorageError} failures that say nothing about the file, such as `BUCKET_FAILED`
    */
   check(hash: string, isComplete = false): Promise<boolean> {
-    const key = isComplete ? `${hash} complete` : hash;
-    const running = this.#checks.get(key) ?? this.#check(hash, isComplete).finally(() => this.#checks.delete(key));
+    return this.#joinCheck(hash, isComplete ? "complete" : "stored");
+  }
+
+  #joinCheck(hash: string, kind: CheckKind): Promise<boolean> {
+    const key = `${hash} ${kind}`;
+    const running = this.#checks.get(key) ?? this.#check(hash, kind).finally(() => this.#checks.delete(key));
     this.#checks.set(key, running);
     return running;
   }
@@ -212,7 +228,7 @@ export class FileIntegrity {
     if (now !== undefined) this.#reread.add(now);
   }
 
-  async #check(hash: string, isComplete: boolean): Promise<boolean> {
+  async #check(hash: string, kind: CheckKind): Promise<boolean> {
     const { blobs, sizeOf } = this.#parts;
     const size = await sizeOf(hash);
     if (size === undefined) {
@@ -223,8 +239,10 @@ export class FileIntegrity {
     try {
       const error = presenceError({ hash, size }, state);
       if (error !== undefined) throw error;
-      const isSampled = !isComplete && state?.location.isLocal === false && !this.damaged.has(hash);
-      for await (const _chunk of verifiedChunks(reusedChunks(await blobs.open(hash), 0, size - 1), { hash, size })) {
+      const isSampled = kind !== "complete" && state?.location.isLocal === false && !this.damaged.has(hash);
+      const source = await blobs.open(hash);
+      const chunks = kind === "served" ? reusedChunks(source, 0, size - 1) : uncachedChunks(source, state, 0, size - 1);
+      for await (const _chunk of verifiedChunks(chunks, { hash, size })) {
         this.#lifetime.signal.throwIfAborted();
         if (isSampled) return true;
       }
@@ -233,7 +251,8 @@ export class FileIntegrity {
       await this.#found(hash, { error, version: state?.version });
       return !this.damaged.has(hash);
     }
-    await this.#intact(hash, state);
+    if (kind === "served") this.#remember(hash, state);
+    else await this.#intact(hash, state);
     return true;
   }
 
@@ -249,7 +268,7 @@ export class FileIntegrity {
     const isSmall = state?.location.isLocal === true && size <= SMALL_BYTES && !this.#isTrusted(hash, state);
     const isDoubtful = known !== undefined || presenceError(file, state) !== undefined;
     if (!isDoubtful && !isSmall && !(isChanged && !isWhole)) return state;
-    await this.check(hash);
+    await this.#joinCheck(hash, isDoubtful ? "stored" : "served");
     const found = damaged.damageOf(hash);
     if (found !== undefined) throw found.error;
     return blobs.locations.stateOf(hash);
@@ -269,11 +288,12 @@ export class FileIntegrity {
     isWhole: boolean,
   ): AsyncGenerator<Uint8Array, void> {
     const { hash } = file;
+    const check = (): Promise<boolean> => this.#joinCheck(hash, "served");
     for await (const chunk of chunks) {
       const need = this.#isTrusted(hash, state) ? "none" : this.#unverified.add(file, chunk.length);
       // Starting early shortens the wait at the end, where a check that could not be done is repeated.
-      if (!isWhole && need === "soon") this.check(hash).catch(() => undefined);
-      const isFaulty = !isWhole && (this.damaged.has(hash) || (need === "now" && !(await this.check(hash))));
+      if (!isWhole && need === "soon") check().catch(() => undefined);
+      const isFaulty = !isWhole && (this.damaged.has(hash) || (need === "now" && !(await check())));
       if (isFaulty) throw this.#parts.damaged.damageOf(hash)?.error ?? hashMismatch(hash);
       yield chunk;
     }
@@ -315,6 +335,7 @@ export class FileIntegrity {
 
   async #intact(hash: string, state: StoredState | undefined): Promise<void> {
     this.#remember(hash, state);
+    if (state !== undefined) for (const listener of this.#listeners) listener(hash);
     if (!this.#parts.damaged.note(hash, undefined)) return;
     this.#parts.logger.info({ hash }, "a stored file is no longer missing or damaged");
     await this.#saveShortList();
@@ -323,7 +344,6 @@ export class FileIntegrity {
   #remember(hash: string, state: StoredState | undefined): void {
     this.#verified.delete(hash);
     this.#unverified.forget(hash);
-    if (state !== undefined) for (const listener of this.#listeners) listener(hash);
     if (state?.location.isLocal !== true) return;
     this.#verified.set(hash, { version: state.version, atMs: this.#parts.monotonicMs() });
     const [oldest] = this.#verified.keys();

@@ -64,6 +64,9 @@ export class BucketFiles implements AsyncDisposable {
           throw errorOf(error);
         }
       },
+      dropCache: () => {
+        for (const name of this.#held.keys()) if (name.startsWith(`${key} ${mark.etag} `)) this.#held.delete(name);
+      },
       [Symbol.asyncDispose]: async () => undefined,
     };
   }

@@ -15,6 +15,8 @@ export interface FileSource extends ByteSource, AsyncDisposable {
   readonly version?: string;
   /** Several readers can use it at once. */
   readonly isReusable?: boolean;
+  /** Of a remote file: forgets the ranges that are in memory, so that the next reads reach its server. */
+  readonly dropCache?: () => void;
 }
 
 /** Changes whenever a file is written or replaced. */

@@ -31,9 +31,9 @@ export interface FileEngines {
 export function blobContents({ index, integrity }: FileEngines): BlobContents {
   return {
     whole: (file) => integrity.readSmall(file),
-    read: async (collection, hash, range, signal) => {
+    read: async (collection, hash, range, signal, options) => {
       const blob = await index.read("blob", { collection, hash }, signal);
-      return blob && integrity.read({ hash, size: blob.size }, { range, isReused: true });
+      return blob && integrity.read({ hash, size: blob.size }, { ...options, range, isReused: true });
     },
   };
 }

@@ -51,6 +51,7 @@ export function partOf(whole: FileSource, { offset, size }: Pick<Place, "offset"
     path: whole.path,
     size,
     read: (position, length) => whole.read(offset + position, limited(position, length)),
+    ...(whole.dropCache && { dropCache: whole.dropCache }),
     ...(into && {
       readInto: (position: number, buffer: Uint8Array) =>
         into(offset + position, buffer.subarray(0, limited(position, buffer.length))),

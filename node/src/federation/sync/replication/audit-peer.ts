@@ -64,5 +64,5 @@ export async function auditPeer(
   if (own === undefined) return "unclear";
   if (own === response.body.digest) return "passed";
   // The local copy is verified before a peer is blamed.
-  return (await parts.stored.check(file.hash, signal)) ? "wrong" : "unclear";
+  return (await parts.stored.check(file.hash, signal, true)) ? "wrong" : "unclear";
 }

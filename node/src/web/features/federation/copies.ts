@@ -74,7 +74,9 @@ export const copiesRoutes: FastifyPluginAsyncTypebox<CopiesRoutesOptions> = asyn
         throw new HttpProblem("range-invalid", `the file has ${blob.size} bytes`);
       }
       const signal = requestSignal(request);
-      const digest = await auditDigest(request.body, (range) => options.contents.read(collection, hash, range, signal));
+      const digest = await auditDigest(request.body, (range) =>
+        options.contents.read(collection, hash, range, signal, { isUncached: true }),
+      );
       return { digest: digest ?? notHeld() };
     },
   );
