@@ -90,7 +90,7 @@ function configuration(options: NginxOptions, at: (name: string) => string): str
       proxy_buffers 4 64k;`;
   const common = `proxy_pass ${upstream};
       proxy_set_header Host $http_host;
-      proxy_set_header X-Forwarded-For $remote_addr;`;
+      proxy_set_header X-Forwarded-For $proxy_add_x_forwarded_for;`;
   return `daemon off;
 master_process off;
 pid ${at("nginx.pid")};

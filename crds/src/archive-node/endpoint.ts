@@ -1,5 +1,5 @@
 /** Spec of an ArchiveNode, part 6: how the node is reached. */
-import { address, annotationMap, labelName, objectName } from "../schema/formats.ts";
+import { address, annotationMap, labelName, network, objectName } from "../schema/formats.ts";
 import { peerAddressRules } from "../schema/meaning.ts";
 import { cel, enumOf, integer, mapList, object, set, string } from "../schema/structure.ts";
 
@@ -93,6 +93,15 @@ export const endpoint = object(
       }),
       publicURL,
       mtls,
+      trustedProxies: set(
+        {
+          description:
+            "Networks of all proxies between readers and the pods, including the pods of the Gateway or Ingress controller. Only these may forward a client's address in `X-Forwarded-For`. Pods of earlier releases ignore it. A change restarts the pods.",
+          absent: "Only the nearest proxy, and only with a Service of type ClusterIP.",
+        },
+        network,
+        { maxItems: 64 },
+      ),
       termination: enumOf(
         {
           description:

@@ -5,12 +5,13 @@
  * A mirror belongs to another archive. It shows what its owner shows to the public, whatever the caller's role here, and
  * nobody changes it. Custodians copy whole files, and read no more than other peers.
  */
-import { BlockList, isIP, isIPv6 } from "node:net";
+
 import { areAsStrict, hidesCaptures } from "../contract/collection-rules.ts";
 import type { FileOrigin } from "../contract/file-origin.ts";
 import { ALL_ARCHIVES, isViewOfArchives, PEER_ARCHIVES, WAYBACK } from "../contract/replay-path.ts";
 import type { CollectionConfig } from "../contract/settings/collections.ts";
-import { type Caller, hasRole, hasRoleInAnyCollection, type Role } from "./caller.ts";
+import { type AddressTest, inNetworks } from "../platform/config/networks.ts";
+import { type Caller, type ClientAddress, hasRole, hasRoleInAnyCollection, type Role } from "./caller.ts";
 import { AccessError } from "./errors.ts";
 import type { Audience, View } from "./services/view.ts";
 
@@ -156,7 +157,7 @@ export class AccessPolicy {
 
   /** Whether this IP address is in the reading room networks of any collection. */
   isInReadingRoom(address: string): boolean {
-    return [...this.#collections.values()].some((collection) => isInNetwork(collection, address));
+    return [...this.#collections.values()].some((collection) => isInNetwork(collection, { address }));
   }
 
   get hasReadingRooms(): boolean {
@@ -349,35 +350,19 @@ function mayRead(caller: Caller, collection: CollectionConfig): boolean {
   if (access === "Public") return true;
   if (collection.mirror !== undefined) return false;
   if (hasRole(caller, "reader", name)) return true;
-  if (caller.kind === "anonymous" || caller.kind === "token") return isInNetwork(collection, caller.address);
+  if (caller.kind === "anonymous" || caller.kind === "token") return isInNetwork(collection, caller);
   return access === "Federation" && caller.kind === "peer" && caller.isTrusted;
 }
 
 /** Cached per collection, because every request needs them. */
-const networkLists = new WeakMap<CollectionConfig, BlockList>();
+const readingRooms = new WeakMap<CollectionConfig, AddressTest>();
 
-function isInNetwork(collection: CollectionConfig, address: string | undefined): boolean {
+function isInNetwork(collection: CollectionConfig, { address, forwardedFor = [] }: ClientAddress): boolean {
   const { networks = [] } = collection;
-  // Proxies can put values other than IP addresses into `X-Forwarded-For`, for which some versions of Node throw.
-  if (networks.length === 0 || address === undefined || isIP(address) === 0) return false;
-  const list = networkLists.get(collection) ?? listOf(networks);
-  networkLists.set(collection, list);
-  return list.check(address, familyOf(address));
-}
-
-/** @param networks - such as `192.0.2.0/24` */
-function listOf(networks: readonly string[]): BlockList {
-  const list = new BlockList();
-  for (const network of networks) {
-    const [address = "", bits] = network.split("/");
-    // The schema checks only the form. A mistyped network opens nothing, and must not fail every request.
-    if (isIP(address) !== 0) list.addSubnet(address, Number(bits), familyOf(address));
-  }
-  return list;
-}
-
-function familyOf(address: string): "ipv4" | "ipv6" {
-  return isIPv6(address) ? "ipv6" : "ipv4";
+  if (networks.length === 0 || address === undefined) return false;
+  const isInside = readingRooms.get(collection) ?? inNetworks(networks);
+  readingRooms.set(collection, isInside);
+  return isInside(address) && forwardedFor.every(isInside);
 }
 
 /** The `reader` role does not give access to hidden captures. */

@@ -3,18 +3,22 @@
  * value.
  */
 export type Caller =
-  | {
-      readonly kind: "anonymous";
-      /** IP address, for reading rooms; absent if another website may have caused the request. */
-      readonly address?: string | undefined;
-    }
+  | ({ readonly kind: "anonymous" } & ClientAddress)
   | TokenCaller
   /** The operator, on the admin port. */
   | { readonly kind: "operator" }
   | PeerCaller;
 
-/** Holds a token of this archive, or has logged in. */
-export interface TokenCaller {
+/** Where a browser is, for reading rooms. */
+export interface ClientAddress {
+  /** IP address; absent if another website may have caused the request. */
+  readonly address?: string | undefined;
+  /** Unverified addresses for which `address` may be a proxy. The reader can be at any of them. */
+  readonly forwardedFor?: readonly string[];
+}
+
+/** Holds a token of this archive, or has logged in. A login does not end access in a reading room. */
+export interface TokenCaller extends ClientAddress {
   readonly kind: "token";
   /**
    * The name entered at the login, or that of a personal token; absent for a request with only the node's access token.
@@ -27,8 +31,6 @@ export interface TokenCaller {
   readonly identity?: string | undefined;
   /** Absent for the node's access token, which grants everything. */
   readonly grants?: Grants | undefined;
-  /** IP address of a browser, so that a login does not end access in a reading room. */
-  readonly address?: string | undefined;
 }
 
 /** Proved its key in a handshake. */

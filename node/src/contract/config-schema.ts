@@ -343,6 +343,21 @@ export const NodeConfigSchema = Type.Object({
       "x-absent": "`true` if the file has `listen`, else `false`",
     }),
   ),
+  trustedProxies: Type.Optional(
+    Type.Array(
+      Type.String({
+        pattern:
+          "^([0-9]{1,3}([.][0-9]{1,3}){3}(/([12]?[0-9]|3[0-2]))?|[0-9a-fA-F]*:[0-9a-fA-F:]+(/([0-9]{1,2}|1[01][0-9]|12[0-8]))?)$",
+      }),
+      {
+        maxItems: 64,
+        description:
+          "Addresses or networks of all proxies between readers and the node, including the nearest one. Only these " +
+          "may forward a client's address. See [Client addresses](../guides/network.md#client-addresses).",
+        "x-absent": "only the nearest proxy, as `behindProxy` says",
+      },
+    ),
+  ),
   tlsEndsAt: Type.Optional(
     Type.Union([Type.Literal("node"), Type.Literal("proxy")], {
       description:

@@ -14,6 +14,7 @@ import type { Logger } from "../platform/observability/logging.ts";
 import { addLinks, linkTo, routedUrl } from "./links.ts";
 import type { HttpMetrics } from "./metrics.ts";
 import { limitBodyTime } from "./requests/body-time.ts";
+import { proxyTrust } from "./requests/client-address.ts";
 import { isClientGone, trackClient } from "./requests/request-signal.ts";
 import { intendedMethod } from "./requests/tus-protocol.ts";
 import { routableUrl } from "./requests/undecodable-url.ts";
@@ -53,7 +54,6 @@ export const HTTP_LIMITS = {
 } as const;
 
 export const REQUEST_ID_HEADER = "asfp-request-id";
-const LOOPBACK = /^(::ffff:)?127\.|^::1$/;
 const REQUEST_ID = /^[A-Za-z0-9._-]{1,64}$/;
 /** The port, the hooks, each limit and a streamed body all wait for "close". Node suspects a leak above ten listeners. */
 const RESPONSE_LISTENERS = 32;
@@ -64,7 +64,7 @@ export interface AppOptions {
   /** Name of the listener in metrics and logs. */
   readonly listener: string;
   readonly tls?: AppTls | undefined;
-  /** Which proxies' `X-Forwarded-For` is trusted. Only its last entry is used. A local proxy is one on this machine. */
+  /** Which proxies' `X-Forwarded-For` is trusted. A local proxy is one on this machine. */
   readonly forwardedBy?: ForwardedBy;
   /** The address at which readers open the archive. Absent: links use the address of each request. */
   readonly publicUrl?: string | undefined;
@@ -121,8 +121,7 @@ export function createApp(options: AppOptions): FastifyInstance {
     keepAliveTimeout: HTTP_LIMITS.keepAliveMs,
     requestTimeout: 0,
     forceCloseConnections: "idle" as const,
-    // Only the entry that the nearest proxy appended is trusted. The client may have forged the earlier ones.
-    trustProxy: trustedProxy(options.forwardedBy),
+    trustProxy: proxyTrust(options.forwardedBy),
     genReqId: (request: { readonly headers: Record<string, unknown> }) => requestId(request.headers[REQUEST_ID_HEADER]),
     rewriteUrl: (request: IncomingMessage) => {
       const url = routedUrl(request, pathPrefix);
@@ -147,15 +146,11 @@ export function createApp(options: AppOptions): FastifyInstance {
   app.server.on("checkContinue", (request, response) => app.server.emit("request", request, response));
   routeUpgrades(app.server);
   addLinks(app, publicUrl, pathPrefix);
+  app.decorate("proxies", { forwardedBy: options.forwardedBy });
   app.decorateRequest("hasReplayHost", options.hasReplayHost === true);
   addHooks(app, options);
   limitBodyTime(app, options.bodyMs ?? HTTP_LIMITS.bodyMs);
   return app;
-}
-
-function trustedProxy(forwardedBy: AppOptions["forwardedBy"]): false | ((address: string, hop: number) => boolean) {
-  if (forwardedBy === undefined) return false;
-  return (address, hop) => hop === 0 && (forwardedBy === "any-proxy" || LOOPBACK.test(address));
 }
 
 function requestId(offered: unknown): string {

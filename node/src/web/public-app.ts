@@ -57,6 +57,7 @@ import { keepResponsesPrivate } from "./login/private-responses.ts";
 import { describeRoutes } from "./openapi.ts";
 import { addAppearance } from "./requests/appearance.ts";
 import type { CallerOf } from "./requests/authenticate.ts";
+import { reportUnlistedProxies } from "./requests/client-address.ts";
 import { addClientCertificates, type ClientCertificates } from "./requests/client-certificates.ts";
 import { PUBLIC } from "./requests/declarations.ts";
 import { enforceRoles } from "./requests/enforce-roles.ts";
@@ -166,6 +167,7 @@ export async function createArchiveApp(options: PublicAppOptions): Promise<Fasti
   addTusVersionCheck(app);
   addCors(app, options.isLocalOnly === true ? [CAPTURE_PATH, TICKET_PATH] : undefined);
   keepResponsesPrivate(app, options.logins, options.access);
+  reportUnlistedProxies(app, options);
   addStrictJson(app);
   if (options.primary !== undefined) addPrimaryForwarding(app, options.primary, options.isDividedMirror);
   if (options.certificates !== undefined) addClientCertificates(app, options.certificates);
@@ -246,6 +248,7 @@ export async function createReplayApp(
   const refuseOtherMethods = watchMethods(app);
   addCors(app);
   keepResponsesPrivate(app, options.logins, options.access);
+  reportUnlistedProxies(app, options);
   redirectForeignLinks(app, options);
   if (options.primary !== undefined) addPrimaryForwarding(app, options.primary, options.isDividedMirror);
   await limitUntrusted(app, options.callerOf, options.untrusted);

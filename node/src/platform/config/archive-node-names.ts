@@ -65,6 +65,7 @@ const TRANSLATIONS: readonly Translation[] = [
   { in: "", from: "storage/objectStore", to: "objectStore" },
   { in: "", from: "endpoint/archivedSites", to: "archivedSites" },
   { in: "", from: "endpoint/replayHost", to: "replayHost" },
+  { in: "", from: "endpoint/trustedProxies", to: "trustedProxies" },
 ];
 
 /**

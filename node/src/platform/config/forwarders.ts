@@ -1,8 +1,10 @@
 /** Decides whose `X-Forwarded-For` header each listener trusts. Pure. */
-import type { NodeConfig } from "../../contract/config-schema.ts";
 
-/** `undefined`: the header is never trusted. */
-export type ForwardedBy = "any-proxy" | "local-proxy" | undefined;
+import type { NodeConfig } from "../../contract/config-schema.ts";
+import { type AddressTest, inNetworks } from "./networks.ts";
+
+/** A function recognises the listed proxies. `undefined`: the header is never trusted. */
+export type ForwardedBy = "any-proxy" | "local-proxy" | AddressTest | undefined;
 
 export interface Forwarders {
   /** Of `web` and `replay`. */
@@ -14,7 +16,9 @@ export interface Forwarders {
  * Clients that bypass the proxy could claim any address and use up another client's limits. Without `behindProxy`, only
  * a proxy on the node's own machine is trusted.
  */
-export function forwardersOf({ behindProxy, tlsEndsAt }: Pick<NodeConfig, "behindProxy" | "tlsEndsAt">): Forwarders {
-  const web = behindProxy === false ? "local-proxy" : "any-proxy";
+export function forwardersOf(config: Pick<NodeConfig, "behindProxy" | "tlsEndsAt" | "trustedProxies">): Forwarders {
+  const { behindProxy, tlsEndsAt, trustedProxies = [] } = config;
+  const nearest = behindProxy === false ? "local-proxy" : "any-proxy";
+  const web = trustedProxies.length > 0 ? inNetworks(trustedProxies) : nearest;
   return { web, federation: tlsEndsAt === "proxy" ? web : undefined };
 }

@@ -2,9 +2,10 @@
  * Identifies the caller of a request from its `Authorization` header or browser session. The result is cached for the
  * lifetime of the request.
  */
+
 import { isIP } from "node:net";
 import type { FastifyRequest } from "fastify";
-import { ANONYMOUS, type Caller, type PeerCaller, type TokenCaller } from "../../archive/caller.ts";
+import { ANONYMOUS, type Caller, type ClientAddress, type PeerCaller, type TokenCaller } from "../../archive/caller.ts";
 import { FEDERATION_PATH } from "../../contract/federation-url.ts";
 import { READER_PROTOCOL_HEADER } from "../../contract/member-api.ts";
 import { COPY_ACCESS_HEADER } from "../../protocol/sync-messages.ts";
@@ -12,6 +13,7 @@ import type { Session } from "../login/logins.ts";
 import { isConfidential, isFromOwnPage } from "../login/session-cookie.ts";
 import { HttpProblem } from "../responses/problem.ts";
 import { isInnerRequest } from "../tunnels/inner-requests.ts";
+import { clientAddressOf } from "./client-address.ts";
 import { isLocalHost } from "./site-request.ts";
 
 /** Clients of WASAPI services call it `Token`. */
@@ -133,12 +135,12 @@ function isCrossSiteSubresource({ method, headers }: FastifyRequest): boolean {
  *
  * @returns `undefined` if the request does not count
  */
-function addressOf(request: FastifyRequest): string | undefined {
-  const { headers, ip } = request;
+function addressOf(request: FastifyRequest): ClientAddress | undefined {
+  const { headers } = request;
   if (isInnerRequest(request)) return undefined;
   const isForeign = headers.origin !== undefined && !isFromOwnPage(request);
   if (isForeign || isCrossSiteSubresource(request) || headers[READER_PROTOCOL_HEADER] !== undefined) return undefined;
-  return isConfidential(request) || isRequestedByIpAddress(request) ? ip : undefined;
+  return isConfidential(request) || isRequestedByIpAddress(request) ? clientAddressOf(request) : undefined;
 }
 
 /**
@@ -153,10 +155,10 @@ function isRequestedByIpAddress({ headers }: FastifyRequest): boolean {
 
 /** @throws {HttpProblem} `cross-site` for a modifying request from another website */
 function callerOfSession(request: FastifyRequest, session: Session | undefined): Caller {
-  if (session === undefined) return { kind: "anonymous", address: addressOf(request) };
+  if (session === undefined) return { kind: "anonymous", ...addressOf(request) };
   if (isCrossSiteSubresource(request)) return ANONYMOUS;
   const { name, identity, grants, formToken } = session;
-  const caller: TokenCaller = { kind: "token", name, identity, grants, address: addressOf(request) };
+  const caller: TokenCaller = { kind: "token", name, identity, grants, ...addressOf(request) };
   if (SAFE_METHODS.has(request.method) || request.routeOptions.config?.form === "login") return caller;
   if (!isFromOwnPage(request)) throw new HttpProblem("cross-site", "another website sent this request");
   const isChecked = request.routeOptions.config?.form === "checked";

@@ -17,6 +17,7 @@ import { archiveUrl, labelOrigin } from "../../../contract/site-host.ts";
 import { PRIVATE } from "../../login/private-responses.ts";
 import type { SiteAccess } from "../../login/site-access.ts";
 import type { CallerOf } from "../../requests/authenticate.ts";
+import { clientAddressOf } from "../../requests/client-address.ts";
 import { PUBLIC } from "../../requests/declarations.ts";
 import { type ShownSite, SITE_PATH, type SiteHosts } from "../../requests/site-request.ts";
 import { HttpProblem } from "../../responses/problem.ts";
@@ -56,7 +57,7 @@ export function siteCallers({ sites, siteAccess, callerOf }: Omit<SiteAccessOpti
     const reader = requested && siteAccess.readerOf(request, requested.label);
     if (requested === undefined || reader === undefined) return ANONYMOUS;
     if ("login" in reader) return { kind: "token", grants: grantsOf("reader", requested.site.collection) };
-    return { kind: "anonymous", address: request.ip };
+    return { kind: "anonymous", ...clientAddressOf(request) };
   };
   return (request) => (sites.spaceOf(request.headers.host)?.isShared ? ANONYMOUS : onOwnHost(request));
 }

@@ -1,0 +1,45 @@
+/** Which forwarded addresses open a reading room. */
+import { expect, test } from "vitest";
+import { startWithConfig } from "../../testkit/reconfigured-node.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
+
+const [READER, PROXY, STRANGER] = ["192.0.2.7", "192.0.2.200", "203.0.113.9"];
+const collections = [{ name: "room", access: "Private", networks: ["192.0.2.0/24", "127.0.0.0/8"] }];
+
+async function enters({ webUrl }: TestNode, ...chain: readonly string[]): Promise<boolean> {
+  const headers = { "x-forwarded-for": chain.join(", "), "x-forwarded-proto": "https", "sec-fetch-site": "none" };
+  const response = await fetch(`${webUrl}/api/v1/collections`, { headers });
+  return (await response.text()).includes('"room"');
+}
+
+test("without a list, a chain opens a reading room only if all of it is inside, and is reported", async () => {
+  await using node = await startWithConfig({ collections }, { web: true });
+  expect(await enters(node, READER)).toBe(true);
+  expect(await enters(node, STRANGER)).toBe(false);
+  expect(await node.statusPage()).not.toContain("trustedProxies");
+
+  expect(await enters(node, STRANGER, PROXY)).toBe(false);
+  expect(await enters(node, READER, STRANGER)).toBe(false);
+  expect(await enters(node, "unknown", PROXY)).toBe(false);
+  expect(await enters(node, READER, PROXY)).toBe(true);
+  expect(await node.statusPage()).toContain("trustedProxies");
+});
+
+test("listed proxies are skipped, and are never taken for readers", async () => {
+  const trustedProxies = ["127.0.0.1", PROXY, "2001:db8::/64"];
+  await using node = await startWithConfig({ collections, trustedProxies }, { web: true });
+  expect(await enters(node, READER, "2001:db8::1", PROXY)).toBe(true);
+  expect(await enters(node, STRANGER, PROXY)).toBe(false);
+  expect(await enters(node, PROXY)).toBe(false);
+  expect(await enters(node)).toBe(false);
+  expect(await node.statusPage()).not.toContain("trustedProxies");
+
+  expect(await enters(node, READER, STRANGER, PROXY)).toBe(false);
+  expect(await enters(node, STRANGER, "192.0.2.201", PROXY)).toBe(false);
+});
+
+test("a proxy inside the room that the list omits does not open it to its clients", async () => {
+  await using node = await startWithConfig({ collections, trustedProxies: [PROXY] }, { web: true });
+  expect(await enters(node)).toBe(true);
+  expect(await enters(node, STRANGER)).toBe(false);
+});
