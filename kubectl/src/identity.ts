@@ -6,6 +6,7 @@ import { createPrivateKey, createPublicKey, type KeyObject } from "node:crypto";
 import { open, readFile } from "node:fs/promises";
 import { ANNOTATIONS, type ArchiveNodeSpec } from "@archivestream/crds";
 import {
+  decodeSavedText,
   decryptIdentity,
   type ExportedIdentity,
   encryptIdentity,
@@ -51,10 +52,10 @@ async function exportKey(cluster: Cluster, { archive, file, passphraseFile }: Id
 }
 
 async function importKey(cluster: Cluster, { archive, file, passphraseFile }: IdentityRequest): Promise<void> {
-  const text = await readFile(file, "utf8").catch((error: unknown) => {
+  const bytes = await readFile(file).catch((error: unknown) => {
     throw new UserError(`${file} cannot be read: ${messageOf(error)}`);
   });
-  const imported = decryptIdentity(text, await readPassphrase(passphraseFile, ["Passphrase"]));
+  const imported = decryptIdentity(decodeSavedText(bytes), await readPassphrase(passphraseFile, ["Passphrase"]));
   const nodeId = idOf(imported.key);
   const name = await secretName(cluster, archive);
   const existing = await cluster.find("secret", name);

@@ -1,10 +1,12 @@
 /** The settings of a collection that users edit in the browser and through the API. */
+
 import { isIP } from "node:net";
 import Type, { type Static } from "typebox";
 import Value from "typebox/value";
 import { type CollectionRules, CollectionRulesSchema, MAX_EXCLUSIONS, MAX_NETWORKS } from "./collection-rules.ts";
 import { exclusionProblem } from "./exclusions.ts";
-import { CollectionConfigSchema, RESERVED_COLLECTION_NAMES } from "./settings/collections.ts";
+import { CollectionConfigSchema, mistypedRule, RESERVED_COLLECTION_NAMES } from "./settings/collections.ts";
+import type { TypingMistake } from "./typed-address.ts";
 import { RULE_LIMITS, type RuleProblem, rulesProblem } from "./visibility-rule.ts";
 
 export const CollectionDescriptionSchema = Type.Object({
@@ -41,6 +43,7 @@ export interface CollectionProblem {
     | "name-invalid"
     | "name-reserved"
     | "exclusion-invalid"
+    | `mistyped-${TypingMistake}`
     | "network-invalid"
     | `too-many-${"networks" | "exclusions" | "rules"}`
     | `rule-${RuleProblem["cause"]}`;
@@ -60,6 +63,8 @@ export function collectionProblem(name: string, rules: CollectionRules): Collect
     return { kind: `rule-${rule.cause}`, value: (visibilityRules[rule.index] ?? "").slice(0, 200) };
   const exclusion = rules.exclude.find((line) => exclusionProblem(line) !== undefined);
   if (exclusion !== undefined) return { kind: "exclusion-invalid", value: exclusion.slice(0, 80) };
+  const mistyped = mistypedRule(rules);
+  if (mistyped !== undefined) return { kind: `mistyped-${mistyped.cause}`, value: mistyped.address.slice(0, 80) };
   const rooms = rules.networks ?? [];
   const network = rooms.find((line) => !isNetwork(line));
   if (network !== undefined) return { kind: "network-invalid", value: network.slice(0, 80) };

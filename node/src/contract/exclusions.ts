@@ -25,6 +25,8 @@ const FORMS: readonly RegExp[] = [
 export function exclusionProblem(text: string): string | undefined {
   if (FORMS.some((form) => form.test(text))) return undefined;
   const shown = JSON.stringify(text.slice(0, 80));
+  if (/^\p{Quotation_Mark}/u.test(text)) return `${shown} would exclude nothing: remove its quotation marks`;
+  if (/\p{Cf}/u.test(text)) return `${shown} would exclude nothing: it has an invisible character, so type it again`;
   return `${shown} would exclude nothing: use a URL or URL prefix (https://example.org/private), a host (example.org), a host with its subdomains (*.example.org), or a SURT prefix (org,example)/private)`;
 }
 

@@ -39,6 +39,7 @@ export * from "./recovery.ts";
 export * from "./redis-url.ts";
 export * from "./replay-mode.ts";
 export * from "./replay-path.ts";
+export { decodeSavedText } from "./saved-text.ts";
 export { searchPeersMembers } from "./search-peers.ts";
 export * from "./sequenced-documents.ts";
 export * from "./settings/accept-entries.ts";

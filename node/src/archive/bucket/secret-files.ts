@@ -1,6 +1,6 @@
 /** Reads the keys of a bucket's Secret, which is mounted as a folder. */
 import { join } from "node:path";
-import { readIfExists } from "../../platform/files/durable-file.ts";
+import { readSavedFileIfExists } from "../../platform/files/saved-file.ts";
 import { BucketError } from "./errors.ts";
 
 /** @throws {BucketError} `NO_SETTING` */
@@ -12,6 +12,6 @@ export async function setting(folder: string, name: string): Promise<string> {
 
 /** `undefined` when there is no Secret, or it has no such key. */
 export async function optionalSetting(folder: string | undefined, name: string): Promise<string | undefined> {
-  const text = folder === undefined ? undefined : (await readIfExists(join(folder, name)))?.trim();
+  const text = folder === undefined ? undefined : (await readSavedFileIfExists(join(folder, name)))?.trim();
   return text === "" ? undefined : text;
 }

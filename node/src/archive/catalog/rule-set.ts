@@ -5,9 +5,11 @@
  * exact rule comes before a prefix, then one with a period before one without, then `exclude` before `allow`. A capture
  * that no rule covers is shown.
  */
+
 import { firstMoment, lastMoment } from "../../contract/address-in-time.ts";
 import type { CollectionRules } from "../../contract/collection-rules.ts";
 import { timestampOf, timestampText } from "../../contract/timestamp.ts";
+import { readingsOf } from "../../contract/typed-address.ts";
 import { EVERY_ADDRESS, hasPeriod, parseRule, type VisibilityRule } from "../../contract/visibility-rule.ts";
 import { ALL_TIMES, type HiddenCaptures, type Hiding } from "../withdrawals/hidden-captures.ts";
 import { allowedKeys, excludedPrefixes } from "./exclusion.ts";
@@ -167,9 +169,11 @@ function clausesOf(text: string, rule: VisibilityRule, hourMs: number): readonly
   });
 }
 
-function prefixesOf({ address, isLiteral }: VisibilityRule): readonly string[] {
+function prefixesOf({ action, address, isLiteral }: VisibilityRule): readonly string[] {
   if (isLiteral === true) return [address];
-  return address === EVERY_ADDRESS ? [""] : excludedPrefixes(address);
+  if (address === EVERY_ADDRESS) return [""];
+  const addresses = action === "exclude" ? readingsOf(address) : [address];
+  return [...new Set(addresses.flatMap(excludedPrefixes))];
 }
 
 /** An `exclude` rule covers what it means at any time of the hour, an `allow` rule what it means throughout. */

@@ -1,5 +1,7 @@
 /** Determines which captures of a collection are hidden because their URL was withdrawn. Pure. */
+
 import { type AddressInTime, firstMoment, hiddenPeriod, isPrefix, lastMoment } from "../../contract/address-in-time.ts";
+import { readingsOf } from "../../contract/typed-address.ts";
 import { surt } from "../captures/surt.ts";
 import { excludedPrefixes } from "../catalog/exclusion.ts";
 import { KeyRanges, keysBeginning, keysOfPage } from "../catalog/key-ranges.ts";
@@ -28,7 +30,10 @@ export const ALL_TIMES = { timeFrom: "0".repeat(14), timeTo: "9".repeat(14) } as
 export function hiddenCaptures(withdrawn: AddressInTime): readonly HiddenCaptures[] {
   const { address } = withdrawn;
   const { from = "", to = "" } = hiddenPeriod(withdrawn);
-  const ranges = isPrefix(address) ? excludedPrefixes(address).map(keysBeginning) : keysOfPage(surt(address));
+  const readings = readingsOf(address);
+  const prefixes = new Set(readings.filter(isPrefix).flatMap(excludedPrefixes));
+  const pages = new Set(readings.filter((one) => !isPrefix(one)).map((one) => surt(one)));
+  const ranges = [...[...prefixes].map(keysBeginning), ...[...pages].flatMap((key) => keysOfPage(key))];
   return ranges.map((keys) => ({ ...keys, timeFrom: firstMoment(from), timeTo: lastMoment(to) }));
 }
 

@@ -1,11 +1,11 @@
 /** Writes the entries of an import into the manifest of an ArchiveNode. Pure. */
 import { relative } from "node:path";
-import { parseDocument, stringify } from "yaml";
+import { stringify } from "yaml";
 import { membersOf } from "../../contract/settings/accept-entries.ts";
 import type { Members } from "../../contract/settings/entry-kind.ts";
 import { StartError } from "../../platform/config/errors.ts";
 import { isInside } from "../sources/folder-source.ts";
-import { ConfigDocument, YAML_STYLE } from "./entries.ts";
+import { ConfigDocument, documentToUpdate, YAML_STYLE } from "./entries.ts";
 
 /** A PersistentVolumeClaim, and the folder in which the importing process sees it. */
 export interface Claim {
@@ -28,8 +28,7 @@ export class ArchiveNodeDocument {
 
   /** @param text - a manifest, or the output of `kubectl get` @throws {StartError} `BAD_CONFIG` */
   constructor(file: string, text: string) {
-    const parsed = parseDocument(text, VERSION);
-    this.#object = membersOf(parsed.errors.length === 0 ? parsed.toJS() : undefined);
+    this.#object = membersOf(documentToUpdate(file, text, VERSION).toJS());
     if (this.#object["kind"] !== "ArchiveNode") {
       throw new StartError("BAD_CONFIG", { file, reason: "expected one ArchiveNode, in YAML or JSON" });
     }

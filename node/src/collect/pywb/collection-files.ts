@@ -2,11 +2,12 @@
  * Finds the archive files of a pywb collection, and compares them with its indexes. pywb serves only what its indexes
  * name, and this archive every file of a folder.
  */
+
 import { createReadStream } from "node:fs";
-import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { pipeline, type Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
+import { readSavedFile } from "../../platform/files/saved-file.ts";
 import { listFolder } from "../sources/in-place/list-folder.ts";
 import { isArchiveFile } from "../sources/source-file.ts";
 import { codeOf, filesAt, type Installation, isMissing } from "./installation.ts";
@@ -119,7 +120,7 @@ async function* indexedNames(
 /** The lines of a compressed index are in the files that the `.loc` file beside its summary lists. */
 async function partsOf(installation: Installation, index: string): Promise<readonly string[]> {
   if (!SUMMARY.test(index)) return [index];
-  const lines = (await readFile(index.replace(SUMMARY, ".loc"), "utf8")).split("\n");
+  const lines = (await readSavedFile(index.replace(SUMMARY, ".loc"))).split("\n");
   return lines
     .flatMap((line) => line.trim().split("\t").slice(1).find(isLocal) ?? [])
     .map((path) => (/^(?:file:|\/)/.test(path) ? installation.pathOf(path) : join(index, "..", path)));

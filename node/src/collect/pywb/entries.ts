@@ -1,9 +1,12 @@
 /** Writes the plan of an import as entries of a configuration file. Pure. */
-import { Document, isMap, isSeq, parseDocument, type YAMLSeq } from "yaml";
+
+import { Document, isMap, isSeq, type YAMLSeq } from "yaml";
+import { messageOf } from "../../contract/coded-error.ts";
 import { membersOf } from "../../contract/settings/accept-entries.ts";
 import type { Members } from "../../contract/settings/entry-kind.ts";
 import { MAX_DECLARED_SOURCES } from "../../contract/settings/sources.ts";
 import { StartError } from "../../platform/config/errors.ts";
+import { readYaml, type YamlDialect } from "../../platform/config/read-yaml.ts";
 import { SOURCE_PREFIX, sourceName } from "./names.ts";
 import type { Plan, PlannedCollection } from "./plan.ts";
 
@@ -48,6 +51,15 @@ function checkSourceCount(count: number): void {
   throw new StartError("BAD_USAGE", { reason });
 }
 
+/** @throws {StartError} `BAD_CONFIG` */
+export function documentToUpdate(file: string, text: string, dialect?: YamlDialect): Document {
+  try {
+    return readYaml(text, dialect);
+  } catch (cause) {
+    throw new StartError("BAD_CONFIG", { file, reason: `cannot be updated: ${messageOf(cause)}` }, { cause });
+  }
+}
+
 /** A configuration file, whose other members and comments an import keeps. */
 export class ConfigDocument {
   readonly #document: Document;
@@ -56,17 +68,11 @@ export class ConfigDocument {
   /** @throws {StartError} `BAD_CONFIG` */
   constructor(file: string, text: string | undefined) {
     this.#isJson = file.endsWith(".json");
-    this.#document = text === undefined || text.trim() === "" ? new Document({}) : parseDocument(text);
+    this.#document = text === undefined || text.trim() === "" ? new Document({}) : documentToUpdate(file, text);
     const isList = (member: string) => !this.#document.has(member) || isSeq(this.#document.get(member));
-    const [error] = this.#document.errors;
     const hasComments = this.#isJson && /^\s*\/[/*]/m.test(text ?? "");
-    if (
-      error !== undefined ||
-      hasComments ||
-      !isMap(this.#document.contents) ||
-      !["collections", "sources"].every(isList)
-    ) {
-      const reason = `cannot be updated: ${error?.message.split("\n")[0] ?? "expected YAML, or JSON without comments"}`;
+    if (hasComments || !isMap(this.#document.contents) || !["collections", "sources"].every(isList)) {
+      const reason = "cannot be updated: expected YAML, or JSON without comments";
       throw new StartError("BAD_CONFIG", { file, reason });
     }
   }
@@ -113,8 +119,9 @@ export class ConfigDocument {
     return this.#isJson ? `${JSON.stringify(this.#document.toJS(), null, 2)}\n` : this.#document.toString(YAML_STYLE);
   }
 
-  #sequence(member: string): YAMLSeq {
-    if (!this.#document.has(member)) this.#document.set(member, this.#document.createNode([]));
+  /** A new list would override one that a merge key provides, so it starts with those items. */
+  #sequence(member: "collections" | "sources"): YAMLSeq {
+    if (!this.#document.has(member)) this.#document.set(member, this.#document.createNode(this.list(member)));
     return this.#document.get(member) as YAMLSeq;
   }
 

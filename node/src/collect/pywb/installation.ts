@@ -1,12 +1,12 @@
 /** Reads the folder of a pywb installation: its settings, and the rules and metadata of its collections. */
 import { lstat, readdir, readFile, stat } from "node:fs/promises";
 import { isAbsolute, join, relative, resolve } from "node:path";
-import { parse } from "yaml";
 import { messageOf } from "../../contract/coded-error.ts";
+import { decodeSavedText } from "../../contract/saved-text.ts";
 import { membersOf } from "../../contract/settings/accept-entries.ts";
 import type { Members } from "../../contract/settings/entry-kind.ts";
 import { StartError } from "../../platform/config/errors.ts";
-import { decodeSavedText } from "../../platform/url-lists/saved-text.ts";
+import { readYaml } from "../../platform/config/read-yaml.ts";
 import { isInside } from "../sources/folder-source.ts";
 import { type PywbRule, parseAccessFile } from "./access-file.ts";
 import type { Note, Unreadable } from "./notes.ts";
@@ -54,7 +54,9 @@ export class Installation {
     const isAbsent = place.configFile === undefined && (await isMissing(file));
     const written = isAbsent
       ? null
-      : await readYaml(file, place.environment).catch((error: unknown) => Promise.reject(bad(messageOf(error), error)));
+      : await readPywbYaml(file, place.environment).catch((error: unknown) =>
+          Promise.reject(bad(messageOf(error), error)),
+        );
     if (written !== null && written !== membersOf(written)) throw bad("expected the settings of pywb");
     return new Installation(place, withDefaults(membersOf(written)), isAbsent ? [NO_CONFIG] : []);
   }
@@ -125,7 +127,7 @@ export class Installation {
     if (await isMissing(file)) return { fields: membersOf(metadata), notes: [] };
     const where = this.nameOf(file);
     try {
-      const fields = membersOf(await readYaml(file, {}));
+      const fields = membersOf(await readPywbYaml(file, {}));
       const others = Object.keys(fields).filter((key) => !["title", "desc", "description"].includes(key));
       const notes =
         others.length === 0
@@ -166,10 +168,11 @@ export function isMissing(path: string): Promise<boolean> {
 export const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code ?? messageOf(error);
 
 /** As PyYAML reads it: version 1.1, and the last of two equal keys applies. */
-async function readYaml(file: string, environment: InstallationPlace["environment"]): Promise<unknown> {
+async function readPywbYaml(file: string, environment: InstallationPlace["environment"]): Promise<unknown> {
   const expand = (_key: unknown, value: unknown) =>
     typeof value === "string"
       ? value.replace(/\$\{([^}]+)\}/g, (all, name: string) => environment[name] ?? all)
       : value;
-  return parse(decodeSavedText(await readFile(file)), expand, { version: "1.1", uniqueKeys: false, logLevel: "error" });
+  const document = readYaml(decodeSavedText(await readFile(file)), { version: "1.1", mayRepeatKeys: true });
+  return document.toJS({ reviver: expand });
 }

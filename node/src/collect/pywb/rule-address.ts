@@ -1,6 +1,8 @@
 /** Finds the address of a visibility rule that covers the same captures as a key of pywb. Pure. */
+
 import { surt } from "../../archive/captures/surt.ts";
 import { excludedPrefixes } from "../../archive/catalog/exclusion.ts";
+import { correctedAddress, readingsOf, typingMistake } from "../../contract/typed-address.ts";
 import { EVERY_ADDRESS, isKeyPrefix, parseRule, RULE_LIMITS } from "../../contract/visibility-rule.ts";
 
 export const EVERY_KEY = "*,";
@@ -22,7 +24,9 @@ export function addressOf(key: string): RuleAddress | undefined {
   if (isKeyPrefix(prefix)) return { words: plainAddress(prefix, isExact) ?? `${prefix}${exact} literal`, isSame: true };
   const start = prefix.slice(0, RULE_LIMITS.bytes);
   if (isKeyPrefix(start)) return { words: `${start} literal`, isSame: false };
-  const words = [`${urlOf(prefix)}${exact}`, prefix].find(isValid);
+  // A node refuses an address that looks mistyped, but not its key.
+  const literal = typingMistake(prefix) === undefined ? [] : [`${surt(urlOf(prefix))}${exact} literal`];
+  const words = [`${urlOf(prefix)}${exact}`, prefix, ...literal, correctedAddress(prefix)].find(isValid);
   return words === undefined ? undefined : { words, isSame: false };
 }
 
@@ -38,6 +42,7 @@ const prefixOf = (key: string): string => (key.endsWith(EXACT) ? key.slice(0, -E
 
 /** An address without `literal`, which all releases with visibility rules understand. */
 function plainAddress(prefix: string, isExact: boolean): string | undefined {
+  if (readingsOf(prefix).length > 1 || typingMistake(prefix) !== undefined) return undefined;
   if (isExact) {
     const url = urlOf(prefix);
     return surt(url) === prefix && isValid(`${url} exact`) ? `${url} exact` : undefined;
@@ -50,4 +55,7 @@ function urlOf(key: string): string {
   return labels === undefined ? key : `http://${labels.split(",").reverse().join(".")}${port}${path}`;
 }
 
-const isValid = (words: string): boolean => !("cause" in parseRule(`exclude ${words}`));
+function isValid(words: string): boolean {
+  const rule = parseRule(`exclude ${words}`);
+  return !("cause" in rule) && (rule.isLiteral === true || typingMistake(rule.address) === undefined);
+}

@@ -1,7 +1,9 @@
 /** The folder with the credentials of a source. Its files can appear and change at any time. */
-import { readdir, readFile, stat } from "node:fs/promises";
+
+import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { SourceError } from "../../archive/locations/errors.ts";
+import { readSavedFile } from "../../platform/files/saved-file.ts";
 
 /**
  * Anyone who can write a source can name any credentials, so their own file `host` says where they may be sent.
@@ -9,7 +11,7 @@ import { SourceError } from "../../archive/locations/errors.ts";
  * @throws {SourceError} `NOT_FOR_HOST`
  */
 export async function checkCredentialsHost(folder: string, { hostname }: URL): Promise<void> {
-  const named = await readFile(join(folder, "host"), "utf8").catch(() => "");
+  const named = await readSavedFile(join(folder, "host")).catch(() => "");
   if (named.trim().toLowerCase() !== hostname) throw new SourceError("NOT_FOR_HOST", { host: hostname });
 }
 

@@ -2,11 +2,12 @@
  * Files that a WASAPI service lists, such as Archive-It: <https://github.com/WASAPI-Community/data-transfer-apis>. Only
  * the fields that are needed are read, because services differ in the others.
  */
-import { readFile } from "node:fs/promises";
+
 import { join } from "node:path";
 import type { Downloads } from "../../archive/locations/download.ts";
 import { SourceError } from "../../archive/locations/errors.ts";
 import type { SourceConfig } from "../../contract/settings/sources.ts";
+import { readSavedFile } from "../../platform/files/saved-file.ts";
 import { checkCredentialsHost } from "./credentials.ts";
 import { type FileSource, isArchiveFile, type SourceFile } from "./source-file.ts";
 
@@ -45,7 +46,7 @@ export function wasapiSource({ wasapi, sourceCollection }: WasapiConfig, downloa
  * @throws {SourceError} NOT_FOR_HOST
  */
 export async function wasapiAuthorization({ wasapi }: WasapiConfig, folder: string): Promise<string> {
-  const read = async (name: string) => (await readFile(join(folder, name), "utf8")).trim();
+  const read = async (name: string) => (await readSavedFile(join(folder, name))).trim();
   await checkCredentialsHost(folder, new URL(wasapi));
   const token = await read("token").catch(() => undefined);
   if (token !== undefined) return `Token ${token}`;

@@ -1,7 +1,9 @@
 /** Entries of the kind `collections`. */
+
 import Type, { type Static } from "typebox";
 import Value from "typebox/value";
 import {
+  type CollectionRules,
   CollectionRulesSchema,
   DELETED_COLLECTION,
   fromStoredRules,
@@ -12,7 +14,8 @@ import {
 import { type Custody, CustodySchema, custodyOf, narrowerCustody, readableCustody } from "../custody.ts";
 import { exclusionProblem } from "../exclusions.ts";
 import { IndexingSchema, indexingOf } from "../indexing.ts";
-import { restrictionIn, rulesProblem } from "../visibility-rule.ts";
+import { correctedAddress, type TypingMistake, typingMistake } from "../typed-address.ts";
+import { parseRule, restrictionIn, rulesProblem } from "../visibility-rule.ts";
 import type { EntryKind, FieldProblem, Members } from "./entry-kind.ts";
 import { NAME } from "./fields.ts";
 import { copyCountsOf } from "./policies.ts";
@@ -114,6 +117,7 @@ export const COLLECTIONS: EntryKind<CollectionConfig> = {
   }),
   peerField: "mirror",
   problemOf: collectionEntryProblem,
+  typingProblemOf: (collection) => (collection.mirror === undefined ? mistypedRule(collection) : undefined),
   fallback: withCustodyOf,
 };
 
@@ -126,6 +130,25 @@ function collectionEntryProblem(collection: CollectionConfig): FieldProblem | un
   }
   const found = rulesProblem(visibilityRules);
   return found ? { path: `/visibilityRules/${found.index}`, problem: found.problem } : copiesProblem(collection);
+}
+
+interface MistypedRule extends FieldProblem {
+  readonly cause: TypingMistake;
+  readonly address: string;
+}
+
+/** The first exclusion that has a valid form, but cannot match what was meant. */
+export function mistypedRule({ exclude, visibilityRules = [] }: CollectionRules): MistypedRule | undefined {
+  const excluded = exclude.map((address, at) => ({ address, path: `/exclude/${at}` }));
+  for (const [at, rule] of visibilityRules.map(parseRule).entries()) {
+    if ("cause" in rule || rule.action === "allow" || rule.isLiteral === true) continue;
+    excluded.push({ address: rule.address, path: `/visibilityRules/${at}` });
+  }
+  for (const one of excluded) {
+    const mistake = typingMistake(one.address);
+    if (mistake !== undefined) return { ...one, ...mistake };
+  }
+  return undefined;
 }
 
 export function copiesProblem({ copies = {} }: Custody): FieldProblem | undefined {
@@ -151,6 +174,8 @@ function withCustodyOf(valid: CollectionConfig | undefined, written: Members): C
   return { ...rules, ...shown, ...custody, ...indexingOf(valid ?? written), ...(mirror && { mirror }) };
 }
 
+const isUsable = (exclusion: string): boolean => exclusionProblem(exclusion) === undefined;
+
 const isReserved = (name: string): boolean => (RESERVED_COLLECTION_NAMES as readonly string[]).includes(name);
 
 /**
@@ -167,7 +192,7 @@ function withRestrictionsOf(valid: CollectionConfig | undefined, written: Member
   if (!Value.Check(CollectionRulesSchema, rules)) return closed;
   const readable = {
     ...rules,
-    exclude: rules.exclude.filter((text) => exclusionProblem(text) === undefined),
+    exclude: rules.exclude.flatMap((text) => [text, correctedAddress(text)].find(isUsable) ?? []),
     visibilityRules: rules.visibilityRules.flatMap(
       (text) => restrictionIn(text) ?? (rulesProblem([text]) === undefined ? text : []),
     ),

@@ -1,8 +1,9 @@
 /** Creates the client for a single Redis server, for one that sentinels name, or for a cluster, from the files with the URL and the CA. */
-import { readFile } from "node:fs/promises";
+
 import { isIP } from "node:net";
 import type { Cluster, Redis } from "ioredis";
 import { redisTarget } from "../../contract/redis-url.ts";
+import { readSavedFile } from "../../platform/files/saved-file.ts";
 import { CoordinationError } from "./errors.ts";
 
 export type RedisClient = Redis | Cluster;
@@ -95,7 +96,7 @@ function rotated<T>(items: readonly T[]): T[] {
 
 export async function settingsIn(file: string): Promise<string> {
   try {
-    return await readFile(file, "utf8");
+    return await readSavedFile(file);
   } catch (error) {
     throw new CoordinationError(
       "BAD_SETTINGS",

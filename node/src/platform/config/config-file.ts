@@ -5,6 +5,7 @@ import { hostname } from "node:os";
 import { messageOf } from "../../contract/coded-error.ts";
 import { DEFAULT_LIMITS, type NodeConfig, NodeConfigSchema } from "../../contract/config-schema.ts";
 import { publicUrlProblem } from "../../contract/public-url.ts";
+import { isUnicode } from "../../contract/saved-text.ts";
 import { schemaProblemOf } from "../../contract/schema-problem.ts";
 import { membersOf } from "../../contract/settings/accept-entries.ts";
 import type { FieldProblem, Members } from "../../contract/settings/entry-kind.ts";
@@ -37,6 +38,7 @@ export interface ConfigFile {
   readonly unknown: readonly ConfigProblem[];
 }
 
+const RULE_PATH = /^\/(?:collections|mirrors)\/.*\/(?:exclude|visibilityRules)\//;
 const DEFAULT_LISTEN = "127.0.0.1:8443";
 
 /** The configuration of a node that has no file. */
@@ -74,7 +76,7 @@ export async function readConfigFile(file: string, dataDir: string | undefined):
   const config = withDefaults(withoutInvalidEntries(written), dataDir);
   const explained = (found: FieldProblem | undefined) =>
     unconverted.find(({ movedTo }) => movedTo === found?.path) ?? found;
-  const invalid = explained(problemOf(config));
+  const invalid = explained(problemOf(config)) ?? (isUnicode(bytes) ? undefined : guessedRule(written, ""));
   return {
     bytes,
     config: invalid === undefined ? (config as NodeConfig) : undefined,
@@ -83,6 +85,18 @@ export async function readConfigFile(file: string, dataDir: string | undefined):
     invalid,
     invalidEntry: explained(firstInvalidEntry(written)),
     unknown,
+  };
+}
+
+/** Finds a rule whose meaning depends on the code page. With a wrong guess, it would hide nothing. */
+function guessedRule(value: unknown, path: string): FieldProblem | undefined {
+  if (typeof value === "object" && value !== null) {
+    return Object.entries(value).flatMap(([name, member]) => guessedRule(member, `${path}/${name}`) ?? [])[0];
+  }
+  if (!RULE_PATH.test(path) || !/\P{ASCII}/u.test(String(value))) return undefined;
+  return {
+    path,
+    problem: `${JSON.stringify(value)} may be misread, because the file's encoding is unknown: save it as UTF-8`,
   };
 }
 

@@ -33,7 +33,7 @@ interface UnknownMember {
 
 const RESTRICTIONS = ["access", "embargo", "embargoseconds", "exclude", "networks"];
 const RESTRICTING_WORD =
-  /embarg|exclu|access$|accesslevel|privat|^(?:is)?public$|hid(?:e|den)|restrict|block|deny|visib|rule|^acl|allow|withdr|sperr/;
+  /embarg|exclu|access$|accesslevel|privat|^(?:is)?public$|hid(?:e|den)|restrict|block|deny|visib|rule|^acl|allow|withdr|sperr|<</;
 
 /** @param written - not validated yet */
 export function closeUnknownRestrictions(written: Members): {

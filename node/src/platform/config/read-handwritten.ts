@@ -3,15 +3,14 @@
  * encoding. Enum values are case-insensitive. Generated files are plain JSON and take the fast path.
  */
 import type { TSchema } from "typebox";
-import type * as Yaml from "yaml";
-import { decodeText } from "./decode-text.ts";
+import { decodeSavedText } from "../../contract/saved-text.ts";
 
 /** Matches strings, which are kept, and JavaScript comments. */
-const STRING_OR_COMMENT = /"(?:\\.|[^"\\])*"|\/\/[^\n]*|\/\*.*?\*\//gs;
+const STRING_OR_COMMENT = /"(?:\\.|[^"\\])*"|\/\/[^\r\n]*|\/\*.*?\*\//gs;
 
 /** @throws a syntax error with the line number */
 export async function parseConfigText(bytes: Uint8Array): Promise<unknown> {
-  const text = decodeText(bytes);
+  const text = decodeSavedText(bytes);
   try {
     return JSON.parse(text) as unknown;
   } catch {
@@ -22,32 +21,8 @@ export async function parseConfigText(bytes: Uint8Array): Promise<unknown> {
 
 async function parseYaml(text: string): Promise<unknown> {
   // Loaded lazily: only hand-written files need this parser.
-  const yaml = await import("yaml");
-  const lineCounter = new yaml.LineCounter();
-  // Two features of the parser take quadratic time: quoting the line of every error, and finding repeated keys.
-  const document = yaml.parseDocument(text, { lineCounter, prettyErrors: false, uniqueKeys: false, logLevel: "error" });
-  const error = document.errors[0] ?? firstRepeatedKey(yaml, document);
-  if (error === undefined) return document.toJS() as unknown;
-  const { line, col } = lineCounter.linePos(error.pos[0]);
-  throw new SyntaxError(`${error.message} at line ${line}, column ${col}`, { cause: error });
-}
-
-function firstRepeatedKey(yaml: typeof Yaml, document: Yaml.Document): Yaml.YAMLError | undefined {
-  let error: Yaml.YAMLError | undefined;
-  yaml.visit(document, (_position, node) => {
-    if (!yaml.isMap(node)) return;
-    const seen = new Set<unknown>();
-    for (const key of node.items.map((pair) => pair.key).filter(yaml.isScalar)) {
-      if (seen.has(key.value)) {
-        const [start = 0, end = start] = key.range ?? [];
-        error = new yaml.YAMLParseError([start, end], "DUPLICATE_KEY", "Map keys must be unique");
-        return yaml.visit.BREAK;
-      }
-      seen.add(key.value);
-    }
-    return undefined;
-  });
-  return error;
+  const { readYaml } = await import("./read-yaml.ts");
+  return readYaml(text).toJS() as unknown;
 }
 
 /** Preserves line breaks, so that errors report the right line. */

@@ -1,10 +1,11 @@
 /** Opens TCP connections, directly or through an HTTP proxy (`CONNECT`, RFC 9110 section 9.3.6). */
+
 import { once } from "node:events";
-import { readFile } from "node:fs/promises";
 import { request as httpRequest, type IncomingMessage, STATUS_CODES } from "node:http";
 import { connect, isIP, type LookupFunction, type Socket } from "node:net";
 import { join } from "node:path";
 import { connect as connectTls } from "node:tls";
+import { readSavedFile } from "../files/saved-file.ts";
 import { trustedAuthorities } from "./authorities.ts";
 import { type ChosenProxy, type ConnectionPlan, planConnection, type SocketTarget } from "./connection-plan.ts";
 import { type ConnectionStep, PeerError } from "./errors.ts";
@@ -61,7 +62,7 @@ export async function proxyAuthorization(proxy: ChosenProxy, endpoint: string): 
   const { credentials } = proxy;
   let { userInfo } = proxy;
   if (credentials !== undefined) {
-    const read = async (name: string) => (await readFile(join(credentials, name), "utf8")).replace(/\r?\n$/, "");
+    const read = async (name: string) => (await readSavedFile(join(credentials, name))).replace(/\r?\n$/, "");
     try {
       userInfo = `${await read("username")}:${await read("password")}`;
     } catch (cause) {

@@ -3,9 +3,9 @@
  * files and sources all use it. Pure.
  */
 import { gunzipSync } from "node:zlib";
+import { decodeSavedText } from "../../contract/saved-text.ts";
 import { type SeedCredentials, splitCredentials } from "../../contract/seed-credentials.ts";
 import { type Bookmark, bookmarksIn } from "./bookmarks.ts";
-import { decodeSavedText } from "./saved-text.ts";
 import { type Layout, layoutOf, type Row, rowsOf } from "./tables.ts";
 import { type Found, isUrl, type ListedUrl, type Refused, type SkipReason, urlOf, urlsIn } from "./urls-in-text.ts";
 

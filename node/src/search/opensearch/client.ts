@@ -4,11 +4,11 @@
  */
 
 import { readFileSync } from "node:fs";
-import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Client, Connection, errors } from "@opensearch-project/opensearch";
 import { messageOf } from "../../contract/coded-error.ts";
 import type { OpenSearchConfig } from "../../contract/opensearch.ts";
+import { readSavedFile } from "../../platform/files/saved-file.ts";
 import { headersOf, WebClient, type WebRequest } from "../../platform/outgoing/web-client.ts";
 import { type ErrorBody, OpenSearchError, responseError } from "./errors.ts";
 
@@ -80,7 +80,7 @@ export class OpenSearchClient implements AsyncDisposable {
       throw new OpenSearchError("UNAUTHORIZED", { reason: "the password is sent to https endpoints only" });
     }
     const read = (name: string): Promise<string> =>
-      readFile(join(credentials, name), "utf8").then(
+      readSavedFile(join(credentials, name)).then(
         (text) => text.replace(/\r?\n$/, ""),
         () => Promise.reject(new OpenSearchError("UNAUTHORIZED", { reason: `the file ${name} cannot be read` })),
       );

@@ -7,7 +7,7 @@ import { exportIdentity, importIdentity, recordExport } from "../../federation/i
 import { StartError } from "../../platform/config/errors.ts";
 import { commandOn, dataFolderOf } from "./data-folder.ts";
 import type { Input } from "./declarations/all-commands.ts";
-import { readInput } from "./input-file.ts";
+import { readInputText } from "./input-file.ts";
 import { readPassphrase } from "./passphrase.ts";
 import { ensureNodeId, localFilesOf } from "./stopped-node.ts";
 
@@ -28,7 +28,7 @@ export async function exportKey({ data, file, passphraseFile }: Input<"identity 
 
 export async function importKey({ data, file, passphraseFile }: Input<"identity import">): Promise<number> {
   const dataDir = dataFolderOf(data);
-  const text = (await readInput(file)).toString();
+  const text = await readInputText(file);
   const passphrase = await readPassphrase(passphraseFile, ["Passphrase"]);
   using _lock = lockDataFolder(dataDir);
   await importIdentity(localFilesOf(dataDir).keys, text, passphrase, new Date());

@@ -2,7 +2,8 @@
  * `archive-node import pywb`: prints the plan, and writes it as declared entries. A node applies the collections and
  * sources of one file or ArchiveNode in one step, so no file is served before its rules.
  */
-import { chmod, chown, readdir, realpath, stat } from "node:fs/promises";
+
+import { chmod, chown, readdir, readFile, realpath, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { ArchiveNodeDocument, type Claim } from "../../collect/pywb/archive-node-document.ts";
 import { ConfigDocument } from "../../collect/pywb/entries.ts";
@@ -12,6 +13,7 @@ import { type Plan, type PlanOptions, planImport } from "../../collect/pywb/plan
 import { isRestricted } from "../../contract/collection-rules.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { parseHash } from "../../contract/hash-input.ts";
+import { decodeSavedText, isUnicode } from "../../contract/saved-text.ts";
 import { StartError } from "../../platform/config/errors.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import { callRunningNode } from "../control/control-client.ts";
@@ -75,7 +77,7 @@ async function openInstallation({ dir, pywbPath, pywbConfig, claimsIn }: ImportI
 async function openTarget(input: ImportInput): Promise<Target | undefined> {
   const { config: file, archiveNode } = input;
   if (archiveNode !== undefined) {
-    const object = new ArchiveNodeDocument(archiveNode, (await readInput(archiveNode)).toString());
+    const object = new ArchiveNodeDocument(archiveNode, rewritableText(archiveNode, await readInput(archiveNode)));
     return { document: object.entries, finish: async () => object.manifest(await claimsOf(input)) };
   }
   if (file === undefined) return undefined;
@@ -84,10 +86,17 @@ async function openTarget(input: ImportInput): Promise<Target | undefined> {
 }
 
 async function readDocument(file: string): Promise<ConfigDocument> {
-  const text = await readIfExists(file).catch((cause: unknown) => {
+  const bytes = await readFile(file).catch((cause: unknown) => {
+    if (codeOf(cause) === "ENOENT") return Buffer.alloc(0);
     throw new StartError("BAD_CONFIG", { file, reason: `cannot be read: ${codeOf(cause)}` }, { cause });
   });
-  return new ConfigDocument(file, text);
+  return new ConfigDocument(file, rewritableText(file, bytes));
+}
+
+/** The result is written as UTF-8, which would make a wrong guess of the encoding permanent. */
+function rewritableText(file: string, bytes: Uint8Array): string {
+  if (isUnicode(bytes)) return decodeSavedText(bytes);
+  throw new StartError("BAD_CONFIG", { file, reason: "cannot be updated: save it as UTF-8 first" });
 }
 
 /** Those of the file, and those of the running archive. */

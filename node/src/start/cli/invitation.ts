@@ -9,7 +9,7 @@ import { readInvitation } from "../../federation/invitations/errors.ts";
 import type { InvitationRow } from "../../federation/invitations/issued-invitations.ts";
 import { commandOn, dataFolderOf } from "./data-folder.ts";
 import type { Input } from "./declarations/all-commands.ts";
-import { readInput } from "./input-file.ts";
+import { readInputText } from "./input-file.ts";
 import { tableOf } from "./table.ts";
 
 const COLUMNS: Readonly<Record<string, (row: InvitationRow) => string>> = {
@@ -108,7 +108,7 @@ function summaryOf(invitation: Invitation): string {
 
 /** In a terminal, it reads until the invitation is complete or a line is empty. */
 async function readPasted(): Promise<string> {
-  if (!process.stdin.isTTY) return (await readInput("-")).toString();
+  if (!process.stdin.isTTY) return readInputText("-");
   process.stderr.write("Paste the invitation:\n");
   let text = "";
   using lines = createInterface({ input: process.stdin, terminal: false });

@@ -2,11 +2,10 @@
 import type { SavedSession } from "../../collect/sessions/saved-sessions.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { StartError } from "../../platform/config/errors.ts";
-import { decodeSavedText } from "../../platform/url-lists/saved-text.ts";
 import { type CommandIo, print } from "./command-io.ts";
 import { commandOn, dataFolderOf } from "./data-folder.ts";
 import type { Input } from "./declarations/all-commands.ts";
-import { readInput } from "./input-file.ts";
+import { readInputText } from "./input-file.ts";
 import { tableOf } from "./table.ts";
 
 const CONDITIONS: Readonly<Record<SavedSession["condition"], string>> = {
@@ -35,7 +34,7 @@ export async function sessionLogin({ data, name, url }: Input<"session login">, 
 
 export async function sessionAdd({ data, name, file, site }: Input<"session add">): Promise<number> {
   const dataDir = dataFolderOf(data);
-  return saveSession(dataDir, name, decodeSavedText(await readInput(file)), site);
+  return saveSession(dataDir, name, await readInputText(file), site);
 }
 
 async function saveSession(dataDir: string, name: string, exported: string, site?: string): Promise<number> {

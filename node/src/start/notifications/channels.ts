@@ -1,11 +1,12 @@
 /** Sends one notification to the webhook or the mail server of a destination. */
-import { readFile } from "node:fs/promises";
+
 import { hostname } from "node:os";
 import type { Entry, SettingsView } from "../../archive/settings/settings.ts";
 import type { SavedSecrets } from "../../collect/sessions/saved-secrets.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import { allowanceOf, allowsSite } from "../../contract/settings/allowances.ts";
 import { type NotificationEntry, secretOf } from "../../contract/settings/notifications.ts";
+import { readSavedFile } from "../../platform/files/saved-file.ts";
 import { PeerError } from "../../platform/outgoing/errors.ts";
 import { WebClient } from "../../platform/outgoing/web-client.ts";
 import { heloNameOf } from "./helo-name.ts";
@@ -108,7 +109,7 @@ function allowedSites(destination: Destination, { settings }: ChannelParts): ((s
 
 async function urlIn(file: string, destination: Destination): Promise<string> {
   if (!isConfigured(destination)) throw new Error("only the configuration can name files");
-  const url = (await readFile(file, "utf8")).trim();
+  const url = (await readSavedFile(file)).trim();
   // The error of the URL parser would put the secret URL in the log.
   if (!URL.canParse(url)) throw new Error(`${file} does not hold a URL`);
   return url;

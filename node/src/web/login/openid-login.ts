@@ -2,11 +2,12 @@
  * OpenID Connect logins: redirects users to the configured provider, and maps their groups to roles. The state of a
  * pending login is in a sealed cookie, so any pod of the archive can finish a login that another one began.
  */
-import { readFile } from "node:fs/promises";
+
 import { join } from "node:path";
 import * as client from "openid-client";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import type { RoleRule } from "../../contract/settings/roles.ts";
+import { readSavedFile } from "../../platform/files/saved-file.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { configuredSites, headersOf, WebClient } from "../../platform/outgoing/web-client.ts";
 import { clientAuthentications, isClientRejection } from "./client-authentication.ts";
@@ -183,7 +184,7 @@ export class OpenIdLogin implements Component {
   async #readCredential(name: string): Promise<string | undefined> {
     const { credentials } = this.#config;
     if (credentials === undefined) return undefined;
-    return readFile(join(credentials, name), "utf8").catch(() => undefined);
+    return readSavedFile(join(credentials, name)).catch(() => undefined);
   }
 
   async #fetch(url: string, { method, headers, body, signal }: client.CustomFetchOptions): Promise<Response> {

@@ -158,7 +158,14 @@ export const de: typeof en = {
       "Mindestzahl, angestrebte Zahl und Höchstzahl dürfen in dieser Reihenfolge nicht sinken.",
     "custody-changed": () => "Jemand anderes hat die Spiegel-Einstellungen geändert. Prüfen und speichern Sie erneut.",
     declared: () => "Diese Sammlung lässt sich nur in der Konfiguration ändern.",
-    "exclusion-invalid": (line) => `„${line}“ ist weder eine URL noch ein URL-Anfang noch ein Host.`,
+    "exclusion-invalid": (line) =>
+      `„${line}“ ist weder eine URL noch ein URL-Anfang noch ein Host. Lassen Sie Anführungszeichen und Leerzeichen weg.`,
+    "mistyped-encoding": (line) => `„${line}“ enthält falsch kodierte Zeichen. Geben Sie die Adresse neu ein.`,
+    "mistyped-shortened": (line) => `„${line}“ ist gekürzt. Geben Sie die ganze Adresse oder nur ihren Anfang ein.`,
+    "mistyped-pattern": (line) =>
+      `„${line}“ sieht wie ein regulärer Ausdruck aus. Geben Sie eine Adresse oder ihren Anfang ein.`,
+    "mistyped-several": (line) => `„${line}“ enthält mehrere Adressen. Schreiben Sie jede in eine eigene Zeile.`,
+    "mistyped-host": (line) => `„${line}“ enthält im Host ein Leerzeichen oder ein typografisches Zeichen.`,
     "network-invalid": (line) => `„${line}“ ist kein Netz wie 192.0.2.0/24.`,
     "too-many-networks": (limit) => `Sie können höchstens ${limit} Netze angeben.`,
     "too-many-exclusions": (limit) => `Sie können höchstens ${limit} URLs ausschließen.`,

@@ -155,7 +155,14 @@ export const en = {
     "custody-decreasing": () => "The minimum, target and maximum number of copies must not decrease.",
     "custody-changed": () => "Someone else has changed the mirror settings. Check them, and save again.",
     declared: () => "This collection can only be changed in the configuration.",
-    "exclusion-invalid": (line: string) => `“${line}” is not a URL, a URL prefix or a host.`,
+    "exclusion-invalid": (line: string) =>
+      `“${line}” is not a URL, a URL prefix or a host. Write it without quotation marks or spaces.`,
+    "mistyped-encoding": (line: string) => `“${line}” has characters that a wrong encoding has damaged. Type it again.`,
+    "mistyped-shortened": (line: string) => `“${line}” is shortened. Enter the whole address, or only its beginning.`,
+    "mistyped-pattern": (line: string) =>
+      `“${line}” looks like a regular expression. Enter an address, or its beginning.`,
+    "mistyped-several": (line: string) => `“${line}” has several addresses. Enter each on a line of its own.`,
+    "mistyped-host": (line: string) => `“${line}” has a space or a typographic character in its host.`,
     "network-invalid": (line: string) => `“${line}” is not a network such as 192.0.2.0/24.`,
     "too-many-networks": (limit: string) => `You can enter up to ${limit} networks.`,
     "too-many-exclusions": (limit: string) => `You can exclude up to ${limit} URLs.`,

@@ -1,10 +1,15 @@
 /** Decodes text whose encoding nobody declared, as editors, shells and spreadsheets save it. Pure. */
 import { isUtf8 } from "node:buffer";
-import { decodeText } from "../config/decode-text.ts";
 
 /** UTF-16 is recognised by its bytes. Anything else is UTF-8, and Windows-1252 wherever it is not valid as such. */
 export function decodeSavedText(bytes: Uint8Array): string {
-  return decodeText(isUtf16(bytes) || isUtf8(bytes) ? bytes : toUtf8(bytes));
+  if (!isUtf16(bytes)) return new TextDecoder().decode(isUtf8(bytes) ? bytes : toUtf8(bytes));
+  return new TextDecoder(bytes[0] === 0 || bytes[0] === 0xfe ? "utf-16be" : "utf-16le").decode(bytes);
+}
+
+/** Otherwise the characters outside ASCII are a guess: the bytes do not tell Windows-1252 from other code pages. */
+export function isUnicode(bytes: Uint8Array): boolean {
+  return isUtf16(bytes) || isUtf8(bytes);
 }
 
 /** Without a byte order mark, the first character must be ASCII. */
