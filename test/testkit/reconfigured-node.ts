@@ -1,7 +1,9 @@
 /** A node in the test's process with a hand-written configuration file, which the test changes. */
+
 import { rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { getFrom } from "./get-from-node.ts";
+import { type LoggedIn, logIn } from "./logged-in.ts";
 import { startTestNode } from "./node-in-process.ts";
 import { tempDir } from "./temp-dir.ts";
 import type { TestNode, TestNodeOptions } from "./test-node.ts";
@@ -12,6 +14,7 @@ type Content = Uint8Array | Readonly<Record<string, unknown>>;
 
 export interface ReconfiguredNode extends TestNode {
   readonly archive: NodeArchive;
+  readonly person: LoggedIn;
   readonly configure: (content: Content) => Promise<void>;
   /** Whether a reader without a token finds a capture. */
   readonly shows: (collection: string, url: string) => Promise<boolean>;
@@ -29,16 +32,18 @@ export async function startWithConfig(content: Content, options: TestNodeOptions
   await configure(content);
   const node = starting.use(await startTestNode({ ...options, args: ["--config", file, ...(options.args ?? [])] }));
   const archive = starting.use(new NodeArchive(node));
+  const person = await logIn(node);
   const started = starting.move();
   return {
     ...node,
     archive,
+    person,
     configure,
     shows: async (collection, url) => {
       const { status, body } = await getFrom(node, `/${collection}/cdx?url=${encodeURIComponent(url)}`);
       return status === 200 && body !== "";
     },
-    statusPage: async () => (await getFrom(node, "/state", { authorization: `Bearer ${node.token}` })).body,
+    statusPage: async () => (await person.get("/state")).text,
     [Symbol.asyncDispose]: () => started.disposeAsync(),
   };
 }

@@ -2,11 +2,13 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { Settings } from "../../../node/src/archive/settings/settings.ts";
+import { editOf } from "../../../node/src/archive/settings/user-entries.ts";
+import type { CollectionConfig } from "../../../node/src/contract/settings/collections.ts";
 import { loadConfig, type ServeOptions } from "../../../node/src/platform/config/config.ts";
-import { logIn } from "../../testkit/logged-in.ts";
-import { returnCollection } from "../../testkit/made-collection.ts";
 import { runCommandInProcess } from "../../testkit/node-command.ts";
 import { type ReconfiguredNode, startWithConfig } from "../../testkit/reconfigured-node.ts";
+import { editsInMemory } from "../../testkit/settings-in-memory.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { gzipEach, pageRecord } from "../../testkit/warc-builder.ts";
@@ -55,6 +57,8 @@ test("a withdrawal is corrected in the same way", async () => {
   const result = await runCommandInProcess(
     "withdraw-page",
     `${PAGE}\u200b”`,
+    "--reason",
+    "a complaint",
     "--collection",
     "open",
     "--data",
@@ -83,19 +87,20 @@ test("a code page is accepted unless a rule depends on it, and old line ends are
   await expect(load(Buffer.from(excluding, "latin1"))).rejects.toThrow(/exclude\/0.*save it as UTF-8/);
 });
 
-test("the form refuses a mistake, but a collection that was stored with one stays in effect", async () => {
-  const person = await logIn(node);
+test("the form refuses a mistake that cannot be corrected", async () => {
+  const { person } = node;
   const create = (exclude: string) =>
     person.send("/collection", "/collection", { name: "form", new: "true", access: "Public", exclude });
   expect([await create("people.example/…"), await create("»the-people.example/müller«")]).toEqual([400, 303]);
   expect(await shownIn("form")).toEqual([false, true]);
+});
 
-  await returnCollection(node.archive, "stored", {
-    access: "Public",
-    embargoSeconds: 0,
-    exclude: [PAGE, "a.example/…"],
-  });
-  expect(await shownIn("stored")).toEqual([false, true]);
+test("a collection that an earlier release stored with such a mistake stays in effect", async () => {
+  const edits = editsInMemory();
+  const settings = new Settings({ edits, failed: () => expect.unreachable() });
+  const stored: CollectionConfig = { name: "old", access: "Public", embargoSeconds: 0, exclude: [PAGE, "a.example/…"] };
+  await edits.write(editOf("collections", "old", stored, ""));
+  expect(settings.get("collections", "old")?.value).toEqual(stored);
 });
 
 test("a refused change keeps the earlier exclusions, and hides what it can", async () => {

@@ -1645,6 +1645,16 @@ spec:
                           message: "endpoint.mtls.advertised points to a closed port: set endpoint.mtls.mode to Enabled, or remove it"
                           fieldPath: .advertised
                           reason: FieldValueInvalid
+                    trustedProxies:
+                      type: array
+                      maxItems: 64
+                      x-kubernetes-list-type: set
+                      description: "Networks of all proxies between readers and the pods, including the pods of the Gateway or Ingress controller. Only these may forward a client's address in `X-Forwarded-For`. Pods of earlier releases ignore it. A change restarts the pods. Absent: Only the nearest proxy, and only with a Service of type ClusterIP."
+                      items:
+                        type: string
+                        maxLength: 64
+                        pattern: ^([0-9.]+/([12]?[0-9]|3[0-2])|[0-9a-fA-F:]+/([0-9]{1,2}|1[01][0-9]|12[0-8]))$
+                        description: Network, such as `192.0.2.0/24`.
                     termination:
                       type: string
                       enum:
@@ -2581,7 +2591,7 @@ spec:
                           minLength: 64
                           maxLength: 128
                           pattern: ^[0-9a-fA-F]{64}$
-                          description: "Node id of the archive that made the backup. Absent: The key `archive` of the Secret, else this archive, else the only one in the bucket."
+                          description: "Node id of the archive that made the backup. Absent: The key `archive` of the Secret, else this archive."
                     supersede:
                       type: array
                       maxItems: 64
@@ -2629,7 +2639,7 @@ spec:
                       required:
                         - name
                       x-kubernetes-map-type: atomic
-                      description: Secret as in `backup.destinationRef`. If the bucket has backups of several archives, its key `archive` selects one by node id.
+                      description: Secret as in `backup.destinationRef`. To restore an archive of another name or namespace, put its node id into the key `archive`.
                       properties:
                         name:
                           type: string
@@ -2644,7 +2654,7 @@ spec:
                       description: "Name of the backup at `backupRef`. What later backups record as withdrawn stays withdrawn. Absent: The default backup, usually the newest."
                     ifPresent:
                       type: boolean
-                      description: "`true` restores whenever the volume never had files, and starts empty if the bucket has no backup of an archive with this name or node id. A bucket that cannot be read stops the pod. With it, `restoreFrom` can be added later and stay in the manifest. Absent: `false`: a missing backup stops the pod."
+                      description: "`true` restores whenever the volume never had files, and starts empty if the bucket has no backup with this node id, or with this name and namespace. A bucket that cannot be read stops the pod. With it, `restoreFrom` can be added later and stay in the manifest. Absent: `false`: a missing backup stops the pod."
                     peerRef:
                       type: object
                       required:
@@ -5281,6 +5291,12 @@ spec:
                           maxLength: 20
                           pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
                           description: The backup that is restored.
+                        archive:
+                          type: string
+                          minLength: 64
+                          maxLength: 128
+                          pattern: ^[0-9a-fA-F]{64}$
+                          description: Node id of the archive that made it.
                         missing:
                           type: integer
                           format: int32
@@ -5305,6 +5321,42 @@ spec:
                           minimum: 0
                           maximum: 2147483647
                           description: Files that could not be added.
+                restoredFrom:
+                  type: object
+                  required:
+                    - backup
+                    - archive
+                    - files
+                    - time
+                  description: The backup that `spec.restoreFrom.backupRef` restored last.
+                  properties:
+                    backup:
+                      type: string
+                      maxLength: 20
+                      pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
+                      description: Its name.
+                    archive:
+                      type: string
+                      minLength: 64
+                      maxLength: 128
+                      pattern: ^[0-9a-fA-F]{64}$
+                      description: Node id of the archive that made it.
+                    files:
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 2147483647
+                      description: Number of files in it.
+                    time:
+                      type: string
+                      maxLength: 20
+                      pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
+                      format: date-time
+                      description: When it was restored.
+                    name:
+                      type: string
+                      maxLength: 320
+                      description: Namespace and name of that archive, as far as the backup records them.
                 primary:
                   type: object
                   required:
