@@ -9,6 +9,7 @@ import { nodeClient } from "../testkit/node-client.ts";
 import { chartValuesPage } from "./chart-values-page.ts";
 import { commandLinePage } from "./command-line-page.ts";
 import { configurationPage } from "./configuration-page.ts";
+import { dataFolderPage } from "./data-folder-page.ts";
 import { type DecisionRecord, decisionsPage } from "./decisions-page.ts";
 import { errorsPage } from "./errors-page.ts";
 import { httpApiPage, type OpenApiDocument } from "./http-api-page.ts";
@@ -34,6 +35,7 @@ export async function generatedPages(
     ...generatedFiles(options),
     "docs/reference/command-line.md": commandLinePage(),
     "docs/reference/configuration.md": configurationPage(),
+    "docs/reference/data-folder.md": dataFolderPage(),
     "docs/reference/errors.md": errorsPage(),
     "docs/reference/http-api.md": httpApiPage(await openApiDocument()),
     "docs/reference/metrics.md": metricsPage({

@@ -2,6 +2,7 @@
 import type { Registry } from "prom-client";
 import type { ArchiveServices } from "../archive/archive.ts";
 import type { AdminStatus } from "../contract/admin-api.ts";
+import { endsOf } from "../contract/moves.ts";
 import type { Component } from "../platform/lifecycle/component.ts";
 import { type Backups, type BackupsParts, createBackups } from "./backup/backups.ts";
 import { createBackupMetrics } from "./backup/metrics.ts";
@@ -32,6 +33,7 @@ export function createBuckets({ services, registry, ...parts }: BucketsParts): B
   const restores: Restores = new Restores({
     ...parts,
     services,
+    ownIds: () => [parts.nodeId(), ...parts.identity().moves.map((move) => endsOf(move).old)],
     backupEnded: () => backups.idle(),
     onRestored: () => backups.checkAgain(),
   });

@@ -32,6 +32,15 @@ export async function finalState(journal: Readable): Promise<JournalState> {
   return { files, withdrawals, edits };
 }
 
+/** The last removal of each value of these kinds, by `editKey`. */
+export async function removalsIn(journal: Readable, kinds: ReadonlySet<string>): Promise<ReadonlyMap<string, Edit>> {
+  const removals = new Map<string, Edit>();
+  for await (const { edit } of parsedLines(journal)) {
+    if (edit?.value === null && kinds.has(edit.kind)) removals.set(editKey(edit), edit);
+  }
+  return removals;
+}
+
 export async function* parsedLines(journal: Readable): AsyncGenerator<ParsedLine, void> {
   for await (const line of linesOf(journal)) yield parseLine(line);
 }

@@ -25,7 +25,7 @@ async function opened(dataDir = dir.path) {
   return { archive, ...archive.services, [Symbol.asyncDispose]: () => archive.stop(signal) };
 }
 
-const note = (key: string, value: unknown) => ({ kind: "note", key, value, collection: "web", author: "Ada" });
+const note = (key: string, value: unknown) => ({ kind: "crawl-run", key, value, collection: "web", author: "Ada" });
 
 test("the last value of a key wins, also after a restart and without the catalog", async () => {
   {
@@ -33,19 +33,19 @@ test("the last value of a key wins, also after a restart and without the catalog
     const { edits } = archive;
     await Promise.all([edits.write(note("a/1", { text: "first" })), edits.write(note("a/2", 2), note("b/1", [3]))]);
     await edits.write(note("a/1", { text: "second" }), note("a/2", null));
-    await edits.write({ ...note("a/1", "of another kind"), kind: "title" });
+    await edits.write({ ...note("a/1", "of another kind"), kind: "peer-name" });
   }
   const check = async () => {
     await using archive = await opened();
     const { edits } = archive;
-    expect(await edits.get("note", "a/1")).toMatchObject({
+    expect(await edits.get("crawl-run", "a/1")).toMatchObject({
       value: { text: "second" },
       author: "Ada",
       collection: "web",
     });
-    expect(await edits.get("note", "a/2")).toBeUndefined();
+    expect(await edits.get("crawl-run", "a/2")).toBeUndefined();
     const keys = async (input: object) =>
-      (await edits.list({ kind: "note", limit: 9, ...input })).map(({ key }) => key);
+      (await edits.list({ kind: "crawl-run", limit: 9, ...input })).map(({ key }) => key);
     expect(await keys({})).toEqual(["a/1", "b/1"]);
     expect(await keys({ prefix: "b/" })).toEqual(["b/1"]);
     expect(await keys({ descending: true })).toEqual(["b/1", "a/1"]);
@@ -74,7 +74,7 @@ test("cached values follow writes, on the primary and on a read replica", async 
     state: new NodeState(),
     isReplica: true,
   });
-  const kept = replica.services.edits.cached("note");
+  const kept = replica.services.edits.cached("crawl-run");
   let changes = 0;
   kept.onChange(() => {
     changes += 1;
@@ -116,7 +116,7 @@ test("values that an earlier version skipped are there after an upgrade, and fil
     database.exec(`UPDATE meta SET value = '${length}' WHERE name = 'journal_bytes'; PRAGMA user_version = 8`);
   }
   await using archive = await opened();
-  expect(await archive.edits.get("note", "a")).toMatchObject({ value: "skipped" });
+  expect(await archive.edits.get("crawl-run", "a")).toMatchObject({ value: "skipped" });
   expect((await archive.holdings.heldOf("web", [file.sha256], signal)).size).toBe(1);
 });
 
@@ -124,13 +124,13 @@ test("a rebuild reads values that the journal lost from the previous catalog", a
   const files = catalogFiles(dir.path);
   {
     await using archive = await opened();
-    await archive.edits.write(note("a", 1), note("b", 2), { ...note("a", 3), kind: "title" });
+    await archive.edits.write(note("a", 1), note("b", 2), { ...note("a", 3), kind: "peer-name" });
   }
   using former = new PreviousCatalog(files.database);
   expect([...former.edits()].map(({ kind, key, value }) => [kind, key, value])).toEqual([
-    ["note", "a", 1],
-    ["note", "b", 2],
-    ["title", "a", 3],
+    ["crawl-run", "a", 1],
+    ["crawl-run", "b", 2],
+    ["peer-name", "a", 3],
   ]);
   using none = new PreviousCatalog(`${files.database}.none`);
   expect([...none.edits()]).toEqual([]);
@@ -142,5 +142,13 @@ test("a value that is too large is refused, and others are stored", async () => 
   await expect(edits.write(note("a", "x".repeat(256 * 1024)))).rejects.toMatchObject({ code: "TOO_LARGE" });
   await expect(edits.write(note("x".repeat(1_025), 1))).rejects.toMatchObject({ code: "TOO_LARGE" });
   await edits.write(note("a", "x".repeat(255 * 1024)));
-  expect(await edits.get("note", "a")).toMatchObject({ value: expect.stringMatching(/^x{261120}$/) as string });
+  expect(await edits.get("crawl-run", "a")).toMatchObject({ value: expect.stringMatching(/^x{261120}$/) as string });
+});
+
+test("a kind that is not declared cannot be written, but is accepted from a former primary", async () => {
+  await using archive = await opened();
+  const edit = { ...note("a", 1), kind: "of-a-newer-release", editedAt: "2026-01-01T00:00:00Z" };
+  await expect(archive.edits.write(edit)).rejects.toThrow("declare the kind");
+  await archive.edits.writeReturned([edit]);
+  expect(await archive.edits.get(edit.kind, "a")).toEqual(edit);
 });

@@ -3,8 +3,8 @@
  * are stored as journal lines, so read replicas, backups and `archive-node rebuild` include them. A later value of the
  * same kind and key replaces an earlier one.
  *
- * To add a `kind`, choose a singular, hyphenated name. Validate values when reading them, because other versions may
- * have written them.
+ * To add a `kind`, declare it in `edit-states.ts` with a singular, hyphenated name. Validate values when reading them,
+ * because other versions may have written them.
  *
  *     const notes = edits.cached("note"); // before the archive starts
  *     notes.get("web")?.value; // synchronous
@@ -17,8 +17,10 @@
 
 import type { EditsInput } from "../catalog/calls.ts";
 import type { Edit } from "../catalog/journal.ts";
+import { editKey } from "../catalog/journal-state.ts";
 import { EditError } from "../errors.ts";
-import { mergeReturned } from "./merge-edits.ts";
+import { editStateOf } from "./edit-states.ts";
+import { isLater, mergeReturned, PERMITTING_KINDS } from "./merge-edits.ts";
 
 export type { Edit, EditsInput };
 
@@ -43,7 +45,10 @@ export interface EditService {
    * @throws {StorageError}
    */
   write(...edits: readonly NewEdit[]): Promise<void>;
-  /** Stores the edits that only a former primary has. Where this archive has a value too, the stricter one wins. */
+  /**
+   * Stores the edits of another history, such as a former primary's, which may be of a newer release. Where this archive
+   * has a value too, or has removed it since, the stricter one wins.
+   */
   writeReturned(edits: readonly Edit[]): Promise<void>;
   get(kind: string, key: string, signal?: AbortSignal): Promise<Edit | undefined>;
   /** Lists one page of a kind, sorted by key. `after` is the last key of the previous page. */
@@ -60,6 +65,8 @@ export interface EditsParts {
   readonly store: (edits: readonly Edit[]) => Promise<void>;
   readonly get: EditService["get"];
   readonly list: EditService["list"];
+  /** The removals in the journal, by `editKey`, which `get` does not return. Absent without a journal. */
+  readonly removals?: (kinds: ReadonlySet<string>) => Promise<ReadonlyMap<string, Edit>>;
   readonly isReplica: boolean;
   readonly now: () => Date;
 }
@@ -81,11 +88,16 @@ export class Edits implements EditService {
 
   async writeReturned(edits: readonly Edit[]): Promise<void> {
     const changes: Edit[] = [];
+    const mayAllow = edits.some(({ kind, value }) => PERMITTING_KINDS.has(kind) && value !== null);
+    const removals = mayAllow ? await this.#parts.removals?.(PERMITTING_KINDS) : undefined;
     for (const edit of edits) {
-      const merged = mergeReturned(await this.get(edit.kind, edit.key), edit);
+      const removal = removals?.get(editKey(edit));
+      // After an earlier removal, the value was added again on purpose.
+      const removedSince = removal !== undefined && isLater(removal, edit) ? removal : undefined;
+      const merged = mergeReturned((await this.get(edit.kind, edit.key)) ?? removedSince, edit);
       if (merged !== undefined) changes.push(merged);
     }
-    if (changes.length > 0) await this.write(...changes);
+    if (changes.length > 0) await this.#enqueue(changes);
   }
 
   get(...query: Parameters<EditService["get"]>): Promise<Edit | undefined> {
@@ -128,6 +140,12 @@ export class Edits implements EditService {
   }
 
   async write(...edits: readonly NewEdit[]): Promise<void> {
+    const undeclared = edits.find(({ kind }) => editStateOf(kind) === undefined);
+    if (undeclared !== undefined) throw new Error(`declare the kind ${undeclared.kind} in edit-states.ts`);
+    await this.#enqueue(edits);
+  }
+
+  async #enqueue(edits: readonly NewEdit[]): Promise<void> {
     if (this.#parts.isReplica) throw new Error("a read replica cannot store values: send the request to the primary");
     const dated = edits.map((edit) => ({ ...edit, editedAt: edit.editedAt ?? this.#parts.now().toISOString() }));
     for (const edit of dated) checkSize(edit);

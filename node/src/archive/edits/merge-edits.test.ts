@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { mergeReturned } from "./merge-edits.ts";
+import { CLOSED_RULES } from "../../contract/collection-rules.ts";
+import { mergeReturned, restrictedEdits } from "./merge-edits.ts";
 
 const rules = (access: string, more: object = {}) => ({ access, embargoSeconds: 0, exclude: [], ...more });
 const hosts = (prefix: string) => Array.from({ length: 600 }, (_, at) => `${prefix}${at}.example`);
@@ -29,6 +30,26 @@ test.each([
   ["token", { hash: "a" }, null, null],
   ["login-role", { group: "staff", role: "reader" }, null, null],
   ["peer-block", true, null, true],
+  ["peer", {}, null, null],
+  ["peer", { blocked: true }, null, { blocked: true }],
+  ["peer", { suspend: true }, { trust: [] }, { suspend: true, trust: [] }],
+  ["peer", { pins: ["a"] }, {}, { pins: ["a"] }],
+  ["invitation", { name: "" }, { name: "", revokedMs: 1 }, { name: "", revokedMs: 1 }],
+  [
+    "mirror",
+    { consent: { opening: true, deletions: true } },
+    { consent: { opening: true } },
+    { consent: { opening: true } },
+  ],
+  [
+    "mirror",
+    { rules: { access: "Private" } },
+    { rules: { embargoSeconds: 9 } },
+    { rules: rules("Private", { embargoSeconds: 9 }) },
+  ],
+  ["participation", { acceptChanges: true, networks: ["10.0.0.0/8"] }, { networks: [] }, { networks: [] }],
+  ["policy", {}, { suspend: true }, { suspend: true }],
+  ["relay", { enabled: true }, { enabled: false }, { enabled: false }],
   ["freed-copy", true, false, false],
 ])("the stricter %s wins, whichever is later and wherever it was set: %j and %j", (kind, one, other, expected) => {
   for (const day of [1, 3]) {
@@ -44,4 +65,25 @@ test("a collection with too many exclusions becomes private", () => {
 
 test("among other values, the later one wins", () => {
   expect([1, 3].map((day) => merged("tags", ["stored"], ["returned"], day))).toEqual([["stored"], ["returned"]]);
+});
+
+const editOn = (day: number, kind: string, value: unknown) => ({
+  kind,
+  key: "a",
+  value,
+  author: "",
+  editedAt: `2026-12-0${day}`,
+});
+
+test("the later end of a person's logins applies", () => {
+  const [first, second] = [editOn(1, "ended-login", true), editOn(2, "ended-login", true)];
+  expect(mergeReturned(first, second)).toEqual(second);
+  expect(mergeReturned(second, first)).toBeUndefined();
+  expect(restrictedEdits([first], [second])).toEqual([second]);
+});
+
+test("a restored mirror is closed if its owner has set long rules since, and accepts no older record", () => {
+  const restored = editOn(1, "mirror-state", { rules: rules("Public"), version: 1 });
+  const later = editOn(2, "mirror-state", { rulesHash: "ab", version: 2 });
+  expect(restrictedEdits([restored], [later])).toMatchObject([{ value: { rules: CLOSED_RULES, version: 2 } }]);
 });

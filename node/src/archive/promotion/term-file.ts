@@ -3,7 +3,7 @@ import { createReadStream, createWriteStream } from "node:fs";
 import { mkdir, open, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
-import { dataFiles } from "../../platform/config/data-files.ts";
+import { dataFiles, filesKeptAs } from "../../platform/config/data-files.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import { syncFolder } from "../../platform/files/folder-sync.ts";
 
@@ -39,8 +39,8 @@ export async function saveDivergedLines(dataDir: string, start: number, now: Dat
 export async function finishRewind(dataDir: string): Promise<void> {
   const { joined, rewindTo } = await readTerm(dataDir);
   if (rewindTo === undefined) return;
-  const { catalog, fullText, journal, replica } = dataFiles(dataDir);
-  const indexes = [catalog, fullText].flatMap((file) => [file, `${file}-wal`, `${file}-shm`]);
+  const { journal, replica } = dataFiles(dataDir);
+  const indexes = filesKeptAs(dataDir, "index").flatMap((file) => [file, `${file}-wal`, `${file}-shm`]);
   // Without its memory, the replica serves readers only after it has caught up.
   for (const file of [...indexes, replica]) await rm(file, { force: true });
   await syncFolder(dataDir);

@@ -4,8 +4,8 @@
  */
 import { hash } from "node:crypto";
 import type { CachedEdits, EditService } from "../edits/edits.ts";
-import { PEER_BLOCK } from "../edits/merge-edits.ts";
 
+const PEER_BLOCK = "peer-block";
 const PEER_NAME = "peer-name";
 
 export class PeerMarks {

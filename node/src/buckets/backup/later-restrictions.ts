@@ -1,90 +1,88 @@
 /**
  * Finds the restrictions that other backups of an archive have and a selected one lacks, so that restoring it publishes
- * nothing that was withdrawn or made private later.
+ * nothing that was withdrawn later, and trusts nobody who was removed.
  */
 import type { Readable } from "node:stream";
 import type { Edit } from "../../archive/catalog/journal.ts";
 import { editKey, type ParsedLine, parsedLines } from "../../archive/catalog/journal-state.ts";
 import { keyOf } from "../../archive/catalog/superseded-lines.ts";
+import { RESTRICTING_KINDS, restrictedEdits } from "../../archive/edits/merge-edits.ts";
 import { freedKey, isFreeing } from "../../archive/withdrawals/freed-copies.ts";
-import { FREED_COPY } from "../../archive/withdrawals/freed-copy-edit.ts";
-import { isDeletedCollection } from "../../contract/collection-rules.ts";
-import { ROLES } from "../../contract/settings/roles.ts";
 import type { BackupReader } from "./backup-reader.ts";
-import { PAGE_WITHDRAWAL } from "./continuity.ts";
+import type { StoredBackup } from "./bucket-layout.ts";
 import type { SelectedBackup } from "./select-backup.ts";
 
 export interface LaterRestrictions {
-  /** Journal lines to follow those of the backup: withdrawals, deleted collections, revoked tokens and roles. */
+  /** Journal lines to follow those of the backup. They withdraw files, and what its values show or allow. */
   readonly withdrawals: string;
-  /** The latest rules of the collections that users made. They may be stricter or not. */
-  readonly rules: readonly Edit[];
+  /** The latest values that the backup has not seen, of the kinds that can restrict. They may be stricter or not. */
+  readonly edits: readonly Edit[];
 }
 
 interface Restrictions {
-  /** Lines of the withdrawals that are in effect. */
-  readonly current: readonly string[];
+  /** The withdrawals and values that are in effect. */
+  readonly current: readonly ParsedLine[];
   /** Lines of those that a later line replaced. */
   readonly lifted: readonly string[];
-  readonly rules: readonly Edit[];
 }
 
-export const COLLECTION_RULES = "collection";
-const REVOCABLE_KINDS: ReadonlySet<string> = new Set(["token", ROLES.editKind]);
-const KEPT_KINDS: ReadonlySet<string> = new Set([COLLECTION_RULES, FREED_COPY]);
+/** The backups that may know something that the selected one does not, oldest first. */
+function laterBackups({ backup, history: { backups, heads } }: SelectedBackup): readonly StoredBackup[] {
+  return backups.filter((one) => one !== backup && (one.at > backup.at || heads.includes(one)));
+}
 
-/** Only a journal that contains a withdrawal can lift it: that of a volume that was rolled back still lists the file. */
+/** Only a journal that contains a restriction can lift it: that of a volume that was rolled back still lists the file. */
 export async function laterRestrictions(
   reader: Pick<BackupReader, "journal">,
-  { backup: selected, history: { backups, heads } }: SelectedBackup,
+  selected: SelectedBackup,
 ): Promise<LaterRestrictions> {
-  const others = backups.filter((one) => one !== selected && (one.at > selected.at || heads.includes(one)));
-  if (others.length === 0) return { withdrawals: "", rules: [] };
-  const own = await restrictionsIn(reader.journal(selected));
-  const settled = new Set([...own.current, ...own.lifted]);
-  const lines = new Set<string>();
-  let rules: readonly Edit[] = [];
+  const others = laterBackups(selected);
+  if (others.length === 0) return { withdrawals: "", edits: [] };
+  const own = await restrictionsIn(reader.journal(selected.backup));
+  const settled = new Set([...own.current.map(textOf), ...own.lifted]);
+  const lines = new Map<string, ParsedLine>();
   for (const backup of others) {
     const found = await restrictionsIn(reader.journal(backup));
-    for (const line of found.current) lines.add(line);
-    for (const line of found.lifted) settled.add(line);
-    if (heads.includes(backup)) rules = [...rules, ...found.rules];
+    for (const line of found.current) lines.set(textOf(line), line);
+    for (const text of found.lifted) settled.add(text);
   }
-  return { withdrawals: [...lines].filter((line) => !settled.has(line)).join(""), rules };
+  const unseen = [...lines].flatMap(([text, line]) => (settled.has(text) ? [] : line));
+  const edits = editsOf(unseen);
+  const files = unseen.flatMap(({ withdrawal }) => withdrawal ?? []);
+  const added = [...restrictedEdits(editsOf(own.current), edits), ...files];
+  return { withdrawals: added.map((line) => `${JSON.stringify(line)}\n`).join(""), edits };
 }
 
 async function restrictionsIn(journal: Readable): Promise<Restrictions> {
   const current = new Map<string, ParsedLine>();
-  const lifted: string[] = [];
-  const edits = new Map<string, Edit>();
+  const lifted = new Set<string>();
   for await (const line of parsedLines(journal)) {
-    const { edit } = line;
-    if (edit !== undefined && KEPT_KINDS.has(edit.kind)) edits.set(editKey(edit), edit);
     const subject = subjectOf(line);
     if (subject === undefined) continue;
     const before = current.get(subject);
-    if (before !== undefined && textOf(before) !== textOf(line)) lifted.push(textOf(before));
-    if (isWithdrawal(line)) current.set(subject, line);
+    if (before !== undefined) lifted.add(textOf(before));
+    if (line.entry === undefined) current.set(subject, line);
     else current.delete(subject);
   }
-  const freed = new Set([...edits.values()].filter(isFreeing).map(({ key }) => key));
+  const lines = [...current.values()];
+  // A restore or a promotion can repeat a line that was replaced.
+  for (const line of lines) lifted.delete(textOf(line));
+  const freeings = editsOf(lines).filter(isFreeing);
+  const freed = new Set(freeings.map(({ key }) => key));
   const isPermanent = ({ withdrawal }: ParsedLine) => withdrawal === undefined || !freed.has(freedKey(withdrawal));
-  const rules = [...edits.values()].filter(({ kind }) => kind === COLLECTION_RULES);
-  return { current: [...current.values()].filter(isPermanent).map(textOf), lifted, rules };
+  return { current: lines.filter(isPermanent), lifted: [...lifted] };
 }
 
-function textOf({ entry, withdrawal, edit }: ParsedLine): string {
-  return `${JSON.stringify(entry ?? withdrawal ?? edit)}\n`;
+function editsOf(lines: readonly ParsedLine[]): readonly Edit[] {
+  return lines.flatMap(({ edit }) => edit ?? []);
+}
+
+function textOf({ withdrawal, edit }: ParsedLine): string {
+  return JSON.stringify(withdrawal ?? edit);
 }
 
 function subjectOf({ entry, withdrawal, edit }: ParsedLine): string | undefined {
   const file = entry ?? withdrawal;
-  return file === undefined ? edit && editKey(edit) : keyOf(file);
-}
-
-function isWithdrawal({ withdrawal, edit }: ParsedLine): boolean {
-  if (edit === undefined) return withdrawal !== undefined;
-  if (edit.kind === FREED_COPY) return !isFreeing(edit);
-  if (edit.kind === COLLECTION_RULES) return isDeletedCollection(edit.value);
-  return edit.value === null ? REVOCABLE_KINDS.has(edit.kind) : edit.kind === PAGE_WITHDRAWAL;
+  if (file !== undefined) return keyOf(file);
+  return edit !== undefined && RESTRICTING_KINDS.has(edit.kind) ? editKey(edit) : undefined;
 }

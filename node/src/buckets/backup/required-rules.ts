@@ -2,15 +2,14 @@
 import type { Edit } from "../../archive/catalog/journal.ts";
 import { areAsStrict, type CollectionRules, fromStoredRules, stricterRules } from "../../contract/collection-rules.ts";
 import { type Custody, narrowerCustody } from "../../contract/custody.ts";
-import type { CollectionConfig } from "../../contract/settings/collections.ts";
+import { COLLECTIONS, type CollectionConfig } from "../../contract/settings/collections.ts";
 import type { BackupReader } from "./backup-reader.ts";
 import type { StoredBackup } from "./bucket-layout.ts";
-import { COLLECTION_RULES } from "./later-restrictions.ts";
 import type { SelectedBackup } from "./select-backup.ts";
 
 /** The collections that users made with these edits. */
 export function madeCollections(edits: readonly Edit[]): readonly CollectionConfig[] {
-  return edits.flatMap(({ kind, key, value }) => (kind === COLLECTION_RULES ? storedCollection(key, value) : []));
+  return edits.flatMap(({ kind, key, value }) => (kind === COLLECTIONS.editKind ? storedCollection(key, value) : []));
 }
 
 function storedCollection(name: string, stored: unknown): readonly CollectionConfig[] {

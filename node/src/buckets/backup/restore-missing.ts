@@ -36,6 +36,8 @@ export interface RestoreMissingParts extends Omit<RestoreRequest, "request">, Re
   /** Folder with the settings of the bucket. */
   readonly from: string;
   readonly own: ArchiveIdentity;
+  /** The node id of the archive, and its former ones. */
+  readonly ownIds: readonly string[];
   /** Whether it is no error if the archive has no backup. */
   readonly ifPresent?: boolean;
   readonly onProgress: (progress: RestoreProgress) => void;
@@ -98,19 +100,26 @@ async function prepare(
 ): Promise<RestorePlan> {
   const { backup } = selected;
   const state = withoutFreeing(await finalState(reader.journal(backup)));
-  const { withdrawals: lines, rules } = await laterRestrictions(reader, selected);
+  const { withdrawals: lines, edits: laterEdits } = await laterRestrictions(reader, selected);
   const later = await finalState(Readable.from(lines, { objectMode: false }));
-  const edits = [...new Map([...state.edits, ...later.edits]).values()];
+  const edits = [...state.edits.values()];
   const mismatched = await mismatchedCollections(parts.services, edits);
   const isRestored = ({ collection = "" }: { readonly collection?: string | undefined }) => !mismatched.has(collection);
-  const made = await restoreSettings(parts, edits.filter(isRestored), rules.filter(isRestored));
+  const { name = parts.own.name, namespace } = (await reader.origin(backup)) ?? {};
+  const isNamesake = name === parts.own.name;
+  // Outside of Kubernetes, many archives have the same name.
+  const isSameObject = isNamesake && namespace !== undefined && namespace === parts.own.namespace;
+  const isOwn = isSameObject || parts.ownIds.includes(backup.archive);
+  const made = await restoreSettings(parts, {
+    restored: edits.filter(isRestored),
+    later: laterEdits.filter(isRestored),
+    isOwn,
+  });
   const kept = await restoreWithdrawals(
     parts,
     [...new Map([...state.withdrawals, ...later.withdrawals]).values()].filter(isRestored),
     signal,
   );
-  const { name = parts.own.name } = (await reader.origin(backup)) ?? {};
-  const isOwn = backup.archive === parts.own.nodeId || name === parts.own.name;
   const { missing, withdrawn } = await missingFiles(parts, state.files, later.withdrawals, signal);
   const required = await requiredRules(reader, selected, made);
   const refusals = new Map<string, string | undefined>();
@@ -118,7 +127,7 @@ async function prepare(
     const mismatch = mismatched.has(collection) ? mismatchMessage(collection) : undefined;
     refusals.set(collection, mismatch ?? (await prepareCollection(parts, collection, required)));
   }
-  return { missing, withdrawn, refusals, kept: isOwn ? kept : [] };
+  return { missing, withdrawn, refusals, kept: isOwn || isNamesake ? kept : [] };
 }
 
 function keptFiles(kept: readonly Withdrawal[]): Pick<RestoreProgress, "failed" | "message"> {

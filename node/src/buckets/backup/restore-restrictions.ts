@@ -8,13 +8,13 @@ import { copyConcurrently } from "../../archive/bucket/copy-concurrently.ts";
 import type { Edit, Withdrawal } from "../../archive/catalog/journal.ts";
 import { editKey } from "../../archive/catalog/journal-state.ts";
 import { keyOf } from "../../archive/catalog/superseded-lines.ts";
+import { kindsWhere } from "../../archive/edits/edit-states.ts";
 import { restrictedEdits } from "../../archive/edits/merge-edits.ts";
 import { CLOSED_RULES, isDeletedCollection } from "../../contract/collection-rules.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
-import { knownFacts, PAGE_WITHDRAWAL, withdrawalFact } from "./continuity.ts";
+import { knownFacts, withdrawalFact } from "./continuity.ts";
 import { BackupError } from "./errors.ts";
 import { editsIn } from "./journal-lines.ts";
-import { COLLECTION_RULES } from "./later-restrictions.ts";
 import { reportedMessage } from "./requests.ts";
 import { madeCollections, neededRules } from "./required-rules.ts";
 
@@ -27,14 +27,15 @@ export interface RestoreTarget {
   >;
 }
 
-/** Settings that describe or restrict content. Tokens, logins and logs belong to the archive that made the backup. */
-const RESTORED_KINDS: ReadonlySet<string> = new Set([
-  COLLECTION_RULES,
-  "collection-description",
-  PAGE_WITHDRAWAL,
-  "tags",
-  "capture-review",
-]);
+export interface RestoredEdits {
+  /** The final values of the backup. */
+  readonly restored: readonly Edit[];
+  /** Those of later backups, of which only the restrictions apply. */
+  readonly later: readonly Edit[];
+  /** Whether this archive made the backup. Peers, tokens and the like belong to the archive that did. */
+  readonly isOwn: boolean;
+}
+
 const PER_CALL = 1_000;
 
 /**
@@ -45,22 +46,24 @@ const PER_CALL = 1_000;
  */
 export async function restoreSettings(
   { journal, services }: RestoreTarget,
-  restored: readonly Edit[],
-  laterRules: readonly Edit[],
+  { restored, later, isOwn }: RestoredEdits,
 ): Promise<readonly CollectionConfig[]> {
-  const own = await editsIn(createReadStream(journal), RESTORED_KINDS);
+  const kinds = kindsWhere(({ liveRestore }) => (isOwn ? liveRestore !== "skipped" : liveRestore === "content"));
+  const addedKinds = kindsWhere(({ liveRestore }) => liveRestore === "content" || liveRestore === "settings");
+  const own = await editsIn(createReadStream(journal), kinds);
   const version = (edit: Edit): string => `${editKey(edit)} ${edit.editedAt} ${JSON.stringify(edit.value)}`;
   const seen = new Set(own.map(version));
   const keys = new Set(own.map(editKey));
-  const isUnseen = (edit: Edit) => RESTORED_KINDS.has(edit.kind) && edit.value !== null && !seen.has(version(edit));
+  const isUnseen = (edit: Edit) => kinds.has(edit.kind) && !seen.has(version(edit));
   // A restore deletes no file, so a collection that this archive has is closed instead.
   const filled = (await services.collections.totals()).keys();
   const live = new Set([...filled, ...services.collectionList.all().map(({ name }) => name)]);
   const withoutDeletion = (edit: Edit): Edit =>
     isDeletedCollection(edit.value) && live.has(edit.key) ? { ...edit, value: CLOSED_RULES } : edit;
-  const isAdded = (edit: Edit) => isUnseen(edit) && !keys.has(editKey(edit));
+  const isAdded = (edit: Edit) =>
+    isUnseen(edit) && addedKinds.has(edit.kind) && edit.value !== null && !keys.has(editKey(edit));
   const added = restored.filter(isAdded).map(withoutDeletion);
-  const unseen = [...restored, ...laterRules].filter(isUnseen).map(withoutDeletion);
+  const unseen = [...restored, ...later].filter(isUnseen).map(withoutDeletion);
   const changes = [...added, ...restrictedEdits([...own, ...added], unseen)];
   // Only the last value of each, so that no collection is open in between.
   const values = new Map(changes.map((edit) => [editKey(edit), edit]));

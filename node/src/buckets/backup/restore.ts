@@ -19,7 +19,7 @@ import { createFileBlobStore } from "../../archive/storage/file-blob-store.ts";
 import { storedRules } from "../../contract/collection-rules.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
-import { DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
+import { COLLECTIONS, DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { readIfExists } from "../../platform/files/durable-file.ts";
 import { syncFolder } from "../../platform/files/folder-sync.ts";
@@ -28,7 +28,7 @@ import { readBackups } from "./backup-reader.ts";
 import { filesFolder } from "./bucket-layout.ts";
 import { BackupError } from "./errors.ts";
 import { editsIn, heldFiles } from "./journal-lines.ts";
-import { COLLECTION_RULES, laterRestrictions } from "./later-restrictions.ts";
+import { laterRestrictions } from "./later-restrictions.ts";
 import { recordMissingFiles } from "./missing-files.ts";
 import { madeCollections, neededRules, requiredRules } from "./required-rules.ts";
 import { recordRestoredBackup } from "./restored-backup.ts";
@@ -63,10 +63,10 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
   logger.info({ archive: backup.archive, backupOf: backup.at }, "restoring a backup");
   const draft = `${journal}.restored`;
   await pipeline(bucket.read(backup.journal, signal), createWriteStream(draft, { flush: true }), { signal });
-  const { withdrawals, rules } = await laterRestrictions(reader, selected);
+  const { withdrawals, edits: later } = await laterRestrictions(reader, selected);
   await appendFile(draft, withdrawals, { flush: true });
   const { files, edits } = await finalState(createReadStream(draft));
-  const required = await requiredRules(reader, selected, madeCollections([...edits.values(), ...rules]));
+  const required = await requiredRules(reader, selected, madeCollections([...edits.values(), ...later]));
   checkConfigured(declared, new Set([...files.values()].map(({ collection }) => collection)), required);
   const blobs = createFileBlobStore({ dataDir, reserveBytes: limits.reserveBytes });
   await blobs.prepare();
@@ -83,7 +83,7 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
   await blobs.stop();
   await recordMissingFiles(dataDir, [...missing.keys()]);
   await appendFile(draft, defaultRulesLine(edits, required));
-  await keepOwnValues(dataDir, draft, [...rules, ...required.map(rulesEdit)]);
+  await keepOwnValues(dataDir, draft, [...later, ...required.map(rulesEdit)]);
   // The backup may be older than the use of an invitation.
   await rm(dataFiles(dataDir).invitationEpoch, { force: true });
   await recordRestoredBackup(dataDir, backup, await reader.summary(backup));
@@ -117,22 +117,29 @@ function defaultRulesLine(edits: ReadonlyMap<string, Edit>, required: readonly C
 
 function rulesEdit({ name, ...rules }: CollectionConfig): Edit {
   const value = storedRules(rules);
-  return { kind: COLLECTION_RULES, key: name, value, collection: name, author: "", editedAt: new Date().toISOString() };
+  return {
+    kind: COLLECTIONS.editKind,
+    key: name,
+    value,
+    collection: name,
+    author: "",
+    editedAt: new Date().toISOString(),
+  };
 }
 
 /**
  * Settings made before the restore take precedence over those in the backup, unless they are less strict.
  *
- * @param laterRules - of later backups, and of the former configuration
+ * @param later - of later backups, and of the former configuration
  */
-async function keepOwnValues(dataDir: string, draft: string, laterRules: readonly Edit[]): Promise<void> {
+async function keepOwnValues(dataDir: string, draft: string, later: readonly Edit[]): Promise<void> {
   const { journal, catalog } = dataFiles(dataDir);
   const edits = () => editsIn(createReadStream(draft), RESTRICTING_KINDS);
   const restored = new Map((await edits()).map((edit) => [editKey(edit), edit]));
   const own = (await readIfExists(journal)) ?? "";
   // Without a line that a crash left incomplete.
   await appendFile(draft, own.slice(0, own.lastIndexOf("\n") + 1));
-  const stricter = restrictedEdits(await edits(), [...restored.values(), ...laterRules]);
+  const stricter = restrictedEdits(await edits(), [...restored.values(), ...later]);
   await appendFile(draft, stricter.map((edit) => `${JSON.stringify(edit)}\n`).join(""), { flush: true });
   // Its values came from a different journal.
   for (const suffix of ["", "-wal", "-shm"]) await rm(`${catalog}${suffix}`, { force: true });

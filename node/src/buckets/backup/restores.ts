@@ -20,6 +20,7 @@ import { readRestoredBackup } from "./restored-backup.ts";
 export interface RestoresParts extends Pick<RestoreMissingParts, "services"> {
   readonly config: NodeConfig;
   readonly nodeId: () => string;
+  readonly ownIds: () => readonly string[];
   readonly requests: RequestSource;
   readonly logger: Logger;
   /** Resolves when the backup that is running, if any, has ended: it may delete old backups. */
@@ -157,7 +158,7 @@ export class Restores implements Component {
       const { restoreMissing } = await import("./restore-missing.ts");
       const { journal } = dataFiles(config.dataDir);
       const own = { nodeId: nodeId(), name: config.name, namespace: config.namespace };
-      const parts = { ...selection, from: folder, own, journal, services, onProgress };
+      const parts = { ...selection, from: folder, own, ownIds: this.#parts.ownIds(), journal, services, onProgress };
       const result = await restoreMissing(parts, signal);
       logger.info(result, "the backup is restored into the archive");
       this.#parts.onRestored();

@@ -1,129 +1,264 @@
-/** The only definition of the data folder's layout: every file and folder, and what it holds. */
+/** The only definition of the data folder's layout: every file and folder, what it holds, and how it survives. */
 import { join } from "node:path";
 import { SEED_LISTS_FOLDER, SETTINGS_FILE } from "../../contract/settings-files.ts";
+import { defineState, type Keep } from "../state/define-state.ts";
 
-export function dataFiles(dataDir: string) {
-  const at = (name: string) => join(dataDir, name);
-  return {
-    /** Held while a process works on the folder. */
-    lock: at("lock"),
-    /** The socket through which commands reach the running node. */
-    controlSocket: at("control.sock"),
+export const FILE_STATES = {
+  blobs: defineState({ file: "blobs/", keep: "replicated", contents: "the archive files, named by their SHA-256" }),
+  journal: defineState({
+    file: "journal.ndjson",
+    keep: "replicated",
+    contents: "the files of each collection, withdrawals, and [all values](#values-in-the-journal)",
+  }),
 
-    /** The stored files: see {@link blobPath}. */
-    blobs: at("blobs"),
-    /** Files being received; cleaned up at start. */
-    incoming: at("incoming"),
-    /** The ordered log of stored files. All indexes can be rebuilt from it and the blobs. */
-    journal: at("journal.ndjson"),
-    /** Changes made by commands while the node was stopped; the next start moves them into the journal. */
-    changes: at("changes.ndjson"),
-    catalog: at("catalog.db"),
-    /** Where earlier runs of the node ended, by which it recognises cursors from before a rollback. */
-    feedEpochs: at("feed-epochs.json"),
-    fullText: at("fulltext.db"),
-    /** Which pages and captures OpenSearch has, and texts that wait to be sent to it. */
-    openSearch: at("opensearch.db"),
-    /** The sites of each collection, derived from the catalog. */
-    sites: at("sites.db"),
-    /** MD5 and SHA-1 digests of files, for download tools that need them. */
-    checksums: at("checksums.db"),
+  savedSessions: defineState({ file: "saved-sessions.json", keep: "secret", contents: "logins for crawls" }),
+  proxyPasswords: defineState({
+    file: "proxy-passwords.json",
+    keep: "secret",
+    contents: "passwords for the seeds and proxies of crawls",
+  }),
+  notificationSecrets: defineState({
+    file: "notification-secrets.json",
+    keep: "secret",
+    contents: "webhook URLs and mail passwords",
+  }),
+  sourceSecrets: defineState({ file: "source-secrets.json", keep: "secret", contents: "queries of source URLs" }),
 
-    /** Partial resumable uploads. */
-    uploads: at("uploads"),
-    /** Parts of files that are being copied from peers. */
-    transfers: at("transfers"),
-    /** The files that policies want, and the cursors into peers' lists. */
-    wanted: at("sync.db"),
-    /** One folder per crawl: its frontier and the files being written. */
-    crawls: at("crawls"),
-    /** One file per copy from another archive: its progress, and what is left to do. */
-    archiveCopies: at("archive-copies"),
-    /** The passwords that users entered for the proxies of crawls, encrypted. */
-    proxyPasswords: at("proxy-passwords.json"),
-    /** Webhook URLs and mail passwords that users entered, encrypted. */
-    notificationSecrets: at("notification-secrets.json"),
-    /** Logins for crawls, encrypted. */
-    savedSessions: at("saved-sessions.json"),
-    /** Differences between replayed pages and what crawls recorded, with screenshots. */
-    comparisons: at("comparisons"),
-    /** Thumbnails of pages, one folder per collection. They can be made again. */
-    thumbnails: at("thumbnails"),
-    /** The profile of the browser that renders thumbnails, while it runs. */
-    thumbnailBrowser: at("thumbnail-browser"),
-    /** One file per source, listing the files already ingested. */
-    sources: at("sources"),
-    /** The files of sources with `inPlace`, and which archive files are in them. */
-    inPlace: at("in-place.db"),
-    /** The queries of source URLs that users entered, encrypted. */
-    sourceSecrets: at("source-secrets.json"),
-    /** One folder per source, with partial downloads. */
-    sourceParts: at("source-parts"),
-    /** Progress of offloading files to the bucket, and their prefix there. */
-    objectStore: at("object-store.json"),
-    /** The bucket and the role that the node last ran with, for commands on the stopped node. */
-    lastRun: at("last-run.json"),
-    /** Of a primary with a bucket: the current index snapshot. */
-    snapshot: at("snapshot.json"),
-    /** Objects that were verified for snapshots while their files are still on the volume. */
-    verifiedObjects: at("verified-objects.json"),
-    /** Of a read replica: exists while an index snapshot is being restored. */
-    restoringSnapshot: at("restoring-snapshot"),
-    /** Which generation of the data in Redis this member saw last, and since when. */
-    redis: at("redis.json"),
-    /** The time and result of the last backup. */
-    backup: at("backup.json"),
-    /** Result of the last restore that the federation document requested. */
-    restore: at("restore.json"),
-    /** The backup from which the volume was filled. */
-    restoredBackup: at("restored-backup.json"),
-    /** The last promotion that this member's journal was checked against. */
-    term: at("term.json"),
-    /** Journal lines that this member had and a promoted primary lacked, one file for each time. They were sent to the primary. */
-    diverged: at("diverged"),
-    /** Hashes of files that a restored backup listed but did not contain; deleted once all are present. */
-    lacking: at("lacking-files.txt"),
-    /** Hashes of missing and damaged files that are not repaired yet; deleted when there are none. */
-    damaged: at("damaged-files.txt"),
-    /**
-     * On a read replica: when it first caught up, and the files that the primary could not serve. On a primary that
-     * lost its volume: the files that no replica could serve.
-     */
-    replica: at("replica.json"),
-    /** When trusted peers last read the file lists of collections. */
-    listReaders: at("list-readers.json"),
-    /** The copy map: when each file was verified here, and the lists of the other holders. */
-    copyMap: at("copies.db"),
-    /** The last notification about the copies of each collection. */
-    copyAlerts: at("copy-alerts.json"),
-    /** What each watch has found, and what it has reported. */
-    watches: at("watches.db"),
-    /** The audit results of peers. */
-    audits: at("audits.json"),
-    peers: at("peers.json"),
-    ownRecord: at("peer-record.json"),
-    /** Identities that their owners revoked. */
-    revocations: at("revocations.json"),
-    /** Recent faults of peers that sent bad data. */
-    faults: at("peer-faults.json"),
-    /** A random value that open invitations depend on. Backups and read replicas do not have it. */
-    invitationEpoch: at("invitation-epoch"),
-    /** Former identities of peers, and their recovery keys. */
-    moves: at("moves.json"),
+  keys: defineState({ file: "keys/", keep: "identity", contents: "keys and certificate, if the node makes its own" }),
+  accessToken: defineState({
+    file: "access-token",
+    keep: "identity",
+    contents: "the access token, if the node makes its own",
+  }),
 
-    /** Copies of the current documents. Without an operator, these are the originals. */
-    trust: at("trust.json"),
-    federation: at("federation.json"),
-    /** Copy of the operator's settings document, without its credentials. */
-    settings: at(SETTINGS_FILE),
-    /** The seed lists that this document names. */
-    seedLists: at(SEED_LISTS_FOLDER),
-    /** Keys and token of a node without an operator. */
-    keys: at("keys"),
-    accessToken: at("access-token"),
-    /** Exists while a primary that lost its volume is restoring its files from a read replica. */
-    takingBack: at("taking-back"),
-  } as const;
+  changes: defineState({
+    file: "changes.ndjson",
+    keep: "volume",
+    contents: "what commands changed while no node ran, until the next start",
+  }),
+  trust: defineState({
+    file: "trust.json",
+    keep: "volume",
+    contents: "the trust mode and trusted CAs; under the operator, also its peers",
+  }),
+  federation: defineState({
+    file: "federation.json",
+    keep: "volume",
+    contents: "settings for discovery and search; under the operator, also its peers and policies",
+  }),
+  settings: defineState({
+    file: SETTINGS_FILE,
+    keep: "volume",
+    contents: "the entries from the operator, without credentials",
+  }),
+  seedLists: defineState({
+    file: `${SEED_LISTS_FOLDER}/`,
+    keep: "volume",
+    contents: "the seed lists of these entries",
+  }),
+  inPlace: defineState({
+    file: "in-place.db",
+    keep: "volume",
+    contents:
+      "where the [files in place](../guides/in-place.md) are; without it, they are missing until they are read again",
+  }),
+  moves: defineState({
+    file: "moves.json",
+    keep: "volume",
+    contents: "former identities of peers, and their recovery keys",
+  }),
+  revocations: defineState({
+    file: "revocations.json",
+    keep: "volume",
+    contents: "identities that their owners revoked",
+  }),
+
+  catalog: defineState({ file: "catalog.db", keep: "index", contents: "files, captures and current values" }),
+  fullText: defineState({ file: "fulltext.db", keep: "index", contents: "the full-text index" }),
+
+  openSearch: defineState({
+    file: "opensearch.db",
+    keep: "cache",
+    contents: "which pages OpenSearch has, and texts that wait to be sent to it",
+  }),
+  sites: defineState({
+    file: "sites.db",
+    keep: "cache",
+    contents: "the [sites of each collection](../guides/sites.md)",
+  }),
+  checksums: defineState({
+    file: "checksums.db",
+    keep: "cache",
+    contents: "MD5 and SHA-1 of [listed files](../guides/download.md#wasapi)",
+  }),
+  incoming: defineState({ file: "incoming/", keep: "cache", contents: "files that are being received" }),
+  uploads: defineState({
+    file: "uploads/",
+    keep: "cache",
+    contents: "[interrupted uploads](../guides/upload.md#large-files)",
+  }),
+  transfers: defineState({
+    file: "transfers/",
+    keep: "cache",
+    contents: "parts of files that are being copied from peers",
+  }),
+  wanted: defineState({
+    file: "sync.db",
+    keep: "cache",
+    contents: "files still to be copied, and copies that were made or freed",
+  }),
+  crawls: defineState({
+    file: "crawls/",
+    keep: "cache",
+    contents: "what each crawl has fetched and still has to fetch",
+  }),
+  archiveCopies: defineState({
+    file: "archive-copies/",
+    keep: "cache",
+    contents: "the progress of [copies from other archives](../guides/copy-from-other-archives.md)",
+  }),
+  comparisons: defineState({
+    file: "comparisons/",
+    keep: "cache",
+    contents: "[comparisons](../guides/check.md#comparison) of archived pages with what crawls saw",
+  }),
+  thumbnails: defineState({
+    file: "thumbnails/",
+    keep: "cache",
+    contents: "[thumbnails](../guides/thumbnails.md) of pages",
+  }),
+  thumbnailBrowser: defineState({
+    file: "thumbnail-browser/",
+    keep: "cache",
+    contents: "the profile of the browser that renders thumbnails",
+  }),
+  sources: defineState({ file: "sources/", keep: "cache", contents: "which files of each source were imported" }),
+  sourceParts: defineState({ file: "source-parts/", keep: "cache", contents: "partial downloads from sources" }),
+  objectStore: defineState({
+    file: "object-store.json",
+    keep: "cache",
+    contents: "which files are in the [bucket](../guides/buckets.md), and in which folder of it",
+  }),
+  snapshot: defineState({ file: "snapshot.json", keep: "cache", contents: "the current index snapshot in the bucket" }),
+  verifiedObjects: defineState({
+    file: "verified-objects.json",
+    keep: "cache",
+    contents: "objects that were verified for snapshots",
+  }),
+  listReaders: defineState({
+    file: "list-readers.json",
+    keep: "cache",
+    contents: "when trusted peers last read the lists of files",
+  }),
+  copyMap: defineState({
+    file: "copies.db",
+    keep: "cache",
+    contents: "when each file was verified, and the lists of other holders",
+  }),
+  copyAlerts: defineState({
+    file: "copy-alerts.json",
+    keep: "cache",
+    contents: "the last notification about the copies of each collection",
+  }),
+  watches: defineState({ file: "watches.db", keep: "cache", contents: "what each watch has found and reported" }),
+  audits: defineState({
+    file: "audits.json",
+    keep: "cache",
+    contents: "results of [audits](../guides/copies.md#audits)",
+  }),
+  peers: defineState({ file: "peers.json", keep: "cache", contents: "the peers that the node has seen" }),
+  ownRecord: defineState({
+    file: "peer-record.json",
+    keep: "cache",
+    contents: "what the node tells peers about itself",
+  }),
+  faults: defineState({ file: "peer-faults.json", keep: "cache", contents: "wrong files that peers sent lately" }),
+
+  lock: defineState({ file: "lock", keep: "member", contents: "held by the process that works on the folder" }),
+  controlSocket: defineState({
+    file: "control.sock",
+    keep: "member",
+    contents: "the socket for commands; only the node's own user may open it",
+  }),
+  reserve: defineState({ file: "reserve/", keep: "member", contents: "space that is released on a full disk" }),
+  feedEpochs: defineState({
+    file: "feed-epochs.json",
+    keep: "member",
+    contents: "where earlier runs ended, so that peers notice a return to an older copy",
+  }),
+  invitationEpoch: defineState({
+    file: "invitation-epoch",
+    keep: "member",
+    contents: "a random value; without it, open [invitations](../guides/invitations.md) are cancelled",
+  }),
+  lastRun: defineState({
+    file: "last-run.json",
+    keep: "member",
+    contents: "the bucket, the proxy and the role of the node, for commands while it is stopped",
+  }),
+  redis: defineState({
+    file: "redis.json",
+    keep: "member",
+    contents: "which generation of the data in Redis it saw last",
+  }),
+  backup: defineState({ file: "backup.json", keep: "member", contents: "the time and result of the last backup" }),
+  restore: defineState({ file: "restore.json", keep: "member", contents: "the result of the last requested restore" }),
+  restoredBackup: defineState({
+    file: "restored-backup.json",
+    keep: "member",
+    contents: "the backup from which the volume was filled",
+  }),
+  restoringSnapshot: defineState({
+    file: "restoring-snapshot",
+    keep: "member",
+    contents: "exists while a read replica restores an index snapshot",
+  }),
+  replica: defineState({
+    file: "replica.json",
+    keep: "member",
+    contents: "the progress of a read replica, and files that no other member could serve",
+  }),
+  takingBack: defineState({
+    file: "taking-back",
+    keep: "member",
+    contents: "exists while a primary recovers its files from a read replica",
+  }),
+  term: defineState({
+    file: "term.json",
+    keep: "member",
+    contents: "the last promotion that the journal was checked against",
+  }),
+  diverged: defineState({
+    file: "diverged/",
+    keep: "member",
+    contents: "journal lines that were handed over after a promotion",
+  }),
+  lacking: defineState({
+    file: "lacking-files.txt",
+    keep: "member",
+    contents: "files that a restored backup lists but does not contain",
+  }),
+  damaged: defineState({
+    file: "damaged-files.txt",
+    keep: "member",
+    contents: "[damaged files](../guides/troubleshooting.md#damaged-files) that are not repaired yet",
+  }),
+};
+
+type DataFiles = { readonly [Name in keyof typeof FILE_STATES]: string };
+
+export function dataFiles(dataDir: string): DataFiles {
+  const paths = Object.entries(FILE_STATES).map(([name, { file }]) => [name, pathIn(dataDir, file)]);
+  return Object.fromEntries(paths) as DataFiles;
+}
+
+/** The paths of all entries that survive in this way. */
+export function filesKeptAs(dataDir: string, keep: Keep): readonly string[] {
+  return Object.values(FILE_STATES).flatMap((state) => (state.keep === keep ? pathIn(dataDir, state.file) : []));
+}
+
+function pathIn(dataDir: string, file: string): string {
+  return join(dataDir, file.endsWith("/") ? file.slice(0, -1) : file);
 }
 
 /** The folder below `blobs` that holds the stored files. */

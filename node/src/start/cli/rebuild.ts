@@ -14,7 +14,7 @@ import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { acceptEntries } from "../../contract/settings/accept-entries.ts";
 import { COLLECTIONS, DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
 import { type LoadedConfig, loadConfig } from "../../platform/config/config.ts";
-import { dataFiles } from "../../platform/config/data-files.ts";
+import { dataFiles, filesKeptAs } from "../../platform/config/data-files.ts";
 import { StartError } from "../../platform/config/errors.ts";
 import { NodeState } from "../../platform/lifecycle/node-state.ts";
 import { createLogger } from "../../platform/observability/logging.ts";
@@ -39,8 +39,8 @@ export async function rebuild(options: Input<"rebuild">): Promise<number> {
   useOutgoingConfig(config.outgoing);
   await checkCollection(loaded, options.adopt);
   using _lock = lockDataFolder(config.dataDir);
-  const { catalog, fullText, journal } = dataFiles(config.dataDir);
-  const indexes = [catalog, fullText];
+  const { catalog, journal } = dataFiles(config.dataDir);
+  const indexes = filesKeptAs(config.dataDir, "index");
   for (const file of indexes) await setAside(file);
   const { left, missing } = await fill(loaded, { catalog: `${catalog}${FORMER}`, journal }, options.adopt);
   for (const file of indexes) await removeFormer(file);
@@ -81,7 +81,7 @@ async function fill(
     const isDeleted = deletedEdits(former.journal);
     for (const edit of catalog.edits()) {
       const isLost = !isDeleted(edit) && (await archive.services.edits.get(edit.kind, edit.key)) === undefined;
-      if (isLost) await archive.services.edits.write(edit);
+      if (isLost) await archive.services.edits.writeReturned([edit]);
     }
     const adoption = await archive.adopt({ entriesOf: (hash) => catalog.entriesOf(hash), fallback }, never);
     await archive.searchable(never);

@@ -1,0 +1,227 @@
+/** Declares every kind of journal edit. An edit of another kind cannot be written. */
+import { defineState, type EditState } from "../../platform/state/define-state.ts";
+import {
+  closedInvitation,
+  latestRecipients,
+  latestWins,
+  partsStay,
+  permanenceWins,
+  presenceWins,
+  removalWins,
+  silenceWins,
+  stricterCollection,
+  stricterMirror,
+  stricterMirrorState,
+  stricterParticipation,
+  stricterPeer,
+  stricterRelay,
+  stricterWithdrawal,
+  suspensionWins,
+} from "./merges.ts";
+
+export const EDIT_STATES: readonly EditState[] = [
+  // Collections and their content.
+  defineState({
+    kind: "collection",
+    merge: stricterCollection,
+    liveRestore: "content",
+    contents: "collections of users, with their rules",
+  }),
+  defineState({
+    kind: "collection-description",
+    merge: silenceWins,
+    liveRestore: "content",
+    contents: "titles and descriptions",
+  }),
+  defineState({
+    kind: "collection-image",
+    merge: latestWins,
+    liveRestore: "skipped",
+    contents: "images of collections and of the archive",
+  }),
+  defineState({
+    kind: "collection-image-chunk",
+    merge: latestWins,
+    liveRestore: "skipped",
+    contents: "the bytes of these images",
+  }),
+  defineState({
+    kind: "withdrawn-page",
+    merge: stricterWithdrawal,
+    liveRestore: "content",
+    mustContinue: true,
+    contents: "withdrawn pages",
+  }),
+  defineState({ kind: "tags", merge: latestWins, liveRestore: "content", contents: "tags" }),
+  defineState({ kind: "capture-review", merge: latestWins, liveRestore: "content", contents: "reviews of captures" }),
+  defineState({ kind: "site", merge: latestWins, liveRestore: "settings", contents: "notes on sites" }),
+  defineState({
+    kind: "appearance",
+    merge: latestWins,
+    liveRestore: "skipped",
+    contents: "the appearance of the archive",
+  }),
+
+  // Users.
+  defineState({
+    kind: "token",
+    merge: removalWins,
+    liveRestore: "restrictions",
+    contents: "personal tokens, as hashes",
+  }),
+  defineState({ kind: "login-role", merge: removalWins, liveRestore: "restrictions", contents: "roles of groups" }),
+  defineState({
+    kind: "ended-login",
+    merge: { ...presenceWins, isDated: true },
+    liveRestore: "restrictions",
+    contents: "logins that were ended early",
+  }),
+  defineState({
+    kind: "allowance",
+    merge: removalWins,
+    liveRestore: "restrictions",
+    contents: "what entries of users may use; has no effect in the journal",
+  }),
+  defineState({ kind: "change", merge: latestWins, liveRestore: "skipped", contents: "the audit log" }),
+  defineState({
+    kind: "notification",
+    merge: latestRecipients,
+    liveRestore: "settings",
+    contents: "notification channels",
+  }),
+  defineState({ kind: "watch", merge: removalWins, liveRestore: "settings", contents: "watches" }),
+
+  // Collecting.
+  defineState({ kind: "source", merge: latestWins, liveRestore: "settings", contents: "sources" }),
+  defineState({
+    kind: "crawl-definition",
+    merge: latestWins,
+    liveRestore: "skipped",
+    contents: "the settings of crawls",
+  }),
+  defineState({ kind: "crawl", merge: latestWins, liveRestore: "skipped", contents: "the state of each crawl" }),
+  defineState({ kind: "crawl-run", merge: latestWins, liveRestore: "skipped", contents: "earlier runs of crawls" }),
+  defineState({
+    kind: "participation",
+    merge: stricterParticipation,
+    liveRestore: "restrictions",
+    contents: "participations in campaigns",
+  }),
+  defineState({ kind: "campaign", merge: latestWins, liveRestore: "skipped", contents: "definitions of campaigns" }),
+  defineState({
+    kind: "campaign-part",
+    merge: partsStay,
+    liveRestore: "skipped",
+    contents: "their seeds and approvals",
+  }),
+  defineState({
+    kind: "campaign-report",
+    merge: latestWins,
+    liveRestore: "skipped",
+    contents: "reports of participants",
+  }),
+
+  // Peers.
+  defineState({ kind: "peer", merge: stricterPeer, liveRestore: "settings", contents: "peers" }),
+  defineState({ kind: "peer-block", merge: presenceWins, liveRestore: "restrictions", contents: "blocks of peers" }),
+  defineState({ kind: "peer-name", merge: latestWins, liveRestore: "settings", contents: "local names of peers" }),
+  defineState({
+    kind: "invitation",
+    merge: closedInvitation,
+    liveRestore: "restrictions",
+    contents: "issued invitations",
+  }),
+  defineState({
+    kind: "invited-peer",
+    merge: removalWins,
+    liveRestore: "settings",
+    contents: "which peers came by invitation",
+  }),
+  defineState({
+    kind: "other-archive",
+    merge: suspensionWins,
+    liveRestore: "settings",
+    contents: "archives that run other software",
+  }),
+  defineState({
+    kind: "relay",
+    merge: stricterRelay,
+    liveRestore: "restrictions",
+    contents: "whether the archive relays",
+  }),
+  defineState({
+    kind: "withdrawal-request",
+    merge: latestWins,
+    liveRestore: "settings",
+    contents: "withdrawal requests of peers",
+  }),
+  defineState({
+    kind: "sent-withdrawal-request",
+    merge: latestWins,
+    liveRestore: "skipped",
+    contents: "withdrawal requests to peers",
+  }),
+
+  // Copies and mirrors.
+  defineState({ kind: "policy", merge: suspensionWins, liveRestore: "restrictions", contents: "policies" }),
+  defineState({
+    kind: "freed-copy",
+    merge: permanenceWins,
+    liveRestore: "restrictions",
+    contents: "which withdrawals only freed a copy",
+  }),
+  defineState({ kind: "mirror", merge: stricterMirror, liveRestore: "restrictions", contents: "mirrors" }),
+  defineState({
+    kind: "mirror-state",
+    merge: stricterMirrorState,
+    liveRestore: "restrictions",
+    contents: "the rules in force for each mirror",
+  }),
+  defineState({
+    kind: "mirror-rules-chunk",
+    merge: latestWins,
+    liveRestore: "skipped",
+    contents: "long rules of mirrors",
+  }),
+  defineState({
+    kind: "mirror-reopening",
+    merge: removalWins,
+    liveRestore: "restrictions",
+    contents: "ends of withdrawals that wait for consent",
+  }),
+  defineState({
+    kind: "collection-record",
+    merge: partsStay,
+    liveRestore: "skipped",
+    contents: "signed records of collections",
+  }),
+  defineState({
+    kind: "collection-record-part",
+    merge: partsStay,
+    liveRestore: "skipped",
+    contents: "their blocks and images",
+  }),
+  defineState({
+    kind: "collection-record-version",
+    merge: latestWins,
+    liveRestore: "skipped",
+    contents: "the versions that this archive has signed",
+  }),
+  defineState({
+    kind: "collection-restore",
+    merge: latestWins,
+    liveRestore: "skipped",
+    contents: "the progress of a rebuild from mirrors",
+  }),
+];
+
+const BY_KIND: ReadonlyMap<string, EditState> = new Map(EDIT_STATES.map((state) => [state.kind, state]));
+
+/** @returns `undefined` for a kind that only a newer release knows */
+export function editStateOf(kind: string): EditState | undefined {
+  return BY_KIND.get(kind);
+}
+
+export function kindsWhere(matches: (state: EditState) => boolean): ReadonlySet<string> {
+  return new Set(EDIT_STATES.filter(matches).map(({ kind }) => kind));
+}

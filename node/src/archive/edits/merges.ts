@@ -1,0 +1,181 @@
+/**
+ * The ways in which two values of a kind are merged. The stricter value wins, whatever its time, because the author of
+ * the other one did not see what it would reveal. Pure.
+ */
+import { isDeepStrictEqual } from "node:util";
+import {
+  CLOSED_RULES,
+  fromStoredRules,
+  isDeletedCollection,
+  storedRules,
+  tightened,
+} from "../../contract/collection-rules.ts";
+import { membersOf } from "../../contract/settings/accept-entries.ts";
+import { DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
+import type { Members } from "../../contract/settings/entry-kind.ts";
+import type { Merge } from "../../platform/state/define-state.ts";
+
+type Restrict = NonNullable<Merge["restrict"]>;
+/** By the name of a member. An absent member is `undefined`. */
+type MemberMerges = Readonly<Record<string, Restrict>>;
+
+export const latestWins: Merge = { description: "" };
+
+/** For chunks and blocks: the record of one history can need those that the other has deleted. */
+export const partsStay: Merge = { description: "", ignoresRemoval: true };
+
+export const presenceWins: Merge = { description: "every entry", restrict: (preferred, other) => preferred ?? other };
+
+export const removalWins: Merge = permission("removals", {});
+
+export const suspensionWins: Merge = permission("removals and suspensions", { suspend: strictValue(true) });
+
+export const permanenceWins: Merge = { description: "permanent withdrawals", restrict: strictValue(false) };
+
+export const stricterCollection: Merge = {
+  description: "deletions, the stricter rules, and the removal of custodians and holders",
+  restrict: (preferred, other) => {
+    if (isDeletedCollection(preferred)) return preferred;
+    if (isDeletedCollection(other)) return other;
+    const [own, others] = [fromStoredRules(preferred), fromStoredRules(other)];
+    // Rules that this version cannot read hide the collection.
+    if (own === undefined) return preferred;
+    if (others === undefined) return other;
+    const merged = tightened(own, others);
+    return merged === undefined ? preferred : storedRules(merged);
+  },
+};
+
+export const silenceWins: Merge = {
+  description: "that readers are not told of hidden captures",
+  restrict: (preferred, other) =>
+    membersOf(other)["isSilent"] === true ? { ...membersOf(preferred ?? other), isSilent: true } : preferred,
+};
+
+export const stricterWithdrawal: Merge = {
+  description: "every withdrawal, and that readers are not told of it",
+  restrict: (preferred, other, later) =>
+    mergeMembers({ tellReaders: strictValue(false) }, preferred ?? other, other, later),
+};
+
+export const stricterPeer: Merge = {
+  description: "blocks, removals, suspensions, and the latest pins and conditions of trust",
+  restrict: (preferred, other, later) => {
+    if (preferred === null || other === null) {
+      return [preferred, other].find((entry) => membersOf(entry)["blocked"] === true) ?? null;
+    }
+    const flags = { blocked: strictValue(true), suspend: strictValue(true) };
+    return mergeMembers({ ...flags, pins: latestSet, roles: latestSet, trust: stricterTrust }, preferred, other, later);
+  },
+};
+
+export const closedInvitation: Merge = permission("uses and revocations", { used: latestSet, revokedMs: latestSet });
+
+export const stricterRelay: Merge = permission("that it is switched off", { enabled: strictValue(false) });
+
+export const stricterMirror: Merge = permission("removals, suspensions, the stricter rules, and the end of a consent", {
+  suspend: strictValue(true),
+  rules: stricterLocalRules,
+  consent: commonConsent,
+});
+
+export const stricterParticipation: Merge = permission("removals, suspensions, and the end of an approval", {
+  suspend: strictValue(true),
+  acceptChanges: (preferred, other) => (preferred === true ? other : preferred),
+  networks: commonItems,
+});
+
+/** A recipient who was replaced must get no more messages. */
+export const latestRecipients: Merge = {
+  description: "removals, and the latest recipients",
+  restrict: (preferred, other, later) => (preferred === null || other === null ? null : later),
+};
+
+/** What is lifted here waits for the holder's consent again. */
+export const stricterMirrorState: Merge = {
+  description: "the stricter rules, the removal of custodians and holders, and the latest version",
+  restrict: (preferred, other, later) => {
+    if (!isRecord(preferred) || !isRecord(other)) return preferred;
+    const isSameOwner = preferred["owner"] === other["owner"] && preferred["collection"] === other["collection"];
+    const merges: MemberMerges = {
+      // Without it, all the owner's withdrawals are applied again, also to the files of the other history.
+      feedHead: (own, others) => (own === others ? own : undefined),
+      localRules: stricterLocalRules,
+      // An older record would lift the restrictions again where the holder has consented in advance.
+      ...(isSameOwner && { version: latestSet, signer: latestSet, movedTo: latestSet, holders: latestSet }),
+    };
+    const state = membersOf(mergeMembers(merges, preferred, other, later));
+    if (later !== preferred && preferred["rulesHash"] !== other["rulesHash"]) {
+      // Long rules are in other edits, so they cannot be compared here.
+      const { rulesHash: _outdated, ...rest } = state;
+      return { ...rest, rules: CLOSED_RULES, custodians: [] };
+    }
+    return withStricterOwnerRules(state, other);
+  },
+};
+
+function withStricterOwnerRules(state: Members, other: Members): Members {
+  const [own, others] = [state, other].map(({ rules, custodians }) =>
+    fromStoredRules(isRecord(rules) ? { ...rules, custodians } : undefined),
+  );
+  const merged = own && others && tightened(own, others);
+  if (merged === undefined) return state;
+  const { custodians = [], ...rules } = merged;
+  return { ...state, rules, custodians };
+}
+
+/** For values that allow something: their removal wins, and so do the stricter of these members. */
+function permission(description: string, merges: MemberMerges): Merge {
+  return {
+    description,
+    restrict: (preferred, other, later) => (other === null ? null : mergeMembers(merges, preferred, other, later)),
+  };
+}
+
+function mergeMembers(merges: MemberMerges, preferred: unknown, other: unknown, later: unknown): unknown {
+  if (!isRecord(preferred) || !isRecord(other)) return preferred;
+  const merged = new Map(Object.entries(preferred));
+  for (const [name, restrict] of Object.entries(merges)) {
+    const value = restrict(preferred[name], other[name], membersOf(later)[name]);
+    if (value === undefined) merged.delete(name);
+    else merged.set(name, value);
+  }
+  return Object.fromEntries(merged);
+}
+
+function strictValue(strict: boolean): Restrict {
+  return (preferred, other) => (other === strict ? strict : preferred);
+}
+
+/** For conditions that cannot be compared. */
+function latestSet(preferred: unknown, other: unknown, later: unknown): unknown {
+  return later ?? preferred ?? other;
+}
+
+/** A peer with an empty list is not trusted. */
+function stricterTrust(preferred: unknown, other: unknown, later: unknown): unknown {
+  return [preferred, other].find((trust) => isDeepStrictEqual(trust, [])) ?? latestSet(preferred, other, later);
+}
+
+function commonItems(preferred: unknown, other: unknown): unknown {
+  if (!Array.isArray(preferred)) return preferred;
+  return preferred.filter((item) => Array.isArray(other) && other.includes(item));
+}
+
+function commonConsent(preferred: unknown, other: unknown): unknown {
+  if (!isRecord(preferred)) return preferred;
+  const kept = Object.entries(preferred).filter(([name, value]) => value !== true || membersOf(other)[name] === true);
+  return Object.fromEntries(kept);
+}
+
+/** The rules that a holder adds to a mirror. They may lack members. */
+function stricterLocalRules(preferred: unknown, other: unknown): unknown {
+  if (!isRecord(preferred) || !isRecord(other)) return preferred ?? other;
+  const [own, others] = [preferred, other].map((rules) => fromStoredRules({ ...DEFAULT_COLLECTION, ...rules }));
+  if (own === undefined || others === undefined) return CLOSED_RULES;
+  return tightened(own, others) ?? preferred;
+}
+
+function isRecord(value: unknown): value is Members {
+  return typeof value === "object" && value !== null;
+}

@@ -1,0 +1,70 @@
+/**
+ * Every kind of journal edit, every kind of secret and every path of the data folder declares how it survives.
+ * Promotion, backups, restores and the reference page of the data folder derive from these declarations.
+ */
+
+/** What applies when two histories of an archive meet: after a forced promotion, or in a restore. */
+export interface Merge {
+  /** For the reference page. */
+  readonly description: string;
+  /**
+   * Adds the restrictions of the other value to the preferred one. Absent if values restrict nothing. A promotion
+   * prefers the later value, and a restore that of the archive, or else of the selected backup.
+   *
+   * Values may be of any release. They are `null` if they were removed or never set.
+   *
+   * @param later - whichever of the two was set later
+   */
+  readonly restrict?: (preferred: unknown, other: unknown, later: unknown) => unknown;
+  /** A former primary cannot remove a value. */
+  readonly ignoresRemoval?: boolean;
+  /** The time of an edit has a meaning, so the later of two equal values applies. */
+  readonly isDated?: boolean;
+}
+
+/**
+ * What a restore into a running archive takes from the backup. The feature must follow changes of the kind, as with
+ * `edits.cached`, unless it is `skipped`.
+ *
+ * - `content`: restrictions, and values that the archive never had, from a backup of any archive
+ * - `settings`: the same, from the archive's own backups
+ * - `restrictions`: only restrictions, from the archive's own backups
+ */
+export type LiveRestore = "content" | "settings" | "restrictions" | "skipped";
+
+interface Described {
+  /** Markdown for the reference page. */
+  readonly contents: string;
+}
+
+/** A kind of journal edit. Read replicas and backups have all of them. */
+export interface EditState extends Described {
+  readonly kind: string;
+  readonly merge: Merge;
+  readonly liveRestore: LiveRestore;
+  /** An archive that never had one of a backup's values does not continue that backup. */
+  readonly mustContinue?: boolean;
+}
+
+/** The meanings of `keep`, as the reference page gives them. */
+export const KEEPS = {
+  replicated: "Read replicas and backups have these.",
+  secret: "Read replicas and backups have these secrets in encrypted form. The key is in no backup.",
+  identity: "No backup has these. The exported identity or the operator replaces them.",
+  volume: "Only this volume has these, unless the operator delivers them. Include them in a copy of the folder.",
+  index: "These are rebuilt from the journal and the files whenever the journal is replaced.",
+  cache: "Without these, the node learns or computes their contents again, or repeats some work.",
+  member: "These describe one volume or process, and must not move to another.",
+} as const;
+export type Keep = keyof typeof KEEPS;
+
+/** An entry of the data folder. */
+export interface FileState extends Described {
+  /** The name of a folder ends with a slash. */
+  readonly file: string;
+  readonly keep: Keep;
+}
+
+export function defineState<const S extends EditState | FileState>(state: S): S {
+  return state;
+}

@@ -1,0 +1,66 @@
+/** The reference page of the data folder, from the declarations of state. Pure. */
+import { EDIT_STATES } from "../../node/src/archive/edits/edit-states.ts";
+import { FILE_STATES } from "../../node/src/platform/config/data-files.ts";
+import { KEEPS, type Keep, type LiveRestore } from "../../node/src/platform/state/define-state.ts";
+import { code, GENERATED, page, table } from "./markdown.ts";
+
+const HEADINGS: Readonly<Record<Keep, string>> = {
+  replicated: "Files and journal",
+  secret: "Secrets",
+  identity: "Identity",
+  volume: "Local settings",
+  index: "Indexes",
+  cache: "Caches and progress",
+  member: "State of one member",
+};
+
+const LIVE_RESTORES: Readonly<Record<LiveRestore, string>> = {
+  content: "added from any backup",
+  settings: "added from its own backups",
+  restrictions: "restrictions of its own backups",
+  skipped: "not restored",
+};
+
+const INTRODUCTION = `
+A node stores all its state in its data folder (\`--data\`, in pods \`/var/lib/archive-node\`). Outside of it, it writes only
+a compile cache for faster starts, to \`~/.cache/archive-operator/compiled\` if that is writable. For what to back up, see
+[Back up and restore](../guides/backup.md#copy-the-data-folder).`;
+
+const JOURNAL = `
+## Values in the journal
+
+A promoted replica and an archive that is restored into an empty folder have all of these values. When a former primary
+returns, the later of two values applies. A restore of an older backup returns to the older values. The third column
+lists what is kept in both cases, whichever side has it. The last column describes a
+[restore into an existing archive](../guides/backup.md#restore-into-an-existing-archive).`;
+
+const REQUIREMENTS = `
+## Requirements of the volume
+
+SQLite needs locks and shared memory maps, so NFS without locks does not work. Hard links are not needed, so FAT and SMB
+work. Only one node can use a folder. A second one exits with code 3, and so does a node whose version is older than the
+indexes in the folder.`;
+
+export function dataFolderPage(): string {
+  const kinds = EDIT_STATES.map(({ kind, contents, merge, liveRestore }) => [
+    code(kind),
+    contents,
+    merge.description,
+    LIVE_RESTORES[liveRestore],
+  ]);
+  return page(
+    "# The data folder",
+    GENERATED,
+    INTRODUCTION,
+    ...(Object.keys(KEEPS) as readonly Keep[]).map(filesSection),
+    JOURNAL,
+    table(["kind", "contents", "always kept", "in an existing archive"], kinds),
+    REQUIREMENTS,
+  );
+}
+
+function filesSection(keep: Keep): string {
+  const states = Object.values(FILE_STATES).filter((state) => state.keep === keep);
+  const rows = states.map(({ file, contents }) => [code(file), contents]);
+  return page(`## ${HEADINGS[keep]}`, KEEPS[keep], table(["path", "contents"], rows));
+}
