@@ -12,7 +12,7 @@ export type ReplayErrorCode = keyof ReplayErrorDetails;
 
 const MESSAGES: { readonly [C in ReplayErrorCode]: (details: ReplayErrorDetails[C]) => string } = {
   ORIGINAL_MISSING: ({ url, timestamp }) =>
-    `the capture of ${timestamp} is a revisit, and the capture of ${url} that it refers to is not in the archive`,
+    `the capture of ${url} at ${timestamp} is a revisit, and the capture that it refers to is not in the archive`,
   HELD_ELSEWHERE: ({ collection, timestamp }) =>
     `${collection} has only the index of the capture of ${timestamp}, and no archive that holds it has sent it`,
 };

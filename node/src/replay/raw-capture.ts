@@ -182,9 +182,9 @@ async function originalOf(
     const found = await nearest(deps.captures, scope, { ...wanted, fits }, signal);
     if (found !== undefined) return openRecord(await deps.open(found.hash), found, signal);
   }
-  const { capture, record } = revisit;
-  const url = fieldOf(record.headers, "warc-refers-to-target-uri") ?? capture.url;
-  throw new ReplayError("ORIGINAL_MISSING", { url, timestamp: capture.timestamp });
+  // The URL that the record refers to may be hidden.
+  const { url, timestamp } = revisit.capture;
+  throw new ReplayError("ORIGINAL_MISSING", { url, timestamp });
 }
 
 interface Revisit {

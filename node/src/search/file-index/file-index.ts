@@ -1,11 +1,12 @@
 /** Cuts a page for an index-only mirror from the captures of a stored file. A thread extracts their texts. */
+import { surt } from "../../archive/captures/surt.ts";
 import { type AccessScope, isVisible } from "../../archive/catalog/access.ts";
 import type { CaptureIndex } from "../../archive/catalog/capture-index.ts";
 import type { StoredCapture } from "../../archive/catalog/stored-capture.ts";
 import type { LocationSettings } from "../../archive/locations/file-locations.ts";
 import type { FileIndexService } from "../../archive/services/file-index.ts";
 import { ThreadPool } from "../../platform/threads/thread-pool.ts";
-import { FILE_INDEX } from "../../protocol/file-index.ts";
+import { FILE_INDEX, type IndexedCapture } from "../../protocol/file-index.ts";
 import { type Described, type DescribeInput, TolerantDescriber } from "./tolerant-describer.ts";
 
 export interface FileIndexOptions {
@@ -24,6 +25,8 @@ export interface FileIndexParts extends FileIndexOptions {
   /** `undefined` unless the collection is public. */
   readonly publicScopeOf: (collection: string) => AccessScope | undefined;
 }
+
+type Shows = (capture: Pick<StoredCapture, "urlkey" | "timestamp">) => boolean;
 
 /** Longer than the limit for one document. */
 const LIMIT_MS = 150_000;
@@ -67,7 +70,7 @@ export class FileIndex implements FileIndexService {
     const shows = this.#showsIn(collection);
     const sent = shown.slice(0, described.length).flatMap((row, at) => (shows(row) ? [described[at]] : []));
     return {
-      captures: sent.filter((capture) => capture !== undefined),
+      captures: sent.filter((capture) => capture !== undefined).map((capture) => withoutHiddenOriginal(capture, shows)),
       partial: sent.length < passed,
       ...(from + passed < blob.captures && passed > 0 && { next: from + passed }),
     };
@@ -77,8 +80,14 @@ export class FileIndex implements FileIndexService {
     return this.#threads.close();
   }
 
-  #showsIn(collection: string): (capture: StoredCapture) => boolean {
+  #showsIn(collection: string): Shows {
     const scope = this.#parts.publicScopeOf(collection);
     return (capture) => scope !== undefined && isVisible(scope, capture);
   }
+}
+
+/** A visible revisit may name a hidden address. */
+function withoutHiddenOriginal(capture: IndexedCapture, shows: Shows): IndexedCapture {
+  const { refers_to: url, ...others } = capture;
+  return url === undefined || shows({ urlkey: surt(url), timestamp: capture.timestamp }) ? capture : others;
 }
