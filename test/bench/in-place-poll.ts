@@ -39,7 +39,14 @@ export async function run(): Promise<void> {
   const rows: (string | number)[][] = [];
   const measure = async (name: string, isThorough: boolean): Promise<void> => {
     const [beganMs, usage] = [performance.now(), process.cpuUsage()];
-    await scan({ file: files.file, source: known.id, site, collection: "default", isThorough });
+    await scan({
+      file: files.file,
+      source: known.id,
+      site,
+      collection: "default",
+      isThorough,
+      progress: new Int32Array(1),
+    });
     const { user, system } = process.cpuUsage(usage);
     rows.push([name, (user + system) / 1e6, (performance.now() - beganMs) / 1e3, known.totals.pending.files]);
   };

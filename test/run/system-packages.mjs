@@ -9,6 +9,7 @@ import { PlainError } from "./steps.mjs";
  * also start one on this machine.
  */
 const PACKAGES = [
+  "bindfs",
   "gcc",
   "libc6-dev",
   "debian-archive-keyring",

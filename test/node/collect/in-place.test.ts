@@ -296,3 +296,19 @@ test("a node that has only the journal keeps out a withdrawn file that has grown
   expect(await node.archive.cdx(urlOf("open1"))).toHaveLength(1);
   expect([await statusOf("open3"), await statusOf("namesake"), await statusOf("b1")]).toEqual([200, 200, 200]);
 });
+
+test("a file that moves to a recycle bin counts as deleted until it is put back", async () => {
+  await put({
+    "bin/a.warc.gz": warc("binned"),
+    "bin/b.warc.gz": warc("stays"),
+    "bin/#recycle/c.warc.gz": warc("junk"),
+  });
+  await add("bin");
+  expect(await statusOf("junk")).toBe(404);
+  await rename(at("bin/a.warc.gz"), at("bin/#recycle/a.warc.gz"));
+  expect((await node.check("bin")).inPlace).toMatchObject({ files: 1, missingFiles: 1 });
+  expect(await statusOf("binned")).not.toBe(200);
+  await rename(at("bin/#recycle/a.warc.gz"), at("bin/a.warc.gz"));
+  await node.check("bin");
+  await waitUntil("the file to be served", async () => (await statusOf("binned")) === 200, SOON);
+});

@@ -1,4 +1,5 @@
 /** HTTP requests of sources. Redirects are followed, and credentials are sent only to permitted hosts. */
+
 import type { Readable } from "node:stream";
 import { fieldOf } from "../../contract/header-field.ts";
 import {
@@ -11,6 +12,7 @@ import {
 import { publicSuffixes } from "../../protocol/public-suffixes.ts";
 import type { HeaderField } from "../warc/record.ts";
 import { SourceError } from "./errors.ts";
+import { SilentServers } from "./silent-servers.ts";
 
 const MAX_REDIRECTS = 5;
 const RANGE_NOT_SATISFIABLE = 416;
@@ -38,6 +40,7 @@ export class Downloads implements AsyncDisposable {
   readonly #client: WebClient;
   readonly #authorization: () => Promise<string | undefined>;
   readonly #domains: ReadonlySet<string>;
+  readonly #servers = new SilentServers();
 
   /** @param named - URLs that a user specified. Credentials are sent to hosts of their domains, by HTTPS only. */
   constructor(named: readonly string[], { isNamed, authorization = async () => undefined }: DownloadOptions = {}) {
@@ -83,7 +86,8 @@ export class Downloads implements AsyncDisposable {
   ): Promise<Downloaded> {
     let at = url;
     for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects += 1) {
-      const response = await this.#client.request(method, at, { ...(await this.#headers(at)), ...fields }, signal);
+      const sent = { ...(await this.#headers(at)), ...fields };
+      const response = await this.#servers.ask(at, () => this.#client.request(method, at, sent, signal));
       const headers = headersOf(response);
       if (response.status < 300) return { headers, body: response.body };
       await response.body.dump();

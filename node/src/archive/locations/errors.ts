@@ -28,3 +28,10 @@ const MESSAGES: { readonly [C in SourceErrorCode]: (details: SourceErrorDetails[
 
 export const SourceError = errorKind<SourceErrorDetails>("SourceError", MESSAGES);
 export type SourceError<C extends SourceErrorCode = SourceErrorCode> = CodedErrorOf<SourceErrorDetails, C>;
+
+/** The reason of `UNREACHABLE` for a location that hangs. */
+export const NOT_RESPONDING = "its server does not respond";
+
+export function isNotResponding(error: unknown): boolean {
+  return error instanceof SourceError && error.code === "UNREACHABLE" && error.details.reason === NOT_RESPONDING;
+}

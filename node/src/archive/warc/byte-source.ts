@@ -37,7 +37,7 @@ export async function openFileSource(path: string): Promise<FileSource> {
 }
 
 /** Closing the source closes the handle. */
-export function fileSource(path: string, handle: FileHandle, size: number): FileSource & Required<ByteSource> {
+function fileSource(path: string, handle: FileHandle, size: number): FileSource & Required<ByteSource> {
   return {
     path,
     size,

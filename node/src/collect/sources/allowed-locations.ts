@@ -1,6 +1,7 @@
 /** Restricts the sources of users to what the configuration allows. */
-import { realpath } from "node:fs/promises";
+
 import { SourceError } from "../../archive/locations/errors.ts";
+import { callFolder } from "../../archive/locations/folders/folder-access.ts";
 import { type Allowance, allowsSite } from "../../contract/settings/allowances.ts";
 import type { SourceConfig } from "../../contract/settings/sources.ts";
 import { siteOf } from "../../platform/outgoing/web-client.ts";
@@ -53,9 +54,13 @@ export async function checkAllowedHost(from: Location): Promise<void> {
  * @throws {SourceError} `NOT_ALLOWED` if one leads out of the allowed folders
  */
 export async function allowedRealPath(folder: string, { folders = [] }: Allowance): Promise<string> {
-  const real = await realpath(folder);
-  const roots = await Promise.all(folders.map((root) => realpath(root).catch(() => undefined)));
-  if (roots.some((root) => root !== undefined && isInside(root, real))) return real;
+  const realPath = (path: string) => callFolder("realPath", { root: path, path });
+  const real = await realPath(folder);
+  // Its own root comes first, because the others may be on a file server that hangs.
+  for (const root of new Set([...folders.filter((allowed) => isInside(allowed, folder)), ...folders])) {
+    const realRoot = await realPath(root).catch(() => undefined);
+    if (realRoot !== undefined && isInside(realRoot, real)) return real;
+  }
   throw new SourceError("NOT_ALLOWED", { reason: `a symbolic link in ${folder} leads out of allowInBrowser.folders` });
 }
 

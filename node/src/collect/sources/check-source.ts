@@ -32,6 +32,8 @@ export interface Findings {
   readonly skipped: SkippedEntry[];
   /** The listed files that this or an earlier check rejected, or stored with warnings. */
   readonly flawed: string[];
+  /** The files that an earlier version imported from a recycle bin, and that are still there. */
+  readonly recycled: string[];
   /** Other problems, as sentences. */
   readonly notes: string[];
   imported?: Pick<ImportedFiles, "storedCount">;
@@ -61,9 +63,10 @@ export async function checkSource(
   findings.imported = imported;
   const fetched = await PartFiles.open(join(sourceParts, config.name), (bytes) => parts.intake.checkRoom(bytes));
   await using source = await openSource(config, allowance);
-  const report = ({ key, filename }: SourceFile): void => {
+  const report = ({ key, filename, recycledAt }: SourceFile): void => {
     const problem = imported.problemOf(key);
-    if (problem !== undefined) flawed.push(`${filename} (${problem})`);
+    if (recycledAt !== undefined) findings.recycled.push(recycledAt);
+    else if (problem !== undefined) flawed.push(`${filename} (${problem})`);
   };
   let failures = 0;
   let firstError: unknown;
@@ -104,7 +107,7 @@ async function* newFiles(files: ReturnType<FileSource["list"]>, { imported, fail
     if ("skipped" in file) yield file;
     else if (imported.has(file.key)) report(file);
     else if (failed.has(file.key)) last.push(file);
-    else yield file;
+    else if (file.recycledAt === undefined) yield file;
   }
   yield* last;
 }

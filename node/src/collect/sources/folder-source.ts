@@ -1,8 +1,12 @@
 /** Archive files in a folder and its subfolders, such as a mounted volume that a crawler writes to. */
-import { constants, createReadStream, type Dirent } from "node:fs";
-import { access, readdir, stat } from "node:fs/promises";
 import { join, relative } from "node:path";
-import { openConfined } from "../../archive/locations/in-place/folder-reader.ts";
+import { Readable } from "node:stream";
+import { isNotResponding, NOT_RESPONDING } from "../../archive/locations/errors.ts";
+import { callFolder } from "../../archive/locations/folders/folder-access.ts";
+import { openFolderFile } from "../../archive/locations/folders/folder-file.ts";
+import type { FolderEntry } from "../../archive/locations/folders/system-calls.ts";
+import { isInRecycleBin, isInSnapshot } from "../../archive/locations/ignored-paths.ts";
+import { chunksFrom } from "../../archive/warc/byte-source.ts";
 import { type FileSource, isArchiveFile, SETTLED_MS, type SkippedEntry, type SourceFile } from "./source-file.ts";
 
 type Listing = AsyncGenerator<SourceFile | SkippedEntry, void, undefined>;
@@ -16,34 +20,41 @@ interface FolderOptions {
 export function folderSource(root: string, { nowMs, isConfined }: FolderOptions): FileSource {
   /** @param folder - relative to the root */
   async function* walk(folder: string): Listing {
-    for (const entry of await readdir(join(root, folder), { withFileTypes: true })) {
+    for (const entry of await callFolder("list", { root, path: join(root, folder) })) {
       const name = join(folder, entry.name);
-      try {
-        yield* entry.isDirectory() ? walk(name) : file(name, entry);
-      } catch (error) {
-        yield* unreadable(name, error);
-      }
+      if (!isInSnapshot(name)) yield* visit(name, entry);
     }
   }
 
-  async function* file(name: string, entry: Dirent): Listing {
+  async function* visit(name: string, entry: FolderEntry): Listing {
+    try {
+      yield* entry.isFolder ? walk(name) : file(name, entry);
+    } catch (error) {
+      // The other files of its folder would fail too.
+      if (isNotResponding(error) && !entry.isFolder) throw error;
+      if (!isInRecycleBin(name)) yield* unreadable(name, error);
+    }
+  }
+
+  async function* file(name: string, entry: FolderEntry): Listing {
     if (!isArchiveFile(name)) return;
-    if (!entry.isFile()) return yield { skipped: name, reason: "not a regular file" };
+    if (!entry.isFile) return yield { skipped: name, reason: "not a regular file" };
     const path = join(root, name);
-    const { size, mtimeMs } = await stat(path);
+    const { size, mtimeMs } = await callFolder("stat", { root, path });
     if (size === 0 || nowMs() - mtimeMs < SETTLED_MS) return;
-    await access(path, constants.R_OK);
+    await callFolder("checkReadable", { root, path });
     yield {
       key: `${name} ${size} ${Math.floor(mtimeMs)}`,
       filename: entry.name,
       sizeBytes: size,
-      open: async (from) => ({
-        stream: isConfined
-          ? (await openConfined(path)).createReadStream({ start: from })
-          : createReadStream(path, { start: from }),
-        from,
-      }),
+      recycledAt: isInRecycleBin(name) ? name : undefined,
+      open: async (from) => ({ stream: Readable.from(read(path, from), { objectMode: false }), from }),
     };
+  }
+
+  async function* read(path: string, from: number): AsyncGenerator<Uint8Array, void> {
+    await using source = (await openFolderFile({ root, path, isConfined })).source;
+    yield* chunksFrom(source, from);
   }
 
   return { list: () => walk("") };
@@ -56,6 +67,7 @@ export function isInside(folder: string, path: string): boolean {
 
 /** @returns nothing if it was removed meanwhile */
 export function unreadable(name: string, error: unknown): readonly SkippedEntry[] {
+  if (isNotResponding(error)) return [{ skipped: name, reason: NOT_RESPONDING }];
   const { code = String(error) } = error as NodeJS.ErrnoException;
   if (code !== "ENOENT") return [{ skipped: name, reason: code === "EACCES" ? "permission denied" : code }];
   return name.includes("\ufffd") ? [{ skipped: name, reason: "its name is not UTF-8" }] : [];

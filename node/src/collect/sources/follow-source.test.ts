@@ -14,6 +14,7 @@ import type { SourceConfig } from "../../contract/settings/sources.ts";
 import { NodeState } from "../../platform/lifecycle/node-state.ts";
 import { createLogger } from "../../platform/observability/logging.ts";
 import { SavedSecrets } from "../sessions/saved-secrets.ts";
+import { ImportedFiles } from "./imported-files.ts";
 import { createSources } from "./sources.ts";
 
 const RECEIPT: UploadReceipt = {
@@ -313,4 +314,28 @@ test("allowed credentials go only to their host, and are used as soon as they ap
   await writeFile(join(credentials, "host"), "127.0.0.1\n");
   await waitUntil("a check with the new credentials", () => statusOf("scans")?.state === "current", WAIT);
   expect(signatures).toEqual([expect.stringContaining("KEYID")]);
+});
+
+test("recycle bins and snapshots are not imported, and earlier imports from a bin are reported", async () => {
+  await using folder = await tempDir("recycled-source");
+  // The source's own folder may be anywhere.
+  const offered = join(folder.path, ".snapshot");
+  for (const name of ["kept", "#recycle", "kept/@Recycle", "~snapshot"]) {
+    await mkdir(join(offered, name), { recursive: true });
+    await writeSettled(join(offered, name, "a.warc"), "text");
+  }
+  const dataDir = join(folder.path, "data");
+  await (await ImportedFiles.open(join(dataDir, "sources", "scans"))).add("#recycle/a.warc 4 0");
+  const { configured, outcomes, checkNow, checked } = await sourcesIn(dataDir);
+  expect((await configured({ folder: offered })).problems).toEqual([
+    expect.stringMatching(/^imported from a recycle bin .+: #recycle\/a.warc$/),
+  ]);
+  await rm(join(offered, "#recycle", "a.warc"));
+  checkNow("scans");
+  expect((await checked("scans")).problems).toEqual([]);
+
+  await using site = await startWebsite(() => "text");
+  const { problems } = await configured({ urls: [`${site.url}/%23recycle/a.warc`] }, "urls");
+  expect(problems).toEqual([expect.stringContaining("it is in a recycle bin")]);
+  expect(outcomes).toEqual(["stored"]);
 });

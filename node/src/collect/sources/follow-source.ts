@@ -1,5 +1,7 @@
 /** Follows one source: decides when it is checked, and keeps the result. */
 
+import { NOT_RESPONDING } from "../../archive/locations/errors.ts";
+import { folderGate } from "../../archive/locations/folders/folder-access.ts";
 import type { Entry, SettingsView } from "../../archive/settings/settings.ts";
 import { messageOf } from "../../contract/coded-error.ts";
 import { type Allowance, allowanceOf } from "../../contract/settings/allowances.ts";
@@ -88,6 +90,9 @@ export class FollowedSource {
       settings.onChange("collections", reconsider),
       settings.onChange("allowInBrowser", reconsider),
       ...this.#checkWhenUnavailable(),
+      folderGate.onRecovery(() => {
+        if (this.#result.problems.some((problem) => problem.includes(NOT_RESPONDING))) this.#scheduler.runNow();
+      }),
     ];
     this.#scheduler.runNow();
     this.#scheduler.start();
@@ -158,7 +163,7 @@ export class FollowedSource {
   async #import(signal: AbortSignal): Promise<string | undefined> {
     const { logger, metrics } = this.#parts;
     const { name, schedule } = this.#entry.value;
-    const findings: Findings = { failed: this.#failed, skipped: [], flawed: [], notes: [] };
+    const findings: Findings = { failed: this.#failed, skipped: [], flawed: [], recycled: [], notes: [] };
     const allowance = this.#allowance;
     this.#findings = findings;
     let failure: string | undefined;
@@ -181,8 +186,12 @@ export class FollowedSource {
     if (omitted !== undefined && omitted !== this.#loggedSkips) logger.warn({ source: name }, omitted);
     this.#loggedSkips = omitted;
     const flawed = listText("problems with", findings.flawed);
+    const recycled = listText(
+      "imported from a recycle bin (withdraw what should not stay, then empty the bin):",
+      findings.recycled,
+    );
     const unreachable = this.#inPlace?.status.unreachable;
-    const texts = [failure ?? unreachable, omitted, scheduleProblem(schedule), flawed, ...findings.notes];
+    const texts = [failure ?? unreachable, omitted, scheduleProblem(schedule), flawed, recycled, ...findings.notes];
     const problems = texts.filter((text) => text !== undefined);
     const state = problems.length === 0 ? "current" : "incomplete";
     this.#result = { state: failure === undefined ? state : "failed", checkedMs: Date.now(), problems };

@@ -7,6 +7,8 @@ export interface SourceFile {
   readonly key: string;
   readonly filename: string;
   readonly sizeBytes?: number | undefined;
+  /** Its path, if it is in a recycle bin. Such a file is not imported, but an earlier version may have done so. */
+  readonly recycledAt?: string | undefined;
   /** Hex. */
   readonly sha256?: string | undefined;
   /**

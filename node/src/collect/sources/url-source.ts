@@ -1,7 +1,9 @@
 /** Archive files at URLs that a user specified. */
+
 import { basename } from "node:path";
 import type { Downloads } from "../../archive/locations/download.ts";
 import { SourceError } from "../../archive/locations/errors.ts";
+import { IN_RECYCLE_BIN, isUrlInRecycleBin } from "../../archive/locations/ignored-paths.ts";
 import { parseLength } from "../../archive/warc/headers.ts";
 import { fieldOf } from "../../contract/header-field.ts";
 import { PeerError } from "../../platform/outgoing/errors.ts";
@@ -16,6 +18,10 @@ export function urlSource({ urls, skipped }: UrlList, downloads: Downloads): Fil
     async *list(signal) {
       for (const { text, reason } of skipped) yield { skipped: text, reason: SKIP_REASONS[reason] };
       for (const listed of urls) {
+        if (isUrlInRecycleBin(listed.url)) {
+          yield { skipped: listed.url, reason: IN_RECYCLE_BIN };
+          continue;
+        }
         const filename = nameOf(listed.url);
         try {
           const { url, version, etag } = await locate(listed, downloads, signal);

@@ -6,6 +6,7 @@
 import { join } from "node:path";
 import type { Downloads } from "../../archive/locations/download.ts";
 import { SourceError } from "../../archive/locations/errors.ts";
+import { isInRecycleBin, isUrlInRecycleBin } from "../../archive/locations/ignored-paths.ts";
 import type { SourceConfig } from "../../contract/settings/sources.ts";
 import { readSavedFile } from "../../platform/files/saved-file.ts";
 import { checkCredentialsHost } from "./credentials.ts";
@@ -93,6 +94,7 @@ function* sourceFileOf({ filename, size, checksums, locations }: Listed, downloa
     filename,
     sizeBytes: Number.isSafeInteger(size) ? Number(size) : undefined,
     sha256,
+    recycledAt: isInRecycleBin(filename) || isUrlInRecycleBin(location) ? filename : undefined,
     // The digest identifies the file, so resuming needs no other validator.
     open: (from, signal) => downloads.open(location, { from: digest === "" ? 0 : from }, signal),
   };

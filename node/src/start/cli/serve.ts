@@ -4,6 +4,7 @@
  */
 
 import { flushCompileCache } from "node:module";
+import { exitDespiteHangingFolders, hangingFoldersNote } from "../../archive/locations/folders/folder-access.ts";
 import { lockDataFolder } from "../../archive/storage/data-lock.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { REPLAY_ADVICE } from "../../contract/replay-mode.ts";
@@ -45,7 +46,7 @@ export async function serve(options: Input<"serve">): Promise<number> {
     flushCompileCache();
     process.stdout.write(announcement);
   };
-  await serveUntilStopped(options, { stop: stopSignal(), ready });
+  await serveUntilStopped(options, { stop: stopSignal(), ready }).finally(exitDespiteHangingFolders);
   return EXIT_CODES.ok;
 }
 
@@ -79,6 +80,7 @@ async function run(loaded: Role, live: LiveConfig, logger: Logger, { stop, ready
   const file = live.follow(settings);
   node.state.noteOnDemand(() => live.problem);
   node.state.noteOnDemand(proxyProblem);
+  node.state.noteOnDemand(hangingFoldersNote);
   node.state.noteOnDemand(() => missingFilesProblem(loaded.config, settings.list("notifications")));
   const supervisor = new Supervisor([...node.components, file.watcher], {
     started: (component) => logger.debug({ component }, "component started"),

@@ -1,10 +1,13 @@
 /** The files that stay at their sources, as locations. Nothing here can write to a source. */
+
 import { closeSync, existsSync, openSync } from "node:fs";
 import { READ_ONLY } from "../../bucket/access.ts";
 import { inTransaction, prepared } from "../../storage/database.ts";
 import { StorageError } from "../../storage/errors.ts";
 import type { FileSource } from "../../warc/byte-source.ts";
 import type { FileLocation } from "../file-location.ts";
+import { relayFolderCalls } from "../folders/folder-access.ts";
+import { isIgnored, isUrlInRecycleBin } from "../ignored-paths.ts";
 import { folderReader } from "./folder-reader.ts";
 import { type Place, partOf, type Site, type SiteFile, type SiteReader } from "./place.ts";
 import { openPlaces, PATH, type PlacesDatabase } from "./schema.ts";
@@ -32,6 +35,7 @@ export class InPlaceFiles implements AsyncDisposable {
 
   constructor(file: string) {
     this.file = file;
+    relayFolderCalls();
   }
 
   /** False on a node that never had such a source. */
@@ -61,7 +65,11 @@ export class InPlaceFiles implements AsyncDisposable {
 
   /** It and its reads throw {StorageError} `SOURCE_UNAVAILABLE`. */
   async open(place: Place): Promise<FileSource> {
-    const reader = await this.#readerOf(place.file.source);
+    const { source, path } = place.file;
+    // Earlier versions indexed such files. They stay in the database until a check of the source succeeds.
+    if (/^https?:\/\//.test(path) ? isUrlInRecycleBin(path) : isIgnored(path))
+      throw new StorageError("SOURCE_UNAVAILABLE", { source, reason: "it is in a recycle bin or a snapshot" });
+    const reader = await this.#readerOf(source);
     return partOf(await reader.open(place.file), place);
   }
 

@@ -1,4 +1,5 @@
 /** Reads files in place over the network, by ranges: objects of a bucket, and files at URLs. */
+
 import { fieldOf } from "../../../contract/header-field.ts";
 import { type Allowance, allowsSite } from "../../../contract/settings/allowances.ts";
 import type { SourceConfig } from "../../../contract/settings/sources.ts";
@@ -10,7 +11,8 @@ import { openBucket } from "../../bucket/open-bucket.ts";
 import { StorageError } from "../../storage/errors.ts";
 import { BucketFiles } from "../bucket-files.ts";
 import { Downloads } from "../download.ts";
-import { SourceError } from "../errors.ts";
+import { isNotResponding, NOT_RESPONDING, SourceError } from "../errors.ts";
+import { SilentServers } from "../silent-servers.ts";
 import { CHANGED } from "./folder-reader.ts";
 import type { Site, SiteReader } from "./place.ts";
 
@@ -63,9 +65,14 @@ export async function remoteReader(
   from: Exclude<Site["from"], { readonly folder: string }>,
   allowance: Allowance | undefined,
 ): Promise<SiteReader> {
-  const files = new BucketFiles(
-    "urls" in from ? asBucket(openDownloads(from.urls, allowance)) : await openSourceBucket(from, allowance),
-  );
+  const bucket =
+    "urls" in from ? asBucket(openDownloads(from.urls, allowance)) : await openSourceBucket(from, allowance);
+  const servers = new SilentServers();
+  const files = new BucketFiles({
+    readPart: (object, ...part) =>
+      servers.ask("urls" in from ? object.key : from.bucket, () => bucket.readPart(object, ...part)),
+    [Symbol.asyncDispose]: () => bucket[Symbol.asyncDispose](),
+  });
   return {
     open: async ({ source, path, size, version }) =>
       files.openObject({ key: path, size, etag: version }, (error) => unavailable(source, error)),
@@ -92,6 +99,8 @@ function asBucket(downloads: Downloads): Pick<Bucket, "readPart"> & AsyncDisposa
 
 /** Readers see the reason, so it has no address. The cause is left out, because it may have a signed URL. */
 function unavailable(source: string, error: unknown): StorageError {
+  if (isNotResponding(error) || (error instanceof Error && error.name === "TimeoutError"))
+    return new StorageError("SOURCE_UNAVAILABLE", { source, reason: NOT_RESPONDING });
   const isChanged = error instanceof OtherVersion || (error instanceof BucketError && error.code === "CHANGED");
   const status = error instanceof SourceError && error.code === "REFUSED" ? error.details.status : undefined;
   const failure = status === undefined ? "its server does not deliver it" : `its server responded with ${status}`;

@@ -1,7 +1,9 @@
 /** Checks a source whose files stay in place: lists it, reads what is new, and reports what is lost. */
+
 import type { StoredFiles } from "../../../archive/archive.ts";
 import { parserThreads } from "../../../archive/ingest/parser-threads.ts";
 import { SourceError } from "../../../archive/locations/errors.ts";
+import { folderGate } from "../../../archive/locations/folders/folder-access.ts";
 import type { InPlaceFiles } from "../../../archive/locations/in-place/in-place-files.ts";
 import type { Site } from "../../../archive/locations/in-place/place.ts";
 import { StorageError } from "../../../archive/storage/errors.ts";
@@ -9,6 +11,7 @@ import { messageOf } from "../../../contract/coded-error.ts";
 import type { InPlaceStatus } from "../../../contract/in-place-status.ts";
 import type { Allowance } from "../../../contract/settings/allowances.ts";
 import type { SourceConfig } from "../../../contract/settings/sources.ts";
+import { unlessAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import { WorkerCalls } from "../../../platform/threads/worker-calls.ts";
 import { allowedRealPath, checkAllowed, checkAllowedHost } from "../allowed-locations.ts";
@@ -167,8 +170,24 @@ export class InPlaceSource {
     const url = new URL("./scan.worker.ts", import.meta.url);
     const thread = new WorkerCalls<ScanCalls>({ url, name: "source listing", workerData: undefined });
     try {
-      const input = { file: this.#parts.inPlace.file, source: this.#known.id, site, collection, isThorough };
-      return await thread.call("scan", input, signal);
+      const counter = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
+      const input = {
+        file: this.#parts.inPlace.file,
+        source: this.#known.id,
+        site,
+        collection,
+        isThorough,
+        progress: counter,
+      };
+      if (!("folder" in site.from)) return await thread.call("scan", input, signal);
+      const root = site.from.folder;
+      const start = async (): Promise<Differences> => {
+        signal.throwIfAborted();
+        // Without the signal, because the gate must count the thread until it has ended.
+        return thread.call("scan", input, new AbortController().signal);
+      };
+      const progress = (): number => Atomics.load(counter, 0);
+      return await unlessAborted(folderGate.run({ root, path: root, kind: "listing", start, progress }), signal);
     } finally {
       // Not awaited: a thread that waits for a network volume cannot be ended.
       void thread.abandon();

@@ -1,7 +1,8 @@
 /** Lists a folder and its subfolders. It blocks its thread, which is several times cheaper than asynchronous calls. */
 import { type Dirent, opendirSync, type Stats, statSync } from "node:fs";
 import { SourceError } from "../../../archive/locations/errors.ts";
-import { versionOf } from "../../../archive/locations/in-place/folder-reader.ts";
+import { versionOf } from "../../../archive/locations/folders/system-calls.ts";
+import { isIgnored } from "../../../archive/locations/ignored-paths.ts";
 import { unreadable } from "../folder-source.ts";
 import { isArchiveFile, SETTLED_MS } from "../source-file.ts";
 import type { Listed } from "./listing.ts";
@@ -27,6 +28,8 @@ export interface FolderListing {
   /** Looks at the files of unchanged folders too, which finds those that were overwritten. */
   readonly isThorough: boolean;
   readonly nowMs: () => number;
+  /** Called before each folder and each entry is looked at. */
+  readonly onProgress?: () => void;
   /** By path, from the last listing. */
   readonly before: ReadonlyMap<string, FolderNote>;
   /** Filled by this listing. */
@@ -38,9 +41,6 @@ const STAMP_MS = 3_000;
 /** Crawlers give a file this ending while they write it. */
 const OPEN = /\.open$/;
 
-/** The snapshots of file servers, which hold every file many times, and the attribute files of macOS. */
-const IGNORED = /^(?:\.snapshots?$|\.zfs$|#snapshot$|\._)/;
-
 const idOf = ({ dev, ino }: Stats): string => `${dev} ${ino}`;
 const below = (folder: string, name: string): string => (folder === "" ? name : `${folder}/${name}`);
 
@@ -49,6 +49,7 @@ export function* listFolder(listing: FolderListing): Generator<Listed, void> {
   const visited = new Set<string>();
   const waiting = [""];
   for (const folder of waiting) {
+    listing.onProgress?.();
     try {
       const stats = statSync(`${listing.root}/${folder}`);
       // A symbolic link may lead to a folder above it.
@@ -105,7 +106,8 @@ function mountOf(path: string, { dev }: Stats, known?: FolderNote): Pick<FolderN
 function* filesOf(listing: FolderListing, folder: string, note: FolderNote): Generator<Listed, void> {
   using entries = opendirSync(`${listing.root}/${folder}`, { bufferSize: 1_024 });
   for (let entry = entries.readSync(); entry !== null; entry = entries.readSync()) {
-    const listed = IGNORED.test(entry.name) ? undefined : look(listing, folder, entry, note);
+    listing.onProgress?.();
+    const listed = isIgnored(below(folder, entry.name)) ? undefined : look(listing, folder, entry, note);
     if (listed === undefined) continue;
     if ("name" in listed) note.hasFiles = true;
     if (!("name" in listed) || listed.isGrowing) note.stamp = "";

@@ -1,6 +1,8 @@
 /** Lists the objects of a bucket, or asks for the versions of files at URLs. */
+
 import type { Downloads } from "../../../archive/locations/download.ts";
 import { SourceError } from "../../../archive/locations/errors.ts";
+import { IN_RECYCLE_BIN, isIgnored, isUrlInRecycleBin } from "../../../archive/locations/ignored-paths.ts";
 import type { Site } from "../../../archive/locations/in-place/place.ts";
 import { openDownloads, openSourceBucket, readUrlRange } from "../../../archive/locations/in-place/remote-readers.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
@@ -22,7 +24,7 @@ export async function* listRemote(
   await using bucket = await openSourceBucket(from, allowance);
   // The caller ends the thread to cancel a listing.
   for await (const { key, sizeBytes, etag } of bucket.list("", new AbortController().signal)) {
-    if (sizeBytes === 0 || !isArchiveFile(key)) continue;
+    if (sizeBytes === 0 || !isArchiveFile(key) || isIgnored(key)) continue;
     const identity = OF_CONTENT.test(etag) ? etag : null;
     yield { folder: "", name: key, size: sizeBytes, version: etag, identity, isGrowing: false };
   }
@@ -38,6 +40,7 @@ async function* listUrls(written: readonly string[], allowance: Site["allowance"
 }
 
 async function look(downloads: Downloads, url: string): Promise<Listed> {
+  if (isUrlInRecycleBin(url)) return { skipped: url, reason: IN_RECYCLE_BIN, isGone: true };
   try {
     const { size, version, ageMs } = await readUrlRange(
       downloads,

@@ -14,6 +14,8 @@ export interface ScanInput {
   readonly collection: string;
   /** See `FolderListing`. */
   readonly isThorough: boolean;
+  /** One number in shared memory: see `FolderWork.progress`. */
+  readonly progress: Int32Array;
 }
 
 export type ScanCalls = { readonly scan: (input: ScanInput) => Promise<Differences> };
@@ -44,18 +46,20 @@ function scanFolder(
   database: PlacesDatabase,
   comparison: Comparison,
   root: string,
-  { source, site, isThorough }: ScanInput,
+  { source, site, isThorough, progress }: ScanInput,
 ): Differences {
   const stored = database.prepare("SELECT folders FROM listings WHERE source = ?").get(source)?.["folders"] ?? "[]";
   const before = new Map(JSON.parse(String(stored)) as [string, FolderNote][]);
   const after = new Map<string, FolderNote>();
   const isConfined = site.allowance !== undefined;
+  const onProgress = (): void => void Atomics.add(progress, 0, 1);
   try {
-    for (const listed of listFolder({ root, isConfined, isThorough, nowMs: Date.now, before, after }))
+    for (const listed of listFolder({ root, isConfined, isThorough, nowMs: Date.now, before, after, onProgress }))
       comparison.add(listed);
   } catch (error) {
     throw asUnreachable(root, error);
   }
+  Atomics.store(progress, 0, 0);
   const differences = comparison.finish(root);
   // If no file is lacking, they have moved off the volume.
   if (differences.unreachable === undefined)

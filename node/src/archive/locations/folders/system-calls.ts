@@ -1,0 +1,114 @@
+/** The system calls on the folders of sources. Each may block its thread for as long as a file server hangs. */
+import {
+  accessSync,
+  closeSync,
+  constants,
+  fstatSync,
+  openSync,
+  readdirSync,
+  readSync,
+  realpathSync,
+  type Stats,
+  statSync,
+} from "node:fs";
+import { CodedError, codedErrorOf } from "../../../contract/coded-error.ts";
+import { SourceError } from "../errors.ts";
+
+export interface FolderPath {
+  /** The folder of the source. */
+  readonly root: string;
+  /** The root, or a path that begins with it. */
+  readonly path: string;
+}
+
+export interface FolderEntry {
+  readonly name: string;
+  readonly isFolder: boolean;
+  readonly isFile: boolean;
+}
+
+interface Descriptor extends FolderPath {
+  readonly fd: number;
+}
+
+interface ReadInput extends Descriptor {
+  readonly position: number;
+  readonly length: number;
+  readonly memory: SharedArrayBuffer;
+}
+
+/** Without the inode number, which some file systems assign anew at each mount. */
+export const versionOf = ({ size, mtimeMs, ctimeMs }: Stats): string => `${size} ${mtimeMs} ${ctimeMs}`;
+
+const CALLS = {
+  realPath: ({ path }: FolderPath): string => realpathSync.native(path),
+  list: ({ path }: FolderPath): readonly FolderEntry[] =>
+    readdirSync(path, { withFileTypes: true }).map((entry) => ({
+      name: entry.name,
+      isFolder: entry.isDirectory(),
+      isFile: entry.isFile(),
+    })),
+  stat: ({ path }: FolderPath): Pick<Stats, "size" | "mtimeMs"> => {
+    const { size, mtimeMs } = statSync(path);
+    return { size, mtimeMs };
+  },
+  checkReadable: ({ path }: FolderPath): void => accessSync(path, constants.R_OK),
+  open,
+  /** The version is that after the read. */
+  read: ({ fd, position, length, memory }: ReadInput): { readonly bytesRead: number; readonly version: string } => ({
+    bytesRead: readSync(fd, new Uint8Array(memory), 0, length, position),
+    version: versionOf(fstatSync(fd)),
+  }),
+  close: ({ fd }: Descriptor): void => closeSync(fd),
+};
+
+export type CallName = keyof typeof CALLS;
+export type InputOf<N extends CallName> = Parameters<(typeof CALLS)[N]>[0];
+export type ResultOf<N extends CallName> = ReturnType<(typeof CALLS)[N]>;
+export type FolderCall = { [N in CallName]: { readonly name: N; readonly input: InputOf<N> } }[CallName];
+
+/** Plain data, because an error loses its code on the way to another thread. */
+export type Outcome =
+  | { readonly value: unknown }
+  | { readonly coded: Pick<CodedError, "name" | "code" | "details" | "message"> }
+  | { readonly system: Pick<NodeJS.ErrnoException, "message" | "code" | "syscall"> };
+
+export function perform({ name, input }: FolderCall): Outcome {
+  try {
+    return { value: CALLS[name](input as never) };
+  } catch (error) {
+    return failureOf(error);
+  }
+}
+
+export function failureOf(error: unknown): Outcome {
+  if (error instanceof CodedError) {
+    const { name, code, details, message } = error as CodedError;
+    return { coded: { name, code, details, message } };
+  }
+  const { message, code, syscall } = error as NodeJS.ErrnoException;
+  return { system: { message, code, syscall } };
+}
+
+export function unwrap(outcome: Outcome): unknown {
+  if ("value" in outcome) return outcome.value;
+  if ("coded" in outcome) throw codedErrorOf(outcome.coded);
+  throw Object.assign(new Error(outcome.system.message), outcome.system);
+}
+
+/** @throws {SourceError} `NOT_ALLOWED` if the file is confined, and a part of its path is a symbolic link */
+function open({ path, isConfined }: FolderPath & { readonly isConfined: boolean }) {
+  // Opening a named pipe would block.
+  const fd = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK | (isConfined ? constants.O_NOFOLLOW : 0));
+  try {
+    const stats = fstatSync(fd);
+    // Linux names the file that was opened, so that no link can be swapped in between.
+    const opened = process.platform === "linux" ? `/proc/self/fd/${fd}` : path;
+    if (isConfined && !(stats.isFile() && realpathSync.native(opened) === path))
+      throw new SourceError("NOT_ALLOWED", { reason: `${path} is no longer a regular file in its folder` });
+    return { fd, size: stats.size, version: versionOf(stats) };
+  } catch (error) {
+    closeSync(fd);
+    throw error;
+  }
+}
