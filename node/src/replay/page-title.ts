@@ -2,6 +2,7 @@
 import { WarcError } from "../archive/warc/errors.ts";
 import { decodeContent } from "../archive/warc/payload.ts";
 import { fieldOf } from "../contract/header-field.ts";
+import { threadCpuMs } from "../search/index/thread-time.ts";
 import { decodeText } from "../search/text/charset.ts";
 import { DEFAULT_CAPS } from "../search/text/extraction-caps.ts";
 import { extractHtml } from "../search/text/html-text.ts";
@@ -18,7 +19,7 @@ export async function pageTitle(headers: RawCapture["headers"], start: Uint8Arra
   if (contentType && !/html/i.test(contentType)) return "";
   const bytes = await decodedStart(headers, start);
   if (!contentType && !beginsAsHtml(bytes)) return "";
-  return extractHtml(decodeText(bytes, contentType, true).text, CAPS, () => performance.now()).title;
+  return extractHtml(decodeText(bytes, contentType, true).text, CAPS, threadCpuMs).title;
 }
 
 async function decodedStart(headers: RawCapture["headers"], start: Uint8Array): Promise<Uint8Array> {

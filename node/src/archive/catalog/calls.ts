@@ -56,6 +56,13 @@ export interface Commit {
   readonly journalEnd: number | undefined;
 }
 
+export interface NewReading extends Pick<Commit, "reading" | "spool" | "captures"> {
+  /** Of the file's present entry. */
+  readonly sequence: number;
+  /** RFC 3339. */
+  readonly readAt: string;
+}
+
 export interface Committed {
   readonly sequence: number;
   /** False when the collection already held the file. */
@@ -144,6 +151,8 @@ export type CatalogWrites = {
    * @returns the sequence of the withdrawal; `undefined` when the collection does not hold the file
    */
   readonly withdraw: (input: Withdraw) => number | undefined;
+  /** Replaces the captures of a file, without a journal line. @returns its new sequence; `undefined` if the entry is gone */
+  readonly replaceReading: (input: NewReading) => number | undefined;
   /** Stores all of these values or none. */
   readonly edit: (input: WriteEdits) => void;
   /** Journal lines that are not in the catalog yet, at most `limit`. */
@@ -237,6 +246,8 @@ export type CatalogReads = JournalReads & {
   readonly sequenceOf: (input: { readonly collection: string; readonly hash: string }) => number | undefined;
   /** Oldest first, after a sequence, of all collections. */
   readonly blobsAfter: (input: { readonly sequence: number; readonly limit: number }) => readonly CatalogBlob[];
+  /** The same for the files that were not read to their end. */
+  readonly unfinishedAfter: (input: { readonly sequence: number; readonly limit: number }) => readonly CatalogBlob[];
   /** Captures of one file in stored order, from a capture on. */
   readonly blobCaptures: (input: {
     readonly sequence: number;

@@ -5,6 +5,7 @@
  */
 
 import { statSync } from "node:fs";
+import { timeoutWithoutPauses } from "../../platform/lifecycle/pauses.ts";
 import { THREAD_IDLE_MS, WorkerCalls } from "../../platform/threads/worker-calls.ts";
 import { holdOpen } from "../storage/database.ts";
 import { StorageError } from "../storage/errors.ts";
@@ -15,6 +16,7 @@ import type {
   Commit,
   Committed,
   JournalLines,
+  NewReading,
   ScanInput,
   ScanPosition,
   Withdraw,
@@ -123,9 +125,15 @@ export class CaptureIndex implements CaptureReader {
     await this.#write((limit) => this.#checked(this.#writer).call("edit", edits, limit));
   }
 
+  /** See `CatalogWrites`. @throws as `commit` */
+  replaceReading(reading: NewReading): Promise<number | undefined> {
+    return this.#write((limit) => this.#checked(this.#writer).call("replaceReading", reading, limit));
+  }
+
   async #write<T>(call: (limit: AbortSignal) => Promise<T>): Promise<T> {
     const { commitMs } = this.#limits;
-    const limit = AbortSignal.timeout(commitMs);
+    using timeout = timeoutWithoutPauses(commitMs);
+    const limit = timeout.signal;
     using _write = this.#lookups.beginWrite();
     try {
       return await this.#detectDamage(call(limit));

@@ -279,6 +279,8 @@ const SEQUENCE_OF = `SELECT coalesce(
     (SELECT max(blob) FROM withdrawn WHERE collection = c.id AND hash = :hash AND blob > 0)) AS sequence
   FROM collections c WHERE c.name = :collection`;
 
+const UNFINISHED_AFTER = "b.sequence > :sequence AND b.reason IS NOT NULL ORDER BY b.sequence LIMIT :limit";
+
 const WITH_FILES_AFTER = `SELECT name FROM collections c WHERE name IN (SELECT value FROM json_each(?))
   AND EXISTS (SELECT 1 FROM blobs WHERE collection = c.id AND sequence > ?) ORDER BY name`;
 
@@ -330,6 +332,7 @@ export function catalogQueries(
     },
     blobsAfter: ({ sequence, limit }) =>
       blobs(LISTED_COLUMNS, "b.sequence > :sequence ORDER BY b.sequence LIMIT :limit", { sequence, limit }),
+    unfinishedAfter: (page) => blobs(LISTED_COLUMNS, UNFINISHED_AFTER, page),
     blobCaptures: ({ sequence, skip, limit }) =>
       prepared(
         database,

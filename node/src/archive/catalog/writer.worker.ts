@@ -10,7 +10,8 @@ import { checkDatabase, inTransaction, openForWriting, prepared } from "../stora
 import { StorageError, storageErrorOf } from "../storage/errors.ts";
 import { limitPageCache } from "../storage/page-caches.ts";
 import type { CaptureRow } from "../warc/record.ts";
-import type { CatalogFiles, CatalogWrites, Commit, Committed, UnappliedLine, Withdraw } from "./calls.ts";
+import { BLOB_COLUMNS, toBlob } from "./blob-row.ts";
+import type { CatalogFiles, CatalogWrites, Commit, Committed, NewReading, UnappliedLine, Withdraw } from "./calls.ts";
 import { readSpool } from "./capture-spool.ts";
 import { applySkippedEdits, storeEdit } from "./edits.ts";
 import { type Edit, Journal, type JournalEntry, type Withdrawal } from "./journal.ts";
@@ -199,6 +200,19 @@ function restore(input: Commit & { readonly journalEnd: number }): Committed {
   });
 }
 
+const BY_SEQUENCE = `SELECT ${BLOB_COLUMNS} FROM blobs b JOIN collections c ON c.id = b.collection WHERE b.sequence = ?`;
+
+function replaceReading({ sequence, readAt, ...read }: NewReading): number | undefined {
+  const { database } = open();
+  const row = prepared(database, BY_SEQUENCE).get(sequence);
+  if (row === undefined) return undefined;
+  const entry = toBlob(row);
+  return inTransaction(database, () => {
+    removeFile(database, withdrawalOf({ ...entry, receivedAt: readAt }), sequence);
+    return insertBlob(database, { ...read, entry, journalEnd: undefined });
+  });
+}
+
 let superseded: SupersededLines | undefined;
 
 const writes: CatalogWrites = {
@@ -207,6 +221,7 @@ const writes: CatalogWrites = {
   },
   commitAll,
   restore,
+  replaceReading,
   withdraw,
   edit: ({ edits, journalEnd }) => {
     write(edits, journalEnd, (database) => {

@@ -1,4 +1,4 @@
-import { mkdir, open, stat, truncate, writeFile } from "node:fs/promises";
+import { mkdir, open, truncate, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { Registry } from "prom-client";
 import { expect, test } from "vitest";
@@ -10,12 +10,11 @@ import { catalogFiles } from "../catalog/calls.ts";
 import { CaptureIndex } from "../catalog/capture-index.ts";
 import { DamagedFiles } from "../integrity/damaged-files.ts";
 import { createFileBlobStore } from "../storage/file-blob-store.ts";
-import { ArchiveParser, parseTimeoutMs } from "./archive-parser.ts";
+import { ArchiveParser, parseLimits } from "./archive-parser.ts";
 import { createIngestService } from "./ingest-service.ts";
 import { createIngestMetrics } from "./metrics.ts";
 
-const LIMIT_MS = 4_000;
-const OTHERS_MS = 60_000;
+const LIMIT_MS = 1_000;
 /** A sparse record so large that no machine hashes it within the time limit. */
 const ENDLESS_BYTES = 64 * 1024 ** 3;
 const HASH = "a".repeat(64);
@@ -23,13 +22,16 @@ const signal = new AbortController().signal;
 
 async function openArchive(
   dataDir: string,
-  limitMs: typeof parseTimeoutMs = (bytes) => (bytes === ENDLESS_BYTES ? LIMIT_MS : OTHERS_MS),
+  limitsOf: typeof parseLimits = (bytes) => ({
+    ...parseLimits(bytes),
+    ...(bytes === ENDLESS_BYTES && { cpuMs: LIMIT_MS }),
+  }),
 ) {
   const blobs = createFileBlobStore({ dataDir, reserveBytes: 0 });
   await blobs.prepare();
   const index = new CaptureIndex({ files: catalogFiles(dataDir), readers: 1, onDamage: () => {} });
   await index.open(signal);
-  const parser = new ArchiveParser(1, { blobs: dataFiles(dataDir).blobs }, limitMs);
+  const parser = new ArchiveParser(1, { blobs: dataFiles(dataDir).blobs }, limitsOf);
   const ingest = createIngestService({
     blobs,
     parser,
@@ -45,6 +47,7 @@ async function openArchive(
       replaced: async () => {},
     },
     committed: () => {},
+    onUnfinished: () => {},
     withdrawn: () => {},
     onCleanupFailed: () => {},
     now: () => new Date(),
@@ -53,7 +56,7 @@ async function openArchive(
   return { blobs, index, parser, ingest };
 }
 
-test("a parse timeout loses that record and later ones, but not the captures before it", async () => {
+test("the limit of processor time loses that record and later ones, but not the captures before it", async () => {
   await using dir = await tempDir("endless");
   const { blobs, index, parser, ingest } = await openArchive(dir.path);
   const urls = ["a", "b", "c"].map((path) => `http://endless.example.org/${path}`);
@@ -66,8 +69,6 @@ test("a parse timeout loses that record and later ones, but not the captures bef
     await using file = await open(place, "wx");
     await file.write(Buffer.concat([...pages, endless]));
   }
-  // The thread has already started when the time limit begins.
-  await parser.parse({ path: place, spool: join(dir.path, "first.spool") }, (await stat(place)).size);
   await truncate(place, ENDLESS_BYTES);
   await ingest.restore({ collection: "web", hash: HASH, filename: undefined, size: ENDLESS_BYTES }, undefined);
   const rows = await index.read("blobCaptures", { sequence: 1, skip: 0, limit: 10 }, signal);
@@ -78,8 +79,8 @@ test("a parse timeout loses that record and later ones, but not the captures bef
   expect(await index.read("blob", { collection: "web", hash: HASH }, signal)).toMatchObject({
     captures: 2,
     records: 2,
-    damaged: [{ ...lost, reason: "reading took longer than 4 s" }],
-    reason: "reading took longer than 4 s",
+    damaged: [{ ...lost, reason: "it takes more than 1 s of processor time" }],
+    reason: "it takes more than 1 s of processor time",
   });
   await parser.close();
   await index.close();
@@ -116,10 +117,10 @@ test("a file that could not be read is indexed when it is uploaded again, and on
 
 test("a file read from a bucket gets enough time for a slow network", async () => {
   await using dir = await tempDir("slow-bucket");
-  const limits: number[] = [];
+  const limits: object[] = [];
   const { blobs, index, parser, ingest } = await openArchive(dir.path, (...file) => {
-    limits.push(parseTimeoutMs(...file));
-    return OTHERS_MS;
+    limits.push(parseLimits(...file));
+    return parseLimits(...file);
   });
   const size = 640_000_000;
   const file = { collection: "web", hash: HASH, filename: undefined, size };
@@ -127,10 +128,7 @@ test("a file read from a bucket gets enough time for a slow network", async () =
   await blobs.offload(HASH, { key: HASH, size, etag: "" });
   // This archive has no bucket.
   await expect(ingest.restore(file, undefined)).rejects.toMatchObject({ code: "BUCKET_FAILED" });
-  expect(limits).toEqual([60_000 + 10_000_000]);
-  expect(parseTimeoutMs(size, false)).toBe(60_000 + 640_000);
-  // A longer timer would overflow and fire immediately.
-  expect(parseTimeoutMs(1e15, true)).toBeLessThan(2 ** 31);
+  expect(limits).toEqual([{ cpuMs: 60_000 + 640_000, waitMs: 60_000 + 10_000_000 }]);
   await parser.close();
   await index.close();
 });

@@ -1,11 +1,12 @@
 /**
- * Parses received files in worker threads, each with time and memory limits. If a file crashes its thread, the captures
+ * Parses received files in worker threads, each with limits for processor time and memory. If a file crashes its thread, the captures
  * found so far are kept, and this is not treated as a failure of the node.
  */
 
-import { LONGEST_TIMER_MS } from "../../platform/lifecycle/longest-timer.ts";
-import { ThreadError } from "../../platform/threads/errors.ts";
+import { messageOf } from "../../contract/coded-error.ts";
+import { isFaultOfInput, isStall } from "../../platform/threads/errors.ts";
 import { ThreadPool } from "../../platform/threads/thread-pool.ts";
+import type { WorkLimits } from "../../platform/threads/work-limits.ts";
 import { THREAD_IDLE_MS } from "../../platform/threads/worker-calls.ts";
 import type { ParseResult } from "../catalog/calls.ts";
 import { countSpooled } from "../catalog/capture-spool.ts";
@@ -17,12 +18,12 @@ import type { CaptureRow } from "../warc/record.ts";
 /** Heap limit of a thread, MiB. The parser needs far less; the limit guards against pathological files. */
 const HEAP_MB = 512;
 /**
- * Time limit for a file: a minute plus a second per megabyte. That is enough for a decompression bomb of a gigabyte.
+ * Processor time for a file: a minute plus a second per megabyte. That is enough for a decompression bomb of a gigabyte.
  */
 const BASE_MS = 60_000;
 const MS_PER_BYTE = 1 / 1_000;
-/** Allows 64 kB/s for files read over the network: the limit targets files that hang a thread, not slow networks. */
-const REMOTE_MS_PER_BYTE = 1 / 64;
+/** Allows 64 kB/s: the limit targets storage that hangs, not slow disks and networks. */
+const WAIT_MS_PER_BYTE = 1 / 64;
 /**
  * After this many bytes, a thread holds about 30 MB, which the full text of the same files needs next. Such threads end
  * after a short pause.
@@ -77,14 +78,72 @@ export interface ParseOutcome extends Parsed {
   readonly isLost: boolean;
 }
 
-/** How long reading a file of this many bytes may take, milliseconds. */
-export function parseTimeoutMs(sizeBytes: number, isRemote: boolean): number {
-  const limitMs = BASE_MS + Math.ceil(sizeBytes * (isRemote ? REMOTE_MS_PER_BYTE : MS_PER_BYTE));
-  return Math.min(LONGEST_TIMER_MS, limitMs);
+export function parseLimits(sizeBytes: number): WorkLimits {
+  return { cpuMs: BASE_MS + sizeBytes * MS_PER_BYTE, waitMs: BASE_MS + sizeBytes * WAIT_MS_PER_BYTE };
 }
 
 export class ArchiveParser {
-  readonly #limitMs: typeof parseTimeoutMs;
+  readonly #received: ParserPool;
+  /** These may wait for a file server or a bucket, which must not hold up uploads. */
+  readonly #stored: ParserPool;
+
+  constructor(threads: number, locations: LocationSettings, limitsOf = parseLimits) {
+    this.#received = new ParserPool(threads, locations, limitsOf);
+    this.#stored = new ParserPool(threads, locations, limitsOf);
+  }
+
+  /**
+   * Reads a file, and puts its captures into the spool. If reading ends early, `reading.reason` says why, and the
+   * captures found so far are kept.
+   *
+   * @throws {StorageError} of the volume: `DISK_FULL`, `DISK_READ_ONLY`, and `DISK_FAILED` for a new file
+   * @throws {ThreadError} `STALLED` for a new file; the reason of `stop`
+   */
+  async parse(input: ParseInput, sizeBytes: number, stop?: AbortSignal): Promise<ParseOutcome> {
+    const threads = "path" in input ? this.#received : this.#stored;
+    try {
+      return { ...(await threads.run("parse", input, sizeBytes, stop)), isLost: false };
+    } catch (error) {
+      const isLost = "hash" in input && (isStall(error) || (error instanceof StorageError && LOST.has(error.code)));
+      if (!isLost && !isFaultOfInput(error)) throw error;
+      return { ...(await readSoFar(input.spool, sizeBytes, messageOf(error))), isLost };
+    }
+  }
+
+  /**
+   * Parses small files in one call.
+   *
+   * @returns `undefined` for each file that must be parsed individually; for all, if one of them crashes the thread
+   * @throws {StorageError} as `parse`
+   */
+  async parseSmall(files: readonly Uint8Array[]): Promise<readonly (SmallParseResult | undefined)[]> {
+    const sizeBytes = files.reduce((sum, { length }) => sum + length, 0);
+    try {
+      return await this.#received.run("parseSmall", files, sizeBytes);
+    } catch (error) {
+      if (!isFaultOfInput(error)) throw error;
+      return files.map(() => undefined);
+    }
+  }
+
+  /** The SHA-256 of a place, hex. @throws {StorageError} `SOURCE_UNAVAILABLE` */
+  hash(input: PlaceInput): Promise<string> {
+    return this.#stored.run("hash", input, input.place.size);
+  }
+
+  /** The SHA-256 of the first bytes of a place, for each size, from one read. @throws as `hash` */
+  hashStarts(input: StartsInput): Promise<readonly string[]> {
+    return this.#stored.run("hashStarts", input, input.place.size);
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([this.#received.close(), this.#stored.close()]);
+  }
+}
+
+/** Threads that start on demand, and are replaced after much work. */
+class ParserPool {
+  readonly #limitsOf: typeof parseLimits;
   readonly #newThreads: () => ThreadPool<ParseCalls>;
   #threads: ThreadPool<ParseCalls>;
   /** Resolves when the threads before the current ones have ended. */
@@ -95,9 +154,8 @@ export class ArchiveParser {
   #idleTimer: NodeJS.Timeout | undefined;
   #isClosed = false;
 
-  /** @param limitMs - computes the time limit for a file */
-  constructor(threads: number, locations: LocationSettings, limitMs = parseTimeoutMs) {
-    this.#limitMs = limitMs;
+  constructor(threads: number, locations: LocationSettings, limitsOf: typeof parseLimits) {
+    this.#limitsOf = limitsOf;
     this.#newThreads = () =>
       new ThreadPool({
         url: new URL("./parse.worker.ts", import.meta.url),
@@ -111,65 +169,23 @@ export class ArchiveParser {
     this.#threads = this.#newThreads();
   }
 
-  /**
-   * Reads a file, and puts its captures into the spool. If reading ends early, `reading.reason` says why, and the
-   * captures found so far are kept.
-   *
-   * @throws {StorageError} of the volume: `DISK_FULL`, `DISK_READ_ONLY`, and `DISK_FAILED` for a new file
-   */
-  async parse(input: ParseInput, sizeBytes: number, isRemote = false): Promise<ParseOutcome> {
-    const limits = { signal: new AbortController().signal, limitMs: this.#limitMs(sizeBytes, isRemote) };
-    try {
-      return { ...(await this.#use(sizeBytes, (threads) => threads.run("parse", input, limits))), isLost: false };
-    } catch (error) {
-      const isLost = error instanceof StorageError && "hash" in input && LOST.has(error.code);
-      const reason = isLost ? error.message : reasonOf(error);
-      if (reason === undefined) throw error;
-      return { ...(await readSoFar(input.spool, sizeBytes, reason)), isLost };
-    }
-  }
-
-  /**
-   * Parses small files in one call.
-   *
-   * @returns `undefined` for each file that must be parsed individually; for all, if one of them crashes the thread
-   * @throws {StorageError} as `parse`
-   */
-  async parseSmall(files: readonly Uint8Array[]): Promise<readonly (SmallParseResult | undefined)[]> {
-    const sizeBytes = files.reduce((sum, { length }) => sum + length, 0);
-    const limits = { signal: new AbortController().signal, limitMs: this.#limitMs(sizeBytes, false) };
-    try {
-      return await this.#use(sizeBytes, (threads) => threads.run("parseSmall", files, limits));
-    } catch (error) {
-      if (reasonOf(error) === undefined) throw error;
-      return files.map(() => undefined);
-    }
-  }
-
-  /** The SHA-256 of a place, hex. @throws {StorageError} `SOURCE_UNAVAILABLE` */
-  hash(input: PlaceInput): Promise<string> {
-    const limits = { signal: new AbortController().signal, limitMs: this.#limitMs(input.place.size, true) };
-    return this.#use(input.place.size, (threads) => threads.run("hash", input, limits));
-  }
-
-  /** The SHA-256 of the first bytes of a place, for each size, from one read. @throws as `hash` */
-  hashStarts(input: StartsInput): Promise<readonly string[]> {
-    const limits = { signal: new AbortController().signal, limitMs: this.#limitMs(input.place.size, true) };
-    return this.#use(input.place.size, (threads) => threads.run("hashStarts", input, limits));
-  }
-
   async close(): Promise<void> {
     this.#isClosed = true;
     clearTimeout(this.#idleTimer);
     await Promise.all([this.#retired, this.#threads.close()]);
   }
 
-  async #use<T>(sizeBytes: number, call: (threads: ThreadPool<ParseCalls>) => Promise<T>): Promise<T> {
+  async run<N extends keyof ParseCalls>(
+    name: N,
+    input: Parameters<ParseCalls[N]>[0],
+    sizeBytes: number,
+    stop?: AbortSignal,
+  ): Promise<Awaited<ReturnType<ParseCalls[N]>>> {
     clearTimeout(this.#idleTimer);
     this.#running += 1;
     this.#bytes += sizeBytes;
     try {
-      return await call(this.#threads);
+      return await this.#threads.runWithin(name, input, this.#limitsOf(sizeBytes), { stop });
     } finally {
       this.#running -= 1;
       if (this.#running === 0 && this.#bytes >= BULK.bytes && !this.#isClosed) {
@@ -193,13 +209,6 @@ const LOST: ReadonlySet<StorageErrorCode> = new Set([
   "SOURCE_LOST",
   "SOURCE_UNAVAILABLE",
 ]);
-
-/** The reason, if the error was caused by the file; otherwise `undefined`. */
-function reasonOf(error: unknown): string | undefined {
-  if (!(error instanceof ThreadError)) return undefined;
-  if (error.code === "TOO_LONG") return `reading took longer than ${Math.round(error.details.afterMs / 1_000)} s`;
-  return error.code === "WORKER_LOST" || error.code === "WORKER_FAILED" ? error.message : undefined;
-}
 
 /** The captures that were found before reading ended. How many other records the file has is unknown. */
 async function readSoFar(spool: string, sizeBytes: number, reason: string): Promise<Parsed> {

@@ -51,12 +51,14 @@ export interface IngestReceipt {
 export interface IngestDeps extends WithdrawalDeps {
   readonly blobs: BlobStore;
   readonly parser: Pick<ArchiveParser, "parse" | "parseSmall" | "hash" | "hashStarts">;
-  readonly index: Pick<CaptureIndex, "read" | "commit" | "withdraw">;
+  readonly index: Pick<CaptureIndex, "read" | "commit" | "withdraw" | "replaceReading">;
   readonly integrity: Pick<FileIntegrity, "damaged" | "replaced">;
   /** Folder for spools, on the same volume. */
   readonly spoolFolder: string;
   /** Called after each commit. */
   readonly committed: (sequence: number) => void;
+  /** Called when a stored file was indexed although its content was unavailable. */
+  readonly onUnfinished: () => void;
   readonly metrics: IngestMetrics;
   readonly monotonicMs: () => number;
 }
@@ -141,6 +143,13 @@ export interface IngestService {
    * @returns why its content is unavailable; `undefined` if it is available
    */
   restore(file: StoredFile, journalEnd: number | undefined): Promise<string | undefined>;
+  /**
+   * Indexes a file again that was not read to its end. The journal does not change, so every member does this itself.
+   *
+   * @returns false if its content is unavailable
+   * @throws {StorageError} of the volume, the bucket or the index; the signal's reason
+   */
+  readAgain(file: CatalogBlob, signal: AbortSignal): Promise<boolean>;
 }
 
 export function createIngestService(deps: IngestDeps): IngestService {
@@ -190,6 +199,7 @@ export function createIngestService(deps: IngestDeps): IngestService {
       }),
     offload: (hash, mark) => replaceWhileHeld(deps, locks, hash, () => deps.blobs.offload(hash, mark)),
     restore: (file, journalEnd) => restore(deps, file, journalEnd),
+    readAgain: (file, signal) => readAgain(deps, file, signal),
   };
 }
 
@@ -200,9 +210,8 @@ async function restore(
 ): Promise<string | undefined> {
   const { blobs, parser, index } = deps;
   return withSpool(deps, async (spool) => {
-    const isRemote = (await blobs.locations.stateOf(hash))?.location.isLocal === false;
     const isIndexFile = origin?.original !== undefined;
-    const { reading, captures, isLost } = await parser.parse({ hash, spool, isIndexFile }, size, isRemote);
+    const { reading, captures, isLost } = await parser.parse({ hash, spool, isIndexFile }, size);
     const entry = { collection, hash, filename, size, origin, receivedAt };
     const { sequence } = await index.commit({
       entry,
@@ -212,8 +221,32 @@ async function restore(
       journalEnd,
     });
     deps.committed(sequence);
-    if (isLost) blobs.locations.inPlace.readAgain(hash);
-    return isLost ? reading.reason : undefined;
+    if (!isLost) return undefined;
+    blobs.locations.inPlace.readAgain(hash);
+    deps.onUnfinished();
+    return reading.reason;
+  });
+}
+
+function readAgain(deps: IngestDeps, file: CatalogBlob, signal: AbortSignal): Promise<boolean> {
+  const { hash, size, origin } = file;
+  return withSpool(deps, async (spool) => {
+    await deps.blobs.checkRoom(0);
+    const input = { hash, spool, isIndexFile: origin?.original !== undefined };
+    const { reading, captures, isLost } = await deps.parser.parse(input, size, signal);
+    if (isLost) return false;
+    // Neither a failed attempt nor bytes that were damaged since may take captures away.
+    if (captures < file.captures || reading.reason === file.reason) return true;
+    if (reading.reason === undefined && reading.records === 0) return true;
+    const sequence = await deps.index.replaceReading({
+      sequence: file.sequence,
+      reading,
+      captures,
+      spool: spoolIfNotEmpty(spool, captures),
+      readAt: wholeSeconds(deps.now()),
+    });
+    if (sequence !== undefined) deps.committed(sequence);
+    return true;
   });
 }
 
@@ -279,8 +312,7 @@ async function link(
   const input = { place, progress: file.progress.memory };
   await blobs.checkRoom(0);
   return withSpool(deps, async (spool) => {
-    // A folder may be on a slow network too.
-    const parsed = await parser.parse({ ...input, spool }, place.size, true);
+    const parsed = await parser.parse({ ...input, spool }, place.size);
     const hash = parsed.hash ?? (await parser.hash(input));
     const arrival: Arrival = {
       hash,

@@ -21,7 +21,7 @@ export type ContentCalls = {
 /** Bodies in memory, over all exports: one is read while another is parsed. */
 const BODIES = 2;
 /** Longer than the document reader's own limits. */
-const LIMIT_MS = 150_000;
+const LIMITS = { cpuMs: 150_000, waitMs: 150_000 };
 const IDLE_MS = 30_000;
 const HEAP_MB = 512;
 
@@ -42,9 +42,9 @@ export class ContentReader {
     return this.#bodies.acquire("", signal);
   }
 
-  /** Call it only while admitted. @throws as `ThreadPool.run` */
+  /** Call it only while admitted. @throws as `ThreadPool.runWithin` */
   extract<N extends keyof ContentCalls>(name: N, input: Parameters<ContentCalls[N]>[0], signal: AbortSignal) {
-    return this.#thread.run(name, input, { signal, limitMs: LIMIT_MS });
+    return this.#thread.runWithin(name, input, LIMITS, { signal });
   }
 
   close(): Promise<void> {

@@ -3,7 +3,7 @@ import type { StoredCapture } from "../../archive/catalog/stored-capture.ts";
 import type { ExportRow, GapReason } from "../../archive/services/export-service.ts";
 import { isFileFault } from "../../archive/storage/errors.ts";
 import { WarcError } from "../../archive/warc/errors.ts";
-import { ThreadError } from "../../platform/threads/errors.ts";
+import { isFaultOfInput, isStall } from "../../platform/threads/errors.ts";
 import { ReplayError } from "../../replay/errors.ts";
 import type { RawCapture } from "../../replay/raw-capture.ts";
 import { type TextBody, textBodyOf } from "../../replay/texts/text-body.ts";
@@ -84,12 +84,10 @@ async function bodyOf({ open }: ContentSource, url: string): Promise<TextBody | 
   return await textBodyOf(raw, url);
 }
 
-const FAULTS_OF_CONTENT: ReadonlySet<string> = new Set(["TOO_LONG", "WORKER_LOST", "WORKER_FAILED"]);
-
 /** `undefined` for a failure that is not that of one capture, such as an unreachable bucket. It ends the export. */
 function gapReasonOf(error: unknown): GapReason | undefined {
   if (error instanceof ReplayError) return error.code === "ORIGINAL_MISSING" ? "original-missing" : "index-only";
   if (error instanceof WarcError || isFileFault(error)) return "damaged";
-  const isContent = error instanceof ThreadError && FAULTS_OF_CONTENT.has(error.code);
-  return isContent || error instanceof DocumentError ? "unreadable" : undefined;
+  // The export lists the gap, and the next one tries again. A document that always stalls must not end them all.
+  return isFaultOfInput(error) || isStall(error) || error instanceof DocumentError ? "unreadable" : undefined;
 }

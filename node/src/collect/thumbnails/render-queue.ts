@@ -1,5 +1,6 @@
 /** Renders thumbnails one at a time, with a browser that runs only while pages wait for it. */
 import { mkdir, rm } from "node:fs/promises";
+import { repeatAfterPause } from "../../platform/lifecycle/pauses.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { background } from "../../platform/scheduling/background.ts";
 import { WorkerCalls } from "../../platform/threads/worker-calls.ts";
@@ -125,7 +126,7 @@ export class RenderQueue {
     const { stampOf, save } = this.#parts;
     const isCurrent = async () => (await stampOf(key.collection)) === key.stamp;
     if (!(await isCurrent())) return;
-    const image = await this.#render(key, session);
+    const image = await repeatAfterPause(() => this.#render(key, session));
     // Otherwise it would become valid when the earlier rules are set again.
     if (await isCurrent()) await save(key, image);
   }

@@ -1,9 +1,11 @@
 /** Scales recorded screenshots one at a time, in a thread that exists only while there are some. */
+
+import { isStall } from "../../platform/threads/errors.ts";
 import { WorkerCalls } from "../../platform/threads/worker-calls.ts";
 import type { ScaleCalls } from "./calls.ts";
 
 const MAX_WAITING = 200;
-const IMAGE_MS = 30_000;
+const LIMITS = { cpuMs: 30_000, waitMs: 30_000 };
 const HEAP_MB = 256;
 
 /** @returns `undefined` if the screenshot cannot be read, or exceeds the limits of the thread */
@@ -46,10 +48,10 @@ export class ScreenshotScaler {
 
   readonly #scale: Scale = async (screenshot) => {
     await this.#thread.start();
-    const signal = AbortSignal.any([this.#lifetime, AbortSignal.timeout(IMAGE_MS)]);
     try {
-      return await this.#thread.call("scale", screenshot, signal);
-    } catch {
+      return await this.#thread.callWithin("scale", screenshot, LIMITS, this.#lifetime);
+    } catch (error) {
+      if (isStall(error)) throw error;
       await this.#thread.abandon();
       this.#lifetime.throwIfAborted();
       return undefined;

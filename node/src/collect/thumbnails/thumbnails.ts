@@ -130,9 +130,10 @@ export class Thumbnails implements ThumbnailService, Component {
     if (screenshot === undefined || !(await this.#store.hasRoom())) return undefined;
     request.onWait();
     const scaling = this.#scaler.run(`${key.stamp} ${pageKey(key)}`, async (scale) => {
-      const bytes = await readScreenshot(services, { ...request, screenshot }, this.#jobSignal()).catch(() => {
-        // A damaged record is remembered like an image that cannot be decoded.
-        this.#lifetime.signal.throwIfAborted();
+      const reading = this.#jobSignal();
+      const bytes = await readScreenshot(services, { ...request, screenshot }, reading).catch(() => {
+        // A damaged record is remembered like an image that cannot be decoded, but a slow read is not.
+        reading.throwIfAborted();
         return undefined;
       });
       const image = bytes && (await scale(bytes));

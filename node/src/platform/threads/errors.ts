@@ -10,6 +10,10 @@ export interface ThreadErrorDetails {
   readonly WORKER_FAILED: { readonly worker: string; readonly reason: string };
   /** A call exceeded its time limit, and its thread was terminated. */
   readonly TOO_LONG: { readonly worker: string; readonly afterMs: number };
+  /** A call exceeded its processor time, and its thread was terminated. */
+  readonly TOO_MUCH_WORK: { readonly worker: string; readonly afterMs: number };
+  /** A call waited too long, for example for a disk, and its thread was terminated. It may succeed later. */
+  readonly STALLED: { readonly worker: string; readonly afterMs: number };
   /** The pool's queue is full. */
   readonly OVERLOADED: { readonly worker: string; readonly waiting: number };
   readonly CLOSED: { readonly worker: string };
@@ -22,9 +26,21 @@ const MESSAGES: { readonly [C in ThreadErrorCode]: (details: ThreadErrorDetails[
     `the ${worker} thread cannot start (${reason}): check memory and installation`,
   WORKER_FAILED: ({ reason }) => reason,
   TOO_LONG: ({ worker, afterMs }) => `the ${worker} thread did not answer within ${afterMs} ms: ask for less at once`,
+  TOO_MUCH_WORK: ({ afterMs }) => `it takes more than ${Math.round(afterMs / 1_000)} s of processor time`,
+  STALLED: ({ worker, afterMs }) =>
+    `the ${worker} thread waited for more than ${Math.round(afterMs / 1_000)} s: check the storage, and try again`,
   OVERLOADED: ({ waiting }) => `${waiting} other requests are already waiting: try again in a few seconds`,
   CLOSED: ({ worker }) => `the ${worker} thread is closed: the node is shutting down`,
 };
 
 export const ThreadError = errorKind<ThreadErrorDetails>("ThreadError", MESSAGES);
 export type ThreadError<C extends ThreadErrorCode = ThreadErrorCode> = CodedErrorOf<ThreadErrorDetails, C>;
+
+const FAULTS_OF_INPUT: ReadonlySet<ThreadErrorCode> = new Set(["TOO_MUCH_WORK", "WORKER_LOST", "WORKER_FAILED"]);
+
+/** Whether the same input would make a thread fail again, so that the failure may be remembered. */
+export const isFaultOfInput = (error: unknown): boolean =>
+  error instanceof ThreadError && FAULTS_OF_INPUT.has(error.code);
+
+export const isStall = (error: unknown): error is ThreadError<"STALLED"> =>
+  error instanceof ThreadError && error.code === "STALLED";

@@ -5,6 +5,7 @@
  */
 import { unlessAborted } from "../lifecycle/unless-aborted.ts";
 import { ThreadError } from "./errors.ts";
+import type { WorkLimits } from "./work-limits.ts";
 import { type Signatures, WorkerCalls, type WorkerOptions } from "./worker-calls.ts";
 
 export interface ThreadPoolOptions extends WorkerOptions {
@@ -33,6 +34,7 @@ export class ThreadPool<S extends Signatures> {
   }
 
   /**
+   * For a caller that waits, and stores nothing about a failure: the limit is elapsed time.
    * If the signal aborts, a queued call is dropped; a running call continues until it finishes or reaches its limit.
    *
    * @throws {CodedError} what the thread reported; {ThreadError} `TOO_LONG`, `OVERLOADED` and those of a thread; the
@@ -47,6 +49,26 @@ export class ThreadPool<S extends Signatures> {
     if (this.#closed) throw this.#closedError();
     const thread = await this.#acquire(signal);
     return unlessAborted(this.#limited(thread, name, input, limitMs), signal);
+  }
+
+  /**
+   * Like `run`, for a result that is stored or cached.
+   *
+   * @param options.stop - unlike `signal`, it also terminates the thread of a running call
+   * @throws {ThreadError} `TOO_MUCH_WORK` and `STALLED` instead of `TOO_LONG`
+   */
+  async runWithin<N extends keyof S & string>(
+    name: N,
+    input: Parameters<S[N]>[0],
+    limits: WorkLimits,
+    { signal, stop }: { readonly signal?: AbortSignal; readonly stop?: AbortSignal | undefined } = {},
+  ): Promise<Awaited<ReturnType<S[N]>>> {
+    if (this.#closed) throw this.#closedError();
+    const waiting = signal ?? stop ?? new AbortController().signal;
+    waiting.throwIfAborted();
+    const thread = await this.#acquire(waiting);
+    const result = thread.callWithin(name, input, limits, stop).finally(() => this.#release(thread));
+    return signal === undefined ? result : unlessAborted(result, signal);
   }
 
   /** Rejects queued calls, waits for running ones, then stops the threads. */

@@ -8,6 +8,7 @@ import { CodedError, codedErrorOf, messageOf } from "../../contract/coded-error.
 import { releaseMemoryWhenIdle } from "../lifecycle/idle-memory.ts";
 import { unlessAborted } from "../lifecycle/unless-aborted.ts";
 import { ThreadError } from "./errors.ts";
+import { type WorkLimits, watchWork } from "./work-limits.ts";
 
 export interface WorkerOptions {
   readonly url: URL;
@@ -105,6 +106,30 @@ export class WorkerCalls<S extends Signatures> {
       return (await unlessAborted(waiting.promise, signal)) as Awaited<ReturnType<S[N]>>;
     } finally {
       this.#waiting.delete(id);
+    }
+  }
+
+  /**
+   * For a thread that has no other calls. It is terminated if the call exceeds a limit, or the signal aborts.
+   *
+   * @throws {ThreadError} `TOO_MUCH_WORK`, `STALLED`; as `call`
+   */
+  async callWithin<N extends keyof S & string>(
+    name: N,
+    input: Parameters<S[N]>[0],
+    limits: WorkLimits,
+    signal?: AbortSignal,
+  ): Promise<Awaited<ReturnType<S[N]>>> {
+    await this.start();
+    const limit = new AbortController();
+    const ended = signal === undefined ? limit.signal : AbortSignal.any([signal, limit.signal]);
+    const thread = { worker: this.#running(), name: this.#options.name };
+    using _watch = watchWork(thread, limits, (error) => limit.abort(error));
+    try {
+      return await this.call(name, input, ended);
+    } catch (error) {
+      if (ended.aborted) await this.abandon();
+      throw error;
     }
   }
 

@@ -19,7 +19,7 @@ import { WarcError } from "../../archive/warc/errors.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { RecentValues } from "../../platform/limits/recent-values.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
-import { ThreadError } from "../../platform/threads/errors.ts";
+import { isFaultOfInput, isStall, ThreadError } from "../../platform/threads/errors.ts";
 import { ThreadPool } from "../../platform/threads/thread-pool.ts";
 import { isDocument } from "../../search/documents/document-types.ts";
 import { DocumentError } from "../../search/documents/errors.ts";
@@ -46,7 +46,6 @@ const WAITING = 64;
 const LIMIT_MS = 20_000;
 const CACHE_BYTES = 24 * 1024 * 1024;
 const BLOCK_BYTES = 80;
-const FAULTS_OF_CONTENT: ReadonlySet<string> = new Set(["TOO_LONG", "WORKER_LOST", "WORKER_FAILED"]);
 
 export class CaptureTexts implements CaptureTextService {
   readonly #monotonicMs: () => number;
@@ -80,7 +79,7 @@ export class CaptureTexts implements CaptureTextService {
       return typeof body === "string" ? body : await this.#textOf(body, signal);
     } catch (error) {
       signal.throwIfAborted();
-      if (error instanceof ThreadError) throw error;
+      if (error instanceof ThreadError && !isStall(error)) throw error;
       return error instanceof WarcError ? "unreadable" : "unavailable";
     }
   }
@@ -129,13 +128,12 @@ export class CaptureTexts implements CaptureTextService {
 
   async #extract(key: string, input: ExtractionInput, signal: AbortSignal): Promise<FoldedText | "unreadable"> {
     try {
-      const text = await this.#thread.run("extract", input, { signal, limitMs: LIMIT_MS });
+      const text = await this.#thread.runWithin("extract", input, { cpuMs: LIMIT_MS, waitMs: LIMIT_MS }, { signal });
       const sizeBytes = text.blocks.reduce((sum, block) => sum + 2 * block.text.length + BLOCK_BYTES, 0);
       this.#texts.set(key, text, sizeBytes + 2 * text.folded.length);
       return text;
     } catch (error) {
-      const isContent = error instanceof ThreadError && FAULTS_OF_CONTENT.has(error.code);
-      if (!isContent && !(error instanceof DocumentError)) throw error;
+      if (!isFaultOfInput(error) && !(error instanceof DocumentError)) throw error;
       this.#texts.set(key, "unreadable");
       return "unreadable";
     }

@@ -3,6 +3,7 @@
  * is then terminated, and only that document has no text. The thread starts with the first document.
  */
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
+import { ThreadError } from "../../platform/threads/errors.ts";
 import { WorkerCalls } from "../../platform/threads/worker-calls.ts";
 import { DEFAULT_CAPS } from "../text/extraction-caps.ts";
 import type { DocumentText } from "./document-text.ts";
@@ -26,7 +27,7 @@ export interface DocumentLimits {
   /** Memory limit of the thread, including what it used before this document. */
   readonly memoryBytes: number;
   /** Catches a thread that is stuck waiting and so uses no CPU time. */
-  readonly wallMs: number;
+  readonly waitMs: number;
 }
 
 const MIB = 1_024 * 1_024;
@@ -35,13 +36,14 @@ export const DOCUMENT_LIMITS: DocumentLimits = {
   cpuMs: 10_000,
   graceMs: 5_000,
   memoryBytes: 384 * MIB,
-  wallMs: 120_000,
+  waitMs: 120_000,
 };
 const POLL_MS = 200;
 
 export interface DocumentReader {
   /**
    * @param document - its bytes, or the path of a file that has them
+   * @throws {ThreadError} `STALLED`, `WORKER_UNSTARTED`: a later attempt may succeed
    * @throws {CodedError} why it has no text; or the signal's reason
    */
   readonly read: (document: Uint8Array | string, signal: AbortSignal) => Promise<DocumentText>;
@@ -59,16 +61,16 @@ export function createDocumentReader(limits: DocumentLimits = DOCUMENT_LIMITS): 
   let last: Promise<unknown> = Promise.resolve();
   const { bodyChars, headingChars, titleChars } = DEFAULT_CAPS;
   const read = async (document: Uint8Array | string, signal: AbortSignal): Promise<DocumentText> => {
-    await thread.start();
+    const { cpuMs, graceMs, waitMs, memoryBytes } = limits;
     const watched = new AbortController();
-    const watch = watchThread(thread, limits, (error) => watched.abort(error));
+    const watch = watchMemory(thread, memoryBytes, (error) => watched.abort(error));
     try {
-      const input = { document, bodyChars, headingChars, titleChars, cpuMs: limits.cpuMs };
-      return await thread.call("read", input, AbortSignal.any([signal, watched.signal]));
+      const input = { document, bodyChars, headingChars, titleChars, cpuMs };
+      const ended = AbortSignal.any([signal, watched.signal]);
+      return await thread.callWithin("read", input, { cpuMs: cpuMs + graceMs, waitMs }, ended);
     } catch (error) {
-      // The thread may still be reading the abandoned document.
-      if (signal.aborted || watched.signal.aborted) await thread.abandon();
-      throw error;
+      const isTooMuch = error instanceof ThreadError && error.code === "TOO_MUCH_WORK";
+      throw isTooMuch ? new DocumentError("TOO_MUCH", { reason: error.message }) : error;
     } finally {
       clearInterval(watch);
     }
@@ -86,22 +88,16 @@ export function createDocumentReader(limits: DocumentLimits = DOCUMENT_LIMITS): 
   };
 }
 
-/** Monitors the thread's resource use during one call. */
-function watchThread(
+/** The heap limit of a thread does not cover its buffers. */
+function watchMemory(
   thread: WorkerCalls<DocumentCalls>,
-  { cpuMs, graceMs, memoryBytes, wallMs }: DocumentLimits,
+  limitBytes: number,
   onLimit: (error: DocumentError) => void,
 ): NodeJS.Timeout {
-  const begunMs = performance.now();
-  let startCpuMs: number | undefined;
-  const end = (reason: string) => onLimit(new DocumentError("TOO_MUCH", { reason }));
   const check = async (): Promise<void> => {
     const usage = await thread.usage();
-    startCpuMs ??= usage?.cpuMs;
-    const takenMs = (usage?.cpuMs ?? 0) - (startCpuMs ?? 0);
-    if ((usage?.memoryBytes ?? 0) > memoryBytes) end(`it takes more than ${memoryBytes / MIB} MiB of memory`);
-    if (takenMs > cpuMs + graceMs) end(`a part of it takes more than ${graceMs / 1_000} s of processor time`);
-    if (performance.now() - begunMs > wallMs) end(`it took more than ${wallMs / 1_000} s`);
+    if (usage === undefined || usage.memoryBytes <= limitBytes) return;
+    onLimit(new DocumentError("TOO_MUCH", { reason: `it takes more than ${limitBytes / MIB} MiB of memory` }));
   };
   return setInterval(() => void check(), POLL_MS);
 }

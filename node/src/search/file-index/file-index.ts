@@ -29,13 +29,13 @@ export interface FileIndexParts extends FileIndexOptions {
 type Shows = (capture: Pick<StoredCapture, "urlkey" | "timestamp">) => boolean;
 
 /** Longer than the limit for one document. */
-const LIMIT_MS = 150_000;
+const LIMITS = { cpuMs: 150_000, waitMs: 150_000 };
 
 export class FileIndex implements FileIndexService {
   readonly #parts: FileIndexParts;
   readonly #threads: ThreadPool<FileIndexCalls>;
   readonly #describer = new TolerantDescriber((input, signal) =>
-    this.#threads.run("describe", input, { signal, limitMs: LIMIT_MS }),
+    this.#threads.runWithin("describe", input, LIMITS, { signal }),
   );
 
   constructor(parts: FileIndexParts) {
@@ -70,8 +70,11 @@ export class FileIndex implements FileIndexService {
     const shows = this.#showsIn(collection);
     const sent = shown.slice(0, described.length).flatMap((row, at) => (shows(row) ? [described[at]] : []));
     return {
-      captures: sent.filter((capture) => capture !== undefined).map((capture) => withoutHiddenOriginal(capture, shows)),
-      partial: sent.length < passed,
+      captures: sent
+        .filter((capture) => typeof capture === "object")
+        .map((capture) => withoutHiddenOriginal(capture, shows)),
+      // A mirror asks for a partial index again each day.
+      partial: sent.length < passed || sent.includes("stalled") || blob.reason !== undefined,
       ...(from + passed < blob.captures && passed > 0 && { next: from + passed }),
     };
   };

@@ -7,12 +7,15 @@ import type { ArchiveRecord } from "../../archive/warc/record.ts";
 import { readRecordAt } from "../../archive/warc/record-reader.ts";
 import { fieldOf } from "../../contract/header-field.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
+import { isFaultOfInput } from "../../platform/threads/errors.ts";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import { FILE_INDEX, type IndexedCapture, IndexedCaptureSchema, type IndexedText } from "../../protocol/file-index.ts";
 import { createDocumentReader } from "../documents/document-reader.ts";
+import { DocumentError } from "../documents/errors.ts";
 import { searchedCapture } from "../index/archive-source.ts";
 import { readText, type TextDeps } from "../index/capture-text.ts";
 import type { TypedText } from "../index/source.ts";
+import { threadCpuMs } from "../index/thread-time.ts";
 import type { FileIndexCalls, FileIndexOptions } from "./file-index.ts";
 
 /** A page ends with the capture that exceeds one of these. The longest capture still fits into a response. */
@@ -25,16 +28,18 @@ const documents = createDocumentReader();
 const isSendable = lazyValidator(IndexedCaptureSchema);
 
 const deps: TextDeps = {
-  nowMs: () => {
-    const { user, system } = process.threadCpuUsage();
-    return (user + system) / 1_000;
-  },
+  nowMs: threadCpuMs,
   readDocument: async (body) => {
     await using _long = body instanceof Uint8Array ? undefined : body;
     const document = body instanceof Uint8Array ? body : body.path;
-    return document === undefined ? undefined : await documents.read(document, NEVER).catch(() => undefined);
+    return document === undefined ? undefined : await documents.read(document, NEVER).catch(unlessUnreadable);
   },
 };
+
+function unlessUnreadable(error: unknown): undefined {
+  if (error instanceof DocumentError || isFaultOfInput(error)) return undefined;
+  throw error;
+}
 
 function textMessage({ mime, text }: TypedText): IndexedText {
   const { chars } = FILE_INDEX;

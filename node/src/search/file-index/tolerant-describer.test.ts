@@ -13,7 +13,7 @@ const CAPTURES = [0, 1, 2].map(
     ...{ method: undefined, requestBody: undefined, redirect: undefined, hash: "file", filename: "a.warc.gz" },
   }),
 );
-const TOO_LONG = new ThreadError("TOO_LONG", { worker: "file index", afterMs: 1 });
+const TOO_MUCH_WORK = new ThreadError("TOO_MUCH_WORK", { worker: "file index", afterMs: 1 });
 
 /** Its thread fails whenever it opens the second record. */
 function failingWith(error: Error, beforeFailure = (): void => {}) {
@@ -29,11 +29,13 @@ function failingWith(error: Error, beforeFailure = (): void => {}) {
     }),
   );
   const texts = async (signal = NEVER) =>
-    (await describer.describe("file", CAPTURES, signal)).map((capture) => capture?.text?.body);
+    (await describer.describe("file", CAPTURES, signal)).map((capture) =>
+      capture === "stalled" ? capture : capture?.text?.body,
+    );
   return { counts, texts };
 }
 
-test.each([TOO_LONG, new ThreadError("WORKER_LOST", { worker: "file index", reason: "out of memory" })])(
+test.each([TOO_MUCH_WORK, new ThreadError("WORKER_LOST", { worker: "file index", reason: "out of memory" })])(
   "a record that fails with $code is sent without text, and not opened again",
   async (error) => {
     const { counts, texts } = failingWith(error);
@@ -45,10 +47,16 @@ test.each([TOO_LONG, new ThreadError("WORKER_LOST", { worker: "file index", reas
 
 test("the failure is remembered even if the peer has given up", async () => {
   const request = new AbortController();
-  const { counts, texts } = failingWith(TOO_LONG, () => request.abort(new Error("gone")));
+  const { counts, texts } = failingWith(TOO_MUCH_WORK, () => request.abort(new Error("gone")));
   await expect(texts(request.signal)).rejects.toThrow("gone");
   expect(await texts()).toEqual(["words", undefined, "words"]);
   expect(counts.failures).toBe(1);
+});
+
+test("a record that stalls ends the page, and is tried again", async () => {
+  const { counts, texts } = failingWith(new ThreadError("STALLED", { worker: "file index", afterMs: 1 }));
+  expect([await texts(), await texts()]).toEqual([["words"], ["words"]]);
+  expect(counts.failures).toBe(2);
 });
 
 test("a failure of the storage costs no text", async () => {

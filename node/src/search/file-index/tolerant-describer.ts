@@ -1,6 +1,7 @@
 /** Keeps a record that makes the extracting thread fail from blocking the index of its file. It is sent without text. */
 import type { StoredCapture } from "../../archive/catalog/stored-capture.ts";
 import { CodedError } from "../../contract/coded-error.ts";
+import { isFaultOfInput, isStall } from "../../platform/threads/errors.ts";
 import type { IndexedCapture } from "../../protocol/file-index.ts";
 
 export interface DescribeInput {
@@ -11,16 +12,22 @@ export interface DescribeInput {
   /** Shared memory, in which the thread notes the position of the capture that it is reading. */
   readonly position: Int32Array;
 }
-export type Described = readonly (IndexedCapture | undefined)[];
+/** `stalled`: it could not be read now, and the peer has to ask again. */
+export type Described = readonly (IndexedCapture | "stalled" | undefined)[];
 type Run = (input: DescribeInput, signal: AbortSignal) => Promise<Described>;
 
 const NOT_BEGUN = -1;
 const MAX_REMEMBERED = 10_000;
 /** Failures of the storage and a missing record are not among them, because a later attempt may succeed. */
 const FAULTS_OF_CONTENT: ReadonlySet<string> = new Set([
-  ...["TOO_LONG", "WORKER_LOST", "WORKER_FAILED"],
-  ...["BLOCK_DAMAGED", "TOO_LARGE", "UNSUPPORTED_CODING", "CODING_DAMAGED"],
+  "BLOCK_DAMAGED",
+  "TOO_LARGE",
+  "UNSUPPORTED_CODING",
+  "CODING_DAMAGED",
 ]);
+
+const isOfContent = (error: unknown): boolean =>
+  isFaultOfInput(error) || (error instanceof CodedError && FAULTS_OF_CONTENT.has(error.code));
 
 const keyOf = ({ hash, place }: StoredCapture): string => `${hash} ${place.offset} ${place.skip}`;
 
@@ -48,8 +55,10 @@ export class TolerantDescriber {
     } catch (error) {
       const at = Atomics.load(position, 0);
       const failed = captures[at];
-      const isOfContent = error instanceof CodedError && FAULTS_OF_CONTENT.has(error.code);
-      if (failed === undefined || unreadable[at] === true || !isOfContent) throw error;
+      if (failed !== undefined && isStall(error)) {
+        return at === 0 ? ["stalled"] : await this.describe(hash, captures.slice(0, at), signal);
+      }
+      if (failed === undefined || unreadable[at] === true || !isOfContent(error)) throw error;
       this.#remember(failed);
       // The page ends here, because there may be no time for another failure.
       return await this.describe(hash, captures.slice(0, at + 1), signal);

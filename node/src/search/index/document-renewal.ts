@@ -9,8 +9,8 @@ import type { DocumentWriter } from "./document-writer.ts";
 import type { PackedDocument } from "./packed-document.ts";
 import { PASSAGE_IDS } from "./passages.ts";
 
-/** Changes when more document formats are supported, so that documents without text are read again. */
-const READER = 3;
+/** Changes when this version may find text where earlier ones found none, so that such documents are read again. */
+const READER = 4;
 /** Types under which servers send documents of any kind. */
 const GENERIC = /octet-?stream|download|unknown|binary|zip/;
 const STATE = "documents";
@@ -30,6 +30,7 @@ const statements = (database: DatabaseSync) => ({
     `SELECT blob, url, mime FROM docs WHERE blob > ? AND blob <= ? AND length = title_words AND (mime GLOB 'application/*' OR mime GLOB 'binary/*')`,
   ),
   withWaiting: database.prepare("SELECT DISTINCT blob FROM waiting WHERE blob > ? AND blob <= ?"),
+  retryFailures: database.prepare("UPDATE failures SET program = ''"),
   lastBegun: database.prepare("SELECT coalesce(max(blob), 0) AS blob FROM blob_stats"),
   former: database.prepare("SELECT length, title_words, first, last, blob FROM docs WHERE id = ?"),
   drop: database.prepare("DELETE FROM docs WHERE id = ?"),
@@ -62,12 +63,13 @@ export class DocumentRenewal {
   }
 
   /**
-   * Starts a renewal, unless this version already did.
+   * Starts a renewal, unless this version already did. Files that were set aside get another attempt too.
    *
    * @param indexed - the last file in the index: later ones are indexed by this version
    */
   begin(indexed: number): void {
     if (this.#state() !== undefined) return;
+    this.#sql.retryFailures.run();
     this.#note({ done: 0, last: Math.max(indexed, Number(this.#sql.lastBegun.get()?.["blob"])) });
   }
 

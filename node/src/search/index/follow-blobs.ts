@@ -7,6 +7,8 @@
 import { setImmediate } from "node:timers/promises";
 import { isFileFault, StorageError } from "../../archive/storage/errors.ts";
 import { messageOf } from "../../contract/coded-error.ts";
+import { DAY_MS } from "../../contract/time-units.ts";
+import { isStall } from "../../platform/threads/errors.ts";
 import {
   BLOBS_PER_LISTING,
   CommitSchedule,
@@ -151,11 +153,11 @@ const crashReason = ({ lastEnd }: FollowDeps, crashes: number): string =>
   `indexing it crashed the thread ${crashes} times: ${lastEnd ?? "the node exited"}`;
 
 /**
- * Retries blobs that another version set aside and, periodically, those that could not be read from the bucket. Call it
+ * Retries blobs that another version set aside and, periodically, those that could not be read in time. Call it
  * when no new blobs are waiting.
  */
 export async function retryFailed(deps: FollowDeps, signal: AbortSignal): Promise<void> {
-  const claim = () => (signal.aborted ? undefined : deps.writer.claimFailed(deps.program, bucketTurn(deps)));
+  const claim = () => (signal.aborted ? undefined : deps.writer.claimFailed(deps.program, bucketTurn(deps), dayTurn()));
   for (let claimed = claim(); claimed !== undefined; claimed = claim()) {
     const [blob] = await deps.source.blobsAfter(claimed - 1, 1);
     if (blob?.sequence === claimed) await retry(deps, blob, signal);
@@ -166,11 +168,12 @@ export async function retryFailed(deps: FollowDeps, signal: AbortSignal): Promis
 }
 
 const bucketTurn = ({ nowMs }: FollowDeps): string => `bucket ${Math.floor(nowMs() / BUCKET_RETRY_MS)}`;
+const dayTurn = (): string => `day ${Math.floor(Date.now() / DAY_MS)}`;
 
 /** The marker stored with a blob that is set aside. It decides when the blob is retried. */
-const retryMarker = (deps: FollowDeps, error: unknown): string =>
+export const retryMarker = (deps: FollowDeps, error: unknown): string =>
   // A missing or damaged file may be repaired, so it is retried like one in an unavailable bucket.
-  isOutage(error) || isFileFault(error) ? bucketTurn(deps) : deps.program;
+  isOutage(error) || isFileFault(error) || isStall(error) ? bucketTurn(deps) : deps.program;
 
 function isOutage(error: unknown): boolean {
   return error instanceof StorageError && (error.code === "BUCKET_FAILED" || error.code === "SOURCE_UNAVAILABLE");
@@ -185,7 +188,7 @@ async function retry(deps: FollowDeps, blob: SourceBlob, signal: AbortSignal): P
     return reportSetAside(deps);
   }
   try {
-    const cursors = { skip: 0, inside: () => cursor, behind: cursor };
+    const cursors = { skip: 0, inside: () => cursor, behind: cursor, isRenewed: true };
     await indexBlob(deps, { blob, pace: new CommitSchedule(deps.nowMs) }, cursors, signal);
     commit(deps);
     deps.writer.recovered(blob.sequence);
@@ -194,7 +197,8 @@ async function retry(deps: FollowDeps, blob: SourceBlob, signal: AbortSignal): P
     if (isDatabaseError(error)) throw error;
     commit(deps);
     if (signal.aborted) return deps.writer.releaseFailed(blob.sequence);
-    deps.writer.recordFailure(blob.sequence, messageOf(error), retryMarker(deps, error));
+    // A document that stalls again may be made to do so, and each attempt takes minutes.
+    deps.writer.recordFailure(blob.sequence, messageOf(error), isStall(error) ? dayTurn() : retryMarker(deps, error));
     // The same long list would be sent for each file of the source.
     if (unavailableSource(error) === undefined) reportSetAside(deps);
   }
@@ -212,7 +216,7 @@ async function indexWithRetries(deps: FollowDeps, work: Work & Pass, signal: Abo
   const { blob, away } = work;
   const { sequence } = writer.cursor;
   let failure: unknown;
-  for (let attempt = 1; attempt <= ATTEMPTS; attempt += 1) {
+  for (let attempt = 1; attempt <= ATTEMPTS && !isStall(failure); attempt += 1) {
     try {
       const inside = (ordinal: number): IndexCursor => ({ sequence, ordinal });
       // The cursor's ordinal counts captures of the first blob after its sequence.

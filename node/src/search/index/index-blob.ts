@@ -5,7 +5,7 @@
 
 import { setImmediate, setTimeout } from "node:timers/promises";
 import { messageOf } from "../../contract/coded-error.ts";
-import { ThreadError } from "../../platform/threads/errors.ts";
+import { isStall, ThreadError } from "../../platform/threads/errors.ts";
 import { DOCUMENT_LIMITS, type DocumentReader } from "../documents/document-reader.ts";
 import type { DocumentText } from "../documents/document-text.ts";
 import { DocumentError } from "../documents/errors.ts";
@@ -49,7 +49,10 @@ export interface CursorPlan {
   readonly isRenewed?: boolean;
 }
 
-/** @throws when the blob cannot be read; or the signal's reason */
+/**
+ * @throws {ThreadError} `STALLED` if a document has to be read later, after all other captures were added
+ * @throws when the blob cannot be read; or the signal's reason
+ */
 export async function indexBlob(deps: BlobDeps, work: Work, cursors: CursorPlan, signal: AbortSignal): Promise<void> {
   // Cancels pending documents when the blob is abandoned.
   const abandoned = new AbortController();
@@ -74,6 +77,7 @@ export async function indexBlob(deps: BlobDeps, work: Work, cursors: CursorPlan,
     abandoned.abort();
   }
   signal.throwIfAborted();
+  if (run.stall !== undefined) throw run.stall;
   deps.writer.finish(work.blob, run.ordinal, cursors.behind);
 }
 
@@ -120,6 +124,10 @@ class BlobRun {
     return this.#pending.size > 0;
   }
 
+  get stall(): Error | undefined {
+    return this.#pending.stall?.error;
+  }
+
   async take(read: ReadCapture): Promise<void> {
     const { beginReadEntry } = await loadExtraction();
     const begun = await beginReadEntry(read, this.#work.blob, this.#extraction, this.#signal);
@@ -159,7 +167,7 @@ interface FoundDocument {
 /**
  * Reads a document. An unreadable one is reported and does not stop indexing.
  *
- * @throws {ThreadError} `WORKER_UNSTARTED`, which is not the document's fault; or the signal's reason
+ * @throws {ThreadError} `WORKER_UNSTARTED` and `STALLED`, which are not the document's fault; or the signal's reason
  */
 async function readDocument(
   { documents, pages, post }: BlobDeps,
@@ -173,7 +181,8 @@ async function readDocument(
     await pages.makeRoom(DOCUMENT_LIMITS.memoryBytes);
     return await documents.read(document, signal);
   } catch (error) {
-    if (signal.aborted || (error instanceof ThreadError && error.code === "WORKER_UNSTARTED")) throw error;
+    const isUnstarted = error instanceof ThreadError && error.code === "WORKER_UNSTARTED";
+    if (signal.aborted || isUnstarted || isStall(error)) throw error;
     post({ kind: "unread", hash: blob.hash, url, reason: messageOf(error) });
     return undefined;
   }
@@ -190,6 +199,8 @@ interface WaitingEntry {
 
 /** The entries of documents that are being read while later captures of the blob are indexed. */
 class PendingEntries {
+  /** The first document that is left for later. The cursor stays before it. */
+  stall: { readonly ordinal: number; readonly error: Error } | undefined;
   /** By ordinal, in their order. */
   readonly #waiting = new Map<number, WaitingEntry>();
   #done: BatchEntry[] = [];
@@ -213,7 +224,7 @@ class PendingEntries {
     this.#bytes += bytes;
     later.then(
       (entry) => this.#finish(ordinal, entry),
-      (error: unknown) => this.#fail(error),
+      (error: unknown) => this.#fail(ordinal, error),
     );
   }
 
@@ -222,8 +233,8 @@ class PendingEntries {
    * were taken.
    */
   doneUpTo(ordinal: number): number {
-    const [oldest] = this.#waiting.keys();
-    return oldest === undefined ? ordinal : oldest - 1;
+    const [oldest = ordinal + 1] = this.#waiting.keys();
+    return Math.min(oldest, this.stall?.ordinal ?? oldest) - 1;
   }
 
   /** @throws what reading a document threw */
@@ -249,16 +260,21 @@ class PendingEntries {
     return isSoon;
   }
 
-  #finish(ordinal: number, entry: BatchEntry): void {
+  #finish(ordinal: number, entry: BatchEntry | undefined): void {
     this.#bytes -= this.#waiting.get(ordinal)?.bytes ?? 0;
     this.#waiting.delete(ordinal);
-    this.#done.push(entry);
+    if (entry !== undefined) this.#done.push(entry);
     this.#change();
   }
 
-  #fail(error: unknown): void {
-    this.#failure ??= { error };
-    this.#change();
+  #fail(ordinal: number, error: unknown): void {
+    if (isStall(error)) {
+      this.stall ??= { ordinal, error };
+      this.#finish(ordinal, undefined);
+    } else {
+      this.#failure ??= { error };
+      this.#change();
+    }
   }
 
   #change(): void {

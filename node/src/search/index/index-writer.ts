@@ -109,7 +109,8 @@ const statements = (database: DatabaseSync) => ({
   failures: database.prepare("SELECT sequence, hash, reason FROM failures ORDER BY sequence DESC LIMIT ?"),
   claim: database.prepare(
     `UPDATE failures SET program = iif(program GLOB 'bucket *', :bucketTurn, :program)
-     WHERE sequence = (SELECT min(sequence) FROM failures WHERE program NOT IN (:program, :bucketTurn)) RETURNING sequence`,
+     WHERE sequence = (SELECT min(sequence) FROM failures WHERE program NOT IN (:program, :bucketTurn, :dayTurn))
+     RETURNING sequence`,
   ),
   recordFailure: database.prepare(
     "UPDATE failures SET reason = :reason, program = :program WHERE sequence = :sequence",
@@ -338,8 +339,8 @@ export class IndexWriter {
   }
 
   /** Claims a blob that was set aside by another version or in another retry period. Each claims a blob only once. */
-  claimFailed(program: string, bucketTurn: string): number | undefined {
-    const sequence = this.#sql.claim.get({ program, bucketTurn })?.["sequence"];
+  claimFailed(program: string, bucketTurn: string, dayTurn: string): number | undefined {
+    const sequence = this.#sql.claim.get({ program, bucketTurn, dayTurn })?.["sequence"];
     return sequence === undefined ? undefined : Number(sequence);
   }
 

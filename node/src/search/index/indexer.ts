@@ -8,6 +8,7 @@ import { holdOpen } from "../../archive/storage/database.ts";
 import type { AdminOpenSearch, OpenSearchConfig } from "../../contract/opensearch.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";
+import { watchWork } from "../../platform/threads/work-limits.ts";
 import { FullTextError } from "./errors.ts";
 import type { SetAside } from "./index-writer.ts";
 import { isDatabaseError } from "./schema.ts";
@@ -24,10 +25,7 @@ export interface IndexerOptions {
   readonly idleMs?: number;
   /** Version of the program. Blobs that another version set aside are tried again. */
   readonly program: string;
-  /**
-   * A thread whose event loop is blocked for this long counts as hung, milliseconds. Must be far above the longest
-   * commit on a failing disk.
-   */
+  /** A thread that uses this much processor time without a heartbeat counts as hung, milliseconds. */
   readonly stallMs: number;
   /** Heap limit of the thread, MiB. A thread that exceeds it exits; the node keeps running. */
   readonly heapMb: number;
@@ -246,7 +244,7 @@ export class Indexer {
       failure ??= error;
     });
     worker.on("exit", (code) => {
-      clearInterval(watch);
+      watch[Symbol.dispose]();
       this.#worker = undefined;
       if (this.#deferred !== undefined) this.#endSuspension();
       else this.#onExit(failure ?? new FullTextError("WORKER_LOST", { reason: `exit ${code}` }));
@@ -259,24 +257,31 @@ export class Indexer {
     return { ...this.#options, beat, lastEnd: end && reasonOf(end), isAttemptDiscounted };
   }
 
-  /** Terminates a thread whose event loop is blocked. */
-  #watch(worker: Worker, beat: Int32Array, onHang: (error: Error) => void): NodeJS.Timeout {
+  /** Terminates a thread whose event loop is blocked by its own work, and not by a slow disk or a pause. */
+  #watch(worker: Worker, beat: Int32Array, onHang: (error: Error) => void): Disposable {
     const { stallMs } = this.#options;
     let last = Atomics.load(beat, 0);
-    // Not `performance.now`: a test network advances it, while the thread's heartbeat follows real time.
-    const uptimeMs = (): number => process.uptime() * 1_000;
-    let sinceMs = uptimeMs();
+    let silence: Disposable | undefined;
     const timer = setInterval(() => {
       const now = Atomics.load(beat, 0);
-      if (now !== last) sinceMs = uptimeMs();
-      last = now;
+      if (now !== last) {
+        last = now;
+        silence?.[Symbol.dispose]();
+        silence = undefined;
+        return;
+      }
       const limitMs = now === 0 ? Math.max(stallMs, START_MS) : stallMs;
-      if (uptimeMs() - sinceMs < limitMs) return;
-      onHang(new FullTextError("WORKER_LOST", { reason: `unresponsive for ${Math.round(limitMs / 1_000)} s` }));
-      void worker.terminate();
-    }, heartbeatMs(stallMs));
-    timer.unref();
-    return timer;
+      silence ??= watchWork({ worker, name: "indexer" }, { cpuMs: limitMs, waitMs: limitMs }, () => {
+        onHang(new FullTextError("WORKER_LOST", { reason: `unresponsive for ${Math.round(limitMs / 1_000)} s` }));
+        void worker.terminate();
+      });
+    }, heartbeatMs(stallMs)).unref();
+    return {
+      [Symbol.dispose]: () => {
+        clearInterval(timer);
+        silence?.[Symbol.dispose]();
+      },
+    };
   }
 
   #onExit(error: Error): void {

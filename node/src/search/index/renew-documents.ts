@@ -3,8 +3,9 @@
  * they take priority. The index stays searchable throughout.
  */
 import { setImmediate } from "node:timers/promises";
-import { CommitSchedule, commit } from "./commits.ts";
-import { afterBlob, type FollowDeps, followBlobs } from "./follow-blobs.ts";
+import { messageOf } from "../../contract/coded-error.ts";
+import { CommitSchedule, commit, reportSetAside } from "./commits.ts";
+import { afterBlob, type FollowDeps, followBlobs, retryMarker } from "./follow-blobs.ts";
 import { indexBlob } from "./index-blob.ts";
 import { isDatabaseError } from "./schema.ts";
 
@@ -37,7 +38,11 @@ async function renewBlob(deps: FollowDeps, sequence: number, signal: AbortSignal
     if (blob?.sequence === sequence) await indexBlob(deps, { blob, pace: new CommitSchedule(nowMs) }, cursors, signal);
   } catch (error) {
     if (isDatabaseError(error)) throw error;
-    // If a file cannot be read now, its documents stay unchanged.
+    commit(deps);
+    if (blob === undefined || signal.aborted) return;
+    // Its documents stay unchanged until a retry succeeds.
+    writer.failSkipped(blob, messageOf(error), retryMarker(deps, error));
+    reportSetAside(deps);
   }
   commit(deps);
   if (!signal.aborted) writer.renewal.noteDone(sequence);

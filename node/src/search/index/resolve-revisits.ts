@@ -5,6 +5,8 @@
 
 import { setImmediate } from "node:timers/promises";
 import { messageOf } from "../../contract/coded-error.ts";
+import { DAY_MS } from "../../contract/time-units.ts";
+import { isStall } from "../../platform/threads/errors.ts";
 import type { DueRevisit, ResolvedRevisit } from "./borrowed-texts.ts";
 import { type CommitDeps, type CommitSchedule, commit, removeWithdrawn } from "./commits.ts";
 import type { BatchDeps } from "./index-batch.ts";
@@ -107,11 +109,16 @@ async function addRevisit(
   if (resolved === undefined || writer.texts.holds(revisit.collection, revisit.urlkey, revisit.digest)) {
     return writer.postponeRevisit(revisit, undefined);
   }
-  const entry =
-    read && (await entryOf(deps, read, resolved, signal).catch(reportUnread(deps, revisit, resolved, signal)));
+  let retryMs = RETRY_MS;
+  const noteFailure = (error: unknown): undefined => {
+    // Each such attempt takes minutes.
+    if (isStall(error)) retryMs = DAY_MS;
+    return reportUnread(deps, revisit, resolved, signal)(error);
+  };
+  const entry = read && (await entryOf(deps, read, resolved, signal).catch(noteFailure));
   if (signal.aborted) return;
   if (entry !== undefined) writer.addBorrowed(resolved, entry);
-  writer.postponeRevisit(revisit, entry === undefined ? Date.now() + RETRY_MS : undefined);
+  writer.postponeRevisit(revisit, entry === undefined ? Date.now() + retryMs : undefined);
 }
 
 async function entryOf(

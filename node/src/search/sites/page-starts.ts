@@ -10,6 +10,7 @@ import type { RecordPlace } from "../../archive/warc/record.ts";
 import { type OpenedRecord, readRecordAt } from "../../archive/warc/record-reader.ts";
 import { looksLikeZstd } from "../../archive/warc/zstd-frames.ts";
 import { fieldOf } from "../../contract/header-field.ts";
+import { threadCpuMs } from "../index/thread-time.ts";
 import { decodeText } from "../text/charset.ts";
 import { DEFAULT_CAPS } from "../text/extraction-caps.ts";
 import { extractHtml } from "../text/html-text.ts";
@@ -61,7 +62,7 @@ export class PageStarts implements AsyncDisposable {
     const bytes = await startOf(decodeContent(payload, Number.MAX_SAFE_INTEGER));
     const { text } = decodeText(bytes, type, true);
     return {
-      ...titleAndText(extractHtml(text, CAPS, () => performance.now())),
+      ...titleAndText(extractHtml(text, CAPS, threadCpuMs)),
       isRedirect: text.length <= MAX_REDIRECT_CHARS && REDIRECT.test(text),
     };
   }

@@ -138,5 +138,5 @@ function setAsideText(blobs: readonly SetAside[]): string | undefined {
   const [newest] = blobs;
   if (newest === undefined) return undefined;
   const others = blobs.length === 1 ? "" : ` and ${blobs.length - 1} more`;
-  return `not all pages of ${newest.hash}${others} are searchable (${newest.reason}): failed reads from a bucket or a source are retried soon; other failures after an upgrade or archive-node rebuild`;
+  return `not all pages of ${newest.hash}${others} are searchable (${newest.reason}): failed reads from a bucket or a source are retried soon, stalled documents within a day; other failures after an upgrade or archive-node rebuild`;
 }

@@ -20,6 +20,7 @@ import { createIngestMetrics } from "../../archive/ingest/metrics.ts";
 import { parserThreads } from "../../archive/ingest/parser-threads.ts";
 import { type RecoveryDeps, type RecoveryEvent, recover } from "../../archive/ingest/recovery.ts";
 import { type RecoveryParts, recoveryDeps } from "../../archive/ingest/recovery-deps.ts";
+import { UnfinishedFiles } from "../../archive/ingest/unfinished-files.ts";
 import { guardWrite } from "../../archive/ingest/uploads.ts";
 import { VolumeWatch } from "../../archive/ingest/volume-watch.ts";
 import { FileLocations } from "../../archive/locations/file-locations.ts";
@@ -171,7 +172,12 @@ export function openArchive(parts: ArchiveParts): Archive {
     (...requested) => tags.keysOf(...requested),
   );
   const withdrawalCounts = new WithdrawalCounts();
-  const ingest = createIngest(parts, { blobs, index, integrity, parser, fullText, fileEvents, withdrawalCounts });
+  const ingest = createIngest(
+    parts,
+    { blobs, index, integrity, parser, fullText, fileEvents, withdrawalCounts },
+    (): void => unfinished.wake(),
+  );
+  const unfinished = new UnfinishedFiles({ index, ingest, isDamaged: (hash) => integrity.damaged.has(hash), logger });
   const edits = new Edits({
     store: async (edited) => {
       await guardWrite({ index, volume }, () => index.edit({ edits: edited, journalEnd: undefined }));
@@ -211,6 +217,7 @@ export function openArchive(parts: ArchiveParts): Archive {
   };
   const stop = async (): Promise<void> => {
     volume.stop();
+    await unfinished.stop();
     await watch.stop();
     await siteList.stop();
     await fullText.stop();
@@ -251,7 +258,9 @@ export function openArchive(parts: ArchiveParts): Archive {
     await fullText.start(signal);
     volume.start();
     watch.start();
-    if (parts.isCommand !== true) siteList.start();
+    if (parts.isCommand === true) return;
+    siteList.start();
+    unfinished.start();
   };
   return {
     name: "archive",
@@ -339,6 +348,7 @@ function createIngest(
   }: Pick<Engines, "blobs" | "index" | "integrity" | "fullText" | "fileEvents" | "withdrawalCounts"> & {
     readonly parser: ArchiveParser;
   },
+  onUnfinished: () => void,
 ): IngestService {
   return createIngestService({
     blobs,
@@ -355,6 +365,7 @@ function createIngest(
       fullText.withdrew();
       fileEvents.notify();
     },
+    onUnfinished,
     onCleanupFailed: (hash, error) =>
       logger.warn({ hash, err: error }, "a rejected file stays on the volume until a restart"),
     metrics: createIngestMetrics(registry),

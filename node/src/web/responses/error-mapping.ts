@@ -166,6 +166,8 @@ const PROBLEM_CODES: { readonly [Kind in keyof Codes]: Readonly<Record<Codes[Kin
     WORKER_UNSTARTED: "storage-unavailable",
     WORKER_FAILED: "internal",
     TOO_LONG: "deadline-exceeded",
+    TOO_MUCH_WORK: "deadline-exceeded",
+    STALLED: "storage-unavailable",
     OVERLOADED: "overloaded",
     CLOSED: "draining",
   },

@@ -1,0 +1,89 @@
+/**
+ * Reads stored files again whose captures are not all in the catalog: their storage was unavailable or hung, or an
+ * earlier version gave up after a fixed time.
+ */
+import { DAY_MS } from "../../contract/time-units.ts";
+import type { Logger } from "../../platform/observability/logging.ts";
+import { background } from "../../platform/scheduling/background.ts";
+import { backoffMs } from "../../platform/scheduling/backoff.ts";
+import { Wakeup } from "../../platform/scheduling/wakeup.ts";
+import type { CatalogBlob } from "../catalog/blob-row.ts";
+import type { CaptureIndex } from "../catalog/capture-index.ts";
+import type { IngestService } from "./ingest-service.ts";
+
+interface UnfinishedParts {
+  readonly index: Pick<CaptureIndex, "read">;
+  readonly ingest: Pick<IngestService, "readAgain">;
+  readonly isDamaged: (hash: string) => boolean;
+  readonly logger: Pick<Logger, "warn">;
+}
+
+const RETRY = { firstMs: 60_000, maxMs: DAY_MS / 4 };
+const FILES_PER_CALL = 100;
+/** Such a file would cost as much again. The catalog keeps only the message of the error. */
+const BEYOND_LIMITS = / of processor time$|memory limit/;
+
+export class UnfinishedFiles {
+  readonly #parts: UnfinishedParts;
+  readonly #lifetime = new AbortController();
+  readonly #wakeup = new Wakeup();
+  /** Sequences of the files that were read since the start, as far as they can be. */
+  readonly #tried = new Set<number>();
+  #running: Promise<void> | undefined;
+
+  constructor(parts: UnfinishedParts) {
+    this.#parts = parts;
+  }
+
+  /** Call it when a file was indexed although its content was unavailable. */
+  readonly wake = this.#wakeup.wake;
+
+  start(): void {
+    this.#running = this.#run(this.#lifetime.signal);
+  }
+
+  async stop(): Promise<void> {
+    this.#lifetime.abort(new DOMException("the node is stopping", "AbortError"));
+    await this.#running;
+  }
+
+  async #run(signal: AbortSignal): Promise<void> {
+    for (let failures = 0; !signal.aborted; ) {
+      const isDone = await this.#readAll(signal).catch((err: unknown) => {
+        if (!signal.aborted) this.#parts.logger.warn({ err }, "cannot index the rest of a file; will retry");
+        return false;
+      });
+      if (isDone) await this.#wakeup.wait(signal);
+      failures = isDone ? 1 : failures + 1;
+      await background.pause(backoffMs(RETRY, failures), { signal, ref: false }).catch(() => undefined);
+    }
+  }
+
+  /** @returns whether none is left @throws the first failure, after all files were tried */
+  async #readAll(signal: AbortSignal): Promise<boolean> {
+    const { ingest, isDamaged } = this.#parts;
+    let isDone = true;
+    let failure: Error | undefined;
+    const noteFailure = (error: Error): false => {
+      failure ??= error;
+      return false;
+    };
+    for await (const file of this.#files(signal)) {
+      signal.throwIfAborted();
+      const isRead = !isDamaged(file.hash) && (await ingest.readAgain(file, signal).catch(noteFailure));
+      if (isRead) this.#tried.add(file.sequence);
+      else isDone = false;
+    }
+    if (failure !== undefined) throw failure;
+    return isDone;
+  }
+
+  async *#files(signal: AbortSignal): AsyncGenerator<CatalogBlob, void> {
+    for (let after: number | undefined = 0; after !== undefined; ) {
+      const page = { sequence: after, limit: FILES_PER_CALL };
+      const files: readonly CatalogBlob[] = await this.#parts.index.read("unfinishedAfter", page, signal);
+      yield* files.filter(({ sequence, reason = "" }) => !this.#tried.has(sequence) && !BEYOND_LIMITS.test(reason));
+      after = files.at(-1)?.sequence;
+    }
+  }
+}
