@@ -9,6 +9,8 @@ export const CRAWLS_REPORT_LIMITS = { crawls: 1_024, participants: 128, refusedS
 
 /** Begins the entries of Crawl objects. Names in `spec.crawl` have no underscore, so a Crawl cannot replace one. */
 export const CRAWL_OBJECT_PREFIX = "k8s_";
+/** The name of the Crawl, for an entry whose name also has a part of its UID. */
+export const crawlObjectOf = (name: string): string | undefined => /^k8s_([^_]+)_[^_]+$/.exec(name)?.[1];
 export const isCrawlObject = (name: string): boolean => name.startsWith(CRAWL_OBJECT_PREFIX);
 
 const Count = Type.Integer({ minimum: 0 });

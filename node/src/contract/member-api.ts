@@ -24,7 +24,21 @@ export const MEMBER_PATHS = {
    * body for the peer. 204: the replica is not in the primary's state (`replica/member-state.ts`).
    */
   reads: "/api/v1/members/reads",
+  /**
+   * With {@link MEMBER_PROOF_HEADER}. GET: a {@link CrawlFolder} for each crawl. GET `/NAME/frontier`: a copy of its database.
+   * GET `/NAME/files/FILE?start=N&end=N`: these bytes of the file that it is writing; 404 once that is finished.
+   */
+  crawls: "/api/v1/members/crawls",
 } as const;
+
+/** What the primary's volume has of a crawl. */
+export interface CrawlFolder {
+  readonly name: string;
+  /** Changes whenever its database does. */
+  readonly version: string;
+  /** Its finished files that are not in the archive yet. */
+  readonly finished: readonly string[];
+}
 
 /** Of the parameters of a command. They may hold the seeds of a campaign, in base64. */
 export const COMMAND_BYTES = 44 * 1024 ** 2;

@@ -13,6 +13,7 @@ import { ReplicaProgress } from "../archive/replica/progress.ts";
 import { createMemberRepair } from "../archive/replica/repair-from-member.ts";
 import { createBucketReader } from "../buckets/offload/readers/create-reader.ts";
 import { ReadCounts } from "../buckets/offload/readers/read-counts.ts";
+import { CrawlFollower } from "../collect/crawl/failover/crawl-follower.ts";
 import { MEMBER_NAME_HEADER } from "../contract/member-api.ts";
 import { createCoordination } from "../federation/coordination/create-coordination.ts";
 import { type NodeIdentity, openIdentity } from "../federation/identity/node-identity.ts";
@@ -110,6 +111,18 @@ export async function createReplica(loaded: LoadedConfig, primaryUrl: string, lo
     monotonicMs: () => performance.now(),
     now: () => new Date(),
   });
+  const crawls = new CrawlFollower({
+    dataDir,
+    connection,
+    credentials,
+    blobs: archive.blobs,
+    isCurrent: async (signal) => {
+      const place = await services.journal.place(signal);
+      return (await following.primary.page(place, false, signal))?.lines.length === 0;
+    },
+    report: state.note(),
+    logger,
+  });
   createReplicaMetrics(registry, { files: () => follower.behind ?? 0, seconds: () => follower.secondsBehind });
   const primary = {
     isUnreachable: () => follower.isDisconnected,
@@ -181,7 +194,8 @@ export async function createReplica(loaded: LoadedConfig, primaryUrl: string, lo
       follower,
       createMemberRepair({ members: [following.primary], stored: services.stored, blobs: archive.blobs, logger }),
       followPlaces({ ...services, ...following, blobs: archive.blobs, isCurrent: () => follower.behind === 0 }),
-      ...(reader?.beforeListeners ?? []),
+      // A reader of a bucket is never promoted.
+      ...(reader === undefined ? [crawls] : reader.beforeListeners),
       ...(openId === undefined ? [] : [openId]),
       // The listeners start once the replica has caught up with the primary.
       ...listeners,

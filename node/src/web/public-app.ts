@@ -42,6 +42,7 @@ import { ON_REPLICA, type PrimaryServices } from "./features/primary-services.ts
 import { CAPTURE_PATH, type CaptureRoutesOptions, captureRoutes, TICKET_PATH } from "./features/replay/api.ts";
 import { memberRoutes } from "./features/replicas/api.ts";
 import { type CommandRoutesOptions, commandRoutes } from "./features/replicas/commands-api.ts";
+import { type CheckpointRoutesOptions, checkpointRoutes } from "./features/replicas/crawls-api.ts";
 import { type MemberCheck, requireProofWithMirrors } from "./features/replicas/member-check.ts";
 import { type ReplicaReads, readRoutes } from "./features/replicas/reads-api.ts";
 import { returnedEditRoutes } from "./features/replicas/returned-edits-api.ts";
@@ -106,6 +107,7 @@ export interface PublicAppOptions extends AppOptions, MemberCheck, Balancing {
   /** Services of the primary. Read replicas forward requests to it. */
   readonly primaryOnly?: PrimaryServices & {
     readonly snapshots?: SnapshotRoutesOptions["snapshots"];
+    readonly checkpoints?: CheckpointRoutesOptions["checkpoints"];
     readonly handleCommand?: CommandRoutesOptions["handleCommand"];
     /** Checks whether a read replica has files that this archive lost. */
     readonly checkReplicas?: () => void;
@@ -231,6 +233,7 @@ async function replicaRoutes(app: FastifyInstance, options: PublicAppOptions): P
     await app.register(readRoutes, { services, draining, isMemberProof, ...options.peerReads });
   }
   await app.register(snapshotRoutes, { snapshots: primaryOnly?.snapshots });
+  await app.register(checkpointRoutes, { checkpoints: primaryOnly?.checkpoints, isMemberProof });
   await app.register(commandRoutes, { handleCommand: primaryOnly?.handleCommand, isMemberProof });
   await app.register(returnedEditRoutes, { edits: services.edits });
   await app.register(returnedWithdrawalRoutes, { withdrawals: services.withdrawals });

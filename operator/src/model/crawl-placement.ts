@@ -61,7 +61,8 @@ export function placeCrawl(crawl: Crawl, around: Around): Placement {
   const ownerName = owner?.name ?? status?.owner?.name;
   return {
     kind,
-    // Partners accept a campaign by its name. Any other Crawl that is created again runs again, as a Job does.
+    // Partners accept a campaign by its name. Any other Crawl that is created again runs again, as a Job does,
+    // unless the node finds that it was restored together with its archive.
     entryName: `${CRAWL_OBJECT_PREFIX}${metadata.name}${kind === "crawl" ? `_${metadata.uid.slice(0, 8)}` : ""}`,
     owner,
     others: members.filter(({ name }) => name !== ownerName),

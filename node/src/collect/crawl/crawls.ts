@@ -33,6 +33,8 @@ export interface CrawlsParts
   readonly sealing: Sealing;
   /** Hands sites to crawls that have no entry. */
   readonly sites?: SiteSource;
+  /** Of the ArchiveNode. */
+  readonly archiveUid?: () => string | undefined;
 }
 
 /** Retry delay after a volume failure. */
@@ -66,6 +68,7 @@ export function createCrawls(parts: CrawlsParts): Crawls {
     browsers,
     urls,
     previews,
+    archiveUid: parts.archiveUid,
     storedRun: (task) => poller.storedRun(task),
     isRetained: (name) => keepsUnknown || retention.isRetained(name),
     nowMs,

@@ -110,7 +110,7 @@ export const FILE_STATES = {
   crawls: defineState({
     file: "crawls/",
     keep: "cache",
-    contents: "what each crawl has fetched and still has to fetch",
+    contents: "what each crawl has fetched and still has to fetch; read replicas keep checkpoints of it",
   }),
   archiveCopies: defineState({
     file: "archive-copies/",

@@ -229,6 +229,12 @@ export class Frontier {
     return prepared(this.#database, `SELECT 1 FROM urls WHERE ${HAS_PAGE}`).get() !== undefined;
   }
 
+  /** The names of the files that have records of this run. */
+  get files(): readonly string[] {
+    const rows = this.#database.prepare("SELECT DISTINCT file FROM urls WHERE file IS NOT NULL").all();
+    return rows.map((row) => String(row["file"]));
+  }
+
   /** Records which file is open, after one was finished. */
   noteFile(file: OpenFile | undefined): void {
     prepared(this.#database, "UPDATE run SET file = :file, file_bytes = :size").run({

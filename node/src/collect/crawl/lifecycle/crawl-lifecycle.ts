@@ -6,6 +6,7 @@ import { isDeepStrictEqual } from "node:util";
 import { SettingsError } from "../../../archive/errors.ts";
 import type { Entry, Settings } from "../../../archive/settings/settings.ts";
 import { isSinglePage, REQUEST_LIMITS } from "../../../contract/crawl-requests.ts";
+import { crawlObjectOf } from "../../../contract/crawls-report.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import type { SavedSessions } from "../../sessions/saved-sessions.ts";
 import type {
@@ -54,6 +55,8 @@ export interface CrawlLifecycleParts extends CrawlTasksParts {
   readonly storedRun: (task: CrawlTask) => Promise<CrawlProgress | undefined>;
   /** Whether the progress of a crawl that has no definition now is kept. */
   readonly isRetained: (name: string) => boolean;
+  /** Of the ArchiveNode; `undefined` without an operator. */
+  readonly archiveUid?: (() => string | undefined) | undefined;
   readonly nowMs: () => number;
   /** Called when the crawl thread has something new to do. */
   readonly changed: () => void;
@@ -250,11 +253,31 @@ export class CrawlLifecycle implements CrawlService {
     const definition = await readDefinition(entry, this.#definitions.get(name));
     this.#definitions.set(name, definition);
     const wanted = { schedule: settings.schedule, runKey: definition.runKey, isSuspended: settings.suspend };
-    const before = this.#records.get(name);
-    const record = withDefinition(await this.#withStoredRun(definition, before), wanted, this.#parts.nowMs());
+    const before = this.#records.get(name) ?? (await this.#inherit(name));
+    const current = withDefinition(await this.#withStoredRun(definition, before), wanted, this.#parts.nowMs());
+    const archiveUid = crawlObjectOf(name) && this.#parts.archiveUid?.();
+    const record = archiveUid === undefined || archiveUid === current.archiveUid ? current : { ...current, archiveUid };
     if (record !== before) await this.#put(name, record, "");
     this.#followed.add(settings);
     return { definition, record };
+  }
+
+  /**
+   * A Crawl that is created again has another entry, and runs again. If its ArchiveNode is new too, both were restored
+   * from manifests, so it continues with the record of its predecessor.
+   */
+  async #inherit(name: string): Promise<CrawlRecord | undefined> {
+    const { store, archiveUid } = this.#parts;
+    const object = crawlObjectOf(name);
+    if (object === undefined) return undefined;
+    const namesakes = [...this.#records].filter(([other]) => crawlObjectOf(other) === object && !this.#entry(other));
+    const [former = "", record] = namesakes.pop() ?? [];
+    if (record === undefined || record.archiveUid === archiveUid?.()) return undefined;
+    for (const [older] of namesakes) await this.#forget(older);
+    await store.rename(former, name, record);
+    this.#records.delete(former);
+    this.#records.set(name, record);
+    return record;
   }
 
   /** Continues with the run that a released version left on the volume, as soon as its definition is known. */
@@ -326,7 +349,13 @@ export class CrawlLifecycle implements CrawlService {
   /** For a crawl whose definition is gone. */
   async #retire(name: string): Promise<void> {
     this.#definitions.delete(name);
-    if (this.#parts.isRetained(name)) return;
+    // After a restore, the manifests of Crawls may be applied much later than that of the archive.
+    const archiveUid = this.#records.get(name)?.archiveUid;
+    const awaitsManifest = archiveUid !== undefined && archiveUid !== this.#parts.archiveUid?.();
+    if (!awaitsManifest && !this.#parts.isRetained(name)) await this.#forget(name);
+  }
+
+  async #forget(name: string): Promise<void> {
     await this.#parts.store.remove(name);
     this.#records.delete(name);
   }

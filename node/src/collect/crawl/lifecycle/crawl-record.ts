@@ -31,6 +31,8 @@ export interface CrawlRecord {
   readonly plannedMs?: number;
   /** The volume was searched for a run that has no record. */
   readonly isAdopted?: boolean;
+  /** For a Crawl object: UID of the ArchiveNode under which it was last defined. */
+  readonly archiveUid?: string | undefined;
   /** Progress of the current or last run. */
   readonly progress?: CrawlProgress | undefined;
   /** The last retry of that run, and whether this or an earlier one needs a browser. */

@@ -1,7 +1,7 @@
 /** Stores the records of crawls in the journal, so that replicas, backups and a rebuild have them. */
 import Type from "typebox";
 import Value from "typebox/value";
-import type { EditService } from "../../../archive/edits/edits.ts";
+import type { EditService, NewEdit } from "../../../archive/edits/edits.ts";
 import type { Settings } from "../../../archive/settings/settings.ts";
 import { KEPT_RUNS } from "../../../contract/crawl-requests.ts";
 import { entryProblem } from "../../../contract/settings/accept-entries.ts";
@@ -61,7 +61,6 @@ export class CrawlStore {
    * @param ended - a run to add to the history
    */
   save(name: string, record: CrawlRecord, author: string, ended?: RunSummary): Promise<void> {
-    const value = { ...record, progress: record.progress && summaryOf(record.progress) };
     const runs = (ended === undefined ? [] : [ended]).map((run) => ({
       kind: RUN_KIND,
       key: `${name}/${run.round % KEPT_RUNS}`,
@@ -69,7 +68,7 @@ export class CrawlStore {
       collection: "",
       author: "",
     }));
-    return this.#edits.write({ kind: KIND, key: name, value, collection: "", author }, ...runs);
+    return this.#edits.write(recordEdit(name, record, author), ...runs);
   }
 
   /** The newest first. */
@@ -81,9 +80,17 @@ export class CrawlStore {
   }
 
   async remove(name: string): Promise<void> {
-    const removal = (kind: string, key: string) => ({ kind, key, value: null, collection: "", author: "" });
     const runs = await this.#runEdits(name);
     await this.#edits.write(removal(KIND, name), ...runs.map(({ key }) => removal(RUN_KIND, key)));
+  }
+
+  /** Stores a record under another name, with its history, in one step. */
+  async rename(from: string, to: string, record: CrawlRecord): Promise<void> {
+    const runs = (await this.#runEdits(from)).flatMap((run) => [
+      removal(RUN_KIND, run.key),
+      { ...run, key: `${to}${run.key.slice(from.length)}` },
+    ]);
+    await this.#edits.write(removal(KIND, from), recordEdit(to, record, ""), ...runs);
   }
 
   #runEdits(name: string): ReturnType<EditService["list"]> {
@@ -99,6 +106,13 @@ export class CrawlStore {
     await this.save(name, record, "");
     return [[name, record]];
   }
+}
+
+const removal = (kind: string, key: string): NewEdit => ({ kind, key, value: null, collection: "", author: "" });
+
+function recordEdit(name: string, record: CrawlRecord, author: string): NewEdit {
+  const value = { ...record, progress: record.progress && summaryOf(record.progress) };
+  return { kind: KIND, key: name, value, collection: "", author };
 }
 
 function summaryOf({ report, trouble, sites: _sites, ...progress }: CrawlProgress): CrawlProgress {

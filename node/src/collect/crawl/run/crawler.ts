@@ -28,7 +28,7 @@ import {
 } from "./crawl-calls.ts";
 import { CrawlRun } from "./crawl-run.ts";
 import { FreeSpace } from "./free-space.ts";
-import { definitionOf, readRunDefinition } from "./run-definition.ts";
+import { definitionOf, destinationOf, readRunDefinition } from "./run-definition.ts";
 import { isLimit, reachedLimit } from "./run-limits.ts";
 
 export interface CrawlerParts {
@@ -361,9 +361,7 @@ async function offeredFiles(crawl: string, frontier: Frontier, paths: readonly s
   for (const path of paths.filter((one) => unhashed.has(nameOfFile(one)))) {
     sites.setContent(nameOfFile(path), await contentOfFile(path));
   }
-  const { collection, campaign } = readRunDefinition(run.definition);
-  const origin = { kind: "crawl", crawl: campaign?.name ?? crawl, ...(campaign && { campaign: campaign.id }) } as const;
-  return paths.map((path) => ({ crawl, collection, origin, path }));
+  return paths.map((path) => ({ crawl, ...destinationOf(crawl, run.definition), path }));
 }
 
 function applyOrders(config: CrawlTask, { frontier, running }: OpenCrawl): void {

@@ -1,6 +1,6 @@
 /** The settings that identify a run. A run cannot continue with other values. Pure. */
 import { hash } from "node:crypto";
-import type { CrawlTask } from "./crawl-calls.ts";
+import type { CrawlTask, FinishedCrawlFile } from "./crawl-calls.ts";
 
 /** Longer lists of seeds are represented by their digest. */
 const LONG_LIST = 1_000;
@@ -23,6 +23,15 @@ export function definitionOf(task: CrawlTask): string {
 
 export function readRunDefinition(definition: string): Pick<CrawlTask, "collection" | "campaign"> {
   return JSON.parse(definition) as Pick<CrawlTask, "collection" | "campaign">;
+}
+
+/** How the archive stores the files of the run with this definition. */
+export function destinationOf(crawl: string, definition: string): Pick<FinishedCrawlFile, "collection" | "origin"> {
+  const { collection, campaign } = readRunDefinition(definition);
+  return {
+    collection,
+    origin: { kind: "crawl", crawl: campaign?.name ?? crawl, ...(campaign && { campaign: campaign.id }) },
+  };
 }
 
 /** A short form of the definition, without the round. */

@@ -135,7 +135,7 @@ export class WarcWriter {
   }
 
   #pathOf({ name }: { readonly name: string }): string {
-    return join(this.#folder, `${name}${EXTENSION}${OPEN}`);
+    return openFilePath(this.#folder, name);
   }
 
   #exclusively<T>(work: () => Promise<T>): Promise<T> {
@@ -144,6 +144,8 @@ export class WarcWriter {
     return done;
   }
 }
+
+export const openFilePath = (folder: string, name: string): string => join(folder, `${name}${EXTENSION}${OPEN}`);
 
 /** Finished files in a folder, oldest name first. */
 export async function finishedFiles(folder: string): Promise<readonly string[]> {

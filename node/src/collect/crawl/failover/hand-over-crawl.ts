@@ -1,0 +1,91 @@
+/** Sends a promoted primary the records that a crawl had written here and that never reached the archive. */
+import { createHash } from "node:crypto";
+import { createReadStream } from "node:fs";
+import { rm, stat } from "node:fs/promises";
+import { join } from "node:path";
+import { type CrawlFolder, type MemberCredentials, ORIGIN_HEADER } from "../../../contract/member-api.ts";
+import { dataFiles } from "../../../platform/config/data-files.ts";
+import { PeerError } from "../../../platform/outgoing/errors.ts";
+import type { MemberConnection } from "../../../platform/outgoing/member-connection.ts";
+import { FRONTIER_FILE } from "../frontier/frontier-schema.ts";
+import { destinationOf } from "../run/run-definition.ts";
+import { finishedFiles, hasUnstoredFiles, nameOfFile, recoverOpenFiles } from "../warc/warc-writer.ts";
+import { readRun, storedCrawlFiles } from "./crawl-folders.ts";
+
+export interface HandOverParts {
+  readonly dataDir: string;
+  readonly connection: Pick<MemberConnection, "request">;
+  readonly credentials: MemberCredentials;
+  /** Whether this replica has all files that the primary has now. */
+  readonly isCurrent: (signal: AbortSignal) => Promise<boolean>;
+}
+
+/**
+ * Deletes the folder of the crawl when that is done. Safe to repeat.
+ *
+ * @param atPrimary - the primary's folder of this crawl
+ * @throws {PeerError} {StorageError}; file system errors
+ */
+export async function handOverCrawl(
+  parts: HandOverParts,
+  crawl: string,
+  atPrimary: CrawlFolder | undefined,
+  signal: AbortSignal,
+): Promise<void> {
+  const folder = join(dataFiles(parts.dataDir).crawls, crawl);
+  const run = (await hasUnstoredFiles(folder)) ? readRun(join(folder, FRONTIER_FILE)) : undefined;
+  if (run !== undefined) {
+    await recoverOpenFiles(folder, run.file);
+    const paths = await finishedFiles(folder);
+    // The primary stores the beginning of a file from its checkpoint. Sending that again would duplicate captures.
+    const isBeingStored = paths.some((path) => atPrimary?.finished.includes(nameOfFile(path)));
+    if (isBeingStored || !(await parts.isCurrent(signal))) return;
+    const stored = await storedCrawlFiles(parts.dataDir);
+    for (const path of paths) {
+      const known = stored.get(nameOfFile(path));
+      const start = known !== undefined && known.hash === (await hashOfFirst(known.size, path)) ? known.size : 0;
+      await upload(parts, { path, start, ...destinationOf(crawl, run.definition) }, signal);
+      await rm(path);
+    }
+  }
+  await rm(folder, { recursive: true, force: true });
+}
+
+async function hashOfFirst(bytes: number, path: string): Promise<string> {
+  const hash = createHash("sha256");
+  for await (const chunk of createReadStream(path, { end: bytes - 1 }) as AsyncIterable<Buffer>) hash.update(chunk);
+  return hash.digest("hex");
+}
+
+interface Upload extends ReturnType<typeof destinationOf> {
+  readonly path: string;
+  /** Each record is compressed by itself, so those from this position on are a valid file. */
+  readonly start: number;
+}
+
+async function upload(
+  { connection, credentials }: HandOverParts,
+  { path, start, collection, origin }: Upload,
+  signal: AbortSignal,
+): Promise<void> {
+  const { size } = await stat(path);
+  if (size <= start) return;
+  const filename = `${nameOfFile(path)}${start === 0 ? "" : "-rest"}.warc.gz`;
+  const target = `/api/v1/collections/${encodeURIComponent(collection)}/warcs?filename=${encodeURIComponent(filename)}`;
+  const headers = {
+    ...(await credentials()),
+    "content-type": "application/warc",
+    "content-length": String(size - start),
+    [ORIGIN_HEADER]: encodeURIComponent(JSON.stringify(origin)),
+  };
+  const body = createReadStream(path, { start });
+  try {
+    const response = await connection.request({ method: "POST", path: target, headers, body }, signal);
+    await response.body.dump();
+    // 409: the file was withdrawn.
+    if ([200, 201, 409].includes(response.status)) return;
+    throw new PeerError("BAD_ANSWER", { reason: `HTTP ${response.status} for POST ${target}` });
+  } finally {
+    body.destroy();
+  }
+}
