@@ -60,8 +60,10 @@ export const ANNOTATIONS = {
   primary: `${GROUP}/primary`,
   /** On an ArchiveNode, by users: `POD@TERM` makes this pod the primary if `status.primary.term` is still TERM. */
   promote: `${GROUP}/promote`,
-  /** On an ArchiveNode, by the operator: ids of the accepted invitations that it has written a FederationPeer for. */
+  /** On an ArchiveNode, by the operator: ids of the accepted invitations and lost peers that it has dealt with. */
   takenOver: `${GROUP}/invitations-taken-over`,
+  /** On an ArchiveNode with invited or approved peers, by the operator: changes when the namespace is created again. */
+  namespaceId: `${GROUP}/namespace-id`,
   /** On an identity Secret, by users: the node id whose key has been saved outside the cluster. */
   exportedIdentity: `${GROUP}/exported-identity`,
   /** On the pod template: digest of settings that the process reads only at startup. */

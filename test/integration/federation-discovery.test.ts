@@ -9,7 +9,7 @@ import { EVENTS } from "@archivestream/kube-runtime/runtime/event-recorder.ts";
 import { ADMIN_PATHS } from "@archivestream/node/contract";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
-import { discoveredName } from "../../operator/src/controllers/discovery/desired-peer.ts";
+import { discoveredName } from "../../operator/src/model/generated-names.ts";
 import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
 import { put } from "../testkit/operator-installation.ts";
 import { OPERATOR_CLOCK_SPEED, type RunningOperator } from "../testkit/running-operator.ts";

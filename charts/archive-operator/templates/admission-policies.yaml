@@ -103,12 +103,13 @@ spec:
     - expression: "variables.createsInvitedPeer || (oldObject != null && object.spec == oldObject.spec)"
       reason: Forbidden
       message: "spec belongs to the user who wrote it: the operator reports in status instead"
-    # Once created, an invited peer belongs to the users too: the operator cannot change its spec.
+    # Once created, an invited peer belongs to the users too: the operator cannot change its spec. One that is restored
+    # keeps its restrictions.
     - expression: >-
         !variables.createsInvitedPeer || (
         ['nodeID', 'invitedBy', 'admission'].all(field, field in dyn(object.spec)) &&
         dyn(object.spec).admission == 'Approved' &&
-        dyn(object.spec).all(field, field in ['origin', 'admission', 'nodeID', 'invitedBy', 'displayName', 'endpoints']))
+        dyn(object.spec).all(field, field in ['origin', 'admission', 'nodeID', 'invitedBy', 'displayName', 'endpoints', 'trust', 'suspend', 'roles']))
       reason: Forbidden
       message: "the operator creates an invited peer for one ArchiveNode only: approved, with nodeID and invitedBy, and without other settings"
 {{- range list "storage-grows" "discovered-peers" "authored-spec" }}

@@ -8,6 +8,7 @@ import { BrowserDemandSchema } from "./browser-pods.ts";
 import { NodeIdSchema } from "./documents.ts";
 import { MAX_REPORTED_SOURCES, SourceReportSchema } from "./in-place-status.ts";
 import { AdminOpenSearchSchema } from "./opensearch.ts";
+import { PEER_OBJECT_LIMITS, PeerObjectSchema } from "./peer-objects.ts";
 import { RoleReportSchema } from "./primary-assignment.ts";
 
 export const ADMIN_CLIENT_NAME = "archive-operator";
@@ -178,6 +179,8 @@ export const AdminStatusSchema = Type.Object({
   takingBack: Type.Optional(Type.Integer({ minimum: 0 })),
   /** `waiting`: an invitation is open, or the report of peers lists `invited` ones. Absent as for `failedCrawls`. */
   invitations: Type.Optional(Type.Object({ waiting: Type.Boolean() })),
+  /** Approved peers of an earlier ArchiveNode that the federation document lacks, until it lists them in `takenOver`. */
+  lostPeers: Type.Optional(Type.Array(PeerObjectSchema, { maxItems: PEER_OBJECT_LIMITS.reported })),
   /** Absent on read replicas, which never ask them, and on older nodes. */
   otherArchives: Type.Optional(Type.Array(AdminOtherArchiveSchema)),
   /** A collection has a number of copies, or is a mirror. Absent on read replicas and on older nodes. */

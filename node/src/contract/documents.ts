@@ -9,6 +9,7 @@
 
 import Type, { type Static } from "typebox";
 import { BackupRequestsSchema } from "./backup-requests.ts";
+import { PEER_OBJECT_LIMITS, PeerObjectSchema } from "./peer-objects.ts";
 import { PrimaryAssignmentSchema } from "./primary-assignment.ts";
 import { MAX_SEARCH_PEERS } from "./search-peers.ts";
 import { Sha256Digest, Sha256Hex } from "./sha256.ts";
@@ -268,7 +269,8 @@ export const FederationDocumentSchema = Type.Object({
   /** Bandwidth limits for transfers to and from peers. */
   limits: Type.Optional(NodeLimitsSchema),
   requests: Type.Optional(BackupRequestsSchema),
-  /** Ids of `invited` in the report of peers that the operator has taken over. The node deletes its own entries. */
+  peerObjects: Type.Optional(Type.Array(PeerObjectSchema, { maxItems: PEER_OBJECT_LIMITS.kept })),
+  /** Ids of the reported `invited` and `lostPeers` that the operator has taken over. The node deletes its own entries. */
   takenOver: Type.Optional(Type.Array(Type.String({ maxLength: 64 }), { maxItems: 4000 })),
   /** Absent until the first promotion. */
   primary: Type.Optional(PrimaryAssignmentSchema),

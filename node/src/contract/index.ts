@@ -32,6 +32,7 @@ export * from "./node-id.ts";
 export * from "./opensearch.ts";
 export * from "./outgoing-proxy.ts";
 export * from "./peer-name.ts";
+export * from "./peer-objects.ts";
 export * from "./ports.ts";
 export * from "./primary-assignment.ts";
 export * from "./public-url.ts";

@@ -12,6 +12,7 @@ import { type Authorities, NO_AUTHORITIES, type SourceProblem } from "../model/a
 import type { FederationReports } from "../model/federation-facts.ts";
 import { fillingPolicy } from "../model/filling-policy.ts";
 import type { Neighbourhood } from "../model/neighbourhoods.ts";
+import { peerObjectsOf } from "../model/peer-objects.ts";
 import { regionOfNode } from "../model/regions.ts";
 import { givenEndpoints, isApproved, peersOf, type ResolvedPeer } from "../model/resolved-peers.ts";
 import {
@@ -76,7 +77,6 @@ export function nodeFederation(
   const dryRuns = entries(isDryRun).slice(0, MAX_POLICIES);
   const announcements = entries((policy) => isProgrammable(policy) && announces(policy)).slice(0, MAX_POLICIES);
   const mirrors = mirrorEntries(selecting, node, neighbourhood.peers).slice(0, MAX_POLICIES);
-  const takenOver = takenOverAt(node);
   return {
     trust,
     federation: {
@@ -96,7 +96,7 @@ export function nodeFederation(
       discovery: discoveryOf(node),
       ...(search === undefined ? {} : { search }),
       ...(limits === undefined ? {} : { limits }),
-      ...(takenOver.length === 0 ? {} : { takenOver }),
+      ...writeBackOf(node, peers),
     },
     policies: selecting.map(({ name, uid }) => ({ name, uid })),
   };
@@ -127,6 +127,15 @@ function peerEntry(
     ...(suspend === true ? { suspend } : {}),
     ...(roles === undefined ? {} : { roles: roles.toSorted() }),
   };
+}
+
+function writeBackOf(
+  node: ArchiveNode,
+  peers: readonly ResolvedPeer[],
+): Pick<FederationDocument, "peerObjects" | "takenOver"> {
+  const peerObjects = peerObjectsOf(node, peers);
+  const takenOver = takenOverAt(node);
+  return { ...(peerObjects.length > 0 && { peerObjects }), ...(takenOver.length > 0 && { takenOver }) };
 }
 
 function advertisedMtls({ spec }: ArchiveNode): Pick<FederationDocument, "advertisedMtls"> {

@@ -1,5 +1,5 @@
 /**
- * The accepted invitations of an ArchiveNode whose peers have been written to the cluster. An annotation records them,
+ * The accepted invitations and lost peers of an ArchiveNode that were written to the cluster. An annotation records them,
  * so that a FederationPeer that a user deletes is never written again. Pure.
  */
 import { ANNOTATIONS, type ArchiveNode } from "@archivestream/crds";

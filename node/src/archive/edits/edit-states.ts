@@ -14,6 +14,7 @@ import {
   stricterMirrorState,
   stricterParticipation,
   stricterPeer,
+  stricterPeerObject,
   stricterRelay,
   stricterWithdrawal,
   suspensionWins,
@@ -130,6 +131,12 @@ export const EDIT_STATES: readonly EditState[] = [
     merge: closedInvitation,
     liveRestore: "restrictions",
     contents: "issued invitations",
+  }),
+  defineState({
+    kind: "peer-object",
+    merge: stricterPeerObject,
+    liveRestore: "settings",
+    contents: "copies of the invited, approved and blocked FederationPeers",
   }),
   defineState({
     kind: "invited-peer",

@@ -69,6 +69,14 @@ export const stricterPeer: Merge = {
   },
 };
 
+export const stricterPeerObject: Merge = {
+  description: "blocks, removals, and the latest settings",
+  restrict: (preferred, other, later) => {
+    const blocked = [preferred, other].find((object) => membersOf(object)["isBlocked"] === true);
+    return blocked ?? (preferred === null || other === null ? null : later);
+  },
+};
+
 export const closedInvitation: Merge = permission("uses and revocations", { used: latestSet, revokedMs: latestSet });
 
 export const stricterRelay: Merge = permission("that it is switched off", { enabled: strictValue(false) });

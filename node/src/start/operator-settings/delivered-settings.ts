@@ -84,6 +84,11 @@ export class DeliveredSettings {
     return this.#applied;
   }
 
+  /** Of the ArchiveNode. */
+  get archiveUid(): string | undefined {
+    return this.#newest()?.uid;
+  }
+
   /** Hashes of the seed lists that the document names and that have not arrived. */
   get missingSeedLists(): readonly string[] {
     return Object.values(this.#newest()?.seedLists ?? {}).filter((hash) => !this.#seedLists.has(hash));

@@ -6,11 +6,12 @@ import { type BoundSource, source, topicSource } from "@archivestream/kube-runti
 import type { AdminDiscoveries } from "@archivestream/node/contract";
 import { RESOURCES } from "../../cluster/resource-types.ts";
 import { type FactChange, federationReports } from "../../model/facts.ts";
+import { discoveredName } from "../../model/generated-names.ts";
 import { inNamespaceOf, nodeSources } from "../../wiring/watches.ts";
 import type { ControllerContext, WiredController } from "../../wiring/wiring.ts";
 import type { Allotments } from "./allotments.ts";
 import { CREATIONS, DELETIONS, UPDATES, WriteBudget } from "./budget.ts";
-import { type DiscoveryView, discoveredName, idsByName, isAccepted, type StoredPeer } from "./desired-peer.ts";
+import { type DiscoveryView, idsByName, isAccepted, type StoredPeer } from "./desired-peer.ts";
 import { createDiscoveryReconciler, type DiscoveryDeps } from "./reconciler.ts";
 import { SilenceTracker } from "./silence-tracker.ts";
 

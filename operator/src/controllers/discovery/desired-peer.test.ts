@@ -1,9 +1,10 @@
 /** What happens to a discovered peer's object, given the reports and limits of the nodes in its namespace. */
 import type { ArchiveNode } from "@archivestream/crds";
 import { expect, test } from "vitest";
+import { discoveredName } from "../../model/generated-names.ts";
 import { resolvePeer } from "../../model/resolved-peers.ts";
 import { allotmentOf } from "./allotment.ts";
-import { type DiscoveryView, discoveredName, nextStep, type Reporter, type StoredPeer } from "./desired-peer.ts";
+import { type DiscoveryView, nextStep, type Reporter, type StoredPeer } from "./desired-peer.ts";
 import { SilenceTracker } from "./silence-tracker.ts";
 
 const ID = "a".repeat(64);

@@ -2,13 +2,13 @@
  * Decides what the object of a discovered peer should contain, and whether an existing one is written, kept or
  * deleted. Pure.
  */
-import { createHash } from "node:crypto";
 import { API_VERSION, type ArchiveNode, type FederationPeer, LABEL_VALUES, LABELS } from "@archivestream/crds";
 import type { KubeObject, OwnerReference } from "@archivestream/kube-runtime/client/objects.ts";
 import type { AdminDiscoveries, PeerState } from "@archivestream/node/contract";
 import { isOwnedBy, ownerReference } from "../../cluster/ownership.ts";
 import { isAdmittedByRule, proposes } from "../../model/admission-rule.ts";
 import type { FederationReports } from "../../model/federation-facts.ts";
+import { discoveredName } from "../../model/generated-names.ts";
 import { discoveriesById, peersById } from "../../model/report-index.ts";
 import type { ResolvedPeer } from "../../model/resolved-peers.ts";
 import type { Allotment } from "./allotment.ts";
@@ -43,25 +43,6 @@ export type Step =
    */
   | { readonly do: "remove" }
   | { readonly do: "apply"; readonly object: DesiredPeer };
-
-/** 24 characters of base32 are 120 bits: finding two keys with the same name is infeasible. */
-const NAME_LENGTH = 24;
-const BASE32 = "abcdefghijklmnopqrstuvwxyz234567";
-const BITS_PER_CHARACTER = 5n;
-
-/** Name of the object for a node id. */
-export function discoveredName(nodeID: string): string {
-  const digest = createHash("sha256")
-    .update(nodeID)
-    .digest()
-    .subarray(0, (NAME_LENGTH * 5) / 8);
-  const bits = BigInt(`0x${digest.toString("hex")}`);
-  const characters = Array.from({ length: NAME_LENGTH }, (_, index) => {
-    const shift = BITS_PER_CHARACTER * BigInt(NAME_LENGTH - 1 - index);
-    return BASE32[Number((bits >> shift) & 31n)];
-  });
-  return `gp-${characters.join("")}`;
-}
 
 const names = new WeakMap<AdminDiscoveries, ReadonlyMap<string, string>>();
 

@@ -2,10 +2,11 @@
  * Reports on a FederationPeer that its archive moved to a new identity. Nodes follow such a move automatically.
  * `spec.nodeID` is user-owned and immutable, so the status holds a manifest to commit instead. Pure.
  */
-import { API_VERSION, type FederationPeer, type FederationPeerStatus, GROUP } from "@archivestream/crds";
+import { API_VERSION, type FederationPeer, type FederationPeerStatus } from "@archivestream/crds";
 import { isAdmittedByRule } from "../../model/admission-rule.ts";
 import type { FederationReports } from "../../model/federation-facts.ts";
 import type { Verdict } from "../../model/kstatus.ts";
+import { userLabels } from "../../model/peer-objects.ts";
 import { peersById } from "../../model/report-index.ts";
 
 /** Length limit of `status.successor.manifest`. */
@@ -13,8 +14,6 @@ const MAX_MANIFEST_CHARS = 32_768;
 /** Enough of a node id to tell two objects apart. */
 const SUFFIX_CHARS = 8;
 const MAX_NAME_CHARS = 253;
-/** Labels that GitOps tools and this operator add to the manifests from Git. */
-const ADDED_LABELS = ["app.kubernetes.io/instance", "argocd.argoproj.io/", ".toolkit.fluxcd.io/", `${GROUP}/`];
 
 /** @returns the archive's current node ids according to the pods; undefined until a pod has reported on it */
 export function successorsOf(pods: readonly FederationReports[], nodeID: string): readonly string[] | undefined {
@@ -79,9 +78,7 @@ function manifestFor({ metadata, spec, status }: FederationPeer, nodeID: string)
   const endpoints = status?.invitation?.endpoints?.map((url, index) => ({ name: `e${index + 1}`, url }));
   const rest = { ...(endpoints && { endpoints }), ...(invitedBy && { nodeName: invitedBy.name }), ...kept };
   const suffix = `-${nodeID.slice(0, SUFFIX_CHARS)}`;
-  const labels = Object.entries(metadata.labels ?? {}).filter(
-    ([label]) => !ADDED_LABELS.some((added) => label.includes(added)),
-  );
+  const labels = userLabels(metadata.labels);
   const lines = (members: object) =>
     Object.entries(members).map(([name, value]) => `  ${name}: ${JSON.stringify(value)}\n`);
   return [
@@ -89,7 +86,7 @@ function manifestFor({ metadata, spec, status }: FederationPeer, nodeID: string)
     ...lines({
       name: `${metadata.name.slice(0, MAX_NAME_CHARS - suffix.length)}${suffix}`,
       namespace: metadata.namespace,
-      ...(labels.length === 0 ? {} : { labels: Object.fromEntries(labels) }),
+      ...(Object.keys(labels).length === 0 ? {} : { labels }),
     }),
     "spec:\n",
     ...lines({ nodeID, ...rest }),

@@ -1,9 +1,10 @@
 /** Which invited peers are written back, and which ArchiveNodes then trust them. */
 import { ANNOTATIONS, type ArchiveNode, type FederationPeer } from "@archivestream/crds";
+import { lostPeerId, type PeerObject } from "@archivestream/node/contract";
 import { expect, test } from "vitest";
 import { nodeFederation, serversOf } from "../../documents/federation-content.ts";
 import { isApproved, peersOf, resolvePeer } from "../../model/resolved-peers.ts";
-import { planWriteBack } from "./plan.ts";
+import { planRestoration, planWriteBack } from "./plan.ts";
 
 const OWN = "1".repeat(64);
 const INVITEE = "2".repeat(64);
@@ -72,4 +73,44 @@ test("the addresses that a pod reports open nothing in its NetworkPolicy", () =>
   const { federation } = nodeFederation(node, { peers, policies: [] }, []);
   expect(federation.peers).toHaveLength(2);
   expect(serversOf(federation, peersOf(node, peers)).map(({ port }) => port)).toEqual([9443]);
+});
+
+const LOST: PeerObject = {
+  nodeID: INVITEE,
+  archiveUid: "former",
+  namespaceId: "lost",
+  isBlocked: false,
+  name: "library-invited-0123456789",
+  labels: { tier: "gold" },
+  settings: { suspend: true },
+};
+
+function restore(node: ArchiveNode, change: Partial<PeerObject> = {}, specs: readonly FederationPeer["spec"][] = []) {
+  const peers = specs.map((spec) => resolved({ nodeID: INVITEE, ...spec }));
+  return planRestoration(node, [{ ...LOST, ...change }], peers, "present");
+}
+
+test("a lost peer returns with its name, labels and restrictions, also if it was discovered again", () => {
+  expect([...restore(nodeOf(), {}, [{ origin: "Discovered" }]).missing.values()]).toMatchObject([
+    { metadata: { name: LOST.name, labels: LOST.labels }, spec: { suspend: true, invitedBy: { uid: "uid" } } },
+  ]);
+});
+
+test.each<[string, Parameters<typeof restore>]>([
+  ["was blocked", [nodeOf(), { isBlocked: true }]],
+  ["was deleted in this namespace", [nodeOf(), { namespaceId: "present" }]],
+  ["was restored before", [nodeOf({ annotations: { [ANNOTATIONS.takenOver]: lostPeerId(LOST) } })]],
+  ["is denied", [nodeOf({ spec: { discovery: { deny: [INVITEE] } } })]],
+  ["is blocked by a manifest", [nodeOf(), {}, [{ admission: "Blocked" }]]],
+  ["is pending in a manifest", [nodeOf(), {}, [{ admission: "Pending" }]]],
+  ["the spec forbids", [nodeOf({ spec: { trust: { userEntries: "Forbidden" } } })]],
+])("a lost peer that %s is not written", (_what, given) => {
+  expect(restore(...given).missing.size).toBe(0);
+});
+
+test.each(["museum", "annex-invited-0123456789"])("a pod cannot claim the name %s, or the trust of others", (name) => {
+  const settings = { origin: "Authored", nodeSelector: {} };
+  const [object] = restore(nodeOf(), { name, settings }).missing.values();
+  expect(object?.metadata.name).toMatch(/^library-invited-/);
+  expect(object?.spec).toEqual(plan(nodeOf()).missing.get(ID)?.spec);
 });
