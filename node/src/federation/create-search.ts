@@ -11,7 +11,7 @@ import type {
 } from "../archive/archive.ts";
 import type { CaptureRange } from "../archive/catalog/stored-capture.ts";
 import type { DividedCollection, DividedOf } from "../archive/services/divided-collections.ts";
-import { createWithheld, hasRestrictions, type LeftToPeers, type Withheld } from "../archive/withdrawals/withheld.ts";
+import { hasRestrictions, type Withheld } from "../archive/withdrawals/withheld.ts";
 import { maxSearchPeers } from "../contract/search-peers.ts";
 import type { CollectionConfig } from "../contract/settings/collections.ts";
 import { activeOtherArchives, type OtherArchiveSetting } from "../contract/settings/other-archives.ts";
@@ -55,12 +55,11 @@ export interface SearchParts {
     | "collectionList"
     | "captures"
     | "captureLists"
-    | "holdings"
   >;
   readonly collections: () => readonly CollectionConfig[];
   /** Without those of users, if the operator forbids them. */
   readonly otherArchiveEntries: () => readonly OtherArchiveSetting[];
-  readonly leftToPeers: LeftToPeers;
+  readonly withheld: Withheld;
   readonly dividedOf: DividedOf;
   readonly cache: SearchCache;
   readonly identity: NodeIdentity;
@@ -103,7 +102,7 @@ export interface SearchComponents {
 }
 
 export function createSearch(parts: SearchParts): SearchComponents {
-  const { services, identity, registry, logger, peers } = parts;
+  const { services, identity, registry, logger, peers, withheld } = parts;
   const { calls, directory } = peers;
   const clock = SYSTEM_CLOCK;
   const health = new PeerHealth(clock.monotonicMs);
@@ -115,7 +114,6 @@ export function createSearch(parts: SearchParts): SearchComponents {
   const inventories = new PeerInventories({ calls, directory, leaf: services.leaf, hasInventory, self, clock });
   const metrics = createFederatedMetrics(registry, () => health.openBreakers);
   const checks = new SpotChecks({ calls, directory, scorePage, clock, random: Math.random, metrics, logger });
-  const withheld = createWithheld(parts.collections, services.holdings, parts.leftToPeers, services.withdrawnPages);
   const reads = new PeerReads(calls, clock.monotonicMs);
   const addresses = () => activeOtherArchives(parts.otherArchiveEntries());
   const otherArchives = new OtherArchiveClients({ addresses, registry });

@@ -2,7 +2,7 @@
 import type { AccessPolicy } from "../archive/access.ts";
 import type { ArchiveServices } from "../archive/archive.ts";
 import { SiteReader } from "../archive/catalog/sites/site-reader.ts";
-import { createWithheld, type LeftToPeers } from "../archive/withdrawals/withheld.ts";
+import type { Withheld } from "../archive/withdrawals/withheld.ts";
 import type { NodeConfig } from "../contract/config-schema.ts";
 import { CoverageChecks } from "../federation/coverage/coverage-checks.ts";
 import type { Peering } from "../federation/create-peering.ts";
@@ -13,24 +13,24 @@ import type { Component } from "../platform/lifecycle/component.ts";
 
 interface CoverageParts {
   readonly config: NodeConfig;
-  readonly services: Pick<ArchiveServices, "collectionList" | "holdings" | "withdrawnPages">;
+  readonly services: Pick<ArchiveServices, "collectionList" | "withdrawnPages">;
   readonly access: AccessPolicy;
   readonly peers: Pick<Peering, "links" | "names">;
   readonly directory: PeerDirectory;
   readonly otherArchives: OtherArchives;
-  readonly leftToPeers: LeftToPeers;
+  readonly withheld: Withheld;
   readonly nodeId: () => string;
 }
 
 export function createCoverage(parts: CoverageParts) {
-  const { config, services, access, peers, directory, otherArchives, leftToPeers, nodeId } = parts;
-  const { holdings, withdrawnPages } = services;
+  const { config, services, access, peers, directory, otherArchives, withheld, nodeId } = parts;
+  const { withdrawnPages } = services;
   const collections = services.collectionList.all;
   const summaries = new SiteReader({ database: dataFiles(config.dataDir).catalog, collections, withdrawnPages });
   const checks = new CoverageChecks({
     ...{ summaries, access, directory, otherArchives },
     collections: () => collections().map(({ name }) => name),
-    withheld: createWithheld(collections, holdings, leftToPeers, withdrawnPages),
+    withheld,
     calls: peers.links,
     self: () => ({ nodeId: nodeId(), name: config.name }),
     peerName: peers.names.of,

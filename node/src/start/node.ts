@@ -291,6 +291,13 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
     leftToPeers: sync.keeping.leftToPeers,
     nodeId,
   });
+  const withheld = createWithheld({
+    collections: services.collectionList.all,
+    holdings: services.holdings,
+    withdrawnPages: services.withdrawnPages,
+    leftToPeers: sync.keeping.leftToPeers,
+    signedOf: mirrors.service.followed.signedOf,
+  });
   const search = createSearch({
     otherArchiveEntries: () => peerSettings.otherArchives.map(({ value }) => value),
     dividedOf,
@@ -300,7 +307,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
     logger,
     cache: responses.cache,
     collections: services.collectionList.all,
-    leftToPeers: sync.keeping.leftToPeers,
+    withheld,
     peers: { calls: peers.links, others: peers.others, directory: gossip.directory },
   });
   const invitations = new Invitations({ services, settings: peerSettings, peers, nodeId, changes, logger });
@@ -369,7 +376,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
     ...intake,
     archives: otherArchives,
     holdings: services.holdings,
-    withheld: createWithheld(intake.collections, services.holdings, sync.keeping.leftToPeers, services.withdrawnPages),
+    withheld,
     incoming: dataFiles(config.dataDir).incoming,
     store: new CopyStore(dataFiles(config.dataDir).archiveCopies),
   });
@@ -454,7 +461,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
     ...{ config, services, peers, nodeId },
     access: admitted.access,
     directory: gossip.currentDirectory,
-    leftToPeers: sync.keeping.leftToPeers,
+    withheld,
   });
   const balancer = createReadBalancer({ config, identity, services, registry, logger });
   const routes: Omit<PublicAppOptions, "listener"> = {

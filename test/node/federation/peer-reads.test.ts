@@ -139,7 +139,12 @@ async function reader({ features = ["read"], limit = {}, holders = [PEER] }: Rea
     leftToPeers,
     nodeId: () => "self",
   });
-  const withheld = createWithheld(() => all, services.holdings, leftToPeers, services.withdrawnPages);
+  const withheld = createWithheld({
+    ...services,
+    collections: () => all,
+    leftToPeers,
+    signedOf: async () => new Set(),
+  });
   const directory = { known: () => known };
   const peers = new PeerCaptureQueries({ calls, reads, directory, withheld, monotonicMs, hasPagesOf: () => true });
   const { captures, captureLists: lists } = services;

@@ -29,23 +29,25 @@ test("a withdrawn file's capture is withheld, even from another file of a peer, 
       { urlkey: "example,other)/", file: sha256Of(file) },
     ];
     const left = new Set<string>();
-    const search = createWithheld(
-      () => config.collections,
+    const search = createWithheld({
+      collections: () => config.collections,
       holdings,
-      async () => left,
-      { hidden: [] },
-    );
+      leftToPeers: async () => left,
+      withdrawnPages: { hidden: [], hiddenIn: () => undefined },
+      signedOf: async () => new Set(),
+    });
     const withheld = async () => [...(await search(captures, signal))];
     await storeFile(archive, "default", file);
     expect(await withheld()).toEqual([]);
     // A peer that does not name the file is matched by URL and time.
     const closed = config.collections.map((collection) => ({ ...collection, access: "Private" as const }));
-    const whenPrivate = createWithheld(
-      () => closed,
+    const whenPrivate = createWithheld({
+      collections: () => closed,
       holdings,
-      async () => left,
-      { hidden: [] },
-    );
+      leftToPeers: async () => left,
+      withdrawnPages: { hidden: [], hiddenIn: () => undefined },
+      signedOf: async () => new Set(),
+    });
     expect([...(await whenPrivate([...captures, PAGE], signal))]).toEqual([captures[2], PAGE]);
     await withdrawals.withdraw("default", sha256Of(file), signal);
     expect(await withheld()).toEqual([captures[0], captures[2]]);

@@ -15,12 +15,13 @@ test("captures of peers are hidden if any collection excludes or withdrew them",
     { place: asked.findIndex(({ timestamp }) => timestamp === "20210101000000"), collection: "web", hash: "a" },
   ];
   const hidden = [hidingOf(hiddenCaptures({ address: "open.example/page", from: "2020" }))];
-  const withheld = createWithheld(
-    () => collections,
-    { withdrawnAmong, heldAmong: async () => [] },
-    async () => new Set(),
-    { hidden },
-  );
+  const withheld = createWithheld({
+    collections: () => collections,
+    holdings: { withdrawnAmong, heldAmong: async () => [] },
+    leftToPeers: async () => new Set(),
+    withdrawnPages: { hidden, hiddenIn: () => undefined },
+    signedOf: async () => new Set(),
+  });
   const captures = [
     { urlkey: "example,open)/", timestamp: "20200101000000" },
     { urlkey: "example,open)/" },
@@ -46,12 +47,14 @@ test("captures of a freed copy are shown, unless they were withdrawn with anothe
     { place: 2, collection: "web", hash: left },
     { place: 2, collection: "news", hash: left },
   ];
-  const withheld = createWithheld(
-    () => [],
-    { withdrawnAmong: async () => found, heldAmong: async () => [] },
-    async (collection, hashes) => new Set(collection === "web" ? hashes.filter((hash) => hash === left) : []),
-    { hidden: [] },
-  );
+  const withheld = createWithheld({
+    collections: () => [],
+    holdings: { withdrawnAmong: async () => found, heldAmong: async () => [] },
+    leftToPeers: async (collection, hashes) =>
+      new Set(collection === "web" ? hashes.filter((hash) => hash === left) : []),
+    withdrawnPages: { hidden: [], hiddenIn: () => undefined },
+    signedOf: async () => new Set(),
+  });
   const captures = ["a", "b", "c"].map((path) => ({ urlkey: `example,open)/${path}`, timestamp: "20200101000000" }));
   expect([...(await withheld(captures, signal))]).toEqual(captures.slice(1));
 });
@@ -62,12 +65,13 @@ test("a freed copy keeps the access level and the embargo of its collection", as
     { name: "late", access: "Public" as const, embargoSeconds: 3_600, exclude: [] },
   ];
   const freed = ["closed", "late", "late"].map((collection, place) => ({ place, collection, hash: "a" }));
-  const withheld = createWithheld(
-    () => collections,
-    { withdrawnAmong: async () => freed, heldAmong: async () => [] },
-    async (_collection, hashes) => new Set(hashes),
-    { hidden: [] },
-  );
+  const withheld = createWithheld({
+    collections: () => collections,
+    holdings: { withdrawnAmong: async () => freed, heldAmong: async () => [] },
+    leftToPeers: async (_collection, hashes) => new Set(hashes),
+    withdrawnPages: { hidden: [], hiddenIn: () => undefined },
+    signedOf: async () => new Set(),
+  });
   const captures = ["2020", "2999", "2020"].map((year) => ({ urlkey: "example)/", timestamp: `${year}0101000000` }));
   expect([...(await withheld(captures, signal, "public"))]).toEqual(captures.slice(0, 2));
   expect([...(await withheld(captures, signal, "member"))]).toEqual([captures[1]]);
@@ -75,15 +79,16 @@ test("a freed copy keeps the access level and the embargo of its collection", as
 
 test("an allow list hides the copies of its own files, and not what else peers have", async () => {
   const visibilityRules = ["exclude *", "allow open.example", "exclude open.example/staff"];
-  const withheld = createWithheld(
-    () => [{ name: "web", access: "Public", embargoSeconds: 0, exclude: [], visibilityRules }],
-    {
+  const withheld = createWithheld({
+    collections: () => [{ name: "web", access: "Public", embargoSeconds: 0, exclude: [], visibilityRules }],
+    holdings: {
       withdrawnAmong: async () => [],
       heldAmong: async () => [0, 2].map((place) => ({ place, collection: "web", hash: "a" })),
     },
-    async () => new Set(),
-    { hidden: [] },
-  );
+    leftToPeers: async () => new Set(),
+    withdrawnPages: { hidden: [], hiddenIn: () => undefined },
+    signedOf: async () => new Set(),
+  });
   const keys = ["example,other)/copy", "example,open)/staff", "example,open)/copy", "example,other)/theirs"];
   const captures = keys.map((urlkey) => ({ urlkey, timestamp: "20200101000000" }));
   expect([...(await withheld(captures, signal))]).toEqual(captures.slice(0, 2));

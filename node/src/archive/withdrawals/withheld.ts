@@ -2,7 +2,8 @@
  * Determines which captures of peers this archive does not show: those that it withdrew or excludes, and those of its
  * own files that the reader may not see here. Otherwise a peer's copy would bring back what this archive restricts.
  *
- * Copies are recognised by the hash of their file, because a peer can keep it in a collection of any name.
+ * Copies are recognised by the hash of their file, because a peer can keep it in a collection of any name. The rules of
+ * a mirror apply only to the files of its collection: its owner does not decide about the captures of other archives.
  */
 import { hidesCaptures } from "../../contract/collection-rules.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
@@ -10,6 +11,7 @@ import type { CaptureOfPeer, HoldingQueries } from "../archive.ts";
 import { type AccessScope, isVisible, keysOf, scopeOf } from "../catalog/access.ts";
 import type { LocalCapture } from "../catalog/calls.ts";
 import { ruleSetOf } from "../catalog/rule-set.ts";
+import { quarantineOf } from "../collections/mirror-states.ts";
 import type { Audience } from "../services/view.ts";
 import type { Hiding } from "./hidden-captures.ts";
 
@@ -19,30 +21,94 @@ import type { Hiding } from "./hidden-captures.ts";
  */
 export type LeftToPeers = (collection: string, hashes: readonly string[]) => Promise<ReadonlySet<string>>;
 
+export interface CheckedCapture extends CaptureOfPeer {
+  /** A peer offers it for display without naming its file, so it may be a copy from any mirrored collection. */
+  readonly lacksFile?: boolean;
+}
+
 /** Returns those that must not be shown to the audience, which defaults to the public. */
-export type Withheld = <C extends CaptureOfPeer>(
+export type Withheld = <C extends CheckedCapture>(
   captures: readonly C[],
   signal: AbortSignal,
   audience?: Audience,
 ) => Promise<ReadonlySet<C>>;
 
-export function createWithheld(
-  collections: () => readonly CollectionConfig[],
-  holdings: Pick<HoldingQueries, "withdrawnAmong" | "heldAmong">,
-  leftToPeers: LeftToPeers,
-  withdrawnPages: { readonly hidden: readonly Hiding[] },
-): Withheld {
+export interface WithheldParts {
+  readonly collections: () => readonly CollectionConfig[];
+  readonly holdings: Pick<HoldingQueries, "withdrawnAmong" | "heldAmong">;
+  readonly leftToPeers: LeftToPeers;
+  readonly withdrawnPages: {
+    readonly hiddenIn: (collection: string) => Hiding | undefined;
+    readonly hidden: readonly Hiding[];
+  };
+  /** Those of the files that the owner of a mirror lists in its collection, whether they are stored here or not. */
+  readonly signedOf: (mirror: string, hashes: readonly string[], signal: AbortSignal) => Promise<ReadonlySet<string>>;
+}
+
+export function createWithheld(parts: WithheldParts): Withheld {
+  const { collections, holdings, leftToPeers, withdrawnPages } = parts;
   return async (captures, signal, audience = "public") => {
     if (captures.length === 0) return new Set();
     const all = collections();
-    const { withdrawn, freed } = await withoutFreed(await withdrawnAmong(holdings, captures, signal), leftToPeers);
-    const isOpen = all.every((collection) => showsWholeFiles(collection, audience));
+    const mirrors = all.filter(({ mirror }) => mirror !== undefined);
+    const found = (await withdrawnAmong(holdings, captures, signal)).filter((one) => reaches(one, captures, mirrors));
+    const { withdrawn, freed } = await withoutFreed(found, leftToPeers);
+    const restricting = mirrors.filter(
+      (one) => !isReadable(one, audience) || hidesCaptures(one) || withdrawnPages.hiddenIn(one.name) !== undefined,
+    );
+    const isOpen = restricting.length === 0 && all.every((collection) => showsWholeFiles(collection, audience));
     // A freed file still belongs to its collection.
     const own = isOpen ? [] : [...freed, ...(await holdings.heldAmong(captures.map(identityOf), signal))];
-    const restricted = restrictedPlaces(captures, own, all, audience);
-    const isHidden = hiddenByAddress(all, withdrawnPages.hidden);
+    const signed = await signedAmong(parts, restricting, captures, signal);
+    const restricted = restrictedPlaces(parts, captures, [...own, ...signed], audience);
+    const pagesOfMirrors = mirrors.flatMap(({ name }) => withdrawnPages.hiddenIn(name) ?? []);
+    const isHiddenByMirror = hiddenByAddress(mirrors, pagesOfMirrors);
+    const isHiddenHere = hiddenByAddress(
+      all.filter(({ mirror }) => mirror === undefined),
+      ownWithdrawals(all, withdrawnPages),
+    );
+    const isHidden = (one: CheckedCapture): boolean =>
+      isHiddenHere(one) || (one.lacksFile === true && isHiddenByMirror(one));
     return new Set(captures.filter((one, place) => withdrawn.has(place) || restricted.has(place) || isHidden(one)));
   };
+}
+
+/** The page withdrawals that are not those of mirrors. They apply to every capture of their addresses. */
+export function ownWithdrawals(
+  collections: readonly CollectionConfig[],
+  withdrawnPages: WithheldParts["withdrawnPages"],
+): readonly Hiding[] {
+  const ofMirrors = new Set(collections.map(({ name, mirror }) => mirror && withdrawnPages.hiddenIn(name)));
+  return withdrawnPages.hidden.filter((pages) => !ofMirrors.has(pages));
+}
+
+/** An owner could otherwise hide any capture by withdrawing a file that has its address and time. */
+function reaches(
+  { place, collection, hash }: LocalCapture,
+  captures: readonly CaptureOfPeer[],
+  mirrors: readonly CollectionConfig[],
+): boolean {
+  const isOfMirror = mirrors.some(({ name }) => collection === name || collection === quarantineOf(name));
+  return !isOfMirror || (captures[place]?.file ?? hash) === hash;
+}
+
+/** A mirror lacks the files with hidden captures unless it is a custodian, and may hold only a part of the others. */
+async function signedAmong(
+  { signedOf }: WithheldParts,
+  mirrors: readonly CollectionConfig[],
+  captures: readonly CaptureOfPeer[],
+  signal: AbortSignal,
+): Promise<readonly LocalCapture[]> {
+  if (mirrors.length === 0) return [];
+  const files = [...new Set(captures.flatMap(({ file }) => file ?? []))];
+  const found: LocalCapture[] = [];
+  for (const { name } of mirrors) {
+    const signed = await signedOf(name, files, signal);
+    for (const [place, { file }] of captures.entries()) {
+      if (file !== undefined && signed.has(file)) found.push({ place, collection: name, hash: file });
+    }
+  }
+  return found;
 }
 
 /** Callers attach whole search hits, which would be copied to the thread of the catalog. */
@@ -106,18 +172,18 @@ function isReadable({ access }: CollectionConfig, audience: Audience): boolean {
 
 /** Indexes of the captures that belong to collections of this archive, none of which shows them to the audience. */
 function restrictedPlaces(
+  { collections, withdrawnPages }: WithheldParts,
   captures: readonly CaptureOfPeer[],
   own: readonly LocalCapture[],
-  collections: readonly CollectionConfig[],
   audience: Audience,
 ): ReadonlySet<number> {
   const now = new Date();
   const restricted = new Set<number>();
   const shown = new Set<number>();
   for (const [name, ofCollection] of Map.groupBy(own, ({ collection }) => collection)) {
-    const collection = collections.find((one) => one.name === name);
+    const collection = collections().find((one) => one.name === name);
     if (collection === undefined) continue;
-    const scope = scopeOf(collection, now);
+    const scope = scopeOf(collection, now, withdrawnPages.hiddenIn(name));
     for (const { place } of ofCollection) {
       (isReadable(collection, audience) && isShown(scope, captures[place]) ? shown : restricted).add(place);
     }
@@ -138,10 +204,7 @@ function hidesByFile({ embargoSeconds, visibilityRules = [] }: CollectionConfig)
   return embargoSeconds > 0 || visibilityRules.length > 0;
 }
 
-/**
- * Page withdrawals and rules of any collection apply to all captures of peers. `exclude *` does not: the allow list of
- * one collection would hide everything that peers have.
- */
+/** Leaves out `exclude *`: the allow list of one collection would hide everything that peers have. */
 function hiddenByAddress(
   collections: readonly CollectionConfig[],
   withdrawn: readonly Hiding[],

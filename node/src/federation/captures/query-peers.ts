@@ -118,7 +118,13 @@ export class PeerCaptureQueries {
     // The requested URL may have a request body or a session id that the recorded one lacks.
     const keysOf = memoized((recorded) => [...new Set([surt(url), surt(recorded)])]);
     const listed = captures.flatMap((capture) =>
-      keysOf(capture.url).map((urlkey) => ({ capture, urlkey, timestamp: capture.timestamp, file: capture.file })),
+      keysOf(capture.url).map((urlkey) => ({
+        capture,
+        urlkey,
+        timestamp: capture.timestamp,
+        file: capture.file,
+        lacksFile: capture.file === undefined,
+      })),
     );
     const withheld = divided?.kind === "mirror" ? new Set() : await this.#deps.withheld(listed, signal, audience);
     const allowed = new Set(divided === undefined ? listed : await divided.shown(listed, signal));

@@ -296,6 +296,7 @@ export async function withoutWithheld(leaf: Leaf, withheld: Withheld, signal: Ab
   const pages = leaf.hits.map((hit) => ({
     hit,
     file: hit.file,
+    lacksFile: hit.shown !== undefined && hit.file === undefined,
     digest: hit.digest,
     timestamp: hit.shown?.timestamp ?? hit.timestamp,
     urlkey: hit.shown === undefined ? hit.urlkey : (hit.shownKey ?? surt(hit.shown.url)),

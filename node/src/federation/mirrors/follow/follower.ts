@@ -84,6 +84,11 @@ export class Follower implements Component, FollowedMirrors {
     await unlessAborted(keeper.update(name, this.#lifetime.signal), signal);
   };
 
+  readonly signedOf: FollowedMirrors["signedOf"] = async (name, hashes, signal) => {
+    const state = this.#parts.services.mirrorStates.all.get(name);
+    return state === undefined ? new Set() : this.#parts.records.signedFiles(refOf(state), hashes, signal);
+  };
+
   readonly withdrawnOf: FollowedMirrors["withdrawnOf"] = async (name, hashes, signal) => {
     const state = this.#parts.services.mirrorStates.all.get(name);
     return state === undefined ? new Set() : this.#parts.records.withdrawnFiles(refOf(state), hashes, signal);

@@ -4,7 +4,7 @@ import { type MirrorState, quarantineOf, rulesInForce } from "../../../archive/c
 import type { AuditLogService, ChangeAction } from "../../../archive/edits/audit-log.ts";
 import { SettingsError } from "../../../archive/errors.ts";
 import { editOf } from "../../../archive/settings/user-entries.ts";
-import { areAsStrict } from "../../../contract/collection-rules.ts";
+import { areAsStrict, isRestricted } from "../../../contract/collection-rules.ts";
 import { collectionProblem } from "../../../contract/collection-settings.ts";
 import { custodyOf } from "../../../contract/custody.ts";
 import { entryProblem } from "../../../contract/settings/accept-entries.ts";
@@ -12,6 +12,7 @@ import { DEFAULT_COLLECTION } from "../../../contract/settings/collections.ts";
 import type { MirrorSetting } from "../../../contract/settings/mirrors.ts";
 import { checkUserEntry } from "../../settings/entry-owner.ts";
 import { PeerSettingsError } from "../../settings/errors.ts";
+import { adoptionRefusal, contactAfter, type OwnerContact } from "./adoption.ts";
 import { refOf } from "./apply-record.ts";
 import { follows } from "./binding.ts";
 import { MirrorError } from "./errors.ts";
@@ -114,12 +115,18 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
   readonly adopt: Mirrors["adopt"] = async (name, author, signal) => {
     const { services, keeper, follower, records, withdrawals, nodeId } = this.#parts;
     const { settings, mirrorStates } = services;
-    await this.#checkOrphaned(name, this.#adoptable(name), signal);
+    const contact = await this.#askOwner(this.#adoptable(name), signal);
     await keeper.update(name, signal);
     using _lock = await keeper.lock(name, signal);
     const state = this.#adoptable(name);
     const entry = settings.get("mirrors", name);
     const rules = rulesInForce(state, entry?.value);
+    const refusal = adoptionRefusal(name, {
+      contact,
+      stored: records.get(refOf(state)),
+      isRestricted: isRestricted(rules) || services.withdrawnPages.hiddenIn(name) !== undefined,
+    });
+    if (refusal !== undefined) throw refusal;
     const declared = (["operator", "file"] as const).flatMap(
       (owner) => settings.of(owner, "collections")?.get(name) ?? [],
     );
@@ -136,7 +143,8 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
       editOf("collections", name, { name, ...rules, ...custody }, author),
       editOf("mirrors", name, null, author),
     );
-    await this.#record(author, "adopt-collection", name, this.#origin(state.owner, state.collection));
+    const note = contact === "distrusted" ? ", without asking it, because it is not trusted here" : "";
+    await this.#record(author, "adopt-collection", name, this.#origin(state.owner, state.collection) + note);
     await records.remove(refOf(state));
   };
 
@@ -194,15 +202,16 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
     throw new MirrorError("NOT_ADOPTABLE", { name, reason: "no record of its owner has arrived" });
   }
 
-  /** An owner that responds has given the collection up only if it has deleted it. */
-  async #checkOrphaned(name: string, state: MirrorState, signal: AbortSignal): Promise<void> {
-    const { client, records, presentId } = this.#parts;
-    const ref = refOf(state);
+  async #askOwner(state: MirrorState, signal: AbortSignal): Promise<OwnerContact> {
+    const { client, presentId } = this.#parts;
     const limit = AbortSignal.any([signal, AbortSignal.timeout(ASK_OWNER_MS)]);
-    const result = await client.pull(presentId(ref.owner), ref, { signal: limit }).catch(() => undefined);
-    signal.throwIfAborted();
-    if (result === undefined || result.state === "not-offered") return;
-    if (records.get(ref)?.record.deleted !== true) throw new MirrorError("OWNER_REACHABLE", { name });
+    try {
+      const result = await client.pull(presentId(state.owner), refOf(state), { signal: limit });
+      return result.state === "not-offered" ? "not-offered" : "responds";
+    } catch (error) {
+      signal.throwIfAborted();
+      return contactAfter(error);
+    }
   }
 
   /** Whoever had the owner's key may have withdrawn these files. The new owner decides about them. */

@@ -32,6 +32,8 @@ export interface FollowedMirrors {
   readonly onChange: (listener: () => void) => () => void;
   /** Resolves when the stored record is applied. @throws {StorageError} */
   readonly applied: (name: string, signal: AbortSignal) => Promise<void>;
+  /** Those of the files that the owner lists, and has not withdrawn. It also works for a removed mirror. */
+  readonly signedOf: (name: string, hashes: readonly string[], signal: AbortSignal) => Promise<ReadonlySet<string>>;
   /** Those of the files that the owner has withdrawn. They must be neither copied nor shown from other holders. */
   readonly withdrawnOf: (name: string, hashes: readonly string[], signal: AbortSignal) => Promise<ReadonlySet<string>>;
 }
@@ -72,7 +74,7 @@ export interface Mirrors {
   /**
    * Makes it a collection of this archive, with its rules, description and tags.
    *
-   * @throws {MirrorError} `OWNER_REACHABLE`
+   * @throws {MirrorError} `OWNER_REACHABLE`, `NOT_ADOPTABLE`
    */
   readonly adopt: (name: string, author: string, signal: AbortSignal) => Promise<void>;
 }

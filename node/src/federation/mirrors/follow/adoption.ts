@@ -1,0 +1,37 @@
+/** Decides whether the collection of a mirror is orphaned. Adopting it lets the holder's staff read all of it. Pure. */
+import { isPeerError } from "../../../platform/outgoing/errors.ts";
+import { RecordError } from "../records/errors.ts";
+import type { StoredRecord } from "../records/interfaces.ts";
+import { MirrorError } from "./errors.ts";
+
+/** `distrusted`: this archive has blocked or removed the owner, and so has not asked it. */
+export type OwnerContact = "responds" | "not-offered" | "refuses" | "silent" | "distrusted";
+
+export interface AdoptionFacts {
+  readonly contact: OwnerContact;
+  readonly stored: StoredRecord | undefined;
+  /** Whether the mirror hides anything. */
+  readonly isRestricted: boolean;
+}
+
+const REMEDY = "ask its administrator first; if its key was stolen, or it is lost for good, block it and try again";
+
+/** What a failed request for the record says about the owner. */
+export function contactAfter(error: unknown): OwnerContact {
+  if (isPeerError(error, ["NOT_TRUSTED"])) return "distrusted";
+  if (isPeerError(error, ["NOT_ADMITTED"])) return "refuses";
+  return error instanceof RecordError || isPeerError(error, ["TOO_MANY", "VERSION_UNSUPPORTED"])
+    ? "responds"
+    : "silent";
+}
+
+/** An owner that responds has given the collection up only if it has deleted it, or no longer offers a public one. */
+export function adoptionRefusal(name: string, { contact, stored, isRestricted }: AdoptionFacts): Error | undefined {
+  if (contact === "distrusted" || stored?.record.deleted === true) return undefined;
+  if (contact === "responds") return new MirrorError("OWNER_REACHABLE", { name });
+  const refusal = (cause: string): Error => new MirrorError("NOT_ADOPTABLE", { name, reason: `${cause}; ${REMEDY}` });
+  if (contact === "refuses" || (contact === "not-offered" && isRestricted)) {
+    return refusal("its owner still responds, and no longer admits this archive");
+  }
+  return stored?.isRevoked === true ? refusal("its owner has ended this archive's right to hold it") : undefined;
+}
