@@ -16,8 +16,11 @@ export interface LoggedIn {
 
 const TYPED = { "sec-fetch-site": "none", accept: "text/html" };
 
-export async function logIn({ loginLink = "", webUrl = "" }: TestNode): Promise<LoggedIn> {
-  const login = await fetch(loginLink, { redirect: "manual", headers: TYPED });
+/** A node whose keys are managed for it prints no login link, so its access token is entered. */
+export async function logIn({ loginLink, webUrl = "", token }: TestNode): Promise<LoggedIn> {
+  const form = { method: "POST", headers: { "sec-fetch-site": "same-origin" }, body: new URLSearchParams({ token }) };
+  const request = loginLink === undefined ? form : { headers: TYPED };
+  const login = await fetch(loginLink ?? `${webUrl}/login`, { ...request, redirect: "manual" });
   const cookie = login.headers.get("set-cookie")?.split(";")[0] ?? "";
   const get = async (path: string): Promise<PageResponse> => {
     const answer = await fetch(`${webUrl}${path}`, { headers: { ...TYPED, cookie } });

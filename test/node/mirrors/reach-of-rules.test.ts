@@ -1,17 +1,21 @@
 /** The rules of a mirror apply to the files of its collection, wherever they are read from, and to nothing else. */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { type SampleFile, sampleFile } from "../../testkit/uploads.ts";
+import { type SampleFile, sampleFile, sha256Of } from "../../testkit/uploads.ts";
+import { httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
 
 const cleanUp = new AsyncDisposableStack();
 let owner: MirrorArchive;
 let holder: MirrorArchive;
-let third: MirrorArchive;
 
 const ofOwner = (name: string) => sampleFile({ name, pages: 1, date: "2020-01-01T00:00:00Z" });
 /** The same address in another file. */
-const ofThird = (name: string, year: string) =>
-  sampleFile({ name, pages: 1, date: `${year}-01-01T00:00:00Z`, padding: Buffer.from("third") });
+function ofThird(name: string, year: string): SampleFile {
+  const { urls, word } = ofOwner(name);
+  const block = httpResponse({ body: `<html><p>${word} as the third archive saw it</p></html>` });
+  const bytes = warcRecord({ uri: urls[0] ?? "", date: `${year}-01-01T00:00:00Z`, block });
+  return { bytes, sha256: sha256Of(bytes), urls, word };
+}
 
 /** The years of the captures that the holder shows from all archives. */
 async function shownYears({ urls, word }: SampleFile) {
@@ -21,32 +25,40 @@ async function shownYears({ urls, word }: SampleFile) {
   return {
     listed: [...timemap.text.matchAll(/datetime="[^"]* (\d{4}) /g)].map(([, year]) => year),
     found: hits.map(({ timestamp }) => timestamp.slice(0, 4)),
-    replay: (await holder.api.get(`/memento/2020id_/${urls[0]}`)).text.includes(btoa("third")),
+    replay: (await holder.api.get(`/memento/2020id_/${urls[0]}`)).text.includes("third archive"),
   };
 }
 
 const untilOnlyThirds = (file: SampleFile, year: string) =>
   expect
-    .poll(() => shownYears(file), { timeout: 90_000, interval: 500 })
+    .poll(() => shownYears(file), { timeout: 60_000, interval: 500 })
     .toEqual({ listed: [year], found: [year], replay: true });
 
 async function withdrawPage(collection: string, { urls }: SampleFile): Promise<void> {
   const path = `/api/v1/collections/${collection}/withdrawn-pages`;
-  expect((await owner.api.send("POST", path, { address: urls[0], reason: "asked for" })).status).toBe(201);
+  expect((await owner.api.send("POST", path, { address: urls[0], reason: "asked for" })).status).toBe(200);
+}
+
+async function fill(archive: MirrorArchive, files: readonly SampleFile[]): Promise<void> {
+  await archive.upload("default", ...files);
+  for (const { sha256 } of files) await archive.api.searchable(sha256);
 }
 
 beforeAll(async () => {
-  ({ owner, holder, third } = await MirrorArchive.startAll(cleanUp, "owner", "holder", "third"));
+  const archives = await MirrorArchive.startAll(cleanUp, "owner", "holder", "third", "copier");
+  ({ owner, holder } = archives);
+  const copied = ["held", "absent", "excluded"];
+  await fill(archives.copier, copied.map(ofOwner));
+  await fill(archives.third, [...copied.map((name) => ofThird(name, "2021")), ofThird("twin", "2020")]);
   const custodians = [holder.id];
   await owner.declare({ name: "news" }, { name: "ruled", custodians }, { name: "dark", access: "Private", custodians });
   for (const name of ["news", "ruled", "dark"]) await holder.addMirror(name, owner);
 });
 afterAll(() => cleanUp.disposeAsync());
 
-test("a withdrawn page is hidden in a peer's copy of the file, and not in the peer's own capture", async () => {
+test("a withdrawn page is hidden in a peer's copy of the file, and not in a third archive's own capture", async () => {
   const file = ofOwner("held");
   await owner.upload("news", file);
-  await third.upload("default", file, ofThird("held", "2021"));
   await holder.untilShown("news", file.urls[0]);
   await withdrawPage("news", file);
   await untilOnlyThirds(file, "2021");
@@ -56,7 +68,6 @@ test("that also holds for a file that the mirror never got", async () => {
   const file = ofOwner("absent");
   await withdrawPage("news", file);
   await owner.upload("news", file);
-  await third.upload("default", file, ofThird("absent", "2021"));
   await untilOnlyThirds(file, "2021");
   expect(await holder.stores(file)).toBe(false);
 });
@@ -64,7 +75,6 @@ test("that also holds for a file that the mirror never got", async () => {
 test("an exclusion has the same reach", async () => {
   const file = ofOwner("excluded");
   await owner.upload("ruled", file);
-  await third.upload("default", file, ofThird("excluded", "2021"));
   await owner.declare({ name: "ruled", custodians: [holder.id], exclude: ["excluded.example.org*"] });
   await untilOnlyThirds(file, "2021");
 });
@@ -72,7 +82,6 @@ test("an exclusion has the same reach", async () => {
 test("a withdrawn file does not hide another file's capture with the same address and time", async () => {
   const file = ofOwner("twin");
   await owner.upload("news", file);
-  await third.upload("default", ofThird("twin", "2020"));
   await holder.untilShown("news", file.urls[0]);
   await owner.api.withdraw(file.sha256, "news");
   await holder.consent("news", await holder.untilPending("news", { kind: "deletions" }));
