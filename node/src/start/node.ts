@@ -363,9 +363,10 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
     missingResources: comparisons.missingResources,
     withdrawnPages: services.withdrawnPages,
     checkAgain: (page, signal) => comparisons.checkAgain(page, signal),
-    exclusionsOf: async (page) => {
+    requestsOf: (page) => comparisons.requestsOf(page),
+    crawlOf: async (page) => {
       const name = (await comparisons.of(page))?.crawl;
-      return (await crawls.service.all()).find(({ settings }) => settings.name === name)?.settings.exclude ?? [];
+      return (await crawls.service.all()).find(({ settings }) => settings.name === name)?.settings;
     },
     ofTrustedPeers: search.ofTrustedPeers,
     ofOtherArchives: search.ofOtherArchives,

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import { isActionUrl } from "../safety/site-actions.ts";
 import { purposeOf } from "./control-choice.ts";
-import { isActionUrl } from "./site-actions.ts";
 import { TriedControls } from "./tried-controls.ts";
 
 test.each([

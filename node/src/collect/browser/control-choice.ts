@@ -1,5 +1,8 @@
 /** Decides which controls of a page are tried. Pure. */
-import { isActionLabel, isActionUrl, namesAction, wordsOf } from "./site-actions.ts";
+
+import type { Cause } from "../safety/request-rule.ts";
+import { isActionLabel, isActionUrl, namesAction } from "../safety/site-actions.ts";
+import { wordsOf } from "../safety/words.ts";
 
 /** As `in-page-controls.js` describes it. */
 export interface Control {
@@ -37,6 +40,8 @@ export type Purpose = (typeof PURPOSES)[number];
 
 /** Nothing says what such a control does. */
 export const isUnknown = (purpose: Purpose): boolean => purpose === "other" || purpose === "item";
+
+export const causeOfTrial = (purpose: Purpose): Cause => (isUnknown(purpose) ? "unknown-control" : "known-control");
 
 export interface ChoiceRules {
   /** Then only controls with a known purpose are tried. */

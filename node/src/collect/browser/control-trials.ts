@@ -1,8 +1,8 @@
 /** How each sort of control is tried: what is pressed or typed, how often, and how it is undone. */
 import { setTimeout as delay } from "node:timers/promises";
 import type { Page } from "playwright-core";
+import { isActionLabel } from "../safety/site-actions.ts";
 import { type Control, identityOf, type Purpose } from "./control-choice.ts";
-import { isActionLabel } from "./site-actions.ts";
 import type { Trial } from "./tried-controls.ts";
 
 /** The frame that has the control. */

@@ -5,6 +5,7 @@ import type { BrowserContext, Page } from "playwright-core";
 import { messageOf } from "../../contract/coded-error.ts";
 import type { CrawlConfig } from "../../contract/settings/crawls.ts";
 import type { BrowserPod } from "../../platform/config/env.ts";
+import { repeatAfterPause } from "../../platform/lifecycle/pauses.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { CrawlError } from "../crawl/errors.ts";
 import type { FetchedPage } from "../crawl/fetch/fetched-page.ts";
@@ -88,7 +89,7 @@ export class PageBrowser {
    * @throws {CrawlError} `BROWSER_MISSING`, `BROWSER_FAILED`; {StorageError}; the signal's reason
    */
   open(page: FetchedPage, signal: AbortSignal, options: OpenOptions = {}): Promise<RenderedPage> {
-    const opened = this.#last.then(() => this.#open(page, options, signal));
+    const opened = this.#last.then(() => this.#openWithoutPause(page, options, signal));
     this.#last = opened.catch(() => undefined);
     return opened;
   }
@@ -105,6 +106,24 @@ export class PageBrowser {
     } finally {
       await ending.recorder.close();
     }
+  }
+
+  readonly #isLoggedIn = (url: string): boolean =>
+    this.#parts.login !== undefined || this.#parts.headersFor(url).isSecret;
+
+  /** A second visit skips the controls that were tried, so it keeps what the first has found. */
+  #openWithoutPause(fetched: FetchedPage, options: OpenOptions, signal: AbortSignal): Promise<RenderedPage> {
+    const visits: RenderedPage[] = [];
+    return repeatAfterPause(async () => {
+      const visit = await this.#open(fetched, options, signal);
+      visits.push(visit);
+      return {
+        ...visit,
+        links: [...new Set(visits.flatMap(({ links }) => links))],
+        resources: [...new Set(visits.flatMap(({ resources }) => resources))],
+        loaded: visits.flatMap(({ loaded }) => loaded),
+      };
+    });
   }
 
   async #open(fetched: FetchedPage, options: OpenOptions, signal: AbortSignal): Promise<RenderedPage> {
@@ -154,8 +173,8 @@ export class PageBrowser {
   async #visit(running: Running, url: string, options: OpenOptions, signal: AbortSignal): Promise<ShownPage> {
     const { route = "", mayFollow = () => false } = options;
     const { context, recorder, gate } = running;
-    const { steps = [], interact = true, login, headersFor, nowMs } = this.#parts;
-    const isLoggedIn = login !== undefined || headersFor(url).isSecret;
+    const { steps = [], interact = true, nowMs } = this.#parts;
+    const isLoggedIn = this.#isLoggedIn(url);
     const ended = new AbortController();
     const during = AbortSignal.any([signal, ended.signal]);
     const within = <T>(work: Promise<T>, ms: number) =>
@@ -207,7 +226,7 @@ export class PageBrowser {
 
   async #start(signal: AbortSignal): Promise<Running> {
     const recorder = new PageRecorder(this.#parts);
-    const gate = new ReadOnlyGate(recorder.handler);
+    const gate = new ReadOnlyGate(recorder.handler, this.#isLoggedIn);
     const { handler } = gate;
     const { nowMs, pod, hasCache = true } = this.#parts;
     // Later pages wait less for a browser pod that did not appear.

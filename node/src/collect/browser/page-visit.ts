@@ -2,7 +2,8 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { Cookie, Page } from "playwright-core";
 import type { CrawlConfig, PageStep } from "../../contract/settings/crawls.ts";
-import { type ChoiceRules, isUnknown, type Purpose } from "./control-choice.ts";
+import { isActionUrl } from "../safety/site-actions.ts";
+import { type ChoiceRules, causeOfTrial, type Purpose } from "./control-choice.ts";
 import { restoreCookies } from "./control-cookies.ts";
 import { PageActivity } from "./page-activity.ts";
 import { behaveLikeReader } from "./page-behaviour.ts";
@@ -10,7 +11,6 @@ import { PageExploration } from "./page-exploration.ts";
 import { joined, type PageReading, readPage } from "./page-reading.ts";
 import type { PageRecorder } from "./page-recorder.ts";
 import type { ReadOnlyGate } from "./read-only-gate.ts";
-import { isActionUrl } from "./site-actions.ts";
 import { emptyTab, screenshotOf } from "./tab.ts";
 import type { TriedControls } from "./tried-controls.ts";
 
@@ -65,13 +65,15 @@ export class PageVisit {
     const { quiet, load, longestWait, scrolling, rendering } = TIMES_MS;
     // Otherwise the browser would only move to the fragment.
     if (page.url().split("#", 1)[0] === url.split("#", 1)[0]) await emptyTab(page);
-    this.#parts.gate.takeUrls();
+    this.#parts.gate.beginPage(url.split("#", 1)[0] ?? url);
     await page.goto(url, { waitUntil: "load", timeout: load }).catch(unlessTimeout);
     await this.#settle(quiet, longestWait);
     for (const { url: begin, do: steps } of allSteps) {
       if (!url.startsWith(begin)) continue;
+      this.#parts.gate.cause = "person";
       for (const step of steps) await runStep(page, step).catch(unlessTimeout);
       await this.#settle(quiet, longestWait);
+      this.#parts.gate.cause = "page";
     }
     const idle = (maxMs: number) => this.#settle(rendering, Math.min(maxMs, longestWait));
     await behaveLikeReader(page, { maxMs: scrolling, idle, guard: this.#guard });
@@ -94,7 +96,7 @@ export class PageVisit {
   async explore(rules: Omit<ChoiceRules, "isForeign">): Promise<void> {
     const { gate, tried, signal } = this.#parts;
     const beforeTrial = async (purpose: Purpose) => {
-      gate.cause = isUnknown(purpose) ? "unknown-control" : "known-control";
+      gate.cause = causeOfTrial(purpose);
       this.#cookies ??= await this.#page.context().cookies();
     };
     const parts = { ...rules, tried, signal, beforeTrial, settle: this.#settle, takeUrls: () => gate.takeUrls() };
@@ -133,7 +135,8 @@ export class PageVisit {
     const { opened, resources } = joined(shown, { opened: this.#opened }, this.#exploration?.found ?? {});
     const { links } = joined(shown, { links: opened.filter((url) => !isActionUrl(url)) });
     const named = new Set(shown.resources);
-    return { ...shown, links, resources: resources.filter((url) => named.has(url) || !isActionUrl(url)) };
+    const isSafe = (url: string) => !this.#parts.gate.wasRefused(url) && (named.has(url) || !isActionUrl(url));
+    return { ...shown, links, resources: resources.filter(isSafe) };
   }
 }
 

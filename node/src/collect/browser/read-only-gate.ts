@@ -1,16 +1,9 @@
 /**
- * Stands between a browser and the web. While the crawl operates a page, only requests that cannot change a site pass,
+ * Stands between a browser and the web. Only requests that the safety rule admits pass,
  * whichever page, frame or worker sends them. WebSockets never pass the proxy.
  */
-import { hash } from "node:crypto";
-import { endpointOf, isReadOnly, trustIn } from "./read-requests.ts";
+import { type Cause, isNavigation, isPassive, RequestRule } from "../safety/request-rule.ts";
 import type { ProxiedRequest, ProxyHandler } from "./recording-proxy.ts";
-
-/**
- * Who causes the requests. `page`: the page by itself, as for any visitor. `prompt`: a press on a cookie banner, a pop-up
- * or "load more", after which the page may load itself again.
- */
-export type Cause = "page" | "prompt" | "known-control" | "unknown-control";
 
 /** A browser that gets this status for a navigation stays on its page. */
 const NO_CONTENT = 204;
@@ -20,25 +13,40 @@ const NO_CONTENT = 204;
  */
 const NOT_FOUND = 404;
 const MAX_NOTED_URLS = 1_000;
-const MAX_ENDPOINTS = 20_000;
+const MAX_REFUSED_URLS = 20_000;
 
 export class ReadOnlyGate {
   cause: Cause = "page";
   /** Counts the requests that have passed. */
   passed = 0;
   readonly #next: ProxyHandler;
-  /** Digests of those that pages have used by themselves. */
-  readonly #endpoints = new Set<string>();
+  readonly #isLoggedIn: (url: string) => boolean;
+  readonly #rule = new RequestRule();
+  readonly #refused = new Set<string>();
+  #pageUrl: string | undefined;
   #urls: string[] = [];
 
-  constructor(next: ProxyHandler) {
+  constructor(next: ProxyHandler, isLoggedIn: (url: string) => boolean) {
     this.#next = next;
+    this.#isLoggedIn = isLoggedIn;
+  }
+
+  /** The crawl has fetched the page already, so the browser gets it whatever its URL. */
+  beginPage(url: string): void {
+    this.#pageUrl = url;
+    this.#urls = [];
+    this.#refused.clear();
+  }
+
+  /** Whether a request of this page was stopped, or may have been. The crawl must not send it in another way. */
+  wasRefused(url: string): boolean {
+    return this.#refused.has(url) || this.#refused.size >= MAX_REFUSED_URLS;
   }
 
   readonly handler: ProxyHandler = async (request, response) => {
     const admitted = this.#admit(request);
-    const isLeaving = isNavigation(request) && this.cause !== "page";
-    if (isLeaving && (admitted === undefined || (this.cause !== "prompt" && isTopLevel(request)))) {
+    const isLeaving = !isPassive(this.cause) && this.cause !== "prompt" && isTopLevel(request);
+    if (isNavigation(request) && (admitted === undefined || isLeaving)) {
       response.writeHead(NO_CONTENT).end();
       return;
     }
@@ -60,21 +68,15 @@ export class ReadOnlyGate {
 
   /** @returns the request as it may be sent */
   #admit(request: ProxiedRequest): ProxiedRequest | undefined {
-    const endpoint = isNavigation(request) ? undefined : endpointOf(request);
-    const key = endpoint === undefined ? undefined : hash("sha1", endpoint, "base64");
-    if (this.cause === "page") {
-      if (this.#endpoints.size >= MAX_ENDPOINTS) this.#endpoints.clear();
-      if (key !== undefined) this.#endpoints.add(key);
+    const { url } = request;
+    if (url === this.#pageUrl && isNavigation(request)) {
+      this.#pageUrl = undefined;
       return request;
     }
-    const isKnown = this.#endpoints.has(key ?? "");
-    if (!isReadOnly(request, isKnown)) return undefined;
-    const trust = this.cause === "unknown-control" ? trustIn(request, isKnown) : "full";
-    const { cookie: _cookie, authorization: _authorization, ...headers } = request.headers;
-    return { full: request, anonymous: { ...request, headers }, none: undefined }[trust];
+    const admitted = this.#rule.admit(request, this.cause, this.#isLoggedIn(url));
+    if (admitted === undefined && this.#refused.size < MAX_REFUSED_URLS) this.#refused.add(url);
+    return admitted;
   }
 }
 
-/** Browsers send `Sec-Fetch-*` only over HTTPS and to this machine. */
-const isNavigation = ({ headers }: ProxiedRequest): boolean => "upgrade-insecure-requests" in headers;
 const isTopLevel = ({ headers }: ProxiedRequest): boolean => headers["sec-fetch-dest"] === "document";

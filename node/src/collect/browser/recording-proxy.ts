@@ -8,6 +8,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo, Socket } from "node:net";
 import { createServer as createTlsServer } from "node:tls";
 import type { KeyAndCertificate } from "../../federation/identity/certificate.ts";
+import type { SiteRequest } from "../safety/read-requests.ts";
 
 /** Limit for one request body. */
 const MAX_SENT_BYTES = 16 * 1024 ** 2;
@@ -16,12 +17,7 @@ const MAX_HELD_BYTES = 4 * MAX_SENT_BYTES;
 const MAX_HEADER_BYTES = 64 * 1024;
 const USER = "browser";
 
-export interface ProxiedRequest {
-  readonly method: string;
-  readonly url: string;
-  /** Lower-case names, without proxy headers. */
-  readonly headers: Readonly<Record<string, string>>;
-  readonly body: Buffer | undefined;
+export interface ProxiedRequest extends SiteRequest {
   /** It was sent while the crawl tried the page's controls. */
   readonly isOfControl?: boolean;
 }

@@ -2,9 +2,9 @@
 import { createHash } from "node:crypto";
 import { appendFile, mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { FailedRequest } from "../../archive/services/missing-resources.ts";
 import type { ReplayMode } from "../../contract/replay-mode.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
+import type { ObservedRequest } from "./failed-requests.ts";
 import { type PageRef, pageKey } from "./page-ref.ts";
 
 export interface CheckedPage extends PageRef {
@@ -23,7 +23,7 @@ export interface WaitingPage extends CheckedPage {
 export interface Observed {
   /** JPEG. */
   readonly preview?: Uint8Array | undefined;
-  readonly requests?: readonly FailedRequest[];
+  readonly requests?: readonly ObservedRequest[];
 }
 
 export interface Comparison extends CheckedPage {
@@ -35,6 +35,8 @@ export interface Comparison extends CheckedPage {
   readonly difference?: { readonly picture?: number | undefined; readonly text: number } | undefined;
   /** Why it could not be compared. */
   readonly trouble?: string | undefined;
+  /** Checks in a row that ended with `trouble`. Earlier versions did not count them. */
+  readonly failures?: number | undefined;
   /** Resources that the collection lacks. */
   readonly missing: number;
   /** RFC 3339. */
@@ -65,14 +67,16 @@ export class ComparisonStore {
     return readFile(this.#file(pageKey(page), "jpg")).catch(() => undefined);
   }
 
-  async requests(page: PageRef): Promise<readonly FailedRequest[]> {
+  async requests(page: PageRef): Promise<readonly ObservedRequest[]> {
     const text = await readIfExists(this.#file(pageKey(page), "json"));
-    return text === undefined ? [] : (JSON.parse(text) as readonly FailedRequest[]);
+    return text === undefined ? [] : (JSON.parse(text) as readonly ObservedRequest[]);
   }
 
-  async add(comparison: Comparison, { preview, requests = [] }: Observed = {}): Promise<void> {
+  async add(result: Comparison, { preview, requests = [] }: Observed = {}): Promise<void> {
     const entries = await this.#entries();
-    const key = pageKey(comparison);
+    const key = pageKey(result);
+    const failures = result.trouble === undefined ? undefined : (entries.get(key)?.failures ?? 0) + 1;
+    const comparison = { ...result, failures };
     if (preview === undefined) await rm(this.#file(key, "jpg"), { force: true });
     else await writeFile(this.#file(key, "jpg"), preview);
     if (requests.length === 0) await rm(this.#file(key, "json"), { force: true });

@@ -13,7 +13,7 @@ import type {
   ListedCapture,
   RawCaptureService,
 } from "../../archive/archive.ts";
-import type { FailedRequest, MissingResourceService } from "../../archive/services/missing-resources.ts";
+import type { MissingResourceService } from "../../archive/services/missing-resources.ts";
 import { messageOf } from "../../contract/coded-error.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import { routeOf, withoutRoute } from "../../contract/page-route.ts";
@@ -21,13 +21,14 @@ import type { ReplayMode } from "../../contract/replay-mode.ts";
 import { epochSecondsOf } from "../../contract/timestamp.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
+import { repeatAfterPause } from "../../platform/lifecycle/pauses.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
-import { background } from "../../platform/scheduling/background.ts";
+import { background, type Timer } from "../../platform/scheduling/background.ts";
 import { WorkerCalls } from "../../platform/threads/worker-calls.ts";
 import type { BrowserLimit, BrowserPermit } from "../browser/browser-limit.ts";
 import type { CompareCalls, ReplaySource } from "./compare-calls.ts";
 import { type CheckedPage, type Comparison, ComparisonStore, type WaitingPage } from "./comparison-store.ts";
-import { FailedRequests, type Lookup, MAX_FAILED_REQUESTS } from "./failed-requests.ts";
+import { FailedRequests, type Lookup, MAX_FAILED_REQUESTS, type ObservedRequest } from "./failed-requests.ts";
 import { MAX_SCREENSHOT_DELAY_SECONDS, type PageRef, pageKey, viewOf } from "./page-ref.ts";
 
 export type { Comparison };
@@ -84,6 +85,9 @@ const POLL_MS = 200;
 /** Includes starting the browser. The thread has its own shorter limits. */
 const PAGE_MS = 300_000;
 const MAX_SCREENSHOT_BYTES = 32 * 1024 ** 2;
+/** Checks run at the lowest priority, so on a busy machine a sound page can run out of time. */
+const RETRY = { everyMs: 60 * 60_000, attempts: 3 };
+const OUT_OF_TIME = /timeout|timed out| within \d/i;
 const HEAP_MB = 512;
 
 /** Type of a capture whose payload is that of an earlier one. */
@@ -118,7 +122,7 @@ interface Opening {
 
 interface Opened extends Pick<Comparison, "mode" | "difference" | "trouble"> {
   readonly preview?: Uint8Array;
-  readonly requests: readonly FailedRequest[];
+  readonly requests: readonly ObservedRequest[];
 }
 
 const NOT_OPENED: Opened = { requests: [] };
@@ -130,6 +134,7 @@ export class Comparisons implements ComparisonService, Component {
   readonly #lifetime = new AbortController();
   /** By key, in queue order. */
   #waiting = new Map<string, WaitingPage>();
+  #retries: Timer | undefined;
   #working: Promise<void> | undefined;
   #timer: NodeJS.Timeout | undefined;
 
@@ -142,11 +147,15 @@ export class Comparisons implements ComparisonService, Component {
     const left = await this.#store.takeWaiting();
     this.#waiting = new Map(left.map((page) => [pageKey(page), page]));
     if (left.length > 0) this.#workSoon(BUSY_MS);
+    const failed = (err: unknown) =>
+      this.#parts.logger.warn({ err }, "could not repeat the checks that ran out of time");
+    this.#retries = background.every(RETRY.everyMs, () => void this.#queueTimedOut().catch(failed), { ref: false });
   }
 
   async stop(): Promise<void> {
     this.#lifetime.abort(new DOMException("the node is stopping", "AbortError"));
     clearTimeout(this.#timer);
+    this.#retries?.cancel();
     await this.#working;
     if (this.#waiting.size > 0) await this.#store.keepWaiting([...this.#waiting.values()]);
   }
@@ -205,6 +214,11 @@ export class Comparisons implements ComparisonService, Component {
     },
   };
 
+  /** What a page requested in vain when it was last opened in the browser. */
+  requestsOf(page: PageRef): Promise<readonly ObservedRequest[]> {
+    return this.#store.requests(page);
+  }
+
   async compare(page: PageRef): Promise<void> {
     await this.#queueFirst(page, true);
   }
@@ -242,6 +256,15 @@ export class Comparisons implements ComparisonService, Component {
       if (this.#waiting.size >= MAX_WAITING) break;
       const checked = { collection, crawl, ...page };
       this.#waiting.set(pageKey(checked), checked);
+    }
+    if (this.#waiting.size > 0) this.#workSoon(BUSY_MS);
+  }
+
+  async #queueTimedOut(): Promise<void> {
+    for (const { trouble = "", failures = 1, mode, ...page } of await this.#store.all()) {
+      if (failures >= RETRY.attempts || !OUT_OF_TIME.test(trouble) || this.isWaiting(page)) continue;
+      const { collection, url, timestamp, crawl, viewedAt } = page;
+      this.#waiting.set(pageKey(page), { collection, url, timestamp, crawl, viewedAt, isThorough: mode !== undefined });
     }
     if (this.#waiting.size > 0) this.#workSoon(BUSY_MS);
   }
@@ -288,7 +311,7 @@ export class Comparisons implements ComparisonService, Component {
     try {
       for (let page = this.#next(); page !== undefined; page = this.#next()) {
         if (await isCrawling()) return;
-        if (!(await this.#comparePage(page, { thread, replay, browser }))) return;
+        if (!(await repeatAfterPause(() => this.#comparePage(page, { thread, replay, browser })))) return;
         browsers.setWaiting("comparisons", []);
         // It may have been queued again meanwhile.
         if (this.#waiting.get(pageKey(page)) === page) this.#waiting.delete(pageKey(page));

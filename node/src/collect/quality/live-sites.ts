@@ -1,4 +1,4 @@
-/** Fetches single resources from live sites, one at a time per host, and obeys robots.txt. */
+/** Fetches single resources from live sites, one at a time per host, and obeys the safety rule and robots.txt. */
 import { setTimeout as delay } from "node:timers/promises";
 import { storageErrorOf } from "../../archive/storage/errors.ts";
 import { fieldOf } from "../../contract/header-field.ts";
@@ -9,6 +9,7 @@ import { type FetcherParts, PageFetcher } from "../crawl/fetch/page-fetcher.ts";
 import { crawlHeaders } from "../crawl/fetch/request-headers.ts";
 import { MAX_ROBOTS_BYTES, type RobotsText, SiteRules } from "../crawl/fetch/robots.ts";
 import { decodedBody, isHtml, redirection } from "../crawl/links/page-links.ts";
+import { mayRequest, UNSAFE_REQUEST, type UrlCause } from "../safety/request-rule.ts";
 
 const MAX_HOSTS = 8;
 const MAX_RESOURCE_BYTES = 256 * 1024 ** 2;
@@ -49,8 +50,14 @@ export class LiveSites {
   }
 
   /** @throws {StorageError}; what `settle` throws; the signal's reason */
-  async fetchAll(urls: readonly string[], settle: Settle, signal: AbortSignal): Promise<void> {
-    const hosts = [...Map.groupBy(urls, (url) => new URL(url).host).values()];
+  async fetchAll(
+    { urls, cause }: { readonly urls: readonly string[]; readonly cause: UrlCause },
+    settle: Settle,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { safe = [], unsafe = [] } = Object.groupBy(urls, (url) => (mayRequest(url, cause) ? "safe" : "unsafe"));
+    for (const url of unsafe) await settle(url, UNSAFE_REQUEST);
+    const hosts = [...Map.groupBy(safe, (url) => new URL(url).host).values()];
     const takeHosts = async () => {
       for (let next = hosts.shift(); next !== undefined; next = hosts.shift()) {
         await this.#fetchFromHost(next, settle, signal);
@@ -121,6 +128,7 @@ export class LiveSites {
       if (moved === undefined) {
         return { url: at, status, text: (await decodedBody(response, MAX_ROBOTS_BYTES)).toString() };
       }
+      if (!mayRequest(moved, "link")) break;
       at = moved;
     }
     return { url: at, status: 404, text: "" };

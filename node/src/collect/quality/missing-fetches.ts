@@ -16,18 +16,20 @@ import type { PageWithdrawalService } from "../../archive/services/withdrawal-se
 import { storageErrorOf } from "../../archive/storage/errors.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
+import type { CrawlConfig } from "../../contract/settings/crawls.ts";
 import { timestampOf } from "../../contract/timestamp.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { Networks } from "../../platform/outgoing/web-client.ts";
-import { isActionUrl } from "../browser/site-actions.ts";
 import { CrawlError } from "../crawl/errors.ts";
 import { ingestCrawlFile } from "../crawl/lifecycle/crawl-files.ts";
 import { FreeSpace } from "../crawl/run/free-space.ts";
 import { crawlInfo, recordsOf } from "../crawl/warc/records.ts";
 import { type NewRecord, WarcWriter } from "../crawl/warc/warc-writer.ts";
+import { UNSAFE_REQUEST } from "../safety/request-rule.ts";
 import { copyCapture } from "./copied-capture.ts";
+import { mayRepeat, type ObservedRequest } from "./failed-requests.ts";
 import { type PageRef, pageKey } from "./page-ref.ts";
 
 export type FetchOutcome =
@@ -79,8 +81,9 @@ export interface MissingFetchesParts {
   readonly intake: IntakeService;
   /** Called when missing resources of a page may have been added. Afterwards it may lack others. */
   readonly checkAgain: (page: PageRef, signal: AbortSignal) => Promise<void>;
-  /** The exclusion patterns of the crawl that captured a page. */
-  readonly exclusionsOf: (page: PageRef) => Promise<readonly string[]>;
+  readonly requestsOf: (page: PageRef) => Promise<readonly ObservedRequest[]>;
+  /** The settings of the crawl that captured a page. */
+  readonly crawlOf: (page: PageRef) => Promise<Pick<CrawlConfig, "exclude" | "interact"> | undefined>;
   readonly logger: Pick<Logger, "warn">;
   readonly nowMs: () => number;
 }
@@ -168,11 +171,6 @@ interface Task {
   readonly networks: Networks;
 }
 
-function refusalOf({ url, isRequested }: MissingResource, isExcluded: (url: string) => boolean): string | undefined {
-  if (isRequested === true && isActionUrl(url)) return "the request could change the site";
-  return isExcluded(url) ? "the crawl excludes it" : undefined;
-}
-
 /** One run for one page. */
 class Fetching {
   readonly #parts: MissingFetchesParts;
@@ -194,13 +192,15 @@ class Fetching {
       running: { resources },
     } = this.#task;
     for (let round = 0; ; round += 1) {
+      const found = await this.#findMissing(signal);
+      if (found === undefined) return;
       // Other methods could change something on the site.
-      const lacking = (await this.#findMissing(signal))?.missing.filter(({ method }) => method === undefined) ?? [];
+      const lacking = found.missing.filter(({ method }) => method === undefined);
       for (const resource of lacking) this.#revokeFound(resource);
       const wanted = lacking.filter(({ url }) => !resources.has(url));
       if (wanted.length === 0 || round === MAX_ROUNDS) return;
       for (const resource of wanted) resources.set(resource.url, { ...resource, outcome: { kind: "waiting" } });
-      await this.#fetchAll(wanted, signal);
+      await this.#fetchAll({ ...page, url: found.url, timestamp: found.timestamp }, wanted, signal);
       const hasAdded = wanted.some(({ url }) => resources.get(url)?.outcome.kind === "found");
       if (hasAdded) await this.#parts.checkAgain(page, signal);
     }
@@ -223,13 +223,12 @@ class Fetching {
   }
 
   /** Resources fetched before a failure are archived too. */
-  async #fetchAll(wanted: readonly MissingResource[], signal: AbortSignal): Promise<void> {
+  async #fetchAll(capture: PageRef, wanted: readonly MissingResource[], signal: AbortSignal): Promise<void> {
     try {
-      const { urlMatcher } = await import("../../platform/config/url-patterns.ts");
-      const isExcluded = urlMatcher(await this.#parts.exclusionsOf(this.#task.page));
+      const refusalOf = await this.#refusals(capture);
       const shown = wanted.filter((resource) => {
         const { url } = resource;
-        const reason = refusalOf(resource, isExcluded) ?? this.#hiddenBy(url);
+        const reason = refusalOf(resource) ?? this.#hiddenBy(url);
         if (reason !== undefined) this.#settle(url, { kind: "not-found", reason });
         return reason === undefined;
       });
@@ -245,6 +244,19 @@ class Fetching {
     } finally {
       await this.#ingest();
     }
+  }
+
+  /** @returns a function that says why the page's crawl would not request a resource */
+  async #refusals(page: PageRef): Promise<(resource: MissingResource) => string | undefined> {
+    const { urlMatcher } = await import("../../platform/config/url-patterns.ts");
+    const { exclude = [], interact = true } = (await this.#parts.crawlOf(page)) ?? {};
+    const isExcluded = urlMatcher(exclude);
+    const reads = (await this.#parts.requestsOf(page)).filter(({ method }) => method === undefined);
+    const observed = new Map(reads.map((request) => [request.url, request]));
+    return ({ url, isRequested }) => {
+      if (isRequested === true && !mayRepeat(observed.get(url) ?? { url }, interact)) return UNSAFE_REQUEST;
+      return isExcluded(url) ? "the crawl excludes it" : undefined;
+    };
   }
 
   /** Why readers would not see it. */
@@ -308,7 +320,7 @@ class Fetching {
     });
     try {
       await sites.fetchAll(
-        urls,
+        { urls, cause: "page" },
         async (url, response) => {
           if (typeof response === "string") {
             this.#settle(url, { kind: "not-found", reason: response });

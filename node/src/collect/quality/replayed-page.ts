@@ -4,6 +4,7 @@ import type { BrowserContext, Page } from "playwright-core";
 import type { BrowserPod } from "../../platform/config/env.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { type OpenContext, openContext } from "../browser/browser-context.ts";
+import { causeOfTrial } from "../browser/control-choice.ts";
 import { OBSERVER } from "../browser/in-page-calls.ts";
 import { PageActivity } from "../browser/page-activity.ts";
 import { behaveLikeReader } from "../browser/page-behaviour.ts";
@@ -12,7 +13,9 @@ import { readPage } from "../browser/page-reading.ts";
 import type { ProxyHandler } from "../browser/recording-proxy.ts";
 import { evaluateIn, screenshotOf } from "../browser/tab.ts";
 import { TriedControls } from "../browser/tried-controls.ts";
+import type { Cause } from "../safety/request-rule.ts";
 import type { PagePlace, ShownPage } from "./compare-calls.ts";
+import { CAUSE_HEADER } from "./failed-requests.ts";
 
 export interface ReplayedPage {
   /** PNG of the viewport. */
@@ -50,6 +53,8 @@ export class ReplayBrowser {
   #open: Promise<OpenContext> | undefined;
   #lifetime = new AbortController();
   readonly #traffic = { begun: 0, running: 0, lastMs: 0 };
+  /** Nothing in replay can change a site, but what a page lacks may be fetched from there later. */
+  #cause: Cause = "page";
   readonly #restless = new Set<string>();
   /** The controls that were tried on the last site. On the replay host, their origin does not tell sites apart. */
   #tried = { site: "", controls: new TriedControls() };
@@ -61,7 +66,7 @@ export class ReplayBrowser {
       traffic.begun += 1;
       traffic.running += 1;
       try {
-        await handler(request, response);
+        await handler({ ...request, headers: { ...request.headers, [CAUSE_HEADER]: this.#cause } }, response);
       } finally {
         traffic.running -= 1;
         traffic.lastMs = performance.now();
@@ -90,17 +95,27 @@ export class ReplayBrowser {
   async show(shown: ShownPage): Promise<ReplayedPage> {
     const context = await this.start();
     const page = await context.newPage();
+    this.#cause = "page";
     const { settle } = this.#activityOf(page);
     const urls: string[] = [];
     page.on("request", (request) => urls.length < MAX_URLS && urls.push(request.url()));
     try {
-      const replayed = await read(page, shown, settle);
+      const replayed = await read(page, shown, { settle, guard: this.#guard });
       await this.#tryControls(page, shown, { settle, takeUrls: () => urls.splice(0) });
       return replayed;
     } finally {
       await Promise.all(context.pages().map((open) => open.close()));
+      // Requests may outlive their page.
+      const { rendering, quiet } = TIMES_MS;
+      if (this.#cause !== "page") await this.#waitForIdle(rendering, quiet, this.#lifetime.signal);
     }
   }
+
+  readonly #guard = async (press: () => Promise<void>): Promise<void> => {
+    this.#cause = "prompt";
+    await press();
+    this.#cause = "page";
+  };
 
   /**
    * A PNG of the top of the page, without trying its controls.
@@ -112,7 +127,7 @@ export class ReplayBrowser {
     const context = await this.start();
     const page = await context.newPage();
     try {
-      await load(page, place, this.#activityOf(page).settle, TIMES_MS.glance);
+      await load(page, place, { settle: this.#activityOf(page).settle, guard: this.#guard }, TIMES_MS.glance);
       const picture = await screenshotOf(page, TIMES_MS.picture);
       // Unlike the address of the page, this stays the same when a script changes the history.
       const loaded = await evaluateIn(page.mainFrame(), `performance.getEntriesByType("navigation")[0]?.name`);
@@ -145,8 +160,9 @@ export class ReplayBrowser {
     const exploration = new PageExploration(page.mainFrame(), {
       ...activity,
       tried: this.#tried.controls,
-      // Nothing in replay can change a site.
-      beforeTrial: async () => {},
+      beforeTrial: async (purpose) => {
+        this.#cause = causeOfTrial(purpose);
+      },
       isLoggedIn: false,
       mayFollow: (url) => origins.includes(URL.parse(url)?.origin),
       maxMs: TIMES_MS.controls,
@@ -171,10 +187,15 @@ export class ReplayBrowser {
   }
 }
 
+interface Reader {
+  readonly settle: PageActivity["settle"];
+  readonly guard: (press: () => Promise<void>) => Promise<void>;
+}
+
 async function load(
   page: Page,
   { shownAt, mode }: PagePlace,
-  settle: PageActivity["settle"],
+  { settle, guard }: Reader,
   readingMs: number,
 ): Promise<void> {
   // The first page of a host starts its service worker, and loads itself again.
@@ -186,14 +207,15 @@ async function load(
   // As the crawl did before it took its screenshot.
   await behaveLikeReader(page, {
     maxMs: readingMs,
+    guard,
     idle: (maxMs) => settle(rendering, Math.min(maxMs, longestWait)),
   });
   await settle(quiet, longestWait);
   await evaluateIn(page.mainFrame(), `document.querySelector("${TOOLBAR}")?.remove()`);
 }
 
-async function read(page: Page, place: PagePlace, settle: PageActivity["settle"]): Promise<ReplayedPage> {
-  await load(page, place, settle, TIMES_MS.reading);
+async function read(page: Page, place: PagePlace, reader: Reader): Promise<ReplayedPage> {
+  await load(page, place, reader, TIMES_MS.reading);
   const taking = { animations: "disabled", timeout: TIMES_MS.picture } as const;
   return {
     text: (await readPage(page.mainFrame())).text,

@@ -47,6 +47,12 @@ export interface Target {
 
 export const seedTarget = (url: string): Target => ({ url, depth: 0, level: 0, hops: 0 });
 
+/** For the safety rule. A person has chosen a seed, but not where it redirects. */
+export function causeOf({ depth, level, hops, origin }: Target): "person" | "page" | "link" {
+  if (level > 0) return "page";
+  return depth === 0 && hops === 0 && origin === undefined ? "person" : "link";
+}
+
 export interface QueuedTarget extends Target {
   readonly id: number;
   /** Number of consecutive duplicate pages, each linked from the previous one, that led to it. */

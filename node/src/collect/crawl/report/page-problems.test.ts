@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { readHtml } from "../links/links.ts";
-import { isLogoutUrl, type PageResponse, pageProblem } from "./page-problems.ts";
+import { type PageResponse, pageProblem } from "./page-problems.ts";
 
 const problemOf = (html: string, { url = "https://example.org/ferns", ...more }: Partial<PageResponse> = {}) =>
   pageProblem({ url, status: 200, headers: [], size: html.length, content: readHtml(html, url).content, ...more });
@@ -69,19 +69,6 @@ test.each([
   [500, "error"],
 ])("status %i", (status, expected) => {
   expect(problemOf("<p>Sorry</p>", { status })).toBe(expected);
-});
-
-test("logout links are recognised", () => {
-  const ends = [
-    "/logout",
-    "/wp-login.php?action=logout",
-    "/sign_out?next=/",
-    "/wiki/Special:UserLogout",
-    "/de/abmelden",
-  ];
-  const stay = ["/catalog-offers", "/blogout", "/log-output.html", "/login", "/signoffice"];
-  const found = [...ends, ...stay].filter((path) => isLogoutUrl(`https://site.example${path}`));
-  expect(found).toEqual(ends);
 });
 
 test("bot protection services are recognised by their headers", () => {

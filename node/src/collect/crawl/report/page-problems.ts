@@ -51,8 +51,6 @@ const BOT_CHECK_SCRIPTS =
 const BOT_CHECK_TEXT =
   /just a moment|checking (?:if |that |whether )?(?:your|the site) (?:browser|connection)|(?:verify|verifying|confirm|prove|making sure)(?: that)? (?:you are|you're|you’re) (?:a |not a |an? actual )?(?:human|robot|bot)|are you (?:a )?(?:human|robot)|i(?:'|’)?a?m not a robot|not a (?:robot|bot)\b|unusual traffic|bot (?:check|detection|verification)|captcha|pardon our interruption|attention required|security check|enable (?:javascript and )?cookies to continue|kein roboter|sicherheitsüberprüfung|ungewöhnlichen datenverkehr|pas un robot|no soy un robot|non sono un robot/i;
 const LOGIN_URL = /\/(?:log-?in|sign-?in|sso|saml2?|oauth2?|openid|cas|idp|anmelden|connexion|wp-login)(?:[/.?;]|$)/i;
-const LOGOUT_URL =
-  /(?<![a-z])(?:user)?(?:(?:log|sign)[-_]?(?:out|off)|abmelden|ausloggen|deconnexion|cerrar-?sesion|uitloggen)(?![a-z])/i;
 const LOGIN_TEXT =
   /\b(?:log ?in|sign ?in|logon|single sign-on|anmelden|anmeldung|einloggen|se connecter|connexion|iniciar sesión|accedi|inloggen|logga in|zaloguj)\b/i;
 const CONSENT_URL = /^https?:\/\/(?:consent|cookie-?consent|cmp)\.|\/(?:cookie-?(?:wall|consent)|consent)(?:[/.?;]|$)/i;
@@ -89,12 +87,6 @@ export function pageProblem(page: PageResponse): PageProblem | undefined {
   if (status >= 400) return "error";
   if (size === 0) return "empty";
   return content === undefined ? undefined : contentProblem(page.url, content);
-}
-
-/** Whether opening a URL logs the user out. */
-export function isLogoutUrl(url: string): boolean {
-  const { pathname, search } = new URL(url);
-  return LOGOUT_URL.test(`${pathname}${search}`);
 }
 
 /** Whether the path of a URL is that of a login. */

@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import { type StorageError, storageErrorOf } from "../../../archive/storage/errors.ts";
 import { urlMatcher } from "../../../platform/config/url-patterns.ts";
 import { PeerError } from "../../../platform/outgoing/errors.ts";
+import { mayRequest, UNSAFE_REQUEST } from "../../safety/request-rule.ts";
 import { CrawlError } from "../errors.ts";
 import { ownProxyOf } from "../fetch/crawl-proxy.ts";
 import type { HostThrottle } from "../fetch/host-throttle.ts";
@@ -14,10 +15,9 @@ import { withSecondTry } from "../fetch/second-try.ts";
 import type { Problem } from "../frontier/findings.ts";
 import type { Frontier } from "../frontier/frontier.ts";
 import { seedListOf } from "../frontier/seed-list.ts";
-import type { QueuedTarget } from "../frontier/targets.ts";
+import { causeOf, type QueuedTarget } from "../frontier/targets.ts";
 import { decodedBody, redirection } from "../links/page-links.ts";
 import type { PageReader } from "../links/page-reader.ts";
-import { isLogoutUrl } from "../report/page-problems.ts";
 import type { CrawlState, CrawlTask, RenewedLogin } from "./crawl-calls.ts";
 import type { FreeSpace } from "./free-space.ts";
 import { PageCaptures } from "./page-captures.ts";
@@ -78,7 +78,7 @@ export class CrawlRun {
     if (config.login !== undefined) this.#fetcher.cookies.restore(config.login.cookies, seedListOf(config).urls);
     this.#hosts = new Set(parts.frontier.hosts);
     this.#exclusions = exclusionsOf(config.exclude ?? []);
-    this.#isExcluded = (url) => this.#exclusions.matches(url) || (config.login !== undefined && isLogoutUrl(url));
+    this.#isExcluded = (url) => this.#exclusions.matches(url);
     this.#rules = new SiteRules((url) => this.#robots(url), parts.nowMs, {
       name: robotNameOf(config),
       isIgnored: hostMatcher(config.ignoreRobots ?? []),
@@ -244,7 +244,7 @@ export class CrawlRun {
     }
   }
 
-  /** Settles targets that the crawl settings exclude. */
+  /** Settles targets that the crawl settings or the safety rule exclude. */
   #isRefused(target: QueuedTarget, host: string): boolean {
     const { frontier } = this.#parts;
     const { pages = Number.POSITIVE_INFINITY, bytes = Number.POSITIVE_INFINITY } = this.#config.hostLimits ?? {};
@@ -256,9 +256,16 @@ export class CrawlRun {
       this.#records.settle(target, "excluded", { problem });
       return true;
     }
-    if (!this.#isExcluded(target.url)) return false;
-    this.#records.settle(target, "excluded", { problem: { kind: "pattern" } });
+    const isSafe = mayRequest(target.url, causeOf(target), this.#isLoggedIn(target.url));
+    if (isSafe && !this.#isExcluded(target.url)) return false;
+    // Not a kind of its own: after a rollback, the earlier version would discard the crawl's record.
+    const problem: Problem = { kind: "pattern", ...(!isSafe && { detail: UNSAFE_REQUEST }) };
+    this.#records.settle(target, "excluded", { problem });
     return true;
+  }
+
+  #isLoggedIn(url: string): boolean {
+    return this.#config.login !== undefined || this.#seeds.headersFor(url).isSecret;
   }
 
   /**
@@ -331,6 +338,7 @@ export class CrawlRun {
       if (moved === undefined) {
         return { url: at, status, text: (await decodedBody(page, MAX_ROBOTS_BYTES)).toString() };
       }
+      if (!mayRequest(moved, "link", this.#isLoggedIn(moved))) break;
       at = moved;
     }
     return { url: at, status: 404, text: "" };

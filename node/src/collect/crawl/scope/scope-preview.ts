@@ -4,10 +4,11 @@ import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
 import { urlMatcher } from "../../../platform/config/url-patterns.ts";
 import { unlessAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { LiveSites } from "../../quality/live-sites.ts";
+import { mayRequest } from "../../safety/request-rule.ts";
 import { type CrawlRoute, ownProxyOf } from "../fetch/crawl-proxy.ts";
 import { hasSecrets } from "../fetch/request-headers.ts";
 import { seedListOf } from "../frontier/seed-list.ts";
-import type { Target } from "../frontier/targets.ts";
+import { causeOf, type Target } from "../frontier/targets.ts";
 import { linksOf, type PageAnalysis } from "../links/page-links.ts";
 import { FreeSpace } from "../run/free-space.ts";
 import { seedsAfter } from "./moved-site.ts";
@@ -76,10 +77,11 @@ async function previewSeed(
     if (typeof found === "string") return { seed, url, failure: found, groups: [] };
     const scope = new Scope(settings.scope, seeds);
     for (const added of seedsAfter({ from: seed, to: url, robots: sites.robotsUrl(seed) })) scope.add(added);
-    const groupOf = ({ url: link, level, origin }: Target): LinkGroup => {
+    const groupOf = (target: Target): LinkGroup => {
+      const { url: link, level, origin } = target;
       const isFollowed = origin === "entry" || (settings.depth !== 0 && scope.includes(link));
       if (level === 0 && !isFollowed) return "outside";
-      if (isExcluded(link)) return "pattern";
+      if (isExcluded(link) || !mayRequest(link, causeOf(target), hasSecrets(settings))) return "pattern";
       if (sites.isDisallowed(link)) return "robots";
       return level === 0 ? "followed" : "resources";
     };
@@ -110,7 +112,7 @@ async function followRedirects(sites: LiveSites, seed: string): Promise<{ url: s
 async function read(sites: LiveSites, target: Target, signal: AbortSignal): Promise<PageAnalysis | string> {
   let found: PageAnalysis | string = `no response within ${LIMITS.ms / 1_000} s`;
   const fetched = sites.fetchAll(
-    [target.url],
+    { urls: [target.url], cause: causeOf(target) },
     async (_url, page) => {
       found = typeof page === "string" ? page : await linksOf(page, target, EVERYTHING);
     },

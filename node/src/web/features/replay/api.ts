@@ -16,6 +16,7 @@ import type { CdxService } from "../../../archive/services/cdx-service.ts";
 import type { PageService } from "../../../archive/services/page-service.ts";
 import type { RawCapture, SharedCaptureService } from "../../../archive/services/raw-capture-service.ts";
 import type { View } from "../../../archive/services/view.ts";
+import type { Lookup } from "../../../collect/quality/failed-requests.ts";
 import { fieldOf } from "../../../contract/header-field.ts";
 import { CAPTURE_PUBLIC_HEADER, CAPTURE_REPLAY_HEADER, CAPTURE_USE_HEADER } from "../../../contract/member-api.ts";
 import { archivedPath, PEER_ARCHIVES, type Purpose } from "../../../contract/replay-path.ts";
@@ -62,10 +63,8 @@ export interface CaptureRoutesOptions extends CachingOptions {
   readonly headerBudgetBytes?: number;
   /** Deadline for finding the capture, in milliseconds. Sending it has no deadline. */
   readonly deadlineMs: number;
-  /** Tells the quality check what a replayed page requested. `status` is the recorded one; absent: no capture. */
-  readonly onLookup?:
-    | ((lookup: { readonly method: string; readonly url: string; readonly status?: number | undefined }) => void)
-    | undefined;
+  /** Tells the quality check what a replayed page requested. */
+  readonly onLookup?: ((lookup: Lookup) => void) | undefined;
 }
 
 export const CAPTURE_PATH = "/:collection/:stamp/*";
@@ -254,7 +253,7 @@ async function sendCapture(
   const hasNewRestriction = access.watchRestrictions(view.collections);
   const deadline = deadlineSignal(request, deadlineMs);
   const found = await find(deadline);
-  options.onLookup?.({ method: request.method, url, status: found?.status });
+  options.onLookup?.({ method: request.method, url, headers: request.headers, status: found?.status });
   const isIncomplete = reportHolders(reply, captures, view);
   if (found === undefined) {
     if (use !== "page") throw notFound(isIncomplete);

@@ -253,7 +253,7 @@ async function sendPart(
   const hasNewRestriction = access.watchRestrictions(view.collections);
   const deadline = deadlineSignal(request, deadlineMs);
   const found = await find(deadline);
-  options.onLookup?.({ method: request.method, url, status: found?.status });
+  options.onLookup?.({ method: request.method, url, headers: request.headers, status: found?.status });
   if (found === undefined) {
     const missing = { isIncomplete: reportHolders(reply, options.captures, view), wider: widerView(view, access) };
     return sendMissing(reply, { site, space, url, isPage }, missing);
@@ -305,7 +305,7 @@ async function sendWithoutWorker(
   const open = () => findRequestedCapture(options, view, wanted, deadlineSignal(request, options.deadlineMs));
   const hasNewRestriction = options.access.watchRestrictions(view.collections);
   const capture = await open();
-  options.onLookup?.({ method: request.method, url, status: capture?.status });
+  options.onLookup?.({ method: request.method, url, headers: request.headers, status: capture?.status });
   const type = capture && fieldOf(bodyHeaders(capture), "content-type");
   if (capture === undefined || (isDocument && !HARMLESS_DOCUMENT.test(type ?? ""))) {
     await capture?.[Symbol.asyncDispose]();

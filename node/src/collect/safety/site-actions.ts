@@ -1,14 +1,12 @@
-/** Recognises controls and URLs that change something on a site, even with `GET`, by their words. Pure. */
+/**
+ * Recognises controls and their URLs that may change something on a site, even with `GET`. One word is enough here:
+ * unlike a link, a control is not expected to be safe. Pure.
+ */
+import { COMMAND_NAME, isCommandUrl, MAX_COMMAND_WORDS, SEARCH_NAME, STATIC_FILE } from "./command-urls.ts";
+import { decodedPath, oneOf, wordsOf } from "./words.ts";
 
 /** Whole words, or with `\S*` their beginnings. */
-const anyOf = (words: string): RegExp =>
-  new RegExp(
-    `(?:^| )(?:${words
-      .trim()
-      .split(/\s*,\s*/)
-      .join("|")})(?= |$)`,
-    "u",
-  );
+const anyOf = (words: string): RegExp => new RegExp(`(?:^| )${oneOf(words)}(?= |$)`, "u");
 
 /** Unambiguous, so they also count in URLs and class names. */
 const ACTIONS = anyOf(`
@@ -31,23 +29,8 @@ const VERBS = anyOf(`
 const UNSPACED = /退出|登出|注销|删除|刪除|削除|ログアウト|로그아웃|삭제/;
 /** Elsewhere it is a Spanish or Italian word. */
 const SHORT_DELETE = /^del(?:$|\.)|(?:btn|button|icon)[-_]del\b/i;
-/** Their values are what a person has typed. */
-const SEARCH_NAME = /^(?:q|s|query|search|term|keywords?)$/i;
-/** A longer part of a path is the title of a page, such as `how-to-remove-moss`. */
-const MAX_COMMAND_WORDS = 3;
 /** Sites protect the `GET` requests that change something with such parameters. */
 const TOKEN_NAME = /csrf|xsrf|nonce|sesskey|authenticity_token|^_method$/i;
-const COMMAND_NAME = /^(?:action|act|do|op|cmd|command|task|method)$/i;
-/** Such as `delete-icon.svg`, or the script of a route. */
-const STATIC_FILE = /\.(?:m?js|css|map|wasm|png|jpe?g|gif|svg|webp|avif|ico|woff2?|ttf|otf|mp[34]|webm|m4s|vtt|md)$/i;
-
-/** Lower case, with single spaces, also within `camelCase`. */
-export const wordsOf = (text: string): string =>
-  text
-    .replace(/(\p{Ll})(\p{Lu})/gu, "$1 $2")
-    .replace(/[^\p{L}]+/gu, " ")
-    .toLowerCase()
-    .trim();
 
 /** @param names - identifiers, class names or paths */
 export const namesAction = (names: string): boolean =>
@@ -58,14 +41,13 @@ export const isActionLabel = (label: string): boolean => namesAction(label) || V
 /** @param url - may be relative */
 export function isActionUrl(url: string): boolean {
   const parsed = URL.parse(url, "http://site.invalid/");
-  if (parsed === null) return true;
+  if (parsed === null || isCommandUrl(parsed, false)) return true;
   const { pathname, searchParams, hash } = parsed;
   const isCommand = [...searchParams].some(
     ([name, value]) => TOKEN_NAME.test(name) || namesAction(name) || (COMMAND_NAME.test(name) && isActionLabel(value)),
   );
   if (isCommand || STATIC_FILE.test(pathname)) return isCommand;
-  // Unlike `decodeURIComponent`, it accepts malformed escapes.
-  const path = new URLSearchParams(`path=${`${pathname}${hash}`.replaceAll("&", " ")}`).get("path") ?? "";
+  const path = decodedPath(`${pathname}${hash}`);
   const isEdit = parsed.search === "" ? WATCH.test(path) : EDITING_VERB.test(pathname);
   return (
     isEdit || path.split("/").some(isActionSegment) || LAST_VERB.test(path) || [...searchParams].some(hasActionValue)
@@ -74,7 +56,7 @@ export function isActionUrl(url: string): boolean {
 
 /** Such as `/posts/7/like`. */
 const LAST_VERB =
-  /\/(?:like|follow|star|favou?rite|publish|cancel|confirm|accept|enable|disable|toggle|reset|clear)\/?$/i;
+  /\/(?:like|follow|star|favou?rite|publish|cancel|confirm|accept|enable|disable|toggle|reset|clear)\/?$|\/\d+\/(?:support|sign|endorse|join|flag)\/?$/i;
 
 /** Such as `/projects/7/watch`. Alone or with a query, it is the page of a video. */
 const WATCH = /[^/]\/watch\/?$/i;

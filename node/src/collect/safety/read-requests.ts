@@ -1,6 +1,13 @@
 /** Decides whether a request that the crawl's own action has caused only reads. In doubt, it does not. Pure. */
-import type { ProxiedRequest } from "./recording-proxy.ts";
 import { isActionUrl } from "./site-actions.ts";
+
+export interface SiteRequest {
+  readonly method: string;
+  readonly url: string;
+  /** Lower-case names, without proxy headers. */
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: Buffer | undefined;
+}
 
 const SAFE_METHODS: ReadonlySet<string> = new Set(["GET", "HEAD", "OPTIONS"]);
 const METHOD_OVERRIDES = ["x-http-method-override", "x-http-method", "x-method-override"];
@@ -20,7 +27,7 @@ const AFTER_IDENTIFIER = /\/(?:\d+|[\da-f-]{16,})\/[^/]/i;
  *
  * @returns `undefined` if there are no such requests
  */
-export function endpointOf({ method, url, body }: ProxiedRequest): string | undefined {
+export function endpointOf({ method, url, body }: SiteRequest): string | undefined {
   if (method === "GET") return url.split("?", 1)[0]?.replace(/\/\d+\b/g, "/0");
   const whole = `${url}&${textOf(body)}`;
   const rest = whole.replace(POSITION, (position) => /^\w+/.exec(position)?.[0] ?? "");
@@ -28,7 +35,7 @@ export function endpointOf({ method, url, body }: ProxiedRequest): string | unde
 }
 
 /** @param isKnown - the site's pages use its endpoint by themselves */
-export function isReadOnly(request: ProxiedRequest, isKnown: boolean): boolean {
+export function isReadOnly(request: SiteRequest, isKnown: boolean): boolean {
   const { method, url, headers, body } = request;
   if (METHOD_OVERRIDES.some((name) => name in headers) || isActionUrl(url) || hasMutation(url)) return false;
   if (method === "POST") return isKnown || isGraphQlQuery(textOf(body));
@@ -40,7 +47,7 @@ export function isReadOnly(request: ProxiedRequest, isKnown: boolean): boolean {
  *
  * @returns `anonymous`: it names no object to change, and without cookies no session either
  */
-export function trustIn({ method, url, headers }: ProxiedRequest, isKnown: boolean): "full" | "anonymous" | "none" {
+export function trustIn({ method, url, headers }: SiteRequest, isKnown: boolean): "full" | "anonymous" | "none" {
   const { pathname, searchParams } = new URL(url);
   const isPlain = [...searchParams.keys()].every((name) => CACHE_BUSTER.test(name));
   // A script with a callback is the answer of a program.

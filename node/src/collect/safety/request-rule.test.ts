@@ -1,0 +1,38 @@
+import { expect, test } from "vitest";
+import { mayRequest } from "./request-rule.ts";
+
+const paths = (list: string): readonly string[] => list.trim().split(/\s+/);
+const at = (path: string): string => `https://site.example${path}`;
+
+test.for(
+  paths(`
+  /wiki?id=start&do=edit /index.php?title=Moss&action=edit /bin/edit/Main/Moss /wiki/Moss/edit /edit.php?id=7
+  /posts/7/delete /posts/2024/delete /posts/7/like /comments/delete/7 /api/removeItem?itemId=7 /item?delete=7
+  /vote.php?id=7 /polls/7/vote/up /poll?vote=up /shop?add-to-cart=7 /cart/add?id=7 /unsubscribe?token=5f3a
+  /eintrag/7/l%C3%B6schen /item?_wpnonce=5f3a /logout /index.php?route=account/logout /account/delete /a?action=delete_photo`),
+)("the link %s is not followed, but it can be a seed", (path) => {
+  expect([mayRequest(at(path), "link"), mayRequest(at(path), "person")]).toEqual([false, true]);
+});
+
+test.for(
+  paths(`
+  /vote /subscribe /news/smoking-ban /news/7/remove-moss /news/2024/vote /2024/05/17/vote /vote/2024 /elections/vote-2024
+  /wiki/Vote /wiki/Edit /index.php?title=Delete /wiki?id=edit&do=show /docs/api/delete /docs/auth/logout /tag/vote/2
+  /cpp/vector/erase /hund/abmelden /editorial/7 /products/7/support /roll_call.cfm?vote=00123 /search?q=delete
+  /watch?v=7 /icons/16/delete.svg /poll?action=vote_results /news?action=archive /?action=editorial /%zz/page /wiki/Nonce
+  /page?org.apache.catalina.filters.CSRF_NONCE=5F /?download=7&_wpnonce=5f3a /blog/how-to-log-out /vote/results`),
+)("the link %s is followed", (path) => {
+  expect(mayRequest(at(path), "link")).toBe(true);
+});
+
+test("a crawl with a login does not log out, and needs no identifier to see a command", () => {
+  const refused = paths(`
+    /logout /wp-login.php?action=logout /sign_out?next=/ /wiki/Special:UserLogout /de/abmelden /?q=user/logout
+    /posts/moss/delete`);
+  const sent = paths("/catalog-offers /blogout /log-output.html /login /signoffice /logout.png /help/how-to-log-out");
+  expect([...refused, ...sent].filter((path) => !mayRequest(at(path), "link", true))).toEqual(refused);
+});
+
+test("a page may send its token to read", () => {
+  expect(mayRequest(at("/wp-json/posts?_wpnonce=5f3a"), "page")).toBe(true);
+});
