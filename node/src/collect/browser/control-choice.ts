@@ -39,7 +39,7 @@ export const PURPOSES = [
 export type Purpose = (typeof PURPOSES)[number];
 
 /** Nothing says what such a control does. */
-export const isUnknown = (purpose: Purpose): boolean => purpose === "other" || purpose === "item";
+const isUnknown = (purpose: Purpose): boolean => purpose === "other" || purpose === "item";
 
 export const causeOfTrial = (purpose: Purpose): Cause => (isUnknown(purpose) ? "unknown-control" : "known-control");
 

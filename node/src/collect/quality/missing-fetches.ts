@@ -253,8 +253,10 @@ class Fetching {
     const isExcluded = urlMatcher(exclude);
     const reads = (await this.#parts.requestsOf(page)).filter(({ method }) => method === undefined);
     const observed = new Map(reads.map((request) => [request.url, request]));
-    return ({ url, isRequested }) => {
-      if (isRequested === true && !mayRepeat(observed.get(url) ?? { url }, interact)) return UNSAFE_REQUEST;
+    return ({ url, namedBy, isRequested }) => {
+      // The target of a script's request that was redirected is not part of the page either.
+      const isOfScript = isRequested === true || (observed.has(namedBy) && observed.has(url));
+      if (isOfScript && !mayRepeat(observed.get(url) ?? { url }, interact)) return UNSAFE_REQUEST;
       return isExcluded(url) ? "the crawl excludes it" : undefined;
     };
   }

@@ -36,8 +36,7 @@ export class RequestRule {
   /** @returns the request as it may be sent */
   admit(request: SiteRequest, cause: Cause, isLoggedIn = false): SiteRequest | undefined {
     if (!mayRequest(request.url, isPassive(cause) ? cause : "link", isLoggedIn)) return undefined;
-    const endpoint = isNavigation(request) ? undefined : endpointOf(request);
-    const key = endpoint === undefined ? undefined : hash("sha1", endpoint, "base64");
+    const key = endpointKey(request);
     if (isPassive(cause)) {
       if (this.#endpoints.size >= MAX_ENDPOINTS) this.#endpoints.clear();
       if (key !== undefined) this.#endpoints.add(key);
@@ -49,6 +48,11 @@ export class RequestRule {
     const { cookie: _cookie, authorization: _authorization, ...headers } = request.headers;
     return { full: request, anonymous: { ...request, headers }, none: undefined }[trust];
   }
+}
+
+function endpointKey(request: SiteRequest): string | undefined {
+  const endpoint = isNavigation(request) ? undefined : endpointOf(request);
+  return endpoint === undefined ? undefined : hash("sha1", endpoint, "base64");
 }
 
 /** Browsers send `Sec-Fetch-*` only over HTTPS and to this machine. */

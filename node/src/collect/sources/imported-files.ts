@@ -9,6 +9,8 @@ import { readIfExists } from "../../platform/files/durable-file.ts";
 
 const LINE = /^[\w-]{22}$/;
 const PROBLEM_LINE = /^([\w-]{22}) (.+)$/gm;
+/** Of earlier versions. The archive reads such a file again by itself. */
+const OUTDATED = /^[^;]*: reading took longer than \d+ s$/;
 
 /** Begins the problem of a file that was rejected. */
 export const NOT_STORED = "not stored: ";
@@ -30,7 +32,7 @@ export class ImportedFiles {
     // A line truncated by a crash is ignored: its file is offered again, and the archive recognises it.
     const taken = new Set(text.split("\n").filter((line) => LINE.test(line)));
     const problems = Array.from(text.matchAll(PROBLEM_LINE), ([, key = "", problem = ""]) => [key, problem] as const);
-    return new ImportedFiles(path, taken, new Map(problems));
+    return new ImportedFiles(path, taken, new Map(problems.filter(([, text]) => !OUTDATED.test(text))));
   }
 
   get storedCount(): number {

@@ -34,6 +34,9 @@ const READ = `UPDATE files SET state = iif(EXISTS (SELECT 1 FROM places WHERE fi
   hash = unhex(:hash), hashed = :size, sample = :sample, problem = :problem WHERE id = :id`;
 const ABSENT = "files INDEXED BY absent_files WHERE source = :source AND absence IS NOT NULL";
 const FLAWED = "files INDEXED BY flawed_files WHERE source = :source AND problem IS NOT NULL AND absence IS NULL";
+/** Earlier versions gave up after a fixed time. */
+const RETRY_TIMED_OUT = `UPDATE files SET state = 'pending', problem = NULL
+  WHERE id IN (SELECT id FROM ${FLAWED} AND problem GLOB '*: reading took longer than [0-9]*')`;
 const LOST = `SELECT DISTINCT lower(hex(hash)) AS hash FROM places WHERE file IN (SELECT id FROM ${ABSENT} AND absence != 'gone')`;
 
 export class KnownFiles {
@@ -70,6 +73,7 @@ export class KnownFiles {
   /** From now on, all threads read its files at this site. */
   register(site: Site, collection: string): void {
     this.#statement(REGISTER).run({ name: this.#name, collection, site: JSON.stringify(site) });
+    this.#statement(RETRY_TIMED_OUT).run({ source: this.id });
   }
 
   /** @param after - an id */

@@ -3,6 +3,7 @@ import { randomBytes } from "node:crypto";
 import Value from "typebox/value";
 import type { BlobContents, StoredFiles } from "../../../archive/archive.ts";
 import { isFileFault } from "../../../archive/storage/errors.ts";
+import { timeoutWithoutPauses } from "../../../platform/lifecycle/pauses.ts";
 import { AUDIT, type AuditChallenge, AuditResponseSchema, auditDigest } from "../../../protocol/audit.ts";
 import type { PeerCalls } from "../../peers/peer-calls.ts";
 import { isPeerFault } from "../errors.ts";
@@ -44,12 +45,12 @@ export async function auditPeer(
   signal: AbortSignal,
 ): Promise<AuditOutcome> {
   const { calls, contents } = parts;
-  const timeout = AbortSignal.timeout(AUDIT.responseMs);
-  const options = { maxBytes: AUDIT.responseBytes, signal: AbortSignal.any([signal, timeout]) };
+  using timeout = timeoutWithoutPauses(AUDIT.responseMs);
+  const options = { maxBytes: AUDIT.responseBytes, signal: AbortSignal.any([signal, timeout.signal]) };
   const call = { method: "POST", path: AUDIT.path, body: challenge } as const;
   const response = await calls.json(peer, call, options).catch((error: unknown) => {
     signal.throwIfAborted();
-    if (timeout.aborted) return "late" as const;
+    if (timeout.signal.aborted) return "late" as const;
     if (isPeerFault(error)) return "offline" as const;
     throw error;
   });

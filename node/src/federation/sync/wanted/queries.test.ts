@@ -47,3 +47,17 @@ test("files placed on other nodes wait until a peer appears or disappears, or th
   expect(calls.copies({ collection: "web", hashes: [OTHER] }).map(({ peer }) => peer)).toEqual(["p", "q"]);
   expect(calls.limit({ pair: one, maxBytes: 9, onlySound: false })).toEqual({ queued: 2 });
 });
+
+test("a file that an earlier version found unsound is tried once more", () => {
+  using database = openForWriting(":memory:", MIGRATIONS);
+  database.exec(`INSERT INTO pairs (id, peer, collection) VALUES (1, 'p', 'web');
+    INSERT INTO wanted (pair, hash, reason, due) VALUES (1, '${UNSOUND}', 'unsound', ${NEVER_MS})`);
+  const calls = wantedQueries(database);
+  const dueAfterStart = () => {
+    calls.load([{ peer: "p", collection: "web" }]);
+    return calls.due({ pair: 1, nowMs: 1, limit: 9, after: undefined });
+  };
+  expect(dueAfterStart()).toMatchObject([{ hash: UNSOUND }]);
+  calls.failed({ pair: 1, hash: UNSOUND, reason: "unsound", failures: 2, dueMs: NEVER_MS });
+  expect(dueAfterStart()).toEqual([]);
+});

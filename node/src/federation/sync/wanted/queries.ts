@@ -70,7 +70,10 @@ export function wantedQueries(database: DatabaseSync): WantedCalls {
     );
   return {
     load: (pairs) => {
-      inTransaction(database, () => keepOnly(database, pairs));
+      inTransaction(database, () => {
+        keepOnly(database, pairs);
+        retryUnsoundOnce(database);
+      });
       return all("SELECT id, peer, collection, cursor, held FROM pairs").map((row) => toPair(row, counts));
     },
     reset: (pair) =>
@@ -262,6 +265,16 @@ function drop(database: DatabaseSync, { pair, hashes, areGone }: Parameters<Want
   for (const row of rows) gone.set(reasonOf(row), (gone.get(reasonOf(row)) ?? 0) + 1);
   if (areGone) scheduleRecount(database, pair, hashes);
   return Object.fromEntries(gone);
+}
+
+/**
+ * Earlier versions also called a file unsound if they were paused while they read it. An empty table records the retry,
+ * because a migration would prevent a rollback.
+ */
+function retryUnsoundOnce(database: DatabaseSync): void {
+  if (database.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'unsound_retried'").get() !== undefined) return;
+  database.exec(`UPDATE wanted SET reason = 'queued', due = 0 WHERE reason = 'unsound';
+    CREATE TABLE unsound_retried (unused INTEGER)`);
 }
 
 function limitTo(database: DatabaseSync, { pair, maxBytes, onlySound }: Parameters<WantedCalls["limit"]>[0]): void {
