@@ -81,5 +81,13 @@ const FilesEntrySchema = Type.Object({
   hashes: Type.Array(Sha256Hex, { maxItems: REPORT_LIMITS.files }),
 });
 
-export const LogEntrySchema = Type.Union([SiteEntrySchema, FilesEntrySchema]);
+/** Only of the owner: the files of the crawler's result with this `ended` have no capture of the site. */
+const RejectedEntrySchema = Type.Object({
+  kind: Type.Literal("rejected"),
+  site: Site,
+  crawler: Sha256Hex,
+  ended: Time,
+});
+
+export const LogEntrySchema = Type.Union([SiteEntrySchema, FilesEntrySchema, RejectedEntrySchema]);
 export type LogEntry = Static<typeof LogEntrySchema>;

@@ -3,11 +3,17 @@
  *
  * @module-tag system
  */
+
 import { hash as digestOf } from "node:crypto";
 import { afterEach, expect, onTestFinished, test } from "vitest";
 import type { HeldCampaign } from "../../../node/src/collect/campaigns/definitions/interfaces.ts";
 import { createContributions } from "../../../node/src/collect/campaigns/files/create-contributions.ts";
 import type { CampaignFile } from "../../../node/src/collect/campaigns/progress/campaign-files.ts";
+import { RunLedger } from "../../../node/src/collect/campaigns/progress/run-ledger.ts";
+import { HeldFiles } from "../../../node/src/collect/campaigns/work/held-files.ts";
+import type { WorkParts } from "../../../node/src/collect/campaigns/work/parts.ts";
+import { siteOf } from "../../../node/src/collect/crawl/scope/scope.ts";
+import type { LogEntry } from "../../../node/src/protocol/campaign-reports.ts";
 import { storeFile } from "../../testkit/archive-in-process.ts";
 import { DEADLINE_MS, eventually, holder, puller, stopArchives } from "../../testkit/pulling-archive.ts";
 import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
@@ -74,7 +80,7 @@ async function campaign() {
     await storeFile(keeper.archive, "default", bytes);
     return { hash: digestOf("sha256", bytes), size, run: 1, crawler: LOST, holders: [LOST, KEEPER] };
   };
-  return { services: archive.services, contributions, state, keep };
+  return { services: archive.services, held, contributions, state, keep };
 }
 
 test("the owner fetches only reported files that are sound, within their size and allowance, and not withdrawn", async () => {
@@ -108,4 +114,46 @@ test("earlier payloads are those of local files, and never one whose original is
   // The run that stored the original is no longer in the reports.
   state.earlier = state.reported.slice(0, 2);
   expect(await contributions.earlierPayloads("vote", "town.example", signal())).toEqual(expected);
+});
+
+test("the owner rejects a result whose files have no capture of its site, before it reports them as held", async () => {
+  const { held, contributions, state, keep } = await campaign();
+  const hosts = [
+    "www.town.example:8443",
+    "news.city.example.",
+    "www.gov.uk",
+    "www.example",
+    "198.18.0.1:81",
+    "[::1]:81",
+    "bücher.example",
+  ];
+  const urls = hosts.map((host) => new URL(`https://${host}/`).href);
+  const file = await keep(Buffer.concat([...urls.map((url) => page(url)), revisit("https://same.example/")]));
+  const sites = new Set([...urls.map(siteOf), "same.example", "invented.example"]);
+  const ledger = new RunLedger(1);
+  const figures = { version: 1, pages: 1, bytes: 1, failed: 0, problems: {}, endedMs: 7 };
+  for (const site of sites) ledger.add({ ...figures, site, crawler: LOST, result: "stored", files: [file] });
+  const log: LogEntry[] = [];
+  const heldFiles = new HeldFiles({
+    definitions: { all: () => [held], get: () => ({ ...held, sites }) },
+    reports: {
+      isCaughtUp: () => true,
+      append: async (_name: string, _run: number, all: LogEntry[]) => log.push(...all),
+    },
+    merged: { get: () => ({ run: 1, ledgers: [ledger] }) },
+    contributions,
+    nodeId: () => OWNER,
+  } as unknown as WorkParts);
+  await heldFiles.report(signal());
+  expect(log).toEqual([]);
+
+  state.reported = [file];
+  await contributions.start(signal());
+  await eventually("the file", async () => (await contributions.held("vote", [file.hash], signal())).size > 0);
+  heldFiles.forget();
+  await heldFiles.report(signal());
+  expect(log).toEqual([
+    { kind: "rejected", site: "invented.example", crawler: LOST, ended: 7 },
+    { kind: "held", hashes: [file.hash] },
+  ]);
 });

@@ -11,6 +11,13 @@ export interface Contributions {
   readonly destinationOf: (campaign: string) => Destination;
   /** Those of the files that this archive has stored for the campaign. */
   readonly held: (campaign: string, hashes: readonly string[], signal: AbortSignal) => Promise<ReadonlySet<string>>;
+  /** Whether this archive has all the files, and none of them has a capture of the site. Hidden captures count. */
+  readonly lackSite: (
+    campaign: string,
+    hashes: readonly string[],
+    site: string,
+    signal: AbortSignal,
+  ) => Promise<boolean>;
   /**
    * Call it before a site is crawled. It fetches the site's files of earlier runs, if that is possible, and returns the
    * payloads of those that are here then. It rejects only if the signal aborts.

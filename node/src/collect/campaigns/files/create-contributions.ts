@@ -50,6 +50,10 @@ export function createContributions(parts: ContributionParts): Contributions & C
     },
     destinationOf: (name) => local.destinationOf(definitions.get(name)),
     held: (name, hashes, signal) => heldOf(parts, local, definitions.get(name), hashes, signal),
+    lackSite: async (name, hashes, site, signal) => {
+      const { collection } = local.destinationOf(definitions.get(name));
+      return collection !== undefined && lackSite(parts, { collection, hashes, site }, signal);
+    },
     earlierPayloads: (name, site, signal) => payloadsOrNone(parts, local, { name, site }, signal),
     onChange: (listener) => {
       listeners.add(listener);
@@ -71,6 +75,22 @@ async function heldOf(
   const held = await holdings.heldOf(collection, hashes, signal);
   if (campaign.role !== "owner") return held;
   return new Set([...held, ...(await holdings.withdrawnOf(collection, hashes, signal))]);
+}
+
+async function lackSite(
+  { services: { holdings, fileSelection } }: ContributionParts,
+  {
+    collection,
+    hashes,
+    site,
+  }: { readonly collection: string; readonly hashes: readonly string[]; readonly site: string },
+  signal: AbortSignal,
+): Promise<boolean> {
+  for (const hash of hashes) {
+    if ((await fileSelection.matching(collection, [hash], { sites: [site] }, signal)).length > 0) return false;
+  }
+  const held = await holdings.heldOf(collection, hashes, signal);
+  return hashes.every((hash) => held.has(hash));
 }
 
 async function payloadsOrNone(

@@ -19,7 +19,7 @@ function keeper(participation: Partial<Participation>, approved = 1) {
   const [reported, fetched]: [CampaignFile[], string[]] = [[], []];
   const none = async () => new Set();
   const parts = {
-    services: { holdings: { heldOf: none, withdrawnOf: none } },
+    services: { holdings: { heldOf: async () => new Set(fetched), withdrawnOf: none } },
     reports: { files: () => reported, live: () => ["a", "b", "self"] },
     local: { possibleHolders: () => ["self"] },
     fetchFile: async ({ hash }: CampaignFile) => fetched.push(hash) && { kind: "stored" },
@@ -32,7 +32,7 @@ function keeper(participation: Partial<Participation>, approved = 1) {
     await new Promise(setImmediate);
     return fetched.toSorted();
   };
-  return { collector, collect };
+  return { collector, collect, loseAll: () => fetched.splice(0) };
 }
 
 test("the second copies of a run, of all crawlers together, stay within the participant's own limit", async () => {
@@ -47,4 +47,12 @@ test("the second copies of a run, of all crawlers together, stay within the part
 test("terms that wait for approval allow no second copies, and keepAll allows all", async () => {
   expect(await keeper({}, 0).collect(fileOf("1", "a"))).toEqual([]);
   expect(await keeper({ limits: { bytes: 1 }, keepAll: true }).collect(fileOf("1", "a"))).toEqual(["1"]);
+});
+
+test("a file that is lost after it has arrived is fetched again", async () => {
+  const { collect, loseAll } = keeper({});
+  await collect(fileOf("1", "a"));
+  expect(await collect()).toEqual(["1"]);
+  loseAll();
+  expect(await collect()).toEqual(["1"]);
 });

@@ -74,6 +74,7 @@ export class FileCollector {
     const { reports, monotonicMs } = this.#parts;
     const { allowed, excess } = withinAllowance(reports.files(campaign.name), campaign.definition.terms.limits.bytes);
     const division = this.#divisionOf(campaign);
+    await this.#findLost([...allowed, ...excess]);
     const isOpen = ({ hash }: CampaignFile) => !this.#settled.has(hash);
     const candidates = wantedFiles(allowed.filter(isOpen), division);
     const refused = wantedFiles(excess.filter(isOpen), division).map(({ file }) => file);
@@ -120,13 +121,26 @@ export class FileCollector {
     return { self: nodeId(), owner: ref.owner, members, live: reports.live(name), keepersFor };
   }
 
+  /** This archive's own reports say which files it has lost, but they lag behind those that have just arrived. */
+  async #findLost(files: readonly CampaignFile[]): Promise<void> {
+    const self = this.#parts.nodeId();
+    await this.#lookUp(files.filter(({ hash, holders }) => this.#settled.has(hash) && !holders.includes(self)));
+  }
+
+  /** A file that is wanted already may have come by another way, such as a repair. */
   async #findSettled(files: readonly CampaignFile[]): Promise<void> {
+    const self = this.#parts.nodeId();
+    await this.#lookUp(files.filter(({ hash, holders }) => !this.#wantedSinceMs.has(hash) || holders.includes(self)));
+  }
+
+  async #lookUp(files: readonly CampaignFile[]): Promise<void> {
     const { holdings } = this.#parts.services;
-    const unknown = files.flatMap(({ hash }) => (this.#wantedSinceMs.has(hash) ? [] : hash));
-    for (let at = 0; at < unknown.length; at += HASHES_PER_CALL) {
-      const query = [this.#collection, unknown.slice(at, at + HASHES_PER_CALL), this.#lifetime.signal] as const;
-      for (const hash of await holdings.heldOf(...query)) this.#settled.add(hash);
-      for (const hash of await holdings.withdrawnOf(...query)) this.#settled.add(hash);
+    for (let at = 0; at < files.length; at += HASHES_PER_CALL) {
+      const hashes = files.slice(at, at + HASHES_PER_CALL).map(({ hash }) => hash);
+      const query = [this.#collection, hashes, this.#lifetime.signal] as const;
+      const settled = [...(await holdings.heldOf(...query)), ...(await holdings.withdrawnOf(...query))];
+      for (const hash of hashes) this.#settled.delete(hash);
+      for (const hash of settled) this.#settled.add(hash);
     }
   }
 

@@ -43,6 +43,9 @@ export interface Member {
 export const isLive = ({ state }: Member): boolean => state !== "invited" && state !== "silent" && state !== "left";
 export const takesWork = ({ state, capacity }: Member): boolean => state === "active" && capacity > 0;
 
+export const claimsPages = ({ result, pages }: Pick<SiteOutcome, "result" | "pages">): boolean =>
+  result === "stored" || pages > 0;
+
 /** It claims pages, and names no file that has them. */
 export const lacksFiles = ({ result, pages, files }: Pick<SiteOutcome, "result" | "pages" | "files">): boolean =>
-  files.length === 0 && (result === "stored" || pages > 0);
+  files.length === 0 && claimsPages({ result, pages });

@@ -119,6 +119,20 @@ test("a site is no longer done when the owner has lost its files", () => {
   expect(states()).toEqual(["waiting", "waiting"]);
 });
 
+test("a result that the owner rejects is refused until the site is crawled again, and others cannot reject one", () => {
+  const campaign = campaignOf(["one"]);
+  for (const id of [OWNER, A, B]) campaign.status(id);
+  campaign.finish(A, "one");
+  campaign.append(OWNER, { kind: "held", hashes: ["a one"] });
+  const rejection = { kind: "rejected", site: "one", crawler: A, ended: START + 1 } as const;
+  campaign.append(B, rejection);
+  expect(campaign.rows()).toMatchObject([{ state: "done" }]);
+  campaign.append(OWNER, rejection);
+  expect(campaign.rows()).toMatchObject([{ state: "refused", crawler: A, pages: 0 }]);
+  campaign.define({ assigned: [{ site: "one", node_id: B, since: START + 2 }] });
+  expect(campaign.rows()).toMatchObject([{ state: "waiting", crawler: B }]);
+});
+
 test("the basis of a size estimate leaves out sites that are being crawled", () => {
   const campaign = campaignOf(["one", "two"]);
   campaign.status(A, { claims: [{ ...claim("two"), pages: 50, bytes: 900 }] });

@@ -9,6 +9,11 @@ interface KnownFile {
   readonly sites: Set<string>;
 }
 
+type OutcomeName = Pick<SiteOutcome, "site" | "crawler" | "endedMs">;
+
+const rejectionKey = (member: string, { site, crawler, endedMs }: OutcomeName): string =>
+  `${member} ${site} ${crawler} ${endedMs}`;
+
 const NONE: ReadonlySet<string> = new Set();
 
 export class RunLedger {
@@ -19,6 +24,7 @@ export class RunLedger {
   readonly #files = new Map<string, KnownFile>();
   /** By crawler and hash. */
   readonly #reported = new Map<string, Omit<CampaignFile, "holders">>();
+  readonly #rejections = new Set<string>();
   #changed = new Set<string>();
   /** A file may belong to any number of sites, and change its holders any number of times. */
   readonly #changedFiles = new Set<KnownFile>();
@@ -61,6 +67,17 @@ export class RunLedger {
     else holders.delete(member);
     this.#changedFiles.add(file);
     this.#revision += 1;
+  }
+
+  /** The rejection may arrive before the outcome. */
+  reject(member: string, outcome: OutcomeName): void {
+    this.#rejections.add(rejectionKey(member, outcome));
+    this.#changed.add(outcome.site);
+    this.#revision += 1;
+  }
+
+  isRejectedBy(member: string, outcome: OutcomeName): boolean {
+    return this.#rejections.size > 0 && this.#rejections.has(rejectionKey(member, outcome));
   }
 
   get siteCount(): number {

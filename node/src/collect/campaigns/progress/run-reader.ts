@@ -33,7 +33,11 @@ export class RunReader {
       const { site, version, result, pages, bytes, failed, detail, files, ended: endedMs } = entry;
       const problems = knownProblems(entry.problems);
       this.#ledger.add({ site, crawler, version, result, pages, bytes, failed, problems, detail, files, endedMs });
-    } else for (const hash of entry.hashes) this.#ledger.hold(crawler, hash, entry.kind === "held");
+    } else if (entry.kind === "rejected") {
+      this.#ledger.reject(crawler, { site: entry.site, crawler: entry.crawler, endedMs: entry.ended });
+    } else {
+      for (const hash of entry.hashes) this.#ledger.hold(crawler, hash, entry.kind === "held");
+    }
   }
 }
 

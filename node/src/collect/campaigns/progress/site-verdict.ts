@@ -93,7 +93,10 @@ export class SiteRules {
   /** @param since - the version in which the site last got a seed @param claims - those of live members */
   verdictOf(site: string, since: number, ledger: RunLedger, claims: readonly Claim[] | undefined): Verdict {
     const demand = this.demandOf(site);
-    const rated = ledger.outcomesOf(site).flatMap((one) => this.#rate(one, since, demand, ledger) ?? []);
+    const rated = ledger
+      .outcomesOf(site)
+      .map((one) => (ledger.isRejectedBy(this.#owner, one) ? asRefusal(one) : one))
+      .flatMap((one) => this.#rate(one, since, demand, ledger) ?? []);
     const [best] = rated.sort(byRank);
     const outcome = best?.outcome;
     if (best?.isEnough === true && best.standing !== "partial") return { state: best.standing, outcome };
@@ -126,6 +129,12 @@ export class SiteRules {
     const isStored = this.#live.has(crawler) && single.every(({ hash }) => ledger.holdersOf(hash).has(crawler));
     return isStored ? { outcome, standing: "stored", isEnough } : undefined;
   }
+}
+
+/** A person can then assign the site to another member. Reopening it would give it to the same one again. */
+function asRefusal(outcome: SiteOutcome): SiteOutcome {
+  const detail = "the reported files have no capture of this site";
+  return { ...outcome, result: "unreachable", pages: 0, bytes: 0, failed: 0, problems: {}, files: [], detail };
 }
 
 function hasFailures(outcome: SiteOutcome): boolean {

@@ -24,6 +24,7 @@ export function batchesOf(entries: readonly LogEntry[]): readonly LogEntry[][] {
 }
 
 function fittedEntries(entry: LogEntry): readonly LogEntry[] {
+  if (entry.kind === "rejected") return [entry];
   if (entry.kind === "site") {
     const detail = entry.detail?.slice(0, REPORT_LIMITS.detailChars).toWellFormed();
     return [{ ...entry, ...(detail !== undefined && { detail }) }];

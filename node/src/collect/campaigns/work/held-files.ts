@@ -1,5 +1,10 @@
-/** Tells the other members which of the reported files this archive has gained or lost. */
+/**
+ * Tells the other members which of the reported files this archive has gained or lost. The owner also tells them of
+ * results whose files do not have the site.
+ */
+
 import type { LogEntry } from "../../../protocol/campaign-reports.ts";
+import { claimsPages, type SiteOutcome } from "../progress/facts.ts";
 import type { RunLedger } from "../progress/run-ledger.ts";
 import type { WorkParts } from "./parts.ts";
 
@@ -9,6 +14,7 @@ export class HeldFiles {
   readonly #parts: WorkParts;
   /** The revision at which each was last compared with the archive. */
   #compared = new WeakMap<RunLedger, number>();
+  readonly #checked = new WeakSet<SiteOutcome>();
 
   constructor(parts: WorkParts) {
     this.#parts = parts;
@@ -37,18 +43,49 @@ export class HeldFiles {
     if (compared.get(ledger) === revision) return 0;
     const hashes = [...new Set(Array.from(ledger.files(), ({ hash }) => hash))];
     const changes: Record<"held" | "dropped", string[]> = { held: [], dropped: [] };
+    const here = new Set<string>();
     for (let at = 0; at < hashes.length; at += HASHES_PER_CALL) {
       const some = hashes.slice(at, at + HASHES_PER_CALL);
       const reported = new Set(some.filter((hash) => ledger.holdersOf(hash).has(nodeId())));
       const held = await contributions.held(name, some, signal);
+      for (const hash of held) here.add(hash);
       changes.held.push(...some.filter((hash) => held.has(hash) && !reported.has(hash)));
       changes.dropped.push(...some.filter((hash) => reported.has(hash) && !held.has(hash)));
     }
-    const entries: LogEntry[] = (["held", "dropped"] as const).flatMap((kind) =>
-      changes[kind].length === 0 ? [] : { kind, hashes: changes[kind] },
-    );
+    // Earlier runs are not checked again after each start.
+    const isOpen = changes.held.length > 0 || ledger.run === this.#parts.merged.get(name)?.run;
+    // These come first, so that such a site is never done.
+    const entries = isOpen ? await this.#rejections(name, ledger, here, signal) : [];
+    for (const kind of ["held", "dropped"] as const) {
+      if (changes[kind].length > 0) entries.push({ kind, hashes: changes[kind] });
+    }
     if (entries.length > 0) await reports.append(name, ledger.run, entries);
     compared.set(ledger, revision);
     return hashes.length;
+  }
+
+  /** Checks each result of a participant once, when all its files are here. */
+  async #rejections(
+    name: string,
+    ledger: RunLedger,
+    here: ReadonlySet<string>,
+    signal: AbortSignal,
+  ): Promise<LogEntry[]> {
+    const { definitions, contributions, nodeId } = this.#parts;
+    const campaign = definitions.get(name);
+    if (campaign?.role !== "owner") return [];
+    const due = [...ledger.sites()]
+      .flatMap((site) => (campaign.sites.has(site) ? ledger.outcomesOf(site) : []))
+      .filter((one) => !this.#checked.has(one) && one.crawler !== nodeId() && !ledger.isRejectedBy(nodeId(), one))
+      .filter((one) => claimsPages(one) && one.files.length > 0 && one.files.every(({ hash }) => here.has(hash)));
+    const entries: LogEntry[] = [];
+    for (const outcome of due) {
+      const { site, crawler, endedMs, files } = outcome;
+      const hashes = files.map(({ hash }) => hash);
+      if (await contributions.lackSite(name, hashes, site, signal))
+        entries.push({ kind: "rejected", site, crawler, ended: endedMs });
+      else this.#checked.add(outcome);
+    }
+    return entries;
   }
 }
