@@ -21,6 +21,7 @@ export class MappedArchive {
   readonly file: string;
   collections: readonly CollectionConfig[];
   policies: readonly CopyPolicy[] = [];
+  mirrors: readonly string[] = [];
   /** Negative: the withdrawal of that file. The position is the sequence number. */
   journal: number[] = [];
   epoch = "first";
@@ -32,8 +33,12 @@ export class MappedArchive {
   isReleased = false;
   /** It claims to verify, and finds nothing. */
   isCareless = false;
+  /** Its checks say nothing about the files. */
+  isUnreadable = false;
   /** How it answers every audit. */
   auditOutcome: "absent" | "unclear" | undefined;
+  /** How it answers the audit of a rotten file. */
+  rottenOutcome: "wrong" | "absent" | "unclear" = "wrong";
   #damaged: ReadonlySet<string> = new Set();
   #verified: (hash: string) => void = () => {};
   #running: CopyMapComponents | undefined;
@@ -54,6 +59,12 @@ export class MappedArchive {
 
   get service(): CopyMapComponents["service"] {
     return (this.#running as CopyMapComponents).service;
+  }
+
+  /** The archives on whose copy of a file placement does not rely. */
+  async unreliable(file: number): Promise<readonly string[]> {
+    const evidence = await this.#running?.evidence.of(this.collection, [hashOf(file)]);
+    return [...(evidence?.get(hashOf(file))?.unreliable ?? [])];
   }
 
   async map(): Promise<CopyMap> {
@@ -129,7 +140,7 @@ export class MappedArchive {
       file: this.file,
       collections: () => this.collections,
       policiesOf: () => this.policies,
-      mirrorsOf: () => [],
+      mirrorsOf: () => this.mirrors,
       onPlanChange: () => {},
       mayCopy: (peer) => !this.refused.has(peer),
       nodeId: () => this.nodeId,
@@ -144,7 +155,9 @@ export class MappedArchive {
       calls: { json: (peer, call) => network.call(this.nodeId, peer, call) },
       audit: async (peer, file) => {
         const holder = network.get(peer);
-        return holder.auditOutcome ?? (holder.rotten.has(file.hash) ? "wrong" : "passed");
+        const outcome = holder.auditOutcome ?? (holder.rotten.has(file.hash) ? holder.rottenOutcome : "passed");
+        await this.#running?.evidence.record(peer, file, outcome);
+        return outcome;
       },
       holdings: {
         changes: async (_collection, page) => this.#changes(page),
@@ -158,6 +171,7 @@ export class MappedArchive {
           this.#verified = listener;
         },
         check: async (file) => {
+          if (this.isUnreadable) throw new Error("the storage does not respond");
           const isIntact = this.isCareless || !this.rotten.has(file);
           if (isIntact) this.#verified(file);
           else this.#damaged = new Set([...this.#damaged, file]);

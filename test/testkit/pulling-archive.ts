@@ -1,4 +1,5 @@
 /** In-process archives that sync with each other, and scripted servers that act as peers. */
+
 import { generateKeyPairSync, type KeyPairKeyObjectResult } from "node:crypto";
 import { createServer, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -19,6 +20,7 @@ import type { Archive } from "../../node/src/start/archive/open-archive.ts";
 import type { PieceListSigner, ReconcileService } from "../../node/src/web/features/federation/sync-options.ts";
 import { CALLERS, configOf, federationApp, startedArchive } from "./archive-in-process.ts";
 import { type LoopbackCalls, loopbackCalls } from "./loopback-calls.ts";
+import { noEvidence } from "./no-evidence.ts";
 import { type TempDir, tempDir } from "./temp-dir.ts";
 import { waitUntil } from "./wait-until.ts";
 
@@ -126,6 +128,7 @@ export interface PullerOptions extends ArchiveOptions {
   readonly beforeSync?: (archive: Archive) => Promise<void>;
   readonly scrubPace?: ScrubPace;
   readonly auditPace?: AuditPace;
+  readonly evidence?: typeof noEvidence;
   /** Absent: all nodes respond, have equal free space, and have nothing in common. */
   readonly sites?: CopySites;
 }
@@ -168,6 +171,7 @@ async function onFolder(options: PullerOptions, held: Awaited<ReturnType<typeof 
     onSettingsChange: (listener) => void held.archive.services.settings.onChange("collections", listener),
     metrics: createSyncMetrics(registry),
     logger: createLogger("error", "test"),
+    evidence: options.evidence ?? noEvidence,
     fromBucket: async () => false,
     ...(options.scrubPace && { scrubPace: options.scrubPace }),
     ...(options.auditPace && { auditPace: options.auditPace }),

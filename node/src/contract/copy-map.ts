@@ -58,7 +58,8 @@ export const HOLDER_STATES = {
   unproven: "it fails or avoids audits, so its copies do not count",
   unreachable: "it does not respond, so its copies do not count",
   refused: "it no longer has the collection, or does not show its list to this archive",
-  untrusted: "this archive does not trust it, or it may not hold the collection",
+  unadmitted: "it is trusted, but may not hold the collection, and does not confirm its copies",
+  untrusted: "this archive does not trust it",
 } as const;
 export type HolderState = keyof typeof HOLDER_STATES;
 

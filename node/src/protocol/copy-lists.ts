@@ -15,6 +15,11 @@ export const COPY_LISTS = {
   collections: 100,
   /** The entries of one response are divided among its collections. */
   entries: 5_000,
+  /** The same for disputes. */
+  disputes: 1_000,
+  disputedFiles: 10,
+  /** A holder with this many failed files is not believed for any. One damaged file says little about the others. */
+  unprovenFiles: 3,
   requestBytes: 64 * 1024,
   responseBytes: 2 * 1024 ** 2,
   /** While nothing changes, each holder is asked at this interval. */
@@ -25,7 +30,7 @@ const Whole = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
 const Time = Type.Integer({ minimum: 0, maximum: 8.64e15 });
 const Name = Type.String(NAME);
 const Cursor = Type.String({ pattern: CURSOR.source });
-/** Opaque. It changes with the list, and with the progress of a verification. */
+/** Opaque. It changes with the list, its disputes and the progress of a verification. */
 const Head = Type.String({ maxLength: 128 });
 
 export const CollectionRefSchema = Type.Object({
@@ -68,6 +73,13 @@ export const VerificationSchema = Type.Object({
 });
 export type Verification = Static<typeof VerificationSchema>;
 
+/** Files of a holder that failed an audit by the server, and have not passed one since. */
+const DisputeSchema = Type.Object({
+  holder: NodeIdSchema,
+  hashes: Type.Array(Sha256Hex, { maxItems: COPY_LISTS.disputedFiles }),
+});
+export type Dispute = Static<typeof DisputeSchema>;
+
 const ListPageSchema = Type.Object({
   status: Type.Literal("held"),
   /** The server's own name for the collection. */
@@ -85,6 +97,7 @@ const ListPageSchema = Type.Object({
   last_verified_at: Type.Optional(Time),
   all_verified_since: Type.Optional(Time),
   verification: Type.Optional(VerificationSchema),
+  disputes: Type.Optional(Type.Array(DisputeSchema, { maxItems: 100 })),
 });
 export type ListPage = Static<typeof ListPageSchema>;
 

@@ -30,6 +30,8 @@ export const SignedReceiptSchema = Type.Object({
   }),
   /** base64url Ed25519 signature of the holder's service key, domain `DOMAINS.receipt`. */
   sig: Type.String({ maxLength: 128 }),
+  /** The holder has just checked all bytes against the hash. */
+  verified: Type.Optional(Type.Boolean()),
 });
 export type SignedReceipt = Static<typeof SignedReceiptSchema>;
 
@@ -47,7 +49,11 @@ interface ExpectedPromise extends Pick<SignedReceipt["receipt"], "hash" | "holde
  * Whether a holder has just promised this node to keep the file for at least `days` days. The clock is checked because
  * a holder whose clock is years behind would consider the promise expired once it is corrected.
  */
-export function isPromised(response: unknown, { days, nowMs, ...of }: ExpectedPromise, serviceKey: KeyObject): boolean {
+export function isPromised(
+  response: unknown,
+  { days, nowMs, ...of }: ExpectedPromise,
+  serviceKey: KeyObject,
+): response is SignedReceipt {
   if (!Value.Check(SignedReceiptSchema, response)) return false;
   const { receipt, sig } = response;
   const isFitting = receipt.hash === of.hash && receipt.holder === of.holder && receipt.for === of.for;

@@ -11,11 +11,10 @@ import type { Peering } from "../federation/create-peering.ts";
 import type { CollectionRecords } from "../federation/mirrors/records/interfaces.ts";
 import type { FederationSettings } from "../federation/settings/federation-settings.ts";
 import { matches, planTargets, suspendedTargets } from "../federation/sync/policies/plan.ts";
-import { auditPeer, challengeOf } from "../federation/sync/replication/audit-peer.ts";
 import { dataFiles } from "../platform/config/data-files.ts";
 import { COPY_LISTS } from "../protocol/copy-lists.ts";
 
-interface Parts extends Pick<CopyMapParts, "nodeId" | "indexOf" | "leftToPeers" | "logger"> {
+interface Parts extends Pick<CopyMapParts, "nodeId" | "indexOf" | "leftToPeers" | "audit" | "logger"> {
   readonly dataDir: string;
   readonly services: ArchiveServices;
   readonly peers: Peering;
@@ -33,7 +32,7 @@ export function connectCopyMap({
   records,
   ...parts
 }: Parts): CopyMapComponents {
-  const { holdings, stored, contents } = services;
+  const { holdings, stored } = services;
   const collections = services.collectionList.all;
   const currentId = (nodeId: string) => peers.successions.current(nodeId);
   const access = new AccessPolicy(collections, undefined, currentId);
@@ -47,7 +46,6 @@ export function connectCopyMap({
     collections,
     parts.nodeId,
   );
-  const audits = { calls: peers.links, contents, stored, random: () => Math.random() };
   return createCopyMap({
     ...parts,
     file: dataFiles(dataDir).copyMap,
@@ -80,8 +78,6 @@ export function connectCopyMap({
         hasLists,
       };
     },
-    audit: (peer, file, signal) =>
-      auditPeer(audits, { peer, file, challenge: challengeOf(file, audits.random) }, signal),
     nowMs: () => Date.now(),
     monotonicMs: () => performance.now(),
   });

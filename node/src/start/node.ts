@@ -46,6 +46,7 @@ import { serviceKeyOf } from "../federation/peers/signed-calls.ts";
 import { createEditors } from "../federation/settings/editors.ts";
 import { FederationSettings } from "../federation/settings/federation-settings.ts";
 import { createSyncMetrics } from "../federation/sync/metrics.ts";
+import type { CopyEvidence } from "../federation/sync/replication/copy-evidence.ts";
 import { createSync } from "../federation/sync/sync.ts";
 import type { LoadedConfig } from "../platform/config/config.ts";
 import { dataFiles } from "../platform/config/data-files.ts";
@@ -188,6 +189,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
     serviceKeyOf: (peer) => serviceKeyOf(peers.table, peer, Date.now()),
     bans: peers.bans,
     sites: copySites(peers, gossip),
+    evidence: (): CopyEvidence => copyMapParts.evidence,
     federation: () => peers.successions.federation(peerSettings.current().federation),
     onSettingsChange: (listener) => {
       peers.successions.onChange(listener);
@@ -205,11 +207,12 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
     settings: peerSettings,
     nodeId,
     leftToPeers: sync.keeping.leftToPeers,
+    audit: sync.keeping.audit,
     records: () => recordStore,
     indexOf: (name): IndexProgress | undefined => mirrors.service.indexOf(name),
     logger,
   });
-  const copies = createCopyReporting({ copyMap, transfers: sync.transfers, identity, config, registry, logger });
+  const copies = createCopyReporting({ copyMap, sync, identity, config, registry, logger });
   const responses = new ResponseCache({ services, identity, store: shared.coordination, configDigest: loaded.digest });
 
   // Recovers lost files from the read replicas before any request is served.
@@ -478,7 +481,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
       ...owned,
       captures: search.ownCaptures,
       cdx: cdxWithHolders(services, dividedOf, search.scanHolders),
-      withdrawals: { ...services.withdrawals, withdraw: sync.keeping.withdraw },
+      withdrawals: { ...services.withdrawals, withdraw: copies.withdraw },
     },
     peerName: (id) => search.otherArchives.get(id)?.address.name ?? peers.names.forReaders(id),
     partnerNames: async () => partnerNames(gossip.directory.known(), peers.names.forReaders),
@@ -634,7 +637,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
       withdraw: async (collection, hash, signal) => {
         services.collectionList.checkOwn(collection);
         const stillIn = await services.withdrawals.stillHeldIn(collection, hash, services.collectionList.all(), signal);
-        const withdrawn = await sync.keeping.withdraw(collection, hash, signal);
+        const withdrawn = await copies.withdraw(collection, hash, signal);
         return withdrawn && { ...withdrawn, stillIn };
       },
       withdrawPage: async (collection, page, signal) => {

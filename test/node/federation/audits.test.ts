@@ -155,3 +155,38 @@ test("a copy that was made while another node was down is released when that nod
   isBack = true;
   await eventually("it to go", async () => !(await isHere()));
 });
+
+test("a file with a withdrawn page is not audited by a peer that may not download it", async () => {
+  const { node, post } = await audited();
+  await storeFile(node.archive, "default", sample.bytes);
+  await node.archive.services.withdrawnPages.withdraw(
+    "default",
+    { address: sample.urls[0] ?? "", reason: "asked", tellReaders: false },
+    "",
+  );
+  expect((await post("/audit", challenge([{ offset: 0, length: 1 }]))).status).toBe(403);
+});
+
+test("a file that was placed elsewhere is copied when one of its copies becomes unreliable", async () => {
+  const [first, second] = [await audited(PUBLIC, A), await audited(PUBLIC, B)];
+  for (const { node } of [first, second]) await storeFile(node.archive, "default", sample.bytes);
+  const unreliable = new Set<string>();
+  const { archive, sync } = await puller({
+    address: (nodeId) => (nodeId === A ? first : second).url,
+    peers: [A, B],
+    nodeId: TRUSTED,
+    session: "",
+    policies: [{ name: "counting", intervalSeconds: 1, replication: { minCopies: 2, targetCopies: 2, maxCopies: 2 } }],
+    evidence: () => ({
+      of: async () => new Map([[sample.sha256, { verified: new Set([A]), unreliable }]]),
+      record: async () => {},
+      revision: () => unreliable.size,
+    }),
+  });
+  const isPlaced = (line: object) => JSON.stringify(line).includes("placed-elsewhere");
+  await eventually("the placement", async () => (await sync.list()).filter(isPlaced).length === 2);
+  unreliable.add(B);
+  const signal = new AbortController().signal;
+  await eventually("a replacement", () => archive.services.blobs.blob("default", sample.sha256, signal));
+  await expect(sync.keeping.free("default", sample.sha256, signal)).rejects.toThrow("it has failed audits");
+});

@@ -45,6 +45,7 @@ test("documents every path, with problem responses for errors", () => {
     "/api/v1/collections/{collection}/compare",
     "/api/v1/collections/{collection}/copies",
     "/api/v1/collections/{collection}/copies/files",
+    "/api/v1/collections/{collection}/copies/files/{hash}/fetch",
     "/api/v1/collections/{collection}/copies/report",
     "/api/v1/collections/{collection}/copies/verification",
     "/api/v1/collections/{collection}/missing",

@@ -2,6 +2,7 @@
  * Runs the mapping as a component of the node. At first, its thread starts only when a collection has a number of copies or a mirror,
  * when someone asks, or else before the first scrub, whose results it stores.
  */
+
 import { existsSync } from "node:fs";
 import type { CopySummary } from "../../contract/copy-map.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
@@ -10,6 +11,8 @@ import { unlessAborted, untilAborted } from "../../platform/lifecycle/unless-abo
 import { background } from "../../platform/scheduling/background.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";
 import { Wakeup } from "../../platform/scheduling/wakeup.ts";
+import type { CopyEvidence } from "../sync/replication/copy-evidence.ts";
+import { evidenceOf } from "./evidence.ts";
 import { Mapping } from "./mapping.ts";
 import type { CopyMapParts } from "./parts.ts";
 import { type CollectionPlan, planOf } from "./plan.ts";
@@ -39,6 +42,7 @@ export class CopyMapRunner implements Component {
   /** Resolves when the mapping has started, or has failed to. */
   #started = Promise.withResolvers<void>();
   #published = "";
+  #unreliability = { reasons: "", revision: 0 };
   #running: Promise<void> | undefined;
 
   constructor(parts: CopyMapParts) {
@@ -86,9 +90,30 @@ export class CopyMapRunner implements Component {
       this.#isNeeded = true;
       this.#wake();
     }
-    const states = known?.states() ?? [];
+    const states = known?.states().filter(({ holder }) => known.isAdmitted(holder)) ?? [];
     return states.flatMap(({ holder, state }) => (state === "current" ? holder.peer : [])).sort();
   }
+
+  /** A failure of the store is reported by the mapping. */
+  readonly evidence: CopyEvidence = {
+    of: async (name, hashes) => {
+      const collection = this.#mapping?.get(name);
+      if (collection === undefined) return new Map();
+      return evidenceOf(collection, hashes, this.#parts.monotonicMs()).catch(() => new Map());
+    },
+    record: async (peer, file, outcome) => {
+      const collection = this.#mapping?.get(file.collection);
+      const holder = collection?.holders.get(peer);
+      if (collection === undefined || holder === undefined) return;
+      await this.#mapping?.audits.record({ collection, holder }, file.hash, outcome).catch(() => undefined);
+    },
+    revision: () => {
+      const reasons = this.#mapping?.unreliability ?? "";
+      const before = this.#unreliability;
+      if (reasons !== before.reasons) this.#unreliability = { reasons, revision: before.revision + 1 };
+      return this.#unreliability.revision;
+    },
+  };
 
   readonly subscribe = (listener: () => void): (() => void) => {
     this.#listeners.add(listener);

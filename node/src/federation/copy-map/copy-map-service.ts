@@ -1,5 +1,5 @@
 /** The interface of the copy map for pages, commands, metrics and status documents. It runs on the primary only. */
-import type { CopyMap, CopySummary, FileCopiesPage } from "../../contract/copy-map.ts";
+import type { CopyMap, CopySummary, FileCopies, FileCopiesPage } from "../../contract/copy-map.ts";
 
 export interface FileCopiesQuery {
   /** False lists all files. */
@@ -22,6 +22,8 @@ export interface CopyMapService {
     query: FileCopiesQuery,
     signal: AbortSignal,
   ) => Promise<FileCopiesPage | undefined>;
+  /** Without its name. `undefined` also if no holder has ever listed it. */
+  readonly file: (collection: string, hash: string, signal: AbortSignal) => Promise<FileCopies | undefined>;
   /**
    * Makes this archive and the other holders check their copies against the hashes, and audits a sample of each. It
    * returns once they have been asked; `CopyHolder.verification` shows the progress. A run in progress continues.

@@ -1,4 +1,4 @@
-import { copyFile, writeFile } from "node:fs/promises";
+import { copyFile, rm, writeFile } from "node:fs/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { hashOf, type MappedArchive, MappedArchives } from "../../../../test/testkit/copy-maps-in-process.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
@@ -166,5 +166,79 @@ test("policies count collections of the same name; those of released peers are o
   b.refused.add(a.nodeId);
   network.skippedMs += COPY_LISTS.confirmationMs;
   await expectLevels(a, { state: "Unattainable", 1: 2 });
-  await expectHolder(b, a, { state: "untrusted" });
+  await expectHolder(b, a, { state: "unadmitted" });
+});
+
+test.each(["absent", "unclear"] as const)(
+  "an %s policy copy is cleared only by an audit of itself",
+  SLOW,
+  async (rottenOutcome) => {
+    const network = await archives();
+    const [a, b] = [network.create("a").add([1, 2, 3]), network.create("b").add([1, 2, 3])];
+    a.policies = [{ peers: [b.nodeId], replication: { minCopies: 2, targetCopies: 2 } }];
+    Object.assign(b, { isCareless: true, rottenOutcome }).rotten.add(hashOf(2));
+    await network.start();
+    await expectLevels(a, { state: "Enough", 2: 3 });
+    const afterAnHour = () => {
+      network.skippedMs += 3_600_000;
+      return a.unreliable(2);
+    };
+    await expect.poll(afterAnHour, { ...POLL, interval: 600 }).toEqual([b.nodeId]);
+    await expectHolder(a, b, { audits: { confirmed: { files: 2 }, failedFiles: 1 } });
+
+    // It sends its whole list again.
+    await b.stop();
+    await rm(b.file);
+    await b.add([4]).start();
+    await a.service.verify("news", NEVER);
+    await expectHolder(a, b, { state: "current", claimed: { files: 4 } });
+    expect(levelsOf(await a.map())).toEqual({ state: "TooFew", 1: 2, 2: 2 });
+    b.rotten.clear();
+    await expect.poll(afterAnHour, { ...POLL, interval: 600 }).toEqual([]);
+  },
+);
+
+test("placement relies on an unverified copy only for some hours", SLOW, async () => {
+  const network = await archives();
+  const owner = network.create("owner", { copies: { minCopies: 2 } }).add([1]);
+  const b = Object.assign(network.mirror("b", owner).add([1]), { receivedMs: 1, isUnreadable: true });
+  await network.start();
+  await expectHolder(owner, b, { state: "current", claimed: { files: 1 }, verified: { files: 0 } });
+  expect(await owner.unreliable(1)).toEqual([]);
+  network.skippedMs += DAY_MS;
+  expect(await owner.unreliable(1)).toEqual([b.nodeId]);
+  b.repair(1);
+  await expect.poll(() => owner.unreliable(1), POLL).toEqual([]);
+});
+
+test("a trusted mirror that is no longer admitted counts for as long as it confirms its copies", SLOW, async () => {
+  const network = await archives();
+  const owner = network.create("owner", { copies: { minCopies: 2 } }).add([1]);
+  const b = network.mirror("b", owner).add([1]);
+  await network.start();
+  await expectLevels(owner, { state: "Enough", 2: 1 });
+  owner.refused.add(b.nodeId);
+  expect(levelsOf(await owner.map())).toEqual({ state: "Enough", 2: 1 });
+  b.refused.add(owner.nodeId);
+  network.skippedMs += COPY_LISTS.confirmationMs;
+  await expectHolder(owner, b, { state: "unadmitted", claimed: { files: 1 } });
+  for (const { refused } of [owner, b]) refused.clear();
+  await expectLevels(owner, { state: "Enough", 2: 1 });
+});
+
+test("a holder that lacks a file learns from the owner that a copy of it has failed an audit", SLOW, async () => {
+  const network = await archives();
+  const owner = network.create("owner", { copies: { minCopies: 2 } }).add([1, 2]);
+  const [b, c] = [network.mirror("b", owner).add([1, 2]), network.mirror("c", owner)];
+  c.mirrors = [b.nodeId];
+  b.isCareless = true;
+  b.rotten.add(hashOf(1));
+  await network.start();
+  await expectLevels(owner, { state: "Enough", 2: 2 });
+  await owner.service.verify("news", NEVER);
+  await expect.poll(() => c.unreliable(1), POLL).toEqual([b.nodeId]);
+  expect(await c.unreliable(2)).toEqual([]);
+  b.rotten.clear();
+  await owner.service.verify("news", NEVER);
+  await expect.poll(() => c.unreliable(1), POLL).toEqual([]);
 });

@@ -18,6 +18,8 @@ export const MARKS = {
 } as const;
 export type Mark = (typeof MARKS)[keyof typeof MARKS];
 
+export const isClaim = (mark: Mark): boolean => mark === MARKS.verified || mark === MARKS.held;
+
 /** The slot of this archive. */
 export const OWN_SLOT = 0;
 
@@ -66,7 +68,7 @@ export function copiesOf(pattern: string, { standings, ownerSlot }: CountingRule
   for (let slot = 0; slot < pattern.length; slot += 1) {
     const standing = standings[slot] ?? "ignored";
     const mark = markAt(pattern, slot);
-    if (standing === "ignored" || (mark !== MARKS.verified && mark !== MARKS.held)) continue;
+    if (standing === "ignored" || !isClaim(mark)) continue;
     copies.claimed += 1;
     if (standing === "released") copies.released += 1;
     else if (mark === MARKS.verified) copies.verified += 1;
@@ -79,6 +81,7 @@ export const isAtRisk = ({ verified }: PatternCopies, { minCopies = 1 }: Countin
 export interface HolderCounts {
   readonly claimed: FileCount;
   readonly verified: FileCount;
+  readonly unverified: FileCount;
   readonly damaged: FileCount;
   readonly disproved: FileCount;
 }
@@ -151,6 +154,7 @@ export function countCopies(groups: Iterable<PatternGroup>, rule: CountingRule):
     holders: Array.from(rule.standings, (_standing, slot) => ({
       claimed: marked(slot, MARKS.verified, MARKS.held, MARKS.disproved),
       verified: marked(slot, MARKS.verified),
+      unverified: marked(slot, MARKS.held),
       damaged: marked(slot, MARKS.damaged),
       disproved: marked(slot, MARKS.disproved),
     })),

@@ -1,12 +1,14 @@
 /** Creates the copy map: its component, the service for users, and the responder for peers. */
+
 import type { CopyMap, FileCopiesPage } from "../../contract/copy-map.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
+import type { CopyEvidence } from "../sync/replication/copy-evidence.ts";
 import { CopyMapRunner } from "./copy-map-runner.ts";
 import type { CopyMapService, FileCopiesQuery, VerifyReceipt } from "./copy-map-service.ts";
 import { OWN_SLOT } from "./counting.ts";
 import { ListResponder } from "./list-responder.ts";
-import type { MappedCollection } from "./mapped-collection.ts";
+import type { HolderWithState, MappedCollection } from "./mapped-collection.ts";
 import type { Mapping } from "./mapping.ts";
 import type { CopyMapParts } from "./parts.ts";
 import { fileOf, mapOf } from "./views.ts";
@@ -19,6 +21,7 @@ export interface CopyMapComponents {
   readonly component: Component;
   readonly service: CopyMapService;
   readonly responder: ListResponder;
+  readonly evidence: CopyEvidence;
 }
 
 interface Opened {
@@ -52,11 +55,17 @@ export function createCopyMap(parts: CopyMapParts): CopyMapComponents {
     files: async (name, query, signal) =>
       (await withCollection(name, signal, ({ collection }) => filesOf(parts, collection, query, signal))) ??
       (configOf(name) && { files: [] }),
+    file: (name, hash, signal) =>
+      withCollection(name, signal, async ({ collection }) => {
+        const [file] = await collection.call("find", { collection: name, hashes: [hash] });
+        const states = collection.states();
+        return file && fileOf(file, slotsOf(states, parts.nodeId()), collection.ruleOf(states));
+      }),
     verify: async (name, signal) =>
       (await withCollection(name, signal, (opened) => verify(parts, opened))) ??
       (configOf(name) && { accepted: [], skipped: [parts.nodeId()] }),
   };
-  return { component: runner, service, responder: new ListResponder(parts, runner) };
+  return { component: runner, service, evidence: runner.evidence, responder: new ListResponder(parts, runner) };
 }
 
 async function currentMap(parts: CopyMapParts, { mapping, collection }: Opened): Promise<CopyMap> {
@@ -74,8 +83,7 @@ async function filesOf(
   const { name } = collection;
   const states = collection.states();
   const rule = collection.ruleOf(states);
-  const slots = new Map([[OWN_SLOT, nodeId()]]);
-  for (const { holder } of states) if (holder.slot !== undefined) slots.set(holder.slot, holder.peer);
+  const slots = slotsOf(states, nodeId());
   const query = { collection: name, rule, onlyAtRisk, after, limit: Math.max(1, Math.min(limit, MAX_FILES)) };
   const { files, next } = await collection.call("files", query);
   const held = await holdings.filesOf(
@@ -86,13 +94,20 @@ async function filesOf(
   return { files: files.map((file) => ({ ...fileOf(file, slots, rule), filename: filenames.get(file.hash) })), next };
 }
 
+/** The node id at each slot. */
+function slotsOf(states: readonly HolderWithState[], self: string): ReadonlyMap<number, string> {
+  const slots = new Map([[OWN_SLOT, self]]);
+  for (const { holder } of states) if (holder.slot !== undefined) slots.set(holder.slot, holder.peer);
+  return slots;
+}
+
 async function verify(parts: CopyMapParts, { mapping, collection }: Opened): Promise<VerifyReceipt> {
   const { nodeId, peerOf, monotonicMs } = parts;
   mapping.verifier.request(collection, "user");
   const receipt = { accepted: [nodeId()], skipped: [] as string[] };
-  const asking = collection.states().map(async ({ holder, state }) => {
+  const asking = collection.states().map(async ({ holder }) => {
     const { peer } = holder;
-    const isAsked = state !== "untrusted" && peerOf(peer).hasLists !== false;
+    const isAsked = collection.mayAsk(holder) && peerOf(peer).hasLists !== false;
     const run = isAsked
       ? await mapping.client.verify(peer, collection.refFor(holder)).catch(() => undefined)
       : undefined;

@@ -3,13 +3,14 @@
 import type { HolderState } from "../../contract/copy-map.ts";
 import { TokenBuckets } from "../../platform/limits/token-buckets.ts";
 import { background } from "../../platform/scheduling/background.ts";
+import type { AuditOutcome } from "../sync/replication/audit-peer.ts";
 import type { Holding } from "./holder-exchange.ts";
 import type { CopyMapParts } from "./parts.ts";
 import { VALID_MS } from "./plan.ts";
-import type { SizedFile } from "./store/calls.ts";
+import type { AuditResult, SizedFile } from "./store/calls.ts";
 
-const SAMPLE_FILES = 3;
 const AUDITED: readonly HolderState[] = ["current", "unverified", "unproven"];
+const UNANSWERED: readonly AuditOutcome[] = ["late", "offline", "unclear"];
 /** Half of what a peer allows, because freeing a copy needs audits too. */
 const RATE = { perSecond: 0.5, burst: 5 };
 
@@ -38,32 +39,51 @@ export class HolderAudits {
     const at = { collection: collection.name, peer: holder.peer };
     holder.audits.begin(monotonicMs());
     try {
-      const results: (boolean | undefined)[] = [];
-      for (const file of await collection.call("auditSample", { ...at, limit: SAMPLE_FILES }))
-        results.push(await this.#audit(holding, file, signal));
-      const count = (result: boolean) => results.filter((one) => one === result).length;
-      holder.audits.end({ files: results.length, passed: count(true), failed: count(false) }, monotonicMs());
-      await collection.call("setDoubts", { ...at, ...holder.audits.doubts });
+      const query = { ...at, disputed: collection.disputedAt(holder.peer), validSinceMs: this.#validSinceMs };
+      const files = await collection.call("auditSample", query);
+      collection.revision += 1;
+      for (const file of files) await this.#audit(holding, file, signal);
     } catch (error) {
       if (!signal.aborted) logger.warn({ ...at, err: error }, "could not audit a holder");
     }
   }
 
-  /** @returns whether it passed; `undefined` if that was inconclusive */
-  async #audit({ collection, holder }: Holding, file: SizedFile, signal: AbortSignal): Promise<boolean | undefined> {
-    const { audit, nodeId, nowMs, logger } = this.#parts;
-    const { peer } = holder;
-    const at = { collection: collection.name, peer };
+  /** Stores what an audit has proven, whichever part of the node asked for it. */
+  async record(holding: Holding, hash: string, outcome: AuditOutcome): Promise<void> {
+    if (outcome === "passed") await this.#store(holding, hash, "passed");
+    else if (this.#isFailure(holding, outcome)) await this.#store(holding, hash, "failed");
+  }
+
+  #isFailure({ collection, holder }: Holding, outcome: AuditOutcome): boolean {
+    const { nodeId, monotonicMs } = this.#parts;
+    // Software without copy lists need not answer audits.
+    if (outcome === "absent") return holder.stateAt(monotonicMs()) !== "unverified";
+    // A mirror serves every file to its owner. To others, a holder refuses files with hidden captures.
+    if (outcome === "refused") return collection.owner === nodeId() && !holder.isSameName;
+    return outcome === "wrong";
+  }
+
+  get #validSinceMs(): number {
+    return this.#parts.nowMs() - VALID_MS;
+  }
+
+  /** Only these audits keep to the holder's rate limit, so only here is a missing answer held against it. */
+  async #audit(holding: Holding, file: SizedFile, signal: AbortSignal): Promise<void> {
+    const { peer } = holding.holder;
     for (let waitMs = this.#rates.take(peer); waitMs > 0; waitMs = this.#rates.take(peer))
       await background.pause(waitMs, { signal, ref: false });
-    const outcome = await audit(peer, { ...file, collection: collection.name }, signal);
-    // A mirror serves every file to its owner. To others, a holder may deny a file that it has.
-    const isOwed = collection.owner === nodeId() && !holder.isSameName;
-    if (outcome !== "passed" && outcome !== "wrong" && !(outcome === "absent" && isOwed)) return undefined;
-    const isPassed = outcome === "passed";
-    if (!isPassed) logger.warn({ ...at, hash: file.hash }, "a holder failed an audit: notify its operator");
-    await collection.call("recordAudit", { ...at, ...file, isPassed, atMs: nowMs(), validSinceMs: nowMs() - VALID_MS });
+    const outcome = await this.#parts.audit(peer, { ...file, collection: holding.collection.name }, signal);
+    if (UNANSWERED.includes(outcome)) await this.#store(holding, file.hash, "unanswered");
+  }
+
+  async #store({ collection, holder }: Holding, hash: string, result: AuditResult): Promise<void> {
+    const { nowMs, monotonicMs, logger } = this.#parts;
+    const at = { collection: collection.name, peer: holder.peer, hash };
+    if (!(await collection.call("recordAudit", { ...at, result, atMs: nowMs() }))) return;
     collection.revision += 1;
-    return isPassed;
+    if (result === "unanswered") holder.audits.unanswered(monotonicMs());
+    if (result !== "failed") return;
+    holder.audits.failed(monotonicMs());
+    logger.warn(at, "a copy no longer counts, because its holder failed an audit of it");
   }
 }

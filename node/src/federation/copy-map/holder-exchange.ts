@@ -2,6 +2,7 @@
  * Reads the lists of one peer for all collections that it holds. Each request carries the heads of this archive's lists,
  * so it also tells the peer when to read those. While nothing changes, there is one request per confirmation interval.
  */
+import { isDeepStrictEqual } from "node:util";
 import { isPeerError } from "../../platform/outgoing/errors.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";
 import { COPY_LISTS, type ListPage, type ListQuery, type ListResult } from "../../protocol/copy-lists.ts";
@@ -102,6 +103,9 @@ export class HolderExchange {
 
   async #apply({ collection, holder }: Holding, result: ListResult, isReleased: boolean): Promise<void> {
     const { monotonicMs } = this.#parts;
+    // It may still have the files, so it stays in the map.
+    holder.isClosed = result.status === "absent" && !collection.isAdmitted(holder);
+    if (holder.isClosed) return holder.fail("refused");
     if (result.status !== "pending") holder.index = result.status === "held" ? undefined : result.index;
     if (result.status !== "held") {
       holder.noList(result.status, monotonicMs());
@@ -124,6 +128,7 @@ export class HolderExchange {
     holder.slot = await collection.call("applyPage", { ...at, entries: result.entries, cursor: result.next, report });
     if (isReset || result.entries.length > 0) collection.revision += 1;
     holder.cursor = result.next;
+    if (!isDeepStrictEqual(report.disputes, holder.report?.disputes)) collection.auditSoon(report.disputes ?? []);
     holder.report = report;
     holder.isSameName = result.same_name;
   }
@@ -135,6 +140,7 @@ function reportOf(page: ListPage, nowMs: number): HolderReport {
     name: page.name,
     isSameName: page.same_name,
     contactMs: nowMs,
+    disputes: page.disputes?.map(({ holder, hashes }) => ({ holder, hashes })),
     minCopies: page.same_name ? page.min_copies : undefined,
     lastVerifiedMs: past(page.last_verified_at),
     allVerifiedSinceMs: past(page.all_verified_since),

@@ -2,7 +2,8 @@
 import type { HolderState } from "../../contract/copy-map.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";
 import { COPY_LISTS, type ListedIndex, type ListPage, type Verification } from "../../protocol/copy-lists.ts";
-import { AuditStanding } from "./audit-standing.ts";
+import { GRACE_MS } from "../sync/replication/placement.ts";
+import { AuditSchedule } from "./audit-schedule.ts";
 import type { HolderReport, StoredHolder } from "./store/calls.ts";
 
 /** A holder that has not responded for this long does not count, whatever the reason. */
@@ -18,7 +19,9 @@ export function interrupted(run: Verification | undefined): Verification | undef
 
 export class Holder {
   readonly peer: string;
-  readonly audits: AuditStanding;
+  readonly audits: AuditSchedule;
+  /** Hashes of its files that failed an audit and can be audited again. Only an audit of the same file clears one. */
+  failed: readonly string[] = [];
   /** Absent until a page of its list is stored. */
   slot: number | undefined;
   cursor: string | undefined;
@@ -33,12 +36,15 @@ export class Holder {
   dueMs = 0;
   /** It said that it does not have the collection. */
   isAbsent = false;
+  /** It is no longer admitted, and has stopped showing its list. */
+  isClosed = false;
   /** It said that it has an index-only mirror instead. */
   index: ListedIndex | undefined;
-  #state: Exclude<HolderState, "untrusted" | "unproven"> = "reading";
+  #state: Exclude<HolderState, "untrusted" | "unadmitted" | "unproven"> = "reading";
   /** When it entered the state `reading`, or else when it last responded. */
   #sinceMs: number;
   #responsesWithoutList = 0;
+  #unverified = { files: 0, sinceMs: 0 };
   #announcedHead: string | undefined;
   /** `verification` is newer than the response to a request that is under way. */
   #isVerificationNewer = false;
@@ -50,13 +56,29 @@ export class Holder {
     this.report = stored?.report;
     this.isSameName = stored?.report?.isSameName ?? false;
     this.#sinceMs = nowMs;
-    this.audits = new AuditStanding(nowMs, stored?.doubts);
+    this.audits = new AuditSchedule(nowMs);
+  }
+
+  /** Its claims do not count, whatever it lists. */
+  get isUnproven(): boolean {
+    return this.failed.length >= COPY_LISTS.unprovenFiles;
+  }
+
+  /** @param files - how many it holds without having verified them */
+  noteUnverified(files: number, nowMs: number): void {
+    const before = this.#unverified;
+    this.#unverified = { files, sinceMs: before.files === 0 || files < before.files ? nowMs : before.sinceMs };
+  }
+
+  /** After a restore, a holder verifies all its files again. They are replaced only if it makes no progress with that. */
+  hasStoppedVerifying(nowMs: number): boolean {
+    return this.#unverified.files > 0 && nowMs - this.#unverified.sinceMs >= GRACE_MS;
   }
 
   stateAt(nowMs: number): HolderState {
     const limitMs = this.#state === "reading" ? READING_MS : STALE_MS;
     if (this.#state !== "refused" && nowMs - this.#sinceMs > limitMs) return "unreachable";
-    return this.#state === "current" && this.audits.isUnproven ? "unproven" : this.#state;
+    return this.#state === "current" && this.isUnproven ? "unproven" : this.#state;
   }
 
   /** Whether its last response is older than this. */

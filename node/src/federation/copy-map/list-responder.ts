@@ -34,14 +34,18 @@ export class ListResponder {
     const found = queries.map((query) => this.#find(caller, query));
     const mapping = found.some(Boolean) ? await this.#runner.mapping(signal) : undefined;
     await mapping?.refresh();
-    const limit = Math.floor(COPY_LISTS.entries / Math.max(1, found.filter(Boolean).length));
+    const shareOf = (total: number): number => Math.floor(total / Math.max(1, found.filter(Boolean).length));
+    const limits = {
+      entries: shareOf(COPY_LISTS.entries),
+      disputes: caller.isTrusted ? shareOf(COPY_LISTS.disputes) : 0,
+    };
     const resultOf = async (query: ListQuery, match: Found | undefined): Promise<ListResult> => {
       if (match === undefined) return { status: "absent" };
       const collection = mapping?.get(match.name);
       if (mapping === undefined || collection === undefined) return { status: "pending" };
       if (caller.isTrusted) noteHolder(mapping, collection, caller.nodeId, { ...match, head: query.head });
       if (collection.index !== undefined) return { status: "absent", index: collection.index };
-      return collection.isReady ? pageOf(collection, match, query.since, limit) : { status: "pending" };
+      return collection.isReady ? pageOf(collection, match, query.since, limits) : { status: "pending" };
     };
     return Promise.all(queries.map((query, at) => resultOf(query, found[at])));
   }
@@ -89,11 +93,12 @@ async function pageOf(
   collection: MappedCollection,
   { name, isSameName }: Found,
   since: string | undefined,
-  limit: number,
+  limits: { readonly entries: number; readonly disputes: number },
 ): Promise<ListResult> {
   // Read before the page, so that a finished verification is never reported without its results.
   const { verification, head, plan } = collection;
-  const page = await collection.call("ownPage", { collection: name, since, limit });
+  const disputes = collection.disputes.slice(0, limits.disputes);
+  const page = await collection.call("ownPage", { collection: name, since, limit: limits.entries });
   return {
     status: "held",
     name,
@@ -106,6 +111,7 @@ async function pageOf(
     ...(isSameName && plan.wanted && { min_copies: plan.wanted.minCopies }),
     ...(page.lastVerifiedMs !== undefined && { last_verified_at: page.lastVerifiedMs }),
     ...(page.allVerifiedSinceMs !== undefined && { all_verified_since: page.allVerifiedSinceMs }),
+    ...(disputes.length > 0 && { disputes }),
     ...(verification && { verification }),
   };
 }

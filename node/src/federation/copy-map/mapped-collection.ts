@@ -1,7 +1,13 @@
 /** The state of one collection of the copy map in memory, and its holders. */
 import type { HolderState } from "../../contract/copy-map.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
-import type { CollectionRef, ListedIndex, Verification } from "../../protocol/copy-lists.ts";
+import {
+  COPY_LISTS,
+  type CollectionRef,
+  type Dispute,
+  type ListedIndex,
+  type Verification,
+} from "../../protocol/copy-lists.ts";
 import { type CountingRule, OWN_SLOT, type Standing } from "./counting.ts";
 import { Holder } from "./holder.ts";
 import type { CopyMapParts } from "./parts.ts";
@@ -39,7 +45,8 @@ export class MappedCollection {
   /** Counts the changes of stored lists, so that an unchanged collection is not counted again. */
   revision = 0;
   #verification: Verification | undefined;
-  #verificationRevision = 0;
+  /** Counts the changes of what is sent beside the list. */
+  #reportRevision = 0;
 
   constructor(
     parts: CopyMapParts,
@@ -91,7 +98,7 @@ export class MappedCollection {
   get head(): string {
     const { index } = this;
     if (index !== undefined) return `index.${Object.values(index.progress ?? {}).join(".")}`;
-    return `${this.end}.${this.#verificationRevision}.${this.#plan.wanted?.minCopies ?? 0}`;
+    return `${this.end}.${this.#reportRevision}.${this.#plan.wanted?.minCopies ?? 0}`;
   }
 
   get verification(): Verification | undefined {
@@ -100,7 +107,38 @@ export class MappedCollection {
 
   set verification(progress: Verification) {
     this.#verification = progress;
-    this.#verificationRevision += 1;
+    this.#reportRevision += 1;
+  }
+
+  /** What this archive tells the other holders, most of which cannot audit a file because they lack it. */
+  get disputes(): readonly Dispute[] {
+    const failing = this.#present().filter(({ failed }) => failed.length > 0);
+    return failing.map(({ peer, failed }) => ({ holder: peer, hashes: failed.slice(0, COPY_LISTS.disputedFiles) }));
+  }
+
+  /** The hashes of an archive's files that failed the audits of other holders. */
+  disputedAt(nodeId: string): readonly string[] {
+    const auditors = this.#present().filter(
+      (holder) => holder.report?.disputes !== undefined && this.isAdmitted(holder),
+    );
+    const disputes = auditors.flatMap(({ report }) => report?.disputes ?? []);
+    const own = disputes.filter(({ holder }) => this.#parts.currentId(holder) === nodeId);
+    return [...new Set(own.flatMap(({ hashes }) => hashes))];
+  }
+
+  /** The map believes only its own audits, so it repeats those of others. */
+  auditSoon(disputes: readonly Dispute[]): void {
+    for (const { holder } of disputes) this.holders.get(holder)?.audits.failed(this.#parts.monotonicMs());
+  }
+
+  /** Updates `Holder.failed` from the store. */
+  async readFailures(): Promise<void> {
+    const bySlot = await this.call("failedAudits", { collection: this.name });
+    for (const holder of this.holders.values()) {
+      const failed = bySlot.get(holder.slot ?? -1) ?? [];
+      if (failed.join() !== holder.failed.join()) this.#reportRevision += 1;
+      holder.failed = failed;
+    }
   }
 
   /** Node id. */
@@ -140,8 +178,14 @@ export class MappedCollection {
     return !this.#candidates.has(peer) && ((isAbsent && index === undefined) || !this.#parts.peerOf(peer).isConfigured);
   }
 
-  /** A request names the collection, so only those are asked that may know it. */
-  mayAsk({ peer }: Holder): boolean {
+  /** A request names the collection, so only those are asked that may know it, or that have mirrored it. */
+  mayAsk(holder: Holder): boolean {
+    const hasMirror = holder.slot !== undefined && !holder.isSameName && !holder.isClosed;
+    return this.isAdmitted(holder) || (hasMirror && this.#parts.peerOf(holder.peer).isTrusted);
+  }
+
+  /** Whether it is trusted, and may hold the collection. */
+  isAdmitted({ peer }: Holder): boolean {
     const { peerOf, mayCopy } = this.#parts;
     return peerOf(peer).isTrusted && (this.#sameName.has(peer) || mayCopy(peer, this.name));
   }
@@ -191,7 +235,7 @@ export class MappedCollection {
 
   #stateOf(holder: Holder): HolderState {
     const { peerOf, monotonicMs } = this.#parts;
-    if (!this.mayAsk(holder)) return "untrusted";
+    if (!this.mayAsk(holder)) return peerOf(holder.peer).isTrusted ? "unadmitted" : "untrusted";
     return peerOf(holder.peer).answers ? holder.stateAt(monotonicMs()) : "unreachable";
   }
 }

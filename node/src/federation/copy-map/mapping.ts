@@ -2,9 +2,11 @@
  * The running copy map: follows the settings and the own copies, and starts exchanges, audits and verifications when
  * they are due. If its store fails, it is replaced by a new one.
  */
+
 import type { CopySummary } from "../../contract/copy-map.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
+import { unreliabilityOf } from "./evidence.ts";
 import { HolderAudits } from "./holder-audits.ts";
 import { HolderClient } from "./holder-client.ts";
 import { HolderExchange, type Holding } from "./holder-exchange.ts";
@@ -23,11 +25,11 @@ export type MappingParts = Omit<OwnCopiesParts, "mapped">;
 
 export class Mapping {
   readonly client: HolderClient;
+  readonly audits: HolderAudits;
   readonly verifier: Verifier;
   readonly #parts: MappingParts;
   readonly #mapped = new Map<string, MappedCollection>();
   readonly #own: OwnCopies;
-  readonly #audits: HolderAudits;
   readonly #exchanges = new Map<string, HolderExchange>();
   readonly #refreshing = new Semaphore();
   readonly #exchanging = new Semaphore(EXCHANGES);
@@ -41,7 +43,7 @@ export class Mapping {
   constructor(parts: MappingParts) {
     this.#parts = parts;
     this.#own = new OwnCopies({ ...parts, mapped: this.#mapped });
-    this.#audits = new HolderAudits(parts);
+    this.audits = new HolderAudits(parts);
     this.client = new HolderClient(parts.calls, parts.signal);
     this.verifier = new Verifier({ ...parts, refresh: async () => void (await this.refresh()) });
   }
@@ -49,6 +51,12 @@ export class Mapping {
   /** No task is running, and there is no holder to ask. */
   get isIdle(): boolean {
     return this.#tasks.size === 0 && [...this.#mapped.values()].every(({ holders }) => holders.size === 0);
+  }
+
+  /** See `unreliabilityOf`. */
+  get unreliability(): string {
+    const nowMs = this.#parts.monotonicMs();
+    return Array.from(this.#mapped.values(), (collection) => unreliabilityOf(collection, nowMs)).join("");
   }
 
   get(name: string): MappedCollection | undefined {
@@ -80,6 +88,7 @@ export class Mapping {
   }
 
   async census(collection: MappedCollection): Promise<Census> {
+    await collection.readFailures();
     const { isReady, name } = collection;
     const states = collection.states();
     const rule = collection.ruleOf(states);
@@ -88,6 +97,8 @@ export class Mapping {
       rule,
       validSinceMs: this.#parts.nowMs() - VALID_MS,
     });
+    for (const { holder } of states.filter(({ state }) => state === "current"))
+      holder.noteUnverified(counts.holders[holder.slot ?? -1]?.unverified.files ?? 0, this.#parts.monotonicMs());
     return { collection, states, rule, counts, isReady };
   }
 
@@ -126,8 +137,8 @@ export class Mapping {
       if (obsolete !== undefined) this.#start(`lists ${peer}`, () => forget(obsolete));
       const allowed = holdings.filter(({ collection, holder }) => collection.mayAsk(holder));
       this.#exchange(peer, allowed, byPeer.size * PAUSE_MS_PER_PEER);
-      const audited = allowed.find((holding) => this.#audits.isDue(holding));
-      if (audited !== undefined) this.#start(`audit ${peer}`, () => this.#audits.run(audited, this.#parts.signal));
+      const audited = allowed.find((holding) => this.audits.isDue(holding));
+      if (audited !== undefined) this.#start(`audit ${peer}`, () => this.audits.run(audited, this.#parts.signal));
     }
   }
 
@@ -146,6 +157,8 @@ export class Mapping {
   #verify(collections: readonly MappedCollection[]): void {
     const requested = this.verifier.next();
     if (requested !== undefined) this.#start("verify", () => this.verifier.run(requested));
+    const disputed = collections.find((one) => this.verifier.dueDisputes(one).length > 0);
+    if (disputed !== undefined) this.#start("disputes", () => this.verifier.checkDisputed(disputed));
     const nowMs = this.#parts.monotonicMs();
     const isReliedOn = ({ plan, wanted }: MappedCollection) => wanted !== undefined || plan.mirrors.length > 0;
     const due = collections.find((one) => isReliedOn(one) && nowMs >= (this.#renewalDueMs.get(one) ?? 0));

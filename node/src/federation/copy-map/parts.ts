@@ -45,7 +45,7 @@ export interface CopyMapParts {
   readonly nameOf: (nodeId: string) => string;
   readonly peerOf: (nodeId: string) => PeerFacts;
   readonly calls: Pick<PeerCalls, "json">;
-  /** Asks a peer to prove that it has a file. */
+  /** Asks a peer to prove that it has a file, and passes the outcome to `CopyEvidence.record`. */
   readonly audit: (
     peer: string,
     file: SizedFile & { readonly collection: string },

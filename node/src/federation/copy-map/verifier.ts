@@ -1,10 +1,12 @@
 /**
- * Checks this archive's copies against their hashes: all files of a collection on request, and those whose verification
- * is about to expire. What is found damaged goes on the list of damaged files, from which it is repaired.
+ * Checks this archive's copies against their hashes: all files of a collection on request, those that failed the audit of
+ * another holder, and those whose verification is about to expire. What is found damaged goes on the list of damaged
+ * files, from which it is repaired.
  */
 import { DAY_MS } from "../../contract/time-units.ts";
 import { Throttle } from "../../platform/limits/throttle.ts";
-import type { Verification } from "../../protocol/copy-lists.ts";
+import { COPY_LISTS, type Verification } from "../../protocol/copy-lists.ts";
+import { isClaim, markAt, OWN_SLOT } from "./counting.ts";
 import type { MappedCollection } from "./mapped-collection.ts";
 import type { CopyMapParts } from "./parts.ts";
 import { VALID_MS } from "./plan.ts";
@@ -25,7 +27,7 @@ export function pauseAfterMs(durationMs: number, bytes: number): number {
   return Math.min(7 * DAY_MS, Math.max(4 * durationMs, (bytes / (4 * MIB)) * 1_000));
 }
 
-export interface VerifierParts extends Pick<CopyMapParts, "stored" | "nowMs" | "monotonicMs" | "logger"> {
+export interface VerifierParts extends Pick<CopyMapParts, "stored" | "nodeId" | "nowMs" | "monotonicMs" | "logger"> {
   /** Resolves once the own list shows all results so far. */
   readonly refresh: () => Promise<void>;
   readonly signal: AbortSignal;
@@ -36,6 +38,8 @@ export class Verifier {
   /** In the order of the requests, with the monotonic time from which each may start. */
   readonly #waiting = new Map<MappedCollection, number>();
   readonly #pausedUntilMs = new WeakMap<MappedCollection, number>();
+  /** The disputed files that have been checked, and when further ones may be. */
+  readonly #disputes = new WeakMap<MappedCollection, { checked: ReadonlySet<string>; readonly untilMs: number }>();
 
   constructor(parts: VerifierParts) {
     this.#parts = parts;
@@ -81,6 +85,30 @@ export class Verifier {
     });
     this.#pausedUntilMs.set(collection, monotonicMs() + pauseAfterMs(monotonicMs() - beganMs, progress.checked_bytes));
     collection.verification = { ...progress, state: isComplete ? "done" : "failed", finished_at: nowMs() };
+  }
+
+  /** A file is checked once for each dispute, and within the limit for the requests of peers. */
+  dueDisputes(collection: MappedCollection): readonly string[] {
+    const disputed = collection.disputedAt(this.#parts.nodeId());
+    const earlier = this.#disputes.get(collection);
+    if (earlier === undefined) return disputed;
+    earlier.checked = new Set(disputed.filter((hash) => earlier.checked.has(hash)));
+    return this.#parts.monotonicMs() < earlier.untilMs ? [] : disputed.filter((hash) => !earlier.checked.has(hash));
+  }
+
+  async checkDisputed(collection: MappedCollection): Promise<void> {
+    const { monotonicMs } = this.#parts;
+    const beganMs = monotonicMs();
+    const throttle = new Throttle(() => BYTES_PER_SECOND.requested, monotonicMs);
+    const hashes = this.dueDisputes(collection).slice(0, COPY_LISTS.disputedFiles);
+    const listed = await collection.call("find", { collection: collection.name, hashes });
+    const files = listed.filter(({ pattern }) => isClaim(markAt(pattern, OWN_SLOT)));
+    for (const file of files) await this.#check(file, throttle);
+    const bytes = files.reduce((sum, { size }) => sum + size, 0);
+    this.#disputes.set(collection, {
+      checked: new Set([...(this.#disputes.get(collection)?.checked ?? []), ...hashes]),
+      untilMs: monotonicMs() + pauseAfterMs(monotonicMs() - beganMs, bytes),
+    });
   }
 
   /** Verifies the files whose verification has expired or is about to. Never fails. */

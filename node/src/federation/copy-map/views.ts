@@ -30,6 +30,7 @@ export interface Names {
   readonly nameOf: (nodeId: string) => string;
 }
 
+const FORMER: readonly HolderState[] = ["untrusted", "unadmitted", "refused"];
 const NONE = { files: 0, bytes: 0 } as const;
 const timeOf = (ms: number | undefined): string | undefined =>
   ms === undefined ? undefined : new Date(ms).toISOString();
@@ -43,8 +44,7 @@ export function summaryOf({ collection, states, counts, isReady }: Census): Copy
   const { wanted } = collection;
   const uncounted = uncountedSummary(collection.config, wanted);
   const holders =
-    (collection.index === undefined ? 1 : 0) +
-    states.filter(({ state }) => state !== "untrusted" && state !== "refused").length;
+    (collection.index === undefined ? 1 : 0) + states.filter(({ state }) => !FORMER.includes(state)).length;
   const isReading = states.some(({ state }) => state === "reading");
   // Without the owner's list, a mirror does not know which files the collection has.
   const lacksOwner = states.some(({ holder, state }) => state === "reading" && holder.peer === collection.owner);

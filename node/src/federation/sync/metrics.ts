@@ -12,7 +12,7 @@ const DIRECTIONS = ["sent", "received"];
 const LAYERS: readonly DiscoveryMethod[] = ["changes", "comparison", "whole-list", "offers"];
 const REASONS = Object.keys(MISSING_REASONS) as readonly MissingReason[];
 
-const AUDIT_OUTCOMES: readonly AuditOutcome[] = ["passed", "wrong", "late", "offline", "absent", "unclear"];
+const AUDIT_OUTCOMES: readonly AuditOutcome[] = ["passed", "wrong", "late", "offline", "absent", "refused", "unclear"];
 
 /** Counters for one transfer direction. */
 export interface TransferCounters {

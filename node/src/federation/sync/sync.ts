@@ -50,6 +50,7 @@ import { type FeedPosition, Inventories } from "./reconcile/inventories.ts";
 import { type RepairSources, repairPass } from "./repair/repair-sources.ts";
 import { SCRUB_PACE, type ScrubPace, scrub } from "./repair/scrub.ts";
 import { AUDIT_PACE, type AuditPace } from "./replication/audits.ts";
+import type { CopyEvidence } from "./replication/copy-evidence.ts";
 import type { CopyKeeping } from "./replication/copy-keeping.ts";
 import type { CopySites } from "./replication/copy-placement.ts";
 import { type Copies, createCopies } from "./replication/create-copies.ts";
@@ -80,6 +81,8 @@ export interface SyncParts extends FederationSource {
   /** Peers that sent wrong files. */
   readonly bans: Pick<Bans, "note" | "of" | "peers">;
   readonly sites: CopySites;
+  /** Not called before the start. */
+  readonly evidence: () => CopyEvidence;
   readonly metrics: SyncMetrics;
   readonly fromBucket: RepairSources["fromBucket"];
   /** Replaces `SCRUB_PACE`. */
@@ -105,7 +108,7 @@ export interface Sync extends Component {
     /** Whether the collection is a mirror that does not copy the files that are assigned to it. */
     readonly isPartial: (collection: string) => boolean;
   };
-  /** Fetches one file of a campaign. */
+  /** Fetches one file of a campaign, or of the copy map. */
   readonly fetchReported: (file: ReportedFileRequest, signal: AbortSignal) => Promise<FetchOutcome>;
   /** The peers that the restrictions of this archive keep from copying. */
   readonly stopped: StoppedPeers;

@@ -51,6 +51,7 @@ const LOADERS: { readonly [N in Name]: () => Promise<Command<Input<N>>> } = {
   search: async () => interruptible((await import("./search.ts")).search),
   coverage: async () => interruptible((await import("./coverage.ts")).coverage),
   copies: async () => interruptible((await import("./copies.ts")).copies),
+  "copies fetch": async () => interruptible((await import("./copies.ts")).fetchCopy),
   "copies verify": async () => interruptible((await import("./copies.ts")).verifyCopies),
   "copies report": async () => interruptible((await import("./copy-report.ts")).writeReport),
   "copies check-report": async () => interruptible((await import("./copy-report.ts")).checkReportFile),

@@ -1,4 +1,4 @@
-/** `archive-node copies` and `copies verify`: the copy map, and verification on request. */
+/** `archive-node copies`, `copies fetch` and `copies verify`: the copy map, and what can be requested there. */
 import { setTimeout as delay } from "node:timers/promises";
 import { type CopyHolder, isVerifying, type VerificationProgress } from "../../contract/copy-map.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
@@ -37,6 +37,16 @@ async function printAtRisk(dataDir: string, collection: string, json: boolean, i
     await print(io.stdout, heading + files.map(json ? jsonLine : atRiskLine).join(""));
     after = next;
   } while (after !== undefined);
+}
+
+export async function fetchCopy({ collection, hash, data }: Input<"copies fetch">, io: CommandIo): Promise<number> {
+  const problem = await commandOn(dataFolderOf(data), "copies-fetch", { collection, hash: hash.toLowerCase() });
+  if (problem !== null) {
+    await print(io.stderr, `archive-node: cannot fetch the file: ${problem}\n`);
+    return EXIT_CODES.damaged;
+  }
+  await print(io.stdout, `${collection} has the file ${hash}\n`);
+  return EXIT_CODES.ok;
 }
 
 export async function verifyCopies(

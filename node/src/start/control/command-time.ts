@@ -21,6 +21,8 @@ const WITH_SEEDS: ReadonlySet<CommandName | undefined> = new Set<CommandName>([
   "campaign-remove-seeds",
   "campaign-accept",
 ]);
+/** `copies fetch` downloads a file. */
+const FETCH_MS = 6 * 3_600_000;
 /** `verify` reads the whole archive. */
 const VERIFY_MS = 14 * 24 * 3_600_000;
 /** Extra time for the node to report its own timeout. */
@@ -32,6 +34,7 @@ export function workingMs(name: CommandName | undefined): number {
   if (name === "peer-check" || name === "other-archive-check") return PEER_CHECK_MS;
   if (name === "collection-restore") return RESTORE_MS;
   if (WITH_SEEDS.has(name)) return SEEDS_MS;
+  if (name === "copies-fetch") return FETCH_MS;
   if (name === "verify") return VERIFY_MS;
   return name === "free" ? FREE_MS : DEFAULT_MS;
 }

@@ -1,6 +1,8 @@
 /** The commands of the control socket for the copy map. */
+
 import Type, { type Static } from "typebox";
 import type { FileCopiesPage } from "../../contract/copy-map.ts";
+import { Sha256Hex } from "../../contract/sha256.ts";
 import type { VerifyReceipt } from "../../federation/copy-map/copy-map-service.ts";
 import type { CollectionCopies, CopyService } from "../../web/features/copies/service.ts";
 import type { ReportReaders } from "../copies/report-readers.ts";
@@ -18,6 +20,7 @@ export const COPY_SCHEMAS = {
   "copies-show": Collection,
   "copies-at-risk": Type.Object({ ...Collection.properties, after: Type.Optional(Type.String({ maxLength: 256 })) }),
   "copies-verify": Collection,
+  "copies-fetch": Type.Object({ ...Collection.properties, hash: Sha256Hex }),
   "copies-report": Type.Object({ ...Collection.properties, format: Type.Enum(["html", "csv"]) }),
   "copies-report-read": Type.Object({ id: Type.String({ maxLength: 64 }) }),
 } as const;
@@ -27,6 +30,8 @@ export interface CopyResults {
   readonly "copies-show": CollectionCopies;
   readonly "copies-at-risk": FileCopiesPage;
   readonly "copies-verify": VerifyReceipt;
+  /** Why it failed; `null` if the file is here now. */
+  readonly "copies-fetch": string | null;
   /** The id for `copies-report-read`. */
   readonly "copies-report": string;
   /** The next part; `null` after the last. */
@@ -59,6 +64,8 @@ export const COPY_COMMANDS: Commands = {
   },
   "copies-verify": async (context, { collection }, signal) =>
     known(collection, await running(context).service.verify(collection, signal)),
+  "copies-fetch": async (context, { collection, hash }, signal) =>
+    (await running(context).service.fetch(collection, hash, signal)) ?? null,
   "copies-report": async (context, { collection, format }, signal) => {
     const { service, reports } = running(context);
     const map = known(collection, await service.map(collection, signal));

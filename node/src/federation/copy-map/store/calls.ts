@@ -1,8 +1,7 @@
 /** The calls of the thread that stores the copy map. Times are epoch milliseconds. */
 
 import type { FileCount } from "../../../contract/copy-map.ts";
-import type { ListEntry } from "../../../protocol/copy-lists.ts";
-import type { AuditDoubts } from "../audit-standing.ts";
+import type { Dispute, ListEntry } from "../../../protocol/copy-lists.ts";
 import type { CountingRule, Counts } from "../counting.ts";
 
 export interface InCollection {
@@ -27,6 +26,7 @@ export interface HolderReport {
   readonly minCopies?: number | undefined;
   readonly lastVerifiedMs?: number | undefined;
   readonly allVerifiedSinceMs?: number | undefined;
+  readonly disputes?: readonly Dispute[] | undefined;
 }
 
 export interface StoredHolder {
@@ -35,7 +35,6 @@ export interface StoredHolder {
   /** Absent while its list has to be read from the beginning. */
   readonly cursor: string | undefined;
   readonly report: HolderReport | undefined;
-  readonly doubts: AuditDoubts;
 }
 
 export interface StoredCollection extends InCollection {
@@ -61,6 +60,8 @@ export interface OwnPage extends OwnTimes {
   readonly next: string;
   readonly more: boolean;
 }
+
+export type AuditResult = "passed" | "failed" | "unanswered";
 
 export interface AuditCounts {
   readonly slot: number;
@@ -132,13 +133,20 @@ export type CopyMapCalls = {
     },
   ) => number;
 
-  /** Random files that both this archive and the holder have; those that failed their last audit first. */
-  readonly auditSample: (input: AtHolder & { readonly limit: number }) => readonly SizedFile[];
+  /**
+   * Files that both this archive and the holder have: those that did not pass their last audit, the disputed ones, and
+   * random ones. It also forgets the holder's expired audits.
+   */
+  readonly auditSample: (input: AtHolder & Validity & { readonly disputed: readonly string[] }) => readonly SizedFile[];
+  /** @returns false if the holder does not claim the file */
   readonly recordAudit: (
-    input: AtHolder & SizedFile & Validity & { readonly isPassed: boolean; readonly atMs: number },
-  ) => void;
-  readonly setDoubts: (input: AtHolder & AuditDoubts) => void;
+    input: AtHolder & { readonly hash: string; readonly result: AuditResult; readonly atMs: number },
+  ) => boolean;
+  /** By slot: the hashes of the files that failed an audit, and that this archive can audit again. */
+  readonly failedAudits: (input: InCollection) => ReadonlyMap<number, readonly string[]>;
 
+  /** Those of the files that some list mentions. */
+  readonly find: (input: InCollection & { readonly hashes: readonly string[] }) => readonly PatternFile[];
   readonly count: (input: InCollection & Validity & { readonly rule: CountingRule }) => CollectionCounts;
   readonly files: (input: FilesInput) => { readonly files: readonly PatternFile[]; readonly next: string | undefined };
 };

@@ -1,7 +1,9 @@
 /** Implements the calls of the store. */
+
 import type { DatabaseSync } from "node:sqlite";
 import { isSha256Hex } from "../../../contract/sha256-hex.ts";
 import { copiesOf, countCopies, isAtRisk, MARKS } from "../counting.ts";
+import { AuditRecords } from "./audit-records.ts";
 import type { CopyMapCalls, FilesInput, PatternFile } from "./calls.ts";
 import { HolderLists } from "./holder-lists.ts";
 import { OwnList } from "./own-list.ts";
@@ -10,7 +12,8 @@ import { Tables } from "./tables.ts";
 export function copyMapQueries(database: DatabaseSync): CopyMapCalls {
   const tables = new Tables(database);
   const own = new OwnList(tables);
-  const lists = new HolderLists(tables);
+  const audits = new AuditRecords(tables);
+  const lists = new HolderLists(tables, audits);
   return {
     load: (names) =>
       keepCollections(tables, names).map(({ id, name, cursor }) => ({
@@ -31,12 +34,19 @@ export function copyMapQueries(database: DatabaseSync): CopyMapCalls {
       peer === undefined ? own.reset(tables.idOf(collection)) : lists.clear({ collection, peer }, MARKS.gone),
     drop: (input) => lists.clear(input, MARKS.none),
     applyPage: (input) => lists.apply(input),
-    auditSample: (input) => lists.sample(input),
-    setDoubts: (input) => lists.setDoubts(input),
-    recordAudit: (input) => lists.recordAudit(input),
+    auditSample: (input) => {
+      const holder = lists.find(input);
+      return holder === undefined ? [] : audits.sample(holder, input);
+    },
+    recordAudit: (input) => {
+      const holder = lists.find(input);
+      return holder !== undefined && audits.record(holder, input);
+    },
+    failedAudits: ({ collection }) => audits.failed(tables.idOf(collection)),
+    find: ({ collection, hashes }) => tables.find(tables.idOf(collection), hashes),
     count: ({ collection, rule, validSinceMs }) => {
       const id = tables.idOf(collection);
-      return { ...countCopies(tables.groups(id), rule), ...own.times(id), audits: lists.audits(id, validSinceMs) };
+      return { ...countCopies(tables.groups(id), rule), ...own.times(id), audits: audits.counts(id, validSinceMs) };
     },
     files: (input) => (input.onlyAtRisk ? filesAtRisk : allFiles)(tables, input),
   };

@@ -1,12 +1,15 @@
 /** Tables of the copy map (`copies.db`), and the row operations that all its queries share. */
+
 import type { DatabaseSync, SQLInputValue, SQLOutputValue } from "node:sqlite";
 import { inTransaction, type Migration, prepared } from "../../../archive/storage/database.ts";
 import { MARKS, type Mark, markAt, type PatternGroup, withMark } from "../counting.ts";
+import type { PatternFile } from "./calls.ts";
 
 /**
  * `files` is in the order of arrival, which the lists of all holders roughly share, so that applying a page writes few
  * disk pages. `own` repeats the first mark of the pattern for an index, and `seq` is the position in the own list.
- * `patterns` has the totals of `files`. An audit's `claim` is the mark that a failed audit replaced.
+ * `patterns` has the totals of `files`. An audit's `claim` is the mark that a failed audit replaced. An audit that
+ * has not passed has failed, unless `unanswered` still counts the attempts without a usable answer.
  */
 export const MIGRATIONS: readonly Migration[] = [
   `CREATE TABLE collections (
@@ -30,6 +33,9 @@ export const MIGRATIONS: readonly Migration[] = [
      at_ms INTEGER NOT NULL, claim TEXT NOT NULL, PRIMARY KEY (collection, slot, file)) WITHOUT ROWID`,
   `ALTER TABLE holders ADD COLUMN audit_failures INTEGER NOT NULL DEFAULT 0;
    ALTER TABLE holders ADD COLUMN inconclusive_rounds INTEGER NOT NULL DEFAULT 0`,
+  `ALTER TABLE holders DROP COLUMN audit_failures;
+   ALTER TABLE holders DROP COLUMN inconclusive_rounds;
+   ALTER TABLE audits ADD COLUMN unanswered INTEGER NOT NULL DEFAULT 0`,
 ];
 
 /** Rows that one call rewrites, so that other calls wait only briefly. */
@@ -86,6 +92,13 @@ export class Tables {
   file(collection: number, hash: string): FileRow | undefined {
     const sql = `SELECT ${FILE_COLUMNS} FROM files WHERE collection = ? AND hash = unhex(?)`;
     return prepared(this.#database, sql).get(collection, hash) as FileRow | undefined;
+  }
+
+  find(collection: number, hashes: readonly string[]): readonly PatternFile[] {
+    return hashes.flatMap((hash) => {
+      const row = this.file(collection, hash);
+      return row === undefined ? [] : { hash, size: row.size, pattern: row.pattern };
+    });
   }
 
   insert(collection: number, hash: string, size: number, pattern: string): FileRow {

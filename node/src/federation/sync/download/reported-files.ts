@@ -1,4 +1,4 @@
-/** Fetches single files that are known from the reports of a campaign, and not from a peer's list. */
+/** Fetches single files that are known from the reports of a campaign or from the copy map, and not from a peer's list. */
 import { mkdir } from "node:fs/promises";
 import type { Throttle } from "../../../platform/limits/throttle.ts";
 import { PeerError } from "../../../platform/outgoing/errors.ts";
@@ -12,8 +12,8 @@ export interface ReportedFileRequest {
   readonly hash: string;
   /** No more bytes are read. */
   readonly size: number;
-  /** The id of the campaign. */
-  readonly campaign: string;
+  /** The id of the campaign. Absent: an administrator has asked for the file, so damaged records are accepted. */
+  readonly campaign?: string;
   /** Checked before the file is stored. */
   readonly mayStore: () => boolean;
 }
@@ -46,13 +46,16 @@ export async function fetchReportedFile(
     return { kind: "failed", error, isFinal: false };
   }
   await mkdir(folder, { recursive: true });
+  const isRepair = campaign === undefined;
   const request = {
     peer,
     collection,
-    policy: { name: `campaign/${campaign}`, onlySound: true },
+    policy: { name: isRepair ? "copies/fetch" : `campaign/${campaign}`, onlySound: !isRepair },
     // The size is only a limit. Another participant may have reported it, so the peer is not to blame if it is wrong.
     item: { hash, size: undefined, filename: undefined, reason: "queued", failures: 0, dueMs: 0, listedBy: 1 },
-    origin: { kind: "peer", peer, via: "campaign", campaign },
+    origin: isRepair
+      ? ({ kind: "peer", peer, via: "repair" } as const)
+      : ({ kind: "peer", peer, via: "campaign", campaign } as const),
     maxBytes: Math.min(size, maxBytes),
     mayStore,
     throttle,

@@ -10,9 +10,9 @@ import { isPeerFault } from "../errors.ts";
 
 /**
  * `absent`: the peer does not claim to have the file. `unclear`: inconclusive, for example because the local copy is
- * damaged.
+ * damaged. `refused`: this node may not read the file there.
  */
-export type AuditOutcome = "passed" | "wrong" | "late" | "offline" | "absent" | "unclear";
+export type AuditOutcome = "passed" | "wrong" | "late" | "offline" | "absent" | "refused" | "unclear";
 
 export interface AuditParts {
   readonly calls: Pick<PeerCalls, "json">;
@@ -56,6 +56,7 @@ export async function auditPeer(
   });
   if (typeof response === "string") return response;
   if (response.status === 404 || response.status === 410) return "absent";
+  if (response.status === 403) return "refused";
   if (response.status !== 200 || !Value.Check(AuditResponseSchema, response.body)) return "unclear";
   const read = auditDigest(challenge, (range) => contents.read(file.collection, file.hash, range, signal));
   const own = await read.catch((error: unknown) => {

@@ -37,6 +37,7 @@ function auditing(file: string, change: Partial<AuditsParts> = {}) {
     peers: () => [PEER],
     auditResults: new AuditResults(file, () => 0),
     random: () => 0,
+    record: async () => {},
     audited: (outcome) => void outcomes.push(outcome),
     logger: { warn: () => {}, error: () => {} },
     ...change,

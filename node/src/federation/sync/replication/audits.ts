@@ -1,4 +1,5 @@
 /** Audits peers in the background, one file at a time. An audit reads only a few bytes on either side. */
+
 import { randomBytes } from "node:crypto";
 import type { HoldingQueries } from "../../../archive/archive.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
@@ -7,6 +8,7 @@ import type { AuditChallenge } from "../../../protocol/audit.ts";
 import { shuffled } from "../../peers/shuffled.ts";
 import { type AuditedFile, type AuditOutcome, type AuditParts, auditPeer, challengeOf } from "./audit-peer.ts";
 import type { AuditResults, Verdict } from "./audit-results.ts";
+import type { CopyEvidence } from "./copy-evidence.ts";
 
 export interface AuditsParts extends AuditParts {
   readonly holdings: Pick<HoldingQueries, "sample">;
@@ -17,6 +19,7 @@ export interface AuditsParts extends AuditParts {
   readonly peers: () => readonly string[];
   readonly auditResults: AuditResults;
   readonly audited: (outcome: AuditOutcome) => void;
+  readonly record: CopyEvidence["record"];
   readonly logger: Pick<Logger, "warn" | "error">;
 }
 
@@ -63,7 +66,7 @@ export class Audits {
     }
   }
 
-  /** Audits a peer for one file. @throws as `auditPeer` */
+  /** Audits a peer for one file, and adds the outcome to the evidence. @throws as `auditPeer` */
   async ask(peer: string, file: AuditedFile, signal: AbortSignal): Promise<AuditOutcome> {
     return this.#audit({ peer, file, challenge: challengeOf(file, this.#parts.random) }, signal);
   }
@@ -106,6 +109,7 @@ export class Audits {
         logger.warn({ peer, hash: file.hash }, message);
       }
     }
+    await this.#parts.record(peer, file, outcome);
     return outcome;
   }
 

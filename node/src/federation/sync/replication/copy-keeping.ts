@@ -1,4 +1,5 @@
 /** Manages existing copies: audits the copies of peers, promises to keep local ones, and frees local ones. */
+
 import type { KeyObject } from "node:crypto";
 import type {
   ArchiveServices,
@@ -11,8 +12,10 @@ import type {
 } from "../../../archive/archive.ts";
 import { isFreed, recordFreed, revokeFreed } from "../../../archive/withdrawals/freed-copies.ts";
 import type { LeftToPeers } from "../../../archive/withdrawals/withheld.ts";
+import { unlessAborted } from "../../../platform/lifecycle/unless-aborted.ts";
+import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
-import type { AuditFindings } from "../../../protocol/audit.ts";
+import { AUDIT, type AuditFindings } from "../../../protocol/audit.ts";
 import { isPromised, RETAIN, type SignedReceipt, signReceipt } from "../../../protocol/receipt.ts";
 import type { PeerCalls } from "../../peers/peer-calls.ts";
 import { shuffled } from "../../peers/shuffled.ts";
@@ -21,6 +24,7 @@ import type { WantedStore } from "../wanted/store.ts";
 import type { AuditedFile, AuditOutcome } from "./audit-peer.ts";
 import type { AuditResults } from "./audit-results.ts";
 import { type AuditPace, Audits } from "./audits.ts";
+import type { CopyEvidence } from "./copy-evidence.ts";
 import { CopyError } from "./errors.ts";
 import { freeCopy } from "./free-copy.ts";
 import { Promises } from "./promises.ts";
@@ -43,6 +47,9 @@ export interface CopyKeepingParts {
   readonly isTrusted: (peer: string) => boolean;
   readonly nameOf?: ((peer: string) => string) | undefined;
   readonly auditResults: AuditResults;
+  readonly evidence: () => CopyEvidence;
+  /** Aborts background work. */
+  readonly lifetime: AbortSignal;
   /** The collections whose files are audited. An audit reveals the hash of a local file to the peer. */
   readonly collections: () => readonly string[];
   readonly mayAudit: (peer: string, collection: string) => boolean;
@@ -58,12 +65,15 @@ export interface CopyKeepingParts {
 }
 
 const CALL_MS = 30_000;
+/** Leaves time to respond within `CALL_MS`. */
+const CHECK_MS = 20_000;
 const MAX_LISTED = 1_000;
 
 export class CopyKeeping {
   readonly #parts: CopyKeepingParts;
   readonly #promises: Promises;
   readonly #audits: Audits;
+  readonly #checks = new Semaphore(2);
 
   constructor(parts: CopyKeepingParts) {
     this.#parts = parts;
@@ -74,7 +84,8 @@ export class CopyKeeping {
     // Picked individually: at run time `archive` has more properties than this type, including a different
     // `collections`.
     const { holdings, contents, stored } = archive;
-    this.#audits = new Audits({ ...parts, holdings, contents, stored });
+    const record: CopyEvidence["record"] = (...audit) => parts.evidence().record(...audit);
+    this.#audits = new Audits({ ...parts, holdings, contents, stored, record });
   }
 
   /** Audits peers until the signal aborts. */
@@ -83,19 +94,39 @@ export class CopyKeeping {
     await this.#audits.run(pace, signal);
   }
 
+  readonly audit: Audits["ask"] = (...audit) => this.#audits.ask(...audit);
+
   /** A peer's audit results. */
   findings(peer: string): AuditFindings {
     return this.#parts.auditResults.of(peer);
   }
 
   /**
-   * Promises a peer to keep a file. @returns `undefined` if the file is not stored here or is being freed. @throws
-   * {StorageError}
+   * Verifies a file, and promises a peer to keep it.
+   *
+   * @returns `undefined` if the file is not stored here, is damaged or is being freed
+   * @throws {StorageError}
    */
   async retain(hash: string, peer: string, days: number): Promise<SignedReceipt | undefined> {
     const { nodeId, serviceKey } = this.#parts.signer();
+    const isIntact = await this.#checkInTime(hash);
+    if (isIntact === false) return undefined;
     const times = await this.#promises.give(hash, days);
-    return times && signReceipt({ hash, holder: nodeId, for: peer, ...times }, serviceKey);
+    const signed = times && signReceipt({ hash, holder: nodeId, for: peer, ...times }, serviceKey);
+    return signed && { ...signed, ...(isIntact && { verified: true }) };
+  }
+
+  /** @returns `undefined` if it takes too long. The check then continues, and its result reaches the copy map */
+  async #checkInTime(hash: string): Promise<boolean | undefined> {
+    const { archive, lifetime } = this.#parts;
+    const deadline = AbortSignal.timeout(CHECK_MS);
+    try {
+      const permit = await this.#checks.acquire("", deadline);
+      return await unlessAborted(archive.stored.check(hash, lifetime, true).finally(permit.release), deadline);
+    } catch (error) {
+      if (deadline.aborted) return undefined;
+      throw error;
+    }
   }
 
   /**
@@ -224,6 +255,8 @@ export class CopyKeeping {
     const outcome = await this.#audits.ask(peer, file, signal);
     if (outcome === "absent") return false;
     if (outcome !== "passed") throw new Error(AUDIT_FAILURES[outcome]);
+    const evidence = (await this.#parts.evidence().of(file.collection, [file.hash])).get(file.hash);
+    if (evidence?.unreliable.has(peer)) throw new Error("it has failed audits, or does not verify its copies");
     const call = { method: "POST", path: `/blob/${file.hash}/retain`, body: { until_days: RETAIN.days } } as const;
     const waiting = AbortSignal.any([signal, AbortSignal.timeout(CALL_MS)]);
     const { status, body } = await calls.json(peer, call, { maxBytes: RETAIN.responseBytes, signal: waiting });
@@ -233,7 +266,9 @@ export class CopyKeeping {
     if (key === undefined || !isPromised(body, expected, key)) {
       throw new Error("its promise has an invalid signature, or the clocks differ by days");
     }
-    return true;
+    // An audit is only a sample, unless the file is smaller than its range.
+    if (file.size <= AUDIT.rangeBytes || body.verified === true || evidence?.verified.has(peer)) return true;
+    throw new Error("its copy is not verified: see the copy map");
   }
 }
 
@@ -241,5 +276,6 @@ const AUDIT_FAILURES: Readonly<Record<Exclude<AuditOutcome, "passed" | "absent">
   wrong: "its copy differs",
   late: "it did not respond in time",
   offline: "it cannot be reached",
+  refused: "it does not let this archive read the file",
   unclear: "it could not prove that it has it",
 };

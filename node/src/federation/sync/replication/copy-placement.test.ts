@@ -1,6 +1,8 @@
 /** When a file that was left to other nodes is fetched again. */
+
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { noEvidence } from "../../../../../test/testkit/no-evidence.ts";
 import { tempDir } from "../../../../../test/testkit/temp-dir.ts";
 import type { ReportedTarget } from "../report.ts";
 import { TargetFiles } from "../target/target-files.ts";
@@ -40,6 +42,7 @@ test.each<[how: string, ends: (peer: TargetFiles) => Promise<void>]>([
   const site = (nodeId: string) => ({ nodeId, freeBytes: 1, group: nodeId, answers: true, isTrusted: true });
   const placement = new CopyPlacement({
     store,
+    evidence: noEvidence,
     heldOf: async () => new Set(),
     monotonicMs: () => performance.now(),
     sites: { own: async () => site("c".repeat(64)), of: site },
@@ -72,6 +75,7 @@ test("a file stops standing by once it has enough copies, and its wait is not re
   const site = (nodeId: string, freeBytes = 1e15) => ({ nodeId, freeBytes, group: nodeId, isTrusted: true });
   const placement = new CopyPlacement({
     store,
+    evidence: noEvidence,
     heldOf: async () => new Set(),
     monotonicMs: () => performance.now(),
     sites: { own: async () => site("c".repeat(64), 1), of: site },

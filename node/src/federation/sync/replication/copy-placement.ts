@@ -1,10 +1,12 @@
 /** Collects the known copies of files and the candidate nodes, as input for the placement of replication policies. */
+
 import type { Logger } from "../../../platform/observability/logging.ts";
 import { background } from "../../../platform/scheduling/background.ts";
 import type { PlacedFilesOf } from "../policies/dry-runs.ts";
 import type { ReportedTarget } from "../report.ts";
 import type { DueItem } from "../wanted/calls.ts";
 import type { WantedStore } from "../wanted/store.ts";
+import type { CopyEvidence } from "./copy-evidence.ts";
 import type { PlaceFiles } from "./placed-files.ts";
 import { COPY, type CopyCounts, type OtherSite, type Placement, placementOf } from "./placement.ts";
 import { Presences } from "./presences.ts";
@@ -27,6 +29,7 @@ export interface CopyPlacementParts {
   readonly sites: CopySites;
   /** Audits have shown that a peer keeps its files. */
   readonly isVetted: (nodeId: string) => boolean;
+  readonly evidence: () => CopyEvidence;
   readonly store: Pick<WantedStore, "call">;
   /** Filters the hashes to the files that this node holds. */
   readonly heldOf: (collection: string, hashes: readonly string[]) => Promise<ReadonlySet<string>>;
@@ -51,6 +54,7 @@ export class CopyPlacement {
   #notifiedMs = Number.NEGATIVE_INFINITY;
   /** The targets at the last check, used to detect policy changes. */
   #seen: readonly ReportedTarget[] | undefined;
+  #evidenceRevision = 0;
   #mirrorHolders: ReadonlySet<string> = new Set();
   /** When the current targets were planned. */
   #followed: { readonly targets: readonly ReportedTarget[]; readonly sinceMs: number } | undefined;
@@ -89,7 +93,7 @@ export class CopyPlacement {
     }
   }
 
-  /** When a peer appears or disappears, files placed on other nodes are re-evaluated. */
+  /** When a peer appears or disappears, or a copy becomes unreliable, files placed on other nodes are re-evaluated. */
   #watch(): void {
     const { sites, targets, store, wake, changed, monotonicMs, logger } = this.#parts;
     const counting = targets().filter(({ planned }) => planned.policy.replication !== undefined);
@@ -98,7 +102,10 @@ export class CopyPlacement {
     const nowMs = monotonicMs();
     const policiesChanged = targets() !== this.#seen;
     const hasLostHolder = this.#hasLostHolder(counting);
-    const isChanged = this.#presences.observe(seen) || hasLostHolder;
+    const revision = this.#parts.evidence().revision();
+    const hasNewEvidence = seen.length > 0 && revision !== this.#evidenceRevision;
+    this.#evidenceRevision = revision;
+    const isChanged = this.#presences.observe(seen) || hasLostHolder || hasNewEvidence;
     if (isChanged || (seen.length > 0 && (policiesChanged || nowMs - this.#notifiedMs >= NOTIFY_MS))) {
       this.#notifiedMs = nowMs;
       this.#seen = targets();
@@ -146,6 +153,7 @@ export class CopyPlacement {
     );
     const holders = Map.groupBy(copies, ({ hash }) => hash);
     const held = await this.#parts.heldOf(collection, hashes);
+    const evidence = await this.#parts.evidence().of(collection, hashes);
     return items.map(({ hash, reason, dueMs }): Placement => {
       // It came by another way. The attempt to fetch it counts it as held.
       if (held.has(hash)) return COPY;
@@ -153,7 +161,11 @@ export class CopyPlacement {
       const having = new Set([...(holders.get(hash) ?? []).map(({ peer }) => peer), ...(freed.get(hash) ?? [])]);
       // The due time is reset to 0 when another peer gets the file, which restarts the wait.
       const hasStoodBy = reason === "standing-by" && dueMs > 0;
-      return placementOf({ hash, self, others, holders: having, hasStoodBy, isFreed: freed.has(hash) }, counts);
+      const unreliable = evidence.get(hash)?.unreliable;
+      return placementOf(
+        { hash, self, others, holders: having, unreliable, hasStoodBy, isFreed: freed.has(hash) },
+        counts,
+      );
     });
   }
 

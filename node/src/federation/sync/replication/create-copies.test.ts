@@ -1,6 +1,8 @@
 /** The checks before a node releases a copy, and the files it offers to peers, which are simulated in-process. */
+
 import { createHash, generateKeyPairSync } from "node:crypto";
 import { afterEach, expect, test } from "vitest";
+import { noEvidence } from "../../../../../test/testkit/no-evidence.ts";
 import { tempDir } from "../../../../../test/testkit/temp-dir.ts";
 import type { NewEdit } from "../../../archive/edits/edits.ts";
 import { type AuditChallenge, auditDigest } from "../../../protocol/audit.ts";
@@ -67,6 +69,7 @@ async function node({
   };
   const parts = {
     config: { dataDir: dir.path },
+    evidence: noEvidence,
     mirrorOf: () => undefined,
     collections: () => [{ name: "default" }, { name: "diary" }],
     archive,

@@ -17,7 +17,8 @@ import { CopyKeeping, type CopyKeepingParts } from "./copy-keeping.ts";
 import { CopyPlacement, type CopySites } from "./copy-placement.ts";
 import { markExcessCopies, SpareCopies } from "./spare-copies.ts";
 
-export interface CopiesParts extends Pick<CopyKeepingParts, "archive" | "calls" | "signer" | "serviceKeyOf"> {
+export interface CopiesParts
+  extends Pick<CopyKeepingParts, "archive" | "calls" | "signer" | "serviceKeyOf" | "evidence"> {
   readonly config: NodeConfig;
   readonly sites: CopySites;
   readonly lists: Pick<PeerLists, "pages">;
@@ -111,6 +112,7 @@ export function createCopies(parts: CopiesParts, copying: () => Copying): Copies
     logger,
     targets,
     heldOf: (collection, hashes) => parts.archive.holdings.heldOf(collection, hashes, parts.lifetime),
+    evidence: parts.evidence,
     isVetted: (peer) => auditResults.isVetted(peer),
     wake: () => copying().wake(),
     changed: () => spare.check(),

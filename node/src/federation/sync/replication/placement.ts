@@ -33,6 +33,8 @@ export interface FileSites {
   readonly others: readonly OtherSite[];
   /** Node ids of those that have it. */
   readonly holders: ReadonlySet<string>;
+  /** Their copies do not count, and they are not expected to make one. */
+  readonly unreliable?: ReadonlySet<string> | undefined;
   /** This node has already waited for others to copy the file. */
   readonly hasStoodBy: boolean;
   /** This node had a copy and freed it. */
@@ -42,7 +44,7 @@ export interface FileSites {
 export type Placement =
   /**
    * `copies`: how many nodes can serve the file now. `isSpare`: the count will exceed `maxCopies` when offline nodes
-   * return.
+   * return, or unreliable copies are repaired.
    */
   | { readonly kind: "copy"; readonly copies: number; readonly isSpare: boolean }
   /** Other nodes rank higher. This node copies the file if they have not done so after `waitMs`. */
@@ -63,9 +65,10 @@ export const GRACE_MS = 6 * 3_600_000;
 export const LATE_MS = GRACE_MS / 2;
 
 export function placementOf(
-  { hash, self, others, holders, hasStoodBy, isFreed = false }: FileSites,
+  { hash, self, others: all, holders, unreliable, hasStoodBy, isFreed = false }: FileSites,
   counts: CopyCounts,
 ): Placement {
+  const others = all.filter(({ nodeId }) => unreliable?.has(nodeId) !== true);
   const held = others.filter(({ nodeId, presence }) => holders.has(nodeId) && presence !== "gone");
   const safe = held.filter(({ isTrusted }) => isTrusted);
   // The copy was freed to make space. The peers that promised to keep the file get time to come back.
@@ -83,7 +86,9 @@ export function placementOf(
   const order = orderOf<Site>(hash, [self, ...able], { taken: counted, spread });
   const late = order.indexOf(self) - missing + 1;
   if (late <= 0 || (isShort && hasStoodBy)) {
-    return { kind: "copy", copies: held.filter(isHere).length, isSpare: held.length + missing > counts.maxCopies };
+    const repairable = all.filter(({ nodeId }) => holders.has(nodeId) && unreliable?.has(nodeId)).length;
+    const isSpare = held.length + repairable + missing > counts.maxCopies;
+    return { kind: "copy", copies: held.filter(isHere).length, isSpare };
   }
   return isShort ? { kind: "stand-by", waitMs: late * GRACE_MS } : { kind: "elsewhere" };
 }

@@ -19,6 +19,11 @@ export const COPY_COMMANDS = {
     operands: ["COLLECTION"],
     options: { ...DATA, "--detach": "Return once the holders have been asked.", ...JSON_OUTPUT },
   },
+  "copies fetch": {
+    description: "Adds a file that only other holders have to a collection. `copies --at-risk` lists the hashes.",
+    operands: ["COLLECTION", "HASH"],
+    options: DATA,
+  },
   "copies report": {
     description: "Writes a dated, signed report about the copies of a collection.",
     operands: ["COLLECTION"],

@@ -4,10 +4,10 @@ import Type from "typebox";
 import { languageOf } from "../../requests/language.ts";
 import { requestSignal } from "../../requests/request-signal.ts";
 import { csvStart } from "../../responses/csv.ts";
-import { CollectionName, ProblemReplies, textReply } from "../../responses/schemas.ts";
+import { CollectionName, Hash, ProblemReplies, textReply } from "../../responses/schemas.ts";
 import { sendStream } from "../../responses/stream-reply.ts";
 import type { FeatureOptions } from "../options.ts";
-import { found, OVERSIGHT, overseenSummaries, startVerification } from "./oversight.ts";
+import { fetchFile, found, OVERSIGHT, overseenSummaries, startVerification } from "./oversight.ts";
 import { reportFileName, signedReport } from "./report.ts";
 import { CopiesSchema, Cursor, FilesSchema, ReceiptSchema, SummarySchema } from "./schemas.ts";
 
@@ -28,6 +28,17 @@ const ReportQuery = Type.Object(
   { format: Type.Enum(["html", "csv"], { default: "html" }) },
   { additionalProperties: false },
 );
+
+const FETCH = {
+  config: { role: "administrator", in: "params.collection", runsOn: "primary" },
+  schema: {
+    security: SHARED.security,
+    params: Type.Object({ collection: CollectionName, hash: Hash }),
+    summary: "Fetch a file that only other holders have",
+    description: "Adds a file of the copy map to the collection. Responds with 404 if no holder delivers it.",
+    response: { 204: Type.Null({ description: "The collection has the file" }), ...ProblemReplies },
+  },
+} as const;
 
 /** The types of services are read-only, and those of schemas are not. */
 const asReply = <T>(value: T): Writable<T> => value as Writable<T>;
@@ -78,6 +89,11 @@ export const copyRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app,
   app.post(`${PATH}/verification`, { config, schema: verification }, async (request, reply) =>
     reply.code(202).send(asReply(await startVerification(options, request, request.params.collection))),
   );
+
+  app.post(`${PATH}/files/:hash/fetch`, FETCH, async (request, reply) => {
+    await fetchFile(options, request, request.params);
+    return reply.code(204).send(null);
+  });
 
   const report = {
     ...SHARED,

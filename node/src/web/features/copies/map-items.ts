@@ -189,7 +189,13 @@ function auditCell({ audits, isSelf }: CopyHolder, language: Language): Html {
   return html`${t.files(audits.confirmed.files)}${note(t.holders.last(FORMATS[language].dateTime(audits.lastAuditAt)))}${note(failed, "attention")}`;
 }
 
-export function fileTable({ holders }: CopyMap, files: readonly FileCopies[], language: Language): Html {
+/** @param actionsOf - what is shown below the name of a file */
+export function fileTable(
+  { holders }: CopyMap,
+  files: readonly FileCopies[],
+  language: Language,
+  actionsOf?: (file: FileCopies) => Part,
+): Html {
   const t = COPY_TEXTS[language].atRisk;
   const { number, size } = FORMATS[language];
   const names = new Map(holders.map(({ nodeId, name }) => [nodeId, name]));
@@ -198,12 +204,15 @@ export function fileTable({ holders }: CopyMap, files: readonly FileCopies[], la
       ids.map((id) => html`<bdi>${names.get(id) ?? id.slice(0, 8)}</bdi>`),
       ", ",
     );
-  const rows = files.map(({ filename, hash, verifiedBy, claimedBy, damagedAt, ...file }) => [
-    html`${filename}<span class="note hash">${hash}</span>`,
-    html`<span class="nowrap">${size(file.size)}</span>`,
-    number(verifiedBy.length),
-    html`${verifiedBy.length === 0 ? html`<b class="failed">${t.nobody}</b>` : named(verifiedBy)}
+  const rows = files.map((file) => {
+    const { filename, hash, verifiedBy, claimedBy, damagedAt } = file;
+    return [
+      html`${filename}<span class="note hash">${hash}</span>${actionsOf?.(file)}`,
+      html`<span class="nowrap">${size(file.size)}</span>`,
+      number(verifiedBy.length),
+      html`${verifiedBy.length === 0 ? html`<b class="failed">${t.nobody}</b>` : named(verifiedBy)}
 ${note(claimedBy.length === 0 ? undefined : t.claimedBy(named(claimedBy)))}${note(damagedAt.length === 0 ? undefined : t.damagedAt(named(damagedAt)), "attention")}`,
-  ]);
+    ];
+  });
   return stackedTable(t.heading, t.columns, rows);
 }

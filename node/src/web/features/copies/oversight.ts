@@ -1,8 +1,10 @@
 /** What the pages and the API of the copy map share. The map is for the administrators of a collection, also of a dark copy. */
+
 import type { FastifyRequest } from "fastify";
 import { authorOf } from "../../../archive/caller.ts";
 import type { CopySummary } from "../../../contract/copy-map.ts";
 import type { VerifyReceipt } from "../../../federation/copy-map/copy-map-service.ts";
+import { withoutIdleLimit } from "../../requests/idle-limit.ts";
 import { requestSignal } from "../../requests/request-signal.ts";
 import { HttpProblem } from "../../responses/problem.ts";
 import type { FeatureOptions } from "../options.ts";
@@ -33,6 +35,17 @@ export async function startVerification(
   const change = { action: "verify-copies", collection, subject: collection } as const;
   await options.changes.record(authorOf(options.callerOf(request)), change);
   return receipt;
+}
+
+export async function fetchFile(
+  options: Options,
+  request: FastifyRequest,
+  { collection, hash }: { readonly collection: string; readonly hash: string },
+): Promise<void> {
+  const fetch = () => options.copies.fetch(collection, hash.toLowerCase(), requestSignal(request));
+  const problem = await withoutIdleLimit(request, fetch);
+  if (problem !== undefined) throw new HttpProblem("blob-unknown", `cannot fetch the file: ${problem}`);
+  await options.changes.record(authorOf(options.callerOf(request)), { action: "upload", collection, subject: hash });
 }
 
 /** A collection can be deleted after its access was checked. */

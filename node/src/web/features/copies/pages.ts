@@ -2,6 +2,7 @@
 import {
   type CopyHolder,
   type CopySummary,
+  type FileCopies,
   type FileCopiesPage,
   isVerifying,
   type VerificationProgress,
@@ -109,7 +110,22 @@ function transferList({ transfers }: CollectionCopies, language: Language): Html
   return html`<section><h2>${t.heading}</h2><ul class="plain changes">${items}</ul></section>`;
 }
 
-function atRiskSection({ map, atRisk, isFirst }: CopiesPage, language: Language): Html | undefined {
+/** For a file that the owner lacks. */
+function fileActions({ map, formToken }: CopiesPage, file: FileCopies, language: Language): Html | undefined {
+  const t = COPY_TEXTS[language].atRisk;
+  const self = map.holders.find(({ isSelf }) => isSelf)?.nodeId ?? "";
+  const holders = [...file.verifiedBy, ...file.claimedBy];
+  if (map.summary.isMirror || holders.includes(self)) return undefined;
+  const fields = html`${formTokenField(formToken)}<input type="hidden" name="collection" value="${map.summary.collection}"><input type="hidden" name="hash" value="${file.hash}">`;
+  const fetch = html`<form class="fields" method="post" action="/copies-fetch">${fields}<p class="hint">${t.fetchHint}</p><button>${t.fetch}</button></form>`;
+  return html`<details class="absent-file"><summary>${t.absent}</summary>${holders.length > 0 ? fetch : undefined}
+<form class="fields" method="post" action="/withdraw">${fields}<label for="reason-${file.hash}">${t.reason}</label>
+<input id="reason-${file.hash}" name="reason" required maxlength="500"><p class="hint">${t.withdrawHint}</p>
+<button class="danger">${t.withdraw}</button></form></details>`;
+}
+
+function atRiskSection(page: CopiesPage, language: Language): Html | undefined {
+  const { map, atRisk, isFirst } = page;
   if (atRisk.files.length === 0 && isFirst) return undefined;
   const t = COPY_TEXTS[language].atRisk;
   const path = copiesPath(map.summary.collection);
@@ -117,5 +133,5 @@ function atRiskSection({ map, atRisk, isFirst }: CopiesPage, language: Language)
   const paging = html`<nav class="paging" aria-label="${t.paging}">
 ${isFirst ? undefined : html`<a href="${path}#at-risk">← ${t.first}</a>`}
 ${next === undefined ? undefined : html`<a rel="next" href="${path}&amp;after=${encodeURIComponent(next)}#at-risk">${t.next} →</a>`}</nav>`;
-  return html`<section><h2 id="at-risk">${t.heading}</h2>${fileTable(map, files, language)}${isFirst && next === undefined ? undefined : paging}</section>`;
+  return html`<section><h2 id="at-risk">${t.heading}</h2>${fileTable(map, files, language, (file) => fileActions(page, file, language))}${isFirst && next === undefined ? undefined : paging}</section>`;
 }

@@ -4,12 +4,12 @@ import type { FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
 import { formRoute, pageRoute } from "../../requests/page-routes.ts";
 import { requestSignal } from "../../requests/request-signal.ts";
-import { CollectionName } from "../../responses/schemas.ts";
+import { CollectionName, Hash } from "../../responses/schemas.ts";
 import { sendPage } from "../../responses/send-page.ts";
 import { copiesPath } from "../../ui/paths.ts";
 import type { FeatureOptions } from "../options.ts";
 import { COPY_TEXTS, worstFirst } from "./map-items.ts";
-import { found, OVERSIGHT, overseenSummaries, startVerification } from "./oversight.ts";
+import { fetchFile, found, OVERSIGHT, overseenSummaries, startVerification } from "./oversight.ts";
 import { overviewPage } from "./overview-page.ts";
 import { copiesPage } from "./pages.ts";
 import { Cursor } from "./schemas.ts";
@@ -48,6 +48,15 @@ export const copyPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (
     const atRisk = found(await copies.files(collection, query, requestSignal(request)));
     const shown = { map, atRisk, isFirst: after === undefined, skipped, formToken: request.formToken };
     return sendPage(reply, (language) => copiesPage(shown, language));
+  });
+
+  const fetchForm = formRoute(
+    { role: "administrator", in: "body.collection", runsOn: "primary" },
+    { body: Type.Object({ collection: CollectionName, hash: Hash }) },
+  );
+  app.post("/copies-fetch", fetchForm, async (request, reply) => {
+    await fetchFile(options, request, request.body);
+    return reply.redirect(`${copiesPath(request.body.collection)}#at-risk`, 303);
   });
 
   const form = formRoute(

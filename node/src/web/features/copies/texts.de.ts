@@ -40,7 +40,7 @@ export const de: typeof en = {
       html`Legen Sie in den <a href="${settings}">Einstellungen</a> eine Mindestzahl fest, um bei zu wenigen Kopien gewarnt zu werden.`,
     Unverified: "Archive mit einer älteren Version melden keine Prüfungen. Bitten Sie sie um ein Update.",
     TooFew:
-      "Das ist normal, solange noch kopiert wird. Sehen Sie sonst die Archive und die gefährdeten Dateien durch. Dateien mit zurückgezogenen Seiten kopieren nur Verwahrer.",
+      "Das ist normal, solange noch kopiert wird. Sehen Sie sonst die Archive und die gefährdeten Dateien durch. Dateien mit verborgenen Seiten kopieren nur Verwahrer.",
     Unattainable: "Bitten Sie ein weiteres Archiv, die Sammlung zu spiegeln, oder senken Sie die Mindestzahl.",
     ofMirror: "Der Eigentümer legt die Zahl der Kopien fest. Er kennt möglicherweise weitere Archive mit Kopien.",
   },
@@ -84,6 +84,7 @@ export const de: typeof en = {
       unproven: "Besteht Stichproben nicht",
       unreachable: "Nicht erreichbar",
       refused: "Nicht mehr gemeldet",
+      unadmitted: "Nicht zugelassen",
       untrusted: "Kein Vertrauen",
     },
     none: "Keine",
@@ -112,6 +113,13 @@ export const de: typeof en = {
   atRisk: {
     heading: "Gefährdete Dateien",
     columns: ["Datei", "Größe", "Kopien", "Geprüft bei"],
+    absent: "Diesem Archiv fehlt die Datei",
+    fetch: "Datei holen",
+    fetchHint: "Ihr Inhalt wird Teil der Sammlung, wie beim Hochladen.",
+    reason: "Grund für das Zurückziehen",
+    withdraw: "Datei zurückziehen",
+    withdrawHint:
+      "Die Datei verlässt die Sammlung und diese Übersicht. Spiegel verbergen ihre Kopien und können sie löschen.",
     nobody: "Kein Archiv",
     claimedBy: (names) => html`nicht gezählt: ${names}`,
     damagedAt: (names) => html`fehlend oder beschädigt: ${names}`,

@@ -130,11 +130,13 @@ interface HeldFile {
   readonly blob: BlobInfo;
 }
 
-async function readableBlob(
+export type BlobAccess = Pick<SyncRoutesOptions, "access" | "holdings" | "withdrawnPages">;
+
+export async function readableBlob(
   request: FastifyRequest,
   hash: string,
   caller: Caller,
-  options: SyncRoutesOptions,
+  options: BlobAccess,
 ): Promise<HeldFile> {
   return (await downloadableBlob(request, hash, caller, options)) ?? refuseBlob(request, hash, caller, options);
 }
@@ -143,7 +145,7 @@ async function downloadableBlob(
   request: FastifyRequest,
   hash: string,
   caller: Caller,
-  options: SyncRoutesOptions,
+  options: BlobAccess,
 ): Promise<HeldFile | undefined> {
   const signal = requestSignal(request);
   for (const held of await heldBlobs(request, hash, caller, options)) {
@@ -175,12 +177,7 @@ async function heldBlobs(
  * A file that the caller may not read gets the same response as one that does not exist. The exception is a peer that
  * may copy the collection: it finds the file in the list, and would otherwise report it as lost.
  */
-async function refuseBlob(
-  request: FastifyRequest,
-  hash: string,
-  caller: Caller,
-  options: SyncRoutesOptions,
-): Promise<never> {
+async function refuseBlob(request: FastifyRequest, hash: string, caller: Caller, options: BlobAccess): Promise<never> {
   if (caller.kind === "peer" && (await heldBlob(request, hash, caller, options)) !== undefined) {
     // Not `content-restricted`: after a 401, the peer would repeat the handshake.
     throw new HttpProblem("role-too-low", "this file is restricted: downloading it needs the role contributor");

@@ -22,7 +22,7 @@ import { requestSignal } from "../../requests/request-signal.ts";
 import { strictBody } from "../../requests/strict-body.ts";
 import { HttpProblem } from "../../responses/problem.ts";
 import { Hash, ProblemReplies } from "../../responses/schemas.ts";
-import { heldBlob } from "./blob.ts";
+import { type BlobAccess, heldBlob, readableBlob } from "./blob.ts";
 import { requireStore, type SyncRoutesOptions } from "./sync-options.ts";
 
 export interface CopiesService {
@@ -32,8 +32,7 @@ export interface CopiesService {
   retain(hash: string, peer: string, days: number): Promise<SignedReceipt | undefined>;
 }
 
-export interface CopiesRoutesOptions
-  extends Pick<SyncRoutesOptions, "access" | "callerOf" | "contents" | "holdings" | "hasStore"> {
+export interface CopiesRoutesOptions extends BlobAccess, Pick<SyncRoutesOptions, "callerOf" | "contents" | "hasStore"> {
   readonly keeping: CopiesService;
   /** Monotonic clock. */
   readonly monotonicMs: () => number;
@@ -69,7 +68,8 @@ export const copiesRoutes: FastifyPluginAsyncTypebox<CopiesRoutesOptions> = asyn
       const caller = asPeer(options.callerOf(request));
       checkRate(audits, caller.isTrusted ? caller.nodeId : UNTRUSTED);
       const { hash, ranges } = request.body;
-      const { collection, blob } = (await heldBlob(request, hash, caller, options)) ?? notHeld();
+      // The digests of short ranges reveal their bytes.
+      const { collection, blob } = await readableBlob(request, hash, caller, options);
       if (ranges.some(({ offset, length }) => offset + length > blob.size)) {
         throw new HttpProblem("range-invalid", `the file has ${blob.size} bytes`);
       }

@@ -1,0 +1,43 @@
+/** When the next audits of one holder of one collection are due. Times are monotonic. */
+import { DAY_MS } from "../../contract/time-units.ts";
+
+const FIRST_MS = 10 * 60_000;
+const HOUR_MS = 3_600_000;
+/** Most holders repair a file within seconds. But each wrong response makes this archive read its whole copy. */
+const AFTER_FAILURE = { firstMs: 5_000, factor: 4 } as const;
+
+export class AuditSchedule {
+  #dueMs: number;
+  /** Rounds that began with a failure. They are forgotten after a day without one. */
+  #retries = 0;
+  #failedMs: number | undefined;
+
+  constructor(nowMs: number) {
+    this.#dueMs = nowMs + FIRST_MS;
+  }
+
+  /** A holder that verifies is about to report its damaged files itself, but cannot avoid audits by never finishing. */
+  isDue(nowMs: number, isVerifying: boolean): boolean {
+    return nowMs >= this.#dueMs + (isVerifying ? DAY_MS : 0);
+  }
+
+  request(nowMs: number): void {
+    this.#dueMs = Math.min(this.#dueMs, nowMs);
+  }
+
+  begin(nowMs: number): void {
+    this.#dueMs = nowMs + DAY_MS;
+    const isRetry = this.#failedMs !== undefined && nowMs - this.#failedMs < DAY_MS;
+    this.#retries = isRetry ? this.#retries + 1 : 0;
+  }
+
+  /** A file has failed an audit, here or at another holder. */
+  failed(nowMs: number): void {
+    this.#failedMs = nowMs;
+    this.request(nowMs + Math.min(HOUR_MS, AFTER_FAILURE.firstMs * AFTER_FAILURE.factor ** this.#retries));
+  }
+
+  unanswered(nowMs: number): void {
+    this.request(nowMs + HOUR_MS);
+  }
+}

@@ -1,0 +1,104 @@
+/** What two real archives accept as evidence of a copy, and how the alarms of the copy map end. */
+import { randomBytes } from "node:crypto";
+import { writeFile } from "node:fs/promises";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { blobPath, dataFiles } from "../../../node/src/platform/config/data-files.ts";
+import { DeclaredCampaign, holdPage, startSites } from "../../testkit/campaign-archives.ts";
+import { MirrorArchive } from "../../testkit/mirror-archives.ts";
+import { sampleFile } from "../../testkit/uploads.ts";
+import { startWebsite } from "../../testkit/website.ts";
+
+const cleanUp = new AsyncDisposableStack();
+let owner: MirrorArchive;
+let partner: MirrorArchive;
+
+beforeAll(async () => {
+  ({ owner, partner } = await MirrorArchive.startAll(cleanUp, "owner", "partner"));
+});
+afterAll(() => cleanUp.disposeAsync());
+
+function untilMap(collection: string, members: object): Promise<boolean> {
+  return owner.until(`the copy map ${JSON.stringify(members)}`, async () => {
+    const map = await owner.place.ask("copies-show", { collection });
+    expect(map, JSON.stringify(map)).toMatchObject(members);
+    return true;
+  });
+}
+
+test("a copy with unnoticed damage frees no other, and is replaced", async () => {
+  const large = (name: string) => sampleFile({ name, pages: 1, padding: randomBytes(3 * 1024 ** 2) });
+  const [rotten, scratched] = [large("rotten"), large("scratched")];
+  await owner.declare({ name: "news", copies: { minCopies: 1 } });
+  await owner.upload("news", rotten, scratched);
+  await partner.addMirror("news", owner);
+  await untilMap("news", { summary: { fewestCopies: 2 } });
+  await partner.place.end();
+  const pathOf = (hash: string) => blobPath(dataFiles(partner.place.dataDir).blobs, hash);
+  await writeFile(pathOf(rotten.sha256), Buffer.alloc(rotten.bytes.length));
+  // The ranges of an audit miss this byte.
+  await writeFile(pathOf(scratched.sha256), scratched.bytes.with(0, 0));
+  await partner.start();
+  await partner.until("the owner's list", async () => {
+    return (await partner.place.ask("copies-show", { collection: "news" })).summary.fewestCopies === 2;
+  });
+
+  const free = (hash: string) => owner.place.command("free", hash, "--collection", "news");
+  await expect(free(rotten.sha256)).rejects.toThrow("its copy differs");
+  await expect(free(scratched.sha256)).rejects.toThrow("it does not promise");
+  for (const file of [rotten, scratched]) await partner.until("the repair", () => partner.stores(file));
+  await untilMap("news", { summary: { fewestCopies: 2 }, holders: [{}, { audits: { failedFiles: 0 } }] });
+  await free(rotten.sha256);
+  expect(await owner.stores(rotten)).toBe(false);
+});
+
+test("a remote file that has just been verified is read from its server again", async () => {
+  let bytes: Uint8Array = sampleFile({ name: "remote", pages: 1 }).bytes;
+  await using server = await startWebsite({
+    "/a.warc.gz": ({ headers }, response) => {
+      const [start = 0, end = 0] = headers.range?.match(/\d+/g)?.map(Number) ?? [];
+      response.writeHead(206, { etag: '"1"', "content-range": `bytes ${start}-${end}/${bytes.length}` });
+      response.end(bytes.subarray(start, end + 1));
+    },
+  });
+  await owner.declare({ name: "remote" });
+  const from = { urls: [`${server.url}/a.warc.gz`] };
+  await owner.configure({ sources: [{ name: "remote", collection: "remote", inPlace: true, from }] });
+  await untilMap("remote", { summary: { files: 1 } });
+  await owner.place.command("copies", "verify", "remote");
+  bytes = Buffer.alloc(bytes.length);
+  await owner.place.ask("copies-verify", { collection: "remote" });
+  await untilMap("remote", { holders: [{ verification: { state: "done", damagedFiles: 1 } }] });
+});
+
+test("the owner fetches or withdraws the files that a deleted campaign left behind", { tags: "linux" }, async () => {
+  await owner.declare({ name: "vote", copies: { minCopies: 2 } });
+  const sites = await startSites(cleanUp, 2);
+  const releases = sites.map((site) => holdPage(site, "/"));
+  const campaign = new DeclaredCampaign(owner);
+  const seeds = sites.map(({ seed }) => seed);
+  await campaign.declare({ collection: "vote", seeds, campaign: { invite: [partner.id], capacity: 0 } });
+  await campaign.join(partner, { capacity: 2 });
+  await partner.until("the requests", async () => sites.every(({ asked }) => asked.includes("/")));
+  await owner.place.end();
+  for (const [at, release] of releases.entries()) {
+    release();
+    await campaign.until([partner], { stored: at + 1 });
+  }
+  await owner.configure({ crawls: [] });
+  await owner.start();
+  await untilMap("vote", { summary: { state: "TooFew", filesAtRisk: 2 } });
+
+  const { files } = await owner.place.ask("copies-at-risk", { collection: "vote" });
+  const [wanted = "", unwanted = ""] = files.map(({ hash }) => hash);
+  const [user, page] = [await owner.user(), "/copies?collection=vote"];
+  expect((await user.get(page)).text).toContain("This archive lacks the file");
+  expect(await user.send(page, "/copies-fetch", { collection: "vote", hash: wanted })).toBe(303);
+  expect(await user.send(page, "/withdraw", { collection: "vote", hash: unwanted, reason: "partial" })).toBe(303);
+  await untilMap("vote", { summary: { state: "Enough", files: 1 } });
+
+  const unknown = "0".repeat(64);
+  expect((await owner.api.send("POST", `/api/v1/collections/vote/copies/files/${wanted}/fetch`)).status).toBe(204);
+  expect((await owner.api.withdraw(unknown, "vote")).status).toBe(404);
+  await expect(owner.place.command("copies", "fetch", "vote", unknown)).rejects.toThrow("no holder lists it");
+  await expect(partner.place.command("copies", "fetch", "rescue", wanted)).rejects.toThrow("does not own");
+});
