@@ -14,6 +14,7 @@ import type {
 } from "../../archive/services/missing-resources.ts";
 import type { PageWithdrawalService } from "../../archive/services/withdrawal-service.ts";
 import { storageErrorOf } from "../../archive/storage/errors.ts";
+import { ownWithdrawals } from "../../archive/withdrawals/withheld.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { CrawlConfig } from "../../contract/settings/crawls.ts";
@@ -66,7 +67,7 @@ export interface MissingFetchesParts {
   readonly config: NodeConfig;
   readonly collections: () => readonly CollectionConfig[];
   readonly missingResources: MissingResourceService;
-  readonly withdrawnPages: Pick<PageWithdrawalService, "hidden">;
+  readonly withdrawnPages: Pick<PageWithdrawalService, "hidden" | "hiddenIn">;
   /** Opens the nearest capture that a trusted peer has. */
   readonly ofTrustedPeers: (
     audience: Audience,
@@ -265,7 +266,8 @@ class Fetching {
   #hiddenBy(url: string): string | undefined {
     const urlkey = surt(url);
     if (ruleSetOf(this.#task.collection, new Date()).excludesAlways(urlkey)) return "the collection excludes it";
-    const isWithdrawn = this.#parts.withdrawnPages.hidden.some((pages) => pages.hides(urlkey, undefined));
+    const { collections, withdrawnPages } = this.#parts;
+    const isWithdrawn = ownWithdrawals(collections(), withdrawnPages).some((pages) => pages.hides(urlkey, undefined));
     return isWithdrawn ? "it was withdrawn from this archive" : undefined;
   }
 
