@@ -200,6 +200,7 @@ export class Federation {
       resetBackoff: () => {},
       isConnected: (nodeId) => connected.has(nodeId),
       rttMs: () => undefined,
+      withoutSession: async () => undefined,
     };
   }
 

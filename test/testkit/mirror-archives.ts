@@ -1,7 +1,9 @@
 /** Real nodes that trust each other and mirror collections. Each has a configuration file that can change. */
-import { rename, writeFile } from "node:fs/promises";
+
+import { cp, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect } from "vitest";
+import type { CollectionHolder } from "../../node/src/contract/collection-holders.ts";
 import type { MirrorStatus, PendingConsent } from "../../node/src/contract/mirror-status.ts";
 import type { CollectionConfig } from "../../node/src/contract/settings/collections.ts";
 import type { MirrorSetting } from "../../node/src/contract/settings/mirrors.ts";
@@ -17,10 +19,10 @@ const SOON = { deadlineMs: 120_000 };
 
 type Declared = Pick<CollectionConfig, "name"> & Partial<CollectionConfig>;
 
-type Named<N extends string> = N | { readonly killable: N };
+type Named<N extends string> = N | { readonly killable: N; readonly program: string | undefined };
 
 /** In place of a name: the archive runs in a process of its own instead of the test's. */
-export const killable = <N extends string>(name: N): Named<N> => ({ killable: name });
+export const killable = <N extends string>(name: N, program?: string): Named<N> => ({ killable: name, program });
 
 const nameOf = (named: Named<string>): string => (typeof named === "string" ? named : named.killable);
 
@@ -33,14 +35,15 @@ export class MirrorArchive implements AsyncDisposable {
   #running: { readonly api: NodeArchive; user?: Promise<LoggedIn> } | undefined;
   #id = "";
 
-  private constructor(folder: TempDir, port: number, args: readonly string[], isKillable: boolean) {
+  private constructor(folder: TempDir, port: number, args: readonly string[], named: Named<string>) {
     this.#folder = folder;
     this.place = new SyncNode(
       join(folder.path, "data"),
       port,
       ["--config", join(folder.path, "config.json"), ...args],
-      isKillable ? {} : undefined,
+      typeof named === "string" ? undefined : {},
     );
+    if (typeof named !== "string") this.place.program = named.program;
   }
 
   /** Starts one archive for each name. They trust each other. */
@@ -60,9 +63,7 @@ export class MirrorArchive implements AsyncDisposable {
   ): Promise<Readonly<Record<N, MirrorArchive>>> {
     const archives: MirrorArchive[] = [];
     for (const name of names)
-      archives.push(
-        cleanUp.use(new MirrorArchive(await tempDir(nameOf(name)), await freePort(), args, typeof name !== "string")),
-      );
+      archives.push(cleanUp.use(new MirrorArchive(await tempDir(nameOf(name)), await freePort(), args, name)));
     await Promise.all(archives.map((archive) => archive.configure({}).then(() => archive.start())));
     for (const { place } of archives) {
       for (const other of archives) if (other.place !== place) await place.addPeer(other.place);
@@ -101,6 +102,33 @@ export class MirrorArchive implements AsyncDisposable {
   async kill(): Promise<void> {
     await this.#disconnect();
     await this.place.kill();
+  }
+
+  /** Copies the data folder during a restart. @returns a function that restarts the archive with that copy */
+  async snapshot(): Promise<() => Promise<void>> {
+    const { dataDir } = this.place;
+    const copy = join(this.#folder.path, "snapshot");
+    await this.restart(() => cp(dataDir, copy, { recursive: true, filter: (path) => !path.endsWith(".sock") }));
+    return () => this.restart(() => rm(dataDir, { recursive: true }).then(() => rename(copy, dataDir)));
+  }
+
+  async restart(whileStopped?: () => Promise<void>): Promise<void> {
+    await this.#disconnect();
+    await this.place.end();
+    await whileStopped?.();
+    await this.start();
+  }
+
+  /** Waits until the owner of a collection lists a holder with these members. */
+  async untilHolder(name: string, { id }: MirrorArchive, members: Partial<CollectionHolder>): Promise<void> {
+    await this.until(`a holder of ${name}`, async () => {
+      const { holders } = await this.place.ask("collection-holders", { name });
+      expect(
+        holders.find(({ nodeId }) => nodeId === id),
+        JSON.stringify(holders),
+      ).toMatchObject(members);
+      return true;
+    });
   }
 
   /** Sets members of the configuration file. It does not wait until they apply. */

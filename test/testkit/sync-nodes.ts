@@ -27,6 +27,8 @@ export async function stopNodes(): Promise<void> {
 /** A node that keeps its folder and port across restarts. */
 export class SyncNode {
   readonly dataDir: string;
+  /** Another `archive-node` for the next start of a node that has a process. */
+  program: string | undefined;
   readonly #port: number;
   readonly #args: readonly string[];
   readonly #env: Environment | undefined;
@@ -54,7 +56,8 @@ export class SyncNode {
   async start(): Promise<TestNode> {
     const options = { dataDir: this.dataDir, port: this.#port, metrics: true, args: this.#args };
     const env = this.#env;
-    if (env !== undefined) this.#process = await startArchiveNode({ ...options, env });
+    if (env !== undefined)
+      this.#process = await startArchiveNode({ ...options, env, ...(this.program && { program: this.program }) });
     this.#node = this.#process ?? (await startTestNode(options));
     return this.#node;
   }

@@ -3,9 +3,11 @@
  * and peers in the trust document may also read Federation collections. Everything else depends on the user's role.
  *
  * A mirror belongs to another archive. It shows what its owner shows to the public, whatever the caller's role here, and
- * nobody changes it. Custodians copy whole files, and read no more than other peers.
+ * nobody changes it. Custodians copy whole files, and read no more than other peers. Enforcers are trusted holders that
+ * apply the rules of a restricted collection. They copy the files without hidden captures.
  */
 
+import { isDeepStrictEqual } from "node:util";
 import { areAsStrict, hidesCaptures } from "../contract/collection-rules.ts";
 import type { FileOrigin } from "../contract/file-origin.ts";
 import { ALL_ARCHIVES, isViewOfArchives, PEER_ARCHIVES, WAYBACK } from "../contract/replay-path.ts";
@@ -89,19 +91,19 @@ export class AccessPolicy {
     return collection !== undefined && mayRead(caller, collection) && mayDownload(caller, collection);
   }
 
-  /** Whether the caller may list and copy the files: it may download them, or it is a custodian. */
+  /** Whether the caller may list and copy the files: it may download them, or it is a custodian or an enforcer. */
   isCopyable(caller: Caller, name: string): boolean {
     const collection = this.#collections.get(name);
     return collection !== undefined && mayCopy(caller, collection, this.#presentId);
   }
 
-  /** Whether the caller may hold a copy of the collection, even if this archive has only its index. */
+  /** Whether the caller may hold a copy of the collection, even if it gets no files from this archive. */
   isPossibleHolder(caller: Caller, name: string): boolean {
     const collection = this.#collections.get(name);
     return collection !== undefined && mayHold(caller, collection, this.#presentId);
   }
 
-  /** Whether the caller may also have the files that contain withdrawn pages. */
+  /** Whether the caller may also have the files that contain hidden captures. */
   isUnrestricted(caller: Caller, name: string): boolean {
     const collection = this.#collections.get(name);
     return (
@@ -284,6 +286,7 @@ export class AccessPolicy {
 /** Apart from who may read the collection. */
 function hidesMore(rules: CollectionConfig | undefined, before: CollectionConfig | undefined): boolean {
   if (rules === before) return false;
+  if (!isDeepStrictEqual(rules?.mirror?.layers, before?.mirror?.layers)) return true;
   return rules === undefined || before === undefined || !areAsStrict(before, { ...rules, access: "Public" });
 }
 
@@ -405,11 +408,23 @@ function isCustodian(caller: Caller, { custodians, mirror }: CollectionConfig, p
   return isAmong(caller, mirror === undefined ? custodians : [mirror.owner, ...mirror.custodians], presentId);
 }
 
+function isEnforcer(caller: Caller, collection: CollectionConfig, presentId: PresentId): boolean {
+  const { enforcers, holders = enforcers } = collection.mirror ?? collection;
+  const isListed = isAmong(caller, enforcers, presentId) && isAmong(caller, holders, presentId);
+  return isListed && isTrustedIn(caller, collection.mirror, presentId);
+}
+
 function mayCopy(caller: Caller, collection: CollectionConfig, presentId: PresentId): boolean {
-  return hasFiles(collection) && mayHold(caller, collection, presentId);
+  const getsSome = collection.access !== "Private" && isEnforcer(caller, collection, presentId);
+  return hasFiles(collection) && (getsSome || mayHoldAll(caller, collection, presentId));
 }
 
 function mayHold(caller: Caller, collection: CollectionConfig, presentId: PresentId): boolean {
+  return isEnforcer(caller, collection, presentId) || mayHoldAll(caller, collection, presentId);
+}
+
+/** Apart from the files with withdrawn pages. */
+function mayHoldAll(caller: Caller, collection: CollectionConfig, presentId: PresentId): boolean {
   if (isCustodian(caller, collection, presentId)) return true;
   if (caller.kind === "peer" && caller.policyCopy === "public" && collection.access !== "Public") return false;
   const isAdmitted = mayRead(caller, collection) || isFellowHolder(caller, collection, presentId);
@@ -426,5 +441,8 @@ function isFellowHolder(caller: Caller, { access, mirror }: CollectionConfig, pr
 function mayMirror(caller: Caller, collection: CollectionConfig, presentId: PresentId): boolean {
   const { holders } = collection.mirror ?? collection;
   const isListed = holders === undefined || isAmong(caller, holders, presentId);
-  return isCustodian(caller, collection, presentId) || (isListed && mayCopy(caller, collection, presentId));
+  return (
+    isCustodian(caller, collection, presentId) ||
+    (isListed && hasFiles(collection) && mayHold(caller, collection, presentId))
+  );
 }

@@ -53,7 +53,7 @@ export const MirrorStatusSchema = Type.Object({
    * - `Refused`: the owner does not offer the collection to this archive, or cannot be mirrored.
    * - `Closed`: the record has a rule that this version does not know, or the owner has deleted the collection.
    * - `Conflict`: the entry has no effect, because its name belongs to another collection.
-   * - `Removed`: the entry is gone. The files are kept under the last rules.
+   * - `Removed`: the entry is gone. The files are kept, and the owner's restrictions still apply.
    */
   state: Type.Enum(["Waiting", "Following", "OwnerUnreachable", "Refused", "Closed", "Conflict", "Removed"]),
   /** In English: what is wrong, and what to do. */
@@ -75,6 +75,8 @@ export const MirrorStatusSchema = Type.Object({
   /** The others, the owner first. */
   holders: Type.Array(MirrorHolderSchema),
   pending: Type.Array(PendingConsentSchema),
+  /** Changes that the holder has declined. It can still consent to them. */
+  declined: Type.Optional(Type.Array(PendingConsentSchema)),
   /** The local collection to which a take-over moved the files that the owner lacks. */
   ownFilesIn: Type.Optional(Type.String()),
 });

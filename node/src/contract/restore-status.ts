@@ -7,6 +7,8 @@ export interface RestoreStatus {
    */
   readonly state: "Reading" | "Blocked" | "Copying" | "Restored";
   readonly problem?: string;
+  /** It is private until its latest record is restored, or an administrator reopens it. */
+  readonly isClosed?: boolean;
   /** Those that are here. */
   readonly files: number;
   /** Those that the record lists. */

@@ -1,7 +1,9 @@
 /** Requests and responses by which mirrors learn of collections and follow their records. */
+
 import Type, { type Static } from "typebox";
 import { NodeIdSchema } from "../contract/documents.ts";
 import { NAME } from "../contract/settings/fields.ts";
+import { Sha256Hex } from "../contract/sha256.ts";
 import { FeedBlockSchema } from "./collection-feed.ts";
 import { RecordDescriptionSchema, SignedCollectionRecordSchema, SignedNoticeSchema } from "./collection-record.ts";
 
@@ -11,6 +13,8 @@ export const COLLECTION_RECORDS = {
   waitPath: "/mirrors/wait",
   changesPath: "/mirrors/changes",
   imagePath: "/mirrors/image",
+  noticePath: "/mirrors/notice",
+  noticeBytes: 64 * 1024,
   maxWaitSeconds: 25,
   maxOffers: 1_000,
   /** Of the text in an offer. */
@@ -45,17 +49,36 @@ export const OffersSchema = Type.Object({
 
 export const CollectionQuerySchema = Type.Object({ owner: NodeIdSchema, collection: Name });
 
+const kinds = (description: string) => Type.Optional(Type.String({ maxLength: 200, description }));
+
+/** What a holder with the feature `mirror-rules` tells the owner. By sending `follows` it promises to enforce the rules. */
+const HolderReportSchema = Type.Object({
+  follows: Type.Optional(
+    Type.String({ maxLength: 32, description: "`files`, `index`, or `rules` if it only keeps what it has" }),
+  ),
+  applied: Type.Optional(Type.Integer({ ...Count, description: "The version whose restrictions are in force" })),
+  closed: Type.Optional(Type.Integer({ ...Count, description: "The version of the notice that has closed its copy" })),
+  pending: kinds("The kinds of changes that wait for its consent, separated by commas"),
+  declined: kinds("The kinds of changes that it has declined"),
+});
+export type HolderReport = Static<typeof HolderReportSchema>;
+
+export const NoticeQuerySchema = Type.Object({ holder: NodeIdSchema, proof: Sha256Hex });
+export type NoticeQuery = Static<typeof NoticeQuerySchema>;
+
 export const RecordQuerySchema = Type.Object({
+  ...HolderReportSchema.properties,
   ...CollectionQuerySchema.properties,
   after: Type.Optional(Type.Integer({ ...Count, description: "The version that the caller has" })),
   id: Type.Optional(Type.String({ maxLength: 32, description: "The `id` of that record" })),
   local: Type.Optional(Type.String({ ...NAME, description: "The caller's name for the collection, if it mirrors it" })),
 });
-export type RecordQuery = Pick<Static<typeof RecordQuerySchema>, "owner" | "collection"> & {
-  readonly after?: number | undefined;
-  readonly id?: string | undefined;
-  readonly local?: string | undefined;
-};
+export type RecordQuery = Pick<Static<typeof RecordQuerySchema>, "owner" | "collection"> &
+  HolderReport & {
+    readonly after?: number | undefined;
+    readonly id?: string | undefined;
+    readonly local?: string | undefined;
+  };
 
 /** Changes whenever a record that the caller may have, or its right to one, has changed. */
 export const StateSchema = Type.Object({ state: Type.String({ maxLength: 64 }) });

@@ -90,6 +90,12 @@ const CollectionRecordSchema = Type.Object({
   custodians: NodeIds,
   /** The only archives that may hold it, besides the custodians. */
   holders: Type.Optional(NodeIds),
+  /** Trusted holders that enforce the rules, and stay admitted under any. They get no file with hidden captures. */
+  enforcers: Type.Optional(NodeIds),
+  /** Former holders that must close their copies, even if every other archive may hold the collection. */
+  closed: Type.Optional(NodeIds),
+  /** The version in which the rules or the withdrawals last changed, unless that is this one. */
+  rules_version: Type.Optional(Time),
   /** The trusted archives that campaigns of the owner invite to crawl for the collection. */
   contributors: Type.Optional(NodeIds),
   copies: Type.Optional(Type.Object({ min: Copies, target: Copies, max: Copies })),
@@ -112,6 +118,8 @@ export const SignedNoticeSchema = Type.Object({
     ...STATEMENT,
     /** `admissionTag` of each archive that may hold the collection. */
     admitted: Type.Array(Sha256Hex, { maxItems: 3 * MAX_HOLDERS }),
+    /** The tags of the only archives that it concerns. See `signClosure`. */
+    only: Type.Optional(Type.Array(Sha256Hex, { maxItems: MAX_HOLDERS })),
   }),
   sig: Signature,
 });
@@ -123,6 +131,8 @@ export const SignedCollectionRecordSchema = Type.Object({
   sig: Signature,
   /** Present unless every archive may hold the collection. */
   notice: Type.Optional(SignedNoticeSchema),
+  /** For the archives in `closed`. */
+  closure: Type.Optional(SignedNoticeSchema),
 });
 export type SignedCollectionRecord = Static<typeof SignedCollectionRecordSchema>;
 
@@ -167,7 +177,7 @@ export function recordSiteNotes({ sites = [] }: CollectionRecord, collection: st
   });
 }
 
-/** Whether only custodians may hold a collection with these rules. Their copies are dark. */
+/** Whether only custodians get every file of a collection with these rules. Their copies are dark. */
 export function needsCustody(rules: CollectionRules | undefined): boolean {
   return rules === undefined || rules.access === "Private" || hidesCaptures(rules);
 }
@@ -179,20 +189,35 @@ export function needsCustody(rules: CollectionRules | undefined): boolean {
  * @returns `undefined`: all
  */
 export function admittedBy(record: CollectionRecord): readonly string[] | undefined {
-  const { custodians, holders, mirrors } = record;
+  const { custodians, holders, mirrors, enforcers = [] } = record;
   const rules = recordRules(record);
-  if (needsCustody(rules)) return custodians;
+  if (needsCustody(rules)) return [...new Set([...custodians, ...enforcers])];
   if (rules?.access === "Public") return holders && [...new Set([...custodians, ...holders])];
-  const trusted = mirrors.map(({ node_id }) => node_id);
+  const trusted = [...mirrors.map(({ node_id }) => node_id), ...enforcers];
   return [...new Set([...custodians, ...trusted.filter((id) => holders?.includes(id) ?? true)])];
 }
+
+/** The archives that the owner trusts, and knows as holders. */
+export function knownHolders({ custodians, mirrors, enforcers = [] }: CollectionRecord): readonly string[] {
+  return [...new Set([...custodians, ...mirrors.map(({ node_id }) => node_id), ...enforcers])];
+}
+
+export const rulesVersionOf = (record: CollectionRecord): number => record.rules_version ?? record.version;
 
 /**
  * What a contributor learns if it may not hold the collection: the rules, but neither files nor withdrawals. It cannot
  * apply withdrawals that it does not know, so it shows nothing while there are any.
  */
 export function excerptOf(record: CollectionRecord, hasWithdrawals: boolean): CollectionRecord {
-  const { feed: _feed, image: _image, networks: _networks, sites: _sites, ...rest } = record;
+  const {
+    feed: _feed,
+    image: _image,
+    networks: _networks,
+    sites: _sites,
+    enforcers: _enforcers,
+    closed: _closed,
+    ...rest
+  } = record;
   const rules = hasWithdrawals ? { ...record.rules, access: "Private" } : record.rules;
   return { ...rest, rules, mirrors: [], excerpt: true };
 }
@@ -208,17 +233,59 @@ export function admissionTag({ version }: { readonly version: number }, nodeId: 
 
 export function signCollectionRecord(record: CollectionRecord, serviceKey: KeyObject): SignedCollectionRecord {
   const signed = { record, sig: signValue(domainOf(record), record, serviceKey) };
-  const admitted = admittedBy(record)?.map((nodeId) => admissionTag(record, nodeId));
-  if (admitted === undefined || record.excerpt === true) return signed;
-  const { owner, collection, version, delegation } = record;
-  const notice = { owner, collection, version, delegation, admitted: admitted.toSorted() };
-  return { ...signed, notice: { notice, sig: signValue(DOMAINS.collectionNotice, notice, serviceKey) } };
+  if (record.excerpt === true) return signed;
+  const admitted = admittedBy(record);
+  return {
+    ...signed,
+    ...(admitted && { notice: signNotice(record, { admitted }, serviceKey) }),
+    ...(record.closed && { closure: signClosure(record, record.closed, serviceKey) }),
+  };
+}
+
+/** A notice for certain archives. It admits the other holders, because nodes without `mirror-rules` ignore `only`. */
+export function signClosure(record: CollectionRecord, only: readonly string[], serviceKey: KeyObject): SignedNotice {
+  const admitted = knownHolders(record).filter((nodeId) => !only.includes(nodeId));
+  return signNotice(record, { admitted, only }, serviceKey);
+}
+
+function signNotice(
+  { owner, collection, version, delegation }: CollectionRecord,
+  { admitted, only }: { readonly admitted: readonly string[]; readonly only?: readonly string[] },
+  serviceKey: KeyObject,
+): SignedNotice {
+  const tagsOf = (nodeIds: readonly string[]) => nodeIds.map((nodeId) => admissionTag({ version }, nodeId)).toSorted();
+  const notice = {
+    owner,
+    collection,
+    version,
+    delegation,
+    admitted: tagsOf(admitted),
+    ...(only && { only: tagsOf(only) }),
+  };
+  return { notice, sig: signValue(DOMAINS.collectionNotice, notice, serviceKey) };
+}
+
+/** @param nodeIds - the present and former ids of one archive */
+export function closesCopyOf({ notice }: SignedNotice, nodeIds: readonly string[]): boolean {
+  const isAmong = (tags: readonly string[]) => nodeIds.some((nodeId) => tags.includes(admissionTag(notice, nodeId)));
+  return notice.only === undefined ? !isAmong(notice.admitted) : isAmong(notice.only);
+}
+
+/** Shows that a holder knows a collection, without naming it to a server that has not proved its key. */
+export function holderProof({ id }: Pick<CollectionRecord, "id">, holder: string): string {
+  return hash("sha256", `${id} ${holder}`);
 }
 
 /** @returns why the record is invalid; `undefined` if its owner has signed it */
-export function recordFlaw({ record, sig, notice }: SignedCollectionRecord, nowMs: number): string | undefined {
+export function recordFlaw(
+  { record, sig, notice, closure }: SignedCollectionRecord,
+  nowMs: number,
+): string | undefined {
   const flaw = ownerStatementFlaw(domainOf(record), record, sig, { nowMs, maxBytes: RECORD_BYTES });
-  if (flaw !== undefined) return flaw;
+  return flaw ?? attachedFlaw(record, notice, nowMs) ?? attachedFlaw(record, closure, nowMs);
+}
+
+function attachedFlaw(record: CollectionRecord, notice: SignedNotice | undefined, nowMs: number): string | undefined {
   if (notice === undefined) return undefined;
   const { owner, collection, version } = notice.notice;
   const isSame = owner === record.owner && collection === record.collection && version === record.version;

@@ -37,6 +37,8 @@ export const ASFP_VERSION = "1.0";
 export const ASFP_VERSIONS: readonly string[] = [ASFP_VERSION];
 /** The routes of `collection-messages.ts`. */
 export const MIRRORS_FEATURE = "mirrors";
+/** Holders enforce the rules of restricted collections, confirm them, and fetch notices without a session. */
+export const MIRROR_RULES_FEATURE = "mirror-rules";
 /** The routes of `campaign-messages.ts`, and those for the progress of campaigns. */
 export const CAMPAIGNS_FEATURE = "campaigns";
 export const ASFP_FEATURES: readonly string[] = [
@@ -56,6 +58,7 @@ export const ASFP_FEATURES: readonly string[] = [
   MIRRORS_FEATURE,
   CAMPAIGNS_FEATURE,
   FILE_INDEX.feature,
+  MIRROR_RULES_FEATURE,
 ];
 
 /** Whether a peer supports this node's major version. */

@@ -1,11 +1,15 @@
 /** Connects the parts that publish this archive's collections, serve records to peers, and restore them from mirrors. */
+
 import { AccessPolicy } from "../archive/access.ts";
 import type { ArchiveServices } from "../archive/archive.ts";
 import type { AuditLogService } from "../archive/edits/audit-log.ts";
 import { endsOf } from "../contract/moves.ts";
 import type { Peering } from "../federation/create-peering.ts";
 import type { NodeIdentity } from "../federation/identity/node-identity.ts";
+import { closureFor, noticeWithoutSession } from "../federation/mirrors/owner/closures.ts";
+import { Confirmations } from "../federation/mirrors/owner/confirmations.ts";
 import { signedExcerpt } from "../federation/mirrors/owner/excerpts.ts";
+import { Holders } from "../federation/mirrors/owner/holders.ts";
 import { Publisher, type PublisherParts } from "../federation/mirrors/owner/publisher.ts";
 import { contributorsOf } from "../federation/mirrors/owner/record-content.ts";
 import { RecordCalls } from "../federation/mirrors/records/record-calls.ts";
@@ -17,7 +21,8 @@ import type { Sync } from "../federation/sync/sync.ts";
 import type { LoadedConfig } from "../platform/config/config.ts";
 import type { NodeState } from "../platform/lifecycle/node-state.ts";
 import type { Logger } from "../platform/observability/logging.ts";
-import { MIRRORS_FEATURE } from "../protocol/limits.ts";
+import type { NoticeQuery } from "../protocol/collection-messages.ts";
+import { MIRROR_RULES_FEATURE, MIRRORS_FEATURE } from "../protocol/limits.ts";
 
 export interface PublishingParts extends Pick<RecoveryParts, "peerEditor" | "identify"> {
   readonly config: Pick<LoadedConfig["config"], "capabilities">;
@@ -38,28 +43,34 @@ export function createPublishing(parts: PublishingParts) {
   const isTrusted = (id: string) => peers.trust.isNamed(id);
   const failed = (error: unknown) => logger.warn({ err: error }, "cannot check which restored files are back");
   const returning = new ReturningFiles({ services, store, nodeId, isTrusted, changes, failed });
+  const confirmations = new Confirmations(services.edits, current);
+  const ofOwner = ownerPeers(parts, (id) => isTrusted(id) || returning.isAwaited(id));
+  const hasFeature = (id: string, name: string) => peers.table.get(id)?.signed?.record.features.includes(name) === true;
+  const canEnforce = (id: string) => hasFeature(id, MIRROR_RULES_FEATURE);
   const publisher = new Publisher({
     services,
     store,
     keys: identity.keys,
     // It must throw if it cannot tell: otherwise the mirrors would be asked to delete the only copies.
     leftToPeers: sync.keeping.freedAmong,
-    peers: ownerPeers(parts, (id) => isTrusted(id) || returning.isAwaited(id)),
+    peers: ofOwner,
+    everHeldBy: (collection) => [...confirmations.of(collection).keys()],
     report: state.note(),
   });
   const recovery = new Recovery({
     ...parts,
     publisher,
     returning,
+    canEnforce,
     isTrusted,
     calls: new RecordCalls(peers.links, store),
     withdraw: sync.keeping.withdraw,
     ownIds: () => [nodeId(), ...identity.keys().moves.map((move) => endsOf(move).old)],
     nameOf: peers.names.of,
     connected: () =>
-      peers.table.all().flatMap(({ nodeId: id, signed }) => {
-        return peers.links.isConnected(id) && signed?.record.features.includes(MIRRORS_FEATURE) === true ? id : [];
-      }),
+      peers.table
+        .all()
+        .flatMap(({ nodeId: id }) => (peers.links.isConnected(id) && hasFeature(id, MIRRORS_FEATURE) ? id : [])),
   });
   state.noteOnDemand(recovery.problem);
   const access = new AccessPolicy(services.collectionList.all, undefined, current);
@@ -69,17 +80,28 @@ export function createPublishing(parts: PublishingParts) {
     store,
     nodeId,
     current,
-    prepare: recovery.prepare,
+    prepare: async (caller, query, mayHave) => {
+      await recovery.prepare(caller, query, mayHave);
+      const record = store.own(query.collection);
+      const unnoted = (err: unknown) => logger.warn({ err, peer: caller.nodeId }, "cannot store what a holder reports");
+      if (record !== undefined) await confirmations.note(caller, query, record).catch(unnoted);
+    },
+    closureFor: (record, holder) => closureFor(identity.keys, record, holder),
     isInvited: (id, collection) => contributorsOf(services.settings, collection).map(current).includes(id),
     excerptOf: (held) => signedExcerpt({ store, keys: identity.keys }, held, state.draining),
   });
   store.onChange(server.wake);
   services.settings.onChange("collections", server.wake);
   peers.onTrustChange(publisher.wake);
-  const routes = { server, hasStore: parts.config.capabilities.includes("store"), draining: state.draining };
+  const { refresh } = recovery;
+  const hasAccess = (id: string) => peers.trust.isAdmitted(id);
+  const noticeFor = (query: NoticeQuery, signal: AbortSignal) =>
+    noticeWithoutSession({ store, keys: identity.keys, peers: ofOwner, hasAccess, refresh }, query, signal);
+  const holders = new Holders({ ...parts, confirmations, refresh, isTrusted, canEnforce, nameOf: peers.names.of });
+  const routes = { server, noticeFor, hasStore: parts.config.capabilities.includes("store"), draining: state.draining };
   const { settings, collectionList, nameConflictOf } = services;
-  const ownCollections = { settings, collectionList, nameConflictOf, recovery, isTrusted, changes };
-  return { ownCollections, returning, routes, recovery, components: [publisher, recovery] };
+  const ownCollections = { settings, collectionList, nameConflictOf, recovery, holders, isTrusted, changes };
+  return { ownCollections, returning, routes, recovery, holders, components: [publisher, recovery] };
 }
 
 export function ownerPeers(
@@ -95,6 +117,10 @@ export function ownerPeers(
   return {
     current: (id) => peers.successions.current(id),
     isTrusted: (id) => isTrusted(id) || mayBeVouched(id),
+    isBlocked: (id) => {
+      const admission = peers.trust.admits(id);
+      return admission.kind === "refused" && admission.reason === "revoked";
+    },
     addressesOf: (id) => {
       const { endpoint, tunnel_endpoint: tunnel } = peers.table.get(id)?.signed?.record ?? {};
       const configured = services.settings.get("peers", id)?.value.endpoints ?? [];

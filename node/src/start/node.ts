@@ -530,6 +530,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
         records: recordStore,
       }),
       recovery: publishing.recovery,
+      collectionHolders: publishing.holders,
       reviews: new Reviews(services.edits),
       invitations,
       mirrors: mirrors.service,

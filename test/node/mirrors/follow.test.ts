@@ -144,9 +144,8 @@ test("stricter rules apply at once; opening, custodians and fewer copies wait", 
   await owner.declare({ name: "rules", custodians: [holder.id], exclude: [url], copies: { minCopies: 3 } });
   await holder.untilShown("rules", url, false);
   expect(await holder.shows("rules", kept)).toBe(true);
-  // Only custodians may hold a collection with exclusions.
-  await other.untilMirror("rules", { state: "Refused", dark: true });
-  expect([await other.shows("rules", kept), await other.stores(file)]).toEqual([false, true]);
+  await other.untilShown("rules", url, false);
+  expect([await other.shows("rules", kept), await other.stores(file)]).toEqual([true, true]);
 
   await owner.declare({ name: "rules", custodians: [holder.id, other.id], copies: { minCopies: 1 } });
   const changes = [
@@ -160,7 +159,7 @@ test("stricter rules apply at once; opening, custodians and fewer copies wait", 
   expect(await holder.mirror("rules")).toMatchObject({ pending: [], dark: false, copies: { minCopies: 1 } });
   expect(await holder.shows("rules", url)).toBe(true);
   await other.untilPending("rules", { kind: "opening" });
-  expect(await other.shows("rules", kept)).toBe(false);
+  expect([await other.shows("rules", url), await other.shows("rules", kept)]).toEqual([false, true]);
 });
 
 test("a dark copy stays dark when its entry is removed, renamed or replaced, until it is deleted", async () => {

@@ -1,9 +1,10 @@
 /** Decides which captures of a collection are visible at a given time. Every read path uses this rule. Pure. */
 
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
-import { timestampOf } from "../../contract/timestamp.ts";
+import { timestampOf, timestampText } from "../../contract/timestamp.ts";
 import { surt } from "../captures/surt.ts";
-import type { Hiding } from "../withdrawals/hidden-captures.ts";
+import { ALL_TIMES, type HiddenCaptures, type Hiding } from "../withdrawals/hidden-captures.ts";
+import { keysBeginning } from "./key-ranges.ts";
 import { type Decision, ruleSetOf } from "./rule-set.ts";
 
 export interface AccessScope {
@@ -45,6 +46,13 @@ export function isVisible(scope: AccessScope, capture: SeenCapture): boolean {
   const { hidings = [] } = scope;
   if (hidings.length === 0) return true;
   return !keysOf(capture).some((urlkey) => hidings.some((hiding) => hiding.hides(urlkey, capture.timestamp)));
+}
+
+/** What `isVisible` rejects, as data. */
+export function hiddenRangesOf({ cutoff, hidings = [] }: AccessScope): readonly HiddenCaptures[] {
+  const ranges = hidings.flatMap((hiding) => hiding.ranges());
+  if (cutoff === undefined) return ranges;
+  return [{ ...keysBeginning(""), ...ALL_TIMES, timeFrom: timestampText(Number(cutoff) + 1) }, ...ranges];
 }
 
 export type Explanation = Decision | { readonly outcome: "withdrawn"; readonly rule?: undefined };

@@ -19,10 +19,13 @@ const BY_KEY = `SELECT 1 FROM captures INDEXED BY captures_by_key WHERE collecti
     AND timestamp BETWEEN :from AND :to AND blob = :blob LIMIT 1`;
 const BY_FILE = `SELECT 1 FROM captures NOT INDEXED WHERE id BETWEEN :firstId AND :lastId AND urlkey >= :keyFrom AND urlkey < :keyTo
     AND timestamp BETWEEN :from AND :to LIMIT 1`;
+const OF_FILE = "SELECT urlkey, timestamp, url, method FROM captures NOT INDEXED WHERE id BETWEEN ? AND ?";
+/** With more ranges than this, reading the captures of a file once is faster than a query for each. */
+const MAX_QUERIES = 32;
 /**
  * Captures that belong to a page with a different key: records that crawlers derived from it, and responses to forms.
  */
-const OF_OTHER_KEYS = `SELECT urlkey, timestamp, url, method FROM captures NOT INDEXED WHERE id BETWEEN ? AND ?
+const OF_OTHER_KEYS = `${OF_FILE}
   AND (method IS NOT NULL OR (urlkey >= 'urn:' AND urlkey < 'urn;'))`;
 
 /** Returns the hashes of the files that have such captures, or records that are hidden with them. */
@@ -35,7 +38,8 @@ export function filesWithCaptures(
     const file = prepared(database, FILE).get({ collection, hash });
     if (file === undefined) return false;
     const row = file as unknown as FileRow;
-    return captures.some((range) => hasAny(database, row, range)) || hasAnyBeside(database, row, scope);
+    if (captures.length > MAX_QUERIES) return hasHidden(database, OF_FILE, row, scope);
+    return captures.some((range) => hasAny(database, row, range)) || hasHidden(database, OF_OTHER_KEYS, row, scope);
   });
 }
 
@@ -55,8 +59,8 @@ function hasAny(database: DatabaseSync, file: FileRow, { keyFrom, keyTo, ...time
   return found !== undefined;
 }
 
-function hasAnyBeside(database: DatabaseSync, file: FileRow, scope: AccessScope): boolean {
-  for (const row of prepared(database, OF_OTHER_KEYS).iterate(file.first_id, file.last_id)) {
+function hasHidden(database: DatabaseSync, query: string, file: FileRow, scope: AccessScope): boolean {
+  for (const row of prepared(database, query).iterate(file.first_id, file.last_id)) {
     const { urlkey, timestamp, url, method } = row;
     const capture = {
       urlkey: String(urlkey),

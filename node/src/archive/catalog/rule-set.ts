@@ -3,11 +3,12 @@
  *
  * Of the rules that cover a capture's URL and time, the one with the longest address decides. For the same address, an
  * exact rule comes before a prefix, then one with a period before one without, then `exclude` before `allow`. A capture
- * that no rule covers is shown.
+ * that no rule covers is shown. A mirror can have several layers of rules, each of which must show the capture.
  */
 
 import { firstMoment, lastMoment } from "../../contract/address-in-time.ts";
 import type { CollectionRules } from "../../contract/collection-rules.ts";
+import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { timestampOf, timestampText } from "../../contract/timestamp.ts";
 import { readingsOf } from "../../contract/typed-address.ts";
 import { EVERY_ADDRESS, hasPeriod, parseRule, type VisibilityRule } from "../../contract/visibility-rule.ts";
@@ -21,11 +22,14 @@ export interface Decision {
   readonly rule?: string | undefined;
 }
 
+type Rules = CollectionRules & Pick<CollectionConfig, "mirror">;
+
 /** One range of a rule, with its period resolved. */
 interface Clause extends KeyRange {
   readonly text: string;
   readonly rule: VisibilityRule;
-  /** The highest one decides. */
+  readonly layer: number;
+  /** The highest one of its layer decides. */
   readonly rank: number;
   /** 14 digits as numbers, both inclusive. */
   readonly first: number;
@@ -46,26 +50,22 @@ export class RuleSet implements Hiding {
   readonly isMoving: boolean;
   readonly #clauses: readonly Clause[];
   readonly #index: KeyRanges<Clause>;
-  /** The last time that is not under embargo. */
-  readonly #cutoff: number;
+  /** For each layer, the last time that is not under embargo. */
+  readonly #cutoffs: readonly number[];
   #ranges: readonly HiddenCaptures[] | undefined;
 
   /** @param hour - since 1970. Ages are rounded to it, so that the indexes can cache; never in favour of showing. */
-  constructor({ exclude, visibilityRules = [], embargoSeconds }: CollectionRules, hour: number) {
+  constructor(collection: Rules, hour: number) {
     const hourMs = hour * HOUR_MS;
-    this.#clauses = [
-      ...exclude.flatMap((address) => clausesOf(`exclude ${address}`, { ...UNKNOWN, address }, hourMs)),
-      ...visibilityRules.flatMap((text) => {
-        const rule = parseRule(text);
-        if (!("cause" in rule)) return clausesOf(text, rule, hourMs);
-        return clausesOf(text, UNKNOWN, hourMs).map((clause) => ({ ...clause, rank: Number.POSITIVE_INFINITY }));
-      }),
-    ];
+    const layers = collection.mirror?.layers ?? [collection];
+    this.#clauses = layers.flatMap((one, layer) => clausesIn(one, hourMs).map((clause) => ({ ...clause, layer })));
     this.#index = new KeyRanges(this.#clauses);
     const rules = this.#clauses.map(({ rule }) => rule);
-    this.hasEmbargo = embargoSeconds > 0 && rules.some(({ ignoresEmbargo }) => ignoresEmbargo);
+    this.hasEmbargo = collection.embargoSeconds > 0 && rules.some(({ ignoresEmbargo }) => ignoresEmbargo);
     this.isMoving = this.hasEmbargo || rules.some(({ newerMs, olderMs }) => (newerMs ?? olderMs) !== undefined);
-    this.#cutoff = this.hasEmbargo ? timeAt(hourMs - embargoSeconds * 1_000) : LAST_TIME;
+    this.#cutoffs = layers.map(({ embargoSeconds }) =>
+      this.hasEmbargo && embargoSeconds > 0 ? timeAt(hourMs - embargoSeconds * 1_000) : LAST_TIME,
+    );
   }
 
   get isEmpty(): boolean {
@@ -127,21 +127,24 @@ export class RuleSet implements Hiding {
   /** Without a timestamp: every time at which the decision may change. */
   #timesOf(clauses: readonly Clause[], timestamp: string | undefined): readonly number[] {
     if (timestamp !== undefined) return [Number(timestamp)];
-    const times = new Set([0, this.#cutoff + 1, ...clauses.flatMap(({ first, last }) => [first, last + 1])]);
+    const embargoes = this.#cutoffs.map((cutoff) => cutoff + 1);
+    const times = new Set([0, ...embargoes, ...clauses.flatMap(({ first, last }) => [first, last + 1])]);
     return [...times].filter((time) => time <= LAST_TIME);
   }
 
   #outcome(clauses: readonly Clause[], time: number): Decision["outcome"] {
     if (decidingClause(clauses, time)?.rule.action === "exclude") return "excluded";
-    if (time <= this.#cutoff) return "shown";
-    return clauses.some((clause) => clause.rule.ignoresEmbargo && covers(clause, time)) ? "shown" : "embargo";
+    if (!this.hasEmbargo) return "shown";
+    const isExempt = (layer: number) =>
+      clauses.some((clause) => clause.layer === layer && clause.rule.ignoresEmbargo && covers(clause, time));
+    return this.#cutoffs.every((cutoff, layer) => time <= cutoff || isExempt(layer)) ? "shown" : "embargo";
   }
 }
 
 const known = new WeakMap<CollectionRules, { readonly hour: number; readonly rules: RuleSet }>();
 
 /** Cached for each object, because every request needs it. */
-export function ruleSetOf(collection: CollectionRules, now: Date): RuleSet {
+export function ruleSetOf(collection: Rules, now: Date): RuleSet {
   const hour = Math.floor(now.getTime() / HOUR_MS);
   const cached = known.get(collection);
   if (cached !== undefined && (cached.hour === hour || !cached.rules.isMoving)) return cached.rules;
@@ -153,12 +156,28 @@ export function ruleSetOf(collection: CollectionRules, now: Date): RuleSet {
 const covers = ({ first, last }: Clause, time: number): boolean => time >= first && time <= last;
 
 function decidingClause(clauses: readonly Clause[], time: number): Clause | undefined {
-  let best: Clause | undefined;
-  for (const clause of clauses) if (covers(clause, time) && clause.rank > (best?.rank ?? -1)) best = clause;
-  return best;
+  const best: (Clause | undefined)[] = [];
+  for (const clause of clauses) {
+    if (covers(clause, time) && clause.rank > (best[clause.layer]?.rank ?? -1)) best[clause.layer] = clause;
+  }
+  return best.find((clause) => clause?.rule.action === "exclude") ?? best.at(-1);
 }
 
-function clausesOf(text: string, rule: VisibilityRule, hourMs: number): readonly Clause[] {
+function clausesIn(
+  { exclude, visibilityRules = [] }: CollectionRules,
+  hourMs: number,
+): readonly Omit<Clause, "layer">[] {
+  return [
+    ...exclude.flatMap((address) => clausesOf(`exclude ${address}`, { ...UNKNOWN, address }, hourMs)),
+    ...visibilityRules.flatMap((text) => {
+      const rule = parseRule(text);
+      if (!("cause" in rule)) return clausesOf(text, rule, hourMs);
+      return clausesOf(text, UNKNOWN, hourMs).map((clause) => ({ ...clause, rank: Number.POSITIVE_INFINITY }));
+    }),
+  ];
+}
+
+function clausesOf(text: string, rule: VisibilityRule, hourMs: number): readonly Omit<Clause, "layer">[] {
   const { action, address, isExact, isLiteral = false } = rule;
   const period = periodOf(rule, hourMs);
   const tie = (isExact ? 4 : 0) + (hasPeriod(rule) ? 2 : 0) + (action === "exclude" ? 1 : 0);

@@ -1,4 +1,5 @@
 /** The collections of the settings model, with their descriptions and images. */
+
 import { hash } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import { canonicalJson } from "../../contract/canonical-json.ts";
@@ -22,6 +23,7 @@ import type { Settings } from "../settings/settings.ts";
 import { editOf } from "../settings/user-entries.ts";
 import type { Hiding } from "../withdrawals/hidden-captures.ts";
 import { CollectionImages } from "./collection-images.ts";
+import { CollectionStandings } from "./collection-standings.ts";
 
 export const DESCRIPTION = "collection-description";
 const isDescription = lazyValidator(CollectionDescriptionSchema);
@@ -31,6 +33,7 @@ export type Restriction = { readonly kind: "excluded" } | { readonly kind: "emba
 
 export class CollectionList {
   readonly images: CollectionImages;
+  readonly standings: CollectionStandings;
   readonly #settings: Settings;
   readonly #edits: Pick<EditService, "write">;
   readonly #descriptions: CachedEdits;
@@ -39,6 +42,7 @@ export class CollectionList {
   /** @param edits - of an archive that has not started */
   constructor(settings: Settings, edits: Pick<EditService, "write" | "get" | "cached">) {
     this.images = new CollectionImages(edits);
+    this.standings = new CollectionStandings(settings, edits);
     this.#settings = settings;
     this.#edits = edits;
     this.#descriptions = edits.cached(DESCRIPTION);
@@ -46,6 +50,13 @@ export class CollectionList {
 
   /** In the order of the configuration, then by name. It is the same list until something changes. */
   readonly all = (): readonly CollectionConfig[] => this.#settings.list("collections");
+
+  /** The entry without what `standings` derive. Changes of its settings start from this. */
+  asWritten(collection: CollectionConfig): CollectionConfig {
+    const { name, mirror } = collection;
+    const owner = mirror === undefined ? this.#settings.get("collections", name)?.owner : undefined;
+    return (owner && this.#settings.of(owner, "collections")?.get(name)) ?? collection;
+  }
 
   /** The collections that are not mirrors. */
   own(): readonly CollectionConfig[] {
@@ -72,7 +83,7 @@ export class CollectionList {
 
   /** The collections of other owners than users. They are not in the journal. */
   declared(): readonly CollectionConfig[] {
-    return this.all().filter(({ name }) => this.isDeclared(name));
+    return this.all().flatMap((one) => (this.isDeclared(one.name) ? this.asWritten(one) : []));
   }
 
   /** Whether a capture of this URL and time would be shown, and why. */
@@ -106,7 +117,7 @@ export class CollectionList {
     const builtIn = name === DEFAULT_COLLECTION.name ? DEFAULT_COLLECTION : undefined;
     const overridden = this.#settings.of("user", "collections")?.get(name) ?? builtIn;
     if (declared === undefined || overridden === undefined) return undefined;
-    const rules = tightened(overridden, declared);
+    const rules = tightened(overridden, this.asWritten(declared));
     // Rules that exceed the limits together become a closed collection, which is stored once.
     const stored = { ...rulesOf(overridden), ...custodyOf(overridden), ...indexingOf(overridden) };
     return isDeepStrictEqual(rules, stored) ? undefined : rules;

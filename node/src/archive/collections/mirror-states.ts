@@ -3,14 +3,11 @@
  * read replicas derive the same collections. A state outlives its entry: otherwise removing the entry would leave the
  * files to the next collection of that name.
  */
+
 import Type, { type Static } from "typebox";
-import {
-  CLOSED_RULES,
-  type CollectionRules,
-  CollectionRulesSchema,
-  stricterRules,
-} from "../../contract/collection-rules.ts";
+import { CLOSED_RULES, type CollectionRules, CollectionRulesSchema } from "../../contract/collection-rules.ts";
 import { MirrorStatusSchema } from "../../contract/mirror-status.ts";
+import { type LayeredRules, validLayers, withLayer } from "../../contract/rule-layers.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { localRulesOf, type MirrorSetting } from "../../contract/settings/mirrors.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
@@ -31,10 +28,15 @@ const MirrorStateSchema = Type.Object({
   signer: Type.Optional(Type.String()),
   /** The owner's rules, and earlier ones that it lifted without consent. Absent before the first record. */
   rules: Type.Optional(CollectionRulesSchema),
+  /** See `LayeredRules`. */
+  layers: Type.Optional(Type.Array(CollectionRulesSchema)),
   /** Those of the entry. They still apply when it is gone, or has not reached a starting pod yet. */
   localRules: Type.Optional(CollectionRulesSchema),
   custodians: Type.Optional(Type.Array(Type.String())),
   holders: Type.Optional(Type.Array(Type.String())),
+  enforcers: Type.Optional(Type.Array(Type.String())),
+  /** The ids of the pending changes that the holder has declined. */
+  declined: Type.Optional(Type.Array(Type.String())),
   /** See `MirrorOrigin`. */
   contributors: Type.Optional(Type.Array(Type.String())),
   copies: MirrorStatusSchema.properties.copies,
@@ -122,23 +124,30 @@ export class MirrorStates {
 
 /** The rules that apply unless the mirror is closed for a moment. */
 export function rulesInForce(state: MirrorState, entry: MirrorSetting | undefined): CollectionRules {
-  const { rules = CLOSED_RULES, localRules } = state;
-  const added = [localRules, entry?.rules && localRulesOf(entry)];
-  return added.reduce<CollectionRules>((sum, more) => (more === undefined ? sum : stricterRules(sum, more)), rules);
+  return layersInForce(state, entry).rules;
+}
+
+function layersInForce(state: MirrorState, entry: MirrorSetting | undefined): LayeredRules {
+  const { rules = CLOSED_RULES, layers, localRules } = state;
+  const added = [localRules ?? [], entry?.rules === undefined ? [] : localRulesOf(entry)].flat();
+  return added.reduce(withLayer, { rules, layers: validLayers({ rules, layers }) });
 }
 
 function mirroredCollection(name: string, state: MirrorState, entry: MirrorSetting | undefined): CollectionConfig {
-  const { owner, movedTo = owner, collection, custodians = [], holders, contributors, copies } = state;
+  const { owner, movedTo = owner, collection, custodians = [], holders, enforcers, contributors, copies } = state;
   const isClosed = state.isHiding === true || state.takingOver !== undefined;
+  const { rules, layers }: LayeredRules = isClosed ? { rules: CLOSED_RULES } : layersInForce(state, entry);
   return {
     name,
-    ...(isClosed ? CLOSED_RULES : rulesInForce(state, entry)),
+    ...rules,
     mirror: {
       owner: movedTo,
       collection,
       ...(state.isIndexOnly === true && { isIndexOnly: true }),
       custodians: state.takingOver === undefined ? custodians : [],
       ...(holders && { holders }),
+      ...(enforcers && { enforcers }),
+      ...(layers && { layers }),
       ...(contributors && { contributors }),
       ...(copies && { copies }),
     },

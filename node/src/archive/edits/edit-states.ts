@@ -2,6 +2,7 @@
 import { defineState, type EditState } from "../../platform/state/define-state.ts";
 import {
   closedInvitation,
+  latestLoss,
   latestRecipients,
   latestWins,
   partsStay,
@@ -213,6 +214,24 @@ export const EDIT_STATES: readonly EditState[] = [
     merge: latestWins,
     liveRestore: "skipped",
     contents: "the versions that this archive has signed",
+  }),
+  defineState({
+    kind: "collection-enforcers",
+    merge: latestWins,
+    liveRestore: "skipped",
+    contents: "the holders that these records admit under restrictions",
+  }),
+  defineState({
+    kind: "collection-lost-record",
+    merge: latestLoss,
+    liveRestore: "restrictions",
+    contents: "collections that are closed because a later record is lost",
+  }),
+  defineState({
+    kind: "holder-confirmation",
+    merge: latestWins,
+    liveRestore: "skipped",
+    contents: "the rules that each holder has confirmed",
   }),
   defineState({
     kind: "collection-restore",

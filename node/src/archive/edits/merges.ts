@@ -99,6 +99,14 @@ export const latestRecipients: Merge = {
   restrict: (preferred, other, later) => (preferred === null || other === null ? null : later),
 };
 
+export const latestLoss: Merge = {
+  description: "the loss of the latest version",
+  restrict: (preferred, other) => {
+    const versionOf = (value: unknown) => Number(membersOf(value)["version"] ?? 0);
+    return versionOf(other) > versionOf(preferred) ? other : preferred;
+  },
+};
+
 /** What is lifted here waits for the holder's consent again. */
 export const stricterMirrorState: Merge = {
   description: "the stricter rules, the removal of custodians and holders, and the latest version",
@@ -109,6 +117,9 @@ export const stricterMirrorState: Merge = {
       // Without it, all the owner's withdrawals are applied again, also to the files of the other history.
       feedHead: (own, others) => (own === others ? own : undefined),
       localRules: stricterLocalRules,
+      // Without them `rules` apply, which hide at least as much.
+      layers: (own, others) => (isDeepStrictEqual(own, others) ? own : undefined),
+      enforcers: commonItems,
       // An older record would lift the restrictions again where the holder has consented in advance.
       ...(isSameOwner && { version: latestSet, signer: latestSet, movedTo: latestSet, holders: latestSet }),
     };

@@ -23,6 +23,13 @@ export interface PageWithdrawalService
    * captures are still in them.
    */
   restrictedOf(collection: string, hashes: readonly string[], signal: AbortSignal): Promise<ReadonlySet<string>>;
+  /** The same for all hidden captures: also those that the collection's rules exclude, or that are under embargo. */
+  withHiddenCaptures(
+    collection: string,
+    hashes: readonly string[],
+    signal: AbortSignal,
+    previewed?: CollectionRules,
+  ): Promise<ReadonlySet<string>>;
 }
 
 export interface WithdrawOptions {

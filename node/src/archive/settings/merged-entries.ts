@@ -30,6 +30,9 @@ export class MergedEntries<V> {
   /** Keys of deleted entries, which no owner can use. */
   reserved: ReadonlySet<string> = new Set();
 
+  /** See `Settings.adjust`. */
+  adjusted: (value: V) => V = (value) => value;
+
   get(key: string): Entry<V> | undefined {
     return this.#byKey.get(key);
   }
@@ -73,13 +76,15 @@ export class MergedEntries<V> {
     for (const owner of SETTING_OWNERS) {
       for (const [key, own] of this.of(owner) ?? []) {
         const value = this.reserved.has(key) ? undefined : applying(own, byKey.get(key)?.value);
-        if (value !== undefined) byKey.set(key, reused(this.#byKey.get(key), { key, value, owner }));
+        if (value !== undefined) byKey.set(key, { key, value, owner });
       }
     }
-    const entries = [...byKey.values()];
+    const entries = Array.from(byKey.values(), (entry) =>
+      reused(this.#byKey.get(entry.key), { ...entry, value: this.adjusted(entry.value) }),
+    );
     if (entries.length === this.entries.length && entries.every((entry, at) => entry === this.entries[at]))
       return false;
-    this.#byKey = byKey;
+    this.#byKey = new Map(entries.map((entry) => [entry.key, entry]));
     this.entries = entries;
     this.values = entries.map(({ value }) => value);
     return true;

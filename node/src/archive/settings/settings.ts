@@ -100,6 +100,13 @@ export class Settings {
     });
   }
 
+  /** Derives the values in force from the merged ones. `of` still returns what each owner has written. */
+  adjust<K extends SettingKind>(kind: K, adjusted: (value: SettingValue<K>) => SettingValue<K>): void {
+    const merged: MergedEntries<SettingValue<K>> = this.#kinds[kind];
+    merged.adjusted = adjusted;
+    this.#publish([kind]);
+  }
+
   /** Replaces all entries that an owner has of the given kinds. `undefined`: it no longer lists that kind. */
   declare(owner: Exclude<SettingOwner, "user">, written: WrittenEntries): void {
     const kinds = SETTING_KINDS.filter((kind) => kind in written);

@@ -30,13 +30,15 @@ export async function restrictionsOf(
   if (collection === undefined) return undefined;
   const { embargoSeconds, exclude, visibilityRules = [] } = collection;
   const pages = services.withdrawnPages.of(name);
-  const hour = visibilityRules.some(hidesMoreWithTime) ? Math.floor(now.getTime() / HOUR_MS) : undefined;
+  const layers = collection.mirror?.layers;
+  const isMoving = (layers ?? [collection]).some((rules) => rules.visibilityRules?.some(hidesMoreWithTime));
+  const hour = isMoving ? Math.floor(now.getTime() / HOUR_MS) : undefined;
   return {
     collection,
     stamp: digestOf([
       embargoSeconds,
       listDigest(exclude),
-      listDigest(visibilityRules),
+      listDigest(layers ?? visibilityRules),
       listDigest(pages),
       lastFile,
       hour,

@@ -14,6 +14,7 @@ import {
 import { type Custody, CustodySchema, custodyOf, narrowerCustody, readableCustody } from "../custody.ts";
 import { exclusionProblem } from "../exclusions.ts";
 import { IndexingSchema, indexingOf } from "../indexing.ts";
+import { withLayer } from "../rule-layers.ts";
 import { correctedAddress, type TypingMistake, typingMistake } from "../typed-address.ts";
 import { parseRule, restrictionIn, rulesProblem } from "../visibility-rule.ts";
 import type { EntryKind, FieldProblem, Members } from "./entry-kind.ts";
@@ -84,13 +85,21 @@ export interface MirrorOrigin {
   readonly custodians: readonly string[];
   /** Absent: whoever may copy the files. */
   readonly holders?: readonly string[];
+  /** The holders that stay admitted under restrictions. */
+  readonly enforcers?: readonly string[];
+  /** They decide about captures, in place of the lists of the entry. See `rule-layers.ts`. */
+  readonly layers?: CollectionRules[];
   /** The archives with which this one crawls for the owner. The owner's trust in them counts for this collection. */
   readonly contributors?: readonly string[];
   readonly copies?: { readonly minCopies: number; readonly targetCopies: number; readonly maxCopies: number };
 }
 
-/** Only entries of the owner `peer` have `mirror`. */
-export type CollectionConfig = Static<typeof CollectionConfigSchema> & { readonly mirror?: MirrorOrigin };
+export type CollectionConfig = Static<typeof CollectionConfigSchema> & {
+  /** Only entries of the owner `peer` have it. */
+  readonly mirror?: MirrorOrigin;
+  /** The holders that stay admitted under restrictions. It is derived from the signed record, and cannot be set. */
+  readonly enforcers?: readonly string[];
+};
 
 /** Exists where neither the configuration file nor the operator lists collections. */
 export const DEFAULT_COLLECTION: CollectionConfig = {
@@ -109,17 +118,20 @@ export const COLLECTIONS: EntryKind<CollectionConfig> = {
   tombstone: { value: DELETED_COLLECTION, is: isDeletedCollection },
   // Otherwise an entry with the same name would publish a dark copy.
   prevails: ({ mirror }) => mirror !== undefined,
-  overriding: ({ name, mirror, ...rules }, declared) => ({
-    name,
-    ...stricterRules(rules, { ...declared, networks: [] }),
-    ...indexingOf(declared),
-    ...(mirror && { mirror }),
-  }),
+  overriding: withDeclaredRules,
   peerField: "mirror",
   problemOf: collectionEntryProblem,
   typingProblemOf: (collection) => (collection.mirror === undefined ? mistypedRule(collection) : undefined),
   fallback: withCustodyOf,
 };
+
+function withDeclaredRules({ name, mirror, ...own }: CollectionConfig, declared: CollectionConfig): CollectionConfig {
+  const { rules, layers } = withLayer({ rules: own, layers: mirror?.layers }, { ...declared, networks: [] });
+  const entry = { name, ...rules, ...indexingOf(declared) };
+  if (mirror === undefined) return entry;
+  const { layers: _layers, ...origin } = mirror;
+  return { ...entry, mirror: { ...origin, ...(layers && { layers }) } };
+}
 
 function collectionEntryProblem(collection: CollectionConfig): FieldProblem | undefined {
   const { name, exclude, visibilityRules = [] } = collection;

@@ -81,6 +81,10 @@ export class OutgoingPeers implements PeerLinks {
     await this.#link(nodeId).connect(signal);
   }
 
+  withoutSession(nodeId: string, path: string, { maxBytes, signal }: { maxBytes: number; signal: AbortSignal }) {
+    return this.#link(nodeId).withoutSession(path, maxBytes, signal);
+  }
+
   isConnected(nodeId: string): boolean {
     return this.#links.get(nodeId)?.isConnected === true;
   }

@@ -2,12 +2,14 @@
  * The link to one peer: connects, authenticates both sides, maintains the session and its connections, and backs off
  * after failures.
  */
+
 import { X509Certificate } from "node:crypto";
 import type { FederationPeerEntry } from "../../contract/documents.ts";
 import type { PeerRoute } from "../../contract/federation-reports.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { Channel, OutgoingRequest, OutgoingResponse } from "../../platform/outgoing/channel.ts";
 import { isPeerError, PeerError, peerFailure } from "../../platform/outgoing/errors.ts";
+import { parseJsonBody, readUpTo } from "../../platform/outgoing/read-body.ts";
 import type { DialTarget } from "../../platform/outgoing/tls-dialler.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";
 import type { Session } from "../../protocol/handshake.ts";
@@ -161,6 +163,30 @@ export class PeerLink {
       if (this.#open === open) this.#drop();
       return take(await this.#send(await this.#opened(signal), request, signal));
     });
+  }
+
+  /** See `PeerLinks`. @throws the signal's reason */
+  async withoutSession(path: string, maxBytes: number, signal: AbortSignal): Promise<unknown> {
+    const outgoing = await import("../../platform/outgoing/channel.ts");
+    const entry = this.#parts.table.get(this.#nodeId);
+    // Other addresses are unverified, and are called only within the limits of `DialBacks`.
+    const isKnown = ({ isAuthored, endpoint }: Route) =>
+      isAuthored === true || entry?.lastWorked === endpoint || this.#parts.trust.isNamed(this.#nodeId);
+    for (const route of rememberedFirst(this.routes(), entry).filter(isKnown)) {
+      const channel = new outgoing.Channel(targetOf(route, this.#parts));
+      channel.accept((spki) => this.#pinned(route.endpoint, spki));
+      try {
+        const limit = AbortSignal.any([signal, this.#closed.signal, AbortSignal.timeout(HANDSHAKE_MS)]);
+        const { status, body } = await channel.request({ method: "GET", path, headers: {} }, limit);
+        const bytes = await readUpTo(body, maxBytes);
+        if (status === 200) return parseJsonBody(bytes);
+      } catch {
+        signal.throwIfAborted();
+      } finally {
+        await channel.destroy();
+      }
+    }
+    return undefined;
   }
 
   /** Closes everything immediately, even in the middle of a response. */

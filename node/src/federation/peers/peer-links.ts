@@ -15,6 +15,13 @@ export interface IdentifiedPeer {
 export interface PeerLinks extends PeerCalls {
   /** Performs a handshake unless a session exists. @throws {PeerError} @throws the signal's reason */
   connect(nodeId: string, signal: AbortSignal): Promise<void>;
+  /**
+   * Sends a GET request without a handshake, for a peer that refuses one. Neither side is authenticated, so the path
+   * must reveal nothing, and the response must be signed.
+   *
+   * @returns the JSON body; `undefined` unless a route responds with status 200
+   */
+  withoutSession(nodeId: string, path: string, options: Parameters<PeerCalls["json"]>[2]): Promise<unknown>;
   /** A session exists and the breaker is closed, so a call needs no handshake. */
   isConnected(nodeId: string): boolean;
   /** Median of the last round trips, milliseconds. */

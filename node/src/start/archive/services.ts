@@ -3,8 +3,9 @@
 import packageJson from "../../../package.json" with { type: "json" };
 import type { ArchiveServices, BlobQueries, HoldingQueries } from "../../archive/archive.ts";
 import { surt } from "../../archive/captures/surt.ts";
-import type { AccessScope } from "../../archive/catalog/access.ts";
+import { type AccessScope, hiddenRangesOf, scopeOf } from "../../archive/catalog/access.ts";
 import type { CatalogBlob } from "../../archive/catalog/blob-row.ts";
+import type { FilesWithCapturesInput } from "../../archive/catalog/files-with-captures.ts";
 import { ruleSetOf } from "../../archive/catalog/rule-set.ts";
 import type { ChecksumService } from "../../archive/checksums/checksums.ts";
 import type { CollectionList } from "../../archive/collections/collection-list.ts";
@@ -190,9 +191,13 @@ function withdrawalService(engines: Engines, others: OtherCollections): Withdraw
 }
 
 function pageWithdrawalService(
-  { index, withdrawnPages: pages }: Engines,
+  { index, collectionList, withdrawnPages: pages }: Engines,
   others: OtherCollections,
 ): PageWithdrawalService {
+  const filesWith = async (query: FilesWithCapturesInput, signal: AbortSignal): Promise<ReadonlySet<string>> => {
+    if (query.captures.length === 0 || query.hashes.length === 0) return new Set();
+    return new Set(await index.read("filesWithCaptures", query, signal));
+  };
   return {
     of: (collection) => pages.of(collection),
     hiddenIn: (collection) => pages.hiddenIn(collection),
@@ -216,10 +221,15 @@ function pageWithdrawalService(
       const ranges = ruleSetOf({ ...rules, embargoSeconds: 0 }, new Date()).ranges();
       return previewHidden(index, { collection, ranges, before: withdrawnIn(pages, collection) }, signal);
     },
-    restrictedOf: async (collection, hashes, signal) => {
-      const captures = pages.hiddenIn(collection)?.ranges() ?? [];
-      if (captures.length === 0 || hashes.length === 0) return new Set();
-      return new Set(await index.read("filesWithCaptures", { collection, hashes, captures }, signal));
+    restrictedOf: (collection, hashes, signal) =>
+      filesWith({ collection, hashes, captures: pages.hiddenIn(collection)?.ranges() ?? [] }, signal),
+    withHiddenCaptures: async (collection, hashes, signal, previewed) => {
+      const entry = previewed
+        ? { ...previewed, name: collection }
+        : collectionList.all().find(({ name }) => name === collection);
+      if (entry === undefined) return new Set(hashes);
+      const captures = hiddenRangesOf(scopeOf(entry, new Date(), pages.hiddenIn(collection)));
+      return filesWith({ collection, hashes, captures }, signal);
     },
   };
 }

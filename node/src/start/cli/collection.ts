@@ -1,4 +1,5 @@
 /** `archive-node collection`: creates collections, sets who may keep them, and restores them from their mirrors. */
+import type { CollectionHolder } from "../../contract/collection-holders.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { parseHash } from "../../contract/hash-input.ts";
 import type { IndexingSetting } from "../../contract/indexing.ts";
@@ -21,6 +22,15 @@ const RESTORE_COLUMNS: Readonly<Record<string, (status: RestoreStatus) => string
   HOLDERS: ({ holders }) =>
     holders.map(({ name, nodeId, isTrusted }) => (isTrusted ? name : `${nodeId} (not trusted)`)).join(", ") || "-",
   PROBLEM: ({ problem = "" }) => problem,
+};
+
+const HOLDER_COLUMNS: Readonly<Record<string, (holder: CollectionHolder) => string>> = {
+  HOLDER: ({ name }) => name,
+  ROLE: ({ role }) => role,
+  RULES: ({ state }) => state,
+  "CONFIRMED VERSION": ({ confirmedVersion }) => (confirmedVersion ? new Date(confirmedVersion).toISOString() : "-"),
+  "CONSENT PENDING": ({ pending }) => pending.join(", ") || "-",
+  DECLINED: ({ declined }) => declined.join(", ") || "-",
 };
 
 /** @throws {StartError} `BAD_USAGE` */
@@ -84,6 +94,28 @@ export async function collectionSet(input: Input<"collection set">): Promise<num
     process.stderr.write(`The administrators of its custodians can read every file of ${name}, even hidden ones.\n`);
   }
   return printed(`collection ${name} changed\n`);
+}
+
+export async function collectionHolders({ data, name, json }: Input<"collection holders">): Promise<number> {
+  const report = await commandOn(dataFolderOf(data), "collection-holders", { name });
+  if (json) return printed(`${JSON.stringify(report)}\n`);
+  printed(report.holders.length === 0 ? "no holder is known\n" : tableOf(report.holders, HOLDER_COLUMNS));
+  const { files, isCut, examples } = report.needCustodian;
+  if (files === 0 && !isCut) return EXIT_CODES.ok;
+  printed(`\nfiles that only custodians can copy: ${isCut ? "at least " : ""}${files}\n`);
+  printed(tableOf(examples, { HASH: ({ hash }) => hash, FILE: ({ filename = "-" }) => filename }));
+  return printed(`to name custodians, run archive-node collection set ${name} --custodian PEER\n`);
+}
+
+export async function collectionAdmit({ data, name, peer }: Input<"collection admit">): Promise<number> {
+  const dataDir = dataFolderOf(data);
+  await commandOn(dataDir, "collection-admit", { name, peer: (await peerOperand(dataDir, peer)).nodeId });
+  return printed(`${peer} may mirror ${name}, and learns its excluded and withdrawn addresses\n`);
+}
+
+export async function collectionReopen({ data, name }: Input<"collection reopen">): Promise<number> {
+  await commandOn(dataFolderOf(data), "collection-reopen", { name });
+  return printed(`the settings of ${name} apply again\n`);
 }
 
 export async function collectionCopy({ data, name, stop }: Input<"collection copy">): Promise<number> {

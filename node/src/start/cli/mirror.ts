@@ -98,7 +98,9 @@ export async function mirrorShow({ data, name, json }: Input<"mirror show">): Pr
     ...status.pending.flatMap(({ id, summary }) => [
       `waits for consent: ${summary}`,
       `  archive-node mirror consent ${name} ${id}`,
+      `  archive-node mirror decline ${name} ${id}`,
     ]),
+    ...(status.declined ?? []).map(({ id, summary }) => `declined:    ${summary} (${id})`),
   ];
   return printed(`${lines.map(printable).join("\n")}\n${status.dark ? DARK_NOTE : ""}`);
 }
@@ -106,6 +108,11 @@ export async function mirrorShow({ data, name, json }: Input<"mirror show">): Pr
 export async function mirrorConsent({ data, name, id }: Input<"mirror consent">): Promise<number> {
   await commandOn(dataFolderOf(data), "mirror-consent", { name, id });
   return printed(`the change of ${name} is accepted\n`);
+}
+
+export async function mirrorDecline({ data, name, id }: Input<"mirror decline">): Promise<number> {
+  await commandOn(dataFolderOf(data), "mirror-decline", { name, id });
+  return printed(`the change of ${name} is declined\n`);
 }
 
 export async function mirrorAdopt({ data, name }: Input<"mirror adopt">, { stderr }: CommandIo): Promise<number> {

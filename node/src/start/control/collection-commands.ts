@@ -1,9 +1,11 @@
 /** The commands that create collections, set who may keep them, and restore them from their mirrors. */
+
 import Type, { type Static } from "typebox";
 import type { CollectionList } from "../../archive/collections/collection-list.ts";
 import type { NameCheck, NameConflict } from "../../archive/collections/new-collection.ts";
 import type { AuditLogService } from "../../archive/edits/audit-log.ts";
 import type { Entry, Settings } from "../../archive/settings/settings.ts";
+import type { CollectionHolders } from "../../contract/collection-holders.ts";
 import { rulesOf } from "../../contract/collection-rules.ts";
 import { collectionProblem } from "../../contract/collection-settings.ts";
 import { MAX_HOLDERS } from "../../contract/custody.ts";
@@ -17,14 +19,16 @@ import {
   withCustodyFields,
 } from "../../contract/settings/custody-fields.ts";
 import { Sha256Hex } from "../../contract/sha256.ts";
+import { ADMISSION_PROBLEMS, type Holders } from "../../federation/mirrors/owner/holders.ts";
 import type { Recovery } from "../../federation/mirrors/recovery/recovery.ts";
 import { ControlError } from "./errors.ts";
 
 export interface OwnCollections {
   readonly settings: Pick<Settings, "entries" | "get" | "save">;
-  readonly collectionList: Pick<CollectionList, "descriptionOf" | "describe" | "checkOwn">;
+  readonly collectionList: Pick<CollectionList, "descriptionOf" | "describe" | "checkOwn" | "asWritten">;
   readonly nameConflictOf: NameCheck;
-  readonly recovery: Pick<Recovery, "restoreFrom" | "status" | "end">;
+  readonly recovery: Pick<Recovery, "restoreFrom" | "status" | "end" | "reopen">;
+  readonly holders: Pick<Holders, "report" | "admit">;
   readonly isTrusted: (nodeId: string) => boolean;
   readonly changes: Pick<AuditLogService, "record">;
 }
@@ -51,6 +55,9 @@ export const COLLECTION_SCHEMAS = {
   }),
   "collection-copy": Type.Object({ name: Name, copy: Type.Boolean() }),
   "collection-restore": Type.Object({ address: Type.String({ maxLength: 2048 }), nodeId: Type.Optional(Sha256Hex) }),
+  "collection-holders": Type.Object({ name: Name }),
+  "collection-admit": Type.Object({ name: Name, peer: Sha256Hex }),
+  "collection-reopen": Type.Object({ name: Name }),
   "collection-restores": Type.Object({}),
   "collection-end-restore": Type.Object({ name: Name }),
 } as const;
@@ -65,6 +72,9 @@ export interface CollectionResults {
   readonly "collection-restore": readonly string[];
   readonly "collection-restores": readonly RestoreStatus[];
   readonly "collection-end-restore": null;
+  readonly "collection-holders": CollectionHolders;
+  readonly "collection-admit": null;
+  readonly "collection-reopen": null;
 }
 
 type Run<C extends keyof CollectionResults> = (
@@ -114,7 +124,8 @@ export const COLLECTION_COMMANDS: { readonly [C in keyof CollectionResults]: Run
     if (featured !== undefined && fullText === undefined && Object.keys(fields).length === 0)
       return feature(ownCollections(), name, featured);
     const indexing = indexingOf({ fullText: fullText ?? entry.fullText });
-    await settings.save("collections", { name, ...rulesOf(entry), ...custody, ...indexing }, "");
+    const rules = rulesOf(ownCollections().collectionList.asWritten(entry));
+    await settings.save("collections", { name, ...rules, ...custody, ...indexing }, "");
     const switched = fullText === undefined ? "" : `, full text ${fullText ? "on" : "off"}`;
     const subject = `${name}: ${custodyText(custody)}${switched}`;
     await changes.record("", { action: "change-collection", collection: name, subject });
@@ -147,11 +158,29 @@ export const COLLECTION_COMMANDS: { readonly [C in keyof CollectionResults]: Run
   "collection-restore": async ({ ownCollections }, mirror, signal) =>
     ownCollections().recovery.restoreFrom(mirror, "", signal),
   "collection-restores": async ({ ownCollections }, _params, signal) => ownCollections().recovery.status(signal),
+  "collection-holders": async ({ ownCollections }, { name }, signal) =>
+    ownCollections().holders.report(ownEntry(ownCollections(), name), signal),
+  "collection-admit": async ({ ownCollections }, { name, peer }) => {
+    const problem = await ownCollections().holders.admit(ownEntry(ownCollections(), name), peer, "");
+    if (problem === undefined) return null;
+    throw new ControlError("BAD_COLLECTION_CHANGE", { problem: ADMISSION_PROBLEMS[problem] });
+  },
+  "collection-reopen": async ({ ownCollections }, { name }) => {
+    if (await ownCollections().recovery.reopen(name, "")) return null;
+    throw new ControlError("BAD_COLLECTION_CHANGE", { problem: `"${name}" is not waiting for a lost record` });
+  },
   "collection-end-restore": async ({ ownCollections }, { name }) => {
     if (await ownCollections().recovery.end(name)) return null;
     throw new ControlError("BAD_COLLECTION_CHANGE", { problem: `no restore of "${name}" is waiting for files` });
   },
 };
+
+function ownEntry({ settings, collectionList }: OwnCollections, name: string): CollectionConfig {
+  const entry = settings.get("collections", name)?.value;
+  if (entry === undefined) throw new ControlError("COLLECTION_UNKNOWN", { collection: name });
+  collectionList.checkOwn(name);
+  return entry;
+}
 
 async function feature({ collectionList, changes }: OwnCollections, name: string, isOn: boolean): Promise<null> {
   collectionList.checkOwn(name);

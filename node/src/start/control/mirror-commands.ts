@@ -18,6 +18,7 @@ export interface MirrorRow extends ListedMirror {
 }
 
 const Named = Type.Object({ name: Type.String({ maxLength: 1_000 }) });
+const Decision = Type.Object({ ...Named.properties, id: Type.String({ maxLength: 1_000 }) });
 
 export const MIRROR_SCHEMAS = {
   "mirror-offers": Type.Object({ peer: NodeIdSchema }),
@@ -25,7 +26,8 @@ export const MIRROR_SCHEMAS = {
   "mirror-set": MirrorSettingSchema,
   "mirror-list": Type.Object({}),
   "mirror-show": Named,
-  "mirror-consent": Type.Object({ ...Named.properties, id: Type.String({ maxLength: 1_000 }) }),
+  "mirror-consent": Decision,
+  "mirror-decline": Decision,
   "mirror-adopt": Named,
   "mirror-remove": Type.Object({ ...Named.properties, files: Type.Enum(["keep", "delete"]) }),
 } as const;
@@ -37,6 +39,7 @@ export interface MirrorResults {
   readonly "mirror-list": readonly MirrorRow[];
   readonly "mirror-show": MirrorRow;
   readonly "mirror-consent": null;
+  readonly "mirror-decline": null;
   readonly "mirror-adopt": null;
   readonly "mirror-remove": null;
 }
@@ -60,6 +63,7 @@ export const MIRROR_COMMANDS: { readonly [C in keyof MirrorResults]: Run<C> } = 
     Promise.all((await context.mirrors().list(signal)).map((mirror) => rowOf(context, mirror))),
   "mirror-show": async (context, { name }, signal) => rowOf(context, await context.mirrors().get(name, signal)),
   "mirror-consent": async ({ mirrors }, { name, id }) => mirrors().consent(name, id, "").then(noResult),
+  "mirror-decline": async ({ mirrors }, { name, id }) => mirrors().decline(name, id, "").then(noResult),
   "mirror-adopt": async ({ mirrors }, { name }, signal) => mirrors().adopt(name, "", signal).then(noResult),
   "mirror-remove": async ({ mirrors }, { name, files }) => mirrors().remove(name, files, "").then(noResult),
 };

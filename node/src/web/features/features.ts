@@ -1,4 +1,5 @@
 /** The list of features. `docs/internals/add-a-page.md` describes how to add one. */
+
 import type { FastifyPluginAsync } from "fastify";
 import { addForms } from "../requests/forms.ts";
 import { logoRoutes } from "./appearance/logo-routes.ts";
@@ -35,6 +36,8 @@ import { exportRoutes } from "./exports/api.ts";
 import { warcRoutes } from "./files/api.ts";
 import { damagedFileRoutes } from "./files/damaged-api.ts";
 import { wasapiRoutes } from "./files/wasapi-api.ts";
+import { holderApiRoutes } from "./holders/api.ts";
+import { holderPageRoutes } from "./holders/routes.ts";
 import { identityPageRoutes } from "./identity/routes.ts";
 import { invitationApiRoutes } from "./invitations/api.ts";
 import { connectedRoutes } from "./invitations/connected-routes.ts";
@@ -90,6 +93,7 @@ const PAGES: readonly Routes[] = [
   collectionListRoutes,
   collectionSettingsRoutes,
   custodyRoutes,
+  holderPageRoutes,
   collectionDeletionRoutes,
   collectionImageRoutes,
   collectionImageFormRoutes,
@@ -137,6 +141,7 @@ const APIS: readonly Routes[] = [
   damagedFileRoutes,
   warcRoutes,
   withdrawnPageRoutes,
+  holderApiRoutes,
   partialUploadRoutes,
   checkRoutes,
   copyRoutes,

@@ -15,6 +15,7 @@ import type { PeerChecks } from "../../federation/diagnosis/peer-checks.ts";
 import type { IdentityExports } from "../../federation/identity/identity-exports.ts";
 import type { Invitations } from "../../federation/invitations/invitations.ts";
 import type { Mirrors } from "../../federation/mirrors/follow/mirrors.ts";
+import type { Holders } from "../../federation/mirrors/owner/holders.ts";
 import type { Recovery } from "../../federation/mirrors/recovery/recovery.ts";
 import type { OtherArchives } from "../../federation/other-archives/other-archive.ts";
 import type { RelayedPeer } from "../../federation/reverse/relay.ts";
@@ -53,7 +54,8 @@ export interface PrimaryServices {
   readonly otherArchives: OtherArchives;
   readonly owner: CollectionOwner;
   readonly partialUploads: PartialUploadService;
-  readonly recovery: Pick<Recovery, "restoreFrom" | "status" | "end">;
+  readonly recovery: Pick<Recovery, "restoreFrom" | "status" | "end" | "reopen">;
+  readonly collectionHolders: Pick<Holders, "report" | "admit">;
   readonly relayedPeers: () => readonly RelayedPeer[];
   readonly reviews: ReviewService;
   readonly sources: SourceService;
@@ -91,6 +93,7 @@ export const ON_REPLICA: PrimaryServices = {
   owner: absent,
   partialUploads: absent,
   recovery: absent,
+  collectionHolders: absent,
   relayedPeers: absent,
   reviews: absent,
   sources: absent,

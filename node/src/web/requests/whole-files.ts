@@ -1,4 +1,4 @@
-/** Restricts downloads of stored files that contain withdrawn pages to contributors and custodians. */
+/** Restricts downloads of stored files that contain hidden captures to contributors and custodians. */
 import type { FastifyRequest } from "fastify";
 import type { AccessPolicy } from "../../archive/access.ts";
 import type { Caller } from "../../archive/caller.ts";
@@ -9,7 +9,7 @@ import { requestSignal } from "./request-signal.ts";
 
 interface Restrictions {
   readonly access: Pick<AccessPolicy, "isUnrestricted">;
-  readonly withdrawnPages: Pick<PageWithdrawalService, "of" | "restrictedOf">;
+  readonly withdrawnPages: Pick<PageWithdrawalService, "of" | "withHiddenCaptures">;
 }
 
 /** @throws {AccessError} `CONTENT_RESTRICTED` */
@@ -42,7 +42,7 @@ export async function restrictedFor(
 ): Promise<ReadonlySet<string>> {
   return access.isUnrestricted(caller, collection)
     ? new Set()
-    : withdrawnPages.restrictedOf(collection, hashes, signal);
+    : withdrawnPages.withHiddenCaptures(collection, hashes, signal);
 }
 
 interface FileGuards extends Pick<Permission, "callerOf">, Restrictions {

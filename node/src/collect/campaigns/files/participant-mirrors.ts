@@ -2,7 +2,7 @@
 import type { MirrorState } from "../../../archive/collections/mirror-states.ts";
 import type { MirrorSetting } from "../../../contract/settings/mirrors.ts";
 import { follows, freeName } from "../../../federation/mirrors/follow/binding.ts";
-import { admittedBy } from "../../../protocol/collection-record.ts";
+import { admittedBy, needsCustody, recordRules } from "../../../protocol/collection-record.ts";
 import type { HeldCampaign } from "../definitions/interfaces.ts";
 import type { Destination } from "./contributions.ts";
 import type { ContributionParts } from "./parts.ts";
@@ -80,7 +80,7 @@ export class ParticipantMirrors {
     const state = services.mirrorStates.all.get(this.collectionOf(campaign) ?? "");
     const record = state && records.get(state)?.record;
     if (record === undefined) return [];
-    const admitted = admittedBy(record)?.map(presentId);
+    const admitted = (needsCustody(recordRules(record)) ? record.custodians : admittedBy(record))?.map(presentId);
     return campaign.members.filter((id) => id !== campaign.ref.owner && (admitted?.includes(id) ?? true));
   }
 

@@ -2,11 +2,13 @@
  * Decides which parts of a record apply at once, and which wait for the holder's consent. Whoever has the owner's key
  * can restrict the copies, but can neither destroy nor publish them. Pure.
  */
+
 import { hash } from "node:crypto";
 import type { MirrorState } from "../../../archive/collections/mirror-states.ts";
 import { canonicalJson } from "../../../contract/canonical-json.ts";
-import { areAsStrict, CLOSED_RULES, type CollectionRules, stricterRules } from "../../../contract/collection-rules.ts";
+import { areAsStrict, CLOSED_RULES, type CollectionRules } from "../../../contract/collection-rules.ts";
 import type { PendingConsent } from "../../../contract/mirror-status.ts";
+import { type LayeredRules, validLayers, withLayer } from "../../../contract/rule-layers.ts";
 import type { ConsentKind } from "../../../contract/settings/mirrors.ts";
 import { copyCountsOf } from "../../../contract/settings/policies.ts";
 import { admittedBy, needsCustody, recordCustody, recordRules } from "../../../protocol/collection-record.ts";
@@ -15,8 +17,8 @@ import type { StoredRecord } from "../records/interfaces.ts";
 type Copies = NonNullable<MirrorState["copies"]>;
 
 /** The parts of a record that decide who gets what. */
-export interface Terms {
-  readonly rules: CollectionRules;
+export interface Terms extends LayeredRules {
+  readonly enforcers?: string[] | undefined;
   readonly custodians: string[];
   readonly holders: string[] | undefined;
   readonly copies: Copies | undefined;
@@ -55,6 +57,7 @@ export function termsOf({ record, isRevoked }: StoredRecord, presentId: (nodeId:
     rules: rules ?? CLOSED_RULES,
     custodians: custodians.map(presentId),
     holders: admitted?.map(presentId),
+    enforcers: record.enforcers?.map(presentId),
     copies: counts,
   };
 }
@@ -73,8 +76,12 @@ export function termsInForce(
   const { rules = wanted.rules, custodians = wanted.custodians } = state;
   const isKnown = new Set([...custodians, self]);
   const lowersCopies = state.version !== undefined && !accepted.has("fewerCopies") && isLower(state, wanted);
+  const isAccepted = accepted.has("opening") || !opens(rules, wanted.rules);
+  const inForce = isAccepted ? wanted : withLayer({ rules, layers: state.layers }, wanted.rules);
   return {
-    rules: accepted.has("opening") || !opens(rules, wanted.rules) ? wanted.rules : stricterRules(rules, wanted.rules),
+    rules: inForce.rules,
+    layers: inForce.layers,
+    enforcers: wanted.enforcers,
     custodians: wanted.custodians.filter((id) => accepted.has("custodians") || isKnown.has(id)),
     holders: wanted.holders,
     copies: lowersCopies ? higher(state.copies ?? DEFAULT_COPIES, wanted.copies ?? DEFAULT_COPIES) : wanted.copies,
@@ -100,7 +107,10 @@ export function pendingConsents(
     const summary = `lower the minimum, target and maximum number of copies from ${listed(from)} to ${listed(to)}`;
     pending.push({ kind: "fewerCopies", id: idOf("fewerCopies", from, to), summary, from, to });
   }
-  const [from, to] = [state.rules ?? wanted.rules, wanted.rules];
+  const to = wanted.rules;
+  const lifted = validLayers({ ...state, rules: state.rules ?? to })?.slice(0, -1);
+  // The merged lists may hide more than the layers, so they are shown only if there are several.
+  const from = (lifted?.length === 1 ? lifted[0] : state.rules) ?? to;
   const { files, pages, examples, digest } = reopenings;
   if (opens(from, to) || files + pages > 0) {
     const summary = [...(opens(from, to) ? [rulesChange(from, to)] : []), ...reopened(reopenings)].join(", and ");

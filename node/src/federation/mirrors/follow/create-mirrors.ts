@@ -39,7 +39,7 @@ export function createMirrors(given: MirrorsParts): {
   const follower = new Follower({ ...shared, keeper });
   const parts = { ...shared, keeper, follower };
   const indexes: IndexMirrors = new IndexMirrors({ ...parts, indexFiles });
-  const { add, change, remove, consent, adopt } = new MirrorEditor(parts);
+  const { add, change, remove, consent, decline, adopt } = new MirrorEditor(parts);
   const service: Mirrors = {
     followed: follower,
     indexOf: (name) => indexes.get(name)?.progress,
@@ -54,6 +54,7 @@ export function createMirrors(given: MirrorsParts): {
     change,
     remove,
     consent,
+    decline,
     adopt,
   };
   return {

@@ -41,7 +41,7 @@ export const MirrorError = errorKind<MirrorErrorDetails>("MirrorError", {
     `${peer} runs a release that cannot be mirrored; ask its administrator to upgrade, or copy its files with a policy`,
   MIRROR_PEER_UNREACHABLE: ({ peer, reason }) => `cannot reach ${peer}: ${reason}`,
   NOT_OFFERED: ({ peer, collection }) =>
-    `${peer} does not offer a collection ${collection} to this archive; if it is restricted, its owner must name this archive as a custodian`,
+    `${peer} does not offer a collection ${collection} to this archive; if it is restricted, its owner must admit this archive, or name it as a custodian`,
   CONSENT_OUTDATED: ({ name }) => `this change of ${name} is no longer pending; review the pending changes again`,
   OWNER_REACHABLE: ({ name }) => `the owner of ${name} still responds; only an orphaned collection can be adopted`,
   NOT_ADOPTABLE: ({ name, reason }) => `${name} cannot be adopted: ${reason}`,

@@ -33,10 +33,10 @@ export function mirrorSourceOf(
   };
 }
 
-function planOf({ setting, owner, holders, copies, isExcerpt }: FollowedMirror): MirrorPlan {
+function planOf({ setting, owner, holders, copies, getsFiles }: FollowedMirror): MirrorPlan {
   const { name, sites, from, to, divided = false, suspend = false, bandwidth, participation } = setting;
   const onlyOriginals = participation?.keepAll === false;
-  const sources = suspend || isExcerpt ? [] : holders.filter(({ nodeID }) => !onlyOriginals || nodeID === owner);
+  const sources = suspend || !getsFiles ? [] : holders.filter(({ nodeID }) => !onlyOriginals || nodeID === owner);
   return {
     collection: name,
     owner,

@@ -1,4 +1,7 @@
-/** Follows the entries of mirrors on the primary: one task for each, which watches the owner's record and applies it. */
+/**
+ * Follows the mirrors on the primary: one task for each entry, which watches the owner's record and applies it. Files that
+ * are kept without an entry have a task too, because the owner's restrictions still apply to them.
+ */
 import { isDeepStrictEqual } from "node:util";
 import { type FollowedEntries, followEntries } from "../../../archive/settings/follow-entries.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
@@ -15,7 +18,7 @@ import { refOf } from "./apply-record.ts";
 import { MirrorError } from "./errors.ts";
 import type { KeeperParts, MirrorKeeper } from "./mirror-keeper.ts";
 import type { FollowedMirror, FollowedMirrors } from "./mirrors.ts";
-import { RecordWatch } from "./record-watch.ts";
+import { RecordWatch, type RecordWatchParts } from "./record-watch.ts";
 
 export interface FollowerParts extends Pick<KeeperParts, "services" | "records" | "presentId" | "entries" | "nodeId"> {
   readonly keeper: MirrorKeeper;
@@ -41,6 +44,11 @@ export class Follower implements Component, FollowedMirrors {
   readonly #lifetime = new AbortController();
   readonly #progress = new Map<string, Progress>();
   readonly #listeners = new Set<() => void>();
+  /** The tasks of mirrors without an entry in effect. */
+  readonly #kept = new Map<string, AbortController>();
+  readonly #keptTasks = new Set<Promise<void>>();
+  /** Ends the wait of each mirror for its owner. */
+  readonly #wakers = new Map<string, () => void>();
   #mirrors: ReadonlyMap<string, FollowedMirror> = new Map();
   #tasks: FollowedEntries | undefined;
   #sweeping: Promise<void> = Promise.resolve();
@@ -65,7 +73,7 @@ export class Follower implements Component, FollowedMirrors {
 
   async stop(): Promise<void> {
     this.#lifetime.abort();
-    await Promise.all([this.#tasks?.stop(), this.#sweeping]);
+    await Promise.all([this.#tasks?.stop(), this.#sweeping, ...this.#keptTasks]);
   }
 
   readonly all = (): readonly FollowedMirror[] => [...this.#mirrors.values()];
@@ -106,10 +114,38 @@ export class Follower implements Component, FollowedMirrors {
       return (isDeepStrictEqual(old, mirror) ? old : mirror) ?? [];
     });
     const isSame = mirrors.length === before.size && mirrors.every((one) => before.get(one.setting.name) === one);
-    if (isSame && !isForced) return;
     this.#mirrors = new Map(mirrors.map((mirror) => [mirror.setting.name, mirror]));
+    this.#followKept();
+    if (isSame && !isForced) return;
     for (const listener of this.#listeners) listener();
   };
+
+  /** Call it after the holder has decided about a change, so that the owner learns of it at once. */
+  decided(name: string): void {
+    this.refresh(true);
+    this.#wakers.get(name)?.();
+  }
+
+  #followKept(): void {
+    const states = this.#parts.services.mirrorStates.all;
+    const isKept = (name: string) => states.get(name)?.version !== undefined && !this.#mirrors.has(name);
+    for (const [name, task] of this.#kept) {
+      if (isKept(name)) continue;
+      task.abort();
+      this.#kept.delete(name);
+    }
+    for (const [name, state] of states) {
+      if (!isKept(name) || this.#kept.has(name) || this.lifetime.aborted) continue;
+      const task = new AbortController();
+      this.#kept.set(name, task);
+      const signal = AbortSignal.any([task.signal, this.lifetime]);
+      const progress: Progress = {};
+      const running = this.#watchOf(name, refOf(state), false, () => this.#update(name, progress, undefined, signal))
+        .run(signal)
+        .finally(() => this.#keptTasks.delete(running));
+      this.#keptTasks.add(running);
+    }
+  }
 
   #describe(setting: MirrorSetting): FollowedMirror | undefined {
     const { keeper, records, presentId } = this.#parts;
@@ -127,9 +163,15 @@ export class Follower implements Component, FollowedMirrors {
       copies: state.copies,
       holders: holders.filter(({ nodeID }, at) => holders.findIndex((one) => one.nodeID === nodeID) === at),
       isCurrent: isApplied && watch?.confirmedMs !== undefined,
-      isExcerpt: stored?.record.excerpt === true,
+      getsFiles: stored === undefined || this.#getsFiles(stored),
       isIndexOnly: state.isIndexOnly === true,
     };
+  }
+
+  #getsFiles({ record }: StoredRecord): boolean {
+    const { presentId, nodeId } = this.#parts;
+    if (record.excerpt === true) return false;
+    return record.rules["access"] !== "Private" || record.custodians.map(presentId).includes(nodeId());
   }
 
   /** Those that the record lists and admits, and those that have responded in place of the owner. */
@@ -143,7 +185,6 @@ export class Follower implements Component, FollowedMirrors {
       .toSorted((one, other) => one.nodeID.localeCompare(other.nodeID));
   }
 
-  /** Mirrors without an entry have no task. */
   #entriesChanged(): void {
     this.refresh();
     this.#updateSoon((name) => !this.#mirrors.has(name));
@@ -179,7 +220,7 @@ export class Follower implements Component, FollowedMirrors {
 
   /** Returns at once while the entry has no effect, and else when it loses its effect or the signal aborts. */
   async #follow(setting: MirrorSetting, progress: Progress, signal: AbortSignal): Promise<void> {
-    const { keeper, client, entries, presentId } = this.#parts;
+    const { keeper, entries } = this.#parts;
     const { name, peer, collection } = setting;
     const isAllowed = () => entries().includes(setting);
     const binding = isAllowed() ? await keeper.claim(setting, signal) : new MirrorError("MIRROR_FORBIDDEN", {});
@@ -191,22 +232,32 @@ export class Follower implements Component, FollowedMirrors {
     const update = async (isConfirmed: boolean): Promise<void> => {
       // A newer record stops the copying until it is applied.
       this.refresh();
-      await this.#update(setting, progress, isConfirmed && binding === "take-over", signal);
+      await this.#update(name, progress, isConfirmed && binding === "take-over" ? setting : undefined, signal);
       if (!isAllowed() || (binding === "bound" && keeper.stateOf(setting) === undefined)) ended.abort();
       if (this.#parts.services.mirrorStates.all.get(name)?.isAdopted === true) ended.abort();
     };
-    progress.watch = new RecordWatch({
-      pull: (from, wait, until) => client.pull(from, ref, { ...this.#asHolder(name), wait, signal: until }),
-      isSupportedBy: async (from, until) => (await client.offers(from, until)) !== undefined,
-      owner: () => presentId(peer),
-      candidates: () => this.#candidates(ref),
-      requested: update,
-      changed: () => this.refresh(),
-    });
+    progress.watch = this.#watchOf(name, ref, true, update);
     await update(false);
     await progress.watch.run(AbortSignal.any([signal, ended.signal]));
     delete progress.watch;
     this.refresh();
+  }
+
+  #watchOf(name: string, ref: CollectionRef, hasEntry: boolean, requested: RecordWatchParts["requested"]): RecordWatch {
+    const { client, keeper, presentId } = this.#parts;
+    const report = () => keeper.reportOf(name, hasEntry);
+    return new RecordWatch({
+      pull: (from, wait, signal) => {
+        const { promise: woken, resolve } = Promise.withResolvers<void>();
+        if (from === presentId(ref.owner)) this.#wakers.set(name, resolve);
+        return client.pull(from, ref, { ...this.#asHolder(name), report, woken, wait, signal });
+      },
+      isSupportedBy: async (from, signal) => (await client.offers(from, signal)) !== undefined,
+      owner: () => presentId(ref.owner),
+      candidates: () => this.#candidates(ref),
+      requested,
+      changed: () => this.refresh(),
+    });
   }
 
   /** An index-only mirror does not tell its name, so that the owner does not list it among the holders. */
@@ -214,13 +265,17 @@ export class Follower implements Component, FollowedMirrors {
     return this.#parts.services.mirrorStates.all.get(local)?.isIndexOnly === true ? {} : { local };
   }
 
-  async #update(setting: MirrorSetting, progress: Progress, takesOver: boolean, signal: AbortSignal): Promise<void> {
+  async #update(
+    name: string,
+    progress: Progress,
+    takesOver: MirrorSetting | undefined,
+    signal: AbortSignal,
+  ): Promise<void> {
     const { keeper, logger } = this.#parts;
-    const { name } = setting;
     const pending = () => keeper.pendingOf(name).map(({ id }) => id);
     const before = pending();
     try {
-      if (takesOver) await keeper.takeOver(setting, signal);
+      if (takesOver) await keeper.takeOver(takesOver, signal);
       if (takesOver) progress.conflict = undefined;
       await keeper.update(name, signal);
       progress.failure = undefined;

@@ -32,7 +32,7 @@ export interface MirrorEditorParts extends ReportParts, Pick<KeeperParts, "withd
 const MAX_MIRRORS = 256;
 const ASK_OWNER_MS = 10_000;
 
-export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" | "consent" | "adopt"> {
+export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" | "consent" | "decline" | "adopt"> {
   readonly #parts: MirrorEditorParts;
 
   constructor(parts: MirrorEditorParts) {
@@ -107,9 +107,17 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
     const { services, keeper, follower } = this.#parts;
     if (!services.mirrorStates.all.has(name)) throw new MirrorError("MIRROR_UNKNOWN", { name });
     const change = await keeper.consent(name, id, follower.lifetime);
-    follower.refresh(true);
+    follower.decided(name);
     const added = change.kind === "custodians" ? `: ${change.added.join(", ")}` : "";
     await this.#record(author, "consent-mirror", name, `${change.summary}${added}`);
+  };
+
+  readonly decline: Mirrors["decline"] = async (name, id, author) => {
+    const { services, keeper, follower } = this.#parts;
+    if (!services.mirrorStates.all.has(name)) throw new MirrorError("MIRROR_UNKNOWN", { name });
+    const { summary } = await keeper.decline(name, id, follower.lifetime);
+    follower.decided(name);
+    await this.#record(author, "change-mirror", name, `${name}: declined to ${summary}`);
   };
 
   readonly adopt: Mirrors["adopt"] = async (name, author, signal) => {

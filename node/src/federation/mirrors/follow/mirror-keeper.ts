@@ -2,6 +2,7 @@
  * Brings the stored state of each mirror in line with its entry and its record, on the primary, and knows what waits for
  * consent. Everything that changes a mirror runs under its lock.
  */
+
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { MirrorState } from "../../../archive/collections/mirror-states.ts";
 import type { PendingConsent } from "../../../contract/mirror-status.ts";
@@ -12,6 +13,7 @@ import {
   type MirrorSetting,
 } from "../../../contract/settings/mirrors.ts";
 import { type Permit, Semaphore } from "../../../platform/limits/semaphore.ts";
+import type { HolderReport } from "../../../protocol/collection-messages.ts";
 import type { StoredRecord } from "../records/interfaces.ts";
 import { type ApplyParts, applyRecord, refOf, updateState } from "./apply-record.ts";
 import { type Binding, bindingOf, follows } from "./binding.ts";
@@ -52,9 +54,35 @@ export class MirrorKeeper {
     return state !== undefined && state.isAdopted !== true && follows(setting, state, presentId) ? state : undefined;
   }
 
+  /** The changes that wait for a decision. */
   pendingOf(name: string): PendingConsent[] {
+    return this.#changesOf(name, false);
+  }
+
+  declinedOf(name: string): PendingConsent[] {
+    return this.#changesOf(name, true);
+  }
+
+  #changesOf(name: string, areDeclined: boolean): PendingConsent[] {
     const state = this.#parts.services.mirrorStates.all.get(name);
-    return state === undefined || state.isAdopted === true ? [] : (this.#applied.get(name)?.pending ?? []);
+    if (state === undefined || state.isAdopted === true) return [];
+    const { declined = [] } = state;
+    return this.#applied.get(name)?.pending.filter(({ id }) => declined.includes(id) === areDeclined) ?? [];
+  }
+
+  /** Tells the owner only what is completely applied. */
+  reportOf(name: string, hasEntry: boolean): HolderReport {
+    const state = this.#parts.services.mirrorStates.all.get(name);
+    const closed = this.appliedTo(name)?.revokedBy?.notice.version;
+    const kindsOf = (changes: readonly PendingConsent[]) => changes.map(({ kind }) => kind).join();
+    const kind = state?.isIndexOnly === true ? "index" : "files";
+    return {
+      follows: hasEntry ? kind : "rules",
+      ...(state?.version !== undefined && { applied: state.version }),
+      ...(closed !== undefined && { closed }),
+      pending: kindsOf(this.pendingOf(name)),
+      declined: kindsOf(this.declinedOf(name)),
+    };
   }
 
   /** The record that was last applied completely, since the start. */
@@ -120,6 +148,16 @@ export class MirrorKeeper {
     return change;
   }
 
+  /** The change no longer asks for attention, until the owner alters it. @throws {MirrorError} `CONSENT_OUTDATED` */
+  async decline(name: string, id: string, signal: AbortSignal): Promise<PendingConsent> {
+    using _lock = await this.lock(name, signal);
+    await this.#update(name, signal);
+    const change = this.pendingOf(name).find((one) => one.id === id);
+    if (change === undefined) throw new MirrorError("CONSENT_OUTDATED", { name });
+    await updateState(this.#parts.services, name, { declined: [...this.declinedOf(name).map((one) => one.id), id] });
+    return change;
+  }
+
   async #update(name: string, signal: AbortSignal): Promise<void> {
     const { services, records, entries, presentId } = this.#parts;
     const state = services.mirrorStates.all.get(name);
@@ -171,6 +209,7 @@ export class MirrorKeeper {
       const state = services.mirrorStates.all.get(name);
       const pending = state === undefined ? [] : pendingConsents(name, state, termsOf(stored, presentId), backlogs);
       this.#applied.set(name, { stored, backlogs, pending });
+      await updateState(services, name, { declined: state?.declined && this.declinedOf(name).map(({ id }) => id) });
     } catch (error) {
       this.#applied.delete(name);
       throw error;

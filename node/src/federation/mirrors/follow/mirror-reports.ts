@@ -61,6 +61,7 @@ function statusOf(
   const { version, copies, ownFilesIn, rules } = state ?? {};
   const confirmedMs = watch?.confirmedMs;
   const peer = presentId(owner);
+  const declined = keeper.declinedOf(name);
   return {
     name,
     peer,
@@ -83,6 +84,7 @@ function statusOf(
     ...(copies && { copies }),
     holders: [...(follower.get(name)?.holders ?? [])],
     pending: keeper.pendingOf(name),
+    ...(declined.length > 0 && { declined }),
     ...(ownFilesIn !== undefined && { ownFilesIn }),
   };
 }

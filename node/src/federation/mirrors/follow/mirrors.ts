@@ -18,8 +18,8 @@ export interface FollowedMirror {
   readonly holders: readonly MirrorHolder[];
   /** Whether the owner or, while it is unreachable, a holder has confirmed the record, and all its rules are known. */
   readonly isCurrent: boolean;
-  /** This archive only contributes: it knows the rules, and may not copy the owner's files. */
-  readonly isExcerpt: boolean;
+  /** False if it only knows the rules: it is a contributor, or no custodian of a private collection. */
+  readonly getsFiles: boolean;
   /** It keeps index files instead of the owner's files. Unlike `setting.indexOnly`, this never changes. */
   readonly isIndexOnly: boolean;
 }
@@ -65,12 +65,14 @@ export interface Mirrors {
   /** Replaces the entry. Its `peer` and `collection` cannot change. */
   readonly change: (setting: MirrorSetting, author: string) => Promise<void>;
   /**
-   * `keep`: the collection stays, read-only and under the last rules, until it is mirrored again, adopted or deleted.
+   * `keep`: the collection stays, read-only and under the owner's restrictions, until it is mirrored again, adopted or deleted.
    * `delete`: its files are deleted, and its name stays reserved. Also for a mirror in the state `Removed`.
    */
   readonly remove: (name: string, files: "keep" | "delete", author: string) => Promise<void>;
   /** Works whoever owns the entry. @param id - of a pending consent @throws {MirrorError} `CONSENT_OUTDATED` */
   readonly consent: (name: string, id: string, author: string) => Promise<void>;
+  /** The owner is told. Consent remains possible. @throws {MirrorError} `CONSENT_OUTDATED` */
+  readonly decline: (name: string, id: string, author: string) => Promise<void>;
   /**
    * Makes it a collection of this archive, with its rules, description and tags.
    *

@@ -108,7 +108,7 @@ export class IndexRun {
 
   get #current(): FollowedMirror | undefined {
     const mirror = this.#parts.follower.get(this.#name);
-    return mirror?.isCurrent === true && !mirror.isExcerpt ? mirror : undefined;
+    return mirror?.isCurrent === true && mirror.getsFiles ? mirror : undefined;
   }
 
   async #pass(signal: AbortSignal): Promise<MissingReason | undefined> {

@@ -1,5 +1,4 @@
 /** Signs the excerpts of records for the contributors that may not hold the collection. */
-import { isReversal } from "../../../protocol/collection-feed.ts";
 import { excerptOf, type SignedCollectionRecord, signCollectionRecord } from "../../../protocol/collection-record.ts";
 import type { NodeKeys } from "../../identity/key-files.ts";
 import type { HeldRecord, RecordStore } from "../records/record-store.ts";
@@ -15,8 +14,7 @@ export async function signedExcerpt(
   { ref, record }: HeldRecord,
   signal: AbortSignal,
 ): Promise<SignedCollectionRecord> {
-  const changes = (await store.feed(ref, signal)).changes();
-  const hasWithdrawals = changes.some((change) => "withdrawn" in change && !isReversal(change));
+  const hasWithdrawals = (await store.feed(ref, signal)).hasWithdrawals();
   const { serviceKey, delegation } = keys();
   return signCollectionRecord({ ...excerptOf(record, hasWithdrawals), delegation }, serviceKey);
 }

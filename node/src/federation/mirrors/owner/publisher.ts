@@ -13,7 +13,13 @@ import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { type Permit, Semaphore } from "../../../platform/limits/semaphore.ts";
 import { background } from "../../../platform/scheduling/background.ts";
 import { blocksOf, type FeedBlock, type FeedEntry, mergedEntries } from "../../../protocol/collection-feed.ts";
-import { type CollectionRecord, type KnownMirror, signCollectionRecord } from "../../../protocol/collection-record.ts";
+import {
+  type CollectionRecord,
+  type KnownMirror,
+  needsCustody,
+  rulesVersionOf,
+  signCollectionRecord,
+} from "../../../protocol/collection-record.ts";
 import type { NodeKeys } from "../../identity/key-files.ts";
 import type { FeedState } from "../records/feed-state.ts";
 import { ownRef, type RecordStore } from "../records/record-store.ts";
@@ -29,7 +35,9 @@ import {
 } from "./record-content.ts";
 
 export interface PublisherParts extends TrackerParts {
-  readonly services: TrackerParts["services"] & Pick<ArchiveServices, "settings" | "collectionList">;
+  readonly services: TrackerParts["services"] & Pick<ArchiveServices, "settings" | "collectionList" | "withdrawnPages">;
+  /** The archives that have held a collection while they were trusted. */
+  readonly everHeldBy: (collection: string) => readonly string[];
   readonly store: RecordStore;
   readonly keys: () => Pick<NodeKeys, "nodeId" | "serviceKey" | "delegation">;
   readonly peers: OwnerPeers;
@@ -40,11 +48,21 @@ export interface PublisherParts extends TrackerParts {
 export interface PublishOptions {
   /** A peer that mirrors the collection. */
   readonly mirror?: Pick<KnownMirror, "node_id" | "collection"> | undefined;
+  /** A peer that asks for the record, and whether it promises to enforce the rules. */
+  readonly follower?: { readonly nodeId: string; readonly enforces: boolean } | undefined;
+  /** A peer that an administrator admits, even if the collection is restricted. */
+  readonly admitted?: string;
   /** Signs even if nothing has changed. */
   readonly isForced?: boolean;
 }
 
 type FeedHead = CollectionRecord["feed"];
+
+interface ExtendedFeed {
+  readonly feed: FeedHead;
+  /** Whether withdrawals were added or ended. */
+  readonly hasWithdrawals: boolean;
+}
 
 interface Published {
   readonly tracker: FeedTracker;
@@ -134,23 +152,30 @@ export class Publisher implements Component {
     }
   }
 
-  async #publish(name: string, { mirror, isForced = false }: PublishOptions): Promise<void> {
+  async #publish(name: string, options: PublishOptions): Promise<void> {
     const { store, keys } = this.#parts;
     const { signal } = this.#lifetime;
-    if (this.#contentOf(name, mirror) === undefined) return void this.#active.delete(name);
+    if (this.#contentOf(name, options) === undefined) return void this.#active.delete(name);
     try {
       const before = store.own(name);
-      const feed = await this.#extendFeed(name, signal);
+      const { feed, hasWithdrawals } = await this.#extendFeed(name, signal);
       // Read after the files, so that no file is published under rules that are older than it.
-      const content = this.#contentOf(name, mirror);
-      if (content === undefined) throw new Error("the collection was removed");
+      const content = this.#contentOf(name, options);
+      if (content === undefined) throw new Error("the collection was removed or closed");
       const { nodeId: owner, delegation, serviceKey } = keys();
       const id = before?.id ?? randomBytes(16).toString("hex");
       const draft = { owner, collection: name, id, ...content, ...(feed && { feed }) };
-      const isSame = isDeepStrictEqual({ ...draft, version: before?.version, delegation: before?.delegation }, before);
-      if (isSame && !isForced) return;
+      const {
+        version: _version,
+        rules_version: _rulesVersion,
+        delegation: _delegation,
+        ...signedBefore
+      } = before ?? {};
+      if (isDeepStrictEqual(draft, signedBefore) && options.isForced !== true) return;
+      const hasSameRules = before !== undefined && !hasWithdrawals && isDeepStrictEqual(before.rules, draft.rules);
+      const since = hasSameRules && { rules_version: rulesVersionOf(before) };
       const version = Math.max(Date.now(), (before?.version ?? 0) + 1);
-      const signed = signCollectionRecord({ ...draft, version, delegation }, serviceKey);
+      const signed = signCollectionRecord({ ...draft, ...since, version, delegation }, serviceKey);
       await store.save(ownRef(name), { signed }, signal, versionEdit(name, version));
     } catch (error) {
       this.#active.set(name, undefined);
@@ -158,14 +183,16 @@ export class Publisher implements Component {
     }
   }
 
-  /** @returns `undefined` if it is no collection of this archive */
-  #contentOf(name: string, mirror: PublishOptions["mirror"]): RecordContent | undefined {
+  /** @returns `undefined` if it is no collection of this archive, or a later record of it is lost */
+  #contentOf(name: string, options: PublishOptions): RecordContent | undefined {
+    const { mirror } = options;
     const { services, store, peers } = this.#parts;
     const { settings, collectionList } = services;
     const before = store.own(name);
     if (settings.reserved("collections").has(name)) return before && deletedContent(before);
     const entry = settings.get("collections", name)?.value;
     if (entry === undefined || entry.mirror !== undefined) return undefined;
+    if (collectionList.standings.awaitedVersion(name) !== undefined) return undefined;
     const mirrors = before?.mirrors ?? [];
     const addresses = mirrors.find(({ node_id }) => node_id === mirror?.node_id)?.addresses ?? [];
     const state = {
@@ -175,17 +202,20 @@ export class Publisher implements Component {
       siteNotes: settings.list("sites"),
       policies: settings.list("policies"),
       contributors: contributorsOf(settings, name),
+      enforcers: nextEnforcers((before?.enforcers ?? []).map(peers.current), needsCustody(entry), options),
+      everHeldBy: this.#parts.everHeldBy(name),
+      hasWithdrawnPages: services.withdrawnPages.of(name).length > 0,
       mirrors: mirror === undefined ? mirrors : [...mirrors, { ...mirror, addresses }],
     };
     return recordContent(state, peers);
   }
 
-  async #extendFeed(name: string, signal: AbortSignal): Promise<FeedHead> {
+  async #extendFeed(name: string, signal: AbortSignal): Promise<ExtendedFeed> {
     const { store, services } = this.#parts;
     const before = store.own(name)?.feed;
     // Deleting a collection withdraws its files here. The mirrors must not be asked to delete theirs.
     const isDeleted = () => services.settings.reserved("collections").has(name);
-    if (isDeleted()) return before;
+    if (isDeleted()) return { feed: before, hasWithdrawals: false };
     const feed = await store.feed(ownRef(name), signal);
     const published = this.#active.get(name) ?? {
       tracker: new FeedTracker(this.#parts, name, feed),
@@ -194,10 +224,14 @@ export class Publisher implements Component {
     this.#active.set(name, published);
     const isMerging = feed.chain.length - published.tailStart >= MERGE_BLOCKS;
     let head = isMerging ? await this.#mergeTail(name, feed, published.tailStart, signal) : before;
-    for await (const entries of published.tracker.entries(feed, signal)) head = await this.#append(name, head, entries);
+    let hasWithdrawals = false;
+    for await (const entries of published.tracker.entries(feed, signal)) {
+      hasWithdrawals ||= entries.some((entry) => "withdrawn" in entry);
+      head = await this.#append(name, head, entries);
+    }
     const blocks = head?.blocks ?? 0;
     if (isMerging || blocks > feed.chain.length + 1) published.tailStart = blocks;
-    return isDeleted() ? before : head;
+    return { feed: isDeleted() ? before : head, hasWithdrawals };
   }
 
   /** Every version adds a block, so a new mirror would otherwise fetch one for each change in the collection's life. */
@@ -218,4 +252,16 @@ export class Publisher implements Component {
     const head = blocks.at(-1)?.hash;
     return head === undefined ? feed : { head, blocks: (feed?.blocks ?? 0) + blocks.length };
   }
+}
+
+/** A restricted collection gets a new enforcer only from an administrator. One that was downgraded loses its place. */
+function nextEnforcers(
+  before: readonly string[],
+  isRestricted: boolean,
+  { follower, admitted }: PublishOptions,
+): readonly string[] {
+  if (admitted !== undefined) return [...before, admitted];
+  if (follower === undefined) return before;
+  if (!follower.enforces) return before.filter((nodeId) => nodeId !== follower.nodeId);
+  return isRestricted ? before : [...before, follower.nodeId];
 }

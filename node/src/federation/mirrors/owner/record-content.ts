@@ -15,12 +15,16 @@ import {
 } from "../../../protocol/collection-record.ts";
 import { ASFP_LIMITS } from "../../../protocol/limits.ts";
 
-export type RecordContent = Omit<CollectionRecord, "owner" | "collection" | "version" | "delegation" | "id" | "feed">;
+export type RecordContent = Omit<
+  CollectionRecord,
+  "owner" | "collection" | "version" | "delegation" | "id" | "feed" | "rules_version"
+>;
 
 export interface OwnerPeers {
   /** The present id of a node that may have moved to another identity. */
   readonly current: (nodeId: string) => string;
   readonly isTrusted: (nodeId: string) => boolean;
+  readonly isBlocked: (nodeId: string) => boolean;
   readonly addressesOf: (nodeId: string) => readonly string[];
 }
 
@@ -33,6 +37,11 @@ export interface CollectionState {
   readonly policies: readonly PolicySetting[];
   /** The archives that campaigns invite to write to it. */
   readonly contributors?: readonly string[];
+  /** Those that were admitted so far. */
+  readonly enforcers?: readonly string[];
+  /** The present ids of all archives that have held it while they were trusted. */
+  readonly everHeldBy?: readonly string[];
+  readonly hasWithdrawnPages?: boolean;
   /** A later one replaces an earlier one of the same node. */
   readonly mirrors: readonly Pick<KnownMirror, "node_id" | "collection" | "addresses">[];
 }
@@ -46,7 +55,12 @@ export function recordContent(state: CollectionState, peers: OwnerPeers): Record
   const custodians = present(entry.custodians ?? []).filter(peers.isTrusted);
   const holders = entry.holders && present(entry.holders);
   const invited = present(state.contributors ?? []).filter(peers.isTrusted);
-  const mayHold = (id: string) => custodians.includes(id) || (!needsCustody(entry) && (holders?.includes(id) ?? true));
+  const isListed = (id: string) => holders?.includes(id) ?? true;
+  const enforcers = present(state.enforcers ?? [])
+    .filter((id) => peers.isTrusted(id) && isListed(id))
+    .slice(0, MAX_HOLDERS);
+  const mayHold = (id: string) =>
+    custodians.includes(id) || enforcers.includes(id) || (!needsCustody(entry) && isListed(id));
   const counts = entry.copies ? copyCountsOf(entry.copies) : policyCopies(entry.name, state.policies);
   const mirrors = new Map(state.mirrors.map((mirror) => [peers.current(mirror.node_id), mirror]));
   return {
@@ -64,6 +78,8 @@ export function recordContent(state: CollectionState, peers: OwnerPeers): Record
     ...(entry.networks && { networks: entry.networks }),
     custodians,
     ...(holders && { holders }),
+    ...(enforcers.length > 0 && { enforcers }),
+    ...wireClosed(state, peers),
     ...(invited.length > 0 && { contributors: invited.toSorted().slice(0, MAX_HOLDERS) }),
     ...(counts && { copies: { min: counts.minCopies, target: counts.targetCopies, max: counts.maxCopies } }),
     mirrors: [...mirrors]
@@ -74,6 +90,15 @@ export function recordContent(state: CollectionState, peers: OwnerPeers): Record
         return { node_id: id, collection, addresses: (known.length > 0 ? known : addresses).slice(0, MAX_ADDRESSES) };
       }),
   };
+}
+
+/** A peer that is not trusted must not learn withdrawn addresses, so it cannot hide them either. */
+function wireClosed(
+  { everHeldBy = [], hasWithdrawnPages = false }: CollectionState,
+  peers: OwnerPeers,
+): Pick<RecordContent, "closed"> {
+  const closed = everHeldBy.filter((id) => peers.isBlocked(id) || (hasWithdrawnPages && !peers.isTrusted(id)));
+  return closed.length === 0 ? {} : { closed: closed.toSorted().slice(0, MAX_HOLDERS) };
 }
 
 /** Notes that unlist or feature a site are the last to be left out. */

@@ -59,6 +59,10 @@ export class FeedState {
     return found !== undefined && !isReversal(found.change);
   }
 
+  hasWithdrawals(): boolean {
+    return this.changes().some((change) => "withdrawn" in change && change.withdrawn);
+  }
+
   /** The files that are listed and not withdrawn. */
   countFiles(): number {
     const isGone = (change: CollectionChange) =>

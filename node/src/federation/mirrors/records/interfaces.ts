@@ -1,14 +1,15 @@
 /** What the other parts of a node use of collection records: those that it stores, and fetching them from peers. */
 import type { CollectionImage } from "../../../archive/collections/collection-images.ts";
 import type { CollectionChange } from "../../../protocol/collection-feed.ts";
-import type { CollectionOffer } from "../../../protocol/collection-messages.ts";
-import type { CollectionRecord, CollectionRef } from "../../../protocol/collection-record.ts";
+import type { CollectionOffer, HolderReport } from "../../../protocol/collection-messages.ts";
+import type { CollectionRecord, CollectionRef, SignedNotice } from "../../../protocol/collection-record.ts";
 
 export interface StoredRecord {
   /** Verified. Its feed and its image are stored too. */
   readonly record: CollectionRecord;
   /** A later version no longer admits this archive. The mirror must show nothing, and pass files only to the owner. */
   readonly isRevoked: boolean;
+  readonly revokedBy?: SignedNotice | undefined;
 }
 
 type FileLookup = (ref: CollectionRef, hashes: readonly string[], signal: AbortSignal) => Promise<ReadonlySet<string>>;
@@ -61,6 +62,10 @@ export type PullResult =
 export interface PullOptions {
   /** Name of the local collection. The owner lists it in `mirrors` of its record. */
   readonly local?: string;
+  /** For the owner. A request whose report has changed does not wait. */
+  readonly report?: () => HolderReport;
+  /** Ends the wait, because the report has changed. */
+  readonly woken?: Promise<void>;
   /** Waits up to 25 s for a newer version. */
   readonly wait?: boolean;
   readonly signal: AbortSignal;

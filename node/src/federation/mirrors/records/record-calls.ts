@@ -1,4 +1,5 @@
 /** The requests for offers, records, feeds and images. Every response is checked before it is used. */
+
 import { hash } from "node:crypto";
 import type { Static, TSchema } from "typebox";
 import Value from "typebox/value";
@@ -18,11 +19,15 @@ import {
 import {
   type CollectionRecord,
   type CollectionRef,
+  holderProof,
   noticeFlaw,
   RECORD_BYTES,
   recordFlaw,
+  type SignedNotice,
+  SignedNoticeSchema,
 } from "../../../protocol/collection-record.ts";
 import type { PeerCalls } from "../../peers/peer-calls.ts";
+import type { PeerLinks } from "../../peers/peer-links.ts";
 import { RecordError } from "./errors.ts";
 import type { RecordStore } from "./record-store.ts";
 
@@ -130,6 +135,18 @@ export class RecordCalls {
     if (!Value.Check(schema, body)) throw invalid("the response does not have the right shape");
     return body;
   }
+}
+
+/** Asks an owner that refuses this archive's handshake. The signature is verified, but not whose it is. */
+export async function fetchNotice(
+  links: Pick<PeerLinks, "withoutSession">,
+  { owner, holder, record }: { readonly owner: string; readonly holder: string; readonly record: CollectionRecord },
+  signal: AbortSignal,
+): Promise<SignedNotice | undefined> {
+  const path = pathOf(COLLECTION_RECORDS.noticePath, { holder, proof: holderProof(record, holder) });
+  const body = await links.withoutSession(owner, path, { maxBytes: COLLECTION_RECORDS.noticeBytes, signal });
+  if (!Value.Check(SignedNoticeSchema, body) || body.notice.collection !== record.collection) return undefined;
+  return noticeFlaw(body, Date.now()) === undefined ? body : undefined;
 }
 
 export type Query = Readonly<Record<string, string | number | undefined>>;

@@ -1,20 +1,24 @@
 /** Fetches the records of mirrored collections from their owners and holders, and stores those that are newer. */
+import { isDeepStrictEqual } from "node:util";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
-import type { RecordResponse } from "../../../protocol/collection-messages.ts";
+import { isPeerError } from "../../../platform/outgoing/errors.ts";
+import type { HolderReport, RecordResponse } from "../../../protocol/collection-messages.ts";
 import {
-  admissionTag,
   type CollectionRecord,
   type CollectionRef,
+  closesCopyOf,
+  type SignedCollectionRecord,
   type SignedNotice,
 } from "../../../protocol/collection-record.ts";
 import type { PeerCalls } from "../../peers/peer-calls.ts";
+import type { PeerLinks } from "../../peers/peer-links.ts";
 import type { CollectionClient, PullOptions, PullResult } from "./interfaces.ts";
 import { PeerWatches } from "./peer-watches.ts";
-import { invalid, RecordCalls } from "./record-calls.ts";
+import { fetchNotice, invalid, RecordCalls } from "./record-calls.ts";
 import type { HeldRecord, RecordStore } from "./record-store.ts";
 
 export interface RecordClientParts {
-  readonly calls: PeerCalls;
+  readonly calls: PeerCalls & Pick<PeerLinks, "withoutSession">;
   readonly store: RecordStore;
   /** The present id of a node that may have moved to another identity. */
   readonly current: (nodeId: string) => string;
@@ -26,6 +30,7 @@ interface LastPull {
   readonly state: string;
   readonly held: HeldRecord | undefined;
   readonly result: PullResult;
+  readonly report: HolderReport | undefined;
 }
 
 export class RecordClient implements CollectionClient {
@@ -46,66 +51,109 @@ export class RecordClient implements CollectionClient {
 
   readonly pull = async (peer: string, ref: CollectionRef, options: PullOptions): Promise<PullResult> => {
     const { store, current } = this.#parts;
-    const { local, wait = false, signal } = options;
+    const { local, signal } = options;
+    const owner = current(ref.owner);
+    const reportNow = () => (peer === owner ? options.report?.() : undefined);
     const key = `${peer}/${ref.owner}/${ref.collection}`;
     const last = this.#last.get(key);
     try {
-      const canWait = wait && last !== undefined && last.held === store.get(ref);
-      if (canWait && (await this.#watches.isUnchanged(peer, last.state, signal))) return last.result;
+      const isSame = last !== undefined && last.held === store.get(ref) && isDeepStrictEqual(last.report, reportNow());
+      if (isSame && (await this.#staysUnchanged(peer, last, options))) return last.result;
       const known = store.get(ref)?.record;
-      const owner = current(ref.owner);
+      const report = reportNow();
       // An owner asks for a version that it has lost, and an excerpt cannot restore it.
       const after = known?.owner === owner && known.excerpt !== true ? known.version : undefined;
-      const query = { owner, collection: ref.collection, after, id: known?.id, local };
+      const query = { owner, collection: ref.collection, after, id: known?.id, local, ...report };
       const response = await this.#calls.record(peer, query, signal);
       this.#last.delete(key);
       if (response === undefined) return { state: "not-offered" };
       const result = await this.#take(peer, ref, response, signal);
       const unchanged = result.state === "stored" ? ({ ...result, state: "current" } as const) : result;
-      this.#last.set(key, { state: response.state, held: store.get(ref), result: unchanged });
+      this.#last.set(key, { state: response.state, held: store.get(ref), result: unchanged, report });
       return result;
     } catch (error) {
       this.#last.delete(key);
+      const isRefused = peer === owner && isPeerError(error, ["NOT_ADMITTED"]);
+      if (isRefused && (await this.#isClosedBy(owner, ref, signal))) return { state: "revoked" };
       throw error;
     }
   };
+
+  async #staysUnchanged(peer: string, { state }: LastPull, { wait, woken, signal }: PullOptions): Promise<boolean> {
+    if (wait !== true) return false;
+    const isUnchanged = this.#watches.isUnchanged(peer, state, signal);
+    return woken === undefined ? isUnchanged : Promise.race([isUnchanged, woken.then(() => false)]);
+  }
+
+  /** A refused handshake is not signed, so it closes nothing by itself. */
+  async #isClosedBy(owner: string, ref: CollectionRef, signal: AbortSignal): Promise<boolean> {
+    const { store, calls, ownIds } = this.#parts;
+    const held = store.get(ref);
+    if (held === undefined || held.isRevoked) return held !== undefined;
+    const [holder = ""] = ownIds();
+    const notice = await fetchNotice(calls, { owner, holder, record: held.record }, signal);
+    if (notice?.notice.owner !== owner || !closesCopyOf(notice, ownIds())) return false;
+    return (await this.#revoke(ref, notice, signal)).state === "revoked";
+  }
 
   async #take(peer: string, ref: CollectionRef, response: RecordResponse, signal: AbortSignal): Promise<PullResult> {
     const { signed, local } = response;
     const owner = this.#parts.current(ref.owner);
     // The owner may admit a trusted peer that its record does not list.
-    const notice = response.notice ?? (peer === owner ? undefined : signed?.notice);
-    if (notice?.notice.owner === owner && !this.#isAdmitted(notice)) return this.#revoke(ref, notice, signal);
+    const notices = peer === owner ? [response.notice] : [signed?.closure, response.notice ?? signed?.notice];
+    const notice = notices.find((one) => one?.notice.owner === owner && closesCopyOf(one, this.#parts.ownIds()));
+    if (notice !== undefined) return this.#revoke(ref, notice, signal);
     if (local === undefined) return { state: "not-offered" };
-    // A former identity can sign nothing new.
-    const isOwners = signed?.record.owner === owner;
-    if (signed !== undefined && this.#parts.current(signed.record.owner) !== owner)
-      throw invalid("it is of another owner");
-    if (signed !== undefined && isOwners && isNewer(signed.record, this.#parts.store.get(ref))) {
-      // Without the lock, so that a slow holder cannot delay the owner's record.
-      await this.#calls.fetchParts(peer, ref, signed.record, signal);
-      using _held = await this.#locks.acquire(`${ref.owner}/${ref.collection}`, signal);
-      if (isNewer(signed.record, this.#parts.store.get(ref))) {
-        // Another record that was stored meanwhile may have deleted some.
-        await this.#calls.fetchParts(peer, ref, signed.record, signal);
-        await this.#parts.store.save(ref, { signed }, signal);
-        return { state: "stored", local };
-      }
+    const closure = this.#parts.store.get(ref)?.revokedBy?.notice;
+    if (closure?.only !== undefined) {
+      // Other holders need not know of it, and the owner can end it without a new version.
+      if (peer !== owner) return { state: "revoked" };
+      if (response.version === closure.version) await this.#readmit(ref, signal);
     }
+    if (signed !== undefined && (await this.#store(peer, ref, signed, signal))) return { state: "stored", local };
     return compared(this.#parts.store.get(ref), response.version, local);
+  }
+
+  /** @returns whether the record was newer */
+  async #store(
+    peer: string,
+    ref: CollectionRef,
+    signed: SignedCollectionRecord,
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    const { store, current } = this.#parts;
+    const { record } = signed;
+    const owner = current(ref.owner);
+    if (current(record.owner) !== owner) throw invalid("it is of another owner");
+    // A former identity can sign nothing new.
+    if (record.owner !== owner || !isNewer(record, store.get(ref))) return false;
+    // Without the lock, so that a slow holder cannot delay the owner's record.
+    await this.#calls.fetchParts(peer, ref, record, signal);
+    using _held = await this.#locks.acquire(`${ref.owner}/${ref.collection}`, signal);
+    if (!isNewer(record, store.get(ref))) return false;
+    // Another record that was stored meanwhile may have deleted some.
+    await this.#calls.fetchParts(peer, ref, record, signal);
+    await store.save(ref, { signed }, signal);
+    return true;
   }
 
   async #revoke(ref: CollectionRef, revokedBy: SignedNotice, signal: AbortSignal): Promise<PullResult> {
     const { store } = this.#parts;
     using _held = await this.#locks.acquire(`${ref.owner}/${ref.collection}`, signal);
     const held = store.get(ref);
-    if (held !== undefined && isNewer(revokedBy.notice, held))
+    const { only, version } = revokedBy.notice;
+    const isOfHeldVersion = only !== undefined && held?.isRevoked === false && version === held.record.version;
+    if (held !== undefined && (isOfHeldVersion || isNewer(revokedBy.notice, held)))
       await store.save(ref, { signed: held.signed, revokedBy }, signal);
     return { state: store.get(ref)?.isRevoked === true ? "revoked" : "not-offered" };
   }
 
-  #isAdmitted({ notice }: SignedNotice): boolean {
-    return this.#parts.ownIds().some((id) => notice.admitted.includes(admissionTag(notice, id)));
+  async #readmit(ref: CollectionRef, signal: AbortSignal): Promise<void> {
+    const { store } = this.#parts;
+    using _held = await this.#locks.acquire(`${ref.owner}/${ref.collection}`, signal);
+    const held = store.get(ref);
+    const isLatest = held !== undefined && held.record.version === held.revokedBy?.notice.version;
+    if (isLatest) await store.save(ref, { signed: held.signed }, signal);
   }
 }
 
@@ -113,8 +161,9 @@ export class RecordClient implements CollectionClient {
 function isNewer(statement: Pick<CollectionRecord, "owner" | "version" | "excerpt">, held?: HeldRecord): boolean {
   const last = held?.revokedBy?.notice ?? held?.record;
   if (last?.owner !== statement.owner || statement.version > last.version) return true;
-  // The notice of the same version may have come from another holder first.
-  return statement.excerpt === true && held?.isRevoked === true && statement.version === last.version;
+  // The notice of the same version may have come from another holder first, or may have been ended by the owner.
+  const endsNotice = statement.excerpt === true || ("id" in statement && held?.revokedBy?.notice.only !== undefined);
+  return endsNotice && held?.isRevoked === true && statement.version === last.version;
 }
 
 function compared(held: HeldRecord | undefined, version: number, local: string): PullResult {

@@ -16,9 +16,11 @@ import {
   admittedBy,
   type CollectionRecord,
   type CollectionRef,
+  knownHolders,
   needsCustody,
   recordRules,
   type SignedCollectionRecord,
+  type SignedNotice,
 } from "../../../protocol/collection-record.ts";
 import { type HeldRecord, ownRef, type RecordStore } from "./record-store.ts";
 import { StateWaiters } from "./state-waiters.ts";
@@ -39,6 +41,8 @@ export interface RecordServerParts {
   /** Whether a campaign invites the peer to write to this collection of this archive. */
   readonly isInvited: (nodeId: string, collection: string) => boolean;
   readonly excerptOf: (held: HeldRecord) => Promise<SignedCollectionRecord>;
+  /** Signs the notice that closes one copy of a collection of this archive. */
+  readonly closureFor: (record: CollectionRecord, holder: string) => SignedNotice;
 }
 
 interface Served {
@@ -67,7 +71,9 @@ export class RecordServer {
   readonly offers = async (caller: PeerCaller): Promise<readonly CollectionOffer[]> => {
     const { services, access, store } = this.#parts;
     const totals = await services.collections.totals();
-    const own = access.allMirrorable(caller).filter(({ mirror }) => mirror === undefined);
+    const own = access
+      .allMirrorable(caller)
+      .filter(({ name, mirror }) => mirror === undefined && !this.#hidesWithdrawals(caller, name));
     const mirrored = store.allMirrored().flatMap((held) => {
       const served = this.#served(caller, held);
       const isOffered =
@@ -77,9 +83,7 @@ export class RecordServer {
     // Those that the caller owns come first, because it may need them all to be rebuilt.
     const [owned, others] = [true, false].map((is) => mirrored.filter(({ owner }) => (owner === caller.nodeId) === is));
     const offers = [...(owned ?? []), ...own.map((entry) => this.#offerOfOwn(entry, totals)), ...(others ?? [])];
-    return offers
-      .filter(({ owner, local }) => owner === caller.nodeId || !this.#hidesWithdrawals(caller, local))
-      .slice(0, COLLECTION_RECORDS.maxOffers);
+    return offers.slice(0, COLLECTION_RECORDS.maxOffers);
   };
 
   /** @returns `undefined` if there is no such collection, or the caller must not know of it */
@@ -88,16 +92,13 @@ export class RecordServer {
     const served = this.#find(caller, query);
     if (served === undefined) return undefined;
     const { held, local, isAdmitted } = served;
-    const knows = held.record.id === query.id;
-    // A mirror that already follows the collection must learn of the withdrawals, or it would go on showing the pages.
-    if (!knows && !this.#isOwner(caller, held) && this.#hidesWithdrawals(caller, local)) return undefined;
     const { version } = held.record;
     const state = this.#stateFor(caller);
     const signed = version > (query.after ?? -1) && { signed: held.signed };
     if (isAdmitted) return { state, local, version, ...signed, ...(held.revokedBy && { notice: held.revokedBy }) };
     if (this.#getsExcerpt(caller, held)) return { state, local, version, signed: await this.#parts.excerptOf(held) };
-    const notice = held.revokedBy ?? held.signed.notice;
-    return notice && knows ? { state, version: notice.notice.version, notice } : undefined;
+    const notice = held.record.id === query.id ? this.#noticeFor(caller, held) : undefined;
+    return notice && { state, version: notice.notice.version, notice };
   };
 
   /** Resolves when the state for this caller is another one, or when the signal aborts. */
@@ -148,6 +149,14 @@ export class RecordServer {
     return prepare(caller, query, mayHave);
   }
 
+  #noticeFor(caller: PeerCaller, held: HeldRecord): SignedNotice | undefined {
+    const { signed, record, revokedBy } = held;
+    if (this.#isAmong(caller, record.closed)) return signed.closure;
+    if (isOwn(held)) return signed.notice ?? this.#parts.closureFor(record, caller.nodeId);
+    // A notice that concerns only this archive would close the copy of a caller that ignores `only`.
+    return revokedBy !== undefined && revokedBy.notice.only === undefined ? revokedBy : signed.notice;
+  }
+
   #stateFor(caller: PeerCaller): string {
     const { store } = this.#parts;
     const all = [...store.allOwn(), ...store.allMirrored()].filter(
@@ -184,7 +193,8 @@ export class RecordServer {
     const local = held.ref.collection;
     if (deleted === true) return { held, local, isAdmitted: caller.isTrusted && this.#isAmong(caller, custodians) };
     const exists = services.collectionList.all().some(({ name, mirror }) => name === local && mirror === undefined);
-    return exists ? { held, local, isAdmitted: access.isMirrorable(caller, local) } : undefined;
+    const isAdmitted = access.isMirrorable(caller, local) && !this.#isShutOut(caller, held, local);
+    return exists ? { held, local, isAdmitted } : undefined;
   }
 
   #servedMirror(caller: PeerCaller, held: HeldRecord): Served | undefined {
@@ -200,7 +210,13 @@ export class RecordServer {
     // For a dark copy the access policy also requires this archive's consent to the custodian.
     const isAllowed = admitted !== undefined && !isDark ? caller.isTrusted : access.isMirrorable(caller, entry.name);
     const isHolder = !held.isRevoked && isAllowed && (admitted === undefined || this.#isAmong(caller, admitted));
-    return { held, local: entry.name, isAdmitted: this.#isOwner(caller, held) || isHolder };
+    const isAdmitted = this.#isOwner(caller, held) || (isHolder && !this.#isShutOut(caller, held, entry.name));
+    return { held, local: entry.name, isAdmitted };
+  }
+
+  #isShutOut(caller: PeerCaller, { record }: HeldRecord, local: string): boolean {
+    if (this.#isAmong(caller, record.closed)) return true;
+    return this.#hidesWithdrawals(caller, local) && !this.#isAmong(caller, knownHolders(record));
   }
 
   /** The feed names the withdrawn pages, also the silent ones. Anyone can become an untrusted peer. */

@@ -1,5 +1,7 @@
 /** Stores collection records with their feeds and images in the journal: those of other owners, and this archive's own. */
+import { isDeepStrictEqual } from "node:util";
 import type { CollectionImage } from "../../../archive/collections/collection-images.ts";
+import { enforcersEdit } from "../../../archive/collections/collection-standings.ts";
 import type { CachedEdits, Edit, EditService, NewEdit } from "../../../archive/edits/edits.ts";
 import { checkImage, IMAGE_LIMITS } from "../../../contract/raster-image.ts";
 import { lazyValidator } from "../../../platform/lazy-validator.ts";
@@ -145,8 +147,10 @@ export class RecordStore implements CollectionRecords {
     const { index, chunks } = splitRecord(kept);
     const old = new Set(chunkNamesIn(this.#cached.get(keyOf(ref))?.value));
     const added = [...chunks].filter(([name]) => this.#cached.get(`${keyOf(ref)}/${name}`) === undefined);
+    const access = ref.owner === SELF ? await this.#accessEdits(kept.signed.record, signal) : [];
     await this.#edits.write(
       ...others,
+      ...access,
       ...added.map(([name, chunk]) => below(RECORD, ref, name, chunk)),
       edit(RECORD, keyOf(ref), index),
       ...[...old].flatMap((name) => (chunks.has(name) ? [] : below(RECORD, ref, name, null))),
@@ -181,6 +185,13 @@ export class RecordStore implements CollectionRecords {
   ): AsyncGenerator<readonly CollectionChange[]> {
     const changes = (await this.feed(ref, signal)).changes(since);
     for (let at = 0; at < changes.length; at += PAGE) yield changes.slice(at, at + PAGE);
+  }
+
+  /** The access policy reads the enforcers from an edit of their own. */
+  async #accessEdits({ collection, enforcers }: CollectionRecord, signal: AbortSignal): Promise<readonly NewEdit[]> {
+    const wanted = enforcersEdit(collection, enforcers);
+    const stored = await this.#edits.get(wanted.kind, wanted.key, signal);
+    return isDeepStrictEqual(stored?.value ?? null, wanted.value) ? [] : [wanted];
   }
 
   async #advanced(ref: CollectionRef, signal: AbortSignal): Promise<FeedState> {

@@ -1,4 +1,5 @@
 /** Publisher, server, client and store together, with the journal in memory and calls that go straight to a server. */
+
 import { createPublicKey, generateKeyPairSync, hash } from "node:crypto";
 import { expect, onTestFinished, test } from "vitest";
 import { AccessPolicy } from "../../../archive/access.ts";
@@ -12,8 +13,10 @@ import { signDelegation } from "../../../contract/delegation.ts";
 import { nodeIdOf } from "../../../contract/node-id.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import { DEFAULT_CRAWL_LIMITS } from "../../../contract/settings/crawls.ts";
-import { type CollectionRef, recordRules } from "../../../protocol/collection-record.ts";
+import { type CollectionRef, closesCopyOf, recordRules } from "../../../protocol/collection-record.ts";
 import type { PeerCalls } from "../../peers/peer-calls.ts";
+import type { PeerLinks } from "../../peers/peer-links.ts";
+import { closureFor } from "../owner/closures.ts";
 import { signedExcerpt } from "../owner/excerpts.ts";
 import { Publisher } from "../owner/publisher.ts";
 import { contributorsOf } from "../owner/record-content.ts";
@@ -76,15 +79,17 @@ class Archive {
       services,
       store,
       keys,
-      peers: { current, isTrusted: () => true, addressesOf: () => [] },
+      peers: { current, isTrusted: () => true, isBlocked: () => false, addressesOf: () => [] },
       leftToPeers: async () => new Set(),
       report: () => {},
+      everHeldBy: () => [],
     });
     this.server = new RecordServer({
       ...{ services, store, current },
       access: new AccessPolicy(collectionList.all),
       nodeId: () => nodeId,
       isInvited: (id, collection) => contributorsOf(settings, collection).includes(id),
+      closureFor: (record, holder) => closureFor(keys, record, holder),
       excerptOf: (held) => signedExcerpt({ store, keys }, held, NEVER),
       prepare: async (caller, { collection, local = "" }, mayHave) => {
         const mirror = local === "" ? undefined : { node_id: caller.nodeId, collection: local };
@@ -92,7 +97,7 @@ class Archive {
       },
     });
     const json: PeerCalls["json"] = (peer, { path }) => (Archive.all.get(peer) as Archive).#respond(nodeId, path);
-    this.client = new RecordClient({ calls: { json } as PeerCalls, store, current, ownIds: () => [nodeId] });
+    this.client = new RecordClient({ calls: { json } as PeerLinks, store, current, ownIds: () => [nodeId] });
     Archive.all.set(nodeId, this);
     onTestFinished(() => void Archive.all.delete(nodeId));
   }
@@ -173,7 +178,7 @@ test("a holder passes on files, tags and withdrawals, and their reversal", async
   expect(other.rows.size).toBe(0);
 });
 
-test("an untrusted peer learns of withdrawn pages only if it follows the collection already, or is a listed holder", async () => {
+test("an untrusted peer learns of withdrawn pages only if it is a listed holder, and is otherwise told to close", async () => {
   const owner = new Archive();
   const caller = { kind: "peer", nodeId: "a".repeat(64), isTrusted: false } as const;
   const served = async (asking: Parameters<RecordServer["offers"]>[0], id?: string) => [
@@ -186,7 +191,11 @@ test("an untrusted peer learns of withdrawn pages only if it follows the collect
 
   await owner.pages.withdraw("news", { address: "example.org/b", reason: "asked", tellReaders: false }, "");
   expect(await served(caller)).toEqual([false, false]);
-  expect(await served(caller, id)).toEqual([false, true]);
+  expect(await served(caller, id)).toEqual([false, false]);
+  const notice = (await owner.server.record(caller, { ...owner.ref, id }))?.notice ?? expect.unreachable();
+  expect([closesCopyOf(notice, [caller.nodeId]), closesCopyOf(notice, ["b".repeat(64)])]).toEqual([true, false]);
+  const block = owner.store.own("news")?.feed?.head ?? expect.unreachable();
+  expect(await owner.server.blocks(caller, { ...owner.ref, block }, NEVER)).toEqual([]);
   expect(await served({ ...caller, isTrusted: true })).toEqual([true, true]);
   await owner.own({ holders: [caller.nodeId] });
   expect(await served(caller)).toEqual([true, true]);

@@ -6,6 +6,7 @@ import { typedAddress } from "../../../contract/federation-url.ts";
 import { checkImage } from "../../../contract/raster-image.ts";
 import {
   type CollectionRecord,
+  knownHolders,
   recordRules,
   type SignedCollectionRecord,
 } from "../../../protocol/collection-record.ts";
@@ -76,19 +77,46 @@ export class CollectionRestorer {
     const first = await this.#fetch(peer, request, signal);
     if (first === undefined) throw refused("it has no record of this collection that this archive has signed");
     const isKnown = await isKnownVersion(services.edits, collection, first.signed.record.version);
-    if (isKnown && author === undefined) return void this.#found.delete(collection);
+    if (isKnown && author === undefined) {
+      await this.#awaitRecord(collection, first.noticed);
+      return void this.#found.delete(collection);
+    }
     this.#found.add(collection);
+    if (!isKnown) await this.#awaitRecord(collection, first.signed.record.version);
     // An archive that still has a record also still knows whom it trusts, unless an administrator says otherwise.
     const before = store.own(collection);
     const mayTrust = author !== undefined || before === undefined;
     {
       using _held = await publisher.suspend(collection);
-      await this.#apply(await this.#askMirrors(first, request, mayTrust, signal), request, signal);
+      const found = await this.#askMirrors(first, request, mayTrust, signal);
+      await this.#awaitRecord(collection, Math.max(...found.map(({ noticed }) => noticed)));
+      await this.#apply(found, request, signal);
+      await services.collectionList.standings.settle(collection, found[0].signed.record.version);
     }
     this.#found.delete(collection);
     // A needless version would replace a later record at a mirror that has not responded yet.
     const isBehind = (store.own(collection)?.version ?? 0) < (before?.version ?? 0);
     await publisher.publish(collection, { isForced: isBehind });
+  }
+
+  /**
+   * A holder that a lost record has closed has only the notice of that record.
+   *
+   * @param beforeMs - a later version cannot have been lost
+   */
+  async checkNotice(request: RestoreRequest, beforeMs: number, signal: AbortSignal): Promise<void> {
+    const { calls, ownIds } = this.#parts;
+    const { collection, peer } = request;
+    const [owner = ""] = ownIds();
+    const notice = (await calls.record(peer, { owner, collection, after: beforeMs }, signal))?.notice?.notice;
+    if (notice?.owner === owner && notice.version <= beforeMs) await this.#awaitRecord(collection, notice.version);
+  }
+
+  /** Closes the collection if this archive does not know that version. */
+  async #awaitRecord(collection: string, version: number): Promise<void> {
+    const { edits, collectionList } = this.#parts.services;
+    if (!(await isKnownVersion(edits, collection, version)))
+      await collectionList.standings.awaitRecord(collection, version);
   }
 
   async #fetch(peer: string, { collection, author }: RestoreRequest, signal: AbortSignal): Promise<Found | undefined> {
@@ -159,10 +187,7 @@ export class CollectionRestorer {
     }
     // Only the files are wanted.
     if (await isKnownVersion(services.edits, collection, version)) return services.edits.write(returning);
-    const rules = this.#rulesOf(
-      record,
-      found.some(({ noticed }) => noticed > version),
-    );
+    const rules = this.#rulesOf(record);
     await calls.fetchBlocks(peer, ref, record, signal);
     if (record.deleted === true && services.settings.get("collections", collection) === undefined) {
       await services.settings.remove("collections", collection, "");
@@ -177,33 +202,32 @@ export class CollectionRestorer {
     await changes.record(request.author ?? "", { action: "restore", collection, subject });
   }
 
-  /** @param isOutdated - a later record restricts it, and no mirror that has this one responds */
-  #rulesOf(record: CollectionRecord, isOutdated: boolean): CollectionRules {
+  #rulesOf(record: CollectionRecord): CollectionRules {
     const { collection, networks = [], custodians } = record;
     const { services, isTrusted } = this.#parts;
     const signed = recordRules(record);
     if (signed === undefined) throw refused("its record has a rule that this version does not know; upgrade the node");
-    const rules: CollectionRules = isOutdated ? { ...signed, access: "Private" } : { ...signed, networks };
+    const rules: CollectionRules = { ...signed, networks };
     const entry = services.settings.get("collections", collection)?.value;
     if (entry?.mirror !== undefined) throw refused("a mirror of another collection has its name; remove that mirror");
     if (entry === undefined || !services.collectionList.isDeclared(collection)) return rules;
     const hasOthers = (entry.custodians ?? []).some((id) => isTrusted(id) && !custodians.includes(id));
-    if (areAsStrict(entry, rules) && !hasOthers) return rules;
+    if (areAsStrict(services.collectionList.asWritten(entry), rules) && !hasOthers) return rules;
     const needed = JSON.stringify({ ...rules, custodians }).slice(0, 600);
     throw refused(`the configuration is less restricted than its record; remove it there, or set ${needed}`);
   }
 
   #returning(found: readonly [Found, ...Found[]]): Returning {
-    const { mirrors, custodians } = found[0].signed.record;
+    const { mirrors } = found[0].signed.record;
     const named = new Map([
       ...mirrors.map(({ node_id, collection }) => [node_id, collection] as const),
       ...found.map(({ peer, local }) => [peer, local] as const),
     ]);
-    const holders = new Set([...mirrors.map(({ node_id }) => node_id), ...custodians]);
+    const holders = knownHolders(found[0].signed.record);
     const isNew = this.#parts.store.own(found[0].signed.record.collection) === undefined;
     return {
       sources: [...named].map(([peer, collection]) => ({ peer, collection })),
-      awaited: isNew ? [...holders].filter((id) => !this.#parts.isTrusted(id)) : [],
+      awaited: isNew ? holders.filter((id) => !this.#parts.isTrusted(id)) : [],
       isCopying: true,
     };
   }

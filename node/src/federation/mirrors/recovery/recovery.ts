@@ -2,6 +2,7 @@
  * Keeps an archive that was restored or rebuilt from signing an older state over its mirrors' records. It asks its
  * mirrors before it signs, notices versions that it does not know, and restores them.
  */
+
 import { setTimeout as delay } from "node:timers/promises";
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { PeerCaller } from "../../../archive/caller.ts";
@@ -14,6 +15,7 @@ import { background } from "../../../platform/scheduling/background.ts";
 import { Wakeup } from "../../../platform/scheduling/wakeup.ts";
 import type { CollectionOffer, RecordQuery } from "../../../protocol/collection-messages.ts";
 import { isKnownVersion, versionEdit } from "../owner/known-versions.ts";
+import type { PublishOptions } from "../owner/publisher.ts";
 import { RecordError } from "../records/errors.ts";
 import { ownRef } from "../records/record-store.ts";
 import { CollectionRestorer, type RestoreRequest, type RestorerParts, refused } from "./collection-restorer.ts";
@@ -26,6 +28,8 @@ export interface RecoveryParts extends RestorerParts {
   readonly connected: () => readonly string[];
   /** The node id of whoever responds at an address. */
   readonly identify: (endpoint: string, signal: AbortSignal) => Promise<string>;
+  /** Whether a peer announces the feature `mirror-rules`. */
+  readonly canEnforce: (nodeId: string) => boolean;
   readonly nameOf: (nodeId: string) => string;
   readonly logger: Logger;
 }
@@ -53,6 +57,8 @@ export class Recovery implements Component {
   readonly #pending = new Map<string, Pending>();
   /** `COLLECTION PEER`, for the mirrors that have shown a known version since the start. */
   readonly #confirmed = new Set<string>();
+  /** The same for those that were asked for a notice. */
+  readonly #checked = new Set<string>();
   readonly #attempted = new Wakeup();
   readonly #suspicious = new Set<string>();
   readonly #started = Promise.withResolvers<void>();
@@ -67,7 +73,9 @@ export class Recovery implements Component {
     const { store, returning } = this.#parts;
     const mirrors = store.allOwn().flatMap(({ record }) => record.mirrors.map(({ node_id }) => node_id));
     const { signal } = this.#lifetime;
-    const surveyed = this.#survey([...new Set(mirrors)]).finally(this.#started.resolve);
+    const surveyed = Promise.allSettled([this.#settleRestored(), this.#survey([...new Set(mirrors)])]).finally(
+      this.#started.resolve,
+    );
     this.#running = Promise.all([surveyed, returning.run(signal), this.#retry(signal)]);
   }
 
@@ -81,8 +89,9 @@ export class Recovery implements Component {
     const [failed] = [...this.#pending].flatMap(([name, { problem }]) =>
       problem ? `collection "${name}": ${problem}` : [],
     );
+    const [closed] = this.#closed();
     const [suspicious] = this.#suspicious;
-    if (suspicious === undefined) return failed;
+    if (suspicious === undefined) return failed ?? (closed && `collection "${closed}": ${closedProblem(closed)}`);
     return (
       `a mirror has reported a record of "${suspicious}" that this node did not sign; ` +
       "stop any second node with this identity, or else run archive-node identity recover"
@@ -92,7 +101,7 @@ export class Recovery implements Component {
   /** See `RecordServerParts`. */
   readonly prepare = async (caller: PeerCaller, query: RecordQuery, mayHave: () => boolean): Promise<void> => {
     const { store, publisher, services } = this.#parts;
-    const { collection, after = 0, local } = query;
+    const { collection, after = 0 } = query;
     if (!caller.isTrusted && !mayHave()) return;
     await this.#catchUp(caller, query, mayHave);
     // Nothing is restored from a peer that is not trusted, but neither is it sent an older state.
@@ -101,12 +110,31 @@ export class Recovery implements Component {
     // A peer that claims a version, and is slow to show it, must not keep restrictions from the other mirrors.
     const isKnown = this.#pending.has(collection) && (await isKnownVersion(services.edits, collection, after));
     const mayGoOn = isKnown && query.after !== undefined && !this.#restorer.hasFound(collection);
-    if ((this.#pending.has(collection) && !mayGoOn) || isAhead) throw notReady();
+    if ((this.#pending.has(collection) && !mayGoOn) || isAhead || this.#isClosed(collection)) throw notReady();
     if (!mayHave()) return;
-    const mirror = local === undefined ? undefined : { node_id: caller.nodeId, collection: local };
-    await publisher.publish(collection, { mirror }).catch((error: unknown) => {
+    await publisher.publish(collection, this.#optionsFor(caller, query)).catch((error: unknown) => {
       throw this.#lifetime.signal.aborted ? notReady() : error;
     });
+  };
+
+  /** Signs what has changed without the request of a mirror. @returns `false` while nothing may be signed */
+  readonly refresh = async (collection: string, options?: PublishOptions): Promise<boolean> => {
+    const { store, publisher, connected } = this.#parts;
+    await this.#started.promise;
+    if (store.own(collection) === undefined) await this.#survey(connected());
+    if (this.#restorer.hasFound(collection) || this.#isClosed(collection)) return false;
+    await publisher.publish(collection, options);
+    return true;
+  };
+
+  /** Goes on with the present settings, without the record that is lost. @returns whether the collection was closed */
+  readonly reopen = async (collection: string, author: string): Promise<boolean> => {
+    const { services, changes } = this.#parts;
+    if (!(await services.collectionList.standings.settle(collection))) return false;
+    const subject = `${collection}: reopened without its latest record`;
+    await changes.record(author, { action: "change-collection", collection, subject });
+    await this.refresh(collection, { isForced: true });
+    return true;
   };
 
   /**
@@ -147,27 +175,76 @@ export class Recovery implements Component {
     const copying = new Map(returning.all().map((one) => [one.collection, one]));
     const statusOf = async (collection: string): Promise<RestoreStatus> => {
       const { sources = [], awaited = [], isCopying = false } = copying.get(collection) ?? {};
-      const problem = this.#pending.get(collection)?.problem;
+      const problem = this.#problemOf(collection);
       const ids = new Set([...sources.map(({ peer }) => peer), ...awaited]);
       const state = this.#pending.has(collection) ? "Reading" : isCopying ? "Copying" : "Restored";
       return {
         collection,
         state: problem === undefined ? state : "Blocked",
-        ...(problem !== undefined && { problem }),
+        ...problem,
         files: totals.get(collection)?.files ?? 0,
         totalFiles: (await store.feed(ownRef(collection), signal)).countFiles(),
         holders: [...ids].map((nodeId) => ({ nodeId, name: nameOf(nodeId), isTrusted: isTrusted(nodeId) })),
       };
     };
-    return Promise.all([...new Set([...this.#pending.keys(), ...copying.keys()])].sort().map(statusOf));
+    return Promise.all(
+      [...new Set([...this.#pending.keys(), ...copying.keys(), ...this.#closed()])].sort().map(statusOf),
+    );
   };
 
   /** Stops waiting for files that no mirror has. @returns whether the collection was waiting */
   readonly end = (collection: string): Promise<boolean> => this.#parts.returning.end(collection);
 
-  async #catchUp(caller: PeerCaller, { collection, after }: RecordQuery, mayHave: () => boolean): Promise<void> {
+  #optionsFor({ nodeId }: PeerCaller, { local, follows }: RecordQuery): PublishOptions {
+    // A holder also asks without a report, for example before an adoption.
+    if ((follows ?? local) === undefined && this.#parts.canEnforce(nodeId)) return {};
+    const mirror = local === undefined ? undefined : { node_id: nodeId, collection: local };
+    return { mirror, follower: { nodeId, enforces: follows !== undefined } };
+  }
+
+  #problemOf(collection: string): Pick<RestoreStatus, "problem" | "isClosed"> | undefined {
+    const problem = this.#pending.get(collection)?.problem;
+    if (this.#closed().includes(collection)) return { problem: problem ?? closedProblem(collection), isClosed: true };
+    return problem === undefined ? undefined : { problem };
+  }
+
+  #isClosed(collection: string): boolean {
+    return this.#parts.services.collectionList.standings.awaitedVersion(collection) !== undefined;
+  }
+
+  /** Without those that are closed only while the first attempt to restore them runs. */
+  #closed(): readonly string[] {
+    const isReading = (name: string) => this.#pending.has(name) && this.#pending.get(name)?.problem === undefined;
+    const names = this.#parts.services.collectionList.own().map(({ name }) => name);
+    return names.filter((name) => this.#isClosed(name) && !isReading(name));
+  }
+
+  /** The node may have stopped between storing a record and opening its collection. */
+  async #settleRestored(): Promise<void> {
+    const { edits, collectionList } = this.#parts.services;
+    for (const name of this.#closed()) {
+      const version = collectionList.standings.awaitedVersion(name) ?? 0;
+      if (await isKnownVersion(edits, name, version)) await collectionList.standings.settle(name, version);
+    }
+  }
+
+  /** Once for each holder since the start. One that cannot be called must still get the record. */
+  async #checkNotice(collection: string, peer: string): Promise<void> {
+    if (this.#parts.store.own(collection) === undefined || this.#checked.has(`${collection} ${peer}`)) return;
+    const signal = AbortSignal.any([this.#lifetime.signal, AbortSignal.timeout(SURVEY_MS)]);
+    await this.#restorer.checkNotice({ collection, peer }, this.#startedMs, signal).then(
+      () => this.#checked.add(`${collection} ${peer}`),
+      () => undefined,
+    );
+  }
+
+  async #catchUp(caller: PeerCaller, query: RecordQuery, mayHave: () => boolean): Promise<void> {
     const { store, connected } = this.#parts;
+    const { collection, after, follows, closed } = query;
     await this.#started.promise;
+    // Earlier releases do not say whether they are closed.
+    const mayHaveNotice = (follows === undefined || closed !== undefined) && (after ?? Infinity) <= this.#startedMs;
+    if (mayHaveNotice && caller.isTrusted) await this.#checkNotice(collection, caller.nodeId);
     if (after !== undefined && caller.isTrusted) await this.#compare(collection, caller.nodeId, after);
     else if (store.own(collection) === undefined && mayHave()) await this.#survey(connected());
     const running = this.#pending.get(collection)?.running;
@@ -206,9 +283,11 @@ export class Recovery implements Component {
   async #survey(peers: readonly string[]): Promise<void> {
     const signal = AbortSignal.any([this.#lifetime.signal, AbortSignal.timeout(SURVEY_MS)]);
     const ask = async (peer: string) => {
-      for (const { collection, version } of await this.#ownOffers(peer, signal)) {
+      const offers = await this.#ownOffers(peer, signal);
+      for (const { collection, version } of offers) {
         if (version !== undefined) await this.#compare(collection, peer, version);
       }
+      for (const { collection } of offers) if (!signal.aborted) await this.#checkNotice(collection, peer);
     };
     await Promise.allSettled(peers.filter(this.#parts.isTrusted).map(ask));
   }
@@ -281,4 +360,11 @@ export class Recovery implements Component {
     // The publisher tries again, and reports its own failures.
     if (store.own(collection) !== undefined) await publisher.publish(collection).catch(() => undefined);
   }
+}
+
+function closedProblem(collection: string): string {
+  return (
+    "it is closed, because this archive has lost a later version of its rules; connect a holder that has them, " +
+    `or check its settings and run archive-node collection reopen ${collection}`
+  );
 }

@@ -36,6 +36,18 @@ export const COLLECTION_COMMANDS = {
       ...FULL_TEXT,
     },
   },
+  "collection holders": {
+    description:
+      "Lists which rules each holder has confirmed, and the files that only custodians can copy. Needs a running node.",
+    operands: ["NAME"],
+    options: { ...DATA, ...JSON_OUTPUT },
+  },
+  "collection admit": {
+    description:
+      "Lets a trusted peer mirror a restricted collection, without the files that have hidden captures. The peer learns the excluded addresses. Needs a running node.",
+    operands: ["NAME", "PEER"],
+    options: DATA,
+  },
   "collection copy": {
     description:
       "Copies the files of a collection that stay in place at its sources into the archive's own storage, in the background. They are served meanwhile. `source show` has the progress. Needs a running node.",
@@ -51,6 +63,12 @@ export const COLLECTION_COMMANDS = {
   "collection restores": {
     description: "Lists the collections whose restore from mirrors has not finished.",
     options: { ...DATA, ...JSON_OUTPUT },
+  },
+  "collection reopen": {
+    description:
+      "Applies the present settings of a collection that is closed because its latest rules are lost. Check them first.",
+    operands: ["NAME"],
+    options: DATA,
   },
   "collection end-restore": {
     description: "Stops waiting for the files and holders of a collection that have not come back.",

@@ -57,13 +57,19 @@ export const MIRROR_COMMANDS = {
     operands: ["NAME", "ID"],
     options: DATA,
   },
+  "mirror decline": {
+    description:
+      "Declines a change of the owner, such as a deletion, and tells the owner. You can still consent later.",
+    operands: ["NAME", "ID"],
+    options: DATA,
+  },
   "mirror adopt": {
     description: "Makes a mirror whose owner is lost a collection of this archive, with its rules and description.",
     operands: ["NAME"],
     options: DATA,
   },
   "mirror remove": {
-    description: "Stops following the owner. The files stay, read-only and under the last rules.",
+    description: "Stops copying. The files stay read-only, and the owner's restrictions still apply to them.",
     operands: ["NAME"],
     options: { ...DATA, "--delete-files": "Also delete the files. This cannot be undone." },
   },

@@ -29,7 +29,7 @@ export const custodyRoutes: FastifyPluginAsyncTypebox<CollectionSettingsOptions>
       return sendSettings(reply.code(400), options, { name, typedCustody, error: { kind: `custody-${custody}` } });
     }
     const author = authorOf(callerOf(request));
-    await services.collectionList.save(name, entry, author, custody);
+    await services.collectionList.save(name, services.collectionList.asWritten(entry), author, custody);
     await changes.record(author, {
       action: "change-collection",
       collection: name,

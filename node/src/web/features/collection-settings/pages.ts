@@ -13,6 +13,7 @@ import { type Html, html } from "../../ui/html.ts";
 import type { Catalog, Language } from "../../ui/language.ts";
 import { pageOf, unsavedInputGuard } from "../../ui/layout.ts";
 import { COLLECTION_IMAGE_PATH, collectionImagePath, viewLink } from "../../ui/paths.ts";
+import { type HolderEffects, holderEffects, holdersLink } from "../holders/pages.ts";
 import { hiddenCaptures } from "../withdrawn-pages/pages.ts";
 import { type CustodySection, custodyForm, custodySummary } from "./custody-forms.ts";
 import { fieldsOf } from "./forms.ts";
@@ -42,6 +43,9 @@ export interface CollectionSettingsPage {
   readonly check?: RuleCheck | undefined;
   /** What the typed exclusions and rules would hide. */
   readonly preview?: HiddenPreview;
+  readonly effects?: HolderEffects | undefined;
+  /** It is private, whatever these settings say, because its latest rules are lost. */
+  readonly isClosed?: boolean;
   readonly error?: SettingsError;
   readonly saved?: "settings" | "image" | undefined;
   /** `fingerprintOf` the fields before the user changed any. */
@@ -84,7 +88,7 @@ ${descriptionFields(page, language)}
   const isUnsaved = page.preview !== undefined || (error !== undefined && !/^(?:image|custody)-/.test(error.kind));
   // One form, so that each of its buttons saves both the description and the access settings.
   const main = html`<h1>${isNew ? t.newCollection : t.heading(viewLink(name, language))}</h1>
-${errorNotice(error && t.errors[error.kind](error.value ?? ""))}${savedNotice(page, language)}
+${errorNotice(error && t.errors[error.kind](error.value ?? ""))}${page.isClosed === true ? errorNotice(t.closed) : savedNotice(page, language)}
 <form method="post" action="${COLLECTION_SETTINGS_PATH}"${isUnsaved ? html` data-unsaved` : undefined}>${formTokenField(page.formToken)}${sections}</form>
 ${isNew ? undefined : html`${custodySection(page, language)}${checkForm(page, language)}${imageForm(page, language)}${deletionLink(page, language)}${unsavedInputGuard(language)}`}`;
   return pageOf({ language, title: isNew ? t.newCollection : t.title, main, query: "" });
@@ -124,7 +128,7 @@ function custodySection(page: CollectionSettingsPage, language: Language): Html 
     owner === undefined
       ? custodyForm(page, custody, t)
       : html`${custodySummary(custody, t)}<p>${howToChange(owner, language)}</p>`;
-  return html`<section aria-labelledby="custody"><h2 id="custody">${t.heading}</h2>${content}</section>`;
+  return html`<section aria-labelledby="custody"><h2 id="custody">${t.heading}</h2>${holdersLink(page.name, language)}${content}</section>`;
 }
 
 function howToChange({ kind, archive }: CollectionOwner, language: Language): Html {
@@ -206,6 +210,7 @@ function rulesFields(page: CollectionSettingsPage, language: Language): Html {
 <label for="access">${t.readers}</label><select id="access" name="access">${options}</select>
 ${isNew ? folded : further}
 ${hidden && html`<div id="preview" role="status"><h3>${hidden.heading}</h3>${hidden.list}</div>`}
+${page.effects && holderEffects(page.effects, language)}${isNew ? undefined : html`<p class="hint">${t.sentToMirrors}</p>`}
 <p class="actions">${isNew ? undefined : html`<button class="minor" name="do" value="preview" formaction="${COLLECTION_SETTINGS_PATH}#preview">${t.preview}</button>`}<button name="do" value="save">${isNew ? t.create : t.save}</button></p>`;
 }
 
@@ -213,7 +218,7 @@ function readOnlyRules({ name, rules, owner }: CollectionSettingsPage, language:
   const { access: t, readers } = TEXTS[language];
   const summary = t.summary(readers[rules.access]);
   if (owner === undefined) return html`<p>${summary} ${t.administratorsOnly}</p>`;
-  return html`<p>${summary} ${howToChange(owner, language)}</p><pre>${yamlOf(name, rules, owner)}</pre>`;
+  return html`<p>${summary} ${howToChange(owner, language)}</p><pre>${yamlOf(name, rules, owner)}</pre><p class="hint">${t.sentToMirrors}</p>`;
 }
 
 function yamlOf(

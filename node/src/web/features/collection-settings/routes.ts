@@ -13,14 +13,22 @@ import type { PageWithdrawalService } from "../../../archive/services/withdrawal
 import { addressProblem } from "../../../contract/address-in-time.ts";
 import { type CollectionRules, rulesOf } from "../../../contract/collection-rules.ts";
 import { CollectionDescriptionSchema, collectionProblem } from "../../../contract/collection-settings.ts";
+import type { Custody } from "../../../contract/custody.ts";
 import { MAX_DATE_CHARS, parseDate } from "../../../contract/date-input.ts";
 import { type IndexingSetting, indexingOf } from "../../../contract/indexing.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
-import type { CustodyFields } from "../../../contract/settings/custody-fields.ts";
+import {
+  type CustodyFields,
+  type CustodyProblem,
+  custodyText,
+  withCustodyFields,
+} from "../../../contract/settings/custody-fields.ts";
 import { DAY_SECONDS } from "../../../contract/time-units.ts";
 import { earliestTimestamp, timestampOf } from "../../../contract/timestamp.ts";
+import type { Holders } from "../../../federation/mirrors/owner/holders.ts";
 import type { PeerNames } from "../../../federation/names/peer-names.ts";
 import type { PeerEditor } from "../../../federation/settings/peer-editor.ts";
+import { needsCustody } from "../../../protocol/collection-record.ts";
 import type { CallerOf } from "../../requests/authenticate.ts";
 import { redirectToLogin } from "../../requests/enforce-roles.ts";
 import { formRoute, pageRoute } from "../../requests/page-routes.ts";
@@ -48,6 +56,7 @@ export interface CollectionSettingsOptions {
     readonly nameConflictOf: NameCheck;
   };
   readonly changes: AuditLogService;
+  readonly collectionHolders: Pick<Holders, "report">;
   readonly federation: { readonly peers: Pick<PeerEditor, "list">; readonly names: Pick<PeerNames, "of"> };
   /** Who manages the configured collections. */
   readonly owner: CollectionOwner;
@@ -81,6 +90,8 @@ const Form = Type.Object({
   rules: Type.Optional(Type.String({ maxLength: 200_000 })),
   networks: Type.Optional(Type.String({ maxLength: 10_000 })),
   fullText: Type.Optional(Type.Enum(["on", "off"])),
+  /** The node id of one to add; empty for none. */
+  custodian: Type.Optional(Type.String({ maxLength: 64 })),
   do: Type.Union([Type.Literal("preview"), Type.Literal("save")], { default: "save" }),
 });
 const OPEN: CollectionRules = { access: "Public", embargoSeconds: 0, exclude: [] };
@@ -127,7 +138,7 @@ async function submit(
   const { hasRules, isNew } = authorize(access, caller, form);
   const current = {
     description: collectionList.descriptionOf(name),
-    rules: isNew ? OPEN : access.writable(caller, name),
+    rules: isNew ? OPEN : collectionList.asWritten(access.writable(caller, name)),
   };
   const next = withChanges(current, { ...form, ...checkboxesOf(form, access, caller) }, form.opened);
   const view = { name, isNew, ...next };
@@ -137,10 +148,33 @@ async function submit(
   if (error !== undefined) return sendSettings(reply.code(400), options, { ...view, error });
   if (form.do === "preview") {
     const preview = await withdrawnPages.previewExcluded(name, next.rules, requestSignal(reply.request));
-    return sendSettings(reply, options, { ...view, preview });
+    return sendSettings(reply, options, { ...view, preview, effects: await effectsOf(reply, options, view) });
   }
-  await save(options, { name, isNew, current, next }, authorOf(caller));
+  const custody = form.custodian ? withCustodian(options, access.manageable(caller, name), form.custodian) : undefined;
+  if (typeof custody === "string")
+    return sendSettings(reply.code(400), options, { ...view, error: { kind: `custody-${custody}` } });
+  await save(options, { name, isNew, current, next, custody }, authorOf(caller));
   return reply.redirect(savedPath(name, "settings"), 303);
+}
+
+async function effectsOf(
+  { request }: FastifyReply,
+  options: CollectionSettingsOptions,
+  { name, rules }: Pick<CollectionSettingsPage, "name" | "rules">,
+): Promise<CollectionSettingsPage["effects"]> {
+  const { access, callerOf, collectionHolders, federation } = options;
+  if (!needsCustody(rules) || !access.isManageable(callerOf(request), name)) return undefined;
+  const entry = access.manageable(callerOf(request), name);
+  const others = trustedPeers(options).filter((nodeId) => entry.custodians?.includes(nodeId) !== true);
+  return {
+    report: await collectionHolders.report(entry, requestSignal(request), rules),
+    candidates: others.map((nodeId) => ({ nodeId, name: federation.names.of(nodeId) })),
+  };
+}
+
+function withCustodian(options: CollectionSettingsOptions, before: Custody, nodeId: string): Custody | CustodyProblem {
+  const custodians = [...(before.custodians ?? []), nodeId];
+  return withCustodyFields(before, { custodians }, (id) => trustedPeers(options).includes(id));
 }
 
 /** Browsers do not send an empty checkbox. It counts as cleared if the form has it, and the user may change it. */
@@ -162,9 +196,15 @@ function authorize(
   form: Static<typeof Form>,
 ): { readonly hasRules: boolean; readonly isNew: boolean } {
   const name = form.name.trim();
-  const hasRules = [form.access, form.embargo, form.exclude, form.rules, form.networks, form.fullText].some(
-    (field) => field !== undefined,
-  );
+  const hasRules = [
+    form.access,
+    form.embargo,
+    form.exclude,
+    form.rules,
+    form.networks,
+    form.fullText,
+    form.custodian,
+  ].some((field) => field !== undefined);
   if (hasRules) requireRole(caller, "administrator", name);
   else access.writable(caller, name);
   const isNew = form.new || !access.has(name);
@@ -177,19 +217,22 @@ interface Change {
   readonly isNew: boolean;
   readonly current: CollectionSettings;
   readonly next: CollectionSettings;
+  /** `undefined`: it stays as it is. */
+  readonly custody: Custody | undefined;
 }
 
 /** The rules come first, so that a new description is not shown to readers who are about to lose access. */
 async function save(
   { services: { collectionList }, changes }: CollectionSettingsOptions,
-  { name, isNew, current, next }: Change,
+  { name, isNew, current, next, custody }: Change,
   author: string,
 ): Promise<void> {
   const stored = ({ rules }: CollectionSettings) => ({ ...rulesOf(rules), ...indexingOf(rules) });
-  if (isNew || !isDeepStrictEqual(stored(next), stored(current))) {
-    await collectionList.save(name, next.rules, author);
+  if (isNew || custody !== undefined || !isDeepStrictEqual(stored(next), stored(current))) {
+    await collectionList.save(name, next.rules, author, custody);
+    const held = custody === undefined ? "" : `; ${custodyText(custody)}`;
     const action = isNew ? "make-collection" : "change-collection";
-    await changes.record(author, { action, collection: name, subject: `${name}: ${textOf(next.rules)}` });
+    await changes.record(author, { action, collection: name, subject: `${name}: ${textOf(next.rules)}${held}` });
   }
   if (!isDeepStrictEqual(next.description, { isSilent: false, ...current.description })) {
     await collectionList.describe(name, next.description, author);
@@ -198,7 +241,12 @@ async function save(
 }
 
 type SettingsView = Pick<CollectionSettingsPage, "name"> &
-  Partial<Pick<CollectionSettingsPage, "isNew" | "description" | "rules" | "preview" | "error" | "saved" | "check">> & {
+  Partial<
+    Pick<
+      CollectionSettingsPage,
+      "isNew" | "description" | "rules" | "preview" | "effects" | "error" | "saved" | "check"
+    >
+  > & {
     readonly typedCustody?: CustodyFields;
   };
 
@@ -217,7 +265,7 @@ export function sendSettings(
   const caller = callerOf(request);
   const stored = {
     description: collectionList.descriptionOf(name),
-    rules: isNew ? OPEN : access.writable(caller, name),
+    rules: isNew ? OPEN : collectionList.asWritten(access.writable(caller, name)),
   };
   const page: CollectionSettingsPage = {
     isNew,
@@ -226,6 +274,7 @@ export function sendSettings(
     imageHash: collectionList.images.hashOf(name),
     owner: !isNew && collectionList.isDeclared(name) ? owner : undefined,
     isManageable: isNew || access.isManageable(caller, name),
+    isClosed: collectionList.standings.awaitedVersion(name) !== undefined,
     canFeature: hasRole(caller, "administrator"),
     isDeletable: hasRole(caller, "administrator") && !collectionList.isDeclared(name),
     custody: access.isManageable(caller, name)

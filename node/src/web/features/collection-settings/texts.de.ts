@@ -17,6 +17,7 @@ export const de: typeof en = {
   title: "Einstellungen der Sammlung",
   heading: (collection) => html`Einstellungen von ${collection}`,
   saved: "Ihre Änderungen wurden gespeichert.",
+  closed: html`Diese Sammlung ist vorerst privat, weil das Archiv eine neuere Fassung ihrer Regeln verloren hat. Prüfen Sie diese Einstellungen und <a href="/restore">öffnen Sie sie dann wieder</a>.`,
   description: {
     heading: "Beschreibung",
     title: "Titel",
@@ -57,6 +58,8 @@ export const de: typeof en = {
     excludeHint: "Eine URL oder ihr Anfang, ein Host (example.org) oder ein Host mit Subdomains (*.example.org)",
     rules: "Sichtbarkeitsregeln, eine pro Zeile",
     rulesHint: html`Für Positivlisten, Ausnahmen und Zeiträume: <code>exclude *</code>, <code>allow example.org/press</code>, <code>exclude example.org from=2014 to=2015-06</code>. Weitere Optionen: <code>exact</code>, <code>literal</code>, <code>newer=30d</code>, <code>older=10y</code>, <code>ignore-embargo</code>. Die Regel mit der längsten Adresse entscheidet.`,
+    sentToMirrors:
+      "Vertrauenswürdige Partner, die die Sammlung spiegeln, erhalten diese Regeln und erfahren so die ausgeschlossenen Adressen.",
     preview: "Vorschau der ausgeblendeten Aufnahmen",
     create: "Sammlung anlegen",
     save: "Zugriff speichern",
@@ -75,7 +78,8 @@ export const de: typeof en = {
     noPeers: "Dieses Archiv vertraut noch keinem Partner.",
     untrusted: (name) => `${name} (nicht vertrauenswürdig)`,
     holders: "Weitere Spiegel",
-    holdersHint: "Standardmäßig darf jeder Partner, der die Dateien herunterladen darf, die Sammlung auch spiegeln.",
+    holdersHint:
+      "Standardmäßig darf jeder Partner, der die Dateien herunterladen darf, die Sammlung auch spiegeln. Vertrauenswürdige Spiegel bleiben, wenn Sie sie beschränken.",
     limited: "Nur die Verwahrer und die hier gewählten Partner",
     everyPeer: "jeder Partner, der die Dateien herunterladen darf",
     nobody: "keine",

@@ -16,6 +16,7 @@ export const en = {
   title: "Collection settings",
   heading: (collection: Html) => html`Settings of ${collection}`,
   saved: "Your changes were saved.",
+  closed: html`This collection is private for now, because the archive has lost a later version of its rules. Check these settings, then <a href="/restore">reopen it</a>.`,
   description: {
     heading: "Description",
     title: "Title",
@@ -56,6 +57,7 @@ export const en = {
     excludeHint: "A URL or URL prefix, a host (example.org), or a host with its subdomains (*.example.org)",
     rules: "Visibility rules, one per line",
     rulesHint: html`For allow lists, exceptions and periods: <code>exclude *</code>, <code>allow example.org/press</code>, <code>exclude example.org from=2014 to=2015-06</code>. Further options: <code>exact</code>, <code>literal</code>, <code>newer=30d</code>, <code>older=10y</code>, <code>ignore-embargo</code>. The rule with the longest address decides.`,
+    sentToMirrors: "Trusted peers that mirror the collection get these rules, and so learn the excluded addresses.",
     preview: "Preview hidden captures",
     create: "Create collection",
     save: "Save access settings",
@@ -74,7 +76,8 @@ export const en = {
     noPeers: "This archive trusts no peer yet.",
     untrusted: (name: string) => `${name} (not trusted)`,
     holders: "Other holders",
-    holdersHint: "By default, every peer that may download the files may also mirror the collection.",
+    holdersHint:
+      "By default, every peer that may download the files may also mirror the collection. Trusted holders stay when you restrict it.",
     limited: "Only the custodians and the peers ticked here",
     everyPeer: "every peer that may download the files",
     nobody: "none",

@@ -175,10 +175,13 @@ async function heldBlobs(
 
 /**
  * A file that the caller may not read gets the same response as one that does not exist. The exception is a peer that
- * may copy the collection: it finds the file in the list, and would otherwise report it as lost.
+ * may hold the collection: it finds the file in the list, and would otherwise report it as lost.
  */
 async function refuseBlob(request: FastifyRequest, hash: string, caller: Caller, options: BlobAccess): Promise<never> {
-  if (caller.kind === "peer" && (await heldBlob(request, hash, caller, options)) !== undefined) {
+  const held = caller.kind === "peer" ? await options.holdings.holders(hash, requestSignal(request)) : [];
+  if (
+    held.some(({ collection, blob }) => blob.fault === undefined && options.access.isPossibleHolder(caller, collection))
+  ) {
     // Not `content-restricted`: after a 401, the peer would repeat the handshake.
     throw new HttpProblem("role-too-low", "this file is restricted: downloading it needs the role contributor");
   }

@@ -75,7 +75,7 @@ export const fileSelectionRoutes: FastifyPluginAsyncTypebox<FileSelectionRoutesO
   );
 };
 
-/** Naming a file with withdrawn pages would tell the caller what these are. */
+/** Naming a file with hidden captures would tell the caller what these are. */
 async function withheldOf(
   request: FastifyRequest,
   collection: string,
@@ -83,5 +83,5 @@ async function withheldOf(
   { access, callerOf, withdrawnPages }: SyncRoutesOptions,
 ): Promise<ReadonlySet<string>> {
   if (access.isUnrestricted(callerOf(request), collection)) return new Set();
-  return withdrawnPages.restrictedOf(collection, hashes, requestSignal(request));
+  return withdrawnPages.withHiddenCaptures(collection, hashes, requestSignal(request));
 }

@@ -1,14 +1,19 @@
 /** The routes below `/api/v1/federation/mirrors`, by which peers learn of collections and follow their records. */
+
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { FEDERATION_PATH } from "../../../contract/federation-url.ts";
 import type { RecordServer } from "../../../federation/mirrors/records/record-server.ts";
+import { TokenBuckets } from "../../../platform/limits/token-buckets.ts";
 import {
   COLLECTION_RECORDS,
   CollectionQuerySchema,
+  type NoticeQuery,
+  NoticeQuerySchema,
   OffersSchema,
   RecordQuerySchema,
 } from "../../../protocol/collection-messages.ts";
+import type { SignedNotice } from "../../../protocol/collection-record.ts";
 import type { CallerOf } from "../../requests/authenticate.ts";
 import { asPeer } from "../../requests/enforce-roles.ts";
 import { requestSignal } from "../../requests/request-signal.ts";
@@ -20,6 +25,7 @@ import { waitRoute } from "./wait-route.ts";
 export interface MirrorRecordRoutesOptions {
   readonly callerOf: CallerOf;
   readonly server: Pick<RecordServer, "offers" | "record" | "nextState" | "blocks" | "image">;
+  readonly noticeFor: (query: NoticeQuery, signal: AbortSignal) => Promise<SignedNotice | undefined>;
   readonly hasStore: boolean;
   /** Aborts when the node begins to stop. */
   readonly draining: AbortSignal;
@@ -31,6 +37,7 @@ const ChangesQuery = Type.Object({ ...CollectionQuerySchema.properties, block: H
 export const mirrorRecordRoutes: FastifyPluginAsyncTypebox<MirrorRecordRoutesOptions> = async (app, options) => {
   const { callerOf, server } = options;
   requireStore(app, options);
+  await app.register(noticeRoute, options);
   await app.register(waitRoute, {
     ...options,
     path: COLLECTION_RECORDS.waitPath,
@@ -101,6 +108,29 @@ export const mirrorRecordRoutes: FastifyPluginAsyncTypebox<MirrorRecordRoutesOpt
     async (request, reply) => {
       const bytes = await server.image(asPeer(callerOf(request)), request.query, requestSignal(request));
       return bytes === undefined ? unknown() : reply.type("application/octet-stream").send(bytes);
+    },
+  );
+};
+
+/** For each address. A request can cost a signature. */
+const NOTICE_RATE = { perSecond: 10, burst: 300 };
+
+const noticeRoute: FastifyPluginAsyncTypebox<MirrorRecordRoutesOptions> = async (app, { noticeFor }) => {
+  const rates = new TokenBuckets(NOTICE_RATE, () => performance.now());
+  app.get(
+    `${FEDERATION_PATH}${COLLECTION_RECORDS.noticePath}`,
+    {
+      config: { role: "anyone", runsOn: "primary" },
+      schema: {
+        summary: "The signed notice that closes the copy of a holder whose handshake is refused",
+        querystring: NoticeQuerySchema,
+        response: { 200: Type.Unknown({ description: "`notice` and `sig`" }), ...ProblemReplies },
+      },
+    },
+    async (request) => {
+      const retryAfterMs = rates.take(request.ip);
+      if (retryAfterMs > 0) throw new HttpProblem("rate-limited", "too many requests of this kind", { retryAfterMs });
+      return (await noticeFor(request.query, requestSignal(request))) ?? unknown();
     },
   );
 };

@@ -2,9 +2,11 @@
  * Serves files that this node is still fetching to trusted peers that fetch them too: `GET /blob/{hash}/availability`
  * lists the available pieces, and `GET /blob/{hash}` with a range returns them.
  */
+
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
+import { hidesCaptures } from "../../../contract/collection-rules.ts";
 import { FEDERATION_PATH } from "../../../contract/federation-url.ts";
 import { AvailabilitySchema, availabilityOf } from "../../../protocol/availability.ts";
 import { parseRange } from "../../requests/byte-range.ts";
@@ -40,12 +42,16 @@ export const availabilityRoute: FastifyPluginAsyncTypebox<SyncRoutesOptions> = a
 export function readablePart(
   request: FastifyRequest,
   hash: string,
-  { callerOf, access, partial }: SyncRoutesOptions,
+  { callerOf, access, partial, withdrawnPages }: SyncRoutesOptions,
 ): PartialFile | undefined {
   const caller = callerOf(request);
   const part = partial.get(hash);
   if (part === undefined || caller.kind !== "peer" || !caller.isTrusted) return undefined;
-  return access.isCopyable(caller, part.collection) ? part : undefined;
+  const collection = access.allCopyable(caller).find(({ name }) => name === part.collection);
+  if (collection === undefined) return undefined;
+  // Its captures are not known yet, so any of them may be hidden.
+  const mayHide = hidesCaptures(collection) || withdrawnPages.of(collection.name).length > 0;
+  return !mayHide || access.isUnrestricted(caller, collection.name) ? part : undefined;
 }
 
 /** @throws {HttpProblem} the requested range is not available */

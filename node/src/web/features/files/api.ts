@@ -34,7 +34,7 @@ import { remainsNote } from "../withdrawals/remains-note.ts";
 
 export interface WarcRoutesOptions extends Pick<UploadRoutesOptions, "access" | "callerOf" | "isDraining" | "changes"> {
   readonly withdrawals: WithdrawalService;
-  readonly withdrawnPages: Pick<PageWithdrawalService, "of" | "restrictedOf">;
+  readonly withdrawnPages: Pick<PageWithdrawalService, "of" | "withHiddenCaptures">;
   readonly blobs: Pick<BlobQueries, "blob" | "blobs">;
   readonly contents: Pick<BlobContents, "read">;
   readonly packages: PackageService;

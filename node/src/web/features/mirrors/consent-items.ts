@@ -15,16 +15,20 @@ export interface ConsentView {
   readonly formToken: string;
 }
 
-export function consentSection(view: ConsentView, language: Language): Html | undefined {
+export function consentSection(view: ConsentView, language: Language): Html {
   const t = MIRROR_TEXTS[language].consent;
-  const { name, pending } = view.status;
-  if (pending.length === 0) return undefined;
-  const items = pending.map(
-    (change) => html`<li>${detailsOf(change, view, language)}
+  const { name, pending, declined = [] } = view.status;
+  const section = (heading: string, hint: string, changes: readonly PendingConsent[], more?: Html) => {
+    const items = changes.map(
+      (change) => html`<li>${detailsOf(change, view, language)}
 <form method="post" action="/mirror/consent">${formTokenField(view.formToken)}<input type="hidden" name="name" value="${name}"><input type="hidden" name="id" value="${change.id}">
-<p class="actions"><button>${t.accept}</button></p></form></li>`,
-  );
-  return html`<section><h2>${t.heading}</h2><p class="hint">${t.hint}</p><ul class="plain changes">${items}</ul></section>`;
+<p class="actions"><button>${t.accept}</button>${more}</p></form></li>`,
+    );
+    if (items.length === 0) return undefined;
+    return html`<section><h2>${heading}</h2><p class="hint">${hint}</p><ul class="plain changes">${items}</ul></section>`;
+  };
+  const decline = html`<button class="minor" formaction="/mirror/decline">${t.decline}</button>`;
+  return html`${section(t.heading, t.hint, pending, decline)}${section(t.declined, t.declinedHint, declined)}`;
 }
 
 function detailsOf(change: PendingConsent, { peerName }: ConsentView, language: Language): Html {

@@ -82,6 +82,10 @@ export const mirrorRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (ap
     act(reply, name, mirrorPath(name), () => mirrors.consent(name, id, author(reply))),
   );
 
+  app.post("/mirror/decline", formRoute(ADMINISTRATION, { body: Consent }), ({ body: { name, id } }, reply) =>
+    act(reply, name, mirrorPath(name), () => mirrors.decline(name, id, author(reply))),
+  );
+
   app.post("/mirror/adopt", formRoute(ADMINISTRATION, { body: Adoption }), ({ body: { name } }, reply) =>
     act(reply, name, collectionPath(name), () => mirrors.adopt(name, author(reply), requestSignal(reply.request))),
   );

@@ -65,6 +65,9 @@ export const de: typeof en = {
     more: "Weitere Partner",
   },
   consent: {
+    decline: "Ablehnen",
+    declined: "Abgelehnte Änderungen",
+    declinedHint: "Der Eigentümer kann sehen, dass Sie sie abgelehnt haben. Sie können weiterhin zustimmen.",
     heading: "Wartet auf Ihre Zustimmung",
     hint: "Strengere Regeln gelten bereits. Fragen Sie bei einer unerwarteten Änderung zuerst den Eigentümer.",
     deletions: (number, bytes) =>
@@ -131,7 +134,7 @@ export const de: typeof en = {
   },
   remove: {
     heading: "Spiegel entfernen",
-    hint: "Die Dateien bleiben schreibgeschützt und unter den letzten Regeln erhalten, wenn Sie sie nicht löschen.",
+    hint: "Die Dateien bleiben schreibgeschützt erhalten, wenn Sie sie nicht löschen. Neue Beschränkungen des Eigentümers gelten weiterhin.",
     deleteFiles: "Dateien löschen. Das lässt sich nicht rückgängig machen",
     submit: "Spiegel entfernen",
   },

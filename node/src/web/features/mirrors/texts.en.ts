@@ -63,6 +63,9 @@ export const en = {
     more: "More peers",
   },
   consent: {
+    decline: "Decline",
+    declined: "Declined changes",
+    declinedHint: "The owner can see that you have declined them. You can still accept them.",
     heading: "Waiting for your consent",
     hint: "Stricter rules already apply. If a change surprises you, ask the owner before you accept it.",
     deletions: (number: number, bytes: number) =>
@@ -129,7 +132,7 @@ export const en = {
   },
   remove: {
     heading: "Remove the mirror",
-    hint: "The files stay, read-only and under the last rules, unless you delete them.",
+    hint: "The files stay read-only, unless you delete them. The owner's new restrictions still apply to them.",
     deleteFiles: "Delete its files. This cannot be undone",
     submit: "Remove mirror",
   },

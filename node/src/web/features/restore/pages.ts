@@ -1,10 +1,12 @@
 /** The form that restores collections from a mirror, and how far each has come. Pure. */
+
 import type { RestoreStatus } from "../../../contract/restore-status.ts";
 import { errorNotice, formTokenField, successNotice, urlText } from "../../ui/elements.ts";
 import { FORMATS } from "../../ui/formats.ts";
 import { type Html, html } from "../../ui/html.ts";
 import type { Catalog, Language } from "../../ui/language.ts";
 import { pageOf } from "../../ui/layout.ts";
+import { collectionSettingsPath } from "../collection-settings/pages.ts";
 import { inputField } from "../crawls/forms.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
@@ -12,6 +14,7 @@ import { en } from "./texts.en.ts";
 export const TEXTS: Catalog<typeof en> = { en, de };
 export const RESTORE_PATH = "/restore";
 export const END_RESTORE_PATH = `${RESTORE_PATH}/end`;
+export const REOPEN_PATH = `${RESTORE_PATH}/reopen`;
 
 export interface RestorePage {
   readonly nodeId: string;
@@ -47,8 +50,10 @@ function section(status: RestoreStatus, formToken: string, language: Language): 
   const details = html`<p>${t.files(number(Math.min(files, totalFiles)), number(totalFiles))}</p>
 <ul aria-label="${t.holders}">${holders.map(holder)}</ul>
 <form method="post" action="${END_RESTORE_PATH}">${formTokenField(formToken)}<input type="hidden" name="name" value="${collection}"><button class="minor">${t.end}</button></form>`;
+  const reopening = html`<p>${t.closed(collectionSettingsPath(collection))}</p>
+<form method="post" action="${REOPEN_PATH}">${formTokenField(formToken)}<input type="hidden" name="name" value="${collection}"><button class="minor danger">${t.reopen}</button></form>`;
   return html`<section><h2>${collection}: ${t.states[state]}</h2>${errorNotice(problem && english(problem))}
-${state === "Copying" || state === "Restored" ? details : undefined}</section>`;
+${state === "Copying" || state === "Restored" ? details : undefined}${status.isClosed === true ? reopening : undefined}</section>`;
 }
 
 const english = (text: string): Html => html`<span lang="en">${text}</span>`;

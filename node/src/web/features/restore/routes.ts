@@ -10,7 +10,7 @@ import { requestSignal } from "../../requests/request-signal.ts";
 import { CollectionName } from "../../responses/schemas.ts";
 import { sendPage } from "../../responses/send-page.ts";
 import type { FeatureOptions } from "../options.ts";
-import { END_RESTORE_PATH, RESTORE_PATH, type RestorePage, restorePage, TEXTS } from "./pages.ts";
+import { END_RESTORE_PATH, REOPEN_PATH, RESTORE_PATH, type RestorePage, restorePage, TEXTS } from "./pages.ts";
 
 const Query = Type.Object({ started: Type.Optional(Type.String()) });
 const Form = Type.Object({
@@ -48,6 +48,11 @@ export const restorePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asyn
   });
 
   const body = Type.Object({ name: CollectionName });
+  app.post(REOPEN_PATH, formRoute(ADMINISTRATION, { body }), async (request, reply) => {
+    await recovery.reopen(request.body.name, authorOf(callerOf(request)));
+    return reply.redirect(RESTORE_PATH, 303);
+  });
+
   app.post(END_RESTORE_PATH, formRoute(ADMINISTRATION, { body }), async (request, reply) => {
     const { name: collection } = request.body;
     if (await recovery.end(collection)) {

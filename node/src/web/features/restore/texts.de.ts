@@ -25,6 +25,9 @@ export const de: typeof en = {
   holders: "Spiegel",
   untrusted: (id) => html`${id} wird hier nicht vertraut. Fügen Sie das Archiv als Partner hinzu.`,
   end: "Nicht länger auf fehlende Dateien und Spiegel warten",
+  closed: (path) =>
+    html`Wiederholen Sie vor dem Öffnen die Beschränkungen und Rücknahmen, die in den <a href="${path}">Einstellungen der Sammlung</a> fehlen.`,
+  reopen: "Mit den jetzigen Einstellungen öffnen",
   refresh: "Aktualisieren",
   another: "Aus einem weiteren Spiegel wiederherstellen",
 };

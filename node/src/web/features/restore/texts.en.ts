@@ -21,6 +21,9 @@ export const en = {
   holders: "Holders",
   untrusted: (id: Html) => html`${id} is not trusted here. Add it as a peer.`,
   end: "Stop waiting for missing files and holders",
+  closed: (path: string) =>
+    html`Before you reopen the collection, repeat the restrictions and withdrawals that <a href="${path}">its settings</a> lack.`,
+  reopen: "Reopen with the present settings",
   refresh: "Refresh",
   another: "Restore from another mirror",
 };

@@ -22,7 +22,8 @@ export const de: typeof en = {
     received: "Noch nicht entschieden.",
     accepted: "Angenommen: Der Inhalt wurde zurückgezogen.",
     rejected: "Abgelehnt.",
-    "not-held": "Das Archiv besitzt diesen Inhalt nicht.",
+    "not-held":
+      "Nicht bestätigt. Das Archiv meldet keinen Treffer in seinen eigenen Sammlungen, soweit Sie diese lesen dürfen. Was Spiegel bestätigt haben, steht in den Einstellungen Ihrer Sammlung.",
   },
   noResponse: "Noch keine Antwort.",
   quoted: (note) => `„${note}“`,

@@ -20,7 +20,8 @@ export const en = {
     received: "Not decided yet.",
     accepted: "Accepted: the content was withdrawn.",
     rejected: "Rejected.",
-    "not-held": "The archive does not hold this content.",
+    "not-held":
+      "Not confirmed. The archive reports no match in those of its own collections that you may read. For mirrors, see the holders in the settings of your collection.",
   },
   noResponse: "No response yet.",
   quoted: (note: string) => `“${note}”`,

@@ -17,7 +17,8 @@ export const de: typeof en = {
     effect: (captures, size, collection) =>
       html`Die Datei (${captures}, ${size}) verschwindet aus Listen, Suchergebnissen und der Wiedergabe von ${collection}.`,
     deleted: "Sie wird gelöscht, sofern keine andere Sammlung sie enthält.",
-    copies: "Kopien in anderen Archiven bleiben bestehen.",
+    copies:
+      "Spiegel blenden die Datei aus und löschen sie, sobald dort zugestimmt wird, was auch im Voraus möglich ist. Verlassen Sie sich nicht darauf, sie von dort zurückzubekommen. Andere Kopien bleiben bestehen.",
     remains: (source) =>
       `Ihr Inhalt bleibt in der Quelle ${source}, in der das Archiv nie etwas löscht. Sie wird nicht erneut indexiert. Muss sie vernichtet werden, löschen Sie sie dort.`,
     stillIn: (collections) =>
@@ -36,7 +37,7 @@ export const de: typeof en = {
     preview: "Vorschau der ausgeblendeten Aufnahmen",
     understood: (url, period) => html`URL: <span class="url">${url}</span>. Zeitraum (UTC): ${period}.`,
     effect:
-      "Sie verschwinden aus Listen, Suchergebnissen und der Wiedergabe. Die gespeicherten Dateien enthalten sie weiterhin, daher können nur angemeldete Personen diese Dateien herunterladen. Kopien in anderen Archiven bleiben bestehen.",
+      "Sie verschwinden aus Listen, Suchergebnissen und der Wiedergabe. Die gespeicherten Dateien enthalten sie weiterhin, daher können nur angemeldete Personen diese Dateien herunterladen. Vertrauenswürdige Spiegel erfahren die Adresse und blenden die Seiten ebenfalls aus; andere Spiegel werden geschlossen. Nur Verwahrer können diese Dateien noch kopieren. Kopien außerhalb von Spiegeln bleiben sichtbar.",
     stillIn: (collections) =>
       html`Andere Sammlungen zeigen weiterhin Aufnahmen dieser URL, bis Sie sie auch dort zurückziehen: ${collections}`,
     reasonHint: "Für die Mitarbeitenden des Archivs. Nicht öffentlich sichtbar.",

@@ -16,7 +16,8 @@ export const en = {
     effect: (captures: string, size: string, collection: Html) =>
       html`This removes the file (${captures}, ${size}) from lists, search results and replay in ${collection}.`,
     deleted: "The file is deleted unless another collection contains it.",
-    copies: "Copies in other archives are not affected.",
+    copies:
+      "Mirrors hide the file, and erase it once their administrators consent, which some do in advance. Do not rely on them to get it back. Other copies stay.",
     remains: (source: string) =>
       `Its bytes remain at the source ${source}, where the archive never deletes anything. It will not be indexed again. If it must be erased, delete it there.`,
     stillIn: (collections: Html) =>
@@ -35,7 +36,7 @@ export const en = {
     preview: "Preview hidden captures",
     understood: (url: string, period: string) => html`URL: <span class="url">${url}</span>. Period (UTC): ${period}.`,
     effect:
-      "They are removed from lists, search results and replay. The stored files still contain them, so only logged-in users can download these files. Copies in other archives are not affected.",
+      "They are removed from lists, search results and replay. The stored files still contain them, so only logged-in users can download these files. Trusted mirrors learn the address and hide the pages too; other mirrors close. Only custodians can still copy these files. Copies outside of mirrors stay visible.",
     stillIn: (collections: Html) =>
       html`Other collections still show captures of this URL until you withdraw it there too: ${collections}`,
     reasonHint: "For the staff of this archive. Readers do not see it.",

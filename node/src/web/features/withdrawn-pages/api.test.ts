@@ -46,6 +46,7 @@ test("only an administrator of the whole archive asks its peers to withdraw a pa
       stillShownIn: async () => [],
       previewExcluded: unasked,
       restrictedOf: unasked,
+      withHiddenCaptures: unasked,
     }),
     withdrawalRequests: { sent: { send: async (request) => asked.push(request) } },
     changes: { record: async () => {}, latest: async () => [], all: async function* () {} },

@@ -1,0 +1,73 @@
+/** What each holder has last reported about a collection of this archive. Former holders stay, because their files do. */
+import { isDeepStrictEqual } from "node:util";
+import Type, { type Static } from "typebox";
+import type { PeerCaller } from "../../../archive/caller.ts";
+import type { CachedEdits, EditService } from "../../../archive/edits/edits.ts";
+import { CONSENT_KINDS, type ConsentKind } from "../../../contract/settings/mirrors.ts";
+import { lazyValidator } from "../../../platform/lazy-validator.ts";
+import type { RecordQuery } from "../../../protocol/collection-messages.ts";
+import { type CollectionRecord, knownHolders, rulesVersionOf } from "../../../protocol/collection-record.ts";
+
+const Kinds = Type.Array(Type.Enum(CONSENT_KINDS));
+const ConfirmationSchema = Type.Object({
+  /** Absent if its release reports nothing. */
+  follows: Type.Optional(Type.String()),
+  rulesVersion: Type.Optional(Type.Integer()),
+  isClosed: Type.Boolean(),
+  pending: Kinds,
+  declined: Kinds,
+});
+export type Confirmation = Static<typeof ConfirmationSchema>;
+
+/** The key is the collection and the holder's node id. */
+const KIND = "holder-confirmation";
+const isConfirmation = lazyValidator(ConfirmationSchema);
+
+export class Confirmations {
+  readonly #edits: Pick<EditService, "write">;
+  readonly #stored: CachedEdits;
+  readonly #current: (nodeId: string) => string;
+
+  /** @param edits - of an archive that has not started @param current - follows changes of identity */
+  constructor(edits: Pick<EditService, "write" | "cached">, current: (nodeId: string) => string) {
+    this.#edits = edits;
+    this.#stored = edits.cached(KIND);
+    this.#current = current;
+  }
+
+  /** By present node id. */
+  of(collection: string): ReadonlyMap<string, Confirmation> {
+    const found = new Map<string, Confirmation>();
+    const prefix = `${collection}/`;
+    for (const { key, value } of this.#stored.all()) {
+      if (!key.startsWith(prefix) || !isConfirmation(value)) continue;
+      const reporter = key.slice(prefix.length);
+      const nodeId = this.#current(reporter);
+      if (nodeId === reporter || !found.has(nodeId)) found.set(nodeId, value);
+    }
+    return found;
+  }
+
+  /** Writes only if the report changes what is shown. Anyone can become an untrusted peer, so those are not listed. */
+  async note({ nodeId, isTrusted }: PeerCaller, query: RecordQuery, record: CollectionRecord): Promise<void> {
+    const { follows, local, applied = 0, closed } = query;
+    const isHolder = query.id === record.id || knownHolders(record).includes(nodeId);
+    if (!isTrusted || !isHolder || (follows ?? local) === undefined) return;
+    const before = this.of(record.collection).get(nodeId);
+    // A holder that was restored from an older state takes its confirmation back.
+    const rulesVersion = [rulesVersionOf(record), before?.rulesVersion].find(
+      (version) => version !== undefined && version <= applied && applied <= record.version,
+    );
+    const value: Confirmation = {
+      ...(follows !== undefined && { follows }),
+      ...(rulesVersion !== undefined && { rulesVersion }),
+      isClosed: closed !== undefined,
+      pending: kindsIn(query.pending),
+      declined: kindsIn(query.declined),
+    };
+    if (isDeepStrictEqual(value, before)) return;
+    await this.#edits.write({ kind: KIND, key: `${record.collection}/${nodeId}`, value, collection: "", author: "" });
+  }
+}
+
+const kindsIn = (list = ""): ConsentKind[] => CONSENT_KINDS.filter((kind) => list.split(",").includes(kind));

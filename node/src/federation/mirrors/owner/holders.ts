@@ -1,0 +1,122 @@
+/** Lists the holders of this archive's collections with what they have confirmed, and admits new ones. */
+import type { ArchiveServices } from "../../../archive/archive.ts";
+import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
+import type { CollectionHolder, CollectionHolders, CustodyNeed } from "../../../contract/collection-holders.ts";
+import { type CollectionRules, hidesCaptures } from "../../../contract/collection-rules.ts";
+import type { CollectionConfig } from "../../../contract/settings/collections.ts";
+import { type CollectionRecord, knownHolders, rulesVersionOf } from "../../../protocol/collection-record.ts";
+import { filesOf } from "../follow/stored-files.ts";
+import type { RecordStore } from "../records/record-store.ts";
+import type { Confirmation, Confirmations } from "./confirmations.ts";
+import type { PublishOptions } from "./publisher.ts";
+
+export interface HoldersParts {
+  readonly services: Pick<ArchiveServices, "blobs" | "withdrawnPages">;
+  readonly store: Pick<RecordStore, "own">;
+  readonly confirmations: Pick<Confirmations, "of">;
+  /** Brings the record up to date. @returns `false` while nothing may be signed */
+  readonly refresh: (collection: string, options?: PublishOptions) => Promise<boolean>;
+  readonly isTrusted: (nodeId: string) => boolean;
+  /** Whether the peer announces the feature `mirror-rules`. */
+  readonly canEnforce: (nodeId: string) => boolean;
+  readonly nameOf: (nodeId: string) => string;
+  readonly changes: Pick<AuditLogService, "record">;
+}
+
+export const ADMISSION_PROBLEMS = {
+  untrusted: "a holder of a restricted collection must be a trusted peer",
+  unsupported: "this peer has not announced that it can enforce rules; ask for an upgrade, or name it as a custodian",
+  "not-listed": "the collection limits its holders, or has too many; change its list of holders first",
+  restoring: "the collection is being restored from its mirrors; try again afterwards",
+} as const;
+export type AdmissionProblem = keyof typeof ADMISSION_PROBLEMS;
+
+/** Each check can read all index rows of a file. */
+const MAX_CHECKED_FILES = 2_000;
+const MAX_EXAMPLES = 20;
+
+export class Holders {
+  readonly #parts: HoldersParts;
+
+  constructor(parts: HoldersParts) {
+    this.#parts = parts;
+  }
+
+  /** @param rules - for a preview: those that would apply instead */
+  async report(
+    collection: CollectionConfig,
+    signal: AbortSignal,
+    rules: CollectionRules = collection,
+  ): Promise<CollectionHolders> {
+    return {
+      ...(await this.list(collection.name)),
+      needCustodian: await this.#custodyNeed(collection.name, rules, signal),
+    };
+  }
+
+  async list(collection: string): Promise<Omit<CollectionHolders, "needCustodian">> {
+    const { store, confirmations, refresh, nameOf } = this.#parts;
+    // Nobody has confirmed rules that could not be signed.
+    const isSigned = store.own(collection) !== undefined && (await refresh(collection).catch(() => false));
+    const record = store.own(collection);
+    if (record === undefined) return { holders: [] };
+    const rulesVersion = rulesVersionOf(record);
+    const reports = confirmations.of(collection);
+    const holders = [...new Set([...knownHolders(record), ...reports.keys()])].map((nodeId): CollectionHolder => {
+      const report = reports.get(nodeId);
+      const role = roleOf(nodeId, record, report);
+      const isConfirmed = isSigned && role !== "not-admitted" && report?.rulesVersion === rulesVersion;
+      const ofOpenCopy = isConfirmed ? "confirmed" : "not-confirmed";
+      return {
+        nodeId,
+        name: nameOf(nodeId),
+        role,
+        state: report?.isClosed === true ? "closed" : ofOpenCopy,
+        ...(report?.rulesVersion !== undefined && { confirmedVersion: report.rulesVersion }),
+        enforcesRules: record.custodians.includes(nodeId) || record.enforcers?.includes(nodeId) === true,
+        pending: report?.pending ?? [],
+        declined: report?.declined ?? [],
+      };
+    });
+    return { rulesVersion, holders };
+  }
+
+  /** Lets a peer hold a restricted collection, without the files that have hidden captures. @throws {StorageError} */
+  async admit({ name }: CollectionConfig, nodeId: string, author: string): Promise<AdmissionProblem | undefined> {
+    const { isTrusted, canEnforce, refresh, store, changes, nameOf } = this.#parts;
+    if (!isTrusted(nodeId)) return "untrusted";
+    if (!canEnforce(nodeId)) return "unsupported";
+    if (!(await refresh(name, { admitted: nodeId }))) return "restoring";
+    if (store.own(name)?.enforcers?.includes(nodeId) !== true) return "not-listed";
+    const subject = `${name}: ${nameOf(nodeId)} (${nodeId}) admitted as a holder`;
+    await changes.record(author, { action: "change-collection", collection: name, subject });
+    return undefined;
+  }
+
+  async #custodyNeed(collection: string, rules: CollectionRules, signal: AbortSignal): Promise<CustodyNeed> {
+    const { services } = this.#parts;
+    const need: CustodyNeed = { files: 0, isCut: false, examples: [] };
+    const isPrivate = rules.access === "Private";
+    if (!isPrivate && !hidesCaptures(rules) && services.withdrawnPages.of(collection).length === 0) return need;
+    let checked = 0;
+    for await (const page of filesOf(services, collection, signal)) {
+      if (checked >= MAX_CHECKED_FILES) return { ...need, isCut: true };
+      checked += page.length;
+      const hashes = page.map(({ hash }) => hash);
+      const hidden = isPrivate
+        ? new Set(hashes)
+        : await services.withdrawnPages.withHiddenCaptures(collection, hashes, signal, rules);
+      need.files += hidden.size;
+      const shown = page.filter(({ hash }) => hidden.has(hash)).slice(0, MAX_EXAMPLES - need.examples.length);
+      need.examples.push(...shown.map(({ hash, filename }) => ({ hash, ...(filename && { filename }) })));
+    }
+    return need;
+  }
+}
+
+function roleOf(nodeId: string, record: CollectionRecord, report: Confirmation | undefined): CollectionHolder["role"] {
+  if (!knownHolders(record).includes(nodeId)) return "not-admitted";
+  if (report?.follows === "rules") return "removed";
+  if (report?.follows === "index") return "index-only";
+  return record.custodians.includes(nodeId) ? "custodian" : "holder";
+}

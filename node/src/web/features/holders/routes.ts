@@ -1,0 +1,58 @@
+/** `/collection/holders`: shows which rules the holders of a collection have confirmed, and admits another one. */
+import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+import type { FastifyReply } from "fastify";
+import Type from "typebox";
+import { authorOf } from "../../../archive/caller.ts";
+import { NodeIdSchema } from "../../../contract/documents.ts";
+import { needsCustody } from "../../../protocol/collection-record.ts";
+import { formRoute, pageRoute } from "../../requests/page-routes.ts";
+import { requestSignal } from "../../requests/request-signal.ts";
+import { CollectionName } from "../../responses/schemas.ts";
+import { sendPage } from "../../responses/send-page.ts";
+import { collectionSettingsPath } from "../collection-settings/pages.ts";
+import { trustedPeers } from "../collection-settings/routes.ts";
+import type { FeatureOptions } from "../options.ts";
+import { HOLDERS_PATH, type HoldersPage, holdersPage, holdersPath } from "./pages.ts";
+
+const Query = Type.Object({ name: CollectionName });
+const Form = Type.Object({ name: CollectionName, peer: NodeIdSchema });
+
+export const holderPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+  const { access, callerOf, collectionHolders, federation } = options;
+  const show = async (reply: FastifyReply, name: string, problem?: HoldersPage["problem"]) => {
+    const { request } = reply;
+    const collection = access.manageable(callerOf(request), name);
+    const report = await collectionHolders.report(collection, requestSignal(request));
+    const isAdmitted = (id: string) =>
+      report.holders.some(({ nodeId, enforcesRules }) => nodeId === id && enforcesRules);
+    const candidates = (needsCustody(collection) ? trustedPeers(options) : [])
+      .filter((nodeId) => !isAdmitted(nodeId))
+      .map((nodeId) => ({ nodeId, name: federation.names.of(nodeId) }));
+    const page = {
+      name,
+      report,
+      candidates,
+      problem,
+      settingsPath: collectionSettingsPath(name),
+      formToken: request.formToken,
+    };
+    return sendPage(reply, (language) => holdersPage(page, language));
+  };
+
+  app.get(
+    HOLDERS_PATH,
+    pageRoute({ role: "administrator", in: "query.name", runsOn: "primary" }, { querystring: Query }),
+    ({ query }, reply) => show(reply, query.name),
+  );
+
+  app.post(
+    HOLDERS_PATH,
+    formRoute({ role: "administrator", in: "body.name", runsOn: "primary" }, { body: Form }),
+    async (request, reply) => {
+      const { name, peer } = request.body;
+      const caller = callerOf(request);
+      const problem = await collectionHolders.admit(access.manageable(caller, name), peer, authorOf(caller));
+      return problem === undefined ? reply.redirect(holdersPath(name), 303) : show(reply.code(400), name, problem);
+    },
+  );
+};
