@@ -1,9 +1,12 @@
 /** Small in-memory file systems that tests can fill or discard. They need root; callers skip their tests without it. */
+
 import { execFileSync } from "node:child_process";
+import { randomUUID } from "node:crypto";
 import { mkdirSync, mkdtempSync, rmdirSync, rmSync } from "node:fs";
 import { type FileHandle, open, statfs, unlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { waitUntil } from "./wait-until.ts";
 
 const CHUNK_BYTES = 1 << 20;
 
@@ -11,6 +14,8 @@ export interface SmallVolume extends Disposable {
   readonly path: string;
   /** Writes a file that leaves this many bytes free; returns a function that removes it. */
   fill(freeBytes: number): Promise<() => Promise<void>>;
+  /** Lowers the limit of inodes to the number in use. */
+  useAllInodes(): Promise<void>;
 }
 
 /** An empty volume of this size. @throws if mounting is not permitted */
@@ -25,7 +30,7 @@ export function smallVolume(bytes: number): SmallVolume {
   return {
     path,
     fill: async (freeBytes) => {
-      const ballast = join(path, "ballast");
+      const ballast = join(path, `ballast-${randomUUID()}`);
       await using file = await open(ballast, "wx");
       // A running node may use or free space between the measurement and the write.
       for (;;) {
@@ -33,6 +38,15 @@ export function smallVolume(bytes: number): SmallVolume {
         const excess = bavail * bsize - freeBytes;
         if (excess <= 0 || !(await written(file, Math.min(excess, CHUNK_BYTES)))) return () => unlink(ballast);
       }
+    },
+    useAllInodes: async () => {
+      // Fails if a running node creates a file in between.
+      const lower = async () => {
+        const { files, ffree } = await statfs(path);
+        mount(path, `remount,nr_inodes=${files - ffree}`);
+        return true;
+      };
+      await waitUntil("the limit of inodes to be lowered", lower, { deadlineMs: 30_000 });
     },
     [Symbol.dispose]: () => {
       execFileSync("umount", ["-l", path]);

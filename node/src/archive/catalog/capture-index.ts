@@ -5,6 +5,7 @@
  */
 
 import { statSync } from "node:fs";
+import { withReserve } from "../../platform/files/space-reserve.ts";
 import { timeoutWithoutPauses } from "../../platform/lifecycle/pauses.ts";
 import { THREAD_IDLE_MS, WorkerCalls } from "../../platform/threads/worker-calls.ts";
 import { holdOpen } from "../storage/database.ts";
@@ -117,17 +118,22 @@ export class CaptureIndex implements CaptureReader {
    * @throws {StorageError} `INDEX_SLOW` and those of the volume; nothing is withdrawn
    */
   async withdraw(withdraw: Withdraw): Promise<number | undefined> {
-    return this.#write((limit) => this.#checked(this.#writer).call("withdraw", withdraw, limit));
+    return this.#writeEvenIfFull((limit) => this.#checked(this.#writer).call("withdraw", withdraw, limit));
   }
 
   /** Durable when it returns. @throws {StorageError} `INDEX_SLOW` and those of the volume; nothing is stored */
   async edit(edits: WriteEdits): Promise<void> {
-    await this.#write((limit) => this.#checked(this.#writer).call("edit", edits, limit));
+    await this.#writeEvenIfFull((limit) => this.#checked(this.#writer).call("edit", edits, limit));
   }
 
   /** See `CatalogWrites`. @throws as `commit` */
   replaceReading(reading: NewReading): Promise<number | undefined> {
     return this.#write((limit) => this.#checked(this.#writer).call("replaceReading", reading, limit));
+  }
+
+  /** For what may restrict or delete. New files never get the reserve. */
+  #writeEvenIfFull<T>(call: (limit: AbortSignal) => Promise<T>): Promise<T> {
+    return withReserve(this.#file, () => this.#write(call));
   }
 
   async #write<T>(call: (limit: AbortSignal) => Promise<T>): Promise<T> {
@@ -155,7 +161,7 @@ export class CaptureIndex implements CaptureReader {
 
   /** Durable when it returns. @throws {StorageError} those of the volume; nothing is appended */
   async follow(lines: JournalLines): Promise<void> {
-    await this.#write((limit) => this.#checked(this.#writer).call("follow", lines, limit));
+    await this.#writeEvenIfFull((limit) => this.#checked(this.#writer).call("follow", lines, limit));
   }
 
   /**

@@ -8,6 +8,7 @@ import { mkdirSync } from "node:fs";
 import { DatabaseSync } from "node:sqlite";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { StartError } from "../../platform/config/errors.ts";
+import { openReserve } from "../../platform/files/space-reserve.ts";
 
 const SQLITE_BUSY = 5;
 
@@ -17,6 +18,8 @@ export function isLockedByOtherProcess(error: unknown): boolean {
 }
 
 /**
+ * The holder of the lock can use the reserve of the folder.
+ *
  * @returns a function that releases the lock
  * @throws {StartError} `DATA_UNUSABLE`: held by another process, read-only, or cannot be created
  */
@@ -30,7 +33,10 @@ export function lockDataFolder(dataDir: string): Disposable {
     database = held;
     // Kept in memory: a journal on disk would only be more to recover.
     held.exec("PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE");
-    return { [Symbol.dispose]: () => held.close() };
+    const lock = new DisposableStack();
+    lock.use(held);
+    lock.use(openReserve(dataDir));
+    return lock;
   } catch (error) {
     database?.close();
     if ((error as { errcode?: unknown }).errcode === SQLITE_BUSY) {

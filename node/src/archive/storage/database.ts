@@ -1,6 +1,9 @@
 /** Opens SQLite files with the settings that all indexes of the node need, and updates their schema. */
+
 import { accessSync, statSync } from "node:fs";
+import { dirname } from "node:path";
 import { DatabaseSync, type StatementSync } from "node:sqlite";
+import { lendReserve } from "../../platform/files/space-reserve.ts";
 import { StorageError, storageErrorOf } from "./errors.ts";
 import { limitPageCache } from "./page-caches.ts";
 
@@ -88,11 +91,15 @@ export function prepared(database: DatabaseSync, sql: string): StatementSync {
   return statement;
 }
 
+/** Even a reader needs new files beside the database, so a full volume is relieved from the reserve. */
 function opened<T>(file: string, open: () => T): T {
-  try {
-    return open();
-  } catch (error) {
-    throw storageErrorOf(error, file) ?? error;
+  for (let loans = 0; ; loans += 1) {
+    try {
+      return open();
+    } catch (error) {
+      const failure = storageErrorOf(error, file) ?? error;
+      if (!lendReserve(dirname(file), failure, loans)) throw failure;
+    }
   }
 }
 

@@ -15,6 +15,7 @@ import { type FileHandle, mkdir, open, readdir, rename, rm, statfs, unlink, writ
 import { dirname, join } from "node:path";
 import { blobPath, blobTree, dataFiles } from "../../platform/config/data-files.ts";
 import { syncFolder } from "../../platform/files/folder-sync.ts";
+import { withReserve } from "../../platform/files/space-reserve.ts";
 import { FileLocations } from "../locations/file-locations.ts";
 import { type OffloadMark, readMark, replaceByMark } from "../locations/offload-mark.ts";
 import type { FileSource } from "../warc/byte-source.ts";
@@ -45,10 +46,11 @@ export function createFileBlobStore(options: FileBlobStoreOptions): BlobStore {
   const packs = new Packs({ incoming, pathOf });
   return {
     locations,
-    prepare: async () => {
-      await prepare(options.dataDir);
-      await packs.complete((hash) => markUnsettled(hash, places));
-    },
+    prepare: () =>
+      withReserve(incoming, async () => {
+        await prepare(options.dataDir);
+        await packs.complete((hash) => markUnsettled(hash, places));
+      }),
     keepAll: (files) => packs.keep(files),
     stop: async () => {
       await packs.stop();
@@ -227,7 +229,7 @@ function receivedBlob(file: ReceivedFile, { pathOf, locations, listed }: StorePa
 async function markUnsettled(hash: string, places: StorePaths): Promise<ReceivedBlob> {
   const path = join(places.incoming, `${hash}.${randomUUID()}`);
   try {
-    await writeFile(`${path}${KEPT}`, "");
+    await withReserve(path, () => writeFile(`${path}${KEPT}`, ""));
     await syncFolder(places.incoming);
     return receivedBlob({ hash, size: 0, path }, places);
   } catch (error) {

@@ -2,9 +2,11 @@
  * Small files that have either the old or the new content after a crash: written to a temporary name, flushed, renamed,
  * and the folder flushed.
  */
-import { open, readFile, rename } from "node:fs/promises";
+
+import { open, readFile, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import { syncFolder } from "./folder-sync.ts";
+import { withReserve } from "./space-reserve.ts";
 
 const PRIVATE_MODE = 0o600;
 
@@ -18,11 +20,21 @@ export async function readIfExists(file: string): Promise<string | undefined> {
   }
 }
 
-export async function writeDurably(file: string, content: string | Uint8Array): Promise<void> {
+/** In the data folder, it also works on a full volume. */
+export function writeDurably(file: string, content: string | Uint8Array): Promise<void> {
+  return withReserve(file, () => replace(file, content));
+}
+
+async function replace(file: string, content: string | Uint8Array): Promise<void> {
   const temporary = `${file}.${process.pid}.new`;
   await using handle = await open(temporary, "w", PRIVATE_MODE);
-  await handle.writeFile(content);
-  await handle.sync();
+  try {
+    await handle.writeFile(content);
+    await handle.sync();
+  } catch (error) {
+    await rm(temporary, { force: true });
+    throw error;
+  }
   await rename(temporary, file);
   await syncFolder(dirname(file));
 }

@@ -1,8 +1,10 @@
 /** Creates an indexing thread, and reports its progress to the rest of the node. */
+
 import packageJson from "../../../package.json" with { type: "json" };
 import { storageErrorOf } from "../../archive/storage/errors.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
+import { lendReserve } from "../../platform/files/space-reserve.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { type Indexing, Progress } from "../../search/engine.ts";
@@ -55,6 +57,7 @@ export function createIndexing(
   let firstSkipped: ReadonlyMap<string, number> = new Map();
   let unsubscribe = (): void => {};
   const note = state.note();
+  const loans = new IndexerLoans(config.dataDir);
   const follow = (event: IndexerEvent): void => {
     if (event.kind === "set-aside") {
       setAside = new Map(event.blobs.map(({ sequence, reason }) => [sequence, reason]));
@@ -86,12 +89,16 @@ export function createIndexing(
         if (event.kind === "skipped") firstSkipped = event.firsts;
         follow(event);
         gaps.observe(event);
+        if (event.kind === "ready") loans.ready();
         onEvent?.(event);
       },
       onRestart: (error) => {
         metrics.restarted();
         gaps.indexerExited();
-        onFailure(storageErrorOf(error, target.file) ?? error);
+        const failure = storageErrorOf(error, target.file) ?? error;
+        onFailure(failure);
+        // The pause before the next thread begins after this call.
+        if (loans.lendAfter(failure)) queueMicrotask(() => indexer.resume());
         logger.error({ err: error }, "the full-text indexer exited and is restarting");
       },
     },
@@ -102,7 +109,11 @@ export function createIndexing(
     isSkipped: ({ collection, sequence }) => sequence >= (firstSkipped.get(collection) ?? Number.POSITIVE_INFINITY),
     gapsUpTo: (sequence) => gaps.upTo(sequence, switchedOff.list()),
     searchable: (sequence, signal) => progress.until(sequence, signal),
-    withdrew: () => indexer.wake(),
+    withdrew: () => {
+      loans.withdrew();
+      indexer.resume();
+      indexer.wake();
+    },
     withoutText: (sequence, signal) => withdrawn.until(sequence, signal),
     textRemovedUpTo: () => withdrawn.sequence,
     committed: (sequence) => {
@@ -121,6 +132,38 @@ export function createIndexing(
       return indexer.stop();
     },
   };
+}
+
+/**
+ * On a full volume, the indexer gets space from the reserve to start and to remove withdrawn text, but not to index. A new
+ * thread removes such text before it is ready.
+ */
+class IndexerLoans {
+  readonly #dataDir: string;
+  #hasNewWithdrawal = false;
+  /** `undefined` while it gets none. */
+  #count: number | undefined = 0;
+
+  constructor(dataDir: string) {
+    this.#dataDir = dataDir;
+  }
+
+  withdrew(): void {
+    this.#hasNewWithdrawal = true;
+  }
+
+  ready(): void {
+    this.#count = undefined;
+  }
+
+  /** @returns whether the next thread has more space */
+  lendAfter(failure: unknown): boolean {
+    if (this.#hasNewWithdrawal) this.#count ??= 0;
+    this.#hasNewWithdrawal = false;
+    if (this.#count === undefined || !lendReserve(this.#dataDir, failure, this.#count)) return false;
+    this.#count += 1;
+    return true;
+  }
 }
 
 function logDocumentEvent(logger: Logger, event: IndexerEvent & { readonly kind: "unread" | "renewing" }): void {

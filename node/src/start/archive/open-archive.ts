@@ -42,6 +42,7 @@ import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { WrittenEntries } from "../../contract/settings/kinds.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { syncFolder } from "../../platform/files/folder-sync.ts";
+import { withReserve } from "../../platform/files/space-reserve.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
@@ -238,12 +239,12 @@ export function openArchive(parts: ArchiveParts): Archive {
   const recovery = (signal: AbortSignal) => recoveryDeps({ blobs, index, ingest, edited, report }, signal);
   const open = async (deps: RecoveryDeps, signal: AbortSignal): Promise<void> => {
     await blobs.prepare();
-    await index.open(signal);
+    await withReserve(dataDir, () => index.open(signal));
     // Also flushes the entry of the journal, which the index has just created.
     await syncFolder(dataDir);
     await beginEpoch(epochs, index, logger, signal);
     await watch.load();
-    await recover(deps, signal);
+    await withReserve(dataDir, () => recover(deps, signal));
     await edits.start(signal);
   };
   const start = async (signal: AbortSignal): Promise<void> => {

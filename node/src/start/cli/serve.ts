@@ -11,6 +11,7 @@ import { REPLAY_ADVICE } from "../../contract/replay-mode.ts";
 import { certificateFile } from "../../federation/identity/local-identity.ts";
 import { type LoadedConfig, loadConfig } from "../../platform/config/config.ts";
 import { missingFilesProblem } from "../../platform/config/missing-files.ts";
+import { keepReserve } from "../../platform/files/space-reserve.ts";
 import { tuneEngineForFiles } from "../../platform/lifecycle/engine-flags.ts";
 import { releaseMemoryWhenIdle } from "../../platform/lifecycle/idle-memory.ts";
 import { Supervisor } from "../../platform/lifecycle/supervisor.ts";
@@ -95,6 +96,7 @@ async function run(loaded: Role, live: LiveConfig, logger: Logger, { stop, ready
     return;
   }
   live.started();
+  using _reserve = keepReserve(loaded.config.dataDir);
   if (node.state.phase === "Starting") node.state.setPhase("Serving");
   announce(loaded, node, logger, ready);
   await aborted(ending);

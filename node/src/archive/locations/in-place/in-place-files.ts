@@ -1,6 +1,7 @@
 /** The files that stay at their sources, as locations. Nothing here can write to a source. */
 
 import { closeSync, existsSync, openSync } from "node:fs";
+import { withReserve } from "../../../platform/files/space-reserve.ts";
 import { READ_ONLY } from "../../bucket/access.ts";
 import { inTransaction, prepared } from "../../storage/database.ts";
 import { StorageError } from "../../storage/errors.ts";
@@ -126,7 +127,7 @@ export class InPlaceFiles implements AsyncDisposable {
         return best && { size: best.size, version: best.isLost ? "lost" : "in place", source: best.file.source };
       },
       open: (hash) => this.#openAny(hash, placesOf(hash)),
-      release: async (hash) => this.release(hash),
+      release: (hash) => withReserve(this.file, async () => this.release(hash)),
       [Symbol.asyncDispose]: () => this[Symbol.asyncDispose](),
     };
   }
