@@ -22,7 +22,7 @@ export async function repeatAfterPause<T>(work: () => Promise<T>, pauseMs = PAUS
     using gaps = watchGaps();
     const result = work();
     await Promise.allSettled([result]);
-    if (gaps.longestMs() < pauseMs) return result;
+    if (gaps.longestMs() < pauseMs) return await result;
   }
   return work();
 }
