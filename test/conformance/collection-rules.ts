@@ -7,18 +7,24 @@ import {
   OffersSchema,
   RecordResponseSchema,
 } from "../../node/src/protocol/collection-messages.ts";
-import { recordFlaw } from "../../node/src/protocol/collection-record.ts";
-import { MIRRORS_FEATURE } from "../../node/src/protocol/limits.ts";
+import { closesCopyOf, recordFlaw, rulesVersionOf } from "../../node/src/protocol/collection-record.ts";
+import { MIRROR_RULES_FEATURE, MIRRORS_FEATURE } from "../../node/src/protocol/limits.ts";
 import type { ScriptedResponse } from "../testkit/scripted-peer.ts";
 import { must, mustBeProblem, NotApplicable, type Rule, type Visit } from "./rule.ts";
 
-const { offersPath, recordPath, changesPath, imagePath, waitPath } = COLLECTION_RECORDS;
+const { offersPath, recordPath, changesPath, imagePath, waitPath, noticePath } = COLLECTION_RECORDS;
 const NO_HASH = "0".repeat(64);
 
 async function get(visit: Visit, path: string, isAuthenticated = true): Promise<ScriptedResponse> {
   const { answer } = await visit.session();
   if (!answer.record.record.features.includes(MIRRORS_FEATURE)) throw new NotApplicable("the node has no such feature");
   return (await visit.connect()).get(path, isAuthenticated ? await visit.authorization() : {});
+}
+
+async function requireRules(visit: Visit): Promise<void> {
+  const { answer } = await visit.session();
+  if (!answer.record.record.features.includes(MIRROR_RULES_FEATURE))
+    throw new NotApplicable("the node has no such feature");
 }
 
 async function offeredRecord(visit: Visit) {
@@ -82,6 +88,33 @@ export const COLLECTION_RULES: readonly Rule[] = [
     check: async (visit) => {
       const { signed } = await offeredRecord(visit);
       must(signed.record.excerpt !== true, "the response has an excerpt");
+    },
+  },
+  {
+    id: "mirror-rules-report",
+    says: "A report with unknown values is accepted, and the notices of a record close none of its enforcers",
+    check: async (visit) => {
+      await requireRules(visit);
+      const { query } = await offeredRecord(visit);
+      const { status, body } = await get(visit, `${recordPath}?${query}&follows=later&pending=opening,later&declined=`);
+      must(
+        Value.Check(RecordResponseSchema, body) && body.signed !== undefined,
+        `it is answered with ${status}, or without a record`,
+      );
+      const { record, notice, closure } = body.signed;
+      must(rulesVersionOf(record) <= record.version, "`rules_version` is later than `version`");
+      const isClosed = (nodeId: string) => [notice, closure].some((one) => one && closesCopyOf(one, [nodeId]));
+      must(!record.enforcers?.some(isClosed), "a notice closes the copy of an enforcer");
+      must(record.closed?.every(isClosed) ?? true, "a holder in `closed` has no notice");
+    },
+  },
+  {
+    id: "mirror-rules-notice",
+    says: "A request for a notice needs no session, and gets none without the proof of a holder",
+    check: async (visit) => {
+      await requireRules(visit);
+      mustBeProblem(await get(visit, `${noticePath}?holder=${NO_HASH}&proof=${NO_HASH}`, false), [404]);
+      mustBeProblem(await get(visit, `${noticePath}?holder=${NO_HASH}`, false), [400]);
     },
   },
   {

@@ -2,8 +2,10 @@
 import type { KeyObject } from "node:crypto";
 import type { Delegation } from "../../node/src/contract/delegation.ts";
 import { blocksOf } from "../../node/src/protocol/collection-feed.ts";
-import { excerptOf, signCollectionRecord, wireRules } from "../../node/src/protocol/collection-record.ts";
+import { excerptOf, holderProof, signCollectionRecord, wireRules } from "../../node/src/protocol/collection-record.ts";
 
+const BLOCKED = "b".repeat(64);
+const ENFORCER = "e".repeat(64);
 const CONTRIBUTOR = "c".repeat(64);
 
 export function sampleCollection(delegation: Delegation, serviceKey: KeyObject, custodian: string, file: string) {
@@ -28,5 +30,13 @@ export function sampleCollection(delegation: Delegation, serviceKey: KeyObject, 
     feed: { head: feed.hash, blocks: 1 },
   };
   const excerpt = excerptOf({ ...record, contributors: [CONTRIBUTOR] }, true);
-  return { ...signCollectionRecord(record, serviceKey), feed, excerpt };
+  const later = { ...record, version: version + 1, rules_version: version, enforcers: [ENFORCER], closed: [BLOCKED] };
+  const proof = { input: `${record.id} ${BLOCKED}`, hash: holderProof(record, BLOCKED) };
+  return {
+    ...signCollectionRecord(record, serviceKey),
+    feed,
+    excerpt,
+    later: signCollectionRecord(later, serviceKey),
+    proof,
+  };
 }

@@ -205,6 +205,7 @@ const tables = [
   "captures",
   "coverage",
   "collection-records",
+  "mirror-rules",
   "reading",
 ]
   .map(pageOf)

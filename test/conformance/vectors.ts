@@ -228,6 +228,19 @@ function signedVectors(): readonly SignedVector[] {
       collectionOfA().record,
     ),
     signed("notice of that record", DOMAINS.collectionNotice, "service A", collectionOfA().notice?.notice),
+    signed(
+      "later record, with an enforcer and a closed holder",
+      DOMAINS.collectionRecord,
+      "service A",
+      collectionOfA().later.record,
+    ),
+    signed(
+      "notice that admits the enforcer",
+      DOMAINS.collectionNotice,
+      "service A",
+      collectionOfA().later.notice?.notice,
+    ),
+    signed("closure of that record", DOMAINS.collectionNotice, "service A", collectionOfA().later.closure?.notice),
     signed("definition of a campaign", DOMAINS.campaign, "service A", campaignOfA().definition),
     signed("notice of that definition", DOMAINS.campaignNotice, "service A", campaignOfA().notice.notice),
     signed("status of B in that campaign", DOMAINS.campaignStatus, "service B", campaignOfA().status),
@@ -244,6 +257,7 @@ function hashedVectors(): readonly HashedVector[] {
   const { a, b, first } = meeting();
   const spki = spkiOf(createPublicKey(keyOf("identity A")));
   const { block, hash } = collectionOfA().feed;
+  const { proof } = collectionOfA();
   const campaign = campaignOfA();
   const batch = keyed(signBatch(campaign.batch, keyOf("service B")));
   const log = new BatchLog();
@@ -275,6 +289,7 @@ function hashedVectors(): readonly HashedVector[] {
       peersDigest([b.record, a.record]),
     ),
     hashed("block of the feed of a collection", "its RFC 8785 form", block, canonicalJson(block), hash),
+    hashed("proof of a holder", "the record's `id`, a space and its node id", proof.input, proof.input, proof.hash),
     hashed("block of seeds", "its text", campaign.block, campaign.block, campaign.hash),
     hashed(
       "batch of a campaign",

@@ -54,7 +54,7 @@ export function createPublishing(parts: PublishingParts) {
     // It must throw if it cannot tell: otherwise the mirrors would be asked to delete the only copies.
     leftToPeers: sync.keeping.freedAmong,
     peers: ofOwner,
-    everHeldBy: (collection) => [...confirmations.of(collection).keys()],
+    confirmations,
     report: state.note(),
   });
   const recovery = new Recovery({

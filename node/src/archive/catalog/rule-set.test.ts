@@ -7,6 +7,7 @@ import {
   storedRules,
   stricterRules,
 } from "../../contract/collection-rules.ts";
+import { withLayer } from "../../contract/rule-layers.ts";
 import { acceptEntries } from "../../contract/settings/accept-entries.ts";
 import { parseRule } from "../../contract/visibility-rule.ts";
 import { surt } from "../captures/surt.ts";
@@ -147,6 +148,17 @@ test("merged rules, and those for released nodes, show nothing that the original
     expect(areAsStrict(merged, one) && areAsStrict(merged, other), where).toBe(true);
     if (areAsStrict(one, other)) expect(revealed(one, other), where).toEqual([]);
     expect(revealed(releasedRules(one), one), where).toEqual([]);
+  }
+});
+
+test("the layers of a mirror show exactly what each of them shows", () => {
+  const all = [...randomRules(300, 4)];
+  for (let at = 0; at < all.length; at += 3) {
+    const sets = all.slice(at, at + 3);
+    const { rules, layers } = sets.reduce(withLayer, { rules: OPEN });
+    const mirrored = { ...rules, mirror: { layers } };
+    const differing = CAPTURES.filter((one) => shows(mirrored, one) !== sets.every((set) => shows(set, one)));
+    expect(differing, JSON.stringify(sets)).toEqual([]);
   }
 });
 

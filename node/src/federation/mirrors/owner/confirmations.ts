@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from "node:util";
 import Type, { type Static } from "typebox";
 import type { PeerCaller } from "../../../archive/caller.ts";
-import type { CachedEdits, EditService } from "../../../archive/edits/edits.ts";
+import type { CachedEdits, EditService, NewEdit } from "../../../archive/edits/edits.ts";
 import { CONSENT_KINDS, type ConsentKind } from "../../../contract/settings/mirrors.ts";
 import { lazyValidator } from "../../../platform/lazy-validator.ts";
 import type { RecordQuery } from "../../../protocol/collection-messages.ts";
@@ -66,8 +66,19 @@ export class Confirmations {
       declined: kindsIn(query.declined),
     };
     if (isDeepStrictEqual(value, before)) return;
-    await this.#edits.write({ kind: KIND, key: `${record.collection}/${nodeId}`, value, collection: "", author: "" });
+    await this.#edits.write(editOf(record.collection, nodeId, value));
+  }
+
+  /** Keeps the mirrors of a record listed after it is replaced, even if they have never reported. */
+  editsToKeep({ collection, mirrors }: CollectionRecord): readonly NewEdit[] {
+    const known = this.of(collection);
+    const silent = mirrors.filter(({ node_id }) => !known.has(this.#current(node_id)));
+    return silent.map(({ node_id }) => editOf(collection, node_id, { isClosed: false, pending: [], declined: [] }));
   }
 }
 
 const kindsIn = (list = ""): ConsentKind[] => CONSENT_KINDS.filter((kind) => list.split(",").includes(kind));
+
+function editOf(collection: string, nodeId: string, value: Confirmation): NewEdit {
+  return { kind: KIND, key: `${collection}/${nodeId}`, value, collection: "", author: "" };
+}

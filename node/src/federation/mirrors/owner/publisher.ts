@@ -2,6 +2,7 @@
  * Signs a new record whenever a mirrored collection of this archive has changed. A collection is published from the
  * moment that a peer asks for it in this process, so a restored archive signs nothing before it has heard its mirrors.
  */
+
 import { randomBytes } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import type { ArchiveServices } from "../../../archive/archive.ts";
@@ -24,6 +25,7 @@ import type { NodeKeys } from "../../identity/key-files.ts";
 import type { FeedState } from "../records/feed-state.ts";
 import { ownRef, type RecordStore } from "../records/record-store.ts";
 import { PUBLISHED_KINDS } from "./change-edits.ts";
+import type { Confirmations } from "./confirmations.ts";
 import { FeedTracker, type TrackerParts } from "./feed-tracker.ts";
 import { versionEdit } from "./known-versions.ts";
 import {
@@ -36,8 +38,7 @@ import {
 
 export interface PublisherParts extends TrackerParts {
   readonly services: TrackerParts["services"] & Pick<ArchiveServices, "settings" | "collectionList" | "withdrawnPages">;
-  /** The archives that have held a collection while they were trusted. */
-  readonly everHeldBy: (collection: string) => readonly string[];
+  readonly confirmations: Pick<Confirmations, "of" | "editsToKeep">;
   readonly store: RecordStore;
   readonly keys: () => Pick<NodeKeys, "nodeId" | "serviceKey" | "delegation">;
   readonly peers: OwnerPeers;
@@ -176,7 +177,8 @@ export class Publisher implements Component {
       const since = hasSameRules && { rules_version: rulesVersionOf(before) };
       const version = Math.max(Date.now(), (before?.version ?? 0) + 1);
       const signed = signCollectionRecord({ ...draft, ...since, version, delegation }, serviceKey);
-      await store.save(ownRef(name), { signed }, signal, versionEdit(name, version));
+      const holders = before === undefined ? [] : this.#parts.confirmations.editsToKeep(before);
+      await store.save(ownRef(name), { signed }, signal, versionEdit(name, version), ...holders);
     } catch (error) {
       this.#active.set(name, undefined);
       throw error;
@@ -203,7 +205,7 @@ export class Publisher implements Component {
       policies: settings.list("policies"),
       contributors: contributorsOf(settings, name),
       enforcers: nextEnforcers((before?.enforcers ?? []).map(peers.current), needsCustody(entry), options),
-      everHeldBy: this.#parts.everHeldBy(name),
+      everHeldBy: [...this.#parts.confirmations.of(name).keys()],
       hasWithdrawnPages: services.withdrawnPages.of(name).length > 0,
       mirrors: mirror === undefined ? mirrors : [...mirrors, { ...mirror, addresses }],
     };

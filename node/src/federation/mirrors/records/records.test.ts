@@ -17,6 +17,7 @@ import { type CollectionRef, closesCopyOf, recordRules } from "../../../protocol
 import type { PeerCalls } from "../../peers/peer-calls.ts";
 import type { PeerLinks } from "../../peers/peer-links.ts";
 import { closureFor } from "../owner/closures.ts";
+import { Confirmations } from "../owner/confirmations.ts";
 import { signedExcerpt } from "../owner/excerpts.ts";
 import { Publisher } from "../owner/publisher.ts";
 import { contributorsOf } from "../owner/record-content.ts";
@@ -82,7 +83,7 @@ class Archive {
       peers: { current, isTrusted: () => true, isBlocked: () => false, addressesOf: () => [] },
       leftToPeers: async () => new Set(),
       report: () => {},
-      everHeldBy: () => [],
+      confirmations: new Confirmations(edits, current),
     });
     this.server = new RecordServer({
       ...{ services, store, current },
