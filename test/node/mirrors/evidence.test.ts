@@ -1,4 +1,4 @@
-/** What two real archives accept as evidence of a copy, and how the alarms of the copy map end. */
+/** What two real archives accept as evidence of a copy, and how the alarms of the copy map end. The tests share them. */
 import { randomBytes } from "node:crypto";
 import { writeFile } from "node:fs/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -32,6 +32,8 @@ test("a copy with unnoticed damage frees no other, and is replaced", async () =>
   await owner.upload("news", rotten, scratched);
   await partner.addMirror("news", owner);
   await untilMap("news", { summary: { fewestCopies: 2 } });
+  // The indexer would notice the damage.
+  for (const { sha256 } of [rotten, scratched]) await partner.api.searchable(sha256, "news");
   await partner.place.end();
   const pathOf = (hash: string) => blobPath(dataFiles(partner.place.dataDir).blobs, hash);
   await writeFile(pathOf(rotten.sha256), Buffer.alloc(rotten.bytes.length));
@@ -101,4 +103,12 @@ test("the owner fetches or withdraws the files that a deleted campaign left behi
   expect((await owner.api.withdraw(unknown, "vote")).status).toBe(404);
   await expect(owner.place.command("copies", "fetch", "vote", unknown)).rejects.toThrow("no holder lists it");
   await expect(partner.place.command("copies", "fetch", "rescue", wanted)).rejects.toThrow("does not own");
+});
+
+test("a holder that is gone leaves the map when its peer is removed", async () => {
+  await partner.place.end();
+  await owner.place.ask("copies-verify", { collection: "news" });
+  await untilMap("news", { holders: [{ isSelf: true }, { state: "unreachable" }] });
+  await owner.place.command("peer", "remove", partner.id);
+  await untilMap("news", { holders: [{ isSelf: true }] });
 });

@@ -242,3 +242,22 @@ test("a holder that lacks a file learns from the owner that a copy of it has fai
   await owner.service.verify("news", NEVER);
   await expect.poll(() => c.unreliable(1), POLL).toEqual([]);
 });
+
+test("a failed file that is repaired later is audited again within the hour", SLOW, async () => {
+  const network = await archives();
+  const owner = network.create("owner", { copies: { minCopies: 2 } }).add([1, 2]);
+  const b = network.mirror("b", owner).add([1]);
+  b.rotten.add(hashOf(1));
+  await network.start();
+  await expectLevels(owner, { state: "TooFew", 1: 1, 2: 1 });
+  network.skippedMs += 3_600_000;
+  await expectHolder(owner, b, { damaged: { files: 1 } });
+  b.add([2]);
+  await expectHolder(owner, b, { verified: { files: 1 } });
+  await owner.service.verify("news", NEVER);
+  await expectHolder(owner, b, { audits: { confirmed: { files: 1 } } });
+  b.repair(1);
+  await expectHolder(owner, b, { damaged: { files: 0 } });
+  network.skippedMs += 3_600_000;
+  await expectLevels(owner, { state: "Enough", 2: 2 });
+});

@@ -137,6 +137,8 @@ export class MappedCollection {
     for (const holder of this.holders.values()) {
       const failed = bySlot.get(holder.slot ?? -1) ?? [];
       if (failed.join() !== holder.failed.join()) this.#reportRevision += 1;
+      // A failed file that was damaged or gone for a while has been listed again.
+      if (failed.some((hash) => !holder.failed.includes(hash))) holder.audits.failed(this.#parts.monotonicMs());
       holder.failed = failed;
     }
   }
