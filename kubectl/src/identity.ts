@@ -19,7 +19,12 @@ import {
 import { type Cluster, type KubeObject, UserError } from "./cluster.ts";
 import { readPassphrase } from "./passphrase.ts";
 
-const KEYS = { key: "identity.key", recoveryKey: "recovery.pub", moves: KEY_FILES.succession } as const;
+const KEYS = {
+  key: "identity.key",
+  recoveryKey: "recovery.pub",
+  moves: KEY_FILES.succession,
+  sealingKeys: KEY_FILES.sealingKeys,
+} as const;
 
 export interface IdentityRequest {
   readonly archive: string;
@@ -92,13 +97,18 @@ function identityIn({ metadata, data = {} }: KubeObject): ExportedIdentity {
     const key = createPrivateKey(read(KEYS.key));
     if (key.asymmetricKeyType !== "ed25519") throw new Error("its key is not Ed25519");
     const moves = JSON.parse(read(KEYS.moves) || "[]") as readonly SignedMove[];
-    return { key, recoveryKey: read(KEYS.recoveryKey) || undefined, moves };
+    return {
+      key,
+      recoveryKey: read(KEYS.recoveryKey) || undefined,
+      moves,
+      sealingKeys: read(KEYS.sealingKeys) || undefined,
+    };
   } catch {
     throw new UserError(`Secret ${metadata.name} holds no usable identity: check its ${KEYS.key} and ${KEYS.moves}`);
   }
 }
 
-function secretOf(name: string, { key, recoveryKey, moves }: ExportedIdentity): object {
+function secretOf(name: string, { key, recoveryKey, moves, sealingKeys }: ExportedIdentity): object {
   return {
     apiVersion: "v1",
     kind: "Secret",
@@ -106,6 +116,7 @@ function secretOf(name: string, { key, recoveryKey, moves }: ExportedIdentity): 
     stringData: {
       [KEYS.key]: key.export({ type: "pkcs8", format: "pem" }).toString(),
       ...(recoveryKey !== undefined && { [KEYS.recoveryKey]: recoveryKey }),
+      ...(sealingKeys !== undefined && { [KEYS.sealingKeys]: sealingKeys }),
       ...(moves.length > 0 && { [KEYS.moves]: `${JSON.stringify(moves)}\n` }),
     },
   };

@@ -1,5 +1,6 @@
 /** The reference page of the data folder, from the declarations of state. Pure. */
 import { EDIT_STATES } from "../../node/src/archive/edits/edit-states.ts";
+import { SECRET_STATES } from "../../node/src/archive/secrets/secret-states.ts";
 import { FILE_STATES } from "../../node/src/platform/config/data-files.ts";
 import { KEEPS, type Keep, type LiveRestore } from "../../node/src/platform/state/define-state.ts";
 import { code, GENERATED, page, table } from "./markdown.ts";
@@ -34,6 +35,12 @@ returns, the later of two values applies. A restore of an older backup returns t
 lists what is kept in both cases, whichever side has it. The last column describes a
 [restore into an existing archive](../guides/backup.md#restore-into-an-existing-archive).`;
 
+const SECRETS = `
+## Kinds of secrets
+
+The later version of each [secret](../guides/backup.md#secrets) applies. The node also reads the file that earlier releases
+had for each kind, and deletes it when a secret of that kind is removed.`;
+
 const REQUIREMENTS = `
 ## Requirements of the volume
 
@@ -48,6 +55,11 @@ export function dataFolderPage(): string {
     merge.description,
     LIVE_RESTORES[liveRestore],
   ]);
+  const secrets = SECRET_STATES.map(({ secret, contents, formerFile }) => [
+    code(secret),
+    contents,
+    formerFile === undefined ? "" : code(formerFile),
+  ]);
   return page(
     "# The data folder",
     GENERATED,
@@ -55,6 +67,8 @@ export function dataFolderPage(): string {
     ...(Object.keys(KEEPS) as readonly Keep[]).map(filesSection),
     JOURNAL,
     table(["kind", "contents", "always kept", "in an existing archive"], kinds),
+    SECRETS,
+    table(["kind", "contents", "file of earlier releases"], secrets),
     REQUIREMENTS,
   );
 }

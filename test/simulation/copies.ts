@@ -3,14 +3,12 @@
  * copying, promising and releasing. Files are only names.
  */
 import { hash } from "node:crypto";
-import { openForWriting } from "../../node/src/archive/storage/database.ts";
+import type { Edit } from "../../node/src/archive/edits/edits.ts";
 import { CopyError } from "../../node/src/federation/sync/replication/errors.ts";
 import { freeCopy } from "../../node/src/federation/sync/replication/free-copy.ts";
 import { type CopyCounts, placementOf } from "../../node/src/federation/sync/replication/placement.ts";
 import { Presences } from "../../node/src/federation/sync/replication/presences.ts";
 import { Promises, type PromisesParts } from "../../node/src/federation/sync/replication/promises.ts";
-import type { WantedCalls } from "../../node/src/federation/sync/wanted/calls.ts";
-import { MIGRATIONS, wantedQueries } from "../../node/src/federation/sync/wanted/queries.ts";
 import { randomFrom } from "../testkit/seeded-random.ts";
 import { VirtualClock } from "./virtual-clock.ts";
 
@@ -94,10 +92,14 @@ export class CopyFederation {
 
   #node(name: string): CopyNode {
     const held = new Set<string>();
-    const queries = wantedQueries(openForWriting(":memory:", MIGRATIONS));
-    const call = async (called: keyof WantedCalls, input: never) => queries[called](input);
-    const store = { call } as unknown as PromisesParts["store"];
-    const promises = new Promises({ store, nowMs: this.clock.nowMs, holds: async (file) => held.has(file) });
+    const stored = new Map<string, Edit>();
+    const edits: PromisesParts["edits"] = {
+      get: async (_kind, key) => stored.get(key),
+      write: async (...written) => {
+        for (const edit of written) stored.set(edit.key, { ...edit, editedAt: "" });
+      },
+    };
+    const promises = new Promises({ edits, nowMs: this.clock.nowMs, holds: async (file) => held.has(file) });
     const presences = new Presences(this.clock.nowMs);
     return { nodeId: hash("sha256", name), held, presences, promises, standingBy: new Map(), isUp: true };
   }

@@ -145,9 +145,7 @@ export class Federation {
     table.restore(known);
     const revocations = new Revocations({
       isKnown: (id) => table.get(id) !== undefined,
-      keep: async () => {},
       changed: () => {},
-      failed: () => {},
       isNamed: () => false,
     });
     const gossip: Gossip = new Gossip({

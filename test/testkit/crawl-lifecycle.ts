@@ -1,6 +1,5 @@
-/** The life cycle of crawls without a crawl thread, on an in-memory journal. */
-import { join } from "node:path";
 import { type Edit, Edits } from "../../node/src/archive/edits/edits.ts";
+import { SecretStore } from "../../node/src/archive/secrets/secret-store.ts";
 import { Settings } from "../../node/src/archive/settings/settings.ts";
 import { BrowserLimit } from "../../node/src/collect/browser/browser-limit.ts";
 import { CrawlUrls } from "../../node/src/collect/crawl/frontier/crawl-urls.ts";
@@ -41,13 +40,13 @@ export async function crawlLifecycle(
   });
   const settings = new Settings({ edits, failed: () => {} });
   await edits.start(new AbortController().signal);
-  const sealing = { seal: (text: string) => text, unseal: (text: string) => text || undefined };
+  const secrets = new SecretStore(folder, () => [Buffer.alloc(32)]);
   const crawls = new CrawlLifecycle({
     settings,
     store: new CrawlStore(edits, settings),
     collections: () => ["default"],
-    sessions: new SavedSessions({ file: join(folder, "sessions"), sealing, nowMs, changed: () => {} }),
-    passwords: new CrawlPasswords(new SavedSecrets(join(folder, "proxy-passwords"), sealing)),
+    sessions: new SavedSessions({ secrets, nowMs, changed: () => {} }),
+    passwords: new CrawlPasswords(new SavedSecrets(secrets, "crawl")),
     browsers: new BrowserLimit(),
     urls: new CrawlUrls(folder),
     previews: new ScopePreviews({ folder, reserveBytes: 0 }),

@@ -5,6 +5,7 @@
 import type { Invocation } from "../../node/src/start/cli/program.ts";
 import { nodeProgram } from "./node-program.ts";
 import { prepareNode, type TestNode, type TestNodeOptions } from "./test-node.ts";
+import { checkDeclared } from "./undeclared-files.ts";
 
 /** Starts a node and waits until it is ready. @throws {Error} with the cause and the log if it does not start */
 export async function startTestNode(options: TestNodeOptions = {}): Promise<TestNode> {
@@ -20,6 +21,8 @@ export async function startTestNode(options: TestNodeOptions = {}): Promise<Test
     try {
       const { input } = parseArguments(args) as Invocation<"serve">;
       await serveUntilStopped(input, { stop: stopping.signal, ready: ready.resolve, log: { write } });
+      // Tests put files of their own into the folders that they provide.
+      if (temporary !== undefined) await checkDeclared(temporary.path);
       return 0;
     } catch (error) {
       throw new Error(`archive-node failed: ${String(error)}\n${log}`, { cause: error });

@@ -35,6 +35,8 @@ export interface OperatedMember {
 }
 
 export interface OperatedArchive extends AsyncDisposable {
+  /** Folder of the keys that all members have. */
+  readonly keys: string;
   /** None runs yet. */
   readonly members: readonly OperatedMember[];
   /** Stores the next federation document where members read it at start, and pushes it to those that run. */
@@ -103,6 +105,7 @@ export async function operatedArchive(
   const members = await Promise.all(ports.map(member));
   let sequence = 0;
   return {
+    keys: at("keys"),
     members,
     publish: async (given) => {
       sequence += 1;

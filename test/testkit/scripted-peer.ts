@@ -192,7 +192,14 @@ async function newKeys(identityKey: KeyObject, nowMs: number): Promise<NodeKeys>
     notAfter: new Date(period.notAfter),
   });
   const tls = { key, cert: certificate, notAfter: new Date(period.notAfter), serial: "00" };
-  return { nodeId: delegation.delegation.node_id, serviceKey: service.privateKey, delegation, tls, moves: [] };
+  return {
+    nodeId: delegation.delegation.node_id,
+    serviceKey: service.privateKey,
+    delegation,
+    tls,
+    moves: [],
+    sealingKeys: [],
+  };
 }
 
 function secondRoundOf(

@@ -53,8 +53,8 @@ export class SyncNode {
     return this.#process;
   }
 
-  async start(): Promise<TestNode> {
-    const options = { dataDir: this.dataDir, port: this.#port, metrics: true, args: this.#args };
+  async start(more: { readonly web?: boolean } = {}): Promise<TestNode> {
+    const options = { dataDir: this.dataDir, port: this.#port, metrics: true, args: this.#args, ...more };
     const env = this.#env;
     if (env !== undefined)
       this.#process = await startArchiveNode({ ...options, env, ...(this.program && { program: this.program }) });

@@ -288,6 +288,8 @@ export const KEY_FILES = {
   delegation: "delegation.json",
   /** The moves that led to the node's current identity. Exists only after a move. */
   succession: "succession.json",
+  /** The keys for the secrets that users enter. Beside an identity key, it exists only after a move. */
+  sealingKeys: "sealing.keys",
   tlsKey: "tls.key",
   tlsCert: "tls.crt",
   adminCa: "ca.crt",

@@ -41,6 +41,7 @@ export * from "./redis-url.ts";
 export * from "./replay-mode.ts";
 export * from "./replay-path.ts";
 export { decodeSavedText } from "./saved-text.ts";
+export * from "./sealing-keys.ts";
 export { searchPeersMembers } from "./search-peers.ts";
 export * from "./sequenced-documents.ts";
 export * from "./settings/accept-entries.ts";

@@ -1,6 +1,6 @@
 /**
  * The file in which an identity is kept outside the archive: the key as encrypted PKCS #8, which OpenSSL reads, and a
- * second PEM block with the public parts of the identity, signed by that key.
+ * second PEM block with the other parts of the identity, signed by that key.
  */
 import {
   createCipheriv,
@@ -16,12 +16,16 @@ import { promisify } from "node:util";
 import { type CodedErrorOf, errorKind } from "./coded-error.ts";
 import { PASSPHRASE_CHARS } from "./identity-export.ts";
 import type { SignedMove } from "./moves.ts";
+import { seal, unseal } from "./sealed-text.ts";
+import { deriveSealingKey } from "./sealing-keys.ts";
 
 export interface ExportedIdentity {
   readonly key: KeyObject;
   /** The public half, as PEM. */
   readonly recoveryKey?: string | undefined;
   readonly moves: readonly SignedMove[];
+  /** Those of earlier identities, as in their file. The export has them encrypted. */
+  readonly sealingKeys?: string | undefined;
 }
 
 interface KeyExportErrorDetails {
@@ -53,7 +57,8 @@ const TAGS = { integer: 0x02, octets: 0x04, null: 0x05, sequence: 0x30 } as cons
 /** @throws {KeyExportError} `WEAK_PASSPHRASE` */
 export async function encryptIdentity({ key, ...details }: ExportedIdentity, passphrase: string): Promise<string> {
   if (passphrase.length < PASSPHRASE_CHARS.min) throw new KeyExportError("WEAK_PASSPHRASE", {});
-  const text = Buffer.from(JSON.stringify(details));
+  const sealingKeys = details.sealingKeys && seal(deriveSealingKey(key), details.sealingKeys);
+  const text = Buffer.from(JSON.stringify({ ...details, sealingKeys }));
   const signature = sign(null, Buffer.concat([SIGNED_PREFIX, text]), key);
   return pem(KEY_LABEL, await encryptKey(key, passphrase)) + pem(DETAILS_LABEL, Buffer.concat([signature, text]));
 }
@@ -74,7 +79,8 @@ export function decryptIdentity(text: string, passphrase: string): ExportedIdent
   if (!verify(null, Buffer.concat([SIGNED_PREFIX, details]), createPublicKey(key), signature)) {
     refuse("it was changed after the export");
   }
-  return { ...(JSON.parse(details.toString()) as Omit<ExportedIdentity, "key">), key };
+  const { sealingKeys, ...others } = JSON.parse(details.toString()) as Omit<ExportedIdentity, "key">;
+  return { ...others, key, sealingKeys: sealingKeys && unseal(deriveSealingKey(key), sealingKeys) };
 }
 
 async function encryptKey(key: KeyObject, passphrase: string): Promise<Buffer> {

@@ -12,6 +12,8 @@ export const MEMBER_PATHS = {
   files: "/api/v1/members/files",
   /** POST `{hashes}`, with {@link MEMBER_PROOF_HEADER}: the `places` of those that stay at a source, and those that were `copied`. */
   places: "/api/v1/members/places",
+  /** With {@link MEMBER_PROOF_HEADER}. GET: all encrypted secrets. POST: stores one, unless there is a later version. */
+  secrets: "/api/v1/members/secrets",
   /**
    * POST: 200 with the newest {@link IndexSnapshot}. 202: one is being created; `message` says what delays it. 204: the archive is empty.
    * 404 or 405: the primary has no object store. `?unusable=ID` reports a snapshot that is missing or damaged in the bucket.

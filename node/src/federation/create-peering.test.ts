@@ -4,11 +4,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Registry } from "prom-client";
 import { expect, test, vi } from "vitest";
+import { configOf } from "../../../test/testkit/archive-in-process.ts";
 import { recordSigner } from "../../../test/testkit/signed-records.ts";
+import { tempDir } from "../../../test/testkit/temp-dir.ts";
+import { waitUntil } from "../../../test/testkit/wait-until.ts";
 import { signSuccession } from "../contract/succession.ts";
 import { NodeState } from "../platform/lifecycle/node-state.ts";
 import { createLogger } from "../platform/observability/logging.ts";
 import { signRevocation } from "../protocol/revocation.ts";
+import { openArchive } from "../start/archive/open-archive.ts";
 import { createGossip } from "./create-gossip.ts";
 import { createPeering, type PeeringParts, recordFoundPeer } from "./create-peering.ts";
 import { readSavedPeers, removeSavedPeer } from "./gossip/peer-file.ts";
@@ -28,7 +32,16 @@ async function startedIn(dataDir: string) {
     trust: { ...firstTrustDocument("n", NOW), entries },
     federation: firstFederationDocument("n", NOW),
   };
+  const archive = openArchive({
+    config: configOf(dataDir, []),
+    entries: {},
+    logger: createLogger("error", "test"),
+    registry: new Registry(),
+    state: new NodeState(),
+    isCommand: true,
+  });
   const shared = {
+    edits: archive.services.edits,
     settings: { current: () => documents, onChange: () => {}, ownName: {} },
     identity: {
       keys: () => ({ nodeId: SELF.nodeId, serviceKey: SELF.serviceKey, moves: [] }),
@@ -40,15 +53,14 @@ async function startedIn(dataDir: string) {
   } as unknown as PeeringParts;
   const peers = createPeering(shared);
   const { memory, forget } = createGossip({ ...shared, peers, state: new NodeState() });
-  const signal = AbortSignal.timeout(20_000);
-  await peers.component.start(signal);
-  await memory.start(signal);
+  const signal = new AbortController().signal;
+  const components = [archive, peers.component, memory, peers.identityJournal];
+  for (const component of components) await component.start(signal);
   const admitted = () => [OWNER, MOVED].map(({ nodeId }) => peers.trust.admits(nodeId).kind);
   const stop = async () => {
-    await memory.stop(signal);
-    await peers.component.stop(signal);
+    for (const component of components.toReversed()) await component.stop(signal);
   };
-  return { ...peers, admitted, forget, stop };
+  return { ...peers, edits: archive.services.edits, admitted, forget, stop };
 }
 
 test("trust moves with a node over restarts, and ends for its new identity too when the owner revokes the old one", async () => {
@@ -75,6 +87,25 @@ test("trust moves with a node over restarts, and ends for its new identity too w
     vi.useRealTimers();
     await rm(folder, { recursive: true });
   }
+});
+
+test("a move and a revocation apply at once when they arrive from another history", async () => {
+  await using one = await tempDir("federation");
+  await using other = await tempDir("federation");
+  await using running = new AsyncDisposableStack();
+  const start = async (folder: string) => running.adopt(await startedIn(folder), ({ stop }) => stop());
+  const [former, promoted] = [await start(one.path), await start(other.path)];
+  const handOver = async (kind: string) => {
+    const saved = await waitUntil(kind, () => former.edits.get(kind, OWNER.nodeId), { deadlineMs: 60_000 });
+    await promoted.edits.writeReturned([saved]);
+  };
+  const succession = signSuccession(OWNER.identityKey, MOVED.identityKey, NOW.getTime());
+  former.successions.learn(MOVED.record(1, { succession }).record);
+  await handOver("identity-move");
+  expect(promoted.admitted()).toEqual(["refused", "trusted"]);
+  former.revocations.take(signRevocation(OWNER.identityKey, NOW.getTime()));
+  await handOver("identity-revocation");
+  expect(promoted.admitted()).toEqual(["refused", "pending"]);
 });
 
 test("a removed peer does not return after a crash, nor if it was removed while the node was stopped", async () => {

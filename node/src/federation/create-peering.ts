@@ -25,14 +25,15 @@ import { Bans, readFaults, writeFaults } from "./peers/bans.ts";
 import { showCertificate } from "./peers/certificate-proof.ts";
 import { DialBacks } from "./peers/dial-backs.ts";
 import { HandshakeService } from "./peers/handshake-service.ts";
+import { IdentityJournal, type IdentityJournalParts, type KnownIdentities } from "./peers/identity-journal.ts";
 import { createPeerMetrics } from "./peers/metrics.ts";
-import { MovesFile, readMoves } from "./peers/moves-file.ts";
+import { readMoves } from "./peers/moves-file.ts";
 import { OtherAddresses } from "./peers/other-addresses.ts";
 import { OutgoingPeers } from "./peers/outgoing-peers.ts";
 import { OwnRecord } from "./peers/own-record.ts";
 import type { PeerLinkParts } from "./peers/peer-link.ts";
 import { PeerTable, type TRUST_LEVELS } from "./peers/peer-table.ts";
-import { Revocations, readRevocations, writeRevocations } from "./peers/revocations.ts";
+import { Revocations, readRevocations } from "./peers/revocations.ts";
 import { PeerSessions } from "./peers/sessions.ts";
 import { SignedCalls } from "./peers/signed-calls.ts";
 import { Successions } from "./peers/successions.ts";
@@ -45,6 +46,7 @@ export interface PeeringParts {
   readonly logger: Logger;
   readonly registry: Registry;
   readonly identity: NodeIdentity;
+  readonly edits: IdentityJournalParts["edits"];
   readonly settings: Pick<FederationSettings, "onChange"> & PeerNamesParts["settings"];
   readonly shared: Pick<SharedState, "coordination" | "untrusted">;
   readonly boundTo: AddressSources["boundTo"];
@@ -57,6 +59,7 @@ export interface PeeringParts {
 export interface Peering {
   /** Ends the connections to peers. */
   readonly component: Component;
+  readonly identityJournal: Component;
   readonly own: OwnRecord;
   /** The base URL that this node advertises. */
   readonly address: () => string;
@@ -182,7 +185,6 @@ export function createPeering(parts: PeeringParts): Peering {
     },
     stop: async () => {
       expiry.stop();
-      await persistent.close();
       await outgoing.close();
     },
   };
@@ -200,6 +202,7 @@ export function createPeering(parts: PeeringParts): Peering {
   };
   return {
     component,
+    identityJournal: persistent.journal,
     ...forReverse,
     own,
     address: addresses.endpoint,
@@ -244,27 +247,39 @@ interface IdentityEvents {
 }
 
 /** Moves, revocations and bans of peers. They are persisted and override the documents. */
-function persistentPeerState({ loaded, logger, identity, settings }: PeeringParts, events: IdentityEvents) {
+function persistentPeerState({ loaded, logger, identity, settings, edits }: PeeringParts, events: IdentityEvents) {
   const { table, isTrusted, moved, revoked } = events;
   const files = dataFiles(loaded.config.dataDir);
   const isWritten = listedIn(settings.current);
-  const movesFile = new MovesFile(files.moves, (error) =>
-    logger.error({ err: error }, "could not save a peer's new identity; free disk space and restart the node"),
-  );
+  const add = (found: KnownIdentities): void => {
+    revocations.restore(found.revocations);
+    successions.restore(found);
+  };
+  const known = (): KnownIdentities => ({ ...successions.kept, revocations: revocations.toRelay });
+  const journal = new IdentityJournal({
+    edits,
+    known,
+    learn: (found) => {
+      add(found);
+      revoked();
+    },
+    failed: (error) => logger.error({ err: error }, "could not save a peer's revocation or new identity; will retry"),
+  });
   const successions = new Successions({
     table,
     isWritten,
     isRevoked: (id) => revocations.isRevoked(id),
     moved,
     own: () => movesTo(identity.keys().nodeId, identity.keys().moves),
-    keep: (current) => movesFile.keep(current),
+    keep: () => void journal.save(),
   });
   const revocations: Revocations = new Revocations({
-    keep: (all) => writeRevocations(files.revocations, all),
     isKnown: (id) => table.get(id) !== undefined || isWritten(id) || isTrusted(id),
     isNamed: (id) => isWritten(successions.writtenAs(id, isWritten)),
-    changed: revoked,
-    failed: (error) => logger.error({ err: error }, "could not save a revocation; it applies until the node stops"),
+    changed: () => {
+      void journal.save();
+      revoked();
+    },
   });
   const bans = new Bans({
     nowMs: () => Date.now(),
@@ -275,11 +290,11 @@ function persistentPeerState({ loaded, logger, identity, settings }: PeeringPart
   });
   const restore = async () => {
     bans.restore(await readFaults(files.faults));
-    revocations.restore(await readRevocations(files.revocations));
-    successions.restore(await readMoves(files.moves));
+    const inFiles = { ...(await readMoves(files.moves)), revocations: await readRevocations(files.revocations) };
+    // What the journal has provided takes precedence.
+    for (const found of [inFiles, known()]) add(found);
   };
-  const close = async () => void (await Promise.all([revocations.close(), movesFile.close()]));
-  return { successions, revocations, bans, restore, close };
+  return { successions, revocations, bans, restore, journal };
 }
 
 /** Whether the settings list a node id literally, without following moves. */

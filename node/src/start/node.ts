@@ -47,6 +47,7 @@ import { createEditors } from "../federation/settings/editors.ts";
 import { FederationSettings } from "../federation/settings/federation-settings.ts";
 import { createSyncMetrics } from "../federation/sync/metrics.ts";
 import type { CopyEvidence } from "../federation/sync/replication/copy-evidence.ts";
+import { importFormerPromises } from "../federation/sync/replication/former-promises.ts";
 import { createSync } from "../federation/sync/sync.ts";
 import type { LoadedConfig } from "../platform/config/config.ts";
 import { dataFiles } from "../platform/config/data-files.ts";
@@ -93,7 +94,7 @@ import { modeOfReaders } from "./replay-hosts.ts";
 import { ResponseCache } from "./response-cache.ts";
 import { memberStatus } from "./role.ts";
 import { createLogins, displayAddress, type Node, tokenReporter } from "./running-node.ts";
-import { sessionSealing } from "./session-sealing.ts";
+import { createSecretUpkeep, openSecrets } from "./secrets.ts";
 import { sourceReports } from "./source-reports.ts";
 import { Watcher } from "./watches/watcher.ts";
 import { createWithdrawalRequests } from "./withdrawal-requests.ts";
@@ -117,6 +118,8 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
   // The stored files, their captures and their text.
   const archive = openArchive({ config, entries: loaded.entries, logger, registry, state, signer: identity.keys });
   const { services } = archive;
+  const secrets = openSecrets(config.dataDir, identity);
+  const secretUpkeep = createSecretUpkeep({ secrets, services, state, logger });
   const ofOperator = await openOperatorSettings({ config, identity, settings: services.settings, logger: nodeLogger });
 
   // Other archives: connections, gossip, copying. The addresses of the listeners below are advertised to peers.
@@ -133,6 +136,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
     logger,
   });
   const peers = createPeering({
+    edits: services.edits,
     loaded,
     logger,
     registry,
@@ -168,6 +172,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
   const { check: checkPeer } = new PeerChecks({ ...peers, nodeId });
   const { federation: document } = identity;
   const buckets = createBuckets({
+    secrets,
     config,
     nodeId,
     state,
@@ -219,6 +224,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
   const outdated = new AbortController();
   const journal = recoveryJournal({ config, identity: identity.keys, journal: services.journal, blobs: archive.blobs });
   const primaryRecovery = createPrimaryRecovery({
+    secrets,
     loaded,
     identity,
     services: { ...services, journal },
@@ -328,7 +334,6 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
     monotonicMs,
   });
   const intake = { config, collections: services.collectionList.all, state, logger, intake: owned.intake };
-  const sealing = sessionSealing(identity.token);
   const browsers = createBrowsers(ofOperator.delivered, config.files.keys);
   const comparisons = new Comparisons({
     config,
@@ -358,7 +363,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
     edits: services.edits,
     browsers,
     sharing,
-    sealing,
+    secrets,
     metrics: createCrawlMetrics(registry),
   });
   const missingFetches = new MissingFetches({
@@ -390,7 +395,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
     intake: owned.intake,
     inPlace: services.inPlace,
     stored: services.stored,
-    secrets: new SavedSecrets(dataFiles(config.dataDir).sourceSecrets, sealing),
+    secrets: new SavedSecrets(secrets, "source"),
     metrics: createSourceMetrics(registry),
     state,
     logger,
@@ -399,7 +404,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
   const notifications = new Notifications({
     config,
     settings: services.settings,
-    secrets: new SavedSecrets(dataFiles(config.dataDir).notificationSecrets, sealing),
+    secrets: new SavedSecrets(secrets, "notification"),
     state,
     logger,
     now,
@@ -500,6 +505,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
     openId,
     balancer,
     tunnels,
+    secrets,
     isMemberProof: (offered) => isMemberProof(offered, identity.keys().tls.key),
     primaryOnly: {
       partialUploads,
@@ -679,6 +685,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
       mtls?.useTls({ ...keys.tls, requestsClientCertificate: true });
       peers.successions.reconsider();
       void gossip.gossip.keysChanged();
+      void secretUpkeep.keysChanged();
       logger.info({ certificateNotAfter: keys.tls.notAfter }, "keys reloaded");
     },
     adminTlsChanged: (tls) => admin?.useTls(tls),
@@ -695,7 +702,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
     components: [
       // Probes are served while the archive starts, which can take long after a crash, so that the pod is not killed.
       ...probes,
-      createRestore({ config, collectionList: services.collectionList, nodeId, logger }),
+      createRestore({ config, secrets, collectionList: services.collectionList, nodeId, logger }),
       archive,
       createMissingFileCheck({ config, state, logger, holdings: services.holdings, offloads: services.offloads }),
       watcher,
@@ -714,6 +721,9 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
       coverage.component,
       ...(admin === undefined ? [] : [admin]),
       primaryRecovery,
+      secretUpkeep,
+      peers.identityJournal,
+      importFormerPromises(dataFiles(config.dataDir).wanted, services.edits, logger),
       changes,
       partialUploads,
       ...(openId === undefined ? [] : [openId]),
@@ -733,7 +743,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
       ...publishing.components,
       copyMapParts.component,
       createMemberRepair({
-        members: replicasOf({ loaded, identity }),
+        members: replicasOf({ loaded, identity, secrets, logger }),
         stored: services.stored,
         blobs: archive.blobs,
         logger,

@@ -5,6 +5,8 @@ import { createPrimary } from "../archive/replica/primary.ts";
 import { PrimaryRecovery, type ReplicaSource } from "../archive/replica/primary-recovery.ts";
 import { ReplicaProgress } from "../archive/replica/progress.ts";
 import { replicaUrls } from "../archive/replica/replica-urls.ts";
+import { withSecrets } from "../archive/secrets/secret-replication.ts";
+import type { SecretStore } from "../archive/secrets/secret-store.ts";
 import type { NodeIdentity } from "../federation/identity/node-identity.ts";
 import type { LoadedConfig } from "../platform/config/config.ts";
 import { dataFiles } from "../platform/config/data-files.ts";
@@ -18,6 +20,7 @@ interface PrimaryRecoveryParts {
   readonly loaded: LoadedConfig;
   readonly identity: NodeIdentity;
   readonly services: Pick<ArchiveServices, "journal" | "holdings" | "withdrawals">;
+  readonly secrets: SecretStore;
   readonly state: NodeState;
   readonly logger: Logger;
   readonly restart: () => void;
@@ -44,13 +47,17 @@ export function createPrimaryRecovery(parts: PrimaryRecoveryParts): PrimaryRecov
 }
 
 /** Connections to the pods that may be read replicas of this primary. The caller closes them. */
-export function replicasOf({ loaded, identity }: Pick<PrimaryRecoveryParts, "loaded" | "identity">): ReplicaSource[] {
+export function replicasOf(
+  parts: Pick<PrimaryRecoveryParts, "loaded" | "identity" | "secrets" | "logger">,
+): ReplicaSource[] {
+  const { loaded, identity, secrets, logger } = parts;
+  const credentials = memberCredentials(identity);
   const { primary, objectStore } = loaded.config;
   const urls = primary === undefined ? [] : replicaUrls(primary, objectStore !== undefined);
   return urls.map((url) => {
     // A read replica serves the same member calls as the primary.
     const connection = new MemberConnection(url, () => certificateKey(identity.keys().tls.cert));
-    const source = createPrimary(connection, memberCredentials(identity));
+    const source = withSecrets(createPrimary(connection, credentials), { secrets, connection, credentials, logger });
     return { ...source, url, close: () => connection.close() };
   });
 }

@@ -11,6 +11,7 @@ import { createPeerReadMetrics, createReplicaMetrics } from "../archive/replica/
 import { createPrimary } from "../archive/replica/primary.ts";
 import { ReplicaProgress } from "../archive/replica/progress.ts";
 import { createMemberRepair } from "../archive/replica/repair-from-member.ts";
+import { withSecrets } from "../archive/secrets/secret-replication.ts";
 import { createBucketReader } from "../buckets/offload/readers/create-reader.ts";
 import { ReadCounts } from "../buckets/offload/readers/read-counts.ts";
 import { CrawlFollower } from "../collect/crawl/failover/crawl-follower.ts";
@@ -54,6 +55,7 @@ import { partnersOfPrimary } from "./replica-partners.ts";
 import { ResponseCache } from "./response-cache.ts";
 import { connectToPrimary, memberStatus, setUpRejoin } from "./role.ts";
 import { createLogins, type Node, tokenReporter } from "./running-node.ts";
+import { openSecrets } from "./secrets.ts";
 
 /** Allowance for the round trip to the primary. */
 const ROUND_TRIP_MS = 500;
@@ -105,8 +107,10 @@ export async function createReplica(loaded: LoadedConfig, primaryUrl: string, lo
       reads,
       registry,
     });
+  const secrets = openSecrets(dataDir, identity);
   const follower = new Follower({
     ...following,
+    primary: withSecrets(following.primary, { secrets, connection, credentials, logger }),
     journal: reader?.journal ?? services.journal,
     monotonicMs: () => performance.now(),
     now: () => new Date(),
@@ -136,6 +140,7 @@ export async function createReplica(loaded: LoadedConfig, primaryUrl: string, lo
     ...base,
     services,
     primary,
+    secrets,
     tunnels: forwardTunnels(connection, () => memberProof(identity.keys().tls.key)),
     responses,
     counter: shared.counter,
@@ -216,7 +221,7 @@ const NO_DISCOVERIES = { discoveries: [], overBudget: false };
 const NO_POLICIES = { policies: [] };
 
 interface ListenerParts
-  extends Pick<PublicAppOptions, "services" | "state" | "metrics" | "openId" | "tunnels" | "peerReads"> {
+  extends Pick<PublicAppOptions, "services" | "state" | "metrics" | "openId" | "tunnels" | "peerReads" | "secrets"> {
   readonly work: RunningWork;
   readonly loaded: LoadedConfig;
   readonly logger: Logger;

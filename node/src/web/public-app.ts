@@ -3,6 +3,7 @@
 import type { FastifyInstance } from "fastify";
 import type { AccessPolicy } from "../archive/access.ts";
 import type { ArchiveServices, FederatedSearchService } from "../archive/archive.ts";
+import type { SecretStore } from "../archive/secrets/secret-store.ts";
 import type { CaptureSearchService, SharedCaptureService } from "../archive/services/raw-capture-service.ts";
 import { FEDERATION_PATH } from "../contract/federation-url.ts";
 import { shortId } from "../contract/peer-name.ts";
@@ -47,6 +48,7 @@ import { type MemberCheck, requireProofWithMirrors } from "./features/replicas/m
 import { type ReplicaReads, readRoutes } from "./features/replicas/reads-api.ts";
 import { returnedEditRoutes } from "./features/replicas/returned-edits-api.ts";
 import { returnedWithdrawalRoutes } from "./features/replicas/returned-withdrawals-api.ts";
+import { secretRoutes } from "./features/replicas/secrets-api.ts";
 import { type SnapshotRoutesOptions, snapshotRoutes } from "./features/replicas/snapshots-api.ts";
 import { addRobotRules } from "./features/robots/routes.ts";
 import { COSTLY, limitUntrusted } from "./limits/limit-untrusted.ts";
@@ -104,6 +106,8 @@ export interface PublicAppOptions extends AppOptions, MemberCheck, Balancing {
   readonly isLocalOnly?: boolean;
   /** On the listener that read replicas call. */
   readonly hasReplicas?: boolean;
+  /** For the exchange with other members. */
+  readonly secrets?: SecretStore;
   /** Services of the primary. Read replicas forward requests to it. */
   readonly primaryOnly?: PrimaryServices & {
     readonly snapshots?: SnapshotRoutesOptions["snapshots"];
@@ -235,6 +239,7 @@ async function replicaRoutes(app: FastifyInstance, options: PublicAppOptions): P
   await app.register(snapshotRoutes, { snapshots: primaryOnly?.snapshots });
   await app.register(checkpointRoutes, { checkpoints: primaryOnly?.checkpoints, isMemberProof });
   await app.register(commandRoutes, { handleCommand: primaryOnly?.handleCommand, isMemberProof });
+  if (options.secrets !== undefined) await app.register(secretRoutes, { secrets: options.secrets, isMemberProof });
   await app.register(returnedEditRoutes, { edits: services.edits });
   await app.register(returnedWithdrawalRoutes, { withdrawals: services.withdrawals });
 }

@@ -325,8 +325,8 @@ describe.skipIf(!hasTinyproxy())("behind tinyproxy", () => {
       const { stderr } = await runCommandInProcess("crawl", seed, ...own, "--data", node.dataDir);
       expect(stderr).toContain("finished: 1 page");
       expect(await abroad.requests()).toContain(`GET ${seed}`);
-      const { journal, proxyPasswords } = dataFiles(node.dataDir);
-      const files = [journal, proxyPasswords].map((file) => readFile(file, "utf8"));
+      const { journal, secrets } = dataFiles(node.dataDir);
+      const files = [journal, secrets].map((file) => readFile(file, "utf8"));
       expect([...(await Promise.all(files)), await storedRecords(), node.log()].join()).not.toContain("s3cret");
     });
 

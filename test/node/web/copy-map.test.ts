@@ -7,6 +7,7 @@ import { type LoggedIn, logIn } from "../../testkit/logged-in.ts";
 import { runCommandInProcess } from "../../testkit/node-command.ts";
 import { startTestNode } from "../../testkit/node-in-process.ts";
 import { addPeer, sendNodeCommand } from "../../testkit/running-node.ts";
+import { tempDir } from "../../testkit/temp-dir.ts";
 import type { TestNode } from "../../testkit/test-node.ts";
 import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
@@ -94,7 +95,8 @@ test("a second archive makes the copies enough, and verifies its copy on request
 });
 
 test("reports of the command and the API are checked offline", async () => {
-  const [csv, html] = [join(holder.dataDir, "report.csv"), join(holder.dataDir, "report.html")];
+  await using reports = await tempDir("reports");
+  const [csv, html] = [join(reports.path, "report.csv"), join(reports.path, "report.html")];
   expect(await run("report", "default", "--output", csv)).toMatchObject({ exitCode: 0 });
   expect(await readFile(csv, "utf8")).toMatch(
     new RegExp(`"${file.sha256}","\\d+","2","no",""(,"verified","2[^"]+Z"){2}\r`),

@@ -156,10 +156,10 @@ test("secrets of notifications work, but are in no page, journal or log", async 
   const files = dataFiles(node.dataDir);
   const paths = ["/notifications", "/notification?name=chat", "/notification?name=staff", "/changes", "/state"];
   const pages = await Promise.all(paths.map(async (path) => (await admin.get(path)).text));
-  const stored = await Promise.all([files.journal, files.notificationSecrets].map((file) => readFile(file, "utf8")));
+  const stored = await Promise.all([files.journal, files.secrets].map((file) => readFile(file, "utf8")));
   expect([...pages, ...stored, node.log()].join()).not.toContain("SESAME");
   for (const key of ["chat", "staff"]) await admin.send("/notifications", "/notifications", { key, do: "remove" });
-  expect(await readFile(files.notificationSecrets, "utf8")).toBe("[]");
+  expect(await readFile(files.secrets, "utf8")).not.toContain("sealed");
 });
 
 test("the signature of a source's URL is sent, but is in no page, journal or log", async () => {
@@ -170,13 +170,13 @@ test("the signature of a source's URL is sent, but is in no page, journal or log
   expect(site.asked).toContain("/absent.warc?sig=SESAME");
   const form = (await admin.get("/source?name=signed")).text;
   const files = dataFiles(node.dataDir);
-  const stored = await Promise.all([files.journal, files.sourceSecrets].map((file) => readFile(file, "utf8")));
+  const stored = await Promise.all([files.journal, files.secrets].map((file) => readFile(file, "utf8")));
   expect([form, ...stored, node.log()].join()).not.toContain("SESAME");
   // The saved query must not follow another URL.
   expect(await save({ urls: `${site.url}/other.warc?${/saved-query=\w+/.exec(form)?.[0]}` })).toBe(303);
   await shown("/sources", "enter the whole URL again");
   await admin.send("/sources", "/sources", { key: "signed", do: "remove" });
-  expect(await readFile(files.sourceSecrets, "utf8")).toBe("[]");
+  expect(await readFile(files.secrets, "utf8")).not.toContain("sealed");
 });
 
 test("login roles are added, lowered and removed, and the status lists an invalid one", async () => {

@@ -9,6 +9,7 @@ import { nodeClient } from "../../testkit/node-client.ts";
 import { runCommandInProcess } from "../../testkit/node-command.ts";
 import { startTestNode } from "../../testkit/node-in-process.ts";
 import { addPeer, sendNodeCommand } from "../../testkit/running-node.ts";
+import { tempDir } from "../../testkit/temp-dir.ts";
 import type { TestNode } from "../../testkit/test-node.ts";
 import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
@@ -64,7 +65,8 @@ test("the first steps follow the state of the archive", { timeout: DEADLINE_MS }
 
 test("a partner and an exported key complete their steps", { timeout: DEADLINE_MS }, async () => {
   await addPeer(node, { url: `https://127.0.0.1:${await freePort()}`, nodeId: PARTNER });
-  const [key, passphrase] = [join(node.dataDir, "exported.pem"), join(node.dataDir, "passphrase")];
+  await using safe = await tempDir("exported");
+  const [key, passphrase] = [join(safe.path, "exported.pem"), join(safe.path, "passphrase")];
   await writeFile(passphrase, "a long enough passphrase");
   await runCommandInProcess("identity", "export", key, "--passphrase-file", passphrase, "--data", node.dataDir);
   const expected = expect.arrayContaining(["Invite a partner", "Keep the identity key safe"]) as string[];

@@ -2,15 +2,19 @@
 import { defineState, type EditState } from "../../platform/state/define-state.ts";
 import {
   closedInvitation,
+  firstMoveWins,
+  firstWins,
   latestLoss,
   latestRecipients,
   latestWins,
+  longestWins,
   partsStay,
   permanenceWins,
   presenceWins,
   removalWins,
   silenceWins,
   stricterCollection,
+  stricterCrawl,
   stricterMirror,
   stricterMirrorState,
   stricterParticipation,
@@ -92,13 +96,19 @@ export const EDIT_STATES: readonly EditState[] = [
     contents: "notification channels",
   }),
   defineState({ kind: "watch", merge: removalWins, liveRestore: "settings", contents: "watches" }),
+  defineState({
+    kind: "secrets-version",
+    merge: latestWins,
+    liveRestore: "skipped",
+    contents: "tells read replicas that the secrets have changed",
+  }),
 
   // Collecting.
   defineState({ kind: "source", merge: latestWins, liveRestore: "settings", contents: "sources" }),
   defineState({
     kind: "crawl-definition",
-    merge: latestWins,
-    liveRestore: "skipped",
+    merge: stricterCrawl,
+    liveRestore: "restrictions",
     contents: "the settings of crawls",
   }),
   defineState({ kind: "crawl", merge: latestWins, liveRestore: "skipped", contents: "the state of each crawl" }),
@@ -169,8 +179,32 @@ export const EDIT_STATES: readonly EditState[] = [
     liveRestore: "skipped",
     contents: "withdrawal requests to peers",
   }),
+  defineState({
+    kind: "identity-revocation",
+    merge: presenceWins,
+    liveRestore: "restrictions",
+    contents: "identities that their owners revoked",
+  }),
+  defineState({
+    kind: "identity-move",
+    merge: firstMoveWins,
+    liveRestore: "restrictions",
+    contents: "retired keys of peers, and their successors",
+  }),
+  defineState({
+    kind: "recovery-key",
+    merge: firstWins,
+    liveRestore: "restrictions",
+    contents: "the recovery keys that peers have announced",
+  }),
 
   // Copies and mirrors.
+  defineState({
+    kind: "promise",
+    merge: longestWins,
+    liveRestore: "restrictions",
+    contents: "signed promises to keep files",
+  }),
   defineState({ kind: "policy", merge: suspensionWins, liveRestore: "restrictions", contents: "policies" }),
   defineState({
     kind: "freed-copy",

@@ -48,6 +48,13 @@ test.each([
     { rules: rules("Private", { embargoSeconds: 9 }) },
   ],
   ["participation", { acceptChanges: true, networks: ["10.0.0.0/8"] }, { networks: [] }, { networks: [] }],
+  ["promise", 1, 2, 2],
+  [
+    "crawl-definition",
+    { campaign: { invite: ["a", "b"] } },
+    { campaign: { invite: ["a"] } },
+    { campaign: { invite: ["a"] } },
+  ],
   ["policy", {}, { suspend: true }, { suspend: true }],
   ["relay", { enabled: true }, { enabled: false }, { enabled: false }],
   ["freed-copy", true, false, false],
@@ -80,6 +87,12 @@ test("the later end of a person's logins applies", () => {
   expect(mergeReturned(first, second)).toEqual(second);
   expect(mergeReturned(second, first)).toBeUndefined();
   expect(restrictedEdits([first], [second])).toEqual([second]);
+});
+
+test("the first recovery key of a peer stays", () => {
+  const [first, second] = [editOn(1, "recovery-key", "owner"), editOn(2, "recovery-key", "thief")];
+  expect(mergeReturned(first, second)).toBeUndefined();
+  expect(mergeReturned(second, first)).toEqual(first);
 });
 
 test("a restored mirror is closed if its owner has set long rules since, and accepts no older record", () => {

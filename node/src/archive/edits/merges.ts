@@ -3,6 +3,7 @@
  * the other one did not see what it would reveal. Pure.
  */
 import { isDeepStrictEqual } from "node:util";
+import Value from "typebox/value";
 import {
   CLOSED_RULES,
   fromStoredRules,
@@ -10,6 +11,7 @@ import {
   storedRules,
   tightened,
 } from "../../contract/collection-rules.ts";
+import { isRecovery, SignedMoveSchema } from "../../contract/moves.ts";
 import { membersOf } from "../../contract/settings/accept-entries.ts";
 import { DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
 import type { Members } from "../../contract/settings/entry-kind.ts";
@@ -31,6 +33,31 @@ export const removalWins: Merge = permission("removals", {});
 export const suspensionWins: Merge = permission("removals and suspensions", { suspend: strictValue(true) });
 
 export const permanenceWins: Merge = { description: "permanent withdrawals", restrict: strictValue(false) };
+
+/** For the end of an obligation, in epoch milliseconds. */
+export const longestWins: Merge = {
+  description: "the latest end",
+  restrict: (preferred, other) => (Number(other) > Number(preferred) ? other : preferred),
+};
+
+/** Whoever steals a key later must not be able to replace what its owner has declared. */
+export const firstWins: Merge = { description: "the first one", restrict: firstSet };
+
+export const firstMoveWins: Merge = {
+  description: "a move by the recovery key, or else the first one",
+  restrict: (preferred, other, later) => {
+    const recoveries = [preferred, other].filter((move) => Value.Check(SignedMoveSchema, move) && isRecovery(move));
+    return recoveries.length === 1 ? recoveries[0] : firstSet(preferred, other, later);
+  },
+};
+
+export const stricterCrawl: Merge = {
+  description: "suspensions, and the removal of archives from a campaign",
+  restrict: (preferred, other, later) => {
+    const campaign: Restrict = (own, others) => mergeMembers({ invite: commonItems }, own, membersOf(others), own);
+    return mergeMembers({ suspend: strictValue(true), campaign }, preferred, membersOf(other), later);
+  },
+};
 
 export const stricterCollection: Merge = {
   description: "deletions, the stricter rules, and the removal of custodians and holders",
@@ -164,6 +191,10 @@ function mergeMembers(merges: MemberMerges, preferred: unknown, other: unknown, 
 
 function strictValue(strict: boolean): Restrict {
   return (preferred, other) => (other === strict ? strict : preferred);
+}
+
+function firstSet(preferred: unknown, other: unknown, later: unknown): unknown {
+  return (later === preferred ? other : preferred) ?? later;
 }
 
 /** For conditions that cannot be compared. */

@@ -4,6 +4,7 @@
  */
 
 import { stat } from "node:fs/promises";
+import { Readable } from "node:stream";
 import type { StoredFiles } from "../../archive/archive.ts";
 import { FULL_ACCESS } from "../../archive/bucket/access.ts";
 import type { Bucket } from "../../archive/bucket/bucket.ts";
@@ -11,12 +12,14 @@ import { copyConcurrently } from "../../archive/bucket/copy-concurrently.ts";
 import { BucketError } from "../../archive/bucket/errors.ts";
 import { openBucketOfSecret } from "../../archive/bucket/open-bucket.ts";
 import { inParts, PART_BYTES, sendFile } from "../../archive/bucket/send-file.ts";
+import type { SealedSecret } from "../../archive/secrets/sealed-secrets.ts";
+import type { SecretStore } from "../../archive/secrets/secret-store.ts";
 import { StorageError } from "../../archive/storage/errors.ts";
 import { storedRules } from "../../contract/collection-rules.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import { readBackups } from "./backup-reader.ts";
-import { fileKey, filesFolder, journalKey } from "./bucket-layout.ts";
+import { fileKey, filesFolder, journalKey, secretsKey } from "./bucket-layout.ts";
 import {
   type BucketFindings,
   type Comparison,
@@ -32,6 +35,7 @@ export interface BackupParts extends Inspected {
   /** Those of other owners than users, which are not in the journal. */
   readonly collections: readonly CollectionConfig[];
   readonly stored: Pick<StoredFiles, "read" | "sizeOf" | "sourceOf">;
+  readonly secrets: Pick<SecretStore, "all">;
   /** RFC 3339, whole seconds. */
   readonly at: string;
   /** Names of the backups to supersede even if the archive does not continue them. */
@@ -58,6 +62,8 @@ interface Sending extends BackupParts {
   readonly bucket: Bucket;
   /** Length of the journal when the backup began. */
   readonly end: number;
+  /** The secrets at that time. */
+  readonly sealed: readonly SealedSecret[];
   readonly origin: BackupOrigin;
 }
 
@@ -68,6 +74,7 @@ export async function backUp(parts: BackupParts, signal: AbortSignal): Promise<M
   await using bucket = await openBucketOfSecret(place.destination, FULL_ACCESS);
   // Read first, because every file that the journal lists at this point is on the volume.
   const end = (await stat(parts.journal)).size;
+  const sealed = await parts.secrets.all();
   const compared = await compareWithBucket(bucket, { ...parts, end }, signal);
   onFindings(await findingsOf(compared, archive));
   await addSummaries(bucket, compared, archive, signal);
@@ -84,7 +91,7 @@ export async function backUp(parts: BackupParts, signal: AbortSignal): Promise<M
     uncontinued: uncontinued.map((backup) => ({ archive: backup.archive, at: backup.at })),
     ...(lastUnchecked === undefined ? {} : { lastUnchecked }),
   };
-  const omissions = await sendArchive({ ...parts, at, bucket, end, origin }, signal);
+  const omissions = await sendArchive({ ...parts, at, bucket, end, sealed, origin }, signal);
   if (parts.mayDeleteOld()) {
     await removeOldBackups({ bucket, archive, keep: place, at, nowMs: Date.parse(parts.at) }, signal);
   }
@@ -133,6 +140,10 @@ async function sendArchive(parts: Sending, signal: AbortSignal): Promise<Omissio
     origin,
   };
   await writeSummary(bucket, { archive, at }, summary, signal);
+  if (parts.sealed.length > 0) {
+    const body = Readable.from([Buffer.from(JSON.stringify(parts.sealed))]);
+    await bucket.write(secretsKey(archive, at), inParts(body, PART_BYTES), signal);
+  }
   // A node that lost its volume has no files. If its backup included the settings made since, earlier versions
   // would restore it instead of the backup before.
   const lines = (await namesFiles(journalUpTo(journal, end))) ? journalOfBackup(journal, end) : journalUpTo(journal, 0);

@@ -1,6 +1,8 @@
 /** Reads the backups that one listing of a bucket found. Each summary is read at most once. */
 import type { Readable } from "node:stream";
+import { text } from "node:stream/consumers";
 import type { Bucket } from "../../archive/bucket/bucket.ts";
+import { parseSecrets, type SealedSecret } from "../../archive/secrets/sealed-secrets.ts";
 import { type StoredBackup, storedBackups } from "./bucket-layout.ts";
 import { firstFileAt, heldFiles } from "./journal-lines.ts";
 import { type BackupOrigin, type BackupSummary, readSummary } from "./summary.ts";
@@ -9,6 +11,7 @@ export interface BackupReader {
   /** Of all archives, oldest first. */
   readonly backups: readonly StoredBackup[];
   readonly journal: (backup: StoredBackup) => Readable;
+  readonly secrets: (backup: StoredBackup) => Promise<readonly SealedSecret[]>;
   /** Computed from the journal if none is stored. */
   readonly summary: (backup: StoredBackup) => Promise<BackupSummary>;
   readonly origin: (backup: StoredBackup) => Promise<BackupOrigin | undefined>;
@@ -25,6 +28,8 @@ export async function readBackups(bucket: Pick<Bucket, "list" | "read">, signal:
   return {
     backups: await storedBackups(bucket, signal),
     journal,
+    secrets: async ({ secrets }) =>
+      secrets === undefined ? [] : parseSecrets(await text(bucket.read(secrets, signal))),
     summary: async (backup) => (await stored(backup)) ?? computed(backup),
     origin: async (backup) => (await stored(backup))?.origin,
   };

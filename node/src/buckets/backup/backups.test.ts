@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { waitUntil } from "../../../../test/testkit/wait-until.ts";
 import { DamagedFiles } from "../../archive/integrity/damaged-files.ts";
+import { SecretStore } from "../../archive/secrets/secret-store.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import type { BackupPolicy } from "../../contract/settings-document.ts";
 import { NodeState } from "../../platform/lifecycle/node-state.ts";
@@ -32,6 +33,7 @@ function backupsIn(dataDir: string, parts: Partial<BackupsParts>) {
   const unexpected = () => Promise.reject(new Error("not asked for here"));
   return createBackups({
     config: { dataDir, backup: { destination: dataDir } } as NodeConfig,
+    secrets: new SecretStore(dataDir, () => []),
     collectionList: { declared: () => [] },
     stored: {
       damaged: new DamagedFiles(

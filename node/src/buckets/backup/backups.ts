@@ -3,6 +3,7 @@
 import { createReadStream, existsSync, statSync } from "node:fs";
 import type { ArchiveServices } from "../../archive/archive.ts";
 import { journalBytes } from "../../archive/catalog/journal-bytes.ts";
+import type { SecretStore } from "../../archive/secrets/secret-store.ts";
 import { openForReading } from "../../archive/storage/database.ts";
 import { type AdminBackup, AdminBackupSchema } from "../../contract/admin-api.ts";
 import type { BackupConfig, NodeConfig } from "../../contract/config-schema.ts";
@@ -28,6 +29,7 @@ export interface BackupsParts {
   readonly config: NodeConfig;
   readonly stored: ArchiveServices["stored"];
   readonly collectionList: Pick<ArchiveServices["collectionList"], "declared">;
+  readonly secrets: SecretStore;
   readonly nodeId: () => string;
   /** Called only if backups are configured, so that other nodes do not appear to be missing one. */
   readonly metrics: () => BackupMetrics;
@@ -295,8 +297,8 @@ function reportAfter(
 }
 
 async function attempt(
-  { collectionList, stored, logger, isRestoring }: BackupsParts,
-  run: Omit<BackupParts, "collections" | "stored" | "mayDeleteOld">,
+  { collectionList, stored, secrets, logger, isRestoring }: BackupsParts,
+  run: Omit<BackupParts, "collections" | "stored" | "secrets" | "mayDeleteOld">,
   signal: AbortSignal,
 ): Promise<Outcome> {
   try {
@@ -304,7 +306,10 @@ async function attempt(
     const { backUp } = await import("./back-up.ts");
     const mayDeleteOld = () => !isRestoring();
     const collections = collectionList.declared();
-    const { name, damaged, leftAtSources } = await backUp({ ...run, collections, stored, mayDeleteOld }, signal);
+    const { name, damaged, leftAtSources } = await backUp(
+      { ...run, collections, stored, secrets, mayDeleteOld },
+      signal,
+    );
     const made = { result: "Succeeded", name, ...(leftAtSources > 0 && { leftAtSources }) } as const;
     logger.info({ damaged: damaged.length, leftAtSources }, "the archive is backed up");
     if (damaged.length === 0 && leftAtSources > 0 && run.place.includeInPlace === true)
@@ -334,16 +339,17 @@ async function hadFiles(dataDir: string): Promise<boolean> {
 export function createRestore({
   config,
   collectionList,
+  secrets,
   nodeId,
   logger,
-}: Pick<BackupsParts, "config" | "collectionList" | "nodeId" | "logger">): Component {
+}: Pick<BackupsParts, "config" | "collectionList" | "secrets" | "nodeId" | "logger">): Component {
   const { restoreFrom: from } = config;
   return {
     name: "restore",
     start: async (signal) => {
       if (from === undefined || (await hadFiles(config.dataDir))) return;
       const { restore } = await import("./restore.ts");
-      await restore({ config, declared: collectionList.declared(), from, nodeId, logger }, signal);
+      await restore({ config, declared: collectionList.declared(), from, secrets, nodeId, logger }, signal);
     },
     stop: async () => undefined,
   };

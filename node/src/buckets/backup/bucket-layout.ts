@@ -1,6 +1,6 @@
 /**
- * The layout of a backup bucket. Each archive, by node id, has one copy of its files, and a summary and a journal per
- * backup. The journal is written last, so a backup that has one is complete.
+ * The layout of a backup bucket. Each archive, by node id, has one copy of its files, and a summary, the encrypted secrets
+ * and a journal per backup. The journal is written last, so a backup that has one is complete.
  */
 import type { Bucket, StoredObject } from "../../archive/bucket/bucket.ts";
 
@@ -17,12 +17,15 @@ export interface StoredBackup extends BackupId {
   readonly journal: StoredObject;
   /** Earlier versions wrote none. */
   readonly summary?: StoredObject | undefined;
+  /** Absent if the archive had none, and in the backups of earlier versions. */
+  readonly secrets?: StoredObject | undefined;
 }
 
 export const filesFolder = (archive: string): string => `files/${archive}/`;
 export const fileKey = (archive: string, hash: string): string => `${filesFolder(archive)}${hash}`;
 export const journalKey = (archive: string, at: string): string => `backups/${archive}/${at}/journal.ndjson`;
 export const summaryKey = (archive: string, at: string): string => `backups/${archive}/${at}/summary.json`;
+export const secretsKey = (archive: string, at: string): string => `backups/${archive}/${at}/secrets.json`;
 /** Written and deleted again to check the permissions. */
 export const probeKey = (archive: string): string => `checks/${archive}`;
 
@@ -36,7 +39,13 @@ export async function storedBackups(
   const found = [...objects.values()].flatMap((journal) => {
     const [, archive, at] = BACKUP.exec(journal.key) ?? [];
     if (archive === undefined || at === undefined) return [];
-    return { archive, at, journal, summary: objects.get(summaryKey(archive, at)) };
+    return {
+      archive,
+      at,
+      journal,
+      summary: objects.get(summaryKey(archive, at)),
+      secrets: objects.get(secretsKey(archive, at)),
+    };
   });
   return found.sort((a, b) => Date.parse(a.at) - Date.parse(b.at));
 }

@@ -27,7 +27,7 @@ interface Restrictions {
 }
 
 /** The backups that may know something that the selected one does not, oldest first. */
-function laterBackups({ backup, history: { backups, heads } }: SelectedBackup): readonly StoredBackup[] {
+export function laterBackups({ backup, history: { backups, heads } }: SelectedBackup): readonly StoredBackup[] {
   return backups.filter((one) => one !== backup && (one.at > backup.at || heads.includes(one)));
 }
 

@@ -45,10 +45,8 @@ export async function removeOldBackups(
   if (newest?.at !== at) return;
   const old = new Set(await continued(oldBackups(backups, keep, nowMs), newest, bucket, signal));
   if (old.size === 0) return;
-  for (const { journal, summary } of old) {
-    await bucket.delete(journal.key, signal);
-    if (summary !== undefined) await bucket.delete(summary.key, signal);
-  }
+  const objects = [...old].flatMap(({ journal, secrets, summary }) => [journal, secrets, summary]);
+  for (const { key } of objects.filter((object) => object !== undefined)) await bucket.delete(key, signal);
   const needed = new Set<string>();
   for (const { journal } of backups.filter((one) => !old.has(one))) {
     for (const hash of (await heldFiles(bucket.read(journal, signal))).keys()) needed.add(hash);

@@ -13,6 +13,8 @@ import type { JournalEntry, Withdrawal } from "../../archive/catalog/journal.ts"
 import { finalState, type JournalState } from "../../archive/catalog/journal-state.ts";
 import { keyOf } from "../../archive/catalog/superseded-lines.ts";
 import { IngestError } from "../../archive/ingest/errors.ts";
+import { lockedSecretsMessage } from "../../archive/secrets/locked-secrets.ts";
+import type { SecretStore } from "../../archive/secrets/secret-store.ts";
 import { withoutFreeing } from "../../archive/withdrawals/freed-copies.ts";
 import type { RestoreReport, RestoreRequest } from "../../contract/backup-requests.ts";
 import { type BackupReader, readBackups } from "./backup-reader.ts";
@@ -20,6 +22,7 @@ import { filesFolder, type StoredBackup } from "./bucket-layout.ts";
 import type { ArchiveIdentity } from "./history.ts";
 import { laterRestrictions } from "./later-restrictions.ts";
 import { mismatchedCollections, mismatchMessage } from "./mismatched-mirrors.ts";
+import { reportedMessage } from "./requests.ts";
 import { requiredRules } from "./required-rules.ts";
 import {
   batches,
@@ -28,6 +31,7 @@ import {
   restoreSettings,
   restoreWithdrawals,
 } from "./restore-restrictions.ts";
+import { restoredSecrets } from "./restored-secrets.ts";
 import { type SelectedBackup, selectBackup } from "./select-backup.ts";
 
 export type RestoreProgress = Omit<RestoreReport, "request" | "state">;
@@ -35,6 +39,7 @@ export type RestoreProgress = Omit<RestoreReport, "request" | "state">;
 export interface RestoreMissingParts extends Omit<RestoreRequest, "request">, RestoreTarget {
   /** Folder with the settings of the bucket. */
   readonly from: string;
+  readonly secrets: SecretStore;
   readonly own: ArchiveIdentity;
   /** The node id of the archive, and its former ones. */
   readonly ownIds: readonly string[];
@@ -88,7 +93,9 @@ export async function restoreMissing(parts: RestoreMissingParts, signal: AbortSi
         : { ...progress, failed: progress.failed + 1, message: progress.message ?? outcome.problem };
     parts.onProgress(progress);
   });
-  return progress;
+  const locked = lockedSecretsMessage(parts.secrets, parts.services.settings);
+  if (locked === undefined) return progress;
+  return { ...progress, message: reportedMessage([progress.message ?? [], locked].flat().join("; ")) };
 }
 
 /** Restrictions are restored before any file, so that nothing is visible in between. */
@@ -110,6 +117,7 @@ async function prepare(
   // Outside of Kubernetes, many archives have the same name.
   const isSameObject = isNamesake && namespace !== undefined && namespace === parts.own.namespace;
   const isOwn = isSameObject || parts.ownIds.includes(backup.archive);
+  if (isOwn) await parts.secrets.merge(await restoredSecrets(reader, selected));
   const made = await restoreSettings(parts, {
     restored: edits.filter(isRestored),
     later: laterEdits.filter(isRestored),

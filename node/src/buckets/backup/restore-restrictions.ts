@@ -23,7 +23,7 @@ export interface RestoreTarget {
   readonly journal: string;
   readonly services: Pick<
     ArchiveServices,
-    "uploads" | "holdings" | "edits" | "collectionList" | "collections" | "withdrawals"
+    "uploads" | "holdings" | "edits" | "settings" | "collectionList" | "collections" | "withdrawals"
   >;
 }
 

@@ -14,6 +14,7 @@ import { optionalSetting } from "../../archive/bucket/secret-files.ts";
 import type { Edit } from "../../archive/catalog/journal.ts";
 import { editKey, finalState } from "../../archive/catalog/journal-state.ts";
 import { RESTRICTING_KINDS, restrictedEdits } from "../../archive/edits/merge-edits.ts";
+import type { SecretStore } from "../../archive/secrets/secret-store.ts";
 import type { BlobStore } from "../../archive/storage/blob-store.ts";
 import { createFileBlobStore } from "../../archive/storage/file-blob-store.ts";
 import { storedRules } from "../../contract/collection-rules.ts";
@@ -32,6 +33,7 @@ import { laterRestrictions } from "./later-restrictions.ts";
 import { recordMissingFiles } from "./missing-files.ts";
 import { madeCollections, neededRules, requiredRules } from "./required-rules.ts";
 import { recordRestoredBackup } from "./restored-backup.ts";
+import { restoredSecrets } from "./restored-secrets.ts";
 import { selectBackup } from "./select-backup.ts";
 
 interface RestoreParts {
@@ -40,6 +42,7 @@ interface RestoreParts {
   readonly declared: readonly CollectionConfig[];
   /** Folder with the settings of the bucket. */
   readonly from: string;
+  readonly secrets: Pick<SecretStore, "merge">;
   readonly nodeId: () => string;
   readonly logger: Logger;
 }
@@ -84,6 +87,7 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
   await recordMissingFiles(dataDir, [...missing.keys()]);
   await appendFile(draft, defaultRulesLine(edits, required));
   await keepOwnValues(dataDir, draft, [...later, ...required.map(rulesEdit)]);
+  await parts.secrets.merge(await restoredSecrets(reader, selected));
   // The backup may be older than the use of an invitation.
   await rm(dataFiles(dataDir).invitationEpoch, { force: true });
   await recordRestoredBackup(dataDir, backup, await reader.summary(backup));

@@ -17,7 +17,7 @@ import { parseReport, type RequestSource, reportedMessage } from "./requests.ts"
 import type { RestoreMissingParts, RestoreProgress } from "./restore-missing.ts";
 import { readRestoredBackup } from "./restored-backup.ts";
 
-export interface RestoresParts extends Pick<RestoreMissingParts, "services"> {
+export interface RestoresParts extends Pick<RestoreMissingParts, "services" | "secrets"> {
   readonly config: NodeConfig;
   readonly nodeId: () => string;
   readonly ownIds: () => readonly string[];
@@ -145,7 +145,7 @@ export class Restores implements Component {
     onRunning: (report: RestoreReport) => void,
     signal: AbortSignal,
   ): Promise<RestoreReport> {
-    const { config, nodeId, services, logger, backupEnded } = this.#parts;
+    const { config, nodeId, services, secrets, logger, backupEnded } = this.#parts;
     let progress = NOTHING_YET;
     const onProgress = (latest: RestoreProgress): void => {
       progress = latest;
@@ -158,7 +158,16 @@ export class Restores implements Component {
       const { restoreMissing } = await import("./restore-missing.ts");
       const { journal } = dataFiles(config.dataDir);
       const own = { nodeId: nodeId(), name: config.name, namespace: config.namespace };
-      const parts = { ...selection, from: folder, own, ownIds: this.#parts.ownIds(), journal, services, onProgress };
+      const parts = {
+        ...selection,
+        from: folder,
+        own,
+        ownIds: this.#parts.ownIds(),
+        journal,
+        services,
+        secrets,
+        onProgress,
+      };
       const result = await restoreMissing(parts, signal);
       logger.info(result, "the backup is restored into the archive");
       this.#parts.onRestored();

@@ -1,6 +1,7 @@
 /** The crawl component: connects the life cycle of crawls to the settings model, the scheduler and the crawl thread. */
 
 import type { EditService } from "../../archive/edits/edits.ts";
+import type { SecretStore } from "../../archive/secrets/secret-store.ts";
 import type { Settings } from "../../archive/settings/settings.ts";
 import { messageOf } from "../../contract/coded-error.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
@@ -10,7 +11,7 @@ import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import { Scheduler } from "../../platform/scheduling/scheduler.ts";
 import type { BrowserLimit } from "../browser/browser-limit.ts";
 import { SavedSecrets } from "../sessions/saved-secrets.ts";
-import { SavedSessions, type Sealing } from "../sessions/saved-sessions.ts";
+import { SavedSessions } from "../sessions/saved-sessions.ts";
 import type { CrawlService } from "./crawl-service.ts";
 import { CrawlUrls } from "./frontier/crawl-urls.ts";
 import { CrawlLifecycle } from "./lifecycle/crawl-lifecycle.ts";
@@ -30,7 +31,7 @@ export interface CrawlsParts
   readonly browsers: BrowserLimit;
   readonly state: NodeState;
   /** Encrypts saved sessions. */
-  readonly sealing: Sealing;
+  readonly secrets: SecretStore;
   /** Hands sites to crawls that have no entry. */
   readonly sites?: SiteSource;
   /** Of the ArchiveNode. */
@@ -57,8 +58,8 @@ export function createCrawls(parts: CrawlsParts): Crawls {
   const urls = new CrawlUrls(files.crawls);
   const previews = new ScopePreviews({ folder: files.incoming, reserveBytes });
   const retention = new CrawlRetention(settings, nowMs);
-  const sessions = new SavedSessions({ file: files.savedSessions, sealing: parts.sealing, nowMs, changed });
-  const passwords = new CrawlPasswords(new SavedSecrets(files.proxyPasswords, parts.sealing));
+  const sessions = new SavedSessions({ secrets: parts.secrets, nowMs, changed });
+  const passwords = new CrawlPasswords(new SavedSecrets(parts.secrets, "crawl"));
   const crawls: CrawlLifecycle = new CrawlLifecycle({
     settings,
     store: new CrawlStore(parts.edits, settings),

@@ -3,24 +3,24 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
-import { sessionSealing } from "../../start/session-sealing.ts";
+import { SecretStore } from "../../archive/secrets/secret-store.ts";
 import { SavedSessions } from "./saved-sessions.ts";
 
 const NOW_MS = Date.UTC(2026, 11, 24);
 const DAY_S = 86_400;
 const cookies = (host: string, expires: number) => `${host}\tFALSE\t/\tTRUE\t${expires}\tsid\tk3J9x0Qm2Zp7\n`;
 
-function sessionsIn(folder: string, token: string): SavedSessions {
-  const sealing = sessionSealing({ digest: Buffer.from(token) });
-  return new SavedSessions({ file: join(folder, "sessions.json"), sealing, nowMs: () => NOW_MS, changed: () => {} });
+function sessionsIn(folder: string, key: string): SavedSessions {
+  const secrets = new SecretStore(folder, () => [Buffer.alloc(32, key)]);
+  return new SavedSessions({ secrets, nowMs: () => NOW_MS, changed: () => {} });
 }
 
-test("a login is encrypted, and can be used only with the access token", async () => {
+test("a login is encrypted, and can be used only with its key", async () => {
   await using folder = await tempDir("sessions");
-  const sessions = sessionsIn(folder.path, "token");
+  const sessions = sessionsIn(folder.path, "key");
   await sessions.save("club", cookies("www.example.org", 0));
-  expect(await readFile(join(folder.path, "sessions.json"), "utf8")).not.toMatch(/k3J9x0Qm2Zp7|example/);
-  expect((await sessionsIn(folder.path, "token").stateOf("club"))?.cookies[0]?.value).toBe("k3J9x0Qm2Zp7");
+  expect(await readFile(join(folder.path, "secrets.json"), "utf8")).not.toMatch(/k3J9x0Qm2Zp7|example/);
+  expect((await sessionsIn(folder.path, "key").stateOf("club"))?.cookies[0]?.value).toBe("k3J9x0Qm2Zp7");
   const withOtherKey = sessionsIn(folder.path, "another one");
   expect(await withOtherKey.stateOf("club")).toBeUndefined();
   expect(await withOtherKey.list()).toMatchObject([{ name: "club", hosts: [], condition: "locked" }]);
@@ -28,7 +28,7 @@ test("a login is encrypted, and can be used only with the access token", async (
 
 test("a login applies to its site until its cookies expire", async () => {
   await using folder = await tempDir("sessions");
-  const sessions = sessionsIn(folder.path, "token");
+  const sessions = sessionsIn(folder.path, "key");
   await sessions.save("club", cookies("www.example.org", NOW_MS / 1_000 + DAY_S));
   await sessions.save("old", cookies("example.org", NOW_MS / 1_000 - DAY_S));
   await sessions.check("club", "https://example.org/members");

@@ -1,7 +1,8 @@
-/** Logins that a user saved for crawls. They are encrypted in one file, with a key that is not in it. */
+/** Logins that a user saved for crawls. */
 import Value from "typebox/value";
+import type { SealedSecret } from "../../archive/secrets/sealed-secrets.ts";
+import type { SecretStore } from "../../archive/secrets/secret-store.ts";
 import { CrawlConfigSchema } from "../../contract/settings/crawls.ts";
-import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import { CrawlError } from "../crawl/errors.ts";
 import type { RenewedLogin } from "../crawl/run/crawl-calls.ts";
 import { siteOf } from "../crawl/scope/scope.ts";
@@ -34,24 +35,10 @@ export interface SavedSessionService {
   remove(name: string): Promise<boolean>;
 }
 
-/**
- * Encrypts with a key that only the archive has. Both methods return `undefined` if the key is missing or different.
- */
-export interface Sealing {
-  readonly seal: (text: string) => string | undefined;
-  readonly unseal: (sealed: string) => string | undefined;
-}
-
-interface Entry {
-  readonly savedMs: number;
-  readonly sealed: string;
-  /** A crawl found that the site no longer accepts it. */
-  readonly isRefused?: boolean;
-}
+const KIND = "login";
 
 export interface SavedSessionsParts {
-  readonly file: string;
-  readonly sealing: Sealing;
+  readonly secrets: SecretStore;
   readonly nowMs: () => number;
   /** Called when a session was saved or removed: crawls may wait for it. */
   readonly changed: () => void;
@@ -59,8 +46,6 @@ export interface SavedSessionsParts {
 
 export class SavedSessions implements SavedSessionService {
   readonly #parts: SavedSessionsParts;
-  #loading: Promise<Map<string, Entry>> | undefined;
-  #written: Promise<unknown> = Promise.resolve();
 
   constructor(parts: SavedSessionsParts) {
     this.#parts = parts;
@@ -68,29 +53,30 @@ export class SavedSessions implements SavedSessionService {
 
   async save(name: string, exported: string, site?: string): Promise<void> {
     if (!Value.Check(CrawlConfigSchema.properties.name, name)) throw new CrawlError("SESSION_MISNAMED", { name });
-    const sealed = this.#parts.sealing.seal(JSON.stringify(readSessionState(exported, site)));
+    const sealed = this.#parts.secrets.seal(JSON.stringify(readSessionState(exported, site)));
     if (sealed === undefined) {
       throw new CrawlError("SESSION_UNREADABLE", {
         reason: "the archive has no valid access token to encrypt it with",
       });
     }
-    await this.#change((entries) => entries.set(name, { savedMs: this.#parts.nowMs(), sealed }));
+    await this.#parts.secrets.put(KIND, name, { savedMs: this.#parts.nowMs(), sealed });
     this.#parts.changed();
   }
 
   async remove(name: string): Promise<boolean> {
-    if (!(await this.#entries()).has(name)) return false;
-    await this.#change((entries) => entries.delete(name));
+    if ((await this.#entry(name)) === undefined) return false;
+    await this.#parts.secrets.remove(KIND, [name]);
     this.#parts.changed();
     return true;
   }
 
   async list(): Promise<readonly SavedSession[]> {
-    return [...(await this.#entries())].map(([name, entry]) => {
+    await this.#parts.secrets.load();
+    return this.#parts.secrets.list(KIND).map((entry) => {
       const state = this.#opened(entry);
       return {
-        name,
-        savedAt: new Date(entry.savedMs).toISOString(),
+        name: entry.id,
+        savedAt: new Date(entry.savedMs ?? 0).toISOString(),
         hosts: state === undefined ? [] : hostsOf(state),
         condition: this.#conditionOf(entry, state),
       };
@@ -99,17 +85,20 @@ export class SavedSessions implements SavedSessionService {
 
   /** For crawls. @returns `undefined` when there is none of this name, or it is locked */
   async stateOf(name: string): Promise<SessionState | undefined> {
-    const entry = (await this.#entries()).get(name);
+    const entry = await this.#entry(name);
     return entry === undefined ? undefined : this.#opened(entry);
   }
 
   /** @throws {CrawlError} `SESSION_UNKNOWN`, `SESSION_UNUSABLE` unless the session applies to the site of this URL */
   async check(name: string, url: string): Promise<void> {
-    const entry = (await this.#entries()).get(name);
+    const entry = await this.#entry(name);
     if (entry === undefined) throw new CrawlError("SESSION_UNKNOWN", { name });
     const state = this.#opened(entry);
     if (state === undefined) {
-      throw new CrawlError("SESSION_UNUSABLE", { name, reason: "the access token has changed" });
+      throw new CrawlError("SESSION_UNUSABLE", {
+        name,
+        reason: "it was encrypted with a key that the archive does not have",
+      });
     }
     // Many sites redirect between hosts, for example to `www`.
     const site = siteOf(url);
@@ -121,23 +110,23 @@ export class SavedSessions implements SavedSessionService {
 
   /** Replaces stored cookies with those that sites set during a crawl. */
   async renew({ name, begunMs, cookies }: RenewedLogin): Promise<void> {
-    const entry = (await this.#entries()).get(name);
-    const state = entry === undefined || entry.savedMs > begunMs ? undefined : this.#opened(entry);
+    const entry = await this.#entry(name);
+    const state = entry === undefined || (entry.savedMs ?? 0) > begunMs ? undefined : this.#opened(entry);
     if (entry === undefined || state === undefined) return;
     const sites = new Set(state.cookies.map(siteOfCookie));
     const own = cookies.filter((cookie) => sites.has(siteOfCookie(cookie)));
-    const sealed = this.#parts.sealing.seal(JSON.stringify({ ...state, cookies: own }));
-    if (sealed !== undefined) await this.#change((entries) => entries.set(name, { ...entry, sealed }));
+    const sealed = this.#parts.secrets.seal(JSON.stringify({ ...state, cookies: own }));
+    if (sealed !== undefined) await this.#parts.secrets.amend(entry, { sealed });
   }
 
   /** Records that a site asked for a new login during the crawl that started at this time. */
   async refuse(name: string, begunMs: number): Promise<void> {
-    const entry = (await this.#entries()).get(name);
-    if (entry === undefined || entry.isRefused === true || entry.savedMs > begunMs) return;
-    await this.#change((entries) => entries.set(name, { ...entry, isRefused: true }));
+    const entry = await this.#entry(name);
+    if (entry === undefined || entry.isRefused === true || (entry.savedMs ?? 0) > begunMs) return;
+    await this.#parts.secrets.amend(entry, { isRefused: true });
   }
 
-  #conditionOf({ isRefused }: Entry, state: SessionState | undefined): SessionCondition {
+  #conditionOf({ isRefused }: SealedSecret, state: SessionState | undefined): SessionCondition {
     if (state === undefined) return "locked";
     if (state.origins.length === 0 && !state.cookies.some(this.#isValid)) return "expired";
     return isRefused === true ? "refused" : "usable";
@@ -145,24 +134,14 @@ export class SavedSessions implements SavedSessionService {
 
   readonly #isValid = ({ expires }: SavedCookie): boolean => expires === -1 || expires * 1_000 > this.#parts.nowMs();
 
-  #opened({ sealed }: Entry): SessionState | undefined {
-    const text = this.#parts.sealing.unseal(sealed);
+  #opened(entry: SealedSecret): SessionState | undefined {
+    const text = this.#parts.secrets.open(entry);
     return text === undefined ? undefined : (JSON.parse(text) as SessionState);
   }
 
-  #entries(): Promise<Map<string, Entry>> {
-    this.#loading ??= readIfExists(this.#parts.file).then(
-      (text) => new Map(text === undefined ? [] : (JSON.parse(text) as [string, Entry][])),
-    );
-    return this.#loading;
-  }
-
-  async #change(change: (entries: Map<string, Entry>) => void): Promise<void> {
-    const entries = await this.#entries();
-    change(entries);
-    const written = this.#written.then(() => writeDurably(this.#parts.file, JSON.stringify([...entries])));
-    this.#written = written.catch(() => undefined);
-    await written;
+  async #entry(name: string): Promise<SealedSecret | undefined> {
+    await this.#parts.secrets.load();
+    return this.#parts.secrets.get(KIND, name);
   }
 }
 

@@ -10,6 +10,7 @@ import type { UploadReceipt } from "../../archive/archive.ts";
 import { IngestError } from "../../archive/ingest/errors.ts";
 import { DamagedFiles } from "../../archive/integrity/damaged-files.ts";
 import { InPlaceFiles } from "../../archive/locations/in-place/in-place-files.ts";
+import { SecretStore } from "../../archive/secrets/secret-store.ts";
 import type { SourceConfig } from "../../contract/settings/sources.ts";
 import { NodeState } from "../../platform/lifecycle/node-state.ts";
 import { createLogger } from "../../platform/observability/logging.ts";
@@ -47,7 +48,7 @@ async function sourcesIn(dataDir: string, intake: object = { take: async () => R
       repair: unasked,
       damaged: new DamagedFiles(join(dataDir, "damaged"), Date.now, () => undefined),
     },
-    secrets: new SavedSecrets(join(dataDir, "secrets.json"), { seal: btoa, unseal: (text) => atob(text) || undefined }),
+    secrets: new SavedSecrets(new SecretStore(dataDir, () => [Buffer.alloc(32)]), "source"),
     intake: {
       checkRoom: async () => undefined,
       take: unasked,

@@ -10,8 +10,8 @@ import { nodeIdOf } from "../../contract/node-id.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import { writeDurably } from "../../platform/files/durable-file.ts";
 import { IdentityError } from "./errors.ts";
-import { readKeyFile, readOwnMoves } from "./key-files.ts";
-import { IDENTITY_KEY_FILE, localNodeId, RECOVERY_PUBLIC_FILE } from "./local-identity.ts";
+import { IDENTITY_KEY_FILE, readKeyFile, readOwnMoves } from "./key-files.ts";
+import { localNodeId, RECOVERY_PUBLIC_FILE } from "./local-identity.ts";
 
 /** In the key folder, so that a command can write it while the node runs. */
 const LAST_EXPORT_FILE = "last-export.json";
@@ -27,7 +27,9 @@ export async function exportIdentity(keysFolder: string, passphrase: string): Pr
   if (pem === undefined) throw new IdentityError("NO_IDENTITY_KEY", { folder: keysFolder });
   const key = createPrivateKey(pem);
   const recoveryKey = await readKeyFile(join(keysFolder, RECOVERY_PUBLIC_FILE));
-  const text = await encryptIdentity({ key, recoveryKey, moves: await readOwnMoves(keysFolder) }, passphrase);
+  const sealingKeys = await readKeyFile(join(keysFolder, KEY_FILES.sealingKeys));
+  const moves = await readOwnMoves(keysFolder);
+  const text = await encryptIdentity({ key, recoveryKey, moves, sealingKeys }, passphrase);
   return { nodeId: nodeIdOf(createPublicKey(key)), text };
 }
 
@@ -43,7 +45,7 @@ export async function recordExport(keysFolder: string, nodeId: string, now: Date
  * @throws {IdentityError} `OTHER_IDENTITY`
  */
 export async function importIdentity(keysFolder: string, text: string, passphrase: string, now: Date): Promise<void> {
-  const { key, recoveryKey, moves } = decryptIdentity(text, passphrase);
+  const { key, recoveryKey, moves, sealingKeys } = decryptIdentity(text, passphrase);
   const nodeId = nodeIdOf(createPublicKey(key));
   const held = await localNodeId(keysFolder);
   if (held === nodeId) return;
@@ -51,6 +53,7 @@ export async function importIdentity(keysFolder: string, text: string, passphras
   await mkdir(keysFolder, { recursive: true, mode: 0o700 });
   if (recoveryKey !== undefined) await writeDurably(join(keysFolder, RECOVERY_PUBLIC_FILE), recoveryKey);
   if (moves.length > 0) await writeDurably(join(keysFolder, KEY_FILES.succession), `${JSON.stringify(moves)}\n`);
+  if (sealingKeys !== undefined) await writeDurably(join(keysFolder, KEY_FILES.sealingKeys), sealingKeys);
   await recordExport(keysFolder, nodeId, now);
   await writeDurably(join(keysFolder, IDENTITY_KEY_FILE), key.export({ type: "pkcs8", format: "pem" }).toString());
 }

@@ -6,9 +6,12 @@ import Value from "typebox/value";
 import type { Delegation } from "../../contract/delegation.ts";
 import { KEY_FILES } from "../../contract/documents.ts";
 import { type SignedMove, SignedMoveSchema } from "../../contract/moves.ts";
+import { parseSealingKeys, sealingKeysText } from "../../contract/sealing-keys.ts";
 import { readIfExists } from "../../platform/files/durable-file.ts";
 import { verifyDelegation } from "./delegation.ts";
 import { IdentityError } from "./errors.ts";
+
+export const IDENTITY_KEY_FILE = "identity.key";
 
 export interface TlsPair {
   /** PEM. */
@@ -28,6 +31,8 @@ export interface NodeKeys {
   readonly tls: TlsPair;
   /** Moves that led to the identity, the oldest first. */
   readonly moves: readonly SignedMove[];
+  /** For the secrets that users enter, the current one first. An operator of an earlier release delivers none. */
+  readonly sealingKeys: readonly Uint8Array[];
 }
 
 /** @throws {IdentityError} `BAD_KEY_FILE` */
@@ -78,8 +83,19 @@ export async function readOwnMoves(folder: string): Promise<readonly SignedMove[
   return (Array.isArray(value) ? value : [value]).filter((move) => Value.Check(SignedMoveSchema, move));
 }
 
+/** The sealing keys of a key folder, in the form of their file. @throws {IdentityError} `BAD_KEY_FILE` */
+export async function readSealingKeys(folder: string): Promise<string> {
+  const stored = (await readKeyFile(join(folder, KEY_FILES.sealingKeys))) ?? "";
+  try {
+    return sealingKeysText(createPrivateKey(await readPem(join(folder, IDENTITY_KEY_FILE))), stored);
+  } catch {
+    // Pods do not get the identity key, and their file is complete.
+    return stored;
+  }
+}
+
 /**
- * Reads service key, delegation, TLS pair and moves.
+ * Reads service key, delegation, TLS pair, moves and sealing keys.
  *
  * @throws {IdentityError} `BAD_KEY_FILE`, `BAD_DELEGATION`
  */
@@ -93,7 +109,8 @@ export async function readNodeKeys(folder: string): Promise<NodeKeys> {
   const serviceKey = parseServiceKey(keyText, join(folder, KEY_FILES.serviceKey));
   const delegation = parseJson(delegationText, join(folder, KEY_FILES.delegation));
   const body = verifyDelegation(delegation, createPublicKey(serviceKey));
-  return { nodeId: body.node_id, serviceKey, delegation: delegation as Delegation, tls, moves };
+  const sealingKeys = parseSealingKeys(await readSealingKeys(folder));
+  return { nodeId: body.node_id, serviceKey, delegation: delegation as Delegation, tls, moves, sealingKeys };
 }
 
 function parseServiceKey(text: string, file: string): KeyObject {

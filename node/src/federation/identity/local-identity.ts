@@ -21,12 +21,19 @@ import { nodeIdOf } from "../../contract/node-id.ts";
 import { writeDurably } from "../../platform/files/durable-file.ts";
 import { selfSigned } from "./certificate.ts";
 import { IdentityError } from "./errors.ts";
-import { type NodeKeys, readKeyFile, readNodeKeys, readOwnMoves, readPem, type TlsPair } from "./key-files.ts";
+import {
+  IDENTITY_KEY_FILE,
+  type NodeKeys,
+  readKeyFile,
+  readNodeKeys,
+  readOwnMoves,
+  readPem,
+  type TlsPair,
+} from "./key-files.ts";
 
 const RENEW_AFTER = 2 / 3;
 /** Clocks of peers may be behind ours by this much. */
 const CLOCK_SLACK_MS = 5 * 60 * 1000;
-export const IDENTITY_KEY_FILE = "identity.key";
 /** Public half of the key that can move the identity. Its private half is kept elsewhere. */
 export const RECOVERY_PUBLIC_FILE = "recovery.pub";
 

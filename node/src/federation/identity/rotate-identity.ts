@@ -12,8 +12,8 @@ import { signRecovery } from "../../contract/recovery.ts";
 import { signSuccession } from "../../contract/succession.ts";
 import { writeDurably } from "../../platform/files/durable-file.ts";
 import { type SignedRevocation, signRevocation } from "../../protocol/revocation.ts";
-import { readOwnMoves } from "./key-files.ts";
-import { IDENTITY_KEY_FILE, RECOVERY_PUBLIC_FILE } from "./local-identity.ts";
+import { IDENTITY_KEY_FILE, readOwnMoves, readSealingKeys } from "./key-files.ts";
+import { RECOVERY_PUBLIC_FILE } from "./local-identity.ts";
 
 export interface Moved {
   readonly old: string;
@@ -53,6 +53,7 @@ async function moveTo(keysFolder: string, sign: (newKey: KeyObject) => SignedMov
   const { privateKey } = generateKeyPairSync("ed25519");
   const move = sign(privateKey);
   const { old } = endsOf(move);
+  await writeDurably(join(keysFolder, KEY_FILES.sealingKeys), await readSealingKeys(keysFolder));
   const led = movesTo(old, await readOwnMoves(keysFolder));
   await writeDurably(join(keysFolder, KEY_FILES.succession), `${JSON.stringify([...led, move])}\n`);
   await writeDurably(

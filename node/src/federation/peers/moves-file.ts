@@ -1,8 +1,8 @@
-/** Persists the moves of nodes to new identities, so that a restarted node does not trust a retired id. */
+/** Reads the file in which earlier releases kept the moves of nodes to new identities. */
 import Type from "typebox";
 import Value from "typebox/value";
 import { SignedMoveSchema } from "../../contract/moves.ts";
-import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
+import { readIfExists } from "../../platform/files/durable-file.ts";
 import type { SavedMoves } from "./moves.ts";
 
 const SavedSchema = Type.Object({
@@ -19,33 +19,5 @@ export async function readMoves(file: string): Promise<SavedMoves> {
     return Value.Check(SavedSchema, kept) ? kept : NONE;
   } catch {
     return NONE;
-  }
-}
-
-export class MovesFile {
-  readonly #file: string;
-  readonly #failed: (error: unknown) => void;
-  #written: Promise<void> = Promise.resolve();
-  #isWaiting = false;
-
-  constructor(file: string, failed: (error: unknown) => void) {
-    this.#file = file;
-    this.#failed = failed;
-  }
-
-  /** Schedules a write, which includes all changes made before it starts. */
-  keep(current: () => SavedMoves): void {
-    if (this.#isWaiting) return;
-    this.#isWaiting = true;
-    this.#written = this.#written
-      .then(() => {
-        this.#isWaiting = false;
-        return writeDurably(this.#file, `${JSON.stringify(current())}\n`);
-      })
-      .catch(this.#failed);
-  }
-
-  async close(): Promise<void> {
-    await this.#written;
   }
 }

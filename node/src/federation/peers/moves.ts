@@ -36,7 +36,10 @@ export class Moves {
   }
 
   restore({ moves, recoveryKeys }: SavedMoves): void {
-    for (const move of moves) this.#byOld.set(endsOf(move).old, move);
+    for (const move of moves) {
+      const { old } = endsOf(move);
+      if (isRecovery(move) || !isRecovered(this.#byOld.get(old))) this.#byOld.set(old, move);
+    }
     for (const [nodeId, hash] of Object.entries(recoveryKeys)) this.#recoveryKeys.set(nodeId, hash);
   }
 

@@ -7,9 +7,7 @@ test("mass revocations of unlisted identities do not displace those of listed no
   const signed = () => signRevocation(generateKeyPairSync("ed25519").privateKey, 1);
   const named = signed();
   const parts = {
-    keep: async () => {},
     changed: () => {},
-    failed: () => {},
     isKnown: () => true,
     isNamed: (nodeId: string) => nodeId === named.revocation.node_id,
   };

@@ -13,14 +13,11 @@ const MAX_REVOCATIONS = 1_000;
 const SavedSchema = Type.Array(SignedRevocationSchema);
 
 export interface RevocationsParts {
-  /** Writes all of them to disk. */
-  readonly keep: (revocations: readonly SignedRevocation[]) => Promise<void>;
   /** Whether a node is in the peer table or a document. */
   readonly isKnown: (nodeId: string) => boolean;
   /** Whether a document lists it, under this id or a former one. */
   readonly isNamed: (nodeId: string) => boolean;
   readonly changed: () => void;
-  readonly failed: (error: unknown) => void;
 }
 
 export class Revocations {
@@ -28,7 +25,6 @@ export class Revocations {
   readonly #max: number;
   readonly #held = new Map<string, SignedRevocation>();
   #followed = new WeakMap<TrustDocument, TrustDocument>();
-  #written: Promise<void> = Promise.resolve();
 
   constructor(parts: RevocationsParts, max = MAX_REVOCATIONS) {
     this.#parts = parts;
@@ -52,18 +48,12 @@ export class Revocations {
     if (!this.#hasRoomFor(node_id)) return false;
     this.#held.set(node_id, signed);
     this.#followed = new WeakMap();
-    const { keep, failed } = this.#parts;
-    this.#written = this.#written.then(() => keep(this.toRelay)).catch(failed);
     this.#parts.changed();
     return true;
   }
 
   isRevoked(nodeId: string): boolean {
     return this.#held.has(nodeId);
-  }
-
-  async close(): Promise<void> {
-    await this.#written;
   }
 
   /**
@@ -88,7 +78,7 @@ export class Revocations {
   };
 }
 
-/** Loads the saved revocations. A damaged file is treated as missing, because peers keep relaying them. */
+/** Reads the file of `identity revoke` and of earlier releases. A damaged file is treated as missing, because peers keep relaying them. */
 export async function readRevocations(file: string): Promise<readonly SignedRevocation[]> {
   const text = await readIfExists(file);
   try {

@@ -15,7 +15,7 @@ export interface SuccessionsParts extends MovesParts {
   /** This node's own moves. A caller with one of this node's former ids has stolen its key. */
   readonly own: () => readonly SignedMove[];
   /** Persists the state. */
-  readonly keep: (current: () => SavedMoves) => void;
+  readonly keep: () => void;
   /** Called when a node has moved, so that its former id is now refused. */
   readonly moved: () => void;
 }
@@ -41,6 +41,10 @@ export class Successions {
     this.#listeners.add(listener);
   }
 
+  get kept(): SavedMoves {
+    return this.#moves.kept;
+  }
+
   /** Restores the saved state. */
   restore(kept: SavedMoves): void {
     this.#moves.restore(kept);
@@ -56,7 +60,7 @@ export class Successions {
   /** Processes a verified record. @returns whether a document lists the node under a former id */
   learn(record: PeerRecord): boolean {
     const result = this.#moves.learn(record);
-    if (result !== "nothing") this.#parts.keep(() => this.#moves.kept);
+    if (result !== "nothing") this.#parts.keep();
     if (result === "moved") {
       this.#invalidate();
       this.#parts.moved();

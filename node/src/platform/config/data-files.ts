@@ -11,18 +11,11 @@ export const FILE_STATES = {
     contents: "the files of each collection, withdrawals, and [all values](#values-in-the-journal)",
   }),
 
-  savedSessions: defineState({ file: "saved-sessions.json", keep: "secret", contents: "logins for crawls" }),
-  proxyPasswords: defineState({
-    file: "proxy-passwords.json",
+  secrets: defineState({
+    file: "secrets.json",
     keep: "secret",
-    contents: "passwords for the seeds and proxies of crawls",
+    contents: "[the secrets that users entered](#kinds-of-secrets)",
   }),
-  notificationSecrets: defineState({
-    file: "notification-secrets.json",
-    keep: "secret",
-    contents: "webhook URLs and mail passwords",
-  }),
-  sourceSecrets: defineState({ file: "source-secrets.json", keep: "secret", contents: "queries of source URLs" }),
 
   keys: defineState({ file: "keys/", keep: "identity", contents: "keys and certificate, if the node makes its own" }),
   accessToken: defineState({
@@ -65,12 +58,12 @@ export const FILE_STATES = {
   moves: defineState({
     file: "moves.json",
     keep: "volume",
-    contents: "former identities of peers, and their recovery keys",
+    contents: "former identities of peers, from earlier releases; copied into the journal at the start",
   }),
   revocations: defineState({
     file: "revocations.json",
     keep: "volume",
-    contents: "identities that their owners revoked",
+    contents: "revocations from `identity revoke` and from earlier releases; copied into the journal at the start",
   }),
 
   catalog: defineState({ file: "catalog.db", keep: "index", contents: "files, captures and current values" }),

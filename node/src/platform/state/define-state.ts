@@ -2,6 +2,7 @@
  * Every kind of journal edit, every kind of secret and every path of the data folder declares how it survives.
  * Promotion, backups, restores and the reference page of the data folder derive from these declarations.
  */
+import type { SettingKind } from "../../contract/settings/kinds.ts";
 
 /** What applies when two histories of an archive meet: after a forced promotion, or in a restore. */
 export interface Merge {
@@ -46,6 +47,15 @@ export interface EditState extends Described {
   readonly mustContinue?: boolean;
 }
 
+/** A kind of secret. Read replicas and backups have all of them, encrypted. The later version of each applies. */
+export interface SecretState extends Described {
+  readonly secret: string;
+  /** The entries that refer to these secrets by random ids. Absent if users name them. */
+  readonly usedBy?: SettingKind;
+  /** Where earlier releases kept them in the data folder. */
+  readonly formerFile?: string;
+}
+
 /** The meanings of `keep`, as the reference page gives them. */
 export const KEEPS = {
   replicated: "Read replicas and backups have these.",
@@ -65,6 +75,6 @@ export interface FileState extends Described {
   readonly keep: Keep;
 }
 
-export function defineState<const S extends EditState | FileState>(state: S): S {
+export function defineState<const S extends EditState | SecretState | FileState>(state: S): S {
   return state;
 }

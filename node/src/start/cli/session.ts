@@ -12,7 +12,7 @@ const CONDITIONS: Readonly<Record<SavedSession["condition"], string>> = {
   usable: "usable",
   expired: "expired",
   refused: "expired: the site asked for another login",
-  locked: "locked: the access token has changed",
+  locked: "locked: encrypted with another key",
 };
 const COLUMNS: Readonly<Record<string, (row: SavedSession) => string>> = {
   NAME: ({ name }) => name,

@@ -11,7 +11,7 @@ import { createRegistry } from "../../platform/observability/registry.ts";
 import { lastRun, stoppedConfig } from "../archive/last-run.ts";
 import { openArchive } from "../archive/open-archive.ts";
 import { ControlError } from "../control/errors.ts";
-import { stoppedSealing } from "../session-sealing.ts";
+import { openStoppedSecrets } from "../secrets.ts";
 
 /** A started crawl, on a running node or in this process. */
 export interface StartedCrawl extends AsyncDisposable {
@@ -45,7 +45,7 @@ export async function startLocally(dataDir: string, request: CrawlRequest): Prom
   started.defer(() => archive.stop(never));
   const { intake, edits, settings } = archive.services;
   const metrics = createCrawlMetrics(registry);
-  const sealing = await stoppedSealing(dataDir);
+  const secrets = await openStoppedSecrets(dataDir);
   const crawls = createCrawls({
     config,
     intake,
@@ -56,7 +56,7 @@ export async function startLocally(dataDir: string, request: CrawlRequest): Prom
     metrics,
     state,
     logger,
-    sealing,
+    secrets,
     keepsUnknown: true,
   });
   await crawls.start(never);

@@ -18,7 +18,7 @@ import {
   runControlCommand,
 } from "../control/commands.ts";
 import { ControlError } from "../control/errors.ts";
-import { stoppedSealing } from "../session-sealing.ts";
+import { openStoppedSecrets } from "../secrets.ts";
 
 const COMMAND_MS = 20_000;
 
@@ -109,8 +109,7 @@ async function stoppedNode(dataDir: string, name: CommandName, opened: AsyncDisp
       stop: needsNode,
       all: needsNode,
       sessions: new SavedSessions({
-        file: dataFiles(dataDir).savedSessions,
-        sealing: await stoppedSealing(dataDir),
+        secrets: await openStoppedSecrets(dataDir),
         nowMs: () => Date.now(),
         changed: () => {},
       }),

@@ -30,7 +30,7 @@ type Destination = Entry<NotificationEntry>;
 
 const SEND_MS = 60_000;
 export const SECRET_MISSING =
-  "its webhook URL or password is missing, as after a promotion, a restore or a change of the access token: enter it again";
+  "its webhook URL or password is missing, as after a restore without the identity key: enter it again";
 
 export function channelsOf(destination: Destination, parts: ChannelParts): readonly Channel[] {
   const { webhookFile, webhookSecret, email } = destination.value;

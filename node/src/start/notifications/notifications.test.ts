@@ -9,11 +9,11 @@ import { expect, onTestFinished, test } from "vitest";
 import { settingsInMemory } from "../../../../test/testkit/settings-in-memory.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { startWebsite } from "../../../../test/testkit/website.ts";
+import { SecretStore } from "../../archive/secrets/secret-store.ts";
 import { SavedSecrets } from "../../collect/sessions/saved-secrets.ts";
 import { type CrawlConfig, DEFAULT_CRAWL_LIMITS, DEFAULT_POLITENESS } from "../../contract/settings/crawls.ts";
 import { NodeState } from "../../platform/lifecycle/node-state.ts";
 import { createLogger } from "../../platform/observability/logging.ts";
-import { sessionSealing } from "../session-sealing.ts";
 import { noticesOf, type Watched } from "./notices.ts";
 import { Notifications } from "./notifications.ts";
 
@@ -71,7 +71,7 @@ async function notificationsIn(folder: string, watched: () => Watched, settings 
   const notifications = new Notifications({
     config: { name: "library", publicUrl: "https://archive.example.org" },
     settings,
-    secrets: new SavedSecrets(join(folder, "secrets.json"), sessionSealing({ digest: Buffer.alloc(32) })),
+    secrets: new SavedSecrets(new SecretStore(folder, () => [Buffer.alloc(32)]), "notification"),
     watched: async () => watched(),
     state,
     logger: createLogger("error", "test"),

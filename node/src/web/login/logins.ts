@@ -5,13 +5,13 @@
 import { createHash, createHmac, hkdfSync, randomBytes, timingSafeEqual } from "node:crypto";
 import { type Grants, hasRole, type TokenCaller } from "../../archive/caller.ts";
 import type { EditService } from "../../archive/edits/edits.ts";
+import { seal, unseal } from "../../contract/sealed-text.ts";
 import type { RoleRule } from "../../contract/settings/roles.ts";
 import { EndedLogins } from "./ended-logins.ts";
 import { currentGrants } from "./group-roles.ts";
 import { LogoutHints } from "./logout-hints.ts";
 import type { Login, PendingLogin, Person } from "./person.ts";
 import { type PersonalToken, PersonalTokens } from "./personal-tokens.ts";
-import { seal, unseal } from "./sealed-text.ts";
 import { type Connection, deletionCookies, sealedCookie, sealedCookiesOf } from "./session-cookie.ts";
 import { SiteAccess } from "./site-access.ts";
 

@@ -3,8 +3,8 @@
  * The archive gives the browser a one-time code, which the host exchanges for a cookie that is valid there only, for reading its collection.
  */
 import { randomBytes } from "node:crypto";
+import { seal, unseal } from "../../contract/sealed-text.ts";
 import type { Login } from "./person.ts";
-import { seal, unseal } from "./sealed-text.ts";
 import { type Connection, sealedCookie, sealedCookiesOf } from "./session-cookie.ts";
 
 /** Why a browser may read the collection: it is logged in, or it is in a reading room. The host checks this again with each request. */

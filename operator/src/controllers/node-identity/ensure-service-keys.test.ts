@@ -14,6 +14,7 @@ import {
   generateRecovery,
   readIdentity,
   recoveryPublic,
+  rotateIdentity,
   type SecretData,
 } from "./identity-key.ts";
 
@@ -78,6 +79,20 @@ function issued(): SecretData {
 }
 
 const NAMED = { secretRef: { name: "mine" } };
+
+test("the Secret of an earlier release gets the sealing key, and keeps all else", async () => {
+  const { ensure, give } = setUp();
+  const { served } = await ensure();
+  const { [KEY_FILES.sealingKeys]: _added, ...released } = served;
+  give("alpha-keys", released);
+  expect((await ensure()).served).toEqual(served);
+  expect(decode(served, KEY_FILES.sealingKeys)).toMatch(/^[0-9a-f]{64}\n$/);
+});
+
+test("a rotated identity has a new sealing key, followed by the earlier one", () => {
+  const rotated = readIdentity("alpha-identity", rotateIdentity(identity, "next", new Date(START)));
+  expect(rotated.sealingKeys).toMatch(new RegExp(`^[0-9a-f]{64}\n${identity.sealingKeys}$`));
+});
 
 test("the named certificate is served, and each one that follows it, while the service key stays", async () => {
   const { ensure, give } = setUp();

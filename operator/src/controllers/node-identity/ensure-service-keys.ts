@@ -1,16 +1,16 @@
 /**
- * Maintains Secret `<n>-keys`: service key, delegation, and the federation port's certificate, which is the operator's
- * own or the one that `spec.tls` names. Pods pick up changes without a restart.
+ * Maintains Secret `<n>-keys`: service key, delegation, sealing keys, and the federation port's certificate, which is the
+ * operator's own or the one that `spec.tls` names. Pods pick up changes without a restart.
  */
 import type { ArchiveNode } from "@archivestream/crds";
-import { KEY_FILES } from "@archivestream/node/contract";
+import { KEY_FILES, sealingKeysText } from "@archivestream/node/contract";
 import { childNames, serviceHosts } from "../../cluster/names.ts";
 import type { CertificateFact } from "../../model/facts.ts";
 import { wholeSeconds } from "../../model/kstatus.ts";
 import { coversHosts, isDue } from "./certificates.ts";
 import { type EnsureDeps, ensureSecret } from "./ensure-secret.ts";
 import { IdentityError } from "./errors.ts";
-import { decode, type Identity, type SecretData } from "./identity-key.ts";
+import { decode, encode, type Identity, type SecretData } from "./identity-key.ts";
 import {
   inspectServiceKeys,
   keysAfterSuccession,
@@ -46,19 +46,21 @@ export async function ensureServiceKeys(
     const found = inspectServiceKeys(name, data, identity);
     return found === "unusable" || isDue(found, deps.now()) ? undefined : found;
   };
+  const served = (data: SecretData) => {
+    const found = inspect(data);
+    return found !== undefined && isServed({ given, hosts }, data, found) ? found : undefined;
+  };
+  const renewed = (before: SecretData): SecretData => {
+    if (served(before) !== undefined) return {};
+    const now = deps.now();
+    // The service key stays when only the certificate changes, because sessions of peers depend on the key.
+    if (inspect(before) !== undefined) return given.state === "given" ? given.pair : makeTlsPair(identity, hosts, now);
+    const moved = keysAfterSuccession(name, before, identity, now);
+    return { ...(moved ?? makeServiceKeys(identity, hosts, now)), ...pairToKeep(given, before, identity) };
+  };
   const { secret, state } = await ensureSecret(deps, node, name, signal, {
-    inspect: (data) => {
-      const found = inspect(data);
-      return found !== undefined && isServed({ given, hosts }, data, found) ? found : undefined;
-    },
-    make: (before = {}) => {
-      const now = deps.now();
-      // The service key stays when only the certificate changes, because sessions of peers depend on the key.
-      if (inspect(before) !== undefined)
-        return given.state === "given" ? given.pair : makeTlsPair(identity, hosts, now);
-      const moved = keysAfterSuccession(name, before, identity, now);
-      return { ...(moved ?? makeServiceKeys(identity, hosts, now)), ...pairToKeep(given, before, identity) };
-    },
+    inspect: (data) => (isContainedIn(sealingFile(identity, data), data) ? served(data) : undefined),
+    make: (before = {}) => ({ ...renewed(before), ...sealingFile(identity, before) }),
   });
   const keys = state ?? inspectServiceKeys(name, secret.data ?? {}, identity);
   if (keys === "unusable") {
@@ -91,12 +93,17 @@ function isServed(
   { isOwnCertificate }: ServiceKeysState,
 ): boolean {
   if (given.state === "awaited") return true;
-  if (given.state === "given") return isSamePair(given.pair, data);
+  if (given.state === "given") return isContainedIn(given.pair, data);
   return isOwnCertificate && coversHosts(hosts, decode(data, KEY_FILES.tlsCert));
 }
 
-function isSamePair(one: SecretData, other: SecretData): boolean {
+function isContainedIn(one: SecretData, other: SecretData): boolean {
   return Object.entries(one).every(([file, value]) => other[file] === value);
+}
+
+/** Pods keep the keys that they had, because an identity that was recovered elsewhere does not have them. */
+function sealingFile({ key, sealingKeys }: Identity, before: SecretData): SecretData {
+  return { [KEY_FILES.sealingKeys]: encode(sealingKeysText(key, sealingKeys, decode(before, KEY_FILES.sealingKeys))) };
 }
 
 function pairToKeep(given: UserCertificate, before: SecretData, identity: Identity): SecretData {

@@ -13,6 +13,7 @@ import {
   recoveryKeyHash,
   type SignedMove,
   SignedMoveSchema,
+  sealingKeysText,
   signSuccession,
 } from "@archivestream/node/contract";
 import { Value } from "typebox/value";
@@ -29,6 +30,8 @@ export const IDENTITY_FILES = {
   rotation: "rotation",
   /** Statements about the identities that the node had before. */
   moves: KEY_FILES.succession,
+  /** The sealing keys of these identities. */
+  sealingKeys: KEY_FILES.sealingKeys,
 } as const;
 
 /** Secret data by key, base64 as the API stores it. */
@@ -44,6 +47,8 @@ export interface Identity {
   readonly moves: readonly SignedMove[];
   /** The value of `spec.identity.rotation` that the key was made for; undefined when the Secret does not record it. */
   readonly rotation: string | undefined;
+  /** The keys for the secrets that users enter, in the form of their file. */
+  readonly sealingKeys: string;
 }
 
 /**
@@ -61,12 +66,13 @@ export function generateIdentity(recovery: string, rotation = ""): SecretData {
 }
 
 /** What changes in the Secret when the node moves to a fresh identity, with the statement that both keys sign. */
-export function rotateIdentity({ key, nodeID, moves }: Identity, rotation: string, now: Date): SecretData {
+export function rotateIdentity({ key, nodeID, moves, sealingKeys }: Identity, rotation: string, now: Date): SecretData {
   const { privateKey } = generateKeyPairSync("ed25519");
   const chain = [...movesTo(nodeID, moves), signSuccession(key, privateKey, now.getTime())];
   return {
     [IDENTITY_FILES.identityKey]: encode(privatePem(privateKey)),
     [IDENTITY_FILES.moves]: encode(movesText(chain)),
+    [IDENTITY_FILES.sealingKeys]: encode(sealingKeys),
     [IDENTITY_FILES.rotation]: encode(rotation),
   };
 }
@@ -116,7 +122,15 @@ export function readIdentity(secret: string, data: SecretData): Identity {
     throw new IdentityError("BAD_KEY", { secret, field: IDENTITY_FILES.identityKey, reason: "is not an Ed25519 key" });
   const moves = movesIn(data);
   const rotation = data[IDENTITY_FILES.rotation] === undefined ? undefined : decode(data, IDENTITY_FILES.rotation);
-  return { key, nodeID: nodeIdOf(createPublicKey(key)), recoveryKey: recoveryKeyIn(data), moves, rotation };
+  const sealingKeys = sealingKeysText(key, decode(data, IDENTITY_FILES.sealingKeys));
+  return {
+    key,
+    nodeID: nodeIdOf(createPublicKey(key)),
+    recoveryKey: recoveryKeyIn(data),
+    moves,
+    rotation,
+    sealingKeys,
+  };
 }
 
 /** Damaged statements are skipped. Peers then treat the node as unknown, unless they already know of the move. */

@@ -55,7 +55,7 @@ export class CrawlPasswords {
     throw invalid("the proxy's password cannot be encrypted without an access token: use --proxy-credentials");
   }
 
-  /** @returns `undefined` if the proxy has no saved password, or it was lost, as in a promotion */
+  /** @returns `undefined` if the proxy has no saved password, or it was lost, as with the identity key */
   async of(proxy: ProxySetting | undefined): Promise<string | undefined> {
     if (proxy?.passwordSecret === undefined) return undefined;
     await this.#load();
@@ -82,7 +82,7 @@ export class CrawlPasswords {
     throw invalid("the password in a URL cannot be encrypted without an access token: use the configuration file");
   }
 
-  /** @returns `undefined` if the crawl has none, or they were lost, as in a promotion */
+  /** @returns `undefined` if the crawl has none, or they were lost, as with the identity key */
   async credentialsOf(crawl: CrawlSettings): Promise<SeedCredentials | undefined> {
     if (crawl.credentialsSecret === undefined) return crawl.credentials;
     await this.#load();

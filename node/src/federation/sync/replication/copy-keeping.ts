@@ -80,7 +80,7 @@ export class CopyKeeping {
     const { archive, store, nowMs } = parts;
     const holds = async (hash: string) =>
       (await archive.holdings.holders(hash, AbortSignal.timeout(CALL_MS))).some(({ blob }) => blob.fault === undefined);
-    this.#promises = new Promises({ store, nowMs, holds });
+    this.#promises = new Promises({ edits: archive.edits, store, nowMs, holds });
     // Picked individually: at run time `archive` has more properties than this type, including a different
     // `collections`.
     const { holdings, contents, stored } = archive;

@@ -1,13 +1,26 @@
 /**
  * This node's promises to keep files for its peers. A node makes no promise for a file that it is freeing, and does not
- * free a file that it has promised, so two nodes can never both rely on each other's copy.
+ * free a file that it has promised, so two nodes can never both rely on each other's copy. Promises are in the
+ * journal, so they also bind a promoted replica and a restored archive.
  */
+
+import type { EditService, NewEdit } from "../../../archive/edits/edits.ts";
 import { DAY_MS } from "../../../contract/time-units.ts";
+import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import type { WantedStore } from "../wanted/store.ts";
 import { CopyError } from "./errors.ts";
 
+const KIND = "promise";
+
+/** @param untilMs - epoch milliseconds */
+export function promiseEdit(hash: string, untilMs: number): NewEdit {
+  return { kind: KIND, key: hash, value: untilMs, author: "" };
+}
+
 export interface PromisesParts {
-  readonly store: Pick<WantedStore, "call">;
+  readonly edits: Pick<EditService, "get" | "write">;
+  /** Has the promises of earlier releases, which a full disk may have kept out of the journal. */
+  readonly store?: Pick<WantedStore, "call">;
   readonly holds: (hash: string) => Promise<boolean>;
   /** Epoch milliseconds. */
   readonly nowMs: () => number;
@@ -16,6 +29,8 @@ export interface PromisesParts {
 export class Promises {
   readonly #parts: PromisesParts;
   readonly #beingFreed = new Set<string>();
+  /** By hash, so that an attempt to free a file sees the promises that are being written. */
+  readonly #locks = new Semaphore();
 
   constructor(parts: PromisesParts) {
     this.#parts = parts;
@@ -31,8 +46,10 @@ export class Promises {
     if (this.#beingFreed.has(hash)) return undefined;
     const at = this.#parts.nowMs();
     const until = at + days * DAY_MS;
-    // The store processes calls in order, so any later attempt to free the file sees the promise.
-    await this.#parts.store.call("promise", { hash, untilMs: until });
+    using _permit = await this.#locks.acquire(hash);
+    // Rounded up, so that repeated requests add at most one line a day.
+    const edit = promiseEdit(hash, Math.ceil(until / DAY_MS) * DAY_MS);
+    if ((await this.#promisedUntil(hash)) < until) await this.#parts.edits.write(edit);
     // The file may have been removed during that call.
     return (await this.#parts.holds(hash)) ? { at, until } : undefined;
   }
@@ -47,12 +64,19 @@ export class Promises {
     this.#beingFreed.add(hash);
     const lock = { [Symbol.dispose]: () => void this.#beingFreed.delete(hash) };
     try {
-      const untilMs = await this.#parts.store.call("promisedUntil", hash);
-      if (untilMs === undefined || untilMs <= this.#parts.nowMs()) return lock;
+      using _permit = await this.#locks.acquire(hash);
+      const formerMs = (await this.#parts.store?.call("promisedUntil", hash)) ?? 0;
+      const untilMs = Math.max(formerMs, await this.#promisedUntil(hash));
+      if (untilMs <= this.#parts.nowMs()) return lock;
       throw new CopyError("PROMISED", { hash, until: new Date(untilMs).toISOString() });
     } catch (error) {
       lock[Symbol.dispose]();
       throw error;
     }
+  }
+
+  async #promisedUntil(hash: string): Promise<number> {
+    const value = (await this.#parts.edits.get(KIND, hash))?.value;
+    return typeof value === "number" ? value : 0;
   }
 }

@@ -208,9 +208,7 @@ export type WantedCalls = {
   readonly standingByUntil: (beforeMs: number) => number;
   /** Makes all `placed-elsewhere` files due. */
   readonly reconsider: () => void;
-  /** Records a promise to keep a file at least until `untilMs`, epoch milliseconds. */
-  readonly promise: (input: { readonly hash: string; readonly untilMs: number }) => void;
-  /** The latest end of any promise for the file; `undefined` if there was none. */
+  /** The latest end of the promises that earlier releases made for the file; `undefined` if there was none. */
   readonly promisedUntil: (hash: string) => number | undefined;
   /**
    * Records a freed copy. @returns false if `onlyCopy` is set and the archive owns the file, which must then be kept

@@ -106,16 +106,10 @@ export const PROMISES_MIGRATION: Migration = `
 export const SPARE_MIGRATION: Migration =
   "CREATE TABLE spare (collection TEXT NOT NULL, hash TEXT NOT NULL, PRIMARY KEY (collection, hash)) WITHOUT ROWID";
 
-type PromiseCalls = Pick<WantedCalls, "promise" | "promisedUntil" | "freed" | "freedOf" | "forgetFreed" | "listFreed">;
+type PromiseCalls = Pick<WantedCalls, "promisedUntil" | "freed" | "freedOf" | "forgetFreed" | "listFreed">;
 
 export function promiseQueries(database: DatabaseSync): PromiseCalls & Pick<WantedCalls, "listSpare" | "forgetSpare"> {
   return {
-    promise: ({ hash, untilMs }) =>
-      void database
-        .prepare(
-          "INSERT INTO promises (hash, until) VALUES (:hash, :untilMs) ON CONFLICT (hash) DO UPDATE SET until = max(until, excluded.until)",
-        )
-        .run({ hash, untilMs }),
     promisedUntil: (hash) => {
       const row = database.prepare("SELECT until FROM promises WHERE hash = ?").get(hash);
       return row === undefined ? undefined : Number(row["until"]);

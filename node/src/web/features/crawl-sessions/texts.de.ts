@@ -9,7 +9,7 @@ export const de: typeof en = {
     usable: "Verwendbar",
     expired: "Abgelaufen: bitte erneut speichern",
     refused: "Abgelaufen, weil die Website eine neue Anmeldung verlangt hat: bitte erneut speichern",
-    locked: "Gesperrt, weil das Zugriffstoken geändert wurde: bitte erneut speichern",
+    locked: "Gesperrt, da mit einem anderen Schlüssel verschlüsselt: bitte erneut speichern",
   },
   saved: (date) => html`gespeichert am ${date}`,
   delete: "Löschen",

@@ -9,7 +9,7 @@ export const en = {
     usable: "Usable",
     expired: "Expired: save it again",
     refused: "Expired, because the site asked for a new login: save it again",
-    locked: "Locked, because the access token has changed: save it again",
+    locked: "Locked, because it was encrypted with another key: save it again",
   } satisfies Record<SessionCondition, string>,
   saved: (date: Html) => html`saved on ${date}`,
   delete: "Delete",

@@ -15,7 +15,7 @@ export const de: typeof en = {
     working: "Funktioniert",
   },
   secretMissing:
-    "Die Webhook-URL oder das Passwort fehlt, etwa nach einem Wechsel der primären Instanz, einer Wiederherstellung oder einer Änderung des Zugriffstokens. Bearbeiten Sie das Ziel und geben Sie die Angabe erneut ein.",
+    "Die Webhook-URL oder das Passwort fehlt, etwa nach einer Wiederherstellung ohne den Identitätsschlüssel. Bearbeiten Sie das Ziel und geben Sie die Angabe erneut ein.",
   mailTo: (addresses) => `E-Mail an ${addresses}`,
   sent: (time) => html`zuletzt gesendet ${time}`,
   test: "Test senden",
@@ -24,7 +24,7 @@ export const de: typeof en = {
   newDestination: (type) => `Neues Ziel: ${type}`,
   editDestination: (name) => `Ziel ${name}`,
   secrets:
-    "Webhook-URLs und Passwörter werden verschlüsselt gespeichert, nie wieder angezeigt und nicht gesichert. Server mit internen Adressen müssen in der Konfiguration unter allowInBrowser stehen.",
+    "Webhook-URLs und Passwörter werden verschlüsselt gespeichert und gesichert und nie wieder angezeigt. Server mit internen Adressen müssen in der Konfiguration unter allowInBrowser stehen.",
   webhook: "URL des Webhooks",
   keepWebhook: "Leer lassen, um die gespeicherte URL zu behalten.",
   format: "Format",

@@ -14,7 +14,7 @@ export const en = {
     working: "Working",
   },
   secretMissing:
-    "Its webhook URL or password is missing, as after a promotion, a restore or a change of the access token. Edit the destination and enter it again.",
+    "Its webhook URL or password is missing, as after a restore without the identity key. Edit the destination and enter it again.",
   mailTo: (addresses: string) => `E-mail to ${addresses}`,
   sent: (time: Html) => html`last sent ${time}`,
   test: "Send a test",
@@ -23,7 +23,7 @@ export const en = {
   newDestination: (type: string) => `New destination: ${type}`,
   editDestination: (name: string) => `Destination ${name}`,
   secrets:
-    "Webhook URLs and passwords are stored encrypted, are never shown again, and are not part of backups. Servers with internal addresses must be listed in allowInBrowser in the configuration.",
+    "Webhook URLs and passwords are stored encrypted, also in backups, and are never shown again. Servers with internal addresses must be listed in allowInBrowser in the configuration.",
   webhook: "URL of the webhook",
   keepWebhook: "Leave it empty to keep the saved URL.",
   format: "Format",

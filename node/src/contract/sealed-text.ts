@@ -1,7 +1,4 @@
-/**
- * Encrypts state that a client stores for this archive, so that the client can neither read nor change it. Pure, apart
- * from random numbers.
- */
+/** Encrypts data so that whoever stores it can neither read nor change it. Pure, apart from random numbers. */
 import { createCipheriv, createDecipheriv, randomBytes } from "node:crypto";
 
 const CIPHER = "aes-256-gcm";

@@ -1,0 +1,59 @@
+/** The encrypted form in which secrets are stored, sent to other members and backed up, and how two lists merge. Pure. */
+import Type, { type Static } from "typebox";
+import { lazyValidator } from "../../platform/lazy-validator.ts";
+
+export const SealedSecretSchema = Type.Object({
+  kind: Type.String({ maxLength: 63 }),
+  id: Type.String({ maxLength: 256 }),
+  /** Epoch milliseconds. It grows with each change, even if the clock goes back. */
+  changedMs: Type.Integer({ minimum: 0 }),
+  /** Absent after a removal, which is recorded so that no other copy brings the secret back. */
+  sealed: Type.Optional(Type.String()),
+  /** When a user entered it, in epoch milliseconds. */
+  savedMs: Type.Optional(Type.Number()),
+  /** The site no longer accepts it. */
+  isRefused: Type.Optional(Type.Boolean()),
+});
+export type SealedSecret = Readonly<Static<typeof SealedSecretSchema>>;
+
+const isSecret = lazyValidator(SealedSecretSchema);
+
+export const secretKey = ({ kind, id }: Pick<SealedSecret, "kind" | "id">): string => `${kind} ${id}`;
+
+/** What is damaged counts as missing, which the features that need it report. */
+export function parseSecrets(text: string): readonly SealedSecret[] {
+  return itemsIn(text).filter((item) => isSecret(item));
+}
+
+/** Reads the file that earlier releases had for each kind: pairs of an id and either a text or a login. */
+export function parseFormerSecrets(kind: string, text: string): readonly SealedSecret[] {
+  return itemsIn(text).flatMap((pair) => {
+    if (!Array.isArray(pair)) return [];
+    const [id, value] = pair as [unknown, string | Partial<SealedSecret> | null];
+    const members: Partial<SealedSecret> = typeof value === "string" ? { sealed: value } : { ...value };
+    const secret = { ...members, kind, id, changedMs: members.savedMs ?? 0 };
+    return isSecret(secret) ? [secret] : [];
+  });
+}
+
+/** The latest version of each offered secret, if it is later than the one that is held. */
+export function laterSecrets(held: readonly SealedSecret[], offered: readonly SealedSecret[]): readonly SealedSecret[] {
+  const times = new Map(held.map((secret) => [secretKey(secret), secret.changedMs]));
+  const later = new Map<string, SealedSecret>();
+  for (const secret of offered) {
+    const key = secretKey(secret);
+    if (secret.changedMs <= (times.get(key) ?? -1)) continue;
+    times.set(key, secret.changedMs);
+    later.set(key, secret);
+  }
+  return [...later.values()];
+}
+
+function itemsIn(text: string): readonly unknown[] {
+  try {
+    const items: unknown = JSON.parse(text);
+    return Array.isArray(items) ? items : [];
+  } catch {
+    return [];
+  }
+}

@@ -1,0 +1,64 @@
+/**
+ * The members of an archive are upgraded one after the other, and its secrets reach the replica.
+ *
+ * @module-tag system
+ */
+import { rm, writeFile } from "node:fs/promises";
+import { expect, test } from "vitest";
+import { releasedProgram } from "../../cluster/released-program.mjs";
+import { LAST_RELEASE } from "../../cluster/releases.mjs";
+import { archiveMembers } from "../../testkit/archive-members.ts";
+import {
+  expectWebhookToWork,
+  SECRET_WORD,
+  saveLogin,
+  saveWebhook,
+  usableLogins,
+} from "../../testkit/entered-secrets.ts";
+import { logIn } from "../../testkit/logged-in.ts";
+import type { SyncNode } from "../../testkit/sync-nodes.ts";
+import { checkDeclared } from "../../testkit/undeclared-files.ts";
+import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
+import { waitUntil } from "../../testkit/wait-until.ts";
+import { startWebsite } from "../../testkit/website.ts";
+
+async function expectToFollow(primary: SyncNode, replica: SyncNode, name: string): Promise<void> {
+  await using atPrimary = new NodeArchive(primary.node);
+  await using atReplica = new NodeArchive(replica.node);
+  const file = sampleFile({ name, pages: 1 });
+  expect((await atPrimary.upload(file.bytes)).status).toBe(201);
+  await waitUntil(`the ${name} file at the replica`, () => atReplica.state(file.sha256), { deadlineMs: 120_000 });
+  expect(primary.node.log() + replica.node.log()).not.toContain("could not exchange secrets");
+}
+
+test("members of two releases work together, and the secrets of the earlier one outlive its volume and token", async () => {
+  await using site = await startWebsite({ [`/hook/${SECRET_WORD}`]: "ok" });
+  await using members = await archiveMembers(2, { allowInBrowser: { hosts: [new URL(site.url).host] } });
+  const [primary, replica] = members.places as [SyncNode, SyncNode];
+  const program = await releasedProgram(LAST_RELEASE);
+
+  primary.program = program;
+  await Promise.all([primary.start({ web: true }), replica.start()]);
+  await saveLogin(primary, "before");
+  await saveWebhook(await logIn(primary.node), site);
+  await expectToFollow(primary, replica, "first");
+
+  await Promise.all([primary.kill(), replica.kill()]);
+  await rm(replica.dataDir, { recursive: true });
+  [primary.program, replica.program] = [undefined, program];
+  await Promise.all([primary.start(), replica.start()]);
+  await saveLogin(primary, "after");
+  await expectToFollow(primary, replica, "second");
+  await checkDeclared(primary.dataDir);
+
+  await replica.kill();
+  replica.program = undefined;
+  await replica.start();
+  await Promise.all([primary.kill(), replica.kill()]);
+  await rm(primary.dataDir, { recursive: true });
+  await writeFile(members.tokenFile, "another-access-token-of-sufficient-length\n");
+  await replica.start();
+  await primary.start({ web: true });
+  expect(await usableLogins(primary)).toEqual(["after", "before"]);
+  await expectWebhookToWork(await logIn(primary.node), site);
+}, 600_000);
