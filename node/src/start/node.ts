@@ -18,6 +18,8 @@ import { ArchiveCopies } from "../collect/archive-copies/archive-copies.ts";
 import { CopyStore } from "../collect/archive-copies/copy-store.ts";
 import { CampaignConsole } from "../collect/campaigns/console/campaign-console.ts";
 import { createCrawls } from "../collect/crawl/crawls.ts";
+import { checkpointAdoption } from "../collect/crawl/failover/adopt-checkpoints.ts";
+import { checkpointSource } from "../collect/crawl/failover/checkpoint-source.ts";
 import { createCrawlMetrics } from "../collect/crawl/lifecycle/metrics.ts";
 import { SharedCrawls } from "../collect/crawl/sharing/shared-crawls.ts";
 import { Comparisons } from "../collect/quality/comparisons.ts";
@@ -88,6 +90,7 @@ import { Notifications } from "./notifications/notifications.ts";
 import { crawlsReport } from "./operator-settings/crawls-report.ts";
 import { openOperatorSettings } from "./operator-settings/operator-settings.ts";
 import { createOtherArchivesReport } from "./operator-settings/other-archives-report.ts";
+import { PeerObjects } from "./operator-settings/peer-objects.ts";
 import { createInnerConnections, createPeerListeners, type PeerListeners } from "./peer-listeners.ts";
 import { createPrimaryRecovery, replicasOf } from "./primary-recovery.ts";
 import { modeOfReaders } from "./replay-hosts.ts";
@@ -183,6 +186,9 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
     policy: ofOperator.delivered?.backupPolicy,
     requests: { current: () => document.current?.requests, onChange: (listener) => document.onChange(listener) },
   });
+  const archiveUid = () => ofOperator.delivered?.archiveUid;
+  const backUp = () => void buckets.backupsOnDemand?.begin([]);
+  const peerObjects = new PeerObjects({ services, document, archiveUid, backUp, state, logger });
   const syncMetrics = createSyncMetrics(registry);
   const presentId = (id: string) => peers.successions.current(id);
   const sync = createSync({
@@ -358,6 +364,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
   const crawls = createCrawls({
     ...intake,
     sites: campaignWork.sites,
+    archiveUid,
     intake: comparisons.watching(owned.intake),
     settings: services.settings,
     edits: services.edits,
@@ -445,6 +452,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
       ...(ofOperator.delivered && { browsers: browsers.demand() }),
       otherArchives: reportOtherArchives(),
       invitations: { waiting: invitations.isWaiting },
+      ...peerObjects.status,
       keepsCopies: keepsCopies(copyMap.summaries()),
       isMirrored: ownsMirroredCollections(services.collectionList, recordStore),
       ...sync.damaged.status,
@@ -511,6 +519,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
       partialUploads,
       changes,
       snapshots: buckets.snapshots,
+      checkpoints: checkpointSource(config.dataDir, owned.intake),
       handleCommand: (...command) => handleCommand(...command),
       checkReplicas: primaryRecovery.checkReplicas,
       crawls: crawls.service,
@@ -721,6 +730,8 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
       coverage.component,
       ...(admin === undefined ? [] : [admin]),
       primaryRecovery,
+      peerObjects,
+      checkpointAdoption(config.dataDir, logger),
       secretUpkeep,
       peers.identityJournal,
       importFormerPromises(dataFiles(config.dataDir).wanted, services.edits, logger),
