@@ -457,7 +457,7 @@ spec:
                         type: string
                         minLength: 1
                         maxLength: 63
-                        description: "Collection that receives the files. Absent: The first collection."
+                        description: "Collection that receives the files. Absent: The collection that is first when the item is added. Reordering `spec.collections` does not change it."
                       schedule:
                         type: string
                         minLength: 6
@@ -669,7 +669,7 @@ spec:
                         type: string
                         minLength: 1
                         maxLength: 63
-                        description: "Collection that receives the files. Absent: The first collection."
+                        description: "Collection that receives the files. Absent: The collection that is first when the item is added. Reordering `spec.collections` does not change it."
                       scope:
                         type: string
                         enum:

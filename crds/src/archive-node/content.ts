@@ -63,7 +63,10 @@ export const collectionName = (id: string, field: string, description: string) =
 
 /** Reference to a collection from ingest and crawl. */
 const intoCollection = string(
-  { description: "Collection that receives the files.", absent: "The first collection." },
+  {
+    description: "Collection that receives the files.",
+    absent: "The collection that is first when the item is added. Reordering `spec.collections` does not change it.",
+  },
   { minLength: 1, maxLength: 63 },
 );
 

@@ -54,6 +54,7 @@ export * from "./settings/kinds.ts";
 export * from "./settings/mirrors.ts";
 export * from "./settings/other-archives.ts";
 export * from "./settings/participations.ts";
+export * from "./settings/pins.ts";
 export { copyCountsOf } from "./settings/policies.ts";
 export * from "./settings/relay.ts";
 export * from "./settings/sources.ts";

@@ -730,6 +730,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
       coverage.component,
       ...(admin === undefined ? [] : [admin]),
       primaryRecovery,
+      archive.collectionHistory,
       peerObjects,
       checkpointAdoption(config.dataDir, logger),
       secretUpkeep,

@@ -229,6 +229,23 @@ test("every member shows the operator's name of the archive, and the colour that
   expect(await shown()).toContain("<title>Town library</title>");
 });
 
+test("a new ArchiveNode on the volume neither publishes a private collection nor moves a source", async () => {
+  const staff = { ...NEWS, name: "staff" };
+  const sourcesIn = (collection: string) => [{ name: "scans", collection, from: { folder } }];
+  const pins = ["sources/scans"];
+  const before = { collections: [{ ...staff, access: "Private" }, NEWS], sources: sourcesIn("staff") };
+  expect(await put(primary, ADMIN_PATHS.settings, documentOf(21, before, { uid: "second", pins }))).toBe(200);
+  expect((await archive.upload(FILE.bytes, "staff")).status).toBe(201);
+  await primary.place.node.stop();
+
+  await mount(documentOf(1, { collections: [NEWS, staff], sources: sourcesIn("news") }, { uid: "third", pins }));
+  await replacePrimary();
+  const { message } = await primary.until("a status", () => true);
+  expect(message).toMatch(/staff has files of an earlier one.*scans in sources stays in the collection staff/);
+  expect((await archive.get("/api/v1/sources/scans")).text).toContain('"collection":"staff"');
+  expect((await fetch(`${primary.webUrl}/staff/cdx?url=${FILE.urls[0]}`)).status).toBe(401);
+});
+
 test("commands list the peers of a stopped node, but do not change them", async () => {
   await primary.place.kill();
   const run = (...args: readonly string[]) => runCommandInProcess("peer", ...args, "--data", primary.place.dataDir);

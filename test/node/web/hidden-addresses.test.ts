@@ -9,6 +9,7 @@ import { request } from "undici";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { toBase32 } from "../../../node/src/archive/warc/digest.ts";
 import type { CollectionConfig } from "../../../node/src/contract/settings/collections.ts";
+import type { Archive } from "../../../node/src/start/archive/open-archive.ts";
 import { CALLERS, configOf, federationApp, startedArchive, storeFile } from "../../testkit/archive-in-process.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { sha256Of } from "../../testkit/uploads.ts";
@@ -25,10 +26,11 @@ const COLLECTIONS: CollectionConfig[] = [
   { ...OPEN, name: "period", visibilityRules: ["exclude *.period.example from=2020"] },
   { ...OPEN, name: "embargoed", embargoSeconds: Math.round((Date.now() - Date.parse("2020-01-01")) / 1_000) },
   { ...OPEN, name: "withdrawn" },
-  // Its hidden captures are in `private`.
   { ...OPEN, name: "beside" },
   { ...OPEN, name: "private", access: "Private" },
 ];
+/** The collection that has the hidden captures of a site. */
+const holderOf = (name: string): string => (name === "beside" ? "private" : name);
 const NAMES = COLLECTIONS.slice(0, -1).map(({ name }) => name);
 
 /** No request and no visible page has the word `secret`. */
@@ -145,14 +147,12 @@ const CALLS_ABOUT_FILES: readonly Call[] = [
 type Ask = (call: Call, headers: Readonly<Record<string, string>>) => Promise<string>;
 const running = new AsyncDisposableStack();
 
-async function startArchive(hasHidden: boolean): Promise<Ask> {
-  const config = configOf(running.use(await tempDir("hidden")).path, COLLECTIONS);
-  const archive = await startedArchive(config);
-  running.defer(() => archive.stop(AbortSignal.timeout(DEADLINE_MS)));
+/** @returns the hashes of the files that differ between the archives, by a common name */
+async function fill(archive: Archive, hasHidden: boolean): Promise<ReadonlyMap<string, string>> {
   const { tags, withdrawnPages } = archive.services;
   const hashes = new Map<string, string>();
   for (const { name, shown, hidden, later } of RECORDS) {
-    const holder = name === "beside" ? "private" : name;
+    const holder = holderOf(name);
     const file = gzipEach(hasHidden && holder === name ? [...shown, ...hidden] : shown);
     if (hasHidden && holder !== name) await storeFile(archive, holder, gzipEach(hidden));
     if (hasHidden) await tags.set(holder, { url: `http://${name}.example/staff/secret` }, ["personal"], "");
@@ -164,6 +164,14 @@ async function startArchive(hasHidden: boolean): Promise<Ask> {
     await withdrawnPages.withdraw("withdrawn", { address, reason: "a complaint", tellReaders: false }, "");
   }
   await archive.searchable(AbortSignal.timeout(DEADLINE_MS));
+  return hashes;
+}
+
+async function startArchive(hasHidden: boolean): Promise<Ask> {
+  const config = configOf(running.use(await tempDir("hidden")).path, COLLECTIONS);
+  const archive = await startedArchive(config);
+  running.defer(() => archive.stop(AbortSignal.timeout(DEADLINE_MS)));
+  const hashes = await fill(archive, hasHidden);
   // Each reading of the clock refills the rate limits.
   let nowMs = 0;
   const app = await federationApp(archive, config, {

@@ -27,14 +27,15 @@ export class CollectionStandings {
   readonly #lost: CachedEdits;
 
   /** @param edits - of an archive that has not started */
-  constructor(settings: Pick<Settings, "adjust">, edits: Pick<EditService, "write" | "cached">) {
+  constructor(settings: Pick<Settings, "derive">, edits: Pick<EditService, "write" | "cached">) {
     this.#edits = edits;
     this.#enforcers = edits.cached(ENFORCERS);
     this.#lost = edits.cached(LOST_RECORD);
-    const adjust = (): void => settings.adjust("collections", (entry) => this.#adjusted(entry));
-    this.#enforcers.onChange(adjust);
-    this.#lost.onChange(adjust);
-    adjust();
+    const refresh = settings.derive("collections", (entries) =>
+      entries.map((entry) => ({ ...entry, value: this.#adjusted(entry.value) })),
+    );
+    this.#enforcers.onChange(refresh);
+    this.#lost.onChange(refresh);
   }
 
   /** The version of the record for which the collection is closed. */

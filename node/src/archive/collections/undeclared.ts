@@ -8,10 +8,17 @@ export function undeclaredMessage(
   counts: readonly FileCount[],
   declared: readonly { readonly name: string }[],
 ): string | undefined {
-  const names = new Set(declared.map(({ name }) => name));
-  const hidden = counts.filter(({ collection, files }) => files > 0 && !names.has(collection));
+  const hidden = undeclaredOf(counts, declared);
   if (hidden.length === 0) return undefined;
   const named = hidden.slice(0, MAX_LISTED).map(({ collection, files }) => `"${collection}" (${files})`);
   const all = `${named.join(", ")}${hidden.length > MAX_LISTED ? " and others" : ""}`;
   return `some files are not visible, because their collections are not in the configuration: ${all}. Add these collections to it; if you renamed one, add its old name`;
+}
+
+export function undeclaredOf(
+  counts: readonly FileCount[],
+  declared: readonly { readonly name: string }[],
+): readonly FileCount[] {
+  const names = new Set(declared.map(({ name }) => name));
+  return counts.filter(({ collection, files }) => files > 0 && !names.has(collection));
 }

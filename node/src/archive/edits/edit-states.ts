@@ -5,6 +5,7 @@ import {
   firstMoveWins,
   firstWins,
   latestLoss,
+  latestPresenceWins,
   latestRecipients,
   latestWins,
   longestWins,
@@ -32,6 +33,18 @@ export const EDIT_STATES: readonly EditState[] = [
     merge: stricterCollection,
     liveRestore: "content",
     contents: "collections of users, with their rules",
+  }),
+  defineState({
+    kind: "collection-earlier-rules",
+    merge: latestPresenceWins,
+    liveRestore: "restrictions",
+    contents: "the last restrictions of each collection, for a later one with its name",
+  }),
+  defineState({
+    kind: "collection-pin",
+    merge: latestPresenceWins,
+    liveRestore: "restrictions",
+    contents: "the collections of sources and crawls that name none",
   }),
   defineState({
     kind: "collection-description",

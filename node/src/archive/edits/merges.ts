@@ -28,6 +28,11 @@ export const partsStay: Merge = { description: "", ignoresRemoval: true };
 
 export const presenceWins: Merge = { description: "every entry", restrict: (preferred, other) => preferred ?? other };
 
+export const latestPresenceWins: Merge = {
+  description: "every entry, with its later value",
+  restrict: (preferred, other, later) => later ?? preferred ?? other,
+};
+
 export const removalWins: Merge = permission("removals", {});
 
 export const suspensionWins: Merge = permission("removals and suspensions", { suspend: strictValue(true) });

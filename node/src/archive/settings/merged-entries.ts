@@ -21,6 +21,9 @@ export const RESERVED = {
   problem: "the name stays reserved after its deletion: choose another",
 } as const;
 
+/** Turns the entries that the owners ask for into those that apply. */
+export type Derivation<V> = (entries: readonly Entry<V>[]) => readonly Entry<V>[];
+
 export class MergedEntries<V> {
   readonly listeners = new Set<() => void>();
   readonly #owned = new Map<SettingOwner, AcceptedEntries<V>>();
@@ -29,9 +32,7 @@ export class MergedEntries<V> {
   values: readonly V[] = [];
   /** Keys of deleted entries, which no owner can use. */
   reserved: ReadonlySet<string> = new Set();
-
-  /** See `Settings.adjust`. */
-  adjusted: (value: V) => V = (value) => value;
+  readonly derivations: Derivation<V>[] = [];
 
   get(key: string): Entry<V> | undefined {
     return this.#byKey.get(key);
@@ -79,9 +80,11 @@ export class MergedEntries<V> {
         if (value !== undefined) byKey.set(key, { key, value, owner });
       }
     }
-    const entries = Array.from(byKey.values(), (entry) =>
-      reused(this.#byKey.get(entry.key), { ...entry, value: this.adjusted(entry.value) }),
+    const derived = this.derivations.reduce<readonly Entry<V>[]>(
+      (before, derive) => derive(before),
+      [...byKey.values()],
     );
+    const entries = derived.map((entry) => reused(this.#byKey.get(entry.key), entry));
     if (entries.length === this.entries.length && entries.every((entry, at) => entry === this.entries[at]))
       return false;
     this.#byKey = new Map(entries.map((entry) => [entry.key, entry]));

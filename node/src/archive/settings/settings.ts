@@ -15,7 +15,7 @@ import {
 } from "../../contract/settings/kinds.ts";
 import type { EditService } from "../edits/edits.ts";
 import { SettingsError } from "../errors.ts";
-import { type Entry, MergedEntries, type OwnedProblem, RESERVED } from "./merged-entries.ts";
+import { type Derivation, type Entry, MergedEntries, type OwnedProblem, RESERVED } from "./merged-entries.ts";
 import { editOf, userEntries } from "./user-entries.ts";
 
 export type { Entry };
@@ -39,6 +39,7 @@ type Kinds = { readonly [K in SettingKind]: MergedEntries<SettingValue<K>> };
 export class Settings {
   readonly #parts: SettingsParts;
   readonly #kinds = Object.fromEntries(SETTING_KINDS.map((kind) => [kind, new MergedEntries()])) as unknown as Kinds;
+  #objectUid: string | undefined;
 
   constructor(parts: SettingsParts) {
     this.#parts = parts;
@@ -100,15 +101,27 @@ export class Settings {
     });
   }
 
-  /** Derives the values in force from the merged ones. `of` still returns what each owner has written. */
-  adjust<K extends SettingKind>(kind: K, adjusted: (value: SettingValue<K>) => SettingValue<K>): void {
+  /**
+   * Lets stored state decide what applies in place of the merged entries. Each derivation gets the result of those that
+   * were added before it. `of` still returns what each owner has written.
+   *
+   * @returns a function to call when that state has changed
+   */
+  derive<K extends SettingKind>(kind: K, derivation: Derivation<SettingValue<K>>): () => void {
     const merged: MergedEntries<SettingValue<K>> = this.#kinds[kind];
-    merged.adjusted = adjusted;
+    merged.derivations.push(derivation);
     this.#publish([kind]);
+    return () => this.#publish([kind]);
+  }
+
+  /** Of the ArchiveNode that declares the operator's entries. */
+  get objectUid(): string | undefined {
+    return this.#objectUid;
   }
 
   /** Replaces all entries that an owner has of the given kinds. `undefined`: it no longer lists that kind. */
-  declare(owner: Exclude<SettingOwner, "user">, written: WrittenEntries): void {
+  declare(owner: Exclude<SettingOwner, "user">, written: WrittenEntries, objectUid?: string): void {
+    this.#objectUid = objectUid ?? this.#objectUid;
     const kinds = SETTING_KINDS.filter((kind) => kind in written);
     for (const kind of kinds) this.#accept(owner, kind, written[kind]);
     this.#publish(kinds);

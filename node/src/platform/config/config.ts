@@ -11,6 +11,7 @@ import { entryKey } from "../../contract/settings/accept-entries.ts";
 import { DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
 import { type CrawlConfig, DEFAULT_CRAWL_LIMITS, DEFAULT_POLITENESS } from "../../contract/settings/crawls.ts";
 import type { WrittenEntries } from "../../contract/settings/kinds.ts";
+import { type Pinnable, pinOf } from "../../contract/settings/pins.ts";
 import { AS_SEEDS, asWritten, readUrlFields } from "../url-lists/url-list.ts";
 import { type ConfigFile, defaultConfig, readConfigFile } from "./config-file.ts";
 import type { ConfigProblem } from "./config-problems.ts";
@@ -161,7 +162,8 @@ function withFolders(folders: readonly string[], entries: WrittenEntries): Writt
       .toLowerCase()
       .slice(-63)
       .match(/[a-z0-9]+/g) ?? ["folder"];
-    return { name: words.join("-"), collection, inPlace: true, from: { folder } };
+    const name = words.join("-");
+    return { name, collection, pin: pinOf("sources", name), inPlace: true, from: { folder } };
   });
   if (new Set(sources.map(({ name }) => name)).size < sources.length)
     throw new StartError("BAD_USAGE", {
@@ -180,9 +182,11 @@ function withCrawl(seeds: readonly string[], entries: WrittenEntries): WrittenEn
   const { urls, skipped, credentials } = readUrlFields(seeds, AS_SEEDS);
   if (skipped[0] !== undefined)
     throw new StartError("BAD_USAGE", { reason: `--crawl ${skipped[0].text}: give an http or https URL` });
-  const crawl: CrawlConfig = {
+  const crawl: CrawlConfig & Pinnable = {
     name: "command-line",
     collection: entryKey("collections", entries.collections?.[0] ?? DEFAULT_COLLECTION),
+    // Other seeds are another crawl, although it has the same name.
+    pin: pinOf("crawls", createHash("sha256").update(urls.map(asWritten).sort().join(" ")).digest("hex")),
     seeds: urls.map(asWritten),
     ...(credentials && { credentials }),
     scope: "Prefix",

@@ -159,6 +159,11 @@ export const FILE_STATES = {
     keep: "cache",
     contents: "results of [audits](../guides/copies.md#audits)",
   }),
+  undeclaredChecked: defineState({
+    file: "undeclared-checked",
+    keep: "cache",
+    contents: "marks that files without a collection and without known rules were recorded as private",
+  }),
   peers: defineState({ file: "peers.json", keep: "cache", contents: "the peers that the node has seen" }),
   ownRecord: defineState({
     file: "peer-record.json",

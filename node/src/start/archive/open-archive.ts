@@ -9,9 +9,10 @@ import { CaptureIndex } from "../../archive/catalog/capture-index.ts";
 import { FeedEpochs } from "../../archive/catalog/feed-epochs.ts";
 import type { JournalEntry } from "../../archive/catalog/journal.ts";
 import { ChecksumThread } from "../../archive/checksums/checksums.ts";
+import { CollectionHistory } from "../../archive/collections/collection-history.ts";
 import { CollectionList } from "../../archive/collections/collection-list.ts";
 import { MirrorStates, quarantineOf } from "../../archive/collections/mirror-states.ts";
-import { undeclaredMessage } from "../../archive/collections/undeclared.ts";
+import { undeclaredMessage, undeclaredOf } from "../../archive/collections/undeclared.ts";
 import { Edits } from "../../archive/edits/edits.ts";
 import { Tags } from "../../archive/edits/tags.ts";
 import { ArchiveParser } from "../../archive/ingest/archive-parser.ts";
@@ -78,6 +79,8 @@ export interface ArchiveParts {
 /** The archive as one component: started before the listeners, stopped after them. */
 export interface Archive extends Component {
   readonly services: ArchiveServices;
+  /** Only the primary starts it. */
+  readonly collectionHistory: Component;
   /** Instead of `start`, for a short command: nothing runs in the background, and no file is recorded as missing. */
   readonly open: (signal: AbortSignal) => Promise<void>;
   /** After `open`, for a command that changes what searches find. */
@@ -194,6 +197,17 @@ export function openArchive(parts: ArchiveParts): Archive {
   const tags = new Tags(edits);
   const settings = new Settings({ edits, failed: (err) => logger.error({ err }, "could not apply a changed setting") });
   settings.declare("file", parts.entries);
+  // Before the list, which closes some collections for a while: that must not be remembered as their rules.
+  const collectionHistory = new CollectionHistory({
+    settings,
+    edits,
+    markFile: dataFiles(dataDir).undeclaredChecked,
+    undeclared: async () => undeclaredOf(await fileCounts(), knownCollections()).map(({ collection }) => collection),
+    hasFiles: async (collection) => (await index.read("blobs", { collection, before: undefined, limit: 1 })).length > 0,
+    nextFile: () => fileEvents.next,
+    state,
+    logger,
+  });
   const collectionList = new CollectionList(settings, edits);
   const mirrorStates = new MirrorStates(settings, edits);
   const siteList = new SiteList({
@@ -208,11 +222,13 @@ export function openArchive(parts: ArchiveParts): Archive {
   const edited = (taken: Parameters<Edits["updateCaches"]>[0]): void => edits.updateCaches(taken);
   const missing = new Set<string>();
   const report = (event: RecoveryEvent) => reportRecovery(parts, missing, event);
-  const reportUndeclared = async (signal?: AbortSignal): Promise<void> => {
-    const counts = await index.read("fileCounts", undefined as never, signal);
+  const knownCollections = (): readonly { readonly name: string }[] => {
     const hidden = [...collectionList.deleted(), ...[...mirrorStates.all.keys()].map(quarantineOf)];
-    const known = [...collectionList.all(), ...hidden.map((name) => ({ name }))];
-    const undeclared = undeclaredMessage(counts, known);
+    return [...collectionList.all(), ...hidden.map((name) => ({ name }))];
+  };
+  const fileCounts = (signal?: AbortSignal) => index.read("fileCounts", undefined as never, signal);
+  const reportUndeclared = async (signal?: AbortSignal): Promise<void> => {
+    const undeclared = undeclaredMessage(await fileCounts(signal), knownCollections());
     noteUndeclared(undeclared);
     if (undeclared !== undefined) logger.warn({ undeclared }, "files in undeclared collections are not served");
   };
@@ -265,6 +281,7 @@ export function openArchive(parts: ArchiveParts): Archive {
   };
   return {
     name: "archive",
+    collectionHistory,
     start: (signal) => start(signal).catch(stopAndThrow),
     open: (signal) => open(withoutSkippingFiles(recovery(signal)), signal).catch(stopAndThrow),
     startIndexing: (signal) => fullText.start(signal),

@@ -2,12 +2,14 @@
  * Applies the operator's settings document. The complete document is kept in memory-backed storage only. A copy without
  * credentials on the volume keeps a new pod from using older entries than its predecessor.
  */
+
 import { rm } from "node:fs/promises";
 import { basename, join } from "node:path";
 import type { Settings } from "../../archive/settings/settings.ts";
 import type { BrowserPods } from "../../contract/browser-pods.ts";
 import { documentDigest } from "../../contract/sequenced-documents.ts";
 import { entryKey, membersOf } from "../../contract/settings/accept-entries.ts";
+import { type PinnedKind, pinOf } from "../../contract/settings/pins.ts";
 import { type BackupPolicy, type SettingsDocument, SettingsDocumentSchema } from "../../contract/settings-document.ts";
 import { SETTINGS_FILE } from "../../contract/settings-files.ts";
 import { compressedFile } from "../../contract/stored-documents.ts";
@@ -155,20 +157,21 @@ export class DeliveredSettings {
     });
     const { collections, participations, sources, notifications, allowInBrowser, relay } = entries;
     const roles = loginIssuer === config.login?.issuer ? entries.roles : [];
-    settings.declare("operator", {
+    const declared = {
       collections,
-      crawls,
+      crawls: withPins("crawls", crawls, document),
       participations,
       otherArchives: entries.otherArchives,
       sites: entries.sites,
-      sources,
+      sources: withPins("sources", sources, document),
       notifications,
       watches: entries.watches,
       allowInBrowser,
       roles,
       relay,
       appearance: entries.appearance,
-    });
+    };
+    settings.declare("operator", declared, document.uid);
     this.#crawlVersions = versions;
     logger.level = logLevel;
     this.#backupPolicy = backup;
@@ -189,4 +192,11 @@ export class DeliveredSettings {
       this.#parts.logger.error({ err: error }, "could not keep the settings document on the volume");
     }
   }
+}
+
+function withPins(kind: PinnedKind, entries: readonly unknown[], { pins = [] }: SettingsDocument): readonly unknown[] {
+  return entries.map((entry) => {
+    const pin = pinOf(kind, entryKey(kind, entry));
+    return pins.includes(pin) ? { ...membersOf(entry), pin } : entry;
+  });
 }

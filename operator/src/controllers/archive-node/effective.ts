@@ -58,6 +58,8 @@ export interface EffectiveNode {
   readonly collections: readonly CollectionConfig[];
   /** FederationPeers that collections name, but whose node ids are not known. */
   readonly unknownPeers: readonly string[];
+  /** The collections of the sources and crawls in the last settings document, by `pinOf`. */
+  readonly lastCollections?: ReadonlyMap<string, string>;
   /** Items of the spec that are invalid. `collections` and `spec` have what applies in their place. */
   readonly invalidEntries: readonly DocumentProblem[];
   /** Where the pods get collections, crawls, sources, notifications and roles. A change of the file restarts them. */

@@ -1,4 +1,5 @@
 /** Converts a spec to the entries of the settings model. Pure. */
+
 import {
   APPEARANCE_FIELDS,
   appearanceEntries,
@@ -9,13 +10,14 @@ import {
 import { bytesOf, given } from "../../../model/speed-limits.ts";
 import type { EffectiveNode } from "../effective.ts";
 import { crawlOf } from "./crawls.ts";
+import { defaultCollection } from "./default-collections.ts";
 import type { EntryPaths } from "./entry-paths.ts";
 import { sourceOf } from "./sources.ts";
 
 const WEBHOOK_FORMATS = { JSON: "json", Teams: "teams", Discord: "discord", Slack: "slack" } as const;
 
-export function entriesOf({ spec, collections, capabilities }: EffectiveNode, paths: EntryPaths) {
-  const first = collections[0]?.name ?? "";
+export function entriesOf(node: EffectiveNode, paths: EntryPaths) {
+  const { spec, collections, capabilities } = node;
   // A node runs every crawl that it gets.
   const crawls = capabilities.includes("crawl") ? (spec.crawl ?? []) : [];
   const notifications = notificationsOf(spec, paths);
@@ -25,8 +27,10 @@ export function entriesOf({ spec, collections, capabilities }: EffectiveNode, pa
   return {
     collections: [...collections],
     ...(sites.length > 0 && { sites }),
-    crawls: crawls.map((crawl) => crawlOf(crawl, first, paths)),
-    sources: (spec.ingest ?? []).flatMap((source) => sourceOf(source, first, paths) ?? []),
+    crawls: crawls.map((crawl) => crawlOf(crawl, defaultCollection(node, "crawls", crawl.name), paths)),
+    sources: (spec.ingest ?? []).flatMap(
+      (source) => sourceOf(source, defaultCollection(node, "sources", source.name), paths) ?? [],
+    ),
     notifications: notifications === undefined ? [] : [{ name: "default", ...notifications }],
     ...(spec.watches && { watches: [...spec.watches] }),
     roles: [...(spec.login?.roles ?? [])],

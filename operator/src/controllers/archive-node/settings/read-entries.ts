@@ -1,4 +1,5 @@
 /** Reads what the entries of a spec depend on: their last valid values, and their Secrets and ConfigMaps. */
+
 import type { ArchiveNode } from "@archivestream/crds";
 import type { KubeClient } from "@archivestream/kube-runtime/client/client.ts";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
@@ -19,6 +20,7 @@ import { otherArchivesOf } from "../../../model/other-archives.ts";
 import { type CrawlObjects, lastCrawls } from "../crawl-objects/crawl-objects.ts";
 import type { EffectiveNode } from "../effective.ts";
 import type { References } from "../references/references.ts";
+import { pinsOf, withLastCollections } from "./default-collections.ts";
 import type { EntryFiles } from "./entry-paths.ts";
 import type { SettingsIssuer } from "./settings-issuer.ts";
 import { withValidEntries } from "./valid-entries.ts";
@@ -53,7 +55,10 @@ export async function readEntries(
   const otherArchives = otherArchivesOf(object, deps.neighbourhoods.otherArchives(object.metadata.namespace));
   let node = withValidEntries(wanted);
   try {
-    if (node.invalidEntries.length > 0) node = withValidEntries(wanted, await previousDocument(deps, wanted, signal));
+    if (node.invalidEntries.length > 0 || pinsOf(wanted.spec).length > 0) {
+      const previous = await previousDocument(deps, wanted, signal);
+      node = withLastCollections(withValidEntries(wanted, previous), previous);
+    }
     const { files, unresolved } = await deps.references.ofPods({ ...object, spec: node.spec }, node.entriesIn, signal);
     const crawlObjects = await deps.crawlObjects.of(object, () => previousDocument(deps, wanted, signal), signal);
     return { node, unresolved, files: { ...files, crawlObjects, otherArchives } };
@@ -67,7 +72,12 @@ export async function readEntries(
       otherArchives,
       crawlObjects: lastCrawls(object, previous),
     };
-    return { node: withValidEntries(wanted, previous), files, unresolved: [], failure: { error } };
+    return {
+      node: withLastCollections(withValidEntries(wanted, previous), previous),
+      files,
+      unresolved: [],
+      failure: { error },
+    };
   }
 }
 

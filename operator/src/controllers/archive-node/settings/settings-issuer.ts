@@ -1,4 +1,5 @@
 /** Renders the settings document of each archive, and remembers the last one. */
+
 import { keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import { documentDigest, type SettingsDocument } from "@archivestream/node/contract";
 import type { IssuedSettings } from "../../../documents/issued-documents.ts";
@@ -8,6 +9,7 @@ import type { EffectiveNode } from "../effective.ts";
 import { allowInBrowserOf } from "../resources/allow-in-browser.ts";
 import { browserPodsOf } from "../resources/browser.ts";
 import { backupPolicyOf } from "../resources/node-config.ts";
+import { pinsOf } from "./default-collections.ts";
 import { entriesOf } from "./entries.ts";
 import { deliveredPaths, type EntryFiles } from "./entry-paths.ts";
 import { acceptedSpecOf } from "./valid-entries.ts";
@@ -70,6 +72,7 @@ function contentOf(node: EffectiveNode, files: EntryFiles): Omit<SettingsDocumen
   const participations = ofCrawls.filter((entry) => "peer" in entry);
   const lists = crawlObjects.flatMap(({ entry, list }) => (list ? [[entry.name, list.sha256] as const] : []));
   const { allowInBrowser } = allowInBrowserOf(node);
+  const pins = pinsOf(spec);
   const browserPods = browserPodsOf(node);
   return {
     uid,
@@ -83,6 +86,7 @@ function contentOf(node: EffectiveNode, files: EntryFiles): Omit<SettingsDocumen
     ...(ofCrawls.length > 0 && {
       crawlVersions: Object.fromEntries(ofCrawls.map((entry) => [entry.name, versionOf(entry)])),
     }),
+    ...(pins.length > 0 && { pins }),
     ...(spec.logLevel && { logLevel: spec.logLevel }),
     ...(spec.backup && { backup: backupPolicyOf(spec) }),
     ...(spec.login && { loginIssuer: spec.login.issuer }),

@@ -1,0 +1,131 @@
+/**
+ * What earlier settings still decide about collections: pins and earlier rules. They apply on every member. The primary
+ * runs this as a component, which writes them to the journal as soon as settings change.
+ */
+import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
+import type { Component } from "../../platform/lifecycle/component.ts";
+import type { NodeState, Report } from "../../platform/lifecycle/node-state.ts";
+import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
+import type { Logger } from "../../platform/observability/logging.ts";
+import { background } from "../../platform/scheduling/background.ts";
+import type { EditService, NewEdit } from "../edits/edits.ts";
+import type { Settings } from "../settings/settings.ts";
+import { CollectionPins } from "./collection-pins.ts";
+import { EarlierRules } from "./earlier-rules.ts";
+
+interface HistoryParts {
+  readonly settings: Settings;
+  /** Of an archive that has not started. */
+  readonly edits: Pick<EditService, "write" | "cached">;
+  /** Exists once the files without a collection have been examined. From then on, those without rules were public. */
+  readonly markFile: string;
+  /** The names under which files are stored, but which no collection has. */
+  readonly undeclared: () => Promise<readonly string[]>;
+  readonly hasFiles: (collection: string) => Promise<boolean>;
+  readonly nextFile: () => Promise<unknown>;
+  readonly state: Pick<NodeState, "note" | "noteOnDemand">;
+  readonly logger: Logger;
+}
+
+/** Between attempts, and between checks while files arrive in other collections. */
+const PAUSE_MS = 1_000;
+
+export class CollectionHistory implements Component {
+  readonly name = "collection history";
+  readonly #parts: HistoryParts;
+  readonly #pins: CollectionPins;
+  readonly #rules: EarlierRules;
+  readonly #report: Report;
+  readonly #lifetime = new AbortController();
+  #changed = Promise.withResolvers<void>();
+  #running: Promise<void> = Promise.resolve();
+  #isMarked = false;
+  #logged: readonly string[] = [];
+  /** Rules of collections that were empty. Their first file may arrive just before their entry is removed. */
+  #postponed: readonly NewEdit[] = [];
+
+  constructor(parts: HistoryParts) {
+    const { settings, edits, state } = parts;
+    const changed = (): void => this.#changed.resolve();
+    this.#parts = parts;
+    this.#pins = new CollectionPins(settings, edits, changed);
+    this.#rules = new EarlierRules(settings, edits, changed);
+    this.#report = state.note();
+  }
+
+  async start(): Promise<void> {
+    this.#parts.state.noteOnDemand(() => this.#notes().join("; ") || undefined);
+    await this.#trySaving();
+    this.#running = this.#run(this.#lifetime.signal);
+  }
+
+  async stop(): Promise<void> {
+    this.#lifetime.abort();
+    await this.#running;
+    await this.#trySaving();
+  }
+
+  #notes(): readonly string[] {
+    return [...this.#rules.notes(), ...this.#pins.notes()];
+  }
+
+  async #run(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      this.#changed = Promise.withResolvers<void>();
+      const nextFile = this.#parts.nextFile();
+      const isSaved = await this.#trySaving();
+      const pause = () => background.pause(PAUSE_MS, { signal }).catch(() => undefined);
+      const reasons: Promise<unknown>[] = [this.#changed.promise];
+      if (!isSaved) reasons.push(pause());
+      if (this.#postponed.length > 0) reasons.push(pause().then(() => nextFile));
+      await untilAborted(Promise.race(reasons), signal);
+    }
+  }
+
+  /** A full volume must not keep the node from starting. */
+  async #trySaving(): Promise<boolean> {
+    const notes = this.#notes();
+    for (const note of notes) if (!this.#logged.includes(note)) this.#parts.logger.warn(note);
+    this.#logged = notes;
+    try {
+      await this.#write(this.#pins.unsaved());
+      await this.#saveRules();
+      if (!this.#isMarked) await this.#closeUndeclared();
+      this.#report(undefined);
+      return true;
+    } catch (error) {
+      this.#report(`cannot record a change of collections: ${String(error)}`);
+      return false;
+    }
+  }
+
+  /** An empty collection has nothing to protect, and an empty archive keeps an empty journal. */
+  async #saveRules(): Promise<void> {
+    const { settings, hasFiles } = this.#parts;
+    const exists = ({ key }: NewEdit): boolean => settings.get("collections", key) !== undefined;
+    const edits = [...this.#postponed.filter((edit) => !exists(edit)), ...this.#rules.unsaved()];
+    const due: NewEdit[] = [];
+    const postponed: NewEdit[] = [];
+    for (const edit of edits) {
+      if (this.#rules.has(edit.key) || (await hasFiles(edit.key))) due.push(edit);
+      else if (exists(edit)) postponed.push(edit);
+    }
+    await this.#write(due);
+    this.#postponed = postponed;
+  }
+
+  async #closeUndeclared(): Promise<void> {
+    const { markFile, undeclared } = this.#parts;
+    if ((await readIfExists(markFile)) === undefined) {
+      const unknown = (await undeclared()).filter((name) => !this.#rules.has(name));
+      await this.#write(unknown.map((name) => this.#rules.ofUnknown(name)));
+      // Without the file, the next start only examines them again.
+      await writeDurably(markFile, "").catch(() => undefined);
+    }
+    this.#isMarked = true;
+  }
+
+  async #write(edits: readonly NewEdit[]): Promise<void> {
+    if (edits.length > 0) await this.#parts.edits.write(...edits);
+  }
+}
