@@ -87,6 +87,8 @@ test("the owner fetches or withdraws the files that a deleted campaign left behi
     await campaign.until([partner], { stored: at + 1 });
   }
   await owner.configure({ crawls: [] });
+  await partner.configure({ participations: [] });
+  await partner.untilMirror("rescue", { state: "Removed" });
   await owner.start();
   await untilMap("vote", { summary: { state: "TooFew", filesAtRisk: 2 } });
 
@@ -103,6 +105,19 @@ test("the owner fetches or withdraws the files that a deleted campaign left behi
   expect((await owner.api.withdraw(unknown, "vote")).status).toBe(404);
   await expect(owner.place.command("copies", "fetch", "vote", unknown)).rejects.toThrow("no holder lists it");
   await expect(partner.place.command("copies", "fetch", "rescue", wanted)).rejects.toThrow("does not own");
+});
+
+test("a mirror passes the owner's audits after the collection has become private", async () => {
+  const file = sampleFile({ name: "diary", pages: 1 });
+  await owner.declare({ name: "diary" });
+  await owner.upload("diary", file);
+  await partner.addMirror("diary", owner);
+  await partner.untilShown("diary", file.urls[0]);
+  await owner.declare({ name: "diary", access: "Private" });
+  await partner.untilShown("diary", file.urls[0], false);
+  await untilMap("diary", { summary: { fewestCopies: 2 } });
+  await owner.place.ask("copies-verify", { collection: "diary" });
+  await untilMap("diary", { holders: [{}, { state: "current", audits: { confirmed: { files: 1 } } }] });
 });
 
 test("a holder that is gone leaves the map when its peer is removed", async () => {

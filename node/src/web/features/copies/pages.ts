@@ -1,4 +1,5 @@
 /** The copy map of one collection. Pure. */
+
 import {
   type CopyHolder,
   type CopySummary,
@@ -15,6 +16,7 @@ import { LIVE_SCRIPT, pageOf } from "../../ui/layout.ts";
 import { copiesPath } from "../../ui/paths.ts";
 import { transferProgress } from "../../ui/transfer-progress.ts";
 import { collectionSettingsPath } from "../collection-settings/pages.ts";
+import { holdersLink } from "../holders/pages.ts";
 import {
   banner,
   COPY_TEXTS,
@@ -60,7 +62,7 @@ ${banner(levelOf(summary), finding, adviceOf(summary, language))}${figures(map, 
 <form class="actions" method="post" action="/copies">${formTokenField(formToken)}<input type="hidden" name="collection" value="${collection}">
 <button>${t.verify.button}</button><a href="${report}html" download>${t.reportAsHtml}</a><a href="${report}csv" download>${t.reportAsCsv}</a></form>
 <div>${levelChart(map, language)}${verificationTable(holders, language)}${errorNotice(skipped === 0 ? undefined : t.verify.skipped(skipped))}
-${transferList(map, language)}${holderTable(map, language)}${indexTable(map, language)}</div>
+${transferList(map, language)}${holderTable(map, language)}${summary.isMirror ? undefined : holdersLink(collection, language)}${indexTable(map, language)}</div>
 ${atRiskSection(page, language)}</div>${LIVE_SCRIPT}`;
   return pageOf({ language, title: t.title(collection), main, query: "" });
 }
