@@ -117,7 +117,8 @@ export const EDIT_STATES: readonly EditState[] = [
   }),
 
   // Collecting.
-  defineState({ kind: "source", merge: latestWins, liveRestore: "settings", contents: "sources" }),
+  // A restored source would fill its collection even if that is less restricted than in the backup.
+  defineState({ kind: "source", merge: latestWins, liveRestore: "skipped", contents: "sources" }),
   defineState({
     kind: "crawl-definition",
     merge: stricterCrawl,

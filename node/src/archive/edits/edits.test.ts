@@ -152,3 +152,15 @@ test("a kind that is not declared cannot be written, but is accepted from a form
   await archive.edits.writeReturned([edit]);
   expect(await archive.edits.get(edit.kind, "a")).toEqual(edit);
 });
+
+test("a former primary does not bring back a peer that was removed since", async () => {
+  await using archive = await opened();
+  const peer = (day: number, value: unknown) => {
+    return { kind: "peer", key: "ab".repeat(32), value, author: "", editedAt: `2026-01-0${day}T00:00:00Z` };
+  };
+  await archive.edits.write(peer(1, {}), peer(3, null));
+  await archive.edits.writeReturned([peer(2, { region: "north" })]);
+  expect(await archive.edits.list({ kind: "peer", limit: 1 })).toEqual([]);
+  await archive.edits.writeReturned([peer(4, {})]);
+  expect(await archive.edits.list({ kind: "peer", limit: 1 })).toHaveLength(1);
+});

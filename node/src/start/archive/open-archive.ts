@@ -1,5 +1,6 @@
 /** Opens an archive: storage, indexes, ingest and search, exposed as services for the rest of the node. */
 
+import { createReadStream } from "node:fs";
 import type { Registry } from "prom-client";
 import type { ArchiveServices } from "../../archive/archive.ts";
 import { FULL_ACCESS, READ_ONLY } from "../../archive/bucket/access.ts";
@@ -8,6 +9,7 @@ import { catalogFiles } from "../../archive/catalog/calls.ts";
 import { CaptureIndex } from "../../archive/catalog/capture-index.ts";
 import { FeedEpochs } from "../../archive/catalog/feed-epochs.ts";
 import type { JournalEntry } from "../../archive/catalog/journal.ts";
+import { removalsIn } from "../../archive/catalog/journal-state.ts";
 import { ChecksumThread } from "../../archive/checksums/checksums.ts";
 import { CollectionHistory } from "../../archive/collections/collection-history.ts";
 import { CollectionList } from "../../archive/collections/collection-list.ts";
@@ -189,6 +191,7 @@ export function openArchive(parts: ArchiveParts): Archive {
     },
     get: (kind, key, signal) => index.read("edit", { kind, key }, signal),
     list: (input, signal) => index.read("edits", input, signal),
+    removals: (kinds) => removalsIn(createReadStream(dataFiles(dataDir).journal), kinds),
     isReplica: parts.isReplica === true,
     now: () => new Date(),
   });
