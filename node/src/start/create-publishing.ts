@@ -93,10 +93,10 @@ export function createPublishing(parts: PublishingParts) {
   store.onChange(server.wake);
   services.settings.onChange("collections", server.wake);
   peers.onTrustChange(publisher.wake);
-  const { refresh } = recovery;
+  const { refresh, mayReturn } = recovery;
   const hasAccess = (id: string) => peers.trust.isAdmitted(id);
   const noticeFor = (query: NoticeQuery, signal: AbortSignal) =>
-    noticeWithoutSession({ store, keys: identity.keys, peers: ofOwner, hasAccess, refresh }, query, signal);
+    noticeWithoutSession({ store, keys: identity.keys, peers: ofOwner, hasAccess, mayReturn, refresh }, query, signal);
   const holders = new Holders({ ...parts, confirmations, refresh, isTrusted, canEnforce, nameOf: peers.names.of });
   const routes = { server, noticeFor, hasStore: parts.config.capabilities.includes("store"), draining: state.draining };
   const { settings, collectionList, nameConflictOf } = services;

@@ -151,6 +151,17 @@ test("a restored owner takes a later record, and stays closed where only its not
   await holder.untilPending("lost", { kind: "opening", to: { exclude: [lost.first] } });
 });
 
+test("a mirror stays open if its peer entry is missing only while the owner starts", async () => {
+  const { file, first } = await mirrored("late");
+  await owner.saveCollection("late", { exclude: first });
+  await holder.untilShown("late", first, false);
+  await owner.restart(() => owner.place.command("peer", "remove", holder.id));
+  await holder.untilMirror("late", { state: "OwnerUnreachable", message: expect.stringContaining("add or approve") });
+  await owner.place.addPeer(holder.place);
+  await holder.untilMirror("late", { state: "Following", pending: [] });
+  expect(await shown(holder, "late", file)).toEqual([false, true, true]);
+});
+
 test("a blocked holder closes at once, and a removed peer at the first withdrawal", async () => {
   const { file, first, second } = await mirrored("parted");
   await other.addMirror("parted", owner);

@@ -18,6 +18,8 @@ export interface ClosureParts {
   readonly peers: Pick<OwnerPeers, "current" | "isTrusted" | "isBlocked">;
   /** Whether a peer can have a session, and so can ask for the record. */
   readonly hasAccess: (nodeId: string) => boolean;
+  /** Whether a peer may be missing only because this archive has just started. */
+  readonly mayReturn: (nodeId: string) => Promise<boolean>;
   /** Brings the record up to date. @returns `false` while nothing may be signed */
   readonly refresh: (collection: string) => Promise<boolean>;
 }
@@ -29,12 +31,13 @@ export function closureFor(keys: ClosureParts["keys"], record: CollectionRecord,
 
 /** For a holder whose handshake this archive refuses. @returns `undefined` if it may go on showing its copy */
 export async function noticeWithoutSession(
-  { store, keys, peers, hasAccess, refresh }: ClosureParts,
+  { store, keys, peers, hasAccess, mayReturn, refresh }: ClosureParts,
   { holder, proof }: NoticeQuery,
   signal: AbortSignal,
 ): Promise<SignedNotice | undefined> {
   const nodeId = peers.current(holder);
   if (peers.isTrusted(nodeId) || hasAccess(nodeId)) return undefined;
+  if (!peers.isBlocked(nodeId) && (await mayReturn(nodeId))) return undefined;
   const ref = store.allOwn().find(({ record }) => holderProof(record, holder) === proof)?.ref;
   const held = ref !== undefined && (await refresh(ref.collection)) ? store.get(ref) : undefined;
   if (held === undefined) return undefined;

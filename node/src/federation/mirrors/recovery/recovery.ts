@@ -14,6 +14,7 @@ import type { Logger } from "../../../platform/observability/logging.ts";
 import { background } from "../../../platform/scheduling/background.ts";
 import { Wakeup } from "../../../platform/scheduling/wakeup.ts";
 import type { CollectionOffer, RecordQuery } from "../../../protocol/collection-messages.ts";
+import { knownHolders } from "../../../protocol/collection-record.ts";
 import { isKnownVersion, versionEdit } from "../owner/known-versions.ts";
 import type { PublishOptions } from "../owner/publisher.ts";
 import { RecordError } from "../records/errors.ts";
@@ -43,6 +44,8 @@ interface Pending {
 
 /** A mirror that responds later is checked when it calls. */
 const SURVEY_MS = 4_000;
+/** After a start, the operator may still have to deliver the peers, or to write them back from a backup. */
+const PEERS_RETURN_MS = 5 * 60_000;
 const RETRY_MS = 3_000;
 /** How long a mirror's request waits for a restore. */
 const WAIT_MS = 2_000;
@@ -59,6 +62,8 @@ export class Recovery implements Component {
   readonly #confirmed = new Set<string>();
   /** The same for those that were asked for a notice. */
   readonly #checked = new Set<string>();
+  /** The holders in its records that were not trusted at the start, and have not called since. */
+  #absent = new Set<string>();
   readonly #attempted = new Wakeup();
   readonly #suspicious = new Set<string>();
   readonly #started = Promise.withResolvers<void>();
@@ -70,7 +75,8 @@ export class Recovery implements Component {
   }
 
   async start(): Promise<void> {
-    const { store, returning } = this.#parts;
+    const { store, returning, isTrusted } = this.#parts;
+    this.#absent = new Set(store.allOwn().flatMap(({ record }) => knownHolders(record).filter((id) => !isTrusted(id))));
     const mirrors = store.allOwn().flatMap(({ record }) => record.mirrors.map(({ node_id }) => node_id));
     const { signal } = this.#lifetime;
     const surveyed = Promise.allSettled([this.#settleRestored(), this.#survey([...new Set(mirrors)])]).finally(
@@ -96,6 +102,12 @@ export class Recovery implements Component {
       `a mirror has reported a record of "${suspicious}" that this node did not sign; ` +
       "stop any second node with this identity, or else run archive-node identity recover"
     );
+  };
+
+  /** Whether it is too early to take a holder that is not trusted for one that was removed. */
+  readonly mayReturn = async (nodeId: string): Promise<boolean> => {
+    await this.#started.promise;
+    return this.#absent.has(nodeId) && Date.now() - this.#startedMs < PEERS_RETURN_MS;
   };
 
   /** See `RecordServerParts`. */
@@ -242,6 +254,7 @@ export class Recovery implements Component {
     const { store, connected } = this.#parts;
     const { collection, after, follows, closed } = query;
     await this.#started.promise;
+    this.#absent.delete(caller.nodeId);
     // Earlier releases do not say whether they are closed.
     const mayHaveNotice = (follows === undefined || closed !== undefined) && (after ?? Infinity) <= this.#startedMs;
     if (mayHaveNotice && caller.isTrusted) await this.#checkNotice(collection, caller.nodeId);
