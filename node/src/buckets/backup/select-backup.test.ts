@@ -325,3 +325,9 @@ test("a reference to another archive applies until the copy has backed up files"
 test("a namesake in another namespace is not reported as a loss", async () => {
   expect((await readHistory(await bucketWith(first(WEST)), as("b", EAST).own)).backups).toEqual([]);
 });
+
+test("what a namesake without a namespace has withdrawn stays in the archive's own backup", async () => {
+  const reader = await bucketWith(["a", files("13") + withdrawn("3"), L], second(L));
+  const own = await selectBackup(reader, as("b", EAST), "bucket");
+  expect(own && (await laterRestrictions(reader, own)).withdrawals).toBe("");
+});

@@ -41,10 +41,15 @@ export async function selectBackup(
   const nodeId = await sourceOf(reader, { ...selection, named });
   const history = await readHistory(reader, { ...own, nodeId });
   if (history.backups.length === 0 && ifPresent) return undefined;
-  return {
-    history,
-    backup: await selectFrom(reader, history, { ...selection, named, own: { ...own, nodeId } }, bucket),
-  };
+  const backup = await selectFrom(reader, history, { ...selection, named, own: { ...own, nodeId } }, bucket);
+  return { backup, history: history.unconfirmed.includes(backup.archive) ? history : withoutNamesakes(history) };
+}
+
+/** A restore applies the deletions of the whole history. Those of a namesake would remove this archive's collections. */
+function withoutNamesakes(history: History): History {
+  const { backups, heads, unconfirmed } = history;
+  const uncontinued = unconfirmed.filter((nodeId) => heads.some(({ archive }) => archive === nodeId));
+  return { ...history, backups: without(backups, uncontinued), heads: without(heads, uncontinued) };
 }
 
 const archivesIn = ({ backups }: BackupReader): readonly string[] => [
