@@ -1,0 +1,197 @@
+/**
+ * A namespace is deleted and created again from its manifests, with real nodes and a real bucket. The tests build on each
+ * other.
+ *
+ * @module-tag system
+ * @module-tag full
+ */
+import { ANNOTATIONS, API_VERSION, type Crawl, type FederationPeer } from "@archivestream/crds";
+import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
+import { EVENTS } from "@archivestream/kube-runtime/runtime/event-recorder.ts";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
+import { discoveredName } from "../../operator/src/model/generated-names.ts";
+import { type MonitoredCluster, startMonitoredCluster } from "../alerts/monitored-cluster.ts";
+import { type ScenarioNamespace, scenarioNamespace } from "../alerts/scenario-namespace.ts";
+import { runNodeCommand } from "../testkit/node-command.ts";
+import { put } from "../testkit/operator-installation.ts";
+import { type S3Bucket, s3Bucket } from "../testkit/s3-bucket.ts";
+import { S3_PROGRAM } from "../testkit/s3-service.ts";
+import { canMount } from "../testkit/small-volume.ts";
+import { type SampleFile, sampleFile } from "../testkit/uploads.ts";
+import { startWebsite, type Website } from "../testkit/website.ts";
+
+const TEST_MS = 600_000;
+const [APPROVED, BLOCKED, DELETED] = ["a".repeat(64), "b".repeat(64), "d".repeat(64)];
+const RESTRICTIONS = { displayName: "Museum", trust: { expires: "2099-01-01T00:00:00Z" } };
+const SPEC = {
+  backup: { destinationRef: { name: "bucket" }, schedule: "0 0 29 2 *" },
+  restoreFrom: { backupRef: { name: "bucket" }, ifPresent: true },
+  allowInCrawls: { collections: ["default"], networks: ["127.0.0.1/32"] },
+};
+
+describe.skipIf(!canMount() || S3_PROGRAM === undefined)("with real nodes (needs root)", { timeout: TEST_MS }, () => {
+  const cleanUp = new AsyncDisposableStack();
+  let cluster: MonitoredCluster;
+  let east: ScenarioNamespace;
+  let west: ScenarioNamespace;
+  let s3: S3Bucket;
+  let site: Website;
+  let invited: string;
+
+  function apply(apiVersion: string, kind: string, name: string, content: object): Promise<void> {
+    const object = { apiVersion, kind, metadata: { namespace: east.namespace, name }, ...content };
+    return put(cluster.world.admin, object, cluster.world.signal);
+  }
+  /** As the controller that the test server does not run. */
+  const publishRootCa = () => apply("v1", "ConfigMap", "kube-root-ca.crt", {});
+  const applyCrawl = () =>
+    apply(API_VERSION, "Crawl", "town", {
+      spec: { nodes: [{ name: "library" }], collection: "default", seeds: [`${site.url}/`] },
+    });
+  const applyMirror = () =>
+    east.objects.policy("theirs", {
+      nodeSelector: {},
+      mirror: { name: "theirs", peerRef: { name: invited }, collection: "default" },
+    });
+
+  async function command(place: ScenarioNamespace, ...args: readonly string[]): Promise<string> {
+    const { stdout, stderr, exitCode } = await runNodeCommand(...args, "--data", place.pod("library-0").volume.path);
+    if (exitCode !== 0) throw new Error(stderr);
+    return stdout;
+  }
+  async function peers(): Promise<readonly FederationPeer[]> {
+    const { admin, signal } = cluster.world;
+    return (
+      await admin.list<FederationPeer & KubeObject>(RESOURCES.FederationPeer, { namespace: east.namespace }, signal)
+    ).items;
+  }
+  async function visitsWhenComplete(): Promise<number> {
+    const isComplete = async () => (await east.get<Crawl & KubeObject>("Crawl", "town"))?.status?.phase === "Complete";
+    await east.eventually("the Crawl to be complete", isComplete);
+    return site.asked.filter((path) => path === "/").length;
+  }
+  async function untilMirrored(file: SampleFile): Promise<void> {
+    await west.upload("library", file);
+    await using api = await east.api("library");
+    await east.eventually(
+      "the mirror to show the file",
+      async () => (await api.cdx(file.urls[0] ?? "", "theirs")).length === 1,
+    );
+  }
+
+  beforeAll(async () => {
+    s3 = cleanUp.use(await s3Bucket());
+    site = cleanUp.use(await startWebsite({ "/": "<title>Town</title><p>News from the town hall" }));
+    cluster = cleanUp.use(await startMonitoredCluster());
+    [east, west] = [await scenarioNamespace(cluster), await scenarioNamespace(cluster)];
+    for (const place of [east, west]) await place.secretFrom("bucket", s3.secrets.all);
+    await publishRootCa();
+    await applyCrawl();
+    await east.archive("library", SPEC);
+  }, TEST_MS);
+  afterAll(() => cleanUp.disposeAsync());
+
+  test("an archive does not take the backup of a namesake in another namespace", async () => {
+    expect(await visitsWhenComplete()).toBe(1);
+    await command(east, "backup");
+    await west.archive("library", SPEC);
+    await using api = await west.api("library");
+    expect(await api.hashes()).toEqual([]);
+    expect((await west.node("library"))?.status?.restoredFrom).toBeUndefined();
+  });
+
+  test("deleting or blocking a peer causes a backup", async () => {
+    await command(east, "peer", "accept", (await command(west, "peer", "invite")).trim());
+    invited = await east.eventually("the invited peer", async () => (await peers())[0]?.metadata.name);
+    await east.edit("FederationPeer", invited, { metadata: { labels: { tier: "gold" } }, spec: RESTRICTIONS });
+    for (const nodeID of [APPROVED, BLOCKED, DELETED]) {
+      await east.objects.peer(discoveredName(nodeID), { nodeID, origin: "Discovered", admission: "Approved" });
+    }
+    await applyMirror();
+    await untilMirrored(sampleFile({ name: "before", pages: 1 }));
+    for (const place of [east, west]) await command(place, "backup");
+
+    await east.remove("FederationPeer", discoveredName(DELETED));
+    await east.edit("FederationPeer", discoveredName(BLOCKED), { spec: { admission: "Blocked" } });
+    const backups = async () => (await east.node("library"))?.status?.backup?.available ?? [];
+    await east.eventually("another backup", async () => (await backups()).length > 2);
+    expect(await backups()).toHaveLength(3);
+  });
+
+  test("the restored archive names its backup, and gets its peers back before it is ready", async () => {
+    const { admin, signal } = cluster.world;
+    const { status: before } = (await east.node("library")) ?? {};
+    const identity = await east.get<KubeObject & { readonly data: object }>("Secret", "library-identity");
+    const path = `/api/v1/namespaces/${east.namespace}`;
+    await admin.request({ method: "DELETE", path }, signal);
+    await east.eventually("the namespace to be gone", () =>
+      admin.request({ method: "GET", path }, signal).then(
+        () => false,
+        () => true,
+      ),
+    );
+    await east.pod("library-0").loseVolume();
+    east.pod("library-0").isDown = false;
+
+    await cluster.world.beside(east.namespace);
+    await publishRootCa();
+    await apply("v1", "Secret", "library-identity", { data: identity?.data });
+    await east.secretFrom("bucket", s3.secrets.all);
+    await applyCrawl();
+    await applyMirror();
+    await east.archive("library", SPEC);
+
+    expect((await east.node("library"))?.status?.restoredFrom).toMatchObject({
+      archive: before?.nodeID,
+      backup: before?.backup?.available?.[0],
+      name: `${east.namespace}/library`,
+    });
+    expect(await peers()).toMatchObject([
+      { metadata: { name: discoveredName(APPROVED) }, spec: { admission: "Approved", invitedBy: { name: "library" } } },
+      { metadata: { name: invited, labels: { tier: "gold" } }, spec: RESTRICTIONS },
+    ]);
+    expect(await command(east, "peer", "list")).toMatch(/bbbbbbbb.*blocked/i);
+    const events = await admin.list<KubeObject & { readonly reason: string }>(
+      EVENTS,
+      { namespace: east.namespace },
+      signal,
+    );
+    expect(events.items.map(({ reason }) => reason)).toEqual(
+      expect.arrayContaining(["RestoredFromBackup", "PeerRestored"]),
+    );
+  });
+
+  test("its mirror continues, and its finished Crawl runs again only when it is created again", async () => {
+    await untilMirrored(sampleFile({ name: "after", pages: 1 }));
+    expect(await visitsWhenComplete()).toBe(1);
+    await east.remove("Crawl", "town");
+    await applyCrawl();
+    expect(await visitsWhenComplete()).toBe(2);
+  });
+
+  test("a peer that is deleted while the ArchiveNode is absent stays deleted", async () => {
+    await east.remove("ArchiveNode", "library");
+    await east.eventually("the pod to stop", async () => !east.pod("library-0").isRunning);
+    await east.remove("FederationPeer", discoveredName(APPROVED));
+    await east.archive("library", SPEC);
+    expect((await east.node("library"))?.metadata.annotations).toHaveProperty([ANNOTATIONS.takenOver]);
+    expect(await peers()).toMatchObject([{ metadata: { name: invited } }]);
+    expect(await visitsWhenComplete()).toBe(2);
+  });
+
+  test("the operator then writes nothing", async () => {
+    let last = { writes: -1, rounds: 0 };
+    // Each round skips five seconds of the operator's time.
+    await east.eventually("two minutes without a write", async () => {
+      const isWrite = (series: string) => /^rest_client_requests_total.*method="(?!GET)/.test(series);
+      const writes = [...(await east.scrape())].reduce(
+        (sum, [series, count]) => sum + (isWrite(series) ? Number(count) : 0),
+        0,
+      );
+      last = { writes, rounds: writes === last.writes ? last.rounds + 1 : 0 };
+      return last.rounds >= 24;
+    });
+    expect(last.writes).toBeGreaterThan(0);
+  });
+});
