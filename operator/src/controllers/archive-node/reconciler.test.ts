@@ -372,8 +372,8 @@ test("sources and crawls without a collection keep theirs when the collections a
   const staff = { name: "staff", access: "Private" } as const;
   const source = (name: string) => ({ name, http: { urls: ["https://example.org/a.warc"] } });
   const crawl = [{ name: "intranet", seeds: ["https://example.org/"] }];
-  await world.see({ spec: { collections: [staff, { name: "news" }], crawl, ingest: [source("old")] } });
-  await world.see({ spec: { collections: [{ name: "news" }, staff], crawl, ingest: [source("old"), source("new")] } });
+  await world.see({ spec: { collections: [staff, NEWS], crawl, ingest: [source("old")] } });
+  await world.see({ spec: { collections: [NEWS, staff], crawl, ingest: [source("old"), source("new")] } });
   expect(world.entries()).toMatchObject({
     crawls: [{ collection: "staff" }],
     sources: [{ collection: "staff" }, { collection: "news" }],
