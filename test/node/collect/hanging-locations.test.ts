@@ -3,7 +3,10 @@
  *
  * @module-tag system
  */
+
 import { expect, test } from "vitest";
+import { hangingFoldersNote } from "../../../node/src/archive/locations/folders/folder-access.ts";
+import { openFolderFile } from "../../../node/src/archive/locations/folders/folder-file.ts";
 import type { SourceConfig } from "../../../node/src/contract/settings/sources.ts";
 import type { SourceView } from "../../../node/src/contract/source-view.ts";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
@@ -120,4 +123,20 @@ test("a web server that hangs is not asked again for each of its files", { timeo
   await waitUntil("the file to be served", async () => (await replay(file)).status === 200, SOON);
   await archive.send("POST", "/api/v1/sources/web/check");
   expect((await source("web", "current")).inPlace).toMatchObject({ files: 1, missingFiles: 0 });
+});
+
+test("reads of an open file fail while its server is paused, and later return the right bytes", async () => {
+  const file = fileOf("open");
+  await using folder = await sourceFolder(file);
+  await using server = await fileServer(folder.path);
+  const path = folder.pathOf(file).replace(folder.path, server.path);
+  await using source = (await openFolderFile({ root: server.path, path, isConfined: true })).source;
+  const readAll = () => Array.from({ length: 20 }, (_none, position) => source.read(position, file.bytes.length));
+  {
+    using _paused = server.pause();
+    await Promise.all(readAll().map((reading) => expect(reading).rejects.toThrow("does not respond")));
+  }
+  await waitUntil("the folder to recover", () => hangingFoldersNote() === undefined, SOON);
+  for (const [position, bytes] of (await Promise.all(readAll())).entries())
+    expect(bytes).toEqual(file.bytes.subarray(position));
 });

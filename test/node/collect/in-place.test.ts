@@ -1,8 +1,10 @@
 /** A node serves the files of a folder from where they are, whatever happens to them there. */
+
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { appendFile, chmod, copyFile, mkdir, readdir, rename, rm, symlink, utimes, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { DatabaseSync } from "node:sqlite";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type InPlaceNode, inPlaceNode } from "../../testkit/in-place-node.ts";
 import { runsWithoutError } from "../../testkit/no-hard-links.ts";
@@ -311,4 +313,15 @@ test("a file that moves to a recycle bin counts as deleted until it is put back"
   await rename(at("bin/#recycle/a.warc.gz"), at("bin/a.warc.gz"));
   await node.check("bin");
   await waitUntil("the file to be served", async () => (await statusOf("binned")) === 200, SOON);
+});
+
+test("a file that an earlier version indexed in a recycle bin is not served, even if its source cannot be checked", async () => {
+  await put({ "former/bin/a.warc.gz": warc("former") });
+  await add("former");
+  expect(await statusOf("former")).toBe(200);
+  await rename(at("former/bin"), at("former/@Recycle"));
+  using places = new DatabaseSync(join(node.dataDir, "in-place.db"), { timeout: 30_000 });
+  places.exec("UPDATE files SET folder = '@Recycle' WHERE source = (SELECT id FROM sources WHERE name = 'former')");
+  expect((await node.check("former")).state).toBe("failed");
+  expect((await node.replay(urlOf("former"))).text).toContain("it is in a recycle bin");
 });
