@@ -248,6 +248,11 @@ it("the operator creates an invited peer, and from then on only users change it"
   expect((await patch(operator, path, { spec: { invitedBy: { name: "annex" } } })).status).toBe(403);
 });
 
+it("the operator restores an invited peer with its restrictions", async () => {
+  const spec = { ...INVITED, trust: { expires: "2099-01-01T00:00:00Z" }, suspend: true, roles: ["search"] };
+  expect((await createPeer(operator, object("FederationPeer", "restored", spec))).status).toBe(201);
+});
+
 const OURS = [
   { kind: "ArchiveNode", spec: {}, change: { suspend: true } },
   { kind: "FederationPeer", spec: { nodeID: ID }, change: { admission: "Blocked" } },
