@@ -81,6 +81,7 @@ test("copies of a private collection count, and a new holder needs an admission"
   await other.addMirror("letters", owner);
   await owner.untilHolder("letters", other, { role: "holder", state: "confirmed" });
   expect(await other.stores(file)).toBe(false);
+  await other.untilMirror("letters", { state: "Following", message: expect.stringContaining("custodian") });
 
   await owner.saveCollection("letters", { access: "Public", embargo: "36500" });
   await other.until(

@@ -13,6 +13,8 @@ export interface MirrorFacts {
   readonly failure: string | undefined;
   readonly stored: StoredRecord | undefined;
   readonly isApplied: boolean;
+  /** See `FollowedMirror`. */
+  readonly getsFiles: boolean;
   readonly contact: Contact | undefined;
   /** The name of the owner to show, and its name for the collection. */
   readonly peer: string;
@@ -36,12 +38,17 @@ export function conditionOf(facts: MirrorFacts): Condition {
   return connectionOf(facts);
 }
 
-function connectionOf({ contact, isApplied, peer, collection }: MirrorFacts): Condition {
+function connectionOf({ contact, isApplied, getsFiles, stored, peer, collection }: MirrorFacts): Condition {
   switch (contact?.state) {
     case undefined:
       return { state: "Waiting" };
     case "confirmed":
-      return { state: isApplied ? "Following" : "Waiting" };
+      if (!isApplied) return { state: "Waiting" };
+      if (getsFiles || stored?.record.excerpt === true) return { state: "Following" };
+      return {
+        state: "Following",
+        message: `the collection is private, so nothing more is copied unless ${peer} names this archive as a custodian`,
+      };
     case "unreachable": {
       const { message } = new MirrorError("MIRROR_PEER_UNREACHABLE", { peer, reason: contact.reason });
       return { state: isApplied ? "OwnerUnreachable" : "Waiting", message };

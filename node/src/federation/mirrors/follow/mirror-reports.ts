@@ -71,6 +71,7 @@ function statusOf(
       conflict,
       failure,
       stored: state && records.get(refOf(state)),
+      getsFiles: follower.get(name)?.getsFiles !== false,
       isApplied: version !== undefined,
       contact: watch?.owner,
       peer: peerName(peer),

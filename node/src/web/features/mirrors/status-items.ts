@@ -43,7 +43,8 @@ function stateOf(status: MirrorStatus, files: MirrorFiles | undefined, language:
     };
   }
   if (suspended || files === undefined) return { state: suspended ? t.suspended : t.states[state], level: "waiting" };
-  return filesState(files, language);
+  const copying = filesState(files, language);
+  return { ...copying, reason: copying.reason ?? (message && inEnglish(message)) };
 }
 
 function filesState(files: MirrorFiles, language: Language): Omit<StateItem, "name"> {
