@@ -1,5 +1,7 @@
 /** The owner's rules reach every holder of its files, whatever that holder may still copy. The tests share three archives. */
+
 import { afterAll, beforeAll, expect, test } from "vitest";
+import type { CopyHolder } from "../../../node/src/contract/copy-map.ts";
 import type { MirrorSetting } from "../../../node/src/contract/settings/mirrors.ts";
 import { MirrorArchive } from "../../testkit/mirror-archives.ts";
 import { type SampleFile, sampleFile } from "../../testkit/uploads.ts";
@@ -69,11 +71,8 @@ test("copies of a private collection count, and a new holder needs an admission"
   await owner.saveCollection("letters", { access: "Private" });
   await holder.untilShown("letters", first, false);
   await owner.until("the copy to count", async () => {
-    const counted = expect.objectContaining({ nodeId: holder.id, state: "current" });
-    expect((await owner.api.get("/api/v1/collections/letters/copies")).json).toMatchObject({
-      holders: expect.arrayContaining([counted]),
-    });
-    return true;
+    const { holders } = (await owner.api.get("/api/v1/collections/letters/copies")).json as { holders: CopyHolder[] };
+    return holders.some(({ nodeId, state }) => nodeId === holder.id && state === "current");
   });
   await expect(other.addMirror("letters", owner)).rejects.toThrow("must admit");
   expect((await owner.api.send("PUT", `/api/v1/collections/letters/holders/${"a".repeat(64)}`)).status).toBe(400);
