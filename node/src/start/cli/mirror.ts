@@ -7,7 +7,6 @@ import { type MirrorFields, mirrorFieldsOf, withMirrorFields } from "../../contr
 import type { MirrorSetting } from "../../contract/settings/mirrors.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import type { MirrorRow } from "../control/mirror-commands.ts";
-import { type CommandIo, print } from "./command-io.ts";
 import { commandOn, dataFolderOf } from "./data-folder.ts";
 import type { Input } from "./declarations/all-commands.ts";
 import { optionOf } from "./declarations/declaration.ts";
@@ -115,10 +114,9 @@ export async function mirrorDecline({ data, name, id }: Input<"mirror decline">)
   return printed(`the change of ${name} is declined\n`);
 }
 
-export async function mirrorAdopt({ data, name }: Input<"mirror adopt">, { stderr }: CommandIo): Promise<number> {
+export async function mirrorAdopt({ data, name }: Input<"mirror adopt">): Promise<number> {
   await commandOn(dataFolderOf(data), "mirror-adopt", { name });
-  await print(
-    stderr,
+  process.stderr.write(
     `archive-node: warning: your staff can now read all of ${name}, also what its owner restricted, and the owner's withdrawals no longer reach it\n`,
   );
   return printed(`${name} is now a collection of this archive\n`);

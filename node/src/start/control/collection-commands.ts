@@ -5,7 +5,7 @@ import type { CollectionList } from "../../archive/collections/collection-list.t
 import type { NameCheck, NameConflict } from "../../archive/collections/new-collection.ts";
 import type { AuditLogService } from "../../archive/edits/audit-log.ts";
 import type { Entry, Settings } from "../../archive/settings/settings.ts";
-import type { CollectionHolders } from "../../contract/collection-holders.ts";
+import { ADMISSION_PROBLEMS, type CollectionHolders } from "../../contract/collection-holders.ts";
 import { rulesOf } from "../../contract/collection-rules.ts";
 import { collectionProblem } from "../../contract/collection-settings.ts";
 import { MAX_HOLDERS } from "../../contract/custody.ts";
@@ -19,7 +19,7 @@ import {
   withCustodyFields,
 } from "../../contract/settings/custody-fields.ts";
 import { Sha256Hex } from "../../contract/sha256.ts";
-import { ADMISSION_PROBLEMS, type Holders } from "../../federation/mirrors/owner/holders.ts";
+import type { Holders } from "../../federation/mirrors/owner/holders.ts";
 import type { Recovery } from "../../federation/mirrors/recovery/recovery.ts";
 import { ControlError } from "./errors.ts";
 

@@ -1,7 +1,12 @@
 /** Lists the holders of this archive's collections with what they have confirmed, and admits new ones. */
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
-import type { CollectionHolder, CollectionHolders, CustodyNeed } from "../../../contract/collection-holders.ts";
+import type {
+  AdmissionProblem,
+  CollectionHolder,
+  CollectionHolders,
+  CustodyNeed,
+} from "../../../contract/collection-holders.ts";
 import { type CollectionRules, hidesCaptures } from "../../../contract/collection-rules.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import { type CollectionRecord, knownHolders, rulesVersionOf } from "../../../protocol/collection-record.ts";
@@ -22,14 +27,6 @@ export interface HoldersParts {
   readonly nameOf: (nodeId: string) => string;
   readonly changes: Pick<AuditLogService, "record">;
 }
-
-export const ADMISSION_PROBLEMS = {
-  untrusted: "a holder of a restricted collection must be a trusted peer",
-  unsupported: "this peer has not announced that it can enforce rules; ask for an upgrade, or name it as a custodian",
-  "not-listed": "the collection limits its holders, or has too many; change its list of holders first",
-  restoring: "the collection is being restored from its mirrors; try again afterwards",
-} as const;
-export type AdmissionProblem = keyof typeof ADMISSION_PROBLEMS;
 
 /** Each check can read all index rows of a file. */
 const MAX_CHECKED_FILES = 2_000;

@@ -2,9 +2,8 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { authorOf } from "../../../archive/caller.ts";
-import { CollectionHoldersSchema } from "../../../contract/collection-holders.ts";
+import { ADMISSION_PROBLEMS, CollectionHoldersSchema } from "../../../contract/collection-holders.ts";
 import { NodeIdSchema } from "../../../contract/documents.ts";
-import { ADMISSION_PROBLEMS } from "../../../federation/mirrors/owner/holders.ts";
 import { requestSignal } from "../../requests/request-signal.ts";
 import { HttpProblem } from "../../responses/problem.ts";
 import { CollectionName, ProblemReplies } from "../../responses/schemas.ts";
