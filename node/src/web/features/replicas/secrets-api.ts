@@ -1,14 +1,16 @@
 /** Exchanges the encrypted secrets with another member (`archive/secrets/secret-replication.ts`). */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
-import { SealedSecretSchema } from "../../../archive/secrets/sealed-secrets.ts";
-import type { SecretStore } from "../../../archive/secrets/secret-store.ts";
 import { MEMBER_PATHS } from "../../../contract/member-api.ts";
+import { type SealedSecret, SealedSecretSchema } from "../../../contract/sealed-secret.ts";
 import { HttpProblem } from "../../responses/problem.ts";
 import { MEMBERS } from "./api.ts";
 import { isFromMember, type MemberCheck } from "./member-check.ts";
 
 interface SecretRoutesOptions extends MemberCheck {
-  readonly secrets: Pick<SecretStore, "all" | "merge">;
+  readonly secrets: {
+    readonly all: () => Promise<readonly SealedSecret[]>;
+    readonly merge: (offered: readonly SealedSecret[]) => Promise<void>;
+  };
 }
 
 const HIDDEN = { hide: true } as object;
