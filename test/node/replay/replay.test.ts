@@ -88,7 +88,7 @@ test.each([
   const { answer } = await replayed(uri, records);
   expect(answer).toMatchObject({ status: 404, json: { code: "capture-unknown" } });
   expect(answer.json).toMatchObject({
-    detail: expect.stringContaining(`the capture of ${uri} that it refers to`) as string,
+    detail: expect.stringMatching(`the capture of ${uri} at \\d{14} is a revisit`) as string,
   });
 });
 
@@ -108,7 +108,7 @@ test("a revisit whose original alone was withdrawn is listed, and neither replay
   expect(lines.json).toMatchObject({ mime: "warc/revisit", "orig.filename": "-", "orig.offset": "-" });
   const gone = await archive.get(`/default/2026id_/${uri}`);
   expect(gone).toMatchObject({ status: 404, json: { code: "capture-unknown" } });
-  expect(gone.text).toContain(`the capture of ${uri} that it refers to`);
+  expect(gone.text).toMatch(new RegExp(`the capture of ${uri} at \\d{14} is a revisit`));
   expect(await archive.search("withdrawnoriginal")).toEqual([]);
 
   expect((await archive.upload(held, "default", "?again=true")).status).toBe(201);
