@@ -66,7 +66,10 @@ test("a file that was lost here after a peer was asked for it does not end all a
     },
   });
   // The first challenge times out.
-  vi.spyOn(AbortSignal, "timeout").mockReturnValueOnce(AbortSignal.abort());
+  vi.spyOn(globalThis, "setInterval").mockImplementationOnce((tick: () => void) => {
+    for (let second = 0; second < 3_600; second += 1) tick();
+    return setTimeout(() => {}, 0);
+  });
   const over = new AbortController();
   const running = audits.run({ restMs: 0, pauseMs: 0 }, over.signal);
   await expect.poll(() => outcomes.includes("passed"), { timeout: 10_000 }).toBe(true);
