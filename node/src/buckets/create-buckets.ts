@@ -2,7 +2,6 @@
 import type { Registry } from "prom-client";
 import type { ArchiveServices } from "../archive/archive.ts";
 import type { AdminStatus } from "../contract/admin-api.ts";
-import { endsOf } from "../contract/moves.ts";
 import type { Component } from "../platform/lifecycle/component.ts";
 import { type Backups, type BackupsParts, createBackups } from "./backup/backups.ts";
 import { createBackupMetrics } from "./backup/metrics.ts";
@@ -16,6 +15,7 @@ interface BucketsParts
     Pick<OffloadingParts, "identity"> {
   readonly services: ArchiveServices;
   readonly registry: Registry;
+  readonly ownIds: () => readonly string[];
 }
 
 export interface Buckets extends Pick<Offloading, "recover"> {
@@ -33,7 +33,6 @@ export function createBuckets({ services, registry, ...parts }: BucketsParts): B
   const restores: Restores = new Restores({
     ...parts,
     services,
-    ownIds: () => [parts.nodeId(), ...parts.identity().moves.map((move) => endsOf(move).old)],
     backupEnded: () => backups.idle(),
     onRestored: () => backups.checkAgain(),
   });

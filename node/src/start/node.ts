@@ -175,6 +175,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
   const { check: checkPeer } = new PeerChecks({ ...peers, nodeId });
   const { federation: document } = identity;
   const buckets = createBuckets({
+    ownIds,
     secrets,
     config,
     nodeId,

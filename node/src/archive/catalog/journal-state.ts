@@ -12,7 +12,7 @@ export interface JournalState {
   readonly edits: ReadonlyMap<string, Edit>;
 }
 
-export const editKey = ({ kind, key }: Edit): string => `${kind} ${key}`;
+export const editKey = ({ kind, key }: Pick<Edit, "kind" | "key">): string => `${kind} ${key}`;
 
 export async function finalState(journal: Readable): Promise<JournalState> {
   const files = new Map<string, JournalEntry>();

@@ -4,7 +4,7 @@
  */
 import { membersOf } from "../../contract/settings/accept-entries.ts";
 import { PINNED_KINDS, type Pinnable, type PinnedKind, pinOf } from "../../contract/settings/pins.ts";
-import type { CachedEdits, EditService, NewEdit } from "../edits/edits.ts";
+import { type CachedEdits, type EditService, internalEdit, type NewEdit } from "../edits/edits.ts";
 import type { Entry, Settings } from "../settings/settings.ts";
 
 const PIN = "collection-pin";
@@ -45,7 +45,7 @@ export class CollectionPins {
     return [...this.#choices.values()].flat().flatMap(({ pin, collection, isDefault }) => {
       const stored = this.#collectionOf(pin);
       const isDue = stored === undefined ? isDefault : stored !== collection;
-      return isDue ? { kind: PIN, key: pin, value: { collection }, collection: "", author: "" } : [];
+      return isDue ? internalEdit(PIN, pin, { collection }) : [];
     });
   }
 

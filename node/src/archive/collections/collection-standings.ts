@@ -7,7 +7,7 @@ import Type from "typebox";
 import { isRestricted } from "../../contract/collection-rules.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
-import type { CachedEdits, EditService, NewEdit } from "../edits/edits.ts";
+import { type CachedEdits, type EditService, internalEdit, type NewEdit } from "../edits/edits.ts";
 import type { Settings } from "../settings/settings.ts";
 
 const ENFORCERS = "collection-enforcers";
@@ -19,7 +19,7 @@ const areEnforcers = lazyValidator(EnforcersSchema);
 const isLostRecord = lazyValidator(LostRecordSchema);
 
 export const enforcersEdit = (collection: string, nodeIds: readonly string[] | undefined): NewEdit =>
-  editOf(ENFORCERS, collection, nodeIds ?? null);
+  internalEdit(ENFORCERS, collection, nodeIds ?? null);
 
 export class CollectionStandings {
   readonly #edits: Pick<EditService, "write">;
@@ -48,14 +48,14 @@ export class CollectionStandings {
   async awaitRecord(collection: string, version: number): Promise<void> {
     const value = this.#lost.get(collection)?.value;
     if (isLostRecord(value) && value.version >= version) return;
-    await this.#edits.write(editOf(LOST_RECORD, collection, { version, isSettled: false }));
+    await this.#edits.write(internalEdit(LOST_RECORD, collection, { version, isSettled: false }));
   }
 
   /** @param upTo - the newest version that is settled @returns whether that opens the collection */
   async settle(collection: string, upTo = Number.POSITIVE_INFINITY): Promise<boolean> {
     const version = this.awaitedVersion(collection);
     if (version === undefined || version > upTo) return false;
-    await this.#edits.write(editOf(LOST_RECORD, collection, { version, isSettled: true }));
+    await this.#edits.write(internalEdit(LOST_RECORD, collection, { version, isSettled: true }));
     return true;
   }
 
@@ -68,8 +68,4 @@ export class CollectionStandings {
       ? { ...applying, enforcers }
       : applying;
   }
-}
-
-function editOf(kind: string, key: string, value: unknown): NewEdit {
-  return { kind, key, value, collection: "", author: "" };
 }

@@ -14,7 +14,7 @@ import {
 import { type Custody, custodyOf } from "../../contract/custody.ts";
 import { membersOf } from "../../contract/settings/accept-entries.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
-import type { CachedEdits, EditService, NewEdit } from "../edits/edits.ts";
+import { type CachedEdits, type EditService, internalEdit, type NewEdit } from "../edits/edits.ts";
 import type { Entry, Settings } from "../settings/settings.ts";
 
 const EARLIER_RULES = "collection-earlier-rules";
@@ -57,13 +57,13 @@ export class EarlierRules {
     const names = new Set([...this.#wanted.keys(), ...this.#stored.all().map(({ key }) => key)]);
     return [...names].flatMap((name) => {
       const next = this.#next(name);
-      return isDeepStrictEqual(next, this.#remembered(name)) ? [] : editOf(name, next);
+      return isDeepStrictEqual(next, this.#remembered(name)) ? [] : internalEdit(EARLIER_RULES, name, next ?? null);
     });
   }
 
   /** For files whose collection was removed before any rules were remembered. */
   ofUnknown(name: string): NewEdit {
-    return editOf(name, { rules: PRIVATE, owner: "nobody" });
+    return internalEdit(EARLIER_RULES, name, { rules: PRIVATE, owner: "nobody" });
   }
 
   notes(): readonly string[] {
@@ -128,8 +128,4 @@ export class EarlierRules {
 /** Private is enough, so that staff can review the files without knowing their earlier rules. */
 function keepsClosed(rules: CollectionRules, earlier: CollectionRules): boolean {
   return areAsStrict(rules, PRIVATE) || areAsStrict(rules, earlier);
-}
-
-function editOf(name: string, value: Remembered | undefined): NewEdit {
-  return { kind: EARLIER_RULES, key: name, value: value ?? null, collection: "", author: "" };
 }

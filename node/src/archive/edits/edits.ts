@@ -205,3 +205,8 @@ class EditCache implements CachedEdits {
     for (const listener of this.#listeners) listener(edits);
   }
 }
+
+/** An edit that the node makes by itself, and that belongs to no collection. @param value - `null` removes the key */
+export function internalEdit(kind: string, key: string, value: unknown): NewEdit {
+  return { kind, key, value, collection: "", author: "" };
+}

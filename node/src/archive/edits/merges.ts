@@ -30,7 +30,7 @@ export const presenceWins: Merge = { description: "every entry", restrict: (pref
 
 export const latestPresenceWins: Merge = {
   description: "every entry, with its later value",
-  restrict: (preferred, other, later) => later ?? preferred ?? other,
+  restrict: latestSet,
 };
 
 export const removalWins: Merge = permission("removals", {});

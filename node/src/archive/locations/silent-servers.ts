@@ -1,12 +1,11 @@
 /** Remembers the servers that let a request wait in vain, so that not each of their files costs another wait. */
+
+import { uptimeMs } from "../../platform/lifecycle/pauses.ts";
 import { NOT_RESPONDING, SourceError } from "./errors.ts";
 
 /** A request that fails after this time has run into a time limit. */
 const SILENCE_MS = 14_000;
 const REFUSAL_MS = 15_000;
-
-/** Not `performance.now`, which a test network advances while requests run. */
-const uptimeMs = (): number => process.uptime() * 1_000;
 
 export class SilentServers {
   readonly #refusedUntilMs = new Map<string, number>();

@@ -51,7 +51,9 @@ export function createWithheld(parts: WithheldParts): Withheld {
     if (captures.length === 0) return new Set();
     const all = collections();
     const mirrors = all.filter(({ mirror }) => mirror !== undefined);
-    const found = (await withdrawnAmong(holdings, captures, signal)).filter((one) => reaches(one, captures, mirrors));
+    const found = (await withdrawnAmong(holdings, captures, signal)).filter((one) =>
+      withdrawalApplies(one, captures, mirrors),
+    );
     const { withdrawn, freed } = await withoutFreed(found, leftToPeers);
     const restricting = mirrors.filter(
       (one) => !isReadable(one, audience) || hidesCaptures(one) || withdrawnPages.hiddenIn(one.name) !== undefined,
@@ -83,7 +85,7 @@ export function ownWithdrawals(
 }
 
 /** An owner could otherwise hide any capture by withdrawing a file that has its address and time. */
-function reaches(
+function withdrawalApplies(
   { place, collection, hash }: LocalCapture,
   captures: readonly CaptureOfPeer[],
   mirrors: readonly CollectionConfig[],

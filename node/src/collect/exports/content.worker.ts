@@ -1,8 +1,10 @@
 /** The thread that extracts texts and links for exports, with the parsers of the indexer and of the crawler. */
+
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import { createDocumentReader } from "../../search/documents/document-reader.ts";
 import { isDocument } from "../../search/documents/document-types.ts";
 import { isDocumentFile } from "../../search/index/capture-body.ts";
+import { threadCpuMs } from "../../search/index/thread-time.ts";
 import { decodeText } from "../../search/text/charset.ts";
 import { DEFAULT_CAPS } from "../../search/text/extraction-caps.ts";
 import { detectLanguage } from "../../search/text/language.ts";
@@ -11,12 +13,6 @@ import { readHtml } from "../crawl/links/links.ts";
 import type { ContentCalls } from "./content-reader.ts";
 
 const documents = createDocumentReader();
-
-/** Load on the machine must not truncate texts, so parsing is limited by the processor time of this thread. */
-function cpuMs(): number {
-  const { user, system } = process.threadCpuUsage();
-  return (user + system) / 1_000;
-}
 
 /** The size of a body already limits its text. */
 const PAGE_CAPS = { ...DEFAULT_CAPS, bodyChars: Number.MAX_SAFE_INTEGER };
@@ -29,9 +25,9 @@ async function pageOf(input: ExtractionInput): Promise<PageText & { readonly isC
     const page = pageOfDocument(input.url, await documents.read(input.body, new AbortController().signal));
     return { ...page, isCut: page.body.length >= FULL_DOCUMENT_CHARS };
   }
-  const begunMs = cpuMs();
-  const page = extractText(input, PAGE_CAPS, cpuMs);
-  return { ...page, isCut: cpuMs() - begunMs >= PAGE_CAPS.timeMs };
+  const begunMs = threadCpuMs();
+  const page = extractText(input, PAGE_CAPS, threadCpuMs);
+  return { ...page, isCut: threadCpuMs() - begunMs >= PAGE_CAPS.timeMs };
 }
 
 const calls: ContentCalls = {

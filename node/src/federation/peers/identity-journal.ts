@@ -4,6 +4,7 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import Value from "typebox/value";
+import { editKey } from "../../archive/catalog/journal-state.ts";
 import type { EditService, NewEdit } from "../../archive/edits/edits.ts";
 import { endsOf, SignedMoveSchema } from "../../contract/moves.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
@@ -79,18 +80,16 @@ export class IdentityJournal implements Component {
     // Without the values that only a newer release can read, which must stay.
     const stored = editsOf(identitiesIn(KINDS.flatMap((kind) => edits.cached(kind).all())));
     const current = editsOf(known());
-    const names = new Set(current.map(nameOf));
-    const evicted = stored.filter((edit) => !names.has(nameOf(edit))).map((edit) => ({ ...edit, value: null }));
+    const names = new Set(current.map(editKey));
+    const evicted = stored.filter((edit) => !names.has(editKey(edit))).map((edit) => ({ ...edit, value: null }));
     const changes = [...differing(current, stored), ...evicted];
     if (changes.length > 0) await edits.write(...changes);
   }
 }
 
-const nameOf = ({ kind, key }: NewEdit): string => `${kind} ${key}`;
-
 function differing(edits: readonly NewEdit[], others: readonly NewEdit[]): readonly NewEdit[] {
-  const values = new Map(others.map((edit) => [nameOf(edit), edit.value]));
-  return edits.filter((edit) => !isDeepStrictEqual(edit.value, values.get(nameOf(edit))));
+  const values = new Map(others.map((edit) => [editKey(edit), edit.value]));
+  return edits.filter((edit) => !isDeepStrictEqual(edit.value, values.get(editKey(edit))));
 }
 
 function editsOf({ revocations, moves, recoveryKeys }: KnownIdentities): readonly NewEdit[] {

@@ -5,6 +5,9 @@ const TICK_MS = 1_000;
 const PAUSE_MS = 8_000;
 const MAX_ATTEMPTS = 3;
 
+/** Not `performance.now`, which a test network advances while requests run. */
+export const uptimeMs = (): number => process.uptime() * 1_000;
+
 /** Like `AbortSignal.timeout`, but a pause of any length counts as a second at most. */
 export function timeoutWithoutPauses(limitMs: number): Disposable & { readonly signal: AbortSignal } {
   const limit = new AbortController();
@@ -29,13 +32,11 @@ export async function repeatAfterPause<T>(work: () => Promise<T>, pauseMs = PAUS
 
 /** Measures the times between the ticks of a timer. */
 function watchGaps(): Disposable & { readonly longestMs: () => number } {
-  // Not `performance.now`, which a test network advances.
-  const nowMs = (): number => process.uptime() * 1_000;
-  let lastMs = nowMs();
+  let lastMs = uptimeMs();
   let longestMs = 0;
   const tick = (): number => {
-    longestMs = Math.max(longestMs, nowMs() - lastMs);
-    lastMs = nowMs();
+    longestMs = Math.max(longestMs, uptimeMs() - lastMs);
+    lastMs = uptimeMs();
     return longestMs;
   };
   const timer = setInterval(tick, TICK_MS).unref();

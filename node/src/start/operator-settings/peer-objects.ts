@@ -5,7 +5,7 @@
 import { isDeepStrictEqual } from "node:util";
 import Value from "typebox/value";
 import type { ArchiveServices } from "../../archive/archive.ts";
-import type { CachedEdits, NewEdit } from "../../archive/edits/edits.ts";
+import { type CachedEdits, internalEdit } from "../../archive/edits/edits.ts";
 import type { AdminStatus } from "../../contract/admin-api.ts";
 import { lostPeerId, PEER_OBJECT_LIMITS, type PeerObject, PeerObjectSchema } from "../../contract/peer-objects.ts";
 import type { NodeIdentity } from "../../federation/identity/node-identity.ts";
@@ -113,8 +113,8 @@ export class PeerObjects implements Component {
     const ended = new Set([...removed, ...changed.filter(({ isBlocked }) => isBlocked)].map(({ nodeID }) => nodeID));
     const endsTrust = this.#stored().some(({ nodeID, isBlocked }) => !isBlocked && ended.has(nodeID));
     await services.edits.write(
-      ...changed.map((object) => editOf(object.nodeID, object)),
-      ...removed.map(({ nodeID }) => editOf(nodeID, null)),
+      ...changed.map((object) => internalEdit(KIND, object.nodeID, object)),
+      ...removed.map(({ nodeID }) => internalEdit(KIND, nodeID, null)),
     );
     if (endsTrust) this.#backUpSoon();
   }
@@ -129,8 +129,4 @@ export class PeerObjects implements Component {
     this.#parts.logger.warn({ err: error }, "could not store the peers of the cluster; retrying");
     return RETRY_MS;
   }
-}
-
-function editOf(nodeID: string, value: PeerObject | null): NewEdit {
-  return { kind: KIND, key: nodeID, value, collection: "", author: "" };
 }

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from "node:util";
 import Type, { type Static } from "typebox";
 import type { PeerCaller } from "../../../archive/caller.ts";
-import type { CachedEdits, EditService, NewEdit } from "../../../archive/edits/edits.ts";
+import { type CachedEdits, type EditService, internalEdit, type NewEdit } from "../../../archive/edits/edits.ts";
 import { CONSENT_KINDS, type ConsentKind } from "../../../contract/settings/mirrors.ts";
 import { lazyValidator } from "../../../platform/lazy-validator.ts";
 import type { RecordQuery } from "../../../protocol/collection-messages.ts";
@@ -80,5 +80,5 @@ export class Confirmations {
 const kindsIn = (list = ""): ConsentKind[] => CONSENT_KINDS.filter((kind) => list.split(",").includes(kind));
 
 function editOf(collection: string, nodeId: string, value: Confirmation): NewEdit {
-  return { kind: KIND, key: `${collection}/${nodeId}`, value, collection: "", author: "" };
+  return internalEdit(KIND, `${collection}/${nodeId}`, value);
 }

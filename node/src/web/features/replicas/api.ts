@@ -16,7 +16,7 @@ import { requestSignal } from "../../requests/request-signal.ts";
 import { HttpProblem } from "../../responses/problem.ts";
 import { Hash } from "../../responses/schemas.ts";
 import { sendBytes } from "../../responses/stream-reply.ts";
-import { isFromMember, type MemberCheck } from "./member-check.ts";
+import { isFromMember, type MemberCheck, requireMember } from "./member-check.ts";
 
 export interface MemberRoutesOptions extends MemberCheck {
   readonly journal: Pick<JournalService, "page">;
@@ -106,8 +106,7 @@ export const memberRoutes: FastifyPluginAsyncTypebox<MemberRoutesOptions> = asyn
       schema: { ...HIDDEN, body: Type.Object({ hashes: Type.Array(Hash, { maxItems: 1_000 }) }) },
     },
     async (request) => {
-      if (!isFromMember(request, options))
-        throw new HttpProblem("auth-required", "only members of this archive may call this");
+      requireMember(request, options);
       const places = request.body.hashes.map((hash) => [hash, stored.placesOf(hash)] as const);
       const copied: string[] = [];
       for (const [hash] of places.filter(([, known]) => known.length === 0)) {

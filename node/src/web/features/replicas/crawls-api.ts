@@ -9,7 +9,7 @@ import { withoutIdleLimit } from "../../requests/idle-limit.ts";
 import { requestSignal } from "../../requests/request-signal.ts";
 import { HttpProblem } from "../../responses/problem.ts";
 import { MEMBERS } from "./api.ts";
-import { isFromMember, type MemberCheck } from "./member-check.ts";
+import { type MemberCheck, requireMember } from "./member-check.ts";
 
 export interface CheckpointRoutesOptions extends MemberCheck {
   /** Absent on a replica; then there are no such routes. */
@@ -30,8 +30,7 @@ export const checkpointRoutes: FastifyPluginAsyncTypebox<CheckpointRoutesOptions
   const { checkpoints } = options;
   if (checkpoints === undefined) return;
   app.addHook("onRequest", async (request) => {
-    if (!isFromMember(request, options))
-      throw new HttpProblem("auth-required", "only members of this archive may call this");
+    requireMember(request, options);
   });
   app.get(MEMBER_PATHS.crawls, { config: MEMBERS, schema: HIDDEN }, () => checkpoints.list());
   app.get(`${MEMBER_PATHS.crawls}/:crawl/frontier`, { config: MEMBERS, schema: FRONTIER }, async (request, reply) => {

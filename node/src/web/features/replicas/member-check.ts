@@ -14,6 +14,11 @@ export function isFromMember({ headers }: FastifyRequest, { isMemberProof }: Mem
   return isMemberProof?.(String(headers[MEMBER_PROOF_HEADER])) === true;
 }
 
+export function requireMember(request: FastifyRequest, check: MemberCheck): void {
+  if (!isFromMember(request, check))
+    throw new HttpProblem("auth-required", "only members of this archive may call this");
+}
+
 /**
  * The routes for members read and change everything, and no token may do that with a mirror. Members of older releases
  * send no proof, and could not enforce the rules of a mirror.

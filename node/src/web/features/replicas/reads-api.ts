@@ -10,7 +10,7 @@ import { CAPTURE_READS } from "../federation/captures.ts";
 import type { PeerRead } from "../federation/peer-read.ts";
 import { SEARCH_READ } from "../federation/search.ts";
 import { MEMBERS } from "./api.ts";
-import { isFromMember, type MemberCheck } from "./member-check.ts";
+import { type MemberCheck, requireMember } from "./member-check.ts";
 
 export interface ReplicaReads {
   readonly canAnswerFor: (primary: MemberState, needsText: boolean) => boolean;
@@ -34,9 +34,7 @@ export async function readRoutes(app: FastifyInstance, options: ReadRoutesOption
   const { services, draining, canAnswerFor, onAnswered } = options;
   const config = { ...MEMBERS, runsOn: "any" } as const;
   app.addHook("onRequest", async (request) => {
-    if (!isFromMember(request, options)) {
-      throw new HttpProblem("auth-required", "only members of this archive may call this");
-    }
+    requireMember(request, options);
     if (draining.aborted) throw new HttpProblem("draining", "this read replica is shutting down");
   });
   app.get(MEMBER_PATHS.reads, { config, schema: HIDDEN }, (_request, reply) => reply.code(204).send());

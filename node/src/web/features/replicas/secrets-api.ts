@@ -2,9 +2,8 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import { MEMBER_PATHS } from "../../../contract/member-api.ts";
 import { type SealedSecret, SealedSecretSchema } from "../../../contract/sealed-secret.ts";
-import { HttpProblem } from "../../responses/problem.ts";
 import { MEMBERS } from "./api.ts";
-import { isFromMember, type MemberCheck } from "./member-check.ts";
+import { type MemberCheck, requireMember } from "./member-check.ts";
 
 interface SecretRoutesOptions extends MemberCheck {
   readonly secrets: {
@@ -21,8 +20,7 @@ export const secretRoutes: FastifyPluginAsyncTypebox<SecretRoutesOptions> = asyn
   const { secrets } = options;
   const config = { ...MEMBERS, runsOn: "any" } as const;
   app.addHook("onRequest", async (request) => {
-    if (isFromMember(request, options)) return;
-    throw new HttpProblem("auth-required", "only members of this archive may call this");
+    requireMember(request, options);
   });
 
   app.get(MEMBER_PATHS.secrets, { config, schema: HIDDEN }, () => secrets.all());
