@@ -10,6 +10,8 @@ import { custodyOf } from "../../../contract/custody.ts";
 import { entryProblem } from "../../../contract/settings/accept-entries.ts";
 import { DEFAULT_COLLECTION } from "../../../contract/settings/collections.ts";
 import type { MirrorSetting } from "../../../contract/settings/mirrors.ts";
+import { timeoutWithoutPauses } from "../../../platform/lifecycle/pauses.ts";
+import { background } from "../../../platform/scheduling/background.ts";
 import { checkUserEntry } from "../../settings/entry-owner.ts";
 import { PeerSettingsError } from "../../settings/errors.ts";
 import { adoptionRefusal, contactAfter, type OwnerContact } from "./adoption.ts";
@@ -31,6 +33,7 @@ export interface MirrorEditorParts extends ReportParts, Pick<KeeperParts, "withd
 
 const MAX_MIRRORS = 256;
 const ASK_OWNER_MS = 10_000;
+const ASK_AGAIN_MS = 1_000;
 
 export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" | "consent" | "decline" | "adopt"> {
   readonly #parts: MirrorEditorParts;
@@ -210,16 +213,20 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
     throw new MirrorError("NOT_ADOPTABLE", { name, reason: "no record of its owner has arrived" });
   }
 
+  /** Asks until the time is up, because a single failed request does not show that the owner is lost. */
   async #askOwner(state: MirrorState, signal: AbortSignal): Promise<OwnerContact> {
     const { client, presentId } = this.#parts;
-    const limit = AbortSignal.any([signal, AbortSignal.timeout(ASK_OWNER_MS)]);
-    try {
-      const result = await client.pull(presentId(state.owner), refOf(state), { signal: limit });
-      return result.state === "not-offered" ? "not-offered" : "responds";
-    } catch (error) {
-      signal.throwIfAborted();
-      return contactAfter(error);
+    using timeout = timeoutWithoutPauses(ASK_OWNER_MS);
+    const limit = AbortSignal.any([signal, timeout.signal]);
+    while (!limit.aborted) {
+      const contact = await client
+        .pull(presentId(state.owner), refOf(state), { signal: limit })
+        .then((result): OwnerContact => (result.state === "not-offered" ? "not-offered" : "responds"), contactAfter);
+      if (contact !== "silent") return contact;
+      await background.pause(ASK_AGAIN_MS, { signal: limit }).catch(() => undefined);
     }
+    signal.throwIfAborted();
+    return "silent";
   }
 
   /** Whoever had the owner's key may have withdrawn these files. The new owner decides about them. */
