@@ -75,7 +75,7 @@ test("copies of a private collection count, and a new holder needs an admission"
     return holders.some(({ nodeId, state }) => nodeId === holder.id && state === "current");
   });
   await expect(other.addMirror("letters", owner)).rejects.toThrow("must admit");
-  expect((await owner.api.send("PUT", `/api/v1/collections/letters/holders/${"a".repeat(64)}`)).status).toBe(400);
+  expect((await owner.api.send("PUT", `/api/v1/collections/letters/holders/${"a".repeat(64)}`)).status).toBe(409);
   await owner.place.command("collection", "admit", "letters", other.id);
   await other.addMirror("letters", owner);
   await owner.untilHolder("letters", other, { role: "holder", state: "confirmed" });

@@ -198,6 +198,13 @@ export const PROBLEMS = {
     advice: "`detail` says why: its name is in use, it has changed meanwhile, or it is managed elsewhere.",
     retryable: false,
   },
+  "holder-not-admitted": {
+    status: 409,
+    title: "The peer cannot be admitted as a holder",
+    advice:
+      "`detail` says why: the peer is not trusted, needs an upgrade or is not among the holders, or the collection is being restored.",
+    retryable: false,
+  },
   "blob-withdrawn": {
     status: 410,
     title: "The file was withdrawn from this collection",

@@ -46,7 +46,7 @@ export const holderApiRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async 
       const caller = callerOf(request);
       const collection = access.manageable(caller, request.params.name);
       const problem = await collectionHolders.admit(collection, request.params.nodeId, authorOf(caller));
-      if (problem !== undefined) throw new HttpProblem("bad-request", ADMISSION_PROBLEMS[problem]);
+      if (problem !== undefined) throw new HttpProblem("holder-not-admitted", ADMISSION_PROBLEMS[problem]);
       return collectionHolders.report(collection, requestSignal(request));
     },
   );
