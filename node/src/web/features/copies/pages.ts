@@ -120,7 +120,7 @@ function fileActions({ map, formToken }: CopiesPage, file: FileCopies, language:
   if (map.summary.isMirror || holders.includes(self)) return undefined;
   const fields = html`${formTokenField(formToken)}<input type="hidden" name="collection" value="${map.summary.collection}"><input type="hidden" name="hash" value="${file.hash}">`;
   const fetch = html`<form class="fields" method="post" action="/copies-fetch">${fields}<p class="hint">${t.fetchHint}</p><button>${t.fetch}</button></form>`;
-  return html`<details class="absent-file"><summary>${t.absent}</summary>${holders.length > 0 ? fetch : undefined}
+  return html`<details class="copy-actions"><summary>${t.absent}</summary>${holders.length > 0 ? fetch : undefined}
 <form class="fields" method="post" action="/withdraw">${fields}<label for="reason-${file.hash}">${t.reason}</label>
 <input id="reason-${file.hash}" name="reason" required maxlength="500"><p class="hint">${t.withdrawHint}</p>
 <button class="danger">${t.withdraw}</button></form></details>`;
