@@ -32,7 +32,8 @@ export async function startWithConfig(content: Content, options: TestNodeOptions
   await configure(content);
   const node = starting.use(await startTestNode({ ...options, args: ["--config", file, ...(options.args ?? [])] }));
   const archive = starting.use(new NodeArchive(node));
-  const person = await logIn(node);
+  // With the token, because the link has the public URL, where nothing may be listening.
+  const person = await logIn({ ...node, loginLink: undefined });
   const started = starting.move();
   return {
     ...node,
