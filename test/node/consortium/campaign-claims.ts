@@ -54,7 +54,7 @@ export async function noteFinishedSites({ members, campaign }: Consortium): Prom
     const requests = campaign.sites.find((one) => one.site === site)?.counts() ?? [];
     campaign.model.finish(
       site,
-      members.findIndex(({ nodeId }) => nodeId === crawler),
+      members.findIndex(({ nodeIds }) => nodeIds.has(crawler ?? "")),
       requests,
     );
   }

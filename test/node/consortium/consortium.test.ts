@@ -13,6 +13,7 @@ import { withCampaignSteps } from "./campaign-steps.ts";
 import { Consortium } from "./consortium.ts";
 import { falseOwnCopies, unsettledMaps } from "./copy-maps.ts";
 import { type Holdings, holdingsOf, unsettledHoldings, wrongHoldings } from "./holdings.ts";
+import { withLifeSteps } from "./later-life.ts";
 import { keptName, withMirrorSteps } from "./mirror-steps.ts";
 import { leaks, unsettledResults } from "./readers.ts";
 import { COLLECTIONS, randomRounds } from "./steps.ts";
@@ -23,7 +24,13 @@ const { archives, rounds } = IS_FULL ? { archives: 5, rounds: 12 } : { archives:
 /** The short run is a regression test. The long one searches for new faults, with a new seed each time. */
 const SHORT_SEED = 5;
 const SETTLE = { deadlineMs: 180_000, everyMs: 3_000 };
-const RESTRICTIONS: ReadonlySet<string> = new Set(["withdraw-file", "withdraw-page", "set-access"]);
+const CHECKED_AT_ONCE: ReadonlySet<string> = new Set([
+  "withdraw-file",
+  "withdraw-page",
+  "set-access",
+  "promote",
+  "restore",
+]);
 
 /** A copy that was listed once must stay listed, and the rules of its collection apply to it. */
 function noteListed({ model }: Consortium, at: number, holdings: Holdings): void {
@@ -78,25 +85,28 @@ test("every claim of a consortium agrees with the model and the disks", {
   await using consortium = new Consortium(archives);
   await consortium.start();
   const history: string[] = [];
-  const expectNone = (differences: readonly string[]) =>
-    expect(differences, `${differences[0]}, after\n${history.join("\n")}\n`).toEqual([]);
+  const expectNone = async (differences: readonly string[]) => {
+    const kept = differences.length === 0 ? "" : `folders and logs: ${await consortium.keepEvidence()}`;
+    expect(differences, `${differences[0]}, after\n${history.join("\n")}\n${kept}\n`).toEqual([]);
+  };
   const random = randomFrom(testSeed(SHORT_SEED));
   const withMirrors = withMirrorSteps(randomRounds(random, archives, rounds), random, archives);
-  for (const round of withCampaignSteps(withMirrors, random, archives)) {
+  const withCampaign = withCampaignSteps(withMirrors, random, archives);
+  for (const round of withLifeSteps(withCampaign, random, archives)) {
     for (const step of round) {
-      history.push(JSON.stringify(step));
+      history.push(`${new Date().toISOString()} ${JSON.stringify(step)}`);
       await consortium.run(step).catch((error: unknown) => expectNone([String(error)]));
-      if (RESTRICTIONS.has(step.kind) && "at" in step) expectNone(await violationsAt(consortium, step.at));
-      if (step.kind === "kept-verify") expectNone(await falseOwnCopies(consortium, step.at));
+      if (CHECKED_AT_ONCE.has(step.kind) && "at" in step) await expectNone(await violationsAt(consortium, step.at));
+      if (step.kind === "kept-verify") await expectNone(await falseOwnCopies(consortium, step.at));
     }
-    expectNone(await violations(consortium));
+    await expectNone(await violations(consortium));
     history.push("all archives run and are connected");
     await consortium.reconnect();
     // These reads also show an archive the changed bytes in its files.
-    expectNone(await violations(consortium));
+    await expectNone(await violations(consortium));
     await Promise.all(consortium.members.map((member, at) => member.verify(keptName(at))));
-    expectNone(await differencesAfterSettling(consortium));
-    expectNone(await violations(consortium));
+    await expectNone(await differencesAfterSettling(consortium));
+    await expectNone(await violations(consortium));
     await noteFinishedSites(consortium);
   }
 });

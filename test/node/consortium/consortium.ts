@@ -1,6 +1,7 @@
 /** Real archives that trust and copy each other over links that can be cut, and the model of what they must do. */
-import { mkdir } from "node:fs/promises";
-import { join } from "node:path";
+import { mkdir, mkdtemp, rename, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
 import { freePort } from "../../testkit/free-port.ts";
 import { addPeer, sendNodeCommand } from "../../testkit/running-node.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
@@ -8,6 +9,7 @@ import { type ThrottlingProxy, throttlingProxy } from "../../testkit/throttling-
 import { type SampleFile, sha256Of } from "../../testkit/uploads.ts";
 import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
 import { CAMPAIGN, type CampaignStep, isCampaignStep, SharedCampaign } from "./campaign-steps.ts";
+import { isLifeStep, LaterLife, type LifeStep } from "./later-life.ts";
 import { harm, Member } from "./member.ts";
 import { isMirrorStep, keptName, type MirrorStep, OWNER, runMirrorStep } from "./mirror-steps.ts";
 import { Model, PAGES, type Page } from "./model.ts";
@@ -42,6 +44,7 @@ export class Consortium implements AsyncDisposable {
   readonly campaign: SharedCampaign;
   readonly #size: number;
   readonly #cleanUp = new AsyncDisposableStack();
+  readonly #life = new LaterLife(this.#cleanUp);
   readonly #links: { readonly from: number; readonly to: number; readonly proxy: ThrottlingProxy }[] = [];
   #cutOff: readonly number[] = [];
 
@@ -53,6 +56,11 @@ export class Consortium implements AsyncDisposable {
 
   member(at: number): Member {
     return this.members[at] as Member;
+  }
+
+  /** The archive that has or had this node id. */
+  numberOf(nodeId: string | undefined): number {
+    return this.members.findIndex(({ nodeIds }) => nodeIds.has(nodeId ?? ""));
   }
 
   file(file: number): SampleFile {
@@ -75,9 +83,10 @@ export class Consortium implements AsyncDisposable {
   }
 
   /** Runs the step, and records it in the model if it took effect. */
-  async run(step: Step | MirrorStep | CampaignStep): Promise<void> {
+  async run(step: Step | MirrorStep | CampaignStep | LifeStep): Promise<void> {
     if (isMirrorStep(step)) await runMirrorStep(step, this.members, this.keptFiles);
     else if (isCampaignStep(step)) await this.campaign.run(step);
+    else if (isLifeStep(step)) await this.#live(step);
     else if (await this.#perform(step)) this.model.apply(step);
     for (const at of this.members.keys()) this.campaign.model.distrust(this.model.of(at).blocked);
   }
@@ -88,8 +97,25 @@ export class Consortium implements AsyncDisposable {
     await Promise.all(this.members.map((member) => member.start()));
   }
 
+  /** Keeps the folders and logs of the archives, for the analysis of a failure. @returns where they are */
+  async keepEvidence(): Promise<string> {
+    const folder = await mkdtemp(join(tmpdir(), "consortium-failure-"));
+    for (const [at, member] of this.members.entries()) {
+      await member.kill();
+      await writeFile(join(folder, `${at}.log`), member.log);
+      await rename(dirname(member.dataDir), join(folder, String(at)));
+    }
+    return folder;
+  }
+
   [Symbol.asyncDispose](): Promise<void> {
     return this.#cleanUp.disposeAsync();
+  }
+
+  async #live(step: LifeStep): Promise<void> {
+    await this.#life.run(step, this.member(step.at));
+    if (step.kind === "back-up") this.model.backUp(step.at);
+    if (step.kind === "restore") for (const lift of this.model.liftedSinceBackup(step.at)) await this.#perform(lift);
   }
 
   async #connect(from: number, to: number): Promise<void> {
@@ -138,6 +164,7 @@ export class Consortium implements AsyncDisposable {
         this.campaign.model.snapshot(step.at);
         break;
       case "roll-back":
+        this.#life.discardBackups(member);
         await member.rollBack();
         await this.campaign.rolledBack(step.at);
     }

@@ -70,7 +70,7 @@ async function wrongMap(
   const map = await read<CopyMap>(member, nameAt(at), "copies");
   if (map === undefined) return [];
   const files = await filesOf(member, nameAt(at));
-  const numberOf = (id: string) => members.findIndex(({ nodeId }) => nodeId === id);
+  const numberOf = (id: string) => members.findIndex(({ nodeIds }) => nodeIds.has(id));
   const current = map.holders.filter(({ state }) => state === "current").map(({ nodeId }) => numberOf(nodeId));
   const found = files.flatMap(({ hash, verifiedBy }) => {
     const counted = String(verifiedBy.map(numberOf).toSorted((a, b) => a - b));

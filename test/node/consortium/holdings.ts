@@ -118,7 +118,7 @@ async function wrongReports(consortium: Consortium, at: number, holdings: Holdin
   const isSame = String(files.map(({ hash }) => hash).toSorted()) === String(lost.toSorted());
   const found = isSame ? [] : [`archive ${at}: reports ${files.length} damaged files, and has ${lost.length}`];
   for (const { node_id, admission, state } of await sendNodeCommand(member.dataDir, "peer-list", {})) {
-    const peer = consortium.members.findIndex(({ nodeId }) => nodeId === node_id);
+    const peer = consortium.numberOf(node_id);
     const isRight =
       (admission === "blocked") === consortium.model.of(at).blocked.has(peer) &&
       (state === "alive" || !consortium.model.arePeers(at, peer));
@@ -129,9 +129,9 @@ async function wrongReports(consortium: Consortium, at: number, holdings: Holdin
 
 async function wrongPolicies(consortium: Consortium, at: number, all: readonly Holdings[]): Promise<string[]> {
   const rows = await sendNodeCommand(consortium.member(at).dataDir, "policy-list", {});
-  return consortium.members.flatMap(({ nodeId }, from) => {
+  return consortium.members.flatMap((_member, from) => {
     if (from === at) return [];
-    const row = rows.find(({ peer }) => peer === nodeId);
+    const row = rows.find(({ peer }) => consortium.numberOf(peer) === from);
     const problem = policyProblem(consortium, { from, at, row }, all);
     return problem === undefined ? [] : [`archive ${at}, policy for ${from}: ${JSON.stringify(row)}, but ${problem}`];
   });

@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { cp, open, readFile, rm, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { CopyMap } from "../../../node/src/contract/copy-map.ts";
+import { ensureLocalIdentity } from "../../../node/src/federation/identity/local-identity.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { type LoggedIn, logIn } from "../../testkit/logged-in.ts";
 import { type SampleFile, sha256Of } from "../../testkit/uploads.ts";
@@ -24,12 +25,20 @@ interface Request {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
+interface BackupSettings {
+  readonly backup?: { readonly destination: string } | undefined;
+  readonly restoreFrom?: string | undefined;
+  readonly restoreBackup?: string | undefined;
+}
+
 export type OnDisk = "intact" | "damaged" | "absent";
 
 const LOG_CHARS = 2_000;
 
 export class Member {
   readonly dataDir: string;
+  /** Has the keys and the access token, which outlive the volumes. */
+  readonly identityDir: string;
   readonly port: number;
   readonly #folder: string;
   readonly #declared: readonly object[];
@@ -37,6 +46,12 @@ export class Member {
   #person: LoggedIn | undefined;
   #newsAccess: Access = "Public";
   nodeId = "";
+  /** The present one and all former ones. */
+  readonly nodeIds = new Set<string>();
+  /** The number of promotions. */
+  term = 0;
+  /** For the configuration file of the next start. */
+  settings: BackupSettings = {};
   /** Of all its processes that have ended. */
   #formerLog = "";
 
@@ -45,6 +60,7 @@ export class Member {
     this.#declared = declared;
     this.#folder = folder;
     this.dataDir = join(folder, "data");
+    this.identityDir = join(folder, "identity");
     this.port = port;
   }
 
@@ -59,6 +75,8 @@ export class Member {
   /** Starts the node unless it runs. */
   async start(): Promise<ArchiveNodeProcess> {
     if (this.#node !== undefined) return this.#node;
+    const [shared, keys] = [this.identityDir, join(this.identityDir, "keys")];
+    await ensureLocalIdentity({ keys, accessTokenFile: join(shared, "token") }, new Date());
     const config = {
       schemaVersion: 1,
       name: "member",
@@ -68,13 +86,22 @@ export class Member {
       listen: { federation: `127.0.0.1:${this.port}` },
       limits: { uploadBytes: 2 ** 30, concurrentUploads: 4, reserveBytes: 2 ** 20 },
       logLevel: "info",
+      primary: { name: `member-${this.term}`, url: `https://127.0.0.1:${this.port}`, term: this.term, replicas: [] },
+      files: { keys, access: shared, trust: shared, federation: shared },
+      ...this.settings,
     };
-    const file = join(this.#folder, "config.json");
-    await writeFile(file, JSON.stringify(config));
-    const args = ["--config", file];
+    await writeFile(this.#configFile, JSON.stringify(config));
+    const args = ["--config", this.#configFile];
     this.#node = await startArchiveNode({ dataDir: this.dataDir, port: this.port, web: true, args });
     this.nodeId = this.#node.nodeId;
+    this.nodeIds.add(this.nodeId);
     return this.#node;
+  }
+
+  /** On an empty volume, with the name that the next primary has. */
+  startReplica(): Promise<ArchiveNodeProcess> {
+    const env = { ARCHIVE_MEMBER: `member-${this.term + 1}` };
+    return startArchiveNode({ dataDir: join(this.#folder, "replica"), args: ["--config", this.#configFile], env });
   }
 
   async kill(): Promise<void> {
@@ -163,6 +190,10 @@ export class Member {
   async onDisk(file: SampleFile): Promise<OnDisk> {
     if (!existsSync(this.pathOf(file))) return "absent";
     return sha256Of(await readFile(this.pathOf(file))) === file.sha256 ? "intact" : "damaged";
+  }
+
+  get #configFile(): string {
+    return join(this.#folder, "config.json");
   }
 
   get #snapshot(): string {

@@ -41,6 +41,7 @@ const newCollection = (): CollectionState => ({
 export class Model {
   readonly #archives: ArchiveState[];
   readonly #snapshots = new Map<number, ArchiveState>();
+  readonly #backups = new Map<number, ArchiveState>();
   #cutOff: readonly number[] = [];
 
   constructor(archives: number) {
@@ -65,6 +66,19 @@ export class Model {
     else if (step.kind === "snapshot") this.#snapshots.set(step.at, structuredClone(this.of(step.at)));
     else if (step.kind === "roll-back") this.#rollBack(step.at);
     this.#spread();
+  }
+
+  backUp(at: number): void {
+    this.#backups.set(at, structuredClone(this.of(at)));
+  }
+
+  /** A restore brings back the restrictions of its backup. These steps lift again those that have been lifted since. */
+  liftedSinceBackup(at: number): readonly Step[] {
+    const [then, now] = [this.#backups.get(at) as ArchiveState, this.of(at)];
+    const approvals = [...then.blocked.difference(now.blocked)].map((peer): Step => ({ kind: "approve", at, peer }));
+    const { access } = now.own;
+    const isWider = LEVELS.indexOf(access) < LEVELS.indexOf(then.own.access);
+    return isWider ? [...approvals, { kind: "set-access", at, collection: "own", access }] : approvals;
   }
 
   arePeers(one: number, other: number): boolean {
