@@ -42,7 +42,7 @@ async function startedIn(dataDir: string) {
   });
   const shared = {
     edits: archive.services.edits,
-    settings: { current: () => documents, onChange: () => {}, ownName: {} },
+    settings: { current: () => documents, onChange: () => {}, followMoves: () => {}, ownName: {} },
     identity: {
       keys: () => ({ nodeId: SELF.nodeId, serviceKey: SELF.serviceKey, moves: [] }),
     },

@@ -47,7 +47,7 @@ export interface PeeringParts {
   readonly registry: Registry;
   readonly identity: NodeIdentity;
   readonly edits: IdentityJournalParts["edits"];
-  readonly settings: Pick<FederationSettings, "onChange"> & PeerNamesParts["settings"];
+  readonly settings: Pick<FederationSettings, "onChange" | "followMoves"> & PeerNamesParts["settings"];
   readonly shared: Pick<SharedState, "coordination" | "untrusted">;
   readonly boundTo: AddressSources["boundTo"];
   /** A node with configured crawls announces the capability `crawl`. */
@@ -273,6 +273,7 @@ function persistentPeerState({ loaded, logger, identity, settings, edits }: Peer
     own: () => movesTo(identity.keys().nodeId, identity.keys().moves),
     keep: () => void journal.save(),
   });
+  settings.followMoves(successions);
   const revocations: Revocations = new Revocations({
     isKnown: (id) => table.get(id) !== undefined || isWritten(id) || isTrusted(id),
     isNamed: (id) => isWritten(successions.writtenAs(id, isWritten)),

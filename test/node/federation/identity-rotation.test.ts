@@ -16,7 +16,7 @@ import { localFiles, startArchiveNode } from "../../testkit/archive-node-process
 import { nodeClient } from "../../testkit/node-client.ts";
 import { runCommandInProcess } from "../../testkit/node-command.ts";
 import { startTestNode } from "../../testkit/node-in-process.ts";
-import { addPeer, peersOf } from "../../testkit/running-node.ts";
+import { addPeer, peersOf, sendNodeCommand } from "../../testkit/running-node.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import type { TestNode } from "../../testkit/test-node.ts";
 import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
@@ -81,6 +81,34 @@ async function meets(what: string, dataDir: string): Promise<void> {
   const isAlive = async () => (await peerOf(dataDir))?.state === "alive";
   await waitUntil(`${what} alive to its peer`, isAlive, { deadlineMs: MEET_MS });
 }
+
+test("a peer that changed its key is blocked, approved and removed by either id", async () => {
+  await using peer = await startTestNode();
+  await using node = await startTestNode();
+  await Promise.all([addPeer(peer, node), addPeer(node, peer)]);
+  await meets("the node", peer.dataDir);
+  const { keys, token: accessTokenFile } = localFiles(node.dataDir);
+  const moved = await rotateIdentityKey(keys, new Date());
+  const send = (command: "peer-block" | "peer-unblock" | "peer-approve" | "peer-remove", nodeId: string) =>
+    sendNodeCommand(peer.dataDir, command, { nodeId });
+  const listed = async () => (await peersOf(peer)).map((row) => `${row.node_id} ${row.admission}`).join();
+
+  await send("peer-block", moved.new);
+  await ensureLocalIdentity({ keys, accessTokenFile }, new Date());
+  await waitUntil("the block to apply to the entry", async () => (await listed()) === `${moved.old} blocked`, {
+    deadlineMs: MEET_MS,
+  });
+  await send("peer-unblock", moved.old);
+  expect(await listed()).toBe(`${moved.old} approved`);
+  await send("peer-block", moved.old);
+  await expect(addPeer(peer, { url: node.url, nodeId: moved.new })).rejects.toThrow(/blocked/);
+  await send("peer-approve", moved.new);
+  expect(await listed()).toBe(`${moved.old} approved`);
+  await meets("the new identity", peer.dataDir);
+  await node.stop();
+  await send("peer-remove", moved.new);
+  expect(await listed()).not.toContain("approved");
+}, 600_000);
 
 test("peers of a Private federation follow a node to its new identity, and refuse the old one", async () => {
   await using folder = await tempDir("moving");

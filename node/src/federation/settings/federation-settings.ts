@@ -13,6 +13,7 @@ import type { Logger } from "../../platform/observability/logging.ts";
 import type { Documents } from "../gossip/members.ts";
 import { firstFederationDocument, firstTrustDocument } from "../identity/first-documents.ts";
 import type { DocumentHolder } from "../identity/sequenced-document.ts";
+import type { Successions } from "../peers/successions.ts";
 import { peersIn, policiesIn } from "./document-entries.ts";
 import { byPrecedence, effectiveDocuments } from "./effective-documents.ts";
 import { migrateDocuments } from "./migrate-documents.ts";
@@ -38,6 +39,8 @@ export class FederationSettings implements Component {
   readonly #parts: FederationSettingsParts;
   readonly #listeners: (() => void)[] = [];
   #current: Documents = { trust: undefined, federation: undefined };
+  #moves: Pick<Successions, "current"> = { current: (nodeId) => nodeId };
+  #blocked: readonly string[] = [];
 
   constructor(parts: FederationSettingsParts) {
     this.#parts = parts;
@@ -48,6 +51,19 @@ export class FederationSettings implements Component {
 
   onChange(listener: () => void): void {
     this.#listeners.push(listener);
+  }
+
+  /** From now on, a block of any id of a peer also blocks the entries under its other ids. */
+  followMoves(moves: Pick<Successions, "current" | "onChange">): void {
+    this.#moves = moves;
+    moves.onChange(() => {
+      if (this.#blocked.length > 0 && this.#blockedIds().join() !== this.#blocked.join()) this.#update();
+    });
+  }
+
+  /** The id that a peer has now, after any changes of its key. */
+  currentId(nodeId: string): string {
+    return this.#moves.current(nodeId);
   }
 
   /** False if the author of the trust document has forbidden them. Existing ones then have no effect. */
@@ -133,6 +149,12 @@ export class FederationSettings implements Component {
     return this.allowsUserEntries ? entries : entries.filter(({ owner }) => owner !== "user");
   }
 
+  #blockedIds(): readonly string[] {
+    const { blocked } = this.#parts.services.peerMarks;
+    const current = new Set(blocked.map((nodeId) => this.currentId(nodeId)));
+    return [...blocked, ...this.peers.flatMap(({ key }) => (current.has(this.currentId(key)) ? key : []))];
+  }
+
   #declare(): void {
     const { services, documents } = this.#parts;
     const [trust, federation] = [documents.trust.current, documents.federation.current];
@@ -143,7 +165,8 @@ export class FederationSettings implements Component {
   }
 
   #update(): void {
-    const { services, documents } = this.#parts;
+    const { documents } = this.#parts;
+    this.#blocked = this.#blockedIds();
     const base = {
       trust: documents.trust.current ?? DEFAULTS.trust,
       federation: documents.federation.current ?? DEFAULTS.federation,
@@ -151,7 +174,7 @@ export class FederationSettings implements Component {
     this.#current = effectiveDocuments(base, {
       peers: this.peers.map(({ value }) => value),
       policies: this.policies.map(({ value }) => value),
-      blocked: services.peerMarks.blocked,
+      blocked: this.#blocked,
       region: this.region.value,
     });
     for (const listener of this.#listeners) listener();

@@ -1,6 +1,6 @@
 /**
  * Lists and changes peers for commands and pages. All changes throw `PeerSettingsError`, `SettingsError` and
- * `StorageError`.
+ * `StorageError`. A peer that has changed its key is listed under the id of its entry, and can be named by any of its ids.
  */
 import Value from "typebox/value";
 import type { ArchiveServices } from "../../archive/archive.ts";
@@ -50,7 +50,11 @@ export class PeerEditor {
 
   list(): readonly PeerRow[] {
     const { federation, seen, names } = this.#parts;
-    return peerRows(federation.current(), seen()).map((row) => {
+    const withEntry = new Set(federation.peers.map(({ key }) => federation.currentId(key)));
+    const rows = peerRows(federation.current(), seen()).filter(
+      ({ node_id: id }) => this.entryOf(id) !== undefined || !withEntry.has(federation.currentId(id)),
+    );
+    return rows.map((row) => {
       const name = federation.nameOf(row.node_id);
       return { ...row, ...(name === undefined ? {} : { name }), display_name: names.of(row.node_id) };
     });
@@ -67,7 +71,7 @@ export class PeerEditor {
   async add(nodeId: string, endpoint: string, author: string, fields: PeerFields = {}): Promise<void> {
     this.#checkOther(nodeId);
     const before = this.#editable(nodeId);
-    if (this.#parts.services.peerMarks.isBlocked(nodeId))
+    if (this.#blocksOf(nodeId).length > 0)
       throw new PeerSettingsError("PEER_BLOCKED", { nodeId, name: this.#parts.names.of(nodeId) });
     const name = nameOf(fields);
     await this.#parts.services.settings.save("peers", withFields(trusted(before, [endpoint]), fields), author);
@@ -75,7 +79,8 @@ export class PeerEditor {
   }
 
   /** Trusts a discovered or blocked peer. Its learned addresses become configured ones. */
-  async approve(nodeId: string, author: string): Promise<void> {
+  async approve(anyId: string, author: string): Promise<void> {
+    const nodeId = this.#listedId(anyId);
     const { services, seen } = this.#parts;
     this.#checkOther(nodeId);
     this.#checkKnown(nodeId);
@@ -99,13 +104,15 @@ export class PeerEditor {
   }
 
   /** Afterwards the peer is trusted only if its entry says so. */
-  async unblock(nodeId: string, author: string): Promise<void> {
+  async unblock(anyId: string, author: string): Promise<void> {
+    const nodeId = this.#listedId(anyId);
     this.#checkKnown(nodeId);
     await this.#unblock(nodeId, author);
   }
 
   /** Any peer can be named, and so can this archive. The other fields need an entry that users own, or the id of this archive. */
-  async change(nodeId: string, fields: PeerFields, author: string): Promise<void> {
+  async change(anyId: string, fields: PeerFields, author: string): Promise<void> {
+    const nodeId = this.#listedId(anyId);
     const { services, federation } = this.#parts;
     const isOwn = nodeId === this.#parts.nodeId();
     const { name: _name, region, ...connection } = fields;
@@ -122,14 +129,15 @@ export class PeerEditor {
     if (name !== undefined) await services.peerMarks.setName(nodeId, name, author);
   }
 
-  /** Forgets the peer, with its name and block. */
-  async remove(nodeId: string, author: string): Promise<void> {
+  /** Forgets the peer, with its name and block. The block stays while the peer has an entry under another id. */
+  async remove(anyId: string, author: string): Promise<void> {
+    const nodeId = this.#listedId(anyId);
     const { services, federation, forget } = this.#parts;
     this.#checkKnown(nodeId);
     const entry = services.settings.get("peers", nodeId);
     if (entry !== undefined && entry.owner !== "user") checkUserEntry(federation, "peers", entry);
     if (entry !== undefined) await services.settings.remove("peers", nodeId, author);
-    await services.peerMarks.setBlocked(nodeId, false, author);
+    if (this.entryOf(this.#listedId(nodeId)) === undefined) await this.#unblock(nodeId, author);
     await services.peerMarks.setName(nodeId, "", author);
     await forget(nodeId);
   }
@@ -147,7 +155,22 @@ export class PeerEditor {
     const { services, federation } = this.#parts;
     const entry = this.entryOf(nodeId);
     if (entry?.value.blocked === true) checkUserEntry(federation, "peers", entry);
-    await services.peerMarks.setBlocked(nodeId, false, author);
+    for (const id of this.#blocksOf(nodeId)) await services.peerMarks.setBlocked(id, false, author);
+  }
+
+  /** The ids under which administrators have blocked the peer. */
+  #blocksOf(nodeId: string): readonly string[] {
+    const { services, federation } = this.#parts;
+    const current = federation.currentId(nodeId);
+    return services.peerMarks.blocked.filter((id) => federation.currentId(id) === current);
+  }
+
+  /** The id of the peer's entry, if it has one. */
+  #listedId(nodeId: string): string {
+    const { federation } = this.#parts;
+    if (this.entryOf(nodeId) !== undefined) return nodeId;
+    const current = federation.currentId(nodeId);
+    return federation.peers.find(({ key }) => federation.currentId(key) === current)?.key ?? nodeId;
   }
 
   /** The entry that users own, or a new one. */

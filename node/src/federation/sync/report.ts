@@ -134,7 +134,7 @@ export async function policyLines(targets: readonly ReportedTarget[]): Promise<r
           wanted: null,
           held: null,
           missing: [],
-          ...ownProblemOf(target.report()),
+          ...problemOf(target.report()),
         };
       const missing = total === 0 ? [] : await target.missing(LISTED_MISSING);
       const missingBytes = total === 0 ? 0 : await target.missingBytes();
@@ -175,10 +175,4 @@ function problemOf(report: SyncTarget | undefined): Pick<PolicyLine, "problem"> 
   return {
     problem: OWN_FAILURES[reason] ?? `the peer's list cannot be read (${reason}), so its new files are not counted`,
   };
-}
-
-/** Before the first list was read, `peer list` explains the failures of the peer, but not those of this node. */
-function ownProblemOf(report: SyncTarget | undefined): Pick<PolicyLine, "problem"> {
-  const isOwn = report?.reason !== undefined && report.reason in OWN_FAILURES;
-  return isOwn || report?.isRestricted === true ? problemOf(report) : {};
 }
