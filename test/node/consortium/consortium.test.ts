@@ -16,6 +16,8 @@ import { type Holdings, holdingsOf, unsettledHoldings, wrongHoldings } from "./h
 import { withLifeSteps } from "./later-life.ts";
 import { keptName, withMirrorSteps } from "./mirror-steps.ts";
 import { leaks, unsettledResults } from "./readers.ts";
+import { unsettledAfterConsent, unsettledRules } from "./rule-claims.ts";
+import { withRuleSteps } from "./rule-steps.ts";
 import { COLLECTIONS, randomRounds } from "./steps.ts";
 
 const IS_FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
@@ -69,10 +71,10 @@ async function unsettled(consortium: Consortium): Promise<readonly string[]> {
   return ofReaders.flat();
 }
 
-async function differencesAfterSettling(consortium: Consortium): Promise<readonly string[]> {
+async function differencesAfterSettling(consortium: Consortium, check: typeof unsettled): Promise<readonly string[]> {
   let differences: readonly string[] = ["no check was completed"];
   const hasSettled = async () => {
-    differences = await unsettled(consortium).catch((error: unknown) => [String(error)]);
+    differences = await check(consortium).catch((error: unknown) => [String(error)]);
     return differences.length === 0;
   };
   await waitUntil("the archives to settle", hasSettled, SETTLE).catch(() => undefined);
@@ -92,7 +94,7 @@ test("every claim of a consortium agrees with the model and the disks", {
   const random = randomFrom(testSeed(SHORT_SEED));
   const withMirrors = withMirrorSteps(randomRounds(random, archives, rounds), random, archives);
   const withCampaign = withCampaignSteps(withMirrors, random, archives);
-  for (const round of withLifeSteps(withCampaign, random, archives)) {
+  for (const round of withLifeSteps(withRuleSteps(withCampaign, random, archives), random, archives)) {
     for (const step of round) {
       history.push(`${new Date().toISOString()} ${JSON.stringify(step)}`);
       await consortium.run(step).catch((error: unknown) => expectNone([String(error)]));
@@ -105,7 +107,8 @@ test("every claim of a consortium agrees with the model and the disks", {
     // These reads also show an archive the changed bytes in its files.
     await expectNone(await violations(consortium));
     await Promise.all(consortium.members.map((member, at) => member.verify(keptName(at))));
-    await expectNone(await differencesAfterSettling(consortium));
+    for (const check of [unsettledRules, unsettledAfterConsent, unsettled])
+      await expectNone(await differencesAfterSettling(consortium, check));
     await expectNone(await violations(consortium));
     await noteFinishedSites(consortium);
   }

@@ -13,6 +13,8 @@ import { isLifeStep, LaterLife, type LifeStep } from "./later-life.ts";
 import { harm, Member } from "./member.ts";
 import { isMirrorStep, keptName, type MirrorStep, OWNER, runMirrorStep } from "./mirror-steps.ts";
 import { Model, PAGES, type Page } from "./model.ts";
+import { RuleModel } from "./rule-model.ts";
+import { isRuleStep, type RuleStep, runRuleStep } from "./rule-steps.ts";
 import type { Place, Step } from "./steps.ts";
 
 /** Every page has this word. */
@@ -42,6 +44,7 @@ export class Consortium implements AsyncDisposable {
   readonly keptFiles: SampleFile[] = [];
   readonly model: Model;
   readonly campaign: SharedCampaign;
+  readonly rules = new RuleModel();
   readonly #size: number;
   readonly #cleanUp = new AsyncDisposableStack();
   readonly #life = new LaterLife(this.#cleanUp);
@@ -83,12 +86,16 @@ export class Consortium implements AsyncDisposable {
   }
 
   /** Runs the step, and records it in the model if it took effect. */
-  async run(step: Step | MirrorStep | CampaignStep | LifeStep): Promise<void> {
+  async run(step: Step | MirrorStep | CampaignStep | LifeStep | RuleStep): Promise<void> {
     if (isMirrorStep(step)) await runMirrorStep(step, this.members, this.keptFiles);
     else if (isCampaignStep(step)) await this.campaign.run(step);
+    else if (isRuleStep(step)) await runRuleStep(step, this.members, this.rules);
     else if (isLifeStep(step)) await this.#live(step);
     else if (await this.#perform(step)) this.model.apply(step);
     for (const at of this.members.keys()) this.campaign.model.distrust(this.model.of(at).blocked);
+    for (const at of this.model.of(OWNER).blocked) this.rules.disturb(at);
+    if (step.kind === "roll-back" || step.kind === "restore") this.rules.disturb(step.at);
+    if (step.kind === "roll-back" && step.at === OWNER) this.rules.rollBackOwner();
   }
 
   /** Ends the partition, and starts the archives that were killed. */
@@ -152,9 +159,11 @@ export class Consortium implements AsyncDisposable {
         await member.setAccess(step.collection, step.access);
         break;
       case "block":
-      case "approve":
         await member.start();
-        await sendNodeCommand(member.dataDir, `peer-${step.kind}`, { nodeId: this.member(step.peer).nodeId });
+        await sendNodeCommand(member.dataDir, "peer-block", { nodeId: this.member(step.peer).nodeId });
+        break;
+      case "approve":
+        await member.approve(this.member(step.peer));
         break;
       case "kill":
         await member.kill();

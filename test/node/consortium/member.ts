@@ -6,6 +6,7 @@ import type { CopyMap } from "../../../node/src/contract/copy-map.ts";
 import { ensureLocalIdentity } from "../../../node/src/federation/identity/local-identity.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { type LoggedIn, logIn } from "../../testkit/logged-in.ts";
+import { peersOf, sendNodeCommand } from "../../testkit/running-node.ts";
 import { type SampleFile, sha256Of } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import type { Audience } from "./model.ts";
@@ -145,6 +146,13 @@ export class Member {
       return run?.state === "done" || run?.startsAt !== undefined;
     };
     await waitUntil(`the verification of ${collection}`, isDone, { deadlineMs: 120_000, everyMs: 250 });
+  }
+
+  /** Until the archive learns of the peer's new key, it lists a block of that key as another peer. */
+  async approve({ nodeIds }: Member): Promise<void> {
+    const [entry, ...blocks] = (await peersOf(await this.start())).filter((row) => nodeIds.has(row.node_id));
+    for (const { node_id: nodeId } of blocks) await sendNodeCommand(this.dataDir, "peer-unblock", { nodeId });
+    await sendNodeCommand(this.dataDir, "peer-approve", { nodeId: entry?.node_id ?? "" });
   }
 
   /** A logged-in administrator. */

@@ -28,7 +28,8 @@ export async function unsettledRules(consortium: Consortium): Promise<readonly s
 }
 
 async function agree(owner: Member, holder: Member, { state, pending }: MirrorStatus): Promise<void> {
-  if (state === "Refused") await sendNodeCommand(owner.dataDir, "collection-admit", { name: RULED, peer: holder.nodeId });
+  if (state === "Refused")
+    await sendNodeCommand(owner.dataDir, "collection-admit", { name: RULED, peer: holder.nodeId });
   for (const { id } of pending) await sendNodeCommand(holder.dataDir, "mirror-consent", { name: RULED, id });
 }
 
