@@ -1,15 +1,15 @@
 /**
- * One archive run by several real processes, like the pods of a StatefulSet: the same keys, token and configuration,
+ * One archive run by several real nodes, like the pods of a StatefulSet: the same keys, token and configuration,
  * and one folder each.
  */
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { DEFAULT_LIMITS, type NodeConfig } from "../../node/src/contract/config-schema.ts";
 import { ensureLocalIdentity } from "../../node/src/federation/identity/local-identity.ts";
-import type { ArchiveNodeProcess } from "./archive-node-process.ts";
 import { freePort } from "./free-port.ts";
 import { SyncNode } from "./sync-nodes.ts";
 import { tempDir } from "./temp-dir.ts";
+import type { TestNode } from "./test-node.ts";
 
 export interface ArchiveMembers extends AsyncDisposable {
   /** Folder of the keys that all members have. */
@@ -22,7 +22,7 @@ export interface ArchiveMembers extends AsyncDisposable {
   /** The first is the primary. None runs yet. */
   readonly places: readonly SyncNode[];
   /** Starts the primary while it has no files: see `withoutReplicas`. */
-  readonly startNewPrimary: () => Promise<ArchiveNodeProcess>;
+  readonly startNewPrimary: () => Promise<TestNode>;
 }
 
 /**
@@ -33,7 +33,12 @@ export function withoutReplicas(config: NodeConfig): NodeConfig {
   return config.primary === undefined ? config : { ...config, primary: { ...config.primary, replicas: [] } };
 }
 
-export async function archiveMembers(count: number, settings: Partial<NodeConfig> = {}): Promise<ArchiveMembers> {
+/** @param options - members that run in the test's process cost less, but cannot be killed */
+export async function archiveMembers(
+  count: number,
+  settings: Partial<NodeConfig> = {},
+  { isInProcess = false } = {},
+): Promise<ArchiveMembers> {
   const folder = await tempDir("members");
   const at = (name: string): string => join(folder.path, name);
   for (const name of ["access", "federation", "trust"]) await mkdir(at(name));
@@ -59,10 +64,12 @@ export async function archiveMembers(count: number, settings: Partial<NodeConfig
     ...settings,
   };
   await writeFile(at("config.json"), JSON.stringify(config));
-  const places = names.map(
-    (name, number) =>
-      new SyncNode(at(name), ports[number] ?? 0, ["--config", at("config.json")], { ARCHIVE_MEMBER: name }),
-  );
+  const places = names.map((name, number) => {
+    const env = isInProcess ? undefined : { ARCHIVE_MEMBER: name };
+    const place = new SyncNode(at(name), ports[number] ?? 0, ["--config", at("config.json")], env);
+    place.memberName = name;
+    return place;
+  });
   return {
     keys: at("keys"),
     tokenFile,
@@ -74,8 +81,7 @@ export async function archiveMembers(count: number, settings: Partial<NodeConfig
       if (primary === undefined) throw new Error("the archive has no members");
       const text = await readFile(at("config.json"), "utf8");
       await writeFile(at("config.json"), JSON.stringify(withoutReplicas(JSON.parse(text) as NodeConfig)));
-      await primary.start();
-      const node = primary.process;
+      const node = await primary.start();
       await writeFile(at("config.json"), text);
       return node;
     },

@@ -8,7 +8,7 @@ import { prepareNode, type TestNode, type TestNodeOptions } from "./test-node.ts
 import { checkDeclared } from "./undeclared-files.ts";
 
 /** Starts a node and waits until it is ready. @throws {Error} with the cause and the log if it does not start */
-export async function startTestNode(options: TestNodeOptions = {}): Promise<TestNode> {
+export async function startTestNode(options: TestNodeOptions = {}, memberName?: string): Promise<TestNode> {
   const { parseArguments, serveUntilStopped } = await nodeProgram();
   const { args, temporary, describe } = await prepareNode(options);
   const stopping = new AbortController();
@@ -20,7 +20,7 @@ export async function startTestNode(options: TestNodeOptions = {}): Promise<Test
   const serve = async (): Promise<number> => {
     try {
       const { input } = parseArguments(args) as Invocation<"serve">;
-      await serveUntilStopped(input, { stop: stopping.signal, ready: ready.resolve, log: { write } });
+      await serveUntilStopped(input, { stop: stopping.signal, ready: ready.resolve, log: { write }, memberName });
       // Tests put files of their own into the folders that they provide.
       if (temporary !== undefined) await checkDeclared(temporary.path);
       return 0;

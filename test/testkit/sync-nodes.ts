@@ -29,6 +29,8 @@ export class SyncNode {
   readonly dataDir: string;
   /** Another `archive-node` for the next start of a node that has a process. */
   program: string | undefined;
+  /** Replaces `ARCHIVE_MEMBER` for a node in the test's process. */
+  memberName: string | undefined;
   readonly #port: number;
   readonly #args: readonly string[];
   readonly #env: Environment | undefined;
@@ -58,7 +60,7 @@ export class SyncNode {
     const env = this.#env;
     if (env !== undefined)
       this.#process = await startArchiveNode({ ...options, env, ...(this.program && { program: this.program }) });
-    this.#node = this.#process ?? (await startTestNode(options));
+    this.#node = this.#process ?? (await startTestNode(options, this.memberName));
     return this.#node;
   }
 

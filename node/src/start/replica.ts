@@ -23,7 +23,6 @@ import { withPendingText } from "../federation/search/pending-text.ts";
 import { StatisticsCache } from "../federation/search/statistics-cache.ts";
 import type { LoadedConfig } from "../platform/config/config.ts";
 import { dataFiles } from "../platform/config/data-files.ts";
-import { memberName } from "../platform/config/env.ts";
 import { FileWatcher } from "../platform/config/file-watcher.ts";
 import { forwardersOf } from "../platform/config/forwarders.ts";
 import { parseHostPort } from "../platform/config/host-port.ts";
@@ -53,14 +52,14 @@ import { openOperatorSettings } from "./operator-settings/operator-settings.ts";
 import { replicaCaptures } from "./replica-captures.ts";
 import { partnersOfPrimary } from "./replica-partners.ts";
 import { ResponseCache } from "./response-cache.ts";
-import { connectToPrimary, memberStatus, setUpRejoin } from "./role.ts";
+import { connectToPrimary, memberStatus, type Role, setUpRejoin } from "./role.ts";
 import { createLogins, type Node, tokenReporter } from "./running-node.ts";
 import { openSecrets } from "./secrets.ts";
 
 /** Allowance for the round trip to the primary. */
 const ROUND_TRIP_MS = 500;
 
-export async function createReplica(loaded: LoadedConfig, primaryUrl: string, logger: Logger): Promise<Node> {
+export async function createReplica(loaded: Role, primaryUrl: string, logger: Logger): Promise<Node> {
   const { config } = loaded;
   const identity = await openIdentity(loaded, () => new Date());
   const registry = createRegistry();
@@ -88,7 +87,7 @@ export async function createReplica(loaded: LoadedConfig, primaryUrl: string, lo
   const connection = connectToPrimary(loaded, primaryUrl, identity);
   const rejoin = setUpRejoin({ loaded, identity, connection, services, state, logger });
   const credentials = memberCredentials(identity);
-  const ownName = { [MEMBER_NAME_HEADER]: encodeURIComponent(memberName() ?? "") };
+  const ownName = { [MEMBER_NAME_HEADER]: encodeURIComponent(loaded.assigned?.self ?? "") };
   const following = {
     primary: createPrimary(connection, async () => ({ ...(await credentials()), ...ownName })),
     memory: new ReplicaProgress(dataFiles(dataDir).replica),

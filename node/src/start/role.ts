@@ -13,7 +13,6 @@ import type { PrimaryAssignment } from "../contract/primary-assignment.ts";
 import { type NodeIdentity, openIdentity } from "../federation/identity/node-identity.ts";
 import type { LoadedConfig } from "../platform/config/config.ts";
 import { dataFiles } from "../platform/config/data-files.ts";
-import { memberName } from "../platform/config/env.ts";
 import type { Component } from "../platform/lifecycle/component.ts";
 import type { NodeState } from "../platform/lifecycle/node-state.ts";
 import type { Logger } from "../platform/observability/logging.ts";
@@ -37,7 +36,11 @@ export interface Role extends LoadedConfig {
 }
 
 /** Must be called while no node is running in this process. */
-export async function assumeRole(loaded: LoadedConfig, ports: KeptPorts): Promise<Role> {
+export async function assumeRole(
+  loaded: LoadedConfig,
+  ports: KeptPorts,
+  memberName: string | undefined,
+): Promise<Role> {
   const { config } = loaded;
   const { primary, dataDir } = config;
   if (primary === undefined) return loaded;
@@ -46,7 +49,7 @@ export async function assumeRole(loaded: LoadedConfig, ports: KeptPorts): Promis
   const current = ({ federation }: NodeIdentity) => assignmentOf({ name: config.name, primary }, federation.current);
   const started = current(await openIdentity(loaded, () => new Date()));
   const { name, url, term } = started;
-  const self = memberName() || primary.name;
+  const self = memberName || primary.name;
   const member = isPrimary(started, self) ? "primary" : "replica";
   if (member === "primary" && (await readTerm(dataDir)).joined !== term) await writeTerm(dataDir, { joined: term });
   const replicas = primary.replicas && { replicas: [primary.url, ...primary.replicas].filter((one) => one !== url) };

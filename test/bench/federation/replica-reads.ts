@@ -6,6 +6,7 @@ import { archiveMembers } from "../../testkit/archive-members.ts";
 import type { ArchiveNodeProcess } from "../../testkit/archive-node-process.ts";
 import { answeredBy, PEER_READS, type PeerReadKind } from "../../testkit/peer-reads.ts";
 import type { SyncNode } from "../../testkit/sync-nodes.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
 import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
 import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
 import { processorMs } from "../processes.ts";
@@ -55,7 +56,7 @@ export async function run(): Promise<void> {
 }
 
 /** Stops the node afterwards. @returns the hash of the last file */
-async function fill(node: ArchiveNodeProcess): Promise<string> {
+async function fill(node: TestNode): Promise<string> {
   await using api = new NodeArchive(node);
   let last = "";
   for (let first = 0; first < PAGES; first += PAGES_PER_FILE) {

@@ -33,6 +33,7 @@ import { waitUntil } from "../../testkit/wait-until.ts";
 import { gzipEach, httpResponse, pageRecord, warcRecord } from "../../testkit/warc-builder.ts";
 
 const SOON = { deadlineMs: 180_000 };
+const KILLABLE = { isInProcess: false };
 const LAG = "archivestream_replica_lag_files";
 const cleanUp: AsyncDisposable[] = [];
 
@@ -42,8 +43,9 @@ afterEach(async () => {
 
 async function membersOf(
   count: number,
+  options = { isInProcess: true },
 ): Promise<ArchiveMembers & { readonly primary: SyncNode; readonly replica: SyncNode }> {
-  const members = await archiveMembers(count);
+  const members = await archiveMembers(count, {}, options);
   cleanUp.push(members);
   const [primary, replica] = members.places;
   if (primary === undefined || replica === undefined) throw new Error("an archive with replicas has two members");
@@ -118,7 +120,7 @@ test("a withdrawal cuts off a download that is running at a replica", async () =
 
 test("a replica forwards commands, and the primary accepts them from members only", async () => {
   const file = sampleFile({ name: "unwanted", pages: 1 });
-  const members = await membersOf(2);
+  const members = await membersOf(2, KILLABLE);
   const primary = await newPrimary(members);
   await stored(primary, file);
   await members.replica.start();
@@ -238,7 +240,7 @@ test("a replica's host for an archived site serves captures that only a peer has
 test("while the primary is down, a replica serves reads and asks writers to retry later", async () => {
   const file = sampleFile({ name: "kept", pages: 2 });
   const next = sampleFile({ name: "next", pages: 1 });
-  const members = await membersOf(2);
+  const members = await membersOf(2, KILLABLE);
   await stored(await newPrimary(members), file);
   const replica = await started(members.replica);
   await replica.searchable(file.sha256);
@@ -273,7 +275,7 @@ const WAVE = process.env["ARCHIVE_TEST_FULL"] === "1" ? 250 : 30;
 
 test("every file arrives once, although either member is killed during the uploads", { tags: "full" }, async () => {
   const files = Array.from({ length: 2 * WAVE }, (_none, at) => sampleFile({ name: `small${at}`, pages: 1 }));
-  const members = await membersOf(2);
+  const members = await membersOf(2, KILLABLE);
   let primary = await newPrimary(members);
   let replica = await started(members.replica);
   // The first half is uploaded while the replica is killed, the second while the primary is.
@@ -361,7 +363,7 @@ test("a primary that lost its volume and started first recovers everything once 
   tags: "full",
 }, async () => {
   const file = sampleFile({ name: "outlasts", pages: 2 });
-  const members = await membersOf(2);
+  const members = await membersOf(2, KILLABLE);
   await stored(await newPrimary(members), file);
   await held(await started(members.replica), file);
   await members.primary.kill();
@@ -382,7 +384,7 @@ test("a primary that lost its volume and started first recovers everything once 
 test("a primary that lost its volume and stored a file since stops serving once the replica runs", {
   tags: "full",
 }, async () => {
-  const members = await membersOf(2);
+  const members = await membersOf(2, KILLABLE);
   const old = ["first", "second"].map((name) => sampleFile({ name, pages: 1 }));
   await stored(await newPrimary(members), ...old);
   const hashes = await (await started(members.replica)).hashes();
@@ -402,7 +404,7 @@ test("a primary that lost its volume and stored a file since stops serving once 
 test("a primary that lost its volume recovers everything from a replica before it serves requests", async () => {
   const early = sampleFile({ name: "survives", pages: 2 });
   const late = sampleFile({ name: "afterwards", pages: 1 });
-  const members = await membersOf(2);
+  const members = await membersOf(2, KILLABLE);
   const primary = await newPrimary(members);
   await stored(primary, early);
   const replica = await started(members.replica);

@@ -75,7 +75,9 @@ export class Model {
   /** A restore brings back the restrictions of its backup. These steps lift again those that have been lifted since. */
   liftedSinceBackup(at: number): readonly Step[] {
     const [then, now] = [this.#backups.get(at) as ArchiveState, this.of(at)];
-    const approvals = [...then.blocked.difference(now.blocked)].map((peer): Step => ({ kind: "approve", at, peer }));
+    const approvals = [...then.blocked]
+      .filter((peer) => !now.blocked.has(peer))
+      .map((peer): Step => ({ kind: "approve", at, peer }));
     const { access } = now.own;
     const isWider = LEVELS.indexOf(access) < LEVELS.indexOf(then.own.access);
     return isWider ? [...approvals, { kind: "set-access", at, collection: "own", access }] : approvals;

@@ -20,13 +20,13 @@ export class RuleModel {
 
   /** The owner must hide these. */
   get hidden(): ReadonlySet<number> {
-    return this.#byRules.union(this.#withdrawn);
+    return new Set([...this.#byRules, ...this.#withdrawn]);
   }
 
   set({ access, excluded }: Rules): void {
     this.#byRules = new Set(access === "Private" ? RULED_PAGES : excluded);
-    this.#known.byRules = this.#known.byRules.intersection(this.#byRules);
-    this.#touched = this.#touched.union(this.#byRules);
+    this.#known.byRules = new Set([...this.#known.byRules].filter((page) => this.#byRules.has(page)));
+    for (const page of this.#byRules) this.#touched.add(page);
   }
 
   withdraw(page: number): void {

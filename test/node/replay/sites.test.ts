@@ -11,10 +11,11 @@ import { type AddressInfo, createServer } from "node:net";
 import { text } from "node:stream/consumers";
 import type { Browser, BrowserContext, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { hasBrowser, openBrowser } from "../../testkit/browser.ts";
 import { configuredNode } from "../../testkit/node-config.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
 import { NodeArchive } from "../../testkit/uploads.ts";
 import { gzipEach, httpResponse, pageRecord, warcRecord } from "../../testkit/warc-builder.ts";
 
@@ -24,7 +25,7 @@ const TIME = "20240506070809";
 const SCRIPT = { "Content-Type": "text/javascript" };
 
 let dir: TempDir;
-let node: ArchiveNodeProcess;
+let node: TestNode;
 let archive: NodeArchive;
 let browser: Browser;
 let context: BrowserContext;
@@ -73,7 +74,7 @@ async function asked(url: string, path: string, host: string): Promise<{ status:
 }
 
 test("without options, a node serves only local readers, under local host names", async () => {
-  await using alone = await startArchiveNode();
+  await using alone = await startTestNode();
   const url = alone.webUrl ?? "";
   const { port } = new URL(url);
   for (const host of [`localhost:${port}`, `127.0.0.1:${port}`, "localhost"]) {
@@ -84,7 +85,7 @@ test("without options, a node serves only local readers, under local host names"
   }
   expect(await asked(url, "/", `unknown.localhost:${port}`)).toMatchObject({ status: 404 });
   // A second one finds another port.
-  await using other = await startArchiveNode();
+  await using other = await startTestNode();
   expect(other.webUrl).not.toBe(url);
 });
 
@@ -99,7 +100,7 @@ test("the host of a site grants no additional access, and serves no capture dire
     ],
   });
   const args = ["--config", configured.configFile];
-  await using guarded = await startArchiveNode({ dataDir: folder.path, web: true, args });
+  await using guarded = await startTestNode({ dataDir: folder.path, web: true, args });
   const url = guarded.webUrl ?? "";
   await using client = new NodeArchive(guarded);
   const record = pageRecord("https://secret.example/", "<p>a secret</p>");
@@ -116,7 +117,7 @@ describe.skipIf(!hasBrowser())("archived sites", { timeout: 60_000 }, () => {
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
     live = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
     dir = await tempDir("sites");
-    node = await startArchiveNode({ web: true, dataDir: dir.path });
+    node = await startTestNode({ web: true, dataDir: dir.path });
     archive = new NodeArchive(node);
     browser = await openBrowser();
     context = await browser.newContext();
@@ -473,7 +474,7 @@ describe.skipIf(!hasBrowser())("archived sites", { timeout: 60_000 }, () => {
     await store({ "https://kept.example/": "<p>kept</p>" });
     const port = new URL(node.webUrl ?? "").port;
     await node.stop();
-    node = await startArchiveNode({ dataDir: dir.path, args: ["--web", `127.0.0.1:${port}`] });
+    node = await startTestNode({ dataDir: dir.path, args: ["--web", `127.0.0.1:${port}`] });
     Object.assign(node, { webUrl: `http://127.0.0.1:${port}` });
     const tab = await context.newPage();
     await tab.goto(`http://${TIME}---kept-example.localhost:${port}/`);

@@ -10,6 +10,7 @@ import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { REPLAY_ADVICE } from "../../contract/replay-mode.ts";
 import { certificateFile } from "../../federation/identity/local-identity.ts";
 import { type LoadedConfig, loadConfig } from "../../platform/config/config.ts";
+import { memberName } from "../../platform/config/env.ts";
 import { missingFilesProblem } from "../../platform/config/missing-files.ts";
 import { keepReserve } from "../../platform/files/space-reserve.ts";
 import { tuneEngineForFiles } from "../../platform/lifecycle/engine-flags.ts";
@@ -35,6 +36,8 @@ export interface Host {
   readonly stop: AbortSignal;
   /** Receives the text for standard output each time that the node is ready. */
   readonly ready: (announcement: string) => void;
+  /** Its name among the members of its archive. Default: that of the primary. */
+  readonly memberName?: string | undefined;
   /** Receives the log instead of standard error. */
   readonly log?: { readonly write: (line: string) => void };
 }
@@ -47,7 +50,9 @@ export async function serve(options: Input<"serve">): Promise<number> {
     flushCompileCache();
     process.stdout.write(announcement);
   };
-  await serveUntilStopped(options, { stop: stopSignal(), ready }).finally(exitDespiteHangingFolders);
+  await serveUntilStopped(options, { stop: stopSignal(), ready, memberName: memberName() }).finally(
+    exitDespiteHangingFolders,
+  );
   return EXIT_CODES.ok;
 }
 
@@ -59,7 +64,8 @@ export async function serveUntilStopped(options: Input<"serve">, host: Host): Pr
   await using ports = new KeptPorts(logger, stop);
   while (!stop.aborted) {
     try {
-      await run({ ...(await assumeRole(live.loaded, ports)), ...(live.isWatched && { ports }) }, live, logger, host);
+      const role = await assumeRole(live.loaded, ports, host.memberName);
+      await run({ ...role, ...(live.isWatched && { ports }) }, live, logger, host);
     } catch (error) {
       if (!live.revert(error)) throw error;
     }

@@ -113,7 +113,7 @@ export function sharingCases({ server, newIndex }: OpenSearchUnderTest): void {
     const file = sampleFile({ name: "shared", pages: 3 });
     await writing.upload(file.bytes);
     await writing.searchable(file.sha256);
-    await primary.kill();
+    await members.places[0]?.kill();
     await expect.poll(() => reading.search(file.word).catch(String), PATIENTLY).toHaveLength(3);
     expect((await readdir(replica.dataDir)).filter((name) => /fulltext|opensearch/.test(name))).toEqual([]);
   });
