@@ -12,7 +12,7 @@ import { noteFinishedSites, refetchedSites, unsettledCampaign } from "./campaign
 import { withCampaignSteps } from "./campaign-steps.ts";
 import { Consortium } from "./consortium.ts";
 import { falseOwnCopies, unsettledMaps } from "./copy-maps.ts";
-import { type Holdings, holdingsOf, unsettledHoldings, wrongHoldings } from "./holdings.ts";
+import { type Holdings, holdingsOf, unservedFiles, unsettledHoldings, wrongHoldings } from "./holdings.ts";
 import { withLifeSteps } from "./later-life.ts";
 import { keptName, withMirrorSteps } from "./mirror-steps.ts";
 import { leaks, unsettledResults } from "./readers.ts";
@@ -65,6 +65,7 @@ async function unsettled(consortium: Consortium): Promise<readonly string[]> {
   const ofCampaign = await unsettledCampaign(consortium);
   if (ofCampaign.length > 0) return ofCampaign;
   const ofReaders = await each(async (at) => [
+    ...(await unservedFiles(consortium, at, all)),
     ...(await leaks(consortium, at, "all")),
     ...(await unsettledResults(consortium, at, all)),
   ]);

@@ -28,9 +28,11 @@ const filesOf = async (member: Member, collection: string): Promise<readonly Fil
 async function copiesAt({ members }: Consortium, { nameAt, samples }: Subject, at: number): Promise<Set<string>> {
   const member = members[at] as Member;
   const listed = await read<{ blobs: readonly { hash: string }[] }>(member, nameAt(at), "warcs?limit=1000");
+  // A closed mirror keeps its files, and lists them to nobody.
+  const isClosed = listed === undefined && (await read(member, nameAt(at), "copies")) !== undefined;
   const copies = new Set<string>();
   for (const sample of samples) {
-    const isListed = listed?.blobs.some(({ hash }) => hash === sample.sha256) === true;
+    const isListed = isClosed || listed?.blobs.some(({ hash }) => hash === sample.sha256) === true;
     if (isListed && (await member.onDisk(sample)) === "intact") copies.add(sample.sha256);
   }
   return copies;

@@ -86,7 +86,7 @@ export async function unsettledHoldings(
     }));
     if (places.length === 0 && onDisk !== "absent")
       found.push(`archive ${at}, file ${file}: on the disk, but not listed`);
-    for (const place of places) found.push(...(await wrongState(consortium, place, holdings)));
+    for (const place of places) found.push(...wrongState(place, holdings));
     const place = { at, collection: "news", file } as const;
     const source = all.findIndex(
       (_other, from) => consortium.model.allowsCopy(from, at, file) && isIntact(all, { ...place, at: from }),
@@ -97,14 +97,24 @@ export async function unsettledHoldings(
   return [...found, ...(await wrongReports(consortium, at, holdings)), ...(await wrongPolicies(consortium, at, all))];
 }
 
-async function wrongState(consortium: Consortium, place: Place, holdings: Holdings): Promise<string[]> {
+function wrongState(place: Place, holdings: Holdings): string[] {
   const onDisk = holdings.disk[place.file];
   const { state, fault } = holdings[place.collection].get(place.file) as Listed;
   const expected = onDisk === "intact" ? "searchable" : `failed ${onDisk === "absent" ? "missing" : "damaged"}`;
   const claimed = fault === undefined ? state : `${state} ${fault}`;
-  if (claimed !== expected) return [`${nameOf(place)}: ${onDisk}, but listed as ${claimed}`];
-  const isUnreadable = onDisk === "intact" && (await read(consortium, place)).includes("failed");
-  return isUnreadable ? [`${nameOf(place)}: held, but not served`] : [];
+  return claimed === expected ? [] : [`${nameOf(place)}: ${onDisk}, but listed as ${claimed}`];
+}
+
+/** Wrong once the archives have settled. This reads every file. */
+export async function unservedFiles(consortium: Consortium, at: number, all: readonly Holdings[]): Promise<string[]> {
+  const places = COLLECTIONS.flatMap((collection) =>
+    [...consortium.files.keys()].map((file) => ({ at, collection, file })),
+  );
+  const found: string[] = [];
+  for (const place of places.filter((one) => isIntact(all, one))) {
+    if ((await read(consortium, place)).includes("failed")) found.push(`${nameOf(place)}: held, but not served`);
+  }
+  return found;
 }
 
 /** The list of damaged files, and the list of peers. */
