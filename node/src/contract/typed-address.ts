@@ -3,6 +3,7 @@
  * looks right, but matches no capture. Pure.
  */
 import { exclusionProblem } from "./exclusions.ts";
+import { EVERY_ADDRESS } from "./visibility-rule.ts";
 
 const INVISIBLE = /\p{Cf}/gu;
 const FULL_WIDTH = /[\uff01-\uff5e]/g;
@@ -70,7 +71,23 @@ export function typingMistake(typed: string): { readonly cause: TypingMistake; r
   return (
     cause && {
       cause,
-      problem: `${JSON.stringify(typed.slice(0, 80))} would exclude nothing: ${MISTAKES[cause].advice}`,
+      problem: `${JSON.stringify(typed.slice(0, 80))} looks mistyped: ${MISTAKES[cause].advice}`,
     }
   );
+}
+
+const BETWEEN_ADDRESSES = /\p{Z}+|[,;|](?=https?:\/\/|[a-z0-9.-]+\.[a-z]{2,}(?:\/|$))/iu;
+/** Includes a query, because keys have its parameters in another order. */
+const UNCERTAIN_REST = /(?:\.|%\w?)?[\P{ASCII}\p{Cc}\\$^([{|+?].*/su;
+
+/** Prefixes that cover whatever an address with a `typingMistake` may mean; none for other addresses. */
+export function widerAddresses(typed: string): readonly string[] {
+  if (typingMistake(typed) === undefined) return [];
+  return correctedAddress(typed).split(BETWEEN_ADDRESSES).map(certainPrefix);
+}
+
+function certainPrefix(address: string): string {
+  const prefix = address.replace(UNCERTAIN_REST, "");
+  const hasWholeHost = prefix === address || prefix.replace("://", "").includes("/");
+  return hasWholeHost && exclusionProblem(prefix) === undefined ? prefix : EVERY_ADDRESS;
 }

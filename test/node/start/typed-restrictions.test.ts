@@ -1,4 +1,4 @@
-/** An exclusion hides what was meant or is refused, however it was typed and saved. */
+/** An exclusion hides at least what was meant or is refused, however it was typed and saved. */
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -25,6 +25,21 @@ const CORRECTED = {
   comma: 'exclude: ["the-people.example/müller,"]',
 };
 
+/** Earlier releases started with these, and hid nothing. */
+const MISTYPED = {
+  damaged: "exclude: [the-people.example/m\ufffdller]",
+  misread: "exclude: [the-people.example/mÃ¼ller]",
+  shortened: "exclude: [the-people.example/mü…]",
+  anchored: `exclude: ["${PAGE}$"]`,
+  pattern: String.raw`exclude: [the-people.example/m.+\w]`,
+  several: "exclude: [other.example/a;the-people.example/müller]",
+  exception: "visibilityRules: [allow the-people.example/mül, exclude the-people.example/müller$ exact]",
+};
+const OF_HOSTS = {
+  host: "exclude: [the\ufffdpeople.example/müller]",
+  hosts: "exclude: [other.example\u00a0the-people.example]",
+};
+
 function configWith(lines: Readonly<Record<string, string>>): string {
   const entries = Object.entries(lines).map(([name, line]) => `  - name: ${name}\n    access: Public\n    ${line}\n`);
   return `# Zürich\ncollections:\n  - &rules { name: plain, access: Public, exclude: ["${PAGE}"] }\n${entries.join("")}`;
@@ -39,7 +54,7 @@ async function load(bytes: Uint8Array): Promise<unknown> {
 
 let node: ReconfiguredNode;
 beforeAll(async () => {
-  node = await startWithConfig(Buffer.from(configWith({ ...CORRECTED, open: "" })));
+  node = await startWithConfig(Buffer.from(configWith({ ...CORRECTED, ...MISTYPED, ...OF_HOSTS, open: "" })));
 });
 afterAll(() => node[Symbol.asyncDispose]());
 
@@ -48,7 +63,7 @@ async function shownIn(collection: string): Promise<readonly boolean[]> {
   return [await node.shows(collection, PAGE), await node.shows(collection, OTHER)];
 }
 
-test.each(Object.keys(CORRECTED))("the exclusion %s hides its page and no other", async (name) => {
+test.each(Object.keys({ ...CORRECTED, ...MISTYPED }))("the exclusion %s hides its page and no other", async (name) => {
   expect(await shownIn(name)).toEqual([false, true]);
 });
 
@@ -68,39 +83,46 @@ test("a withdrawal is corrected in the same way", async () => {
   expect(await shownIn("open")).toEqual([false, true]);
 });
 
-test.each([
-  ["people.example/m\ufffdller", "wrong encoding"],
-  ["people.example/mÃ¼ller", "wrong encoding"],
-  ["people.example/staff/…", "shortened"],
-  [String.raw`people.example/a\.html`, "regular expression"],
-  ["people.example/a;people.example/b", "several addresses"],
-  ["people.example\u00a0other.example", "its host"],
-  ["“https://people.example/a”", "quotation marks"],
-])("%s is refused with the cause", async (address, cause) => {
-  await expect(load(Buffer.from(configWith({ typed: `exclude: ['${address}']` })))).rejects.toThrow(cause);
+test.each(Object.keys(OF_HOSTS))("the exclusion %s hides the whole site", async (name) => {
+  expect(await shownIn(name)).toEqual([false, false]);
 });
 
-test("a code page is accepted unless a rule depends on it, and old line ends are read", async () => {
+test("the status names mistyped exclusions", async () => {
+  expect(await node.statusPage()).toMatch(/collection damaged hides more than intended.*wrong encoding/);
+});
+
+test("an address that no release has accepted is refused with the cause", async () => {
+  const config = configWith({ typed: "exclude: ['“https://people.example/a”']" });
+  await expect(load(Buffer.from(config))).rejects.toThrow("quotation marks");
+});
+
+test("a code page is guessed except in rules, and old line ends are read", async () => {
   const titled = configWith({ typed: "description: { title: Müller }" }).replaceAll("\n", "\r");
   expect(await load(Buffer.from(titled, "latin1"))).toMatchObject([{}, { description: { title: "Müller" } }]);
-  const excluding = configWith({ typed: "exclude: [people.example/müller]" });
-  await expect(load(Buffer.from(excluding, "latin1"))).rejects.toThrow(/exclude\/0.*save it as UTF-8/);
+  const mixed = configWith({ typed: "exclude: [a.example/müller, b.example/mÃ¼ller]" });
+  const exclude = ["a.example/m\ufffdller", "b.example/müller"];
+  expect(await load(Buffer.from(mixed, "latin1"))).toMatchObject([{}, { exclude }]);
 });
 
 test("the form refuses a mistake that cannot be corrected", async () => {
   const { person } = node;
   const create = (exclude: string) =>
     person.send("/collection", "/collection", { name: "form", new: "true", access: "Public", exclude });
-  expect([await create("people.example/…"), await create("»the-people.example/müller«")]).toEqual([400, 303]);
+  for (const rest of ["/…", "/m\ufffdller", "/mÃ¼ller", "/a\\.html", "/a;people.example/b", "•other.example"]) {
+    expect([rest, await create(`people.example${rest}`)]).toEqual([rest, 400]);
+  }
+  expect(await create("»the-people.example/müller«")).toBe(303);
   expect(await shownIn("form")).toEqual([false, true]);
 });
 
-test("a collection that an earlier release stored with such a mistake stays in effect", async () => {
+test("a collection that an earlier release stored with such a mistake stays in effect, and can be restricted", async () => {
   const edits = editsInMemory();
   const settings = new Settings({ edits, failed: () => expect.unreachable() });
   const stored: CollectionConfig = { name: "old", access: "Public", embargoSeconds: 0, exclude: [PAGE, "a.example/…"] };
   await edits.write(editOf("collections", "old", stored, ""));
   expect(settings.get("collections", "old")?.value).toEqual(stored);
+  await settings.save("collections", { ...stored, access: "Private" }, "");
+  expect(settings.get("collections", "old")?.value.access).toBe("Private");
 });
 
 test("a refused change keeps the earlier exclusions, and hides what it can", async () => {

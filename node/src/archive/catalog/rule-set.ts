@@ -10,7 +10,7 @@ import { firstMoment, lastMoment } from "../../contract/address-in-time.ts";
 import type { CollectionRules } from "../../contract/collection-rules.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { timestampOf, timestampText } from "../../contract/timestamp.ts";
-import { readingsOf } from "../../contract/typed-address.ts";
+import { readingsOf, widerAddresses } from "../../contract/typed-address.ts";
 import { EVERY_ADDRESS, hasPeriod, parseRule, type VisibilityRule } from "../../contract/visibility-rule.ts";
 import { ALL_TIMES, type HiddenCaptures, type Hiding } from "../withdrawals/hidden-captures.ts";
 import { allowedKeys, excludedPrefixes } from "./exclusion.ts";
@@ -168,13 +168,26 @@ function clausesIn(
   hourMs: number,
 ): readonly Omit<Clause, "layer">[] {
   return [
-    ...exclude.flatMap((address) => clausesOf(`exclude ${address}`, { ...UNKNOWN, address }, hourMs)),
+    ...exclude.flatMap((address) => clausesOfTyped(`exclude ${address}`, { ...UNKNOWN, address }, hourMs)),
     ...visibilityRules.flatMap((text) => {
       const rule = parseRule(text);
-      if (!("cause" in rule)) return clausesOf(text, rule, hourMs);
-      return clausesOf(text, UNKNOWN, hourMs).map((clause) => ({ ...clause, rank: Number.POSITIVE_INFINITY }));
+      return "cause" in rule ? overridingClauses(text, UNKNOWN, hourMs) : clausesOfTyped(text, rule, hourMs);
     }),
   ];
+}
+
+/** A mistyped exclusion also hides everything that it may mean. */
+function clausesOfTyped(text: string, rule: VisibilityRule, hourMs: number): readonly Omit<Clause, "layer">[] {
+  const wider = rule.action === "exclude" && rule.isLiteral !== true ? widerAddresses(rule.address) : [];
+  return [
+    ...clausesOf(text, rule, hourMs),
+    ...wider.flatMap((address) => overridingClauses(text, { ...rule, address, isExact: false }, hourMs)),
+  ];
+}
+
+/** The intended address is unknown, so it may be longer than that of any `allow` rule. */
+function overridingClauses(text: string, rule: VisibilityRule, hourMs: number): readonly Omit<Clause, "layer">[] {
+  return clausesOf(text, rule, hourMs).map((clause) => ({ ...clause, rank: Number.POSITIVE_INFINITY }));
 }
 
 function clausesOf(text: string, rule: VisibilityRule, hourMs: number): readonly Omit<Clause, "layer">[] {

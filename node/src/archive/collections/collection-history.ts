@@ -12,6 +12,7 @@ import type { EditService, NewEdit } from "../edits/edits.ts";
 import type { Settings } from "../settings/settings.ts";
 import { CollectionPins } from "./collection-pins.ts";
 import { EarlierRules } from "./earlier-rules.ts";
+import { mistypedRuleNotes } from "./mistyped-rules.ts";
 
 interface HistoryParts {
   readonly settings: Settings;
@@ -66,7 +67,7 @@ export class CollectionHistory implements Component {
   }
 
   #notes(): readonly string[] {
-    return [...this.#rules.notes(), ...this.#pins.notes()];
+    return [...this.#rules.notes(), ...this.#pins.notes(), ...mistypedRuleNotes(this.#parts.settings)];
   }
 
   async #run(signal: AbortSignal): Promise<void> {

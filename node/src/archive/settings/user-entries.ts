@@ -2,17 +2,14 @@
 import {
   type AcceptedEntries,
   type EntryProblem,
+  entryProblem,
   membersOf,
-  storedEntryProblem,
 } from "../../contract/settings/accept-entries.ts";
 import { ENTRY_KINDS, type SettingKind, type SettingValue } from "../../contract/settings/kinds.ts";
 import type { Edit, NewEdit } from "../edits/edits.ts";
 
 /** Edits are immutable, so each is validated once. */
-const checked = new WeakMap<
-  Edit,
-  { readonly entry: unknown; readonly problem: ReturnType<typeof storedEntryProblem> }
->();
+const checked = new WeakMap<Edit, { readonly entry: unknown; readonly problem: ReturnType<typeof entryProblem> }>();
 
 /**
  * Sorted by key. A stored value that this version cannot read was written by a newer one. It may hold restrictions
@@ -42,7 +39,7 @@ function check(kind: SettingKind, edit: Edit) {
   const { keyField, stored } = ENTRY_KINDS[kind];
   const value = stored === undefined ? edit.value : stored.read(edit.value);
   const entry = keyField === undefined ? value : { ...membersOf(value), [keyField]: edit.key };
-  const result = { entry, problem: storedEntryProblem(kind, entry) };
+  const result = { entry, problem: entryProblem(kind, entry) };
   checked.set(edit, result);
   return result;
 }

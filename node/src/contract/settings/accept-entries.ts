@@ -43,11 +43,6 @@ export function acceptEntries<K extends SettingKind>(
 
 /** @returns `undefined` if the entry is valid */
 export function entryProblem<K extends SettingKind>(kind: K, entry: unknown): FieldProblem | undefined {
-  return storedEntryProblem(kind, entry) ?? ENTRY_KINDS[kind].typingProblemOf?.(entry as SettingValue<K>);
-}
-
-/** The same for an entry that this or an earlier release has accepted. */
-export function storedEntryProblem<K extends SettingKind>(kind: K, entry: unknown): FieldProblem | undefined {
   const { schema, problemOf } = ENTRY_KINDS[kind];
   return schemaProblemOf(schema, entry) ?? problemOf?.(entry as SettingValue<K>);
 }

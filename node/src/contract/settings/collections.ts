@@ -121,7 +121,6 @@ export const COLLECTIONS: EntryKind<CollectionConfig> = {
   overriding: withDeclaredRules,
   peerField: "mirror",
   problemOf: collectionEntryProblem,
-  typingProblemOf: (collection) => (collection.mirror === undefined ? mistypedRule(collection) : undefined),
   fallback: withCustodyOf,
 };
 
@@ -149,7 +148,7 @@ interface MistypedRule extends FieldProblem {
   readonly address: string;
 }
 
-/** The first exclusion that has a valid form, but cannot match what was meant. */
+/** The first exclusion that has a valid form, but cannot match what was meant. It is valid, as in earlier releases. */
 export function mistypedRule({ exclude, visibilityRules = [] }: CollectionRules): MistypedRule | undefined {
   const excluded = exclude.map((address, at) => ({ address, path: `/exclude/${at}` }));
   for (const [at, rule] of visibilityRules.map(parseRule).entries()) {

@@ -34,8 +34,6 @@ export interface EntryKind<V> {
   readonly mayRepeat?: boolean;
   /** Validation that the schema cannot express. The path is relative to the entry. */
   readonly problemOf?: (entry: V) => FieldProblem | undefined;
-  /** The same for mistakes that earlier releases accepted. Stored entries that have one stay in effect. */
-  readonly typingProblemOf?: (entry: V) => FieldProblem | undefined;
   /** What applies in place of an invalid entry. By default, its last valid value. */
   readonly fallback?: (lastValid: V | undefined, written: Members) => V | undefined;
 }

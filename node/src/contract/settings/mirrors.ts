@@ -9,7 +9,7 @@ import {
   stricterRules,
 } from "../collection-rules.ts";
 import { NodeIdSchema } from "../documents.ts";
-import { COLLECTIONS, DEFAULT_COLLECTION, mistypedRule } from "./collections.ts";
+import { COLLECTIONS, DEFAULT_COLLECTION } from "./collections.ts";
 import type { EntryKind, FieldProblem, Members } from "./entry-kind.ts";
 import { NAME } from "./fields.ts";
 
@@ -85,10 +85,6 @@ export const MIRRORS: EntryKind<MirrorSetting> = {
   keyField: "name",
   peerField: "participation",
   problemOf: mirrorProblem,
-  typingProblemOf: (mirror) => {
-    const found = mistypedRule(localRulesOf(mirror));
-    return found && { path: `/rules${found.path}`, problem: found.problem };
-  },
   fallback: withRestrictionsOf,
 };
 

@@ -38,7 +38,7 @@ export interface ConfigFile {
   readonly unknown: readonly ConfigProblem[];
 }
 
-const RULE_PATH = /^\/(?:collections|mirrors)\/.*\/(?:exclude|visibilityRules)\//;
+const RULE_PATH = /^\/(?:collections|mirrors)\/.*\/(?:exclude|visibilityRules)(?:\/|$)/;
 const DEFAULT_LISTEN = "127.0.0.1:8443";
 
 /** The configuration of a node that has no file. */
@@ -69,14 +69,15 @@ export async function readConfigFile(file: string, dataDir: string | undefined):
   });
   // An empty file is usually one that is being written. It must not lift the restrictions of the previous one.
   if (parsed !== membersOf(parsed)) throw bad("/: write an object with settings, or {} for the defaults");
-  const { config: translated, problems: unconverted } = withFileNames(parsed);
+  const certain = isUnicode(bytes) ? parsed : withoutGuessedRules(parsed, bytes.toString());
+  const { config: translated, problems: unconverted } = withFileNames(certain);
   const { written, problems: unknown } = closeUnknownRestrictions(
     membersOf(coerceToSchema(NodeConfigSchema, withSeedCredentials(withCampaignLimits(translated)))),
   );
   const config = withDefaults(withoutInvalidEntries(written), dataDir);
   const explained = (found: FieldProblem | undefined) =>
     unconverted.find(({ movedTo }) => movedTo === found?.path) ?? found;
-  const invalid = explained(problemOf(config)) ?? (isUnicode(bytes) ? undefined : guessedRule(written, ""));
+  const invalid = explained(problemOf(config));
   return {
     bytes,
     config: invalid === undefined ? (config as NodeConfig) : undefined,
@@ -88,16 +89,19 @@ export async function readConfigFile(file: string, dataDir: string | undefined):
   };
 }
 
-/** Finds a rule whose meaning depends on the code page. With a wrong guess, it would hide nothing. */
-function guessedRule(value: unknown, path: string): FieldProblem | undefined {
-  if (typeof value === "object" && value !== null) {
-    return Object.entries(value).flatMap(([name, member]) => guessedRule(member, `${path}/${name}`) ?? [])[0];
+/**
+ * With a wrong guess of the code page, a rule would hide nothing. So its guessed characters count as damaged.
+ *
+ * @param asUtf8 - the file, which can mix encodings
+ */
+function withoutGuessedRules(value: unknown, asUtf8: string, path = ""): unknown {
+  if (typeof value === "string") {
+    return RULE_PATH.test(path) && !asUtf8.includes(value) ? value.replace(/\P{ASCII}/gu, "\ufffd") : value;
   }
-  if (!RULE_PATH.test(path) || !/\P{ASCII}/u.test(String(value))) return undefined;
-  return {
-    path,
-    problem: `${JSON.stringify(value)} may be misread, because the file's encoding is unknown: save it as UTF-8`,
-  };
+  if (typeof value !== "object" || value === null) return value;
+  const convert = (member: unknown, key: string | number) => withoutGuessedRules(member, asUtf8, `${path}/${key}`);
+  if (Array.isArray(value)) return value.map(convert);
+  return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, convert(member, name)]));
 }
 
 /** A file that lists its capabilities without `crawl` turns its crawls off. */

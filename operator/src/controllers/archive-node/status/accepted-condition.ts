@@ -1,5 +1,6 @@
 /** The `Accepted` condition: whether the spec is valid, and which of its fields have no effect or another one than they specify. Pure. */
 import { ANNOTATIONS, type ArchiveNodeConditionType, type ArchiveNodeReason, LABELS } from "@archivestream/crds";
+import { mistypedRule } from "@archivestream/node/contract";
 import { childNames } from "../../../cluster/names.ts";
 import { isUrl } from "../../../cluster/peer-address.ts";
 import { outsideOfRange, partsOfBytes } from "../../../model/adjusted-values.ts";
@@ -70,10 +71,19 @@ function notesOn({ node, notImplemented, observed }: AcceptedInput): readonly No
     const message = `the Gateway or its version of the Gateway API does not support timeouts in HTTPRoutes, so its own timeout may end long downloads and uploads; raise it there. To try again: kubectl delete httproute ${childNames(node.name).service}`;
     notes.push(["GatewayIncomplete", message]);
   }
-  notes.push(...adjustedValues(node).map((message): Note => ["ValuesAdjusted", message]));
+  const adjusted = [...mistypedExclusions(node), ...adjustedValues(node)];
+  notes.push(...adjusted.map((message): Note => ["ValuesAdjusted", message]));
   const kept = immutableSettingsMessage(node, observed);
   if (kept !== undefined) notes.push(["VolumesKept", kept]);
   return notes;
+}
+
+function mistypedExclusions({ collections }: EffectiveNode): readonly string[] {
+  return collections.flatMap((collection) => {
+    const found = mistypedRule(collection);
+    if (found === undefined) return [];
+    return `in spec.collections[${collection.name}], ${found.problem}. Until then it hides more than intended, or nothing in pods of earlier releases`;
+  });
 }
 
 /** Explains why `spec.endpoint.gateway` does not produce its routes, and how to fix that. */
