@@ -137,8 +137,8 @@ export const NodeConfigSchema = Type.Object({
     Type.String({
       minLength: 1,
       maxLength: 63,
-      description: "Distinguishes the backups of archives that have the same name. The operator sets it.",
-      "x-absent": "none",
+      description: "Distinguishes the backups of archives that have the same name.",
+      "x-absent": "in Kubernetes, the namespace in `primary.url`",
     }),
   ),
   dataDir: Type.String({ ...PATH, description: "The data folder.", "x-absent": "`--data` must name it" }),

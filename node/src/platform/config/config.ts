@@ -104,6 +104,7 @@ export function resolveConfig(options: ServeOptions, file: ConfigFile | undefine
   const dataDir = options.data === undefined ? base.dataDir : resolve(options.data);
   const entries = resolveEntries(options, file?.entries ?? {});
   const config: ResolvedConfig = {
+    ...namespaceOf(base),
     ...base,
     dataDir,
     files: base.files ?? embeddedFiles(dataDir),
@@ -126,6 +127,15 @@ export function resolveConfig(options: ServeOptions, file: ConfigFile | undefine
     throw new StartError("BAD_USAGE", { reason });
   }
   return { config, entries, digest, problems: () => file?.unknown ?? [], embedded, federation, member };
+}
+
+/**
+ * Read from `POD.SERVICE.NAMESPACE.svc`, which every operator writes. A new member in its file would replace the pods
+ * that are pinned to an earlier release.
+ */
+function namespaceOf({ primary }: NodeConfig): Pick<NodeConfig, "namespace"> {
+  const namespace = /\.([^.]+)\.svc$/.exec(URL.parse(primary?.url ?? "")?.hostname ?? "")?.[1];
+  return namespace === undefined ? {} : { namespace };
 }
 
 function listenWith(base: NodeConfig["listen"], options: ServeOptions): NodeConfig["listen"] {

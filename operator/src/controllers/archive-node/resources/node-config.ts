@@ -77,6 +77,7 @@ export function assignmentOf(node: EffectiveNode): Pick<FederationDocument, "pri
   return term === 0 && state === "Active" ? {} : { primary: { term, state, ...memberAt(node, ordinal) } };
 }
 
+/** The node reads the namespace for its backups from this URL. */
 function memberAt({ name, namespace }: EffectiveNode, ordinal: number): { name: string; url: string } {
   const pod = podName(name, ordinal);
   return { name: pod, url: `https://${podHost(name, pod, namespace)}:${PORTS.federation}` };
@@ -111,12 +112,10 @@ export function backupPolicyOf(spec: EffectiveNode["spec"]): BackupPolicy {
 }
 
 function backupOf({
-  namespace,
   spec,
-}: EffectiveNode): Pick<NodeConfig, "namespace" | "backup" | "restoreFrom" | "restoreBackup" | "restoreIfPresent"> {
+}: EffectiveNode): Pick<NodeConfig, "backup" | "restoreFrom" | "restoreBackup" | "restoreIfPresent"> {
   const backup = { destination: MOUNTS.backup, ...backupPolicyOf(spec) };
   return {
-    ...((spec.backup?.destinationRef ?? spec.restoreFrom?.backupRef) && { namespace }),
     ...(spec.backup?.destinationRef === undefined ? {} : { backup }),
     ...(spec.restoreFrom?.backupRef === undefined ? {} : { restoreFrom: MOUNTS.restore }),
     ...(spec.restoreFrom?.backup === undefined ? {} : { restoreBackup: spec.restoreFrom.backup }),
