@@ -160,6 +160,9 @@ async function fill(archive: Archive, hasHidden: boolean): Promise<ReadonlyMap<s
     hashes.set(`FILE-${name}`, sha256Of(file));
     await storeFile(archive, name, gzipEach(later));
   }
+  const ofHiddenSite = warcRecord({ uri: "http://secret.inner.excluded.example/", block: httpResponse() });
+  if (hasHidden)
+    await storeFile(archive, "excluded", gzipEach([ofHiddenSite]), "secret.inner.excluded.example.warc.gz");
   for (const address of hiddenPrefixes("withdrawn")) {
     await withdrawnPages.withdraw("withdrawn", { address, reason: "a complaint", tellReaders: false }, "");
   }

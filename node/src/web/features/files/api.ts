@@ -5,8 +5,9 @@ import type { FastifyRequest } from "fastify";
 import Type from "typebox";
 import { originFor, placeFor } from "../../../archive/access.ts";
 import type { BlobContents, BlobInfo, BlobQueries, PackageService } from "../../../archive/archive.ts";
-import { authorOf, type Caller } from "../../../archive/caller.ts";
+import { authorOf, type Caller, hasRole } from "../../../archive/caller.ts";
 import type { PageWithdrawalService, WithdrawalService } from "../../../archive/services/withdrawal-service.ts";
+import { hidesCaptures } from "../../../contract/collection-rules.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import { takeSlot } from "../../limits/caller-slots.ts";
 import { COSTLY } from "../../limits/limit-untrusted.ts";
@@ -80,7 +81,7 @@ export const warcRoutes: FastifyPluginAsyncTypebox<WarcRoutesOptions> = async (a
       const page = await blobs.blobs(name, { limit, after }, requestSignal(request));
       if (page === undefined)
         throw new HttpProblem("blob-unknown", "`after` does not name a known file; start with the first page");
-      const files = page.blobs.map((blob) => blobReply(blob, options.callerOf(request)));
+      const files = page.blobs.map((blob) => blobReply(blob, request, options));
       return { blobs: files, ...(page.next === undefined ? {} : { next: page.next }) };
     },
   );
@@ -95,7 +96,7 @@ export const warcRoutes: FastifyPluginAsyncTypebox<WarcRoutesOptions> = async (a
         response: { 200: BlobInfoSchema, ...ProblemReplies },
       },
     },
-    async (request) => blobReply(await findBlob(request, request.params, options), options.callerOf(request)),
+    async (request) => blobReply(await findBlob(request, request.params, options), request, options),
   );
 
   app.get(
@@ -240,7 +241,15 @@ function unknownBlob(collection: string): HttpProblem {
   return new HttpProblem("blob-unknown", `collection "${collection}" holds no file with this hash`);
 }
 
-function blobReply(blob: BlobInfo, caller: Caller) {
+function blobReply(
+  blob: BlobInfo,
+  request: FastifyRequest & { readonly params: { readonly name: string } },
+  { access, callerOf }: WarcRoutesOptions,
+) {
+  const caller = callerOf(request);
+  const collection = access.readable(caller, request.params.name);
+  // Files are often named after the site that they contain.
+  const showsName = !hidesCaptures(collection) || hasRole(caller, "contributor", collection.name);
   const { filename, reason, damaged, digests, ...rest } = blob;
   return {
     ...rest,
@@ -248,7 +257,7 @@ function blobReply(blob: BlobInfo, caller: Caller) {
     ...placeFor(caller, blob),
     damaged: [...damaged],
     ...(digests && { digests }),
-    ...(filename === undefined ? {} : { filename }),
+    ...(filename === undefined || !showsName ? {} : { filename }),
     ...(reason === undefined ? {} : { reason }),
   };
 }
