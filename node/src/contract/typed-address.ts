@@ -76,6 +76,8 @@ export function typingMistake(typed: string): { readonly cause: TypingMistake; r
   );
 }
 
+/** In one exclusion. It bounds the work that the rules of a peer can cause. */
+const MAX_ADDRESSES = 8;
 const BETWEEN_ADDRESSES = /\p{Z}+|[,;|](?=https?:\/\/|[a-z0-9.-]+\.[a-z]{2,}(?:\/|$))/iu;
 /** Includes a query, because keys have its parameters in another order. */
 const UNCERTAIN_REST = /(?:\.|%\w?)?[\P{ASCII}\p{Cc}\\$^([{|+?].*/su;
@@ -83,7 +85,8 @@ const UNCERTAIN_REST = /(?:\.|%\w?)?[\P{ASCII}\p{Cc}\\$^([{|+?].*/su;
 /** Prefixes that cover whatever an address with a `typingMistake` may mean; none for other addresses. */
 export function widerAddresses(typed: string): readonly string[] {
   if (typingMistake(typed) === undefined) return [];
-  return correctedAddress(typed).split(BETWEEN_ADDRESSES).map(certainPrefix);
+  const addresses = correctedAddress(typed).split(BETWEEN_ADDRESSES);
+  return addresses.length > MAX_ADDRESSES ? [EVERY_ADDRESS] : addresses.map(certainPrefix);
 }
 
 function certainPrefix(address: string): string {
