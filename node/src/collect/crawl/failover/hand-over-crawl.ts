@@ -84,6 +84,8 @@ async function upload(
     await response.body.dump();
     // 409: the file was withdrawn.
     if ([200, 201, 409].includes(response.status)) return;
+    // A participant's mirror takes only files that were reported. The primary fetches these pages again.
+    if (response.status === 403 && origin.campaign !== undefined) return;
     throw new PeerError("BAD_ANSWER", { reason: `HTTP ${response.status} for POST ${target}` });
   } finally {
     body.destroy();
