@@ -206,6 +206,15 @@ test("an archive uses an Azure container and identity that the same program crea
   });
 });
 
+test("an archive trusts the network of a proxy that the same program creates", async () => {
+  const { ArchiveNodeObject } = await import("./index.ts");
+  const endpoint = { trustedProxies: [pulumi.output("192.0.2.8/30")] };
+  await settled(new ArchiveNodeObject("proxied", { namespace: "archives", spec: { endpoint } }).object.metadata);
+  expect(find("kubernetes:archivestream.io/v1alpha1:ArchiveNode", "proxied")?.inputs).toMatchObject({
+    spec: { endpoint: { trustedProxies: ["192.0.2.8/30"] } },
+  });
+});
+
 test("the released arguments and resource types stay, so that an existing stack replaces nothing", async () => {
   const { ArchiveNodeObject, CrawlObject, FederationPeerObject, Operator, SyncPolicyObject } = await import(
     "./index.ts"

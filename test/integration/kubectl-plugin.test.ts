@@ -8,6 +8,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
+import { KEY_FILES, parseSealingKeys } from "@archivestream/node/contract";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { parse } from "yaml";
 import { importIdentity } from "../../node/src/federation/identity/identity-exports.ts";
@@ -153,6 +154,11 @@ test("promote says that an archive with a bucket has no promotion", async () => 
   expect(await archive("status")).toContain("primary: offloaded-0");
 });
 
+async function sealingKeysOf(name: string): Promise<readonly Buffer[]> {
+  const secret = await world.get<KubeObject & { data: Record<string, string> }>("Secret", `${name}-keys`);
+  return parseSealingKeys(Buffer.from(secret?.data[KEY_FILES.sealingKeys] ?? "", "base64").toString());
+}
+
 test("a mirrored archive asks for an export of its key, from which a new archive gets the identity", async () => {
   const folder = await tempDir("plugin");
   cleanUp.defer(() => folder.remove());
@@ -182,6 +188,14 @@ test("a mirrored archive asks for an export of its key, from which a new archive
 
   await world.edit("ArchiveNode", "rebuilt", { spec: { identity: { rotation: "next" } } });
   await world.until("rebuilt", "IdentityNotExported", "True");
+
+  // After a rotation, the export also opens the secrets in older backups. PowerShell saves it as UTF-16.
+  const rotated = join(folder.path, "rotated.pem");
+  await identity("export", "rebuilt", rotated);
+  await writeFile(rotated, `\ufeff${await readFile(rotated, "utf8")}`, "utf16le");
+  await identity("import", "third", rotated);
+  await world.ready("third");
+  expect(await sealingKeysOf("third")).toEqual([expect.any(Buffer), ...(await sealingKeysOf("mirrored"))]);
 });
 
 test("a user who may only use Crawls creates one, follows it, and sees it in the status", async () => {
