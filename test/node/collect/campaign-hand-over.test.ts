@@ -9,6 +9,7 @@ import { Frontier } from "../../../node/src/collect/crawl/frontier/frontier.ts";
 import { FRONTIER_FILE } from "../../../node/src/collect/crawl/frontier/frontier-schema.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { MirrorArchive } from "../../testkit/mirror-archives.ts";
+import { nodeClient } from "../../testkit/node-client.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { sampleFile } from "../../testkit/uploads.ts";
 
@@ -29,7 +30,8 @@ test("the hand-over of a campaign ends, and other crawls keep their files", asyn
   await participant.until("the mirror", async () => (await participant.api.get("/joint/")).status === 200);
   const dataDir = cleanUp.use(await tempDir("former")).path;
   await writeFile(dataFiles(dataDir).journal, "");
-  const { client, token } = participant.node;
+  const { url, caPem, token } = participant.node;
+  const client = cleanUp.use(nodeClient(url, { ca: caPem }));
   const parts: HandOverParts = {
     dataDir,
     credentials: async () => ({ authorization: `Bearer ${token}` }),
