@@ -42,6 +42,12 @@ const TOPICS =
   /^(?:docs?|documentation|reference|manual|help|guides?|tutorials?|faq|tags?|tagged|category|search|dictionary)$/i;
 /** What follows these is done to the visitor's own data. */
 const OWN_DATA = /^(?:account|profile|cart|basket|admin)$/i;
+/** These verbs also name pages, as in `/products/7/support`, so they count only for what people take a side on. */
+const REACTION = oneOf("(?:un)?(?:support|sign|endorse|flag|star), join, leave, unterst(?:ü|ue)tzen, soutenir, apoyar");
+const CONTRIBUTION = oneOf(
+  "p[eé]tition(?:en)?, proposal, initiative, idea, suggestion, debate, poll, post, comment, answer, group",
+);
+const REACTION_PATH = new RegExp(`(?:^|/)${CONTRIBUTION}s?/(?:\\d[^/]*|[\\da-f-]{16,})/${REACTION}/?$`, "i");
 const PROGRAM = /\.(?:php\d?|as[hp]x?|jsp|cgi|cfm|pl|do|action|json)$/i;
 /** Such as `delete-icon.svg`, or the script of a route. */
 export const STATIC_FILE =
@@ -85,8 +91,11 @@ function isCommandParameter([name, value]: readonly [string, string]): boolean {
 
 function isCommandPath(path: string, hasObject: boolean): boolean {
   if (STATIC_FILE.test(path)) return false;
+  if (REACTION_PATH.test(path.replace(PROGRAM, ""))) return true;
   // Before these verbs, a number that looks like a year is an identifier too.
-  const undated = /\/\d{4}\/(?:edit|delete|remove|destroy)\/?$/i.test(path) ? path : path.replace(DATE, "/date");
+  const undated = /\/\d{4}\/(?:edit|delete|remove|destroy|like|upvote|downvote)\/?$/i.test(path)
+    ? path
+    : path.replace(DATE, "/date");
   const segments = undated.replace(PROGRAM, "").split("/").filter(Boolean);
   return segments.some((segment, at) => {
     const words = wordsOf(segment);

@@ -9,6 +9,7 @@ test.for(
   /wiki?id=start&do=edit /index.php?title=Moss&action=edit /bin/edit/Main/Moss /wiki/Moss/edit /edit.php?id=7
   /posts/7/delete /posts/2024/delete /posts/7/like /comments/delete/7 /api/removeItem?itemId=7 /item?delete=7
   /vote.php?id=7 /polls/7/vote/up /poll?vote=up /shop?add-to-cart=7 /cart/add?id=7 /unsubscribe?token=5f3a
+  /petitions/1/support /petitions/2024/sign /proposals/12-new-park/endorse /comments/7/flag.json /posts/2024/like
   /eintrag/7/l%C3%B6schen /item?_wpnonce=5f3a /logout /index.php?route=account/logout /account/delete /a?action=delete_photo`),
 )("the link %s is not followed, but it can be a seed", (path) => {
   expect([mayRequest(at(path), "link"), mayRequest(at(path), "person")]).toEqual([false, true]);
@@ -19,6 +20,7 @@ test.for(
   /vote /subscribe /news/smoking-ban /news/7/remove-moss /news/2024/vote /2024/05/17/vote /vote/2024 /elections/vote-2024
   /wiki/Vote /wiki/Edit /index.php?title=Delete /wiki?id=edit&do=show /docs/api/delete /docs/auth/logout /tag/vote/2
   /cpp/vector/erase /hund/abmelden /editorial/7 /products/7/support /roll_call.cfm?vote=00123 /search?q=delete
+  /support /support/7 /petitions/support /petitions/1 /petitions/1/supporters /posts/2024/05/support /join
   /watch?v=7 /icons/16/delete.svg /poll?action=vote_results /news?action=archive /?action=editorial /%zz/page /wiki/Nonce
   /page?org.apache.catalina.filters.CSRF_NONCE=5F /?download=7&_wpnonce=5f3a /blog/how-to-log-out /vote/results`),
 )("the link %s is followed", (path) => {
