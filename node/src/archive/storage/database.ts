@@ -3,7 +3,7 @@
 import { accessSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import { DatabaseSync, type StatementSync } from "node:sqlite";
-import { lendReserve } from "../../platform/files/space-reserve.ts";
+import { releaseReserve } from "../../platform/files/space-reserve.ts";
 import { StorageError, storageErrorOf } from "./errors.ts";
 import { limitPageCache } from "./page-caches.ts";
 
@@ -93,12 +93,12 @@ export function prepared(database: DatabaseSync, sql: string): StatementSync {
 
 /** Even a reader needs new files beside the database, so a full volume is relieved from the reserve. */
 function opened<T>(file: string, open: () => T): T {
-  for (let loans = 0; ; loans += 1) {
+  for (let retries = 0; ; retries += 1) {
     try {
       return open();
     } catch (error) {
       const failure = storageErrorOf(error, file) ?? error;
-      if (!lendReserve(dirname(file), failure, loans)) throw failure;
+      if (!releaseReserve(dirname(file), failure, retries)) throw failure;
     }
   }
 }

@@ -22,13 +22,15 @@ interface Amount {
 }
 
 const MIB = 1024 ** 2;
-/** The reserve grows when the volume gets low, so that a large one costs no time at the first start. */
-const SIZE = { usualBytes: 8 * MIB, lowBytes: 64 * MIB, lowBelowBytes: 4_096 * MIB, maxShare: 1 / 16, inodes: 64 };
+/** The reserve grows in steps, because writing it blocks the thread. It grows faster when the volume gets low. */
+const USUAL = { bytes: 8 * MIB, stepBytes: MIB };
+const LOW = { bytes: 64 * MIB, stepBytes: 8 * MIB };
+const SIZE = { lowBelowBytes: 4_096 * MIB, maxShare: 1 / 16, inodes: 64 };
 /** What a start needs for small files. Refilling leaves this much free. */
 const HEADROOM: Amount = { bytes: MIB / 2, inodes: 8 };
 /** The bytes double with each attempt. */
-const FIRST_LOAN: Amount = { bytes: MIB / 8, inodes: 2 };
-const MAX_LOANS = 10;
+const FIRST_RELEASE: Amount = { bytes: MIB / 8, inodes: 2 };
+const MAX_RETRIES = 10;
 /** Random, and larger than the blocks of file systems that compress. */
 const CHUNK_BYTES = MIB / 4;
 const REFILL_MS = 5_000;
@@ -73,11 +75,10 @@ function refill(dataDir: string): void {
   if (volume === undefined) return;
   const { bavail, blocks, bsize, files, ffree } = volume;
   const { bytes, inodes } = reserved(dataDir);
-  const wantedBytes = bavail * bsize < SIZE.lowBelowBytes ? SIZE.lowBytes : SIZE.usualBytes;
-  // In steps, because it blocks the thread.
-  const stepBytes = Math.min(bavail * bsize - HEADROOM.bytes, SIZE.usualBytes);
+  const wanted = bavail * bsize < SIZE.lowBelowBytes ? LOW : USUAL;
+  const stepBytes = Math.min(bavail * bsize - HEADROOM.bytes, wanted.stepBytes);
   growTo(dataDir, {
-    bytes: Math.min(wantedBytes, Math.floor(blocks * SIZE.maxShare) * bsize, bytes + stepBytes),
+    bytes: Math.min(wanted.bytes, Math.floor(blocks * SIZE.maxShare) * bsize, bytes + stepBytes),
     // Some file systems have no fixed number of inodes.
     inodes: files === 0 ? SIZE.inodes : Math.min(SIZE.inodes, inodes + ffree - HEADROOM.inodes),
   });
@@ -90,15 +91,15 @@ function refill(dataDir: string): void {
  * @param write - must be safe to repeat
  */
 export async function withReserve<T>(path: string, write: () => Promise<T>): Promise<T> {
-  using repayment = new DisposableStack();
-  for (let loans = 0; ; loans += 1) {
+  using refilling = new DisposableStack();
+  for (let retries = 0; ; retries += 1) {
     try {
       return await write();
     } catch (error) {
       const dataDir = [...dataFolders].find((folder) => (resolve(path) + sep).startsWith(folder + sep));
       if (dataDir === undefined) throw error;
-      if (loans === 0) repayment.use(beginBorrowing(dataDir));
-      if (!lendReserve(dataDir, error, loans)) throw error;
+      if (retries === 0) refilling.use(postponeRefill(dataDir));
+      if (!releaseReserve(dataDir, error, retries)) throw error;
     }
   }
 }
@@ -106,14 +107,16 @@ export async function withReserve<T>(path: string, write: () => Promise<T>): Pro
 /**
  * Frees a part of the reserve if a lack of space has caused the error.
  *
- * @param loans - how often this was done for the same write
+ * @param retries - how often this was done for the same write
  * @returns whether to try again
  */
-export function lendReserve(dataDir: string, error: unknown, loans: number): boolean {
+export function releaseReserve(dataDir: string, error: unknown, retries: number): boolean {
   const { code, errcode } = (error ?? {}) as { readonly code?: unknown; readonly errcode?: unknown };
   // SQLite reports a file that it cannot create or extend as an I/O error.
   const isFull = FULL.has(code) || errcode === SQLITE_FULL || (code === "DISK_FAILED" && lacksHeadroom(dataDir));
-  return isFull && loans < MAX_LOANS && release(dataDir, { ...FIRST_LOAN, bytes: FIRST_LOAN.bytes * 2 ** loans });
+  return (
+    isFull && retries < MAX_RETRIES && release(dataDir, { ...FIRST_RELEASE, bytes: FIRST_RELEASE.bytes * 2 ** retries })
+  );
 }
 
 function lacksHeadroom(dataDir: string): boolean {
@@ -127,7 +130,7 @@ function lacksHeadroom(dataDir: string): boolean {
 function canWrite(dataDir: string): boolean {
   const probes = [0, 1].map(() => join(dataFiles(dataDir).incoming, `${randomBytes(8).toString("hex")}.part`));
   try {
-    for (const probe of probes) writeFileSync(probe, randomBytes(FIRST_LOAN.bytes / 4));
+    for (const probe of probes) writeFileSync(probe, randomBytes(FIRST_RELEASE.bytes / 4));
     return true;
   } catch (error) {
     return !FULL.has((error as NodeJS.ErrnoException).code);
@@ -136,18 +139,18 @@ function canWrite(dataDir: string): boolean {
   }
 }
 
-const borrowing = new Map<string, { readonly before: Amount; writes: number }>();
+const retriedWrites = new Map<string, { readonly before: Amount; writes: number }>();
 
-/** The last of several writes repays for all, so that none loses the space that it is about to use. */
-function beginBorrowing(dataDir: string): Disposable {
-  const current = borrowing.get(dataDir) ?? { before: reserved(dataDir), writes: 0 };
-  borrowing.set(dataDir, current);
+/** The last of several writes refills the reserve, so that none loses the space that it is about to use. */
+function postponeRefill(dataDir: string): Disposable {
+  const current = retriedWrites.get(dataDir) ?? { before: reserved(dataDir), writes: 0 };
+  retriedWrites.set(dataDir, current);
   current.writes += 1;
   return {
     [Symbol.dispose]: () => {
       current.writes -= 1;
       if (current.writes > 0) return;
-      borrowing.delete(dataDir);
+      retriedWrites.delete(dataDir);
       growTo(dataDir, current.before);
     },
   };
@@ -175,7 +178,7 @@ function release(dataDir: string, wanted: Amount): boolean {
 /** Stops where the volume is full. */
 function growTo(dataDir: string, target: Amount): void {
   const { bytes, inodes } = reserved(dataDir);
-  if ((bytes >= target.bytes && inodes >= target.inodes) || borrowing.has(resolve(dataDir))) return;
+  if ((bytes >= target.bytes && inodes >= target.inodes) || retriedWrites.has(resolve(dataDir))) return;
   const { reserve } = dataFiles(dataDir);
   unlessFailing(() => mkdirSync(reserve));
   unlessFailing(() => {

@@ -4,7 +4,7 @@ import packageJson from "../../../package.json" with { type: "json" };
 import { storageErrorOf } from "../../archive/storage/errors.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
-import { lendReserve } from "../../platform/files/space-reserve.ts";
+import { releaseReserve } from "../../platform/files/space-reserve.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { type Indexing, Progress } from "../../search/engine.ts";
@@ -57,7 +57,7 @@ export function createIndexing(
   let firstSkipped: ReadonlyMap<string, number> = new Map();
   let unsubscribe = (): void => {};
   const note = state.note();
-  const loans = new IndexerLoans(config.dataDir);
+  const reserve = new IndexerReserve(config.dataDir);
   const follow = (event: IndexerEvent): void => {
     if (event.kind === "set-aside") {
       setAside = new Map(event.blobs.map(({ sequence, reason }) => [sequence, reason]));
@@ -89,7 +89,7 @@ export function createIndexing(
         if (event.kind === "skipped") firstSkipped = event.firsts;
         follow(event);
         gaps.observe(event);
-        if (event.kind === "ready") loans.ready();
+        if (event.kind === "ready") reserve.ready();
         onEvent?.(event);
       },
       onRestart: (error) => {
@@ -98,7 +98,7 @@ export function createIndexing(
         const failure = storageErrorOf(error, target.file) ?? error;
         onFailure(failure);
         // The pause before the next thread begins after this call.
-        if (loans.lendAfter(failure)) queueMicrotask(() => indexer.resume());
+        if (reserve.releaseAfter(failure)) queueMicrotask(() => indexer.resume());
         logger.error({ err: error }, "the full-text indexer exited and is restarting");
       },
     },
@@ -110,7 +110,7 @@ export function createIndexing(
     gapsUpTo: (sequence) => gaps.upTo(sequence, switchedOff.list()),
     searchable: (sequence, signal) => progress.until(sequence, signal),
     withdrew: () => {
-      loans.withdrew();
+      reserve.withdrew();
       indexer.resume();
       indexer.wake();
     },
@@ -138,11 +138,11 @@ export function createIndexing(
  * On a full volume, the indexer gets space from the reserve to start and to remove withdrawn text, but not to index. A new
  * thread removes such text before it is ready.
  */
-class IndexerLoans {
+class IndexerReserve {
   readonly #dataDir: string;
   #hasNewWithdrawal = false;
   /** `undefined` while it gets none. */
-  #count: number | undefined = 0;
+  #retries: number | undefined = 0;
 
   constructor(dataDir: string) {
     this.#dataDir = dataDir;
@@ -153,15 +153,15 @@ class IndexerLoans {
   }
 
   ready(): void {
-    this.#count = undefined;
+    this.#retries = undefined;
   }
 
   /** @returns whether the next thread has more space */
-  lendAfter(failure: unknown): boolean {
-    if (this.#hasNewWithdrawal) this.#count ??= 0;
+  releaseAfter(failure: unknown): boolean {
+    if (this.#hasNewWithdrawal) this.#retries ??= 0;
     this.#hasNewWithdrawal = false;
-    if (this.#count === undefined || !lendReserve(this.#dataDir, failure, this.#count)) return false;
-    this.#count += 1;
+    if (this.#retries === undefined || !releaseReserve(this.#dataDir, failure, this.#retries)) return false;
+    this.#retries += 1;
     return true;
   }
 }
