@@ -62,7 +62,19 @@ export const LISTED_COLUMNS = columns(
    (SELECT value FROM json_each(b.damaged) LIMIT ${LISTED_RANGES})) END`,
 );
 
+/** The flag has no column of its own, because a migration would prevent a rollback. */
+type StoredRange = DamagedRange & { readonly isBeyondLimits?: true };
+
+export function damagedColumn(ranges: readonly DamagedRange[], isBeyondLimits = false): string {
+  return JSON.stringify(isBeyondLimits ? ranges.map((range): StoredRange => ({ ...range, isBeyondLimits })) : ranges);
+}
+
+/** The condition for files that are worth reading again. Earlier versions stored only the message. */
+export const IS_UNFINISHED = `b.reason IS NOT NULL AND b.damaged ->> '$[0].isBeyondLimits' IS NULL
+  AND b.reason NOT LIKE '%memory limit%'`;
+
 export function toBlob(row: Record<string, SQLOutputValue>): CatalogBlob {
+  const ranges = JSON.parse(String(row["damaged"])) as readonly StoredRange[];
   return {
     sequence: Number(row["sequence"]),
     collection: String(row["collection_name"]),
@@ -73,7 +85,7 @@ export function toBlob(row: Record<string, SQLOutputValue>): CatalogBlob {
     compression: String(row["compression"]) as Compression,
     records: Number(row["records"]),
     captures: Number(row["captures"]),
-    damaged: JSON.parse(String(row["damaged"])) as DamagedRange[],
+    damaged: ranges.map(({ isBeyondLimits: _flag, ...range }) => range),
     damagedRanges: Number(row["damaged_ranges"]),
     damagedBytes: Number(row["damaged_bytes"]),
     digests: row["digests"] === null ? undefined : (JSON.parse(String(row["digests"])) as DigestCounts),

@@ -31,6 +31,8 @@ export interface ParseResult {
   readonly digests: DigestCounts | undefined;
   /** Why reading ended early; captures found until then are in the index. */
   readonly reason: string | undefined;
+  /** Reading ended at a limit of processor time or memory, and would do so again. */
+  readonly isBeyondLimits?: boolean;
   /**
    * Date of the first record, in seconds since 1970; absent when reading ended early, or when the date cannot be read.
    */
@@ -246,7 +248,7 @@ export type CatalogReads = JournalReads & {
   readonly sequenceOf: (input: { readonly collection: string; readonly hash: string }) => number | undefined;
   /** Oldest first, after a sequence, of all collections. */
   readonly blobsAfter: (input: { readonly sequence: number; readonly limit: number }) => readonly CatalogBlob[];
-  /** The same for the files that were not read to their end. */
+  /** The same for the files that were not read to their end, unless they are beyond the limits. */
   readonly unfinishedAfter: (input: { readonly sequence: number; readonly limit: number }) => readonly CatalogBlob[];
   /** Captures of one file in stored order, from a capture on. */
   readonly blobCaptures: (input: {

@@ -3,7 +3,7 @@ import type { DatabaseSync, SQLInputValue, SQLOutputValue } from "node:sqlite";
 import { fileName, type StoredForm } from "../../contract/file-name.ts";
 import { timestampText } from "../../contract/timestamp.ts";
 import { prepared } from "../storage/database.ts";
-import { BLOB_COLUMNS, LISTED_COLUMNS, textOf, toBlob } from "./blob-row.ts";
+import { BLOB_COLUMNS, IS_UNFINISHED, LISTED_COLUMNS, textOf, toBlob } from "./blob-row.ts";
 import type {
   CatalogReads,
   HeldFile,
@@ -279,7 +279,7 @@ const SEQUENCE_OF = `SELECT coalesce(
     (SELECT max(blob) FROM withdrawn WHERE collection = c.id AND hash = :hash AND blob > 0)) AS sequence
   FROM collections c WHERE c.name = :collection`;
 
-const UNFINISHED_AFTER = "b.sequence > :sequence AND b.reason IS NOT NULL ORDER BY b.sequence LIMIT :limit";
+const UNFINISHED_AFTER = `b.sequence > :sequence AND ${IS_UNFINISHED} ORDER BY b.sequence LIMIT :limit`;
 
 const WITH_FILES_AFTER = `SELECT name FROM collections c WHERE name IN (SELECT value FROM json_each(?))
   AND EXISTS (SELECT 1 FROM blobs WHERE collection = c.id AND sequence > ?) ORDER BY name`;

@@ -10,7 +10,7 @@ import { checkDatabase, inTransaction, openForWriting, prepared } from "../stora
 import { StorageError, storageErrorOf } from "../storage/errors.ts";
 import { limitPageCache } from "../storage/page-caches.ts";
 import type { CaptureRow } from "../warc/record.ts";
-import { BLOB_COLUMNS, toBlob } from "./blob-row.ts";
+import { BLOB_COLUMNS, damagedColumn, toBlob } from "./blob-row.ts";
 import type { CatalogFiles, CatalogWrites, Commit, Committed, NewReading, UnappliedLine, Withdraw } from "./calls.ts";
 import { readSpool } from "./capture-spool.ts";
 import { applySkippedEdits, storeEdit } from "./edits.ts";
@@ -101,7 +101,7 @@ function insertBlob(database: DatabaseSync, { entry, reading, spool, rows, captu
     compression: reading.compression,
     records: reading.records,
     captures,
-    damaged: JSON.stringify(reading.damaged),
+    damaged: damagedColumn(reading.damaged, reading.isBeyondLimits),
     damagedRanges: reading.damaged.length,
     damagedBytes: reading.damaged.reduce((sum, range) => sum + range.length, 0),
     digests: reading.digests === undefined ? null : JSON.stringify(reading.digests),

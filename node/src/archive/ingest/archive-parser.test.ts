@@ -85,6 +85,7 @@ test("the limit of processor time loses that record and later ones, but not the 
     damaged: [{ ...lost, reason: "it takes more than 1 s of processor time" }],
     reason: "it takes more than 1 s of processor time",
   });
+  expect(await index.read("unfinishedAfter", { sequence: 0, limit: 1 }, signal)).toEqual([]);
   await parser.close();
   await index.close();
 });

@@ -4,7 +4,7 @@
  */
 
 import { messageOf } from "../../contract/coded-error.ts";
-import { isFaultOfInput, isStall } from "../../platform/threads/errors.ts";
+import { isBeyondLimits, isFaultOfInput, isStall } from "../../platform/threads/errors.ts";
 import { ThreadPool } from "../../platform/threads/thread-pool.ts";
 import type { WorkLimits } from "../../platform/threads/work-limits.ts";
 import { THREAD_IDLE_MS } from "../../platform/threads/worker-calls.ts";
@@ -106,7 +106,7 @@ export class ArchiveParser {
     } catch (error) {
       const isLost = "hash" in input && (isStall(error) || (error instanceof StorageError && LOST.has(error.code)));
       if (!isLost && !isFaultOfInput(error)) throw error;
-      return { ...(await readSoFar(input.spool, sizeBytes, messageOf(error))), isLost };
+      return { ...(await readSoFar(input.spool, sizeBytes, error)), isLost };
     }
   }
 
@@ -211,7 +211,8 @@ const LOST: ReadonlySet<StorageErrorCode> = new Set([
 ]);
 
 /** The captures that were found before reading ended. How many other records the file has is unknown. */
-async function readSoFar(spool: string, sizeBytes: number, reason: string): Promise<Parsed> {
+async function readSoFar(spool: string, sizeBytes: number, failure: unknown): Promise<Parsed> {
+  const reason = messageOf(failure);
   const { rows: captures, last } = await countSpooled(spool).catch((error: unknown) => {
     // The thread died before creating the spool.
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return { rows: 0, last: undefined };
@@ -220,7 +221,15 @@ async function readSoFar(spool: string, sizeBytes: number, reason: string): Prom
   const end = last === undefined ? 0 : last.place.offset + last.place.length;
   const damaged = [{ offset: end, length: Math.max(0, sizeBytes - end), reason }];
   return {
-    reading: { format: "unknown", compression: "none", records: captures, damaged, digests: undefined, reason },
+    reading: {
+      format: "unknown",
+      compression: "none",
+      records: captures,
+      damaged,
+      digests: undefined,
+      reason,
+      isBeyondLimits: isBeyondLimits(failure),
+    },
     captures,
     advice: undefined,
   };

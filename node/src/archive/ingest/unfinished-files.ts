@@ -20,8 +20,6 @@ interface UnfinishedParts {
 
 const RETRY = { firstMs: 60_000, maxMs: DAY_MS / 4 };
 const FILES_PER_CALL = 100;
-/** Such a file would cost as much again. The catalog keeps only the message of the error. */
-const BEYOND_LIMITS = / of processor time$|memory limit/;
 
 export class UnfinishedFiles {
   readonly #parts: UnfinishedParts;
@@ -82,7 +80,7 @@ export class UnfinishedFiles {
     for (let after: number | undefined = 0; after !== undefined; ) {
       const page = { sequence: after, limit: FILES_PER_CALL };
       const files: readonly CatalogBlob[] = await this.#parts.index.read("unfinishedAfter", page, signal);
-      yield* files.filter(({ sequence, reason = "" }) => !this.#tried.has(sequence) && !BEYOND_LIMITS.test(reason));
+      yield* files.filter(({ sequence }) => !this.#tried.has(sequence));
       after = files.at(-1)?.sequence;
     }
   }

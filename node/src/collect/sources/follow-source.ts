@@ -1,6 +1,5 @@
 /** Follows one source: decides when it is checked, and keeps the result. */
 
-import { NOT_RESPONDING } from "../../archive/locations/errors.ts";
 import { folderGate } from "../../archive/locations/folders/folder-access.ts";
 import type { Entry, SettingsView } from "../../archive/settings/settings.ts";
 import { messageOf } from "../../contract/coded-error.ts";
@@ -91,7 +90,7 @@ export class FollowedSource {
       settings.onChange("allowInBrowser", reconsider),
       ...this.#checkWhenUnavailable(),
       folderGate.onRecovery(() => {
-        if (this.#result.problems.some((problem) => problem.includes(NOT_RESPONDING))) this.#scheduler.runNow();
+        if ("folder" in this.#entry.value.from && this.#result.problems.length > 0) this.#scheduler.runNow();
       }),
     ];
     this.#scheduler.runNow();

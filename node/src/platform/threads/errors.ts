@@ -3,7 +3,7 @@ import { type CodedErrorOf, errorKind } from "../../contract/coded-error.ts";
 
 export interface ThreadErrorDetails {
   /** The thread exited unexpectedly; the next call starts another. */
-  readonly WORKER_LOST: { readonly worker: string; readonly reason: string };
+  readonly WORKER_LOST: { readonly worker: string; readonly reason: string; readonly isOutOfMemory?: boolean };
   /** The thread exited during startup, so the installation or the memory limit is at fault, not the input. */
   readonly WORKER_UNSTARTED: { readonly worker: string; readonly reason: string };
   /** The call threw an unexpected error. */
@@ -41,6 +41,12 @@ const FAULTS_OF_INPUT: ReadonlySet<ThreadErrorCode> = new Set(["TOO_MUCH_WORK", 
 /** Whether the same input would make a thread fail again, so that the failure may be remembered. */
 export const isFaultOfInput = (error: unknown): boolean =>
   error instanceof ThreadError && FAULTS_OF_INPUT.has(error.code);
+
+/** Whether a call needed more processor time or memory than its thread may use. */
+export function isBeyondLimits(error: unknown): boolean {
+  if (!(error instanceof ThreadError)) return false;
+  return error.code === "TOO_MUCH_WORK" || (error.code === "WORKER_LOST" && error.details.isOutOfMemory === true);
+}
 
 export const isStall = (error: unknown): error is ThreadError<"STALLED"> =>
   error instanceof ThreadError && error.code === "STALLED";
