@@ -223,6 +223,21 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
     expect(got()).toEqual(["reviews-mosses"]);
   });
 
+  test("a control whose time a pause has used up is tried again, despite the cache", { timeout: TEST_MS }, async () => {
+    let pauseMs = 4_500;
+    await using paused = await startWebsite({
+      "/": HEADER,
+      "/got/menu": (_request, response) => {
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, pauseMs);
+        pauseMs = 0;
+        response.writeHead(200, { "cache-control": "max-age=3600" }).end("menu");
+      },
+    });
+    await using page = await pages.get(`${paused.url}/`, MAX_BYTES, signal);
+    await browser.open(page, signal);
+    expect(paused.asked.filter((path) => path === "/got/menu").length).toBeGreaterThan(1);
+  });
+
   test("of the cookies that a server sets for a control, only a renewed session is kept", {
     timeout: TEST_MS,
   }, async () => {

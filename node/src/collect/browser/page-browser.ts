@@ -15,9 +15,9 @@ import { OBSERVER } from "./in-page-calls.ts";
 import { MAX_EXTENSION_MS } from "./page-activity.ts";
 import { MAX_EXPLORATION_MS } from "./page-exploration.ts";
 import { type LoadedResource, PageRecorder, type RecorderParts } from "./page-recorder.ts";
-import { PageVisit, type ShownPage } from "./page-visit.ts";
+import { PageVisit, type ShownPage, type VisitParts } from "./page-visit.ts";
 import { ReadOnlyGate } from "./read-only-gate.ts";
-import { emptyTab, evaluateIn, openTab } from "./tab.ts";
+import { clearCache, emptyTab, evaluateIn, openTab } from "./tab.ts";
 import { TriedControls } from "./tried-controls.ts";
 
 /** What a reader sees of a page, and what it refers to. */
@@ -30,6 +30,11 @@ export interface OpenOptions {
   readonly route?: string;
   /** Whether the crawl would fetch a link of this page. Only such links are clicked. */
   readonly mayFollow?: (url: string) => boolean;
+}
+
+interface Attempt extends OpenOptions {
+  readonly memory: Pick<VisitParts, "tried" | "restless">;
+  readonly isRepeated: boolean;
 }
 
 const TIMES_MS = {
@@ -70,7 +75,7 @@ export class PageBrowser {
   readonly #parts: PageBrowserParts;
   readonly #hangingMs: number;
   readonly #tried: TriedControls;
-  readonly #restlessWorkers = new Set<string>();
+  #restlessWorkers = new Set<string>();
   #running: Promise<Running> | undefined;
   #isMissing = false;
   #lingering: NodeJS.Timeout | undefined;
@@ -111,22 +116,35 @@ export class PageBrowser {
   readonly #isLoggedIn = (url: string): boolean =>
     this.#parts.login !== undefined || this.#parts.headersFor(url).isSecret;
 
-  /** A second visit skips the controls that were tried, so it keeps what the first has found. */
-  #openWithoutPause(fetched: FetchedPage, options: OpenOptions, signal: AbortSignal): Promise<RenderedPage> {
+  /**
+   * A pause uses up the time of controls and workers, so only the last visit decides which of them later pages skip.
+   * What any visit has found is kept.
+   */
+  async #openWithoutPause(fetched: FetchedPage, options: OpenOptions, signal: AbortSignal): Promise<RenderedPage> {
     const visits: RenderedPage[] = [];
-    return repeatAfterPause(async () => {
-      const visit = await this.#open(fetched, options, signal);
-      visits.push(visit);
+    let memory: Attempt["memory"] | undefined;
+    try {
+      const last = await repeatAfterPause(async (isRepeated) => {
+        memory = { tried: this.#tried.fork(), restless: new Set(this.#restlessWorkers) };
+        const visit = await this.#open(fetched, { ...options, memory, isRepeated }, signal);
+        visits.push(visit);
+        return visit;
+      });
       return {
-        ...visit,
+        ...last,
         links: [...new Set(visits.flatMap(({ links }) => links))],
         resources: [...new Set(visits.flatMap(({ resources }) => resources))],
         loaded: visits.flatMap(({ loaded }) => loaded),
       };
-    });
+    } finally {
+      if (memory !== undefined) {
+        this.#tried.merge(memory.tried);
+        this.#restlessWorkers = memory.restless;
+      }
+    }
   }
 
-  async #open(fetched: FetchedPage, options: OpenOptions, signal: AbortSignal): Promise<RenderedPage> {
+  async #open(fetched: FetchedPage, attempt: Attempt, signal: AbortSignal): Promise<RenderedPage> {
     signal.throwIfAborted();
     clearTimeout(this.#lingering);
     const running = await this.#ready(signal);
@@ -134,7 +152,7 @@ export class PageBrowser {
     recorder.offer(fetched);
     recorder.takeLoaded();
     try {
-      const { used, ...shown } = await this.#visit(running, fetched.url, options, signal);
+      const { used, ...shown } = await this.#visit(running, fetched.url, attempt, signal);
       recorder.check();
       this.#lingering = setTimeout(() => this.#endPage(running), TIMES_MS.lingering).unref();
       return { ...shown, loaded: recorder.takeLoaded(used) };
@@ -170,8 +188,8 @@ export class PageBrowser {
     }
   }
 
-  async #visit(running: Running, url: string, options: OpenOptions, signal: AbortSignal): Promise<ShownPage> {
-    const { route = "", mayFollow = () => false } = options;
+  async #visit(running: Running, url: string, attempt: Attempt, signal: AbortSignal): Promise<ShownPage> {
+    const { route = "", mayFollow = () => false, memory, isRepeated } = attempt;
     const { context, recorder, gate } = running;
     const { steps = [], interact = true, nowMs } = this.#parts;
     const isLoggedIn = this.#isLoggedIn(url);
@@ -181,8 +199,9 @@ export class PageBrowser {
       unlessAborted(work, AbortSignal.any([during, AbortSignal.timeout(ms)]));
     try {
       const page = await within(this.#tab(context, url), TIMES_MS.reading);
+      // A control whose responses are cached would seem to load nothing.
+      if (isRepeated) await within(clearCache(page), TIMES_MS.reading);
       const hung = this.#watchForHang(page, during);
-      const memory = { tried: this.#tried, restless: this.#restlessWorkers };
       const visit = new PageVisit(page, { recorder, gate, ...memory, nowMs, signal: during });
       const shown = await within(Promise.race([visit.show(`${url}${route}`, steps), hung]), TIMES_MS.reading);
       const finish = async () => {

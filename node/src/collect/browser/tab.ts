@@ -51,3 +51,8 @@ export async function screenshotOf(page: Page, timeoutMs: number): Promise<Buffe
   const taken = session.send("Page.captureScreenshot", { format: "png", optimizeForSpeed: true });
   return Buffer.from((await unlessAborted(taken, AbortSignal.timeout(timeoutMs))).data, "base64");
 }
+
+export async function clearCache(page: Page): Promise<void> {
+  const session = await sessionOf(page);
+  await session.send("Network.clearBrowserCache");
+}

@@ -29,9 +29,21 @@ const groupsOf = (origin: string, { kind, role }: Control): readonly (readonly [
 export class TriedControls {
   readonly #counts: Map<string, number>;
   #changes = new Map<string, number>();
+  #base: TriedControls | undefined;
 
   constructor(earlier: ControlCounts = new Map()) {
     this.#counts = new Map(earlier);
+  }
+
+  /** Knows the same results, but keeps new ones to itself until they are passed to `merge`. */
+  fork(): TriedControls {
+    const fork = new TriedControls();
+    fork.#base = this;
+    return fork;
+  }
+
+  merge(fork: TriedControls): void {
+    for (const [key, count] of fork.takeChanges()) this.#store(key, count);
   }
 
   isDue(origin: string, control: Control): boolean {
@@ -65,11 +77,14 @@ export class TriedControls {
   }
 
   #get(text: string): number {
-    return this.#counts.get(hash("sha1", text, "base64")) ?? 0;
+    return this.#counts.get(hash("sha1", text, "base64")) ?? (this.#base === undefined ? 0 : this.#base.#get(text));
   }
 
   #set(text: string, count: number): void {
-    const key = hash("sha1", text, "base64");
+    this.#store(hash("sha1", text, "base64"), count);
+  }
+
+  #store(key: string, count: number): void {
     for (const counts of [this.#counts, this.#changes]) {
       if (counts.size >= MAX_REMEMBERED) counts.delete(counts.keys().next().value ?? "");
       counts.set(key, count);

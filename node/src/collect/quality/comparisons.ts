@@ -87,7 +87,6 @@ const PAGE_MS = 300_000;
 const MAX_SCREENSHOT_BYTES = 32 * 1024 ** 2;
 /** Checks run at the lowest priority, so on a busy machine a sound page can run out of time. */
 const RETRY = { everyMs: 60 * 60_000, attempts: 3 };
-const OUT_OF_TIME = /timeout|timed out| within \d/i;
 const HEAP_MB = 512;
 
 /** Type of a capture whose payload is that of an earlier one. */
@@ -105,6 +104,8 @@ interface ComparingParts {
   readonly thread: WorkerCalls<CompareCalls>;
   readonly replay: OpenReplay;
   readonly browser: () => BrowserPermit | undefined;
+  /** A pause has interrupted the previous attempt, so the controls that it tried are tried again. */
+  readonly isRepeated: boolean;
 }
 
 interface Recorded {
@@ -147,9 +148,8 @@ export class Comparisons implements ComparisonService, Component {
     const left = await this.#store.takeWaiting();
     this.#waiting = new Map(left.map((page) => [pageKey(page), page]));
     if (left.length > 0) this.#workSoon(BUSY_MS);
-    const failed = (err: unknown) =>
-      this.#parts.logger.warn({ err }, "could not repeat the checks that ran out of time");
-    this.#retries = background.every(RETRY.everyMs, () => void this.#queueTimedOut().catch(failed), { ref: false });
+    const failed = (err: unknown) => this.#parts.logger.warn({ err }, "could not repeat the checks that failed");
+    this.#retries = background.every(RETRY.everyMs, () => void this.#queueFailed().catch(failed), { ref: false });
   }
 
   async stop(): Promise<void> {
@@ -260,9 +260,9 @@ export class Comparisons implements ComparisonService, Component {
     if (this.#waiting.size > 0) this.#workSoon(BUSY_MS);
   }
 
-  async #queueTimedOut(): Promise<void> {
-    for (const { trouble = "", failures = 1, mode, ...page } of await this.#store.all()) {
-      if (failures >= RETRY.attempts || !OUT_OF_TIME.test(trouble) || this.isWaiting(page)) continue;
+  async #queueFailed(): Promise<void> {
+    for (const { trouble, failures = 1, mode, ...page } of await this.#store.all()) {
+      if (trouble === undefined || failures >= RETRY.attempts || this.isWaiting(page)) continue;
       const { collection, url, timestamp, crawl, viewedAt } = page;
       this.#waiting.set(pageKey(page), { collection, url, timestamp, crawl, viewedAt, isThorough: mode !== undefined });
     }
@@ -311,7 +311,8 @@ export class Comparisons implements ComparisonService, Component {
     try {
       for (let page = this.#next(); page !== undefined; page = this.#next()) {
         if (await isCrawling()) return;
-        if (!(await repeatAfterPause(() => this.#comparePage(page, { thread, replay, browser })))) return;
+        const compare = (isRepeated: boolean) => this.#comparePage(page, { thread, replay, browser, isRepeated });
+        if (!(await repeatAfterPause(compare))) return;
         browsers.setWaiting("comparisons", []);
         // It may have been queued again meanwhile.
         if (this.#waiting.get(pageKey(page)) === page) this.#waiting.delete(pageKey(page));
@@ -342,7 +343,10 @@ export class Comparisons implements ComparisonService, Component {
       const { preview, requests, ...seen } =
         permit === undefined ? NOT_OPENED : await this.#open({ page, picture, isThorough, permit }, parts, signal);
       const found = await missingResources.of(viewOf(page.collection), { ...page, requests }, signal);
-      if (found === undefined) return true;
+      if (found === undefined) {
+        await this.#store.remove(page);
+        return true;
+      }
       const requested = permit && found.missing.filter(({ isRequested }) => isRequested).length;
       await this.#store.add({ ...about, ...seen, missing: found.missing.length, requested }, { preview, requests });
     } catch (error) {
@@ -355,14 +359,15 @@ export class Comparisons implements ComparisonService, Component {
   /** The failed requests are also returned for a page that does not render: they may be the reason. */
   async #open(
     { page, picture, isThorough, permit }: Opening,
-    { thread, replay }: ComparingParts,
+    { thread, replay, isRepeated }: ComparingParts,
     signal: AbortSignal,
   ): Promise<Opened> {
     const failed = new FailedRequests();
     const { mode, shownAt } = replay.show({ ...page, url: page.url + (picture?.route ?? "") }, failed.observe);
     const text = picture && (await this.#recorded(page, "text", signal))?.body.toString();
     const recorded = picture && { picture: picture.body, text: text ?? "" };
-    const shown = { shownAt, mode, isThorough, collection: page.collection, origin: new URL(page.url).origin };
+    const { origin } = new URL(page.url);
+    const shown = { shownAt, mode, isThorough: isThorough || isRepeated, collection: page.collection, origin };
     try {
       const compared = await thread.call("compare", { ...shown, recorded, pod: permit.pod }, signal);
       return { ...compared, mode, requests: failed.all };

@@ -16,14 +16,17 @@ test("a timeout outlasts a pause that is longer than it, and then expires", asyn
 });
 
 test.for([
-  { pauseMs: 5, expected: 3 },
+  { pauseMs: 900, expected: 3 },
   { pauseMs: 600_000, expected: 1 },
 ])("work is repeated only after a pause, and not without end: $expected attempts", async ({ pauseMs, expected }) => {
   let attempts = 0;
   const work = async (): Promise<never> => {
-    standStill(10);
+    // Neither is long enough by itself.
+    standStill(550);
+    await delay(1);
+    standStill(550);
     attempts += 1;
     throw new Error(`attempt ${attempts}`);
   };
-  await expect(repeatAfterPause(work, pauseMs)).rejects.toThrow(`attempt ${expected}`);
+  await expect(repeatAfterPause(work, { shortestMs: 400, totalMs: pauseMs })).rejects.toThrow(`attempt ${expected}`);
 });

@@ -1,8 +1,9 @@
 /** Keeps a pause of this process, such as a suspended machine or a frozen container, from counting against others. */
+import { uptime } from "node:os";
 
 const TICK_MS = 1_000;
-/** Below the shortest time after which a page in a browser is given up. */
-const PAUSE_MS = 8_000;
+/** Shorter gaps are usual on a busy machine. The total is below the shortest time that a browser waits for responses. */
+const PAUSES = { shortestMs: 2_000, totalMs: 4_000 };
 const MAX_ATTEMPTS = 3;
 
 /** Not `performance.now`, which a test network advances while requests run. */
@@ -19,26 +20,27 @@ export function timeoutWithoutPauses(limitMs: number): Disposable & { readonly s
   return { signal: limit.signal, [Symbol.dispose]: () => clearInterval(timer) };
 }
 
-/** For work whose deadlines must follow real time, as in a browser. An attempt that a pause has cut short does not count. */
-export async function repeatAfterPause<T>(work: () => Promise<T>, pauseMs = PAUSE_MS): Promise<T> {
+/** For work whose deadlines must follow real time, as in a browser. An attempt that pauses have cut short does not count. */
+export async function repeatAfterPause<T>(work: (isRepeated: boolean) => Promise<T>, limits = PAUSES): Promise<T> {
   for (let attempt = 1; attempt < MAX_ATTEMPTS; attempt += 1) {
-    using gaps = watchGaps();
-    const result = work();
+    using pauses = watchPauses(limits.shortestMs);
+    const result = work(attempt > 1);
     await Promise.allSettled([result]);
-    if (gaps.longestMs() < pauseMs) return await result;
+    if (pauses.totalMs() < limits.totalMs) return await result;
   }
-  return work();
+  return work(true);
 }
 
-/** Measures the times between the ticks of a timer. */
-function watchGaps(): Disposable & { readonly longestMs: () => number } {
-  let lastMs = uptimeMs();
-  let longestMs = 0;
+/** Adds up the long gaps between the ticks of a timer. Only the system's uptime includes a suspension of the machine. */
+function watchPauses(shortestMs: number): Disposable & { readonly totalMs: () => number } {
+  let lastMs = uptime() * 1_000;
+  let totalMs = 0;
   const tick = (): number => {
-    longestMs = Math.max(longestMs, uptimeMs() - lastMs);
-    lastMs = uptimeMs();
-    return longestMs;
+    const gapMs = uptime() * 1_000 - lastMs;
+    lastMs += gapMs;
+    if (gapMs >= shortestMs) totalMs += gapMs;
+    return totalMs;
   };
-  const timer = setInterval(tick, TICK_MS).unref();
-  return { longestMs: tick, [Symbol.dispose]: () => clearInterval(timer) };
+  const timer = setInterval(tick, shortestMs / 4).unref();
+  return { totalMs: tick, [Symbol.dispose]: () => clearInterval(timer) };
 }
