@@ -8,6 +8,8 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { InPlaceFiles } from "../../../node/src/archive/locations/in-place/in-place-files.ts";
+import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { type InPlaceNode, inPlaceNode } from "../../testkit/in-place-node.ts";
 import { type S3Bucket, s3Bucket } from "../../testkit/s3-bucket.ts";
 import { S3_PROGRAM } from "../../testkit/s3-service.ts";
@@ -125,7 +127,11 @@ test("a load shows its progress, reads each file once, and resumes after a kill"
   );
   expect(during).toMatchObject({ bytes: first.bytes.length, pendingFiles: 1, pendingBytes: slow.bytes.length });
   expect(await node.archive.cdx(first.urls[0] ?? "")).toHaveLength(1);
-  // The load holds back the text of an upload.
+  // The load holds back the text of an upload. It records that once a second, and so possibly after the estimate.
+  {
+    await using places = new InPlaceFiles(dataFiles(node.dataDir).inPlace);
+    await waitUntil("the load to be recorded", () => places.isLoading(Date.now()), SOON);
+  }
   const upload = sampleFile({ name: "waiting", pages: 1 });
   await node.archive.upload(upload.bytes);
   const search = async () => (await node.archive.get(`/api/v1/search?q=${upload.word}`)).json;
