@@ -9,6 +9,8 @@ import { CaptureSchema } from "./capture-messages.ts";
 
 export const FILE_INDEX = {
   feature: "file-index",
+  /** Its sender never omits a capture or text for lack of time without marking the page as partial. */
+  version2Feature: "file-index-2",
   path: "/sync/index",
   captures: 500,
   responseBytes: 16 * 1024 ** 2,
@@ -60,7 +62,7 @@ export type IndexedCapture = Static<typeof IndexedCaptureSchema>;
 export const FileIndexPageSchema = Type.Object({
   /** In the order of the file. */
   captures: Type.Array(IndexedCaptureSchema, { maxItems: FILE_INDEX.captures }),
-  /** Captures were left out, because the collection does not show them to the public. */
+  /** Captures were left out, because the collection does not show them to the public, or they were not read. */
   partial: Type.Boolean(),
   /** Absent on the last page. */
   next: Type.Optional(Position),

@@ -58,6 +58,7 @@ export const ASFP_FEATURES: readonly string[] = [
   MIRRORS_FEATURE,
   CAMPAIGNS_FEATURE,
   FILE_INDEX.feature,
+  FILE_INDEX.version2Feature,
   MIRROR_RULES_FEATURE,
 ];
 

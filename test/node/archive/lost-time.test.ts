@@ -6,7 +6,7 @@
  */
 import { cp, readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { releasedProgram } from "../../cluster/released-program.mjs";
@@ -14,6 +14,7 @@ import { LAST_RELEASE } from "../../cluster/releases.mjs";
 import { archiveMembers } from "../../testkit/archive-members.ts";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { pdfFile } from "../../testkit/document-builder.ts";
+import { killable, MirrorArchive } from "../../testkit/mirror-archives.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { NodeArchive, sampleFile, sha256Of } from "../../testkit/uploads.ts";
 import { httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
@@ -83,4 +84,30 @@ test("a primary, its replica and a restored volume get back their captures and t
   }
   await using running = new AsyncDisposableStack();
   await expectRepair(await start(running, 0, { dataDir: restoredDir }));
+});
+
+test("an index-only mirror gets the lost captures and texts when the owner is upgraded", {
+  timeout: 600_000,
+}, async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const released = killable("owner", await releasedProgram(LAST_RELEASE));
+  vi.stubEnv("NODE_OPTIONS", `--import=${PRELOAD}`);
+  const { owner, index } = await MirrorArchive.startAll(cleanUp, released, "index").finally(() => vi.unstubAllEnvs());
+  for (const file of [PAGES.bytes, REPORT]) await owner.api.upload(file);
+  await expectLosses(owner.api);
+  await index.addMirror("news", owner, { collection: "default", indexOnly: true });
+  const indexNames = async () =>
+    (await index.api.get("/api/v1/collections/news/warcs")).text.match(/[\w-]+(?=\.warc\.gz")/g);
+  await expect.poll(indexNames, PATIENTLY).toEqual(["index", "index"]);
+  expect(await index.shows("news", PAGES.urls.at(-1))).toBe(false);
+
+  // An index that is fetched during the repair is partial, and would be renewed only after a day.
+  await index.restart(async () => {
+    owner.place.program = undefined;
+    await owner.restart();
+    await expectRepair(owner.api);
+  });
+  await index.untilShown("news", PAGES.urls.at(-1));
+  await expect.poll(() => index.api.search("spleenwort", "news"), PATIENTLY).toEqual([REPORT_URL]);
+  await expect.poll(indexNames, PATIENTLY).toEqual(["index-2", "index-2"]);
 });

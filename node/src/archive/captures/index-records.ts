@@ -21,16 +21,23 @@ export interface IndexFileName {
   readonly original: string;
   /** It lacks captures that were hidden when it was fetched. */
   readonly isPartial: boolean;
+  /** Version 1 may lack captures and texts whose reading had timed out, although it is not partial. */
+  readonly version: 1 | 2;
 }
 
 /** Anyone can give a file such a name. Only the recorded origin shows that a file is an index file. */
-export function indexFileName({ original, isPartial }: IndexFileName): string {
-  return `${original}.${isPartial ? "partial-index" : "index"}.warc.gz`;
+export function indexFileName({ original, isPartial, version }: IndexFileName): string {
+  return `${original}.${isPartial ? "partial-index" : "index"}${version === 1 ? "" : "-2"}.warc.gz`;
 }
 
-/** Makes the index files of two files differ, even if they have no captures. */
-export function firstIndexRecord(original: string): Buffer {
+export function parseIndexFileName(filename = ""): Omit<IndexFileName, "original"> {
+  return { isPartial: !filename.includes(".index"), version: filename.endsWith("-2.warc.gz") ? 2 : 1 };
+}
+
+/** Makes the index files of two files or versions differ, even if they have no captures. */
+export function firstIndexRecord(original: string, version: IndexFileName["version"] = 1): Buffer {
   const head = ["WARC-Type: warcinfo", "Content-Type: application/warc-fields"];
+  if (version > 1) head.push(`index-version: ${version}`);
   return recordOf(`urn:sha256:${original}:index`, head, `description: index of the file sha256:${original}\r\n`);
 }
 

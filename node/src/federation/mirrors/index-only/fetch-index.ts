@@ -21,8 +21,10 @@ export interface FetchIndexParts {
   readonly maxBytes: number;
 }
 
+export type IndexSource = MirrorHolder & { readonly indexVersion: FetchedIndex["version"] };
+
 interface WantedIndex {
-  readonly source: MirrorHolder;
+  readonly source: IndexSource;
   readonly original: string;
   /** Another holder may hide more than the owner does, so only the owner's index may be partial. */
   readonly isOwner: boolean;
@@ -48,10 +50,11 @@ export async function fetchIndex(
   signal: AbortSignal,
 ): Promise<FetchedIndex | "unusable" | undefined> {
   const { source, original, isOwner, path } = wanted;
+  const version = source.indexVersion;
   await using file = await open(path, "w", 0o600);
   const digest = createHash("sha256");
   const total = { size: 0, received: 0, captures: 0, isPartial: false };
-  let records = [firstIndexRecord(original)];
+  let records = [firstIndexRecord(original, version)];
   for (let from: number | undefined = 0; from !== undefined; records = []) {
     const page = await readPage(parts, wanted, from, signal);
     if (page === undefined) return undefined;
@@ -74,7 +77,7 @@ export async function fetchIndex(
   }
   await file.sync();
   const { size, isPartial } = total;
-  return { original, path, size, isPartial, hash: digest.digest("hex"), peer: source.nodeID };
+  return { original, path, size, isPartial, version, hash: digest.digest("hex"), peer: source.nodeID };
 }
 
 async function readPage(

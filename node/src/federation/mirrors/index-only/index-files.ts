@@ -1,6 +1,6 @@
 /** The index files of index-only mirrors, by the owner's file that each stands for. Callers hold the mirror's lock. */
 import type { ArchiveServices } from "../../../archive/archive.ts";
-import { type IndexFileName, indexFileName } from "../../../archive/captures/index-records.ts";
+import { type IndexFileName, indexFileName, parseIndexFileName } from "../../../archive/captures/index-records.ts";
 import type { FinishedFile } from "../../../archive/ingest/ingest-service.ts";
 import { recordFreed } from "../../../archive/withdrawals/freed-copies.ts";
 import { type FileParts, filesOf, WITHOUT_WAITING } from "../follow/stored-files.ts";
@@ -14,7 +14,7 @@ export interface FetchedIndex extends IndexFileName, FinishedFile {
   readonly peer: string;
 }
 
-type StoredIndex = Pick<FetchedIndex, "hash" | "isPartial">;
+type StoredIndex = Pick<FetchedIndex, "hash" | "isPartial" | "version">;
 
 export class IndexFiles {
   readonly #parts: IndexFilesParts;
@@ -31,7 +31,7 @@ export class IndexFiles {
 
   /** Replaces an earlier index of the same file. @throws {IngestError} @throws {StorageError} */
   async store(name: string, file: FetchedIndex, signal: AbortSignal): Promise<void> {
-    const { original, hash, isPartial, peer } = file;
+    const { original, hash, isPartial, version, peer } = file;
     const stored = await this.#load(name, signal);
     const origin = { kind: "peer", peer, via: "mirror", original } as const;
     await this.#parts.services.intake.take(file, {
@@ -47,7 +47,7 @@ export class IndexFiles {
         throw error;
       });
     }
-    stored.set(original, { hash, isPartial });
+    stored.set(original, { hash, isPartial, version });
   }
 
   /** Needs no consent, because no copy is lost. @throws {StorageError} */
@@ -68,7 +68,7 @@ export class IndexFiles {
         if (original === undefined) continue;
         // The newest comes first. An interruption may have left the one that it replaced.
         if (stored.has(original)) await this.#free(name, hash);
-        else stored.set(original, { hash, isPartial: filename !== indexFileName({ original, isPartial: false }) });
+        else stored.set(original, { hash, ...parseIndexFileName(filename) });
       }
     }
     this.#stored.set(name, stored);

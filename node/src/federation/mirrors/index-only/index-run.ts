@@ -6,7 +6,6 @@ import type { ArchiveServices } from "../../../archive/archive.ts";
 import { isFreed } from "../../../archive/withdrawals/freed-copies.ts";
 import type { IndexProgress } from "../../../contract/copy-map.ts";
 import type { MissingReason } from "../../../contract/federation-reports.ts";
-import type { MirrorHolder } from "../../../contract/mirror-status.ts";
 import { DAY_MS } from "../../../contract/time-units.ts";
 import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { Throttle } from "../../../platform/limits/throttle.ts";
@@ -21,7 +20,7 @@ import type { MirrorFiles } from "../../sync/mirrors/mirror-source.ts";
 import type { MirrorKeeper } from "../follow/mirror-keeper.ts";
 import type { FollowedMirror, FollowedMirrors } from "../follow/mirrors.ts";
 import type { CollectionRecords } from "../records/interfaces.ts";
-import { fetchIndex } from "./fetch-index.ts";
+import { fetchIndex, type IndexSource } from "./fetch-index.ts";
 import type { IndexFiles } from "./index-files.ts";
 
 export interface IndexRunParts {
@@ -56,6 +55,8 @@ export class IndexRun {
   #restrictions = "";
   #renewalDueMs = 0;
   #isRecheckDue = false;
+  /** Set with each renewal, because an earlier attempt may have reached only sources of version 1. */
+  #isUpgradeDue = false;
   /** Why the last pass left files missing. */
   #reason: MissingReason | undefined;
   #woken = Promise.withResolvers<void>();
@@ -114,6 +115,7 @@ export class IndexRun {
   async #pass(signal: AbortSignal): Promise<MissingReason | undefined> {
     await this.#list(signal);
     this.#addDamaged();
+    this.#addOutdated();
     const failed = new Set<string>();
     for (const original of this.#wanted) {
       const mirror = this.#current;
@@ -159,6 +161,14 @@ export class IndexRun {
     for (const [file, { hash }] of this.#stored) if (damaged.has(hash)) this.#wanted.add(file);
   }
 
+  /** Replaces the indexes of version 1 when a source has been upgraded. */
+  #addOutdated(): void {
+    const mirror = this.#current;
+    if (!this.#isUpgradeDue || mirror === undefined || this.#sourcesOf(mirror)[0]?.indexVersion !== 2) return;
+    this.#isUpgradeDue = false;
+    for (const [file, { version }] of this.#stored) if (version === 1) this.#wanted.add(file);
+  }
+
   /** What was hidden may be shown after a change of the rules or the withdrawn pages, and embargoes end with time. */
   #renewPartial(rules: string, isDue: boolean): void {
     const pages = this.#parts.services.withdrawnPages.of(this.#name).map(({ id }) => id);
@@ -167,22 +177,25 @@ export class IndexRun {
     this.#restrictions = restrictions;
     this.#renewalDueMs = performance.now() + DAY_MS;
     this.#unusable.clear();
+    this.#isUpgradeDue = true;
     for (const [file, { isPartial }] of this.#stored) if (isPartial) this.#wanted.add(file);
   }
 
   /** An index cannot be checked against the signed hash, so holders other than the owner must be trusted. */
-  #sourcesOf({ holders, owner }: FollowedMirror): readonly MirrorHolder[] {
+  #sourcesOf({ holders, owner }: FollowedMirror): readonly IndexSource[] {
     const known = new Map(this.#parts.directory.known().map((peer) => [peer.nodeId, peer]));
-    return holders.filter(({ nodeID }) => {
-      const peer = known.get(nodeID);
-      return peer?.features?.includes(FILE_INDEX.feature) === true && (peer.isTrusted || nodeID === owner);
+    const sources = holders.flatMap((holder): IndexSource[] => {
+      const { features = [], isTrusted = false } = known.get(holder.nodeID) ?? {};
+      if (!features.includes(FILE_INDEX.feature) || !(isTrusted || holder.nodeID === owner)) return [];
+      return [{ ...holder, indexVersion: features.includes(FILE_INDEX.version2Feature) ? 2 : 1 }];
     });
+    return sources.sort((one, other) => other.indexVersion - one.indexVersion);
   }
 
   /** @param from.failed - gets the sources that are not asked again in this pass */
   async #fetch(
     original: string,
-    from: { readonly owner: string; readonly sources: readonly MirrorHolder[]; readonly failed: Set<string> },
+    from: { readonly owner: string; readonly sources: readonly IndexSource[]; readonly failed: Set<string> },
     signal: AbortSignal,
   ): Promise<void> {
     const { services, keeper, indexFiles, spoolFolder, logger } = this.#parts;
