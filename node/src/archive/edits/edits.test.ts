@@ -164,3 +164,19 @@ test("a former primary does not bring back a peer that was removed since", async
   await archive.edits.writeReturned([peer(4, {})]);
   expect(await archive.edits.list({ kind: "peer", limit: 1 })).toHaveLength(1);
 });
+
+test("returned edits read the journal once, and respect the removals before and after that", async () => {
+  const token = (key: string, day: number, value: unknown) => {
+    return { kind: "token", key, value, author: "", editedAt: `2026-01-0${day}T00:00:00Z` };
+  };
+  {
+    await using earlier = await opened();
+    await earlier.edits.write(token("before", 2, null));
+  }
+  await using archive = await opened();
+  await archive.edits.writeReturned([token("kept", 1, {})]);
+  await archive.edits.write(token("after", 2, null));
+  await rm(dataFiles(dir.path).journal);
+  await archive.edits.writeReturned([token("before", 1, {}), token("after", 1, {})]);
+  expect(await archive.edits.list({ kind: "token", limit: 9 })).toMatchObject([{ key: "kept" }]);
+});

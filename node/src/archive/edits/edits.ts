@@ -78,6 +78,9 @@ interface Waiting extends PromiseWithResolvers<void> {
 export class Edits implements EditService {
   readonly #parts: EditsParts;
   readonly #caches = new Map<string, EditCache>();
+  /** The removals of `PERMITTING_KINDS`, by `editKey`: those since the start, and those that the journal had when it was read. */
+  readonly #newRemovals = new Map<string, Edit>();
+  #storedRemovals: ReadonlyMap<string, Edit> | undefined;
   #waiting: readonly Waiting[] = [];
   #isWriting = false;
   #isStarted = false;
@@ -89,9 +92,9 @@ export class Edits implements EditService {
   async writeReturned(edits: readonly Edit[]): Promise<void> {
     const changes: Edit[] = [];
     const mayAllow = edits.some(({ kind, value }) => PERMITTING_KINDS.has(kind) && value !== null);
-    const removals = mayAllow ? await this.#parts.removals?.(PERMITTING_KINDS) : undefined;
+    if (mayAllow) this.#storedRemovals ??= await this.#parts.removals?.(PERMITTING_KINDS);
     for (const edit of edits) {
-      const removal = removals?.get(editKey(edit));
+      const removal = this.#newRemovals.get(editKey(edit)) ?? this.#storedRemovals?.get(editKey(edit));
       // After an earlier removal, the value was added again on purpose.
       const removedSince = removal !== undefined && isLater(removal, edit) ? removal : undefined;
       const merged = mergeReturned((await this.get(edit.kind, edit.key)) ?? removedSince, edit);
@@ -133,6 +136,9 @@ export class Edits implements EditService {
 
   /** Applies stored edits to the caches, including those that a read replica copied from the primary. */
   updateCaches(edits: readonly Edit[]): void {
+    for (const edit of edits) {
+      if (edit.value === null && PERMITTING_KINDS.has(edit.kind)) this.#newRemovals.set(editKey(edit), edit);
+    }
     for (const [kind, cache] of this.#caches) {
       const own = edits.filter((edit) => edit.kind === kind);
       if (own.length > 0) cache.apply(own);
