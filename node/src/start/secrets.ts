@@ -53,6 +53,7 @@ export function createSecretUpkeep({ secrets, services, state, logger }: UpkeepP
       logger.warn({ err }, "could not tell read replicas of changed secrets; the next change or start does"),
     );
   state.noteOnDemand(locked);
+  state.noteOnDemand(() => secrets.damage);
   return {
     name: "secrets",
     keysChanged: reseal,
@@ -60,7 +61,7 @@ export function createSecretUpkeep({ secrets, services, state, logger }: UpkeepP
       await reseal();
       secrets.onChange(announce);
       await announce();
-      const message = locked();
+      const message = secrets.damage ?? locked();
       if (message !== undefined) logger.warn(message);
     },
     stop: async () => secrets.onChange(undefined),

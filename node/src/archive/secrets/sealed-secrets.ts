@@ -10,12 +10,16 @@ export const secretKey = ({ kind, id }: Pick<SealedSecret, "kind" | "id">): stri
 
 /** What is damaged counts as missing, which the features that need it report. */
 export function parseSecrets(text: string): readonly SealedSecret[] {
-  return itemsIn(text).filter((item) => isSecret(item));
+  return itemsIn(text)?.filter((item) => isSecret(item)) ?? [];
+}
+
+export function areSecretsIntact(text: string): boolean {
+  return itemsIn(text)?.every((item) => isSecret(item)) === true;
 }
 
 /** Reads the file that earlier releases had for each kind: pairs of an id and either a text or a login. */
 export function parseFormerSecrets(kind: string, text: string): readonly SealedSecret[] {
-  return itemsIn(text).flatMap((pair) => {
+  return (itemsIn(text) ?? []).flatMap((pair) => {
     if (!Array.isArray(pair)) return [];
     const [id, value] = pair as [unknown, string | Partial<SealedSecret> | null];
     const members: Partial<SealedSecret> = typeof value === "string" ? { sealed: value } : { ...value };
@@ -37,11 +41,11 @@ export function laterSecrets(held: readonly SealedSecret[], offered: readonly Se
   return [...later.values()];
 }
 
-function itemsIn(text: string): readonly unknown[] {
+function itemsIn(text: string): readonly unknown[] | undefined {
   try {
     const items: unknown = JSON.parse(text);
-    return Array.isArray(items) ? items : [];
+    return Array.isArray(items) ? items : undefined;
   } catch {
-    return [];
+    return undefined;
   }
 }

@@ -2,16 +2,19 @@
  * Holds the secrets that users entered, encrypted, in a file beside the journal. They are not in the journal, from which
  * nothing can be erased.
  */
-import { rm } from "node:fs/promises";
+import { existsSync } from "node:fs";
+import { readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { seal, unseal } from "../../contract/sealed-text.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
-import { laterSecrets, parseFormerSecrets, parseSecrets, type SealedSecret, secretKey } from "./sealed-secrets.ts";
+import { areSecretsIntact, laterSecrets, parseFormerSecrets, parseSecrets, type SealedSecret, secretKey } from "./sealed-secrets.ts";
 import { SECRET_STATES, type SecretKind } from "./secret-states.ts";
 
 type SecretValue = Omit<SealedSecret, "kind" | "id" | "changedMs">;
+
+const DAMAGED = ".damaged";
 
 export class SecretStore {
   readonly #dataDir: string;
@@ -31,13 +34,20 @@ export class SecretStore {
   async load(): Promise<void> {
     using _permit = await this.#writing.acquire();
     if (this.#isLoaded) return;
-    const found = [parseSecrets((await readIfExists(dataFiles(this.#dataDir).secrets)) ?? "")];
+    const found = [await readSecrets(dataFiles(this.#dataDir).secrets)];
     for (const { secret, formerFile } of SECRET_STATES) {
       const text = formerFile && (await readIfExists(join(this.#dataDir, formerFile)));
       found.push(parseFormerSecrets(secret, text ?? ""));
     }
     this.#secrets = byKey(laterSecrets([], found.flat()));
     this.#isLoaded = true;
+  }
+
+  /** Says that secrets may be missing, until a user deletes the copy of the damaged file. */
+  get damage(): string | undefined {
+    const copy = `${dataFiles(this.#dataDir).secrets}${DAMAGED}`;
+    if (!existsSync(copy)) return undefined;
+    return `the file of secrets was damaged: restore a backup into this archive or enter missing secrets again, then delete ${copy}; until then no backup expires`;
   }
 
   /** Sets the one listener. Each change waits for it. */
@@ -132,6 +142,19 @@ export class SecretStore {
       if (hasRemoval && formerFile !== undefined) await rm(join(this.#dataDir, formerFile), { force: true });
     }
   }
+}
+
+/** A damaged file is copied before its readable secrets replace it. */
+async function readSecrets(file: string): Promise<readonly SealedSecret[]> {
+  const text = await readIfExists(file);
+  if (text === undefined) return [];
+  const secrets = parseSecrets(text);
+  if (areSecretsIntact(text)) return secrets;
+  let copy = `${file}${DAMAGED}`;
+  while (existsSync(copy)) copy += DAMAGED;
+  await writeDurably(copy, await readFile(file));
+  await writeDurably(file, JSON.stringify(secrets));
+  return secrets;
 }
 
 /** Only just later than the secret, so that it does not overrule what a user has done at another member. */

@@ -304,7 +304,7 @@ async function attempt(
   try {
     // Loaded lazily: most nodes have no backups, and the S3 client takes memory and time to load.
     const { backUp } = await import("./back-up.ts");
-    const mayDeleteOld = () => !isRestoring();
+    const mayDeleteOld = () => !isRestoring() && secrets.damage === undefined;
     const collections = collectionList.declared();
     const { name, damaged, leftAtSources } = await backUp(
       { ...run, collections, stored, secrets, mayDeleteOld },
