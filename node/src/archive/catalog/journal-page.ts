@@ -2,7 +2,7 @@
  * Reads the journal for read replicas, which copy it byte for byte. Two journals with the same length and the same last
  * bytes are treated as identical, because each line contains a file hash and its time of arrival.
  */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { closeSync, openSync, readSync } from "node:fs";
 import { type JournalEntry, parseLine } from "./journal.ts";
 
@@ -24,6 +24,28 @@ export interface JournalPage {
 const MARKED_BYTES = 4_096;
 /** Few enough lines that other lookups do not wait long. */
 const ENTRIES_BYTES = 256 * 1_024;
+
+export const JOURNAL_START: JournalPosition = { bytes: 0, mark: hash("sha256", "") };
+
+/** A position that starts in the local journal, and moves on through lines that only another member has. */
+export class JournalCursor {
+  bytes: number;
+  #marked: Buffer;
+
+  constructor(path: string, bytes: number) {
+    this.bytes = bytes;
+    this.#marked = reading(path, (file) => markedBytes(file, bytes));
+  }
+
+  get position(): JournalPosition {
+    return { bytes: this.bytes, mark: hash("sha256", this.#marked) };
+  }
+
+  advance(lines: Uint8Array): void {
+    this.bytes += lines.length;
+    this.#marked = Buffer.concat([this.#marked, lines]).subarray(-MARKED_BYTES);
+  }
+}
 
 export function journalPosition(path: string, bytes: number): JournalPosition {
   return reading(path, (file) => ({ bytes, mark: markAt(file, bytes) }));
@@ -68,9 +90,11 @@ export function journalEntries(
 }
 
 function markAt(file: number, end: number): string {
-  return createHash("sha256")
-    .update(readAt(file, Math.max(0, end - MARKED_BYTES), end))
-    .digest("hex");
+  return hash("sha256", markedBytes(file, end));
+}
+
+function markedBytes(file: number, end: number): Buffer {
+  return readAt(file, Math.max(0, end - MARKED_BYTES), end);
 }
 
 function readAt(file: number, start: number, end: number): Buffer {

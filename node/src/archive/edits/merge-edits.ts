@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import type { Edit } from "../catalog/journal.ts";
-import { editKey } from "../catalog/journal-state.ts";
+import { editKey, type ParsedLine } from "../catalog/journal-state.ts";
 import { editStateOf, kindsWhere } from "./edit-states.ts";
 
 /** The kinds whose values can restrict access. */
@@ -12,6 +12,10 @@ export const RESTRICTING_KINDS = kindsWhere(({ merge }) => merge.restrict !== un
 
 /** The kinds whose values allow something, so that removing one is a restriction. */
 export const PERMITTING_KINDS = kindsWhere(({ merge }) => merge.restrict?.({}, null, null) === null);
+
+export function mayRestrict({ withdrawal, edit }: ParsedLine): boolean {
+  return withdrawal !== undefined || (edit !== undefined && RESTRICTING_KINDS.has(edit.kind));
+}
 
 /**
  * Adds the restrictions of another history to an archive's own values.

@@ -1,3 +1,6 @@
+import { writeFile } from "node:fs/promises";
+import { dataFiles } from "../../platform/config/data-files.ts";
+import { PendingRestrictions } from "./pending-restrictions.ts";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { skipPauses } from "../../../../test/testkit/no-pauses.ts";
@@ -13,6 +16,9 @@ const HASH = "a".repeat(64);
 const LINE = Buffer.from(
   `${JSON.stringify({ collection: "web", hash: HASH, size: 1, receivedAt: "2026-01-02T03:04:05Z" })}\n`,
 );
+const BLOCK = Buffer.from(
+  `${JSON.stringify({ kind: "peer-block", key: HASH, value: true, author: "", editedAt: "2026-01-02T03:04:05Z" })}\n`,
+);
 const signal = new AbortController().signal;
 
 /** A journal that only counts bytes, and a primary that is told what to answer. */
@@ -26,6 +32,13 @@ async function following(
 ) {
   const dir = await tempDir("follower");
   const memory = new ReplicaProgress(join(dir.path, "replica.json"));
+  const files = dataFiles(dir.path);
+  await writeFile(files.journal, "");
+  const shared = {
+    primary: { page, file: async () => (async function* () {})() },
+    state: new NodeState(),
+    logger: { info: () => {}, warn: () => {} },
+  };
   let bytes = 0;
   const follower = new Follower({
     journal: {
@@ -36,10 +49,9 @@ async function following(
       },
       ingestMissing,
     },
-    primary: { page, file: async () => (async function* () {})() },
+    ...shared,
     memory,
-    state: new NodeState(),
-    logger: { info: () => {}, warn: () => {} },
+    restrictions: new PendingRestrictions({ ...shared, files }),
     monotonicMs,
     now: () => new Date(0),
   });
@@ -47,18 +59,52 @@ async function following(
     await follower.stop();
     await dir.remove();
   };
-  return { follower, memory, [Symbol.asyncDispose]: end };
+  return { follower, memory, state: shared.state, [Symbol.asyncDispose]: end };
 }
 
 /** As a primary that has nothing new. */
 const silent = (until: AbortSignal) =>
   new Promise<never>((_resolve, reject) => until.addEventListener("abort", () => reject(until.reason as Error)));
 
+/** As a primary that responds with one line at a time. */
+function journalOf(...lines: readonly Buffer[]): FollowerParts["primary"]["page"] {
+  const all = Buffer.concat(lines);
+  return async ({ bytes }, waits, until) =>
+    waits ? silent(until) : { lines: all.subarray(bytes, all.indexOf("\n", bytes) + 1), end: all.length };
+}
+
+test.each([
+  ["waits behind a hanging transfer", [LINE, LINE, BLOCK], true],
+  ["cannot be applied", [BLOCK], false],
+])("a replica is closed while a restriction %s", async (_name, lines, hangs) => {
+  const repair = Promise.withResolvers<void>();
+  let isRepaired = false;
+  await using replica = await following(journalOf(...lines), async () => {
+    if (hangs) await repair.promise;
+    if (!isRepaired) throw new Error("the catalog is locked");
+  });
+  const started = replica.follower.start(signal);
+  await expect.poll(() => replica.state.isOutdated, { timeout: 30_000 }).toBe(true);
+  isRepaired = true;
+  repair.resolve();
+  await started;
+  expect(replica.state.isOutdated).toBe(false);
+});
+
+test("a replica is closed if the primary goes on with another journal", async () => {
+  await using replica = await following(
+    async ({ mark }) => (mark === "" ? undefined : { lines: LINE, end: LINE.length }),
+    async () => {},
+  );
+  await replica.follower.start(signal);
+  expect(replica.state.isOutdated).toBe(true);
+});
+
 test("no file is left out because the volume of the replica is full", async () => {
   let tries = 0;
   let isGiven = false;
   await using replica = await following(
-    async (after, _waits, until) => (after.bytes === 0 ? { lines: LINE, end: LINE.length } : silent(until)),
+    journalOf(LINE),
     async (_lines, fetch) => {
       isGiven = (await fetch(HASH, signal)) !== undefined;
       tries += 1;

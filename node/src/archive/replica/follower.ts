@@ -11,6 +11,8 @@ import type { Logger } from "../../platform/observability/logging.ts";
 import { background } from "../../platform/scheduling/background.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";
 import type { JournalPage, JournalPosition, JournalService } from "../archive.ts";
+import { JOURNAL_START } from "../catalog/journal-page.ts";
+import type { PendingRestrictions } from "./pending-restrictions.ts";
 import { StorageError } from "../storage/errors.ts";
 import { estimateLines, lastLines, lineGroups } from "./line-groups.ts";
 import type { Primary } from "./primary.ts";
@@ -20,6 +22,7 @@ export interface FollowerParts {
   readonly journal: Pick<JournalService, "place" | "take" | "ingestMissing">;
   readonly primary: Primary;
   readonly memory: ReplicaProgress;
+  readonly restrictions: PendingRestrictions;
   readonly state: NodeState;
   readonly logger: Pick<Logger, "info" | "warn">;
   readonly monotonicMs: () => number;
@@ -38,9 +41,11 @@ const MISSING_PER_BATCH = 16;
 const MISSING_RETRY = { firstMs: 15_000, maxMs: 60 * 60_000 } as const;
 /** Retry delay for a primary with a different journal. */
 const OTHER_JOURNAL_MS = 30_000;
+/** A restriction may wait behind a transfer for one to two of these intervals before the replica closes. */
+const READ_AHEAD_MS = 2_500;
 
 const OTHER_JOURNAL =
-  "the primary lacks files that this read replica has: its volume was lost or restored to an older state. The replica keeps serving its files and has stopped replicating. " +
+  "the primary lacks files that this read replica has: its volume was lost or restored to an older state. The replica keeps its files and has stopped replicating. " +
   "Stop both and copy this replica's data folder to the primary; or, to discard the files that only replicas have, delete their volumes";
 
 export class Follower implements Component {
@@ -49,7 +54,7 @@ export class Follower implements Component {
   readonly #note: ReturnType<NodeState["note"]>;
   readonly #lifetime = new AbortController();
   readonly #ready = Promise.withResolvers<void>();
-  #following: Promise<void> = Promise.resolve();
+  #following: Promise<unknown> = Promise.resolve();
   #behind: number | undefined;
   /**
    * Length of the primary's journal at startup. The replica may never fully catch up with a primary that keeps
@@ -64,6 +69,8 @@ export class Follower implements Component {
   readonly #postponed = new Map<string, { readonly untilMs: number; readonly failures: number }>();
   readonly #noteMissing: ReturnType<NodeState["note"]>;
   #problem: string | undefined;
+  /** Whether the last request for lines is unanswered, so that reading ahead would find nothing. */
+  #isAsking = false;
 
   constructor(parts: FollowerParts) {
     this.#parts = parts;
@@ -94,7 +101,8 @@ export class Follower implements Component {
   async start(signal: AbortSignal): Promise<void> {
     await this.#parts.memory.load();
     this.#reportMissing();
-    this.#following = this.#follow(this.#lifetime.signal);
+    await this.#parts.restrictions.load();
+    this.#following = Promise.all([this.#follow(this.#lifetime.signal), this.#watchRestrictions(this.#lifetime.signal)]);
     try {
       await unlessAborted(this.#ready.promise, signal);
     } catch (error) {
@@ -118,6 +126,8 @@ export class Follower implements Component {
         if (isContinued) continue;
       } catch (error) {
         if (signal.aborted) return;
+        await this.#readAhead(signal);
+        await this.#parts.restrictions.closeIfPending();
         this.#failed(error);
         failures += 1;
         pauseMs = backoffMs(RETRY, failures);
@@ -126,12 +136,31 @@ export class Follower implements Component {
     }
   }
 
+  /** For steps that do not fail, but take long or hang. */
+  async #watchRestrictions(signal: AbortSignal): Promise<void> {
+    for (;;) {
+      await background.pause(READ_AHEAD_MS, { signal }).catch(() => undefined);
+      if (signal.aborted) return;
+      await this.#parts.restrictions.closeIfPending();
+      await this.#readAhead(signal);
+    }
+  }
+
+  /** The steps report it if the primary is unreachable. */
+  async #readAhead(signal: AbortSignal): Promise<void> {
+    if (!this.#isAsking) await this.#parts.restrictions.readAhead(signal).catch(() => undefined);
+  }
+
   /** @returns false when the primary has a different journal */
   async #step(signal: AbortSignal): Promise<boolean> {
-    const { journal, primary } = this.#parts;
+    const { journal, primary, restrictions } = this.#parts;
     const place = await journal.place(signal);
+    this.#isAsking = true;
     const page = await primary.page(place, this.#behind === 0 && this.#problem === undefined, signal);
     if (page === undefined) {
+      // A primary recovers only from a longer journal. Otherwise it goes on, and its restrictions never arrive here.
+      const other = await primary.page(JOURNAL_START, false, signal);
+      if (other !== undefined && other.end >= place.bytes) await restrictions.close();
       // A value from the previous journal would make the replica appear up to date.
       this.#behind = undefined;
       this.#reportProblem(OTHER_JOURNAL);
@@ -139,6 +168,8 @@ export class Follower implements Component {
       await this.#becomeReady();
       return false;
     }
+    this.#isAsking = false;
+    await restrictions.applied(place.bytes, page.end);
     this.#goal ??= page.end;
     if (page.lines.length > 0) await this.#take(place, page, signal);
     else await this.#ingestMissing(signal);
@@ -174,6 +205,7 @@ export class Follower implements Component {
       this.#attempts.clear();
       for (const { hash } of last) this.#postponed.delete(hash);
       this.#behind -= group.count;
+      await this.#parts.restrictions.applied(group.start + group.lines.length);
     }
   }
 
@@ -224,9 +256,8 @@ export class Follower implements Component {
 
   #failed(error: unknown): void {
     const reason = messageOf(error);
-    this.#reportProblem(
-      `this read replica cannot follow the primary: ${reason}. Reads still work; uploads are unavailable`,
-    );
+    const effect = this.#parts.state.isOutdated ? "" : ". Reads still work; uploads are unavailable";
+    this.#reportProblem(`this read replica cannot follow the primary: ${reason}${effect}`);
     // A replica that has never caught up would report archived pages as missing.
     if (this.#parts.memory.hasCaughtUp) this.#ready.resolve();
   }

@@ -3,7 +3,6 @@
  * journal, and copies that with the files before it serves requests. If no replica responds, it serves what it has, and
  * restarts when a replica with a longer journal appears.
  */
-import { createHash } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
@@ -11,6 +10,7 @@ import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { background } from "../../platform/scheduling/background.ts";
 import type { JournalPage, JournalPosition, JournalService } from "../archive.ts";
+import { JOURNAL_START } from "../catalog/journal-page.ts";
 import { StorageError } from "../storage/errors.ts";
 import { estimateLines, lastLines, lineGroups } from "./line-groups.ts";
 import type { MissingFiles } from "./missing-files.ts";
@@ -40,7 +40,6 @@ const STARTING_MS = 10_000;
 const PAUSE_MS = 1_000;
 /** Names of nonexistent pods are resolved too, and a process runs only a few DNS lookups at a time. */
 const CONCURRENT_REQUESTS = 8;
-const START: JournalPosition = { bytes: 0, mark: createHash("sha256").digest("hex") };
 /** Attempts per file, each starting with a different replica. After that, recovery continues without the file. */
 const MAX_ATTEMPTS = 5;
 
@@ -179,9 +178,9 @@ export class PrimaryRecovery implements Component {
   async #restartIfBehind(signal: AbortSignal): Promise<void> {
     const { journal, restart, logger, monotonicMs } = this.#parts;
     for (const untilMs = monotonicMs() + STARTING_MS; monotonicMs() < untilMs; ) {
-      const longest = furthest(await this.#queryAll(START, signal));
+      const longest = furthest(await this.#queryAll(JOURNAL_START, signal));
       // Read after the replicas, which may be copying new lines. `place` would wait for running uploads.
-      const own = await journal.page(START, signal);
+      const own = await journal.page(JOURNAL_START, signal);
       if (longest !== undefined && own !== undefined && longest.page.end > own.end) {
         logger.warn({ replica: longest.replica.url }, "a read replica has files that this primary lacks; restarting");
         restart();
@@ -213,7 +212,7 @@ export class PrimaryRecovery implements Component {
       if (page !== undefined)
         return page.lines.length === 0 ? { kind: "even", replica } : { kind: "ahead", replica, page };
       // Replicas are often behind. Only a longer journal has what this one lacks.
-      const whole = await replica.page(START, false, within);
+      const whole = await replica.page(JOURNAL_START, false, within);
       return { kind: (whole?.end ?? 0) > place.bytes ? "other" : "even", replica };
     } catch (error) {
       signal.throwIfAborted();

@@ -1,0 +1,23 @@
+/** A read replica that lacks a restriction of the primary responds only to probes and to other members. */
+import type { FastifyInstance } from "fastify";
+import { MEMBER_PATHS, MEMBER_PROOF_HEADER } from "../../contract/member-api.ts";
+import type { NodeState } from "../../platform/lifecycle/node-state.ts";
+import { HttpProblem } from "../responses/problem.ts";
+
+export interface OutdatedOptions {
+  readonly state?: Pick<NodeState, "isOutdated">;
+  readonly isMemberProof?: ((offered: string) => boolean) | undefined;
+}
+
+/** Comes after the forwarding to the primary, which applies its own rules. */
+export function refuseWhileOutdated(app: FastifyInstance, { state, isMemberProof }: OutdatedOptions): void {
+  app.addHook("onRequest", (request, _reply, done) => {
+    if (state?.isOutdated !== true) return done();
+    const route = request.routeOptions.url ?? "";
+    const isMember =
+      Object.values(MEMBER_PATHS).some((path) => route.startsWith(path)) &&
+      isMemberProof?.(String(request.headers[MEMBER_PROOF_HEADER])) === true;
+    if (isMember || route === "/healthz" || route === "/readyz") return done();
+    return done(new HttpProblem("storage-unavailable", "this read replica is out of date; try again soon"));
+  });
+}
