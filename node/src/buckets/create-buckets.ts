@@ -15,7 +15,6 @@ interface BucketsParts
     Pick<OffloadingParts, "identity"> {
   readonly services: ArchiveServices;
   readonly registry: Registry;
-  readonly ownIds: () => readonly string[];
 }
 
 export interface Buckets extends Pick<Offloading, "recover"> {

@@ -1,4 +1,5 @@
 /** Declares every kind of journal edit. An edit of another kind cannot be written. */
+import { membersOf } from "../../contract/settings/accept-entries.ts";
 import { defineState, type EditState } from "../../platform/state/define-state.ts";
 import {
   closedInvitation,
@@ -26,6 +27,8 @@ import {
   suspensionWins,
 } from "./merges.ts";
 
+const always = (): boolean => true;
+
 export const EDIT_STATES: readonly EditState[] = [
   // Collections and their content.
   defineState({
@@ -44,6 +47,7 @@ export const EDIT_STATES: readonly EditState[] = [
     kind: "collection-pin",
     merge: latestPresenceWins,
     liveRestore: "restrictions",
+waitsForBackup: true,
     contents: "the collections of sources and crawls that name none",
   }),
   defineState({
@@ -68,7 +72,7 @@ export const EDIT_STATES: readonly EditState[] = [
     kind: "withdrawn-page",
     merge: stricterWithdrawal,
     liveRestore: "content",
-    mustContinue: true,
+    mustContinue: always,
     contents: "withdrawn pages",
   }),
   defineState({ kind: "tags", merge: latestWins, liveRestore: "content", contents: "tags" }),
@@ -106,6 +110,7 @@ export const EDIT_STATES: readonly EditState[] = [
     kind: "notification",
     merge: latestRecipients,
     liveRestore: "settings",
+waitsForBackup: true,
     contents: "notification channels",
   }),
   defineState({ kind: "watch", merge: removalWins, liveRestore: "settings", contents: "watches" }),
@@ -148,8 +153,10 @@ export const EDIT_STATES: readonly EditState[] = [
   }),
 
   // Peers.
-  defineState({ kind: "peer", merge: stricterPeer, liveRestore: "settings", contents: "peers" }),
-  defineState({ kind: "peer-block", merge: presenceWins, liveRestore: "restrictions", contents: "blocks of peers" }),
+  defineState({ kind: "peer", merge: stricterPeer, liveRestore: "settings",
+mustContinue: (value) => membersOf(value)["blocked"] === true, contents: "peers" }),
+  defineState({ kind: "peer-block", merge: presenceWins, liveRestore: "restrictions",
+mustContinue: always, contents: "blocks of peers" }),
   defineState({ kind: "peer-name", merge: latestWins, liveRestore: "settings", contents: "local names of peers" }),
   defineState({
     kind: "invitation",
@@ -161,6 +168,9 @@ export const EDIT_STATES: readonly EditState[] = [
     kind: "peer-object",
     merge: stricterPeerObject,
     liveRestore: "settings",
+mustContinue: (value) => membersOf(value)["isBlocked"] === true,
+// Deleting a namespace deletes its peers, too. The pod stops before that is recorded.
+removalDelayMs: 60_000,
     contents: "copies of the invited, approved and blocked FederationPeers",
   }),
   defineState({
@@ -217,6 +227,7 @@ export const EDIT_STATES: readonly EditState[] = [
     kind: "promise",
     merge: longestWins,
     liveRestore: "restrictions",
+waitsForBackup: true,
     contents: "signed promises to keep files",
   }),
   defineState({ kind: "policy", merge: suspensionWins, liveRestore: "restrictions", contents: "policies" }),
@@ -231,6 +242,7 @@ export const EDIT_STATES: readonly EditState[] = [
     kind: "mirror-state",
     merge: stricterMirrorState,
     liveRestore: "restrictions",
+waitsForBackup: true,
     contents: "the rules in force for each mirror",
   }),
   defineState({
@@ -243,6 +255,7 @@ export const EDIT_STATES: readonly EditState[] = [
     kind: "mirror-reopening",
     merge: removalWins,
     liveRestore: "restrictions",
+waitsForBackup: true,
     contents: "ends of withdrawals that wait for consent",
   }),
   defineState({

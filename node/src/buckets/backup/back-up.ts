@@ -19,7 +19,7 @@ import { storedRules } from "../../contract/collection-rules.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import { readBackups } from "./backup-reader.ts";
-import { fileKey, filesFolder, journalKey, secretsKey } from "./bucket-layout.ts";
+import { fileKey, filesFolder, journalKey, secretsKey, settingsKey } from "./bucket-layout.ts";
 import {
   type BucketFindings,
   type Comparison,
@@ -43,6 +43,7 @@ export interface BackupParts extends Inspected {
   readonly sent: (bytes: number) => void;
   /** Called before the files are sent, and again when the backup is complete. */
   readonly onFindings: (findings: BucketFindings) => void;
+  readonly onComplete: () => void;
   /** Called when the backup is complete. */
   readonly mayDeleteOld: () => boolean;
 }
@@ -92,6 +93,7 @@ export async function backUp(parts: BackupParts, signal: AbortSignal): Promise<M
     ...(lastUnchecked === undefined ? {} : { lastUnchecked }),
   };
   const omissions = await sendArchive({ ...parts, at, bucket, end, sealed, origin }, signal);
+  parts.onComplete();
   if (parts.mayDeleteOld()) {
     await removeOldBackups({ bucket, archive, keep: place, at, nowMs: Date.parse(parts.at) }, signal);
   }
@@ -144,9 +146,11 @@ async function sendArchive(parts: Sending, signal: AbortSignal): Promise<Omissio
     const body = Readable.from([Buffer.from(JSON.stringify(parts.sealed))]);
     await bucket.write(secretsKey(archive, at), inParts(body, PART_BYTES), signal);
   }
-  // A node that lost its volume has no files. If its backup included the settings made since, earlier versions
+  // A node that lost its volume has no files. If its journal object had the settings made since, earlier versions
   // would restore it instead of the backup before.
-  const lines = (await namesFiles(journalUpTo(journal, end))) ? journalOfBackup(journal, end) : journalUpTo(journal, 0);
+  const hasFiles = await namesFiles(journalUpTo(journal, end));
+  if (!hasFiles && end > 0) await bucket.write(settingsKey(archive, at), inParts(journalUpTo(journal, end), PART_BYTES), signal);
+  const lines = hasFiles ? journalOfBackup(journal, end) : journalUpTo(journal, 0);
   await bucket.write(journalKey(archive, at), inParts(lines, PART_BYTES), signal);
   return { damaged, leftAtSources };
 }

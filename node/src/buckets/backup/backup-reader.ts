@@ -2,6 +2,7 @@
 import type { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import type { Bucket } from "../../archive/bucket/bucket.ts";
+import { BucketError } from "../../archive/bucket/errors.ts";
 import { parseSecrets, type SealedSecret } from "../../archive/secrets/sealed-secrets.ts";
 import { type StoredBackup, storedBackups } from "./bucket-layout.ts";
 import { firstFileAt, heldFiles } from "./journal-lines.ts";
@@ -11,11 +12,15 @@ export interface BackupReader {
   /** Of all archives, oldest first. */
   readonly backups: readonly StoredBackup[];
   readonly journal: (backup: StoredBackup) => Readable;
+  /** Journal lines with the restrictions that were made after it. */
+  readonly restrictions: (backup: StoredBackup) => Promise<string>;
   readonly secrets: (backup: StoredBackup) => Promise<readonly SealedSecret[]>;
   /** Computed from the journal if none is stored. */
   readonly summary: (backup: StoredBackup) => Promise<BackupSummary>;
   readonly origin: (backup: StoredBackup) => Promise<BackupOrigin | undefined>;
 }
+
+const READ_ATTEMPTS = 3;
 
 /** The reader's functions throw as the bucket does. @throws {BucketError} {PeerError} */
 export async function readBackups(bucket: Pick<Bucket, "list" | "read">, signal: AbortSignal): Promise<BackupReader> {
@@ -28,11 +33,24 @@ export async function readBackups(bucket: Pick<Bucket, "list" | "read">, signal:
   return {
     backups: await storedBackups(bucket, signal),
     journal,
+    restrictions: async ({ restrictions }) => restrictions === undefined ? "" : readCurrent(bucket, restrictions.key, signal),
     secrets: async ({ secrets }) =>
       secrets === undefined ? [] : parseSecrets(await text(bucket.read(secrets, signal))),
     summary: async (backup) => (await stored(backup)) ?? computed(backup),
     origin: async (backup) => (await stored(backup))?.origin,
   };
+}
+
+/** For an object that a running archive may replace at any time. */
+async function readCurrent(bucket: Pick<Bucket, "list" | "read">, key: string, signal: AbortSignal): Promise<string> {
+  for (let attempts = 1; ; attempts += 1) {
+    const object = (await Array.fromAsync(bucket.list(key, signal))).find((one) => one.key === key);
+    try {
+      return object === undefined ? "" : await text(bucket.read(object, signal));
+    } catch (error) {
+      if (attempts === READ_ATTEMPTS || !(error instanceof BucketError) || error.code !== "CHANGED") throw error;
+    }
+  }
 }
 
 function cached<T>(read: (backup: StoredBackup) => Promise<T>): (backup: StoredBackup) => Promise<T> {

@@ -55,6 +55,7 @@ function backupsIn(dataDir: string, parts: Partial<BackupsParts>) {
     },
     metrics: () => ({ sent: () => undefined, ended: () => undefined }),
     nodeId: () => "",
+    ownIds: () => [],
     requests: { current: () => undefined, onChange: () => undefined },
     isRestoring: () => false,
     state: new NodeState(),

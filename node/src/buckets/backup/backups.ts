@@ -21,6 +21,8 @@ import { type ScheduledTask, Scheduler, WALL_CLOCK } from "../../platform/schedu
 import type { BackupParts } from "./back-up.ts";
 import { BucketState, uncontinuedMessage } from "./bucket-state.ts";
 import type { BucketFindings, Inspected, ListedBackup } from "./inspect-bucket.ts";
+import type { RestrictionBackup } from "./restriction-backup.ts";
+import type { RestoreParts } from "./restore.ts";
 import { namesFiles } from "./journal-lines.ts";
 import type { BackupMetrics } from "./metrics.ts";
 import { parseReport, type RequestSource, reportedMessage } from "./requests.ts";
@@ -31,6 +33,8 @@ export interface BackupsParts {
   readonly collectionList: Pick<ArchiveServices["collectionList"], "declared">;
   readonly secrets: SecretStore;
   readonly nodeId: () => string;
+  /** The node id of the archive, and its former ones. */
+  readonly ownIds: () => readonly string[];
   /** Called only if backups are configured, so that other nodes do not appear to be missing one. */
   readonly metrics: () => BackupMetrics;
   readonly requests: RequestSource;
@@ -72,6 +76,7 @@ export interface BackupsOnDemand {
 /** Retry delay after a failure, so that a fix takes effect soon. */
 const RETRY_MS = 3_600_000;
 const SETTINGS_POLL_MS = 5_000;
+const RESTRICTIONS_POLL_MS = 2_000;
 
 /**
  * Schedules backups after `last`. Without a valid cron expression, one is made now and then daily. One is also due
@@ -117,6 +122,18 @@ class ScheduledBackups implements Backups {
       return undefined;
     },
   });
+  /** Runs beside the backups, which can take hours. */
+  readonly #restrictionUpdates = new Scheduler({
+    schedule: { intervalMs: RESTRICTIONS_POLL_MS },
+    countsFromEnd: true,
+    run: (signal) => this.#backUpRestrictions(signal),
+    onError: (error) => {
+      this.#noteRestrictions(`recent restrictions may be missing from the backup: ${reportedMessage(error)}`);
+      return undefined;
+    },
+  });
+  readonly #noteRestrictions: Report;
+  #restrictions: RestrictionBackup | undefined;
   #backups: Scheduler | undefined;
   #last: AdminBackup = {};
   #ended = 0;
@@ -131,6 +148,7 @@ class ScheduledBackups implements Backups {
     this.#configured = place;
     this.#metrics = parts.metrics();
     this.#note = parts.state.note();
+    this.#noteRestrictions = parts.state.note();
   }
 
   readonly status = (): AdminBackup => ({ ...this.#last, ...this.#bucket.report });
@@ -177,11 +195,12 @@ class ScheduledBackups implements Backups {
     this.#backups.start();
     this.#checks.runNow();
     this.#checks.start();
+    this.#restrictionUpdates.start();
   }
 
   async stop(): Promise<void> {
     const reason = new DOMException("the node is stopping", "AbortError");
-    await Promise.all([this.#backups?.stop(reason), this.#checks.stop(reason)]);
+    await Promise.all([this.#backups?.stop(reason), this.#checks.stop(reason), this.#restrictionUpdates.stop(reason)]);
   }
 
   get #place(): BackupConfig {
@@ -232,6 +251,16 @@ class ScheduledBackups implements Backups {
     return (await this.#bucket.checkIfDue(this.#inspected, interrupted)) ? 0 : undefined;
   }
 
+  async #backUpRestrictions(signal: AbortSignal): Promise<undefined> {
+    // The check of the bucket reports wrong settings, and finds out when they are corrected.
+    if (this.#bucket.report.check === "Rejected") return;
+    const { RestrictionBackup } = await import("./restriction-backup.ts");
+    const { journal, place } = this.#inspected;
+    this.#restrictions ??= new RestrictionBackup({ journal, destination: place.destination, ownIds: this.#parts.ownIds });
+    await this.#restrictions.update(signal);
+    this.#noteRestrictions(undefined);
+  }
+
   async #attempt(run: Parameters<typeof attempt>[1], signal: AbortSignal): Promise<Outcome> {
     this.#checking?.abort();
     using _turn = await this.#lock.acquire();
@@ -250,7 +279,11 @@ class ScheduledBackups implements Backups {
     this.#supersede = [];
     const sent = (bytes: number) => this.#metrics.sent(bytes);
     const onFindings = (findings: BucketFindings) => this.#bucket.record(findings);
-    const attempted = this.#attempt({ ...this.#inspected, at: begun, supersede, sent, onFindings }, signal);
+    const onComplete = (): void => {
+      this.#restrictions = undefined;
+      this.#restrictionUpdates.runNow();
+    };
+    const attempted = this.#attempt({ ...this.#inspected, at: begun, supersede, sent, onFindings, onComplete }, signal);
     this.#running = attempted;
     const outcome = await attempted;
     this.#running = undefined;
@@ -339,17 +372,15 @@ async function hadFiles(dataDir: string): Promise<boolean> {
 export function createRestore({
   config,
   collectionList,
-  secrets,
-  nodeId,
-  logger,
-}: Pick<BackupsParts, "config" | "collectionList" | "secrets" | "nodeId" | "logger">): Component {
+  ...parts
+}: Pick<BackupsParts, "collectionList"> & Omit<RestoreParts, "declared" | "from">): Component {
   const { restoreFrom: from } = config;
   return {
     name: "restore",
     start: async (signal) => {
       if (from === undefined || (await hadFiles(config.dataDir))) return;
       const { restore } = await import("./restore.ts");
-      await restore({ config, declared: collectionList.declared(), from, secrets, nodeId, logger }, signal);
+      await restore({ ...parts, config, declared: collectionList.declared(), from }, signal);
     },
     stop: async () => undefined,
   };

@@ -1,6 +1,7 @@
 /**
  * The layout of a backup bucket. Each archive, by node id, has one copy of its files, and a summary, the encrypted secrets
- * and a journal per backup. The journal is written last, so a backup that has one is complete.
+ * and a journal per backup. The journal is written last, so a backup that has one is complete. Restrictions
+ * are added to the newest backup until the next one is made.
  */
 import type { Bucket, StoredObject } from "../../archive/bucket/bucket.ts";
 
@@ -19,6 +20,8 @@ export interface StoredBackup extends BackupId {
   readonly summary?: StoredObject | undefined;
   /** Absent if the archive had none, and in the backups of earlier versions. */
   readonly secrets?: StoredObject | undefined;
+  /** Journal lines with the restrictions that were made after it. */
+  readonly restrictions?: StoredObject | undefined;
 }
 
 export const filesFolder = (archive: string): string => `files/${archive}/`;
@@ -26,6 +29,9 @@ export const fileKey = (archive: string, hash: string): string => `${filesFolder
 export const journalKey = (archive: string, at: string): string => `backups/${archive}/${at}/journal.ndjson`;
 export const summaryKey = (archive: string, at: string): string => `backups/${archive}/${at}/summary.json`;
 export const secretsKey = (archive: string, at: string): string => `backups/${archive}/${at}/secrets.json`;
+export const restrictionsKey = (archive: string, at: string): string => `backups/${archive}/${at}/restrictions.ndjson`;
+/** The journal of an archive that never had a file. The object at `journalKey` is empty then. */
+export const settingsKey = (archive: string, at: string): string => `backups/${archive}/${at}/settings.ndjson`;
 /** Written and deleted again to check the permissions. */
 export const probeKey = (archive: string): string => `checks/${archive}`;
 
@@ -42,7 +48,8 @@ export async function storedBackups(
     return {
       archive,
       at,
-      journal,
+      journal: objects.get(settingsKey(archive, at)) ?? journal,
+      restrictions: objects.get(restrictionsKey(archive, at)),
       summary: objects.get(summaryKey(archive, at)),
       secrets: objects.get(secretsKey(archive, at)),
     };

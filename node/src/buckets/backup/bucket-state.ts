@@ -114,5 +114,5 @@ export function uncontinuedMessage(uncontinued: readonly CountedBackup[] = []): 
   const [first] = uncontinued;
   if (first === undefined) return undefined;
   const names = uncontinued.slice(0, NAMES_IN_MESSAGE).map(({ backup, files }) => `${backup} (${files} files)`);
-  return `this archive lacks files or withdrawals of its backup ${names.join(", ")}, which new backups do not supersede: add them with archive-node restore --backup ${first.backup} --archive ${first.archive}, or continue without them with archive-node backup --supersede ${first.backup}`;
+  return `this archive lacks files or restrictions of its backup ${names.join(", ")}, which new backups do not supersede: add them with archive-node restore --backup ${first.backup} --archive ${first.archive}, or continue without them with archive-node backup --supersede ${first.backup}`;
 }

@@ -2,7 +2,7 @@
  * Finds the restrictions that other backups of an archive have and a selected one lacks, so that restoring it publishes
  * nothing that was withdrawn later, and trusts nobody who was removed.
  */
-import type { Readable } from "node:stream";
+import { Readable } from "node:stream";
 import type { Edit } from "../../archive/catalog/journal.ts";
 import { editKey, type ParsedLine, parsedLines } from "../../archive/catalog/journal-state.ts";
 import { keyOf } from "../../archive/catalog/superseded-lines.ts";
@@ -19,6 +19,8 @@ export interface LaterRestrictions {
   readonly edits: readonly Edit[];
 }
 
+type JournalReader = Pick<BackupReader, "journal" | "restrictions">;
+
 interface Restrictions {
   /** The withdrawals and values that are in effect. */
   readonly current: readonly ParsedLine[];
@@ -33,16 +35,16 @@ export function laterBackups({ backup, history: { backups, heads } }: SelectedBa
 
 /** Only a journal that contains a restriction can lift it: that of a volume that was rolled back still lists the file. */
 export async function laterRestrictions(
-  reader: Pick<BackupReader, "journal">,
+  reader: JournalReader,
   selected: SelectedBackup,
 ): Promise<LaterRestrictions> {
-  const others = laterBackups(selected);
+  const others = [...(selected.backup.restrictions === undefined ? [] : [selected.backup]), ...laterBackups(selected)];
   if (others.length === 0) return { withdrawals: "", edits: [] };
   const own = await restrictionsIn(reader.journal(selected.backup));
   const settled = new Set([...own.current.map(textOf), ...own.lifted]);
   const lines = new Map<string, ParsedLine>();
   for (const backup of others) {
-    const found = await restrictionsIn(reader.journal(backup));
+    const found = await restrictionsIn(Readable.from(withRestrictions(reader, backup), { objectMode: false }));
     for (const line of found.current) lines.set(textOf(line), line);
     for (const text of found.lifted) settled.add(text);
   }
@@ -51,6 +53,11 @@ export async function laterRestrictions(
   const files = unseen.flatMap(({ withdrawal }) => withdrawal ?? []);
   const added = [...restrictedEdits(editsOf(own.current), edits), ...files];
   return { withdrawals: added.map((line) => `${JSON.stringify(line)}\n`).join(""), edits };
+}
+
+async function* withRestrictions(reader: JournalReader, backup: StoredBackup): AsyncGenerator<Buffer, void> {
+  yield* reader.journal(backup) as AsyncIterable<Buffer>;
+  yield Buffer.from(await reader.restrictions(backup));
 }
 
 async function restrictionsIn(journal: Readable): Promise<Restrictions> {

@@ -6,7 +6,7 @@
 
 import type { Bucket } from "../../archive/bucket/bucket.ts";
 import type { BackupConfig } from "../../contract/config-schema.ts";
-import { filesFolder, type StoredBackup, storedBackups } from "./bucket-layout.ts";
+import { filesFolder, journalKey, type StoredBackup, storedBackups } from "./bucket-layout.ts";
 import { continues, finalFacts, knownFacts } from "./continuity.ts";
 import { heldFiles } from "./journal-lines.ts";
 
@@ -45,8 +45,7 @@ export async function removeOldBackups(
   if (newest?.at !== at) return;
   const old = new Set(await continued(oldBackups(backups, keep, nowMs), newest, bucket, signal));
   if (old.size === 0) return;
-  const objects = [...old].flatMap(({ journal, secrets, summary }) => [journal, secrets, summary]);
-  for (const { key } of objects.filter((object) => object !== undefined)) await bucket.delete(key, signal);
+  for (const key of [...old].flatMap(keysOf)) await bucket.delete(key, signal);
   const needed = new Set<string>();
   for (const { journal } of backups.filter((one) => !old.has(one))) {
     for (const hash of (await heldFiles(bucket.read(journal, signal))).keys()) needed.add(hash);
@@ -55,6 +54,12 @@ export async function removeOldBackups(
   for await (const { key } of bucket.list(folder, signal)) {
     if (!needed.has(key.slice(folder.length))) await bucket.delete(key, signal);
   }
+}
+
+/** The first key is the one that marks the backup as complete. */
+function keysOf({ archive, at, journal, restrictions, secrets, summary }: StoredBackup): readonly string[] {
+  const keys = [journal, restrictions, secrets, summary].flatMap((object) => object?.key ?? []);
+  return [...new Set([journalKey(archive, at), ...keys])];
 }
 
 /** The backups that the newest one continues. */

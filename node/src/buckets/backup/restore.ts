@@ -14,6 +14,8 @@ import { optionalSetting } from "../../archive/bucket/secret-files.ts";
 import type { Edit } from "../../archive/catalog/journal.ts";
 import { editKey, finalState } from "../../archive/catalog/journal-state.ts";
 import { RESTRICTING_KINDS, restrictedEdits } from "../../archive/edits/merge-edits.ts";
+import { type JournalPosition, journalPosition } from "../../archive/catalog/journal-page.ts";
+import type { ReplicaSource } from "../../archive/replica/primary-recovery.ts";
 import type { SecretStore } from "../../archive/secrets/secret-store.ts";
 import type { BlobStore } from "../../archive/storage/blob-store.ts";
 import { createFileBlobStore } from "../../archive/storage/file-blob-store.ts";
@@ -28,7 +30,7 @@ import type { Logger } from "../../platform/observability/logging.ts";
 import { readBackups } from "./backup-reader.ts";
 import { filesFolder } from "./bucket-layout.ts";
 import { BackupError } from "./errors.ts";
-import { editsIn, heldFiles } from "./journal-lines.ts";
+import { editsIn, heldFiles, namesFiles } from "./journal-lines.ts";
 import { laterRestrictions } from "./later-restrictions.ts";
 import { recordMissingFiles } from "./missing-files.ts";
 import { madeCollections, neededRules, requiredRules } from "./required-rules.ts";
@@ -36,7 +38,7 @@ import { recordRestoredBackup } from "./restored-backup.ts";
 import { restoredSecrets } from "./restored-secrets.ts";
 import { selectBackup } from "./select-backup.ts";
 
-interface RestoreParts {
+export interface RestoreParts {
   readonly config: NodeConfig;
   /** The collections of the configuration file and the operator. */
   readonly declared: readonly CollectionConfig[];
@@ -44,8 +46,12 @@ interface RestoreParts {
   readonly from: string;
   readonly secrets: Pick<SecretStore, "merge">;
   readonly nodeId: () => string;
+  /** Opens connections to the pods that may be read replicas. */
+  readonly replicas: () => readonly ReplicaSource[];
   readonly logger: Logger;
 }
+
+const REPLICA_RESPONSE_MS = 10_000;
 
 /** @throws {BackupError} {BucketError} {PeerError} {StorageError} the archive must not start empty then */
 export async function restore(parts: RestoreParts, signal: AbortSignal): Promise<void> {
@@ -63,10 +69,16 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
     return;
   }
   const { backup } = selected;
+  // An archive without files gets here at each start, and its own backup would undo its later changes.
+  if ((await readIfExists(journal)) && !(await namesFiles(reader.journal(backup)))) return;
   logger.info({ archive: backup.archive, backupOf: backup.at }, "restoring a backup");
   const draft = `${journal}.restored`;
   await pipeline(bucket.read(backup.journal, signal), createWriteStream(draft, { flush: true }), { signal });
-  const { withdrawals, edits: later } = await laterRestrictions(reader, selected);
+  // The primary recovers the later lines from such a replica, which it cannot do once their journals differ.
+  const isReplicated =
+    backup.restrictions !== undefined && (await isContinuedByReplica(parts, journalPosition(draft, backup.journal.sizeBytes), signal));
+  const source = isReplicated ? { ...reader, restrictions: async () => "" } : reader;
+  const { withdrawals, edits: later } = await laterRestrictions(source, selected);
   await appendFile(draft, withdrawals, { flush: true });
   const { files, edits } = await finalState(createReadStream(draft));
   const required = await requiredRules(reader, selected, madeCollections([...edits.values(), ...later]));
@@ -94,6 +106,16 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
   await rename(draft, journal);
   await syncFolder(dataDir);
   logger.info({ files: objects.size, missing: missing.size }, "restored the backup; indexing its files");
+}
+
+async function isContinuedByReplica({ replicas }: RestoreParts, end: JournalPosition, signal: AbortSignal): Promise<boolean> {
+  const within = AbortSignal.any([signal, AbortSignal.timeout(REPLICA_RESPONSE_MS)]);
+  const responses = replicas().map(async (replica) => {
+    const page = await replica.page(end, false, within).catch(() => undefined);
+    await replica.close();
+    return page !== undefined && page.lines.length > 0;
+  });
+  return (await Promise.all(responses)).includes(true);
 }
 
 /**

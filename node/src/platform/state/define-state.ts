@@ -43,8 +43,12 @@ export interface EditState extends Described {
   readonly kind: string;
   readonly merge: Merge;
   readonly liveRestore: LiveRestore;
-  /** An archive that never had one of a backup's values does not continue that backup. */
-  readonly mustContinue?: boolean;
+  /** If a backup has such a value, an archive that never had one for that key does not continue the backup. */
+  readonly mustContinue?: (value: unknown) => boolean;
+  /** Its restrictions are not sent to the bucket between backups, because they change often or need other state. */
+  readonly waitsForBackup?: boolean;
+  /** How long a removal waits before it is sent to the bucket between backups. */
+  readonly removalDelayMs?: number;
 }
 
 /** A kind of secret. Read replicas and backups have all of them, encrypted. The later version of each applies. */

@@ -12,7 +12,7 @@ import type { NodeIdentity } from "../../federation/identity/node-identity.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
-import { background, type Timer } from "../../platform/scheduling/background.ts";
+import { background } from "../../platform/scheduling/background.ts";
 import { Scheduler } from "../../platform/scheduling/scheduler.ts";
 
 interface Parts {
@@ -20,7 +20,6 @@ interface Parts {
   readonly document: NodeIdentity["federation"];
   /** `undefined` without an operator. */
   readonly archiveUid: () => string | undefined;
-  readonly backUp: () => void;
   readonly state: NodeState;
   readonly logger: Pick<Logger, "warn">;
 }
@@ -29,8 +28,6 @@ const KIND = "peer-object";
 const RETRY_MS = 5_000;
 /** The archive also starts if no operator responds. */
 const WAIT = { longestMs: 120_000, pollMs: 500 } as const;
-/** Deleting a namespace deletes its peers, too. The pod has stopped before a backup would record that. */
-const BACKUP_DELAY_MS = 60_000;
 
 export class PeerObjects implements Component {
   readonly name = "peers of the cluster";
@@ -41,7 +38,6 @@ export class PeerObjects implements Component {
     run: () => this.#update(),
     onError: (error) => this.#retryAfter(error),
   });
-  #backup: Timer | undefined;
   #isStarted = false;
 
   /** Must be created before the archive starts. */
@@ -77,7 +73,6 @@ export class PeerObjects implements Component {
 
   async stop(): Promise<void> {
     await this.#updates.stop();
-    this.#backup?.cancel();
   }
 
   #stored(): readonly PeerObject[] {
@@ -110,19 +105,10 @@ export class PeerObjects implements Component {
     for (const object of removed.filter((one) => one.isBlocked && one.archiveUid !== archiveUid())) {
       await services.peerMarks.setBlocked(object.nodeID, true, "");
     }
-    const ended = new Set([...removed, ...changed.filter(({ isBlocked }) => isBlocked)].map(({ nodeID }) => nodeID));
-    const endsTrust = this.#stored().some(({ nodeID, isBlocked }) => !isBlocked && ended.has(nodeID));
     await services.edits.write(
       ...changed.map((object) => internalEdit(KIND, object.nodeID, object)),
       ...removed.map(({ nodeID }) => internalEdit(KIND, nodeID, null)),
     );
-    if (endsTrust) this.#backUpSoon();
-  }
-
-  /** Until the next backup, a restore would trust the peer again. */
-  #backUpSoon(): void {
-    this.#backup?.cancel();
-    this.#backup = background.after(BACKUP_DELAY_MS, this.#parts.backUp);
   }
 
   #retryAfter(error: unknown): number {

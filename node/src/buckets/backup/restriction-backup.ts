@@ -1,0 +1,127 @@
+/**
+ * Adds each new restriction to the newest backup, so that a restore does not undo it. A whole backup for each would take
+ * long, and displace the older ones.
+ */
+import { createReadStream } from "node:fs";
+import { stat } from "node:fs/promises";
+import { Readable } from "node:stream";
+import { FULL_ACCESS } from "../../archive/bucket/access.ts";
+import { openBucketOfSecret } from "../../archive/bucket/open-bucket.ts";
+import { inParts, PART_BYTES } from "../../archive/bucket/send-file.ts";
+import { parseLine } from "../../archive/catalog/journal.ts";
+import { editKey, type ParsedLine, parsedLines } from "../../archive/catalog/journal-state.ts";
+import { keyOf } from "../../archive/catalog/superseded-lines.ts";
+import { quarantineOf } from "../../archive/collections/mirror-states.ts";
+import { editStateOf } from "../../archive/edits/edit-states.ts";
+import { mayRestrict } from "../../archive/edits/merge-edits.ts";
+import { readBackups } from "./backup-reader.ts";
+import { restrictionsKey } from "./bucket-layout.ts";
+
+interface Parts {
+  /** Path of the journal. */
+  readonly journal: string;
+  /** Folder with the settings of the bucket. */
+  readonly destination: string;
+  /** The node id of the archive, and its former ones. */
+  readonly ownIds: () => readonly string[];
+}
+
+/** For one backup. Create another when the archive has made the next. */
+export class RestrictionBackup {
+  readonly #parts: Parts;
+  /** The object in the bucket; `null` if the archive has no backup. */
+  #stored: { readonly key: string; readonly text: string } | null | undefined;
+  #readBytes = 0;
+  #unsent: ParsedLine[] = [];
+  /** By `keyOf`: the files that the journal has withdrawn so far, and those that a mirror keeps in spite of that. */
+  readonly #withdrawn = new Set<string>();
+  readonly #quarantined = new Set<string>();
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+  }
+
+  /** Sends what is new. Calls must not overlap. @throws {BucketError} {PeerError} */
+  async update(signal: AbortSignal): Promise<void> {
+    if (this.#stored === null) return;
+    await this.#readJournal();
+    if (this.#unsent.length === 0) return;
+    const stored = this.#stored ?? (await this.#compare(signal));
+    this.#stored = stored;
+    const waiting = waitingRemovals(this.#unsent, Date.now());
+    if (stored === null || waiting.size === this.#unsent.length) return;
+    const due = this.#unsent.filter((line) => !waiting.has(line));
+    const text = stored.text + due.map(textOf).join("");
+    await using bucket = await openBucketOfSecret(this.#parts.destination, FULL_ACCESS);
+    await bucket.write(stored.key, inParts(Readable.from([Buffer.from(text)]), PART_BYTES), signal);
+    this.#stored = { key: stored.key, text };
+    this.#unsent = [...waiting];
+  }
+
+  async #readJournal(): Promise<void> {
+    const { journal } = this.#parts;
+    if ((await stat(journal)).size <= this.#readBytes) return;
+    let rest = Buffer.alloc(0);
+    for await (const chunk of createReadStream(journal, { start: this.#readBytes }) as AsyncIterable<Buffer>) {
+      const bytes = Buffer.concat([rest, chunk]);
+      // The last line may still be incomplete.
+      const length = bytes.lastIndexOf("\n") + 1;
+      for (const line of linesIn(bytes.toString("utf8", 0, length))) this.#collect(line);
+      this.#readBytes += length;
+      rest = bytes.subarray(length);
+    }
+  }
+
+  #collect(line: ParsedLine): void {
+    const { entry, withdrawal, edit } = line;
+    if (entry !== undefined) {
+      if (entry.collection.endsWith(quarantineOf(""))) this.#quarantined.add(keyOf(entry));
+      // It ends the withdrawal.
+      if (this.#withdrawn.delete(keyOf(entry))) this.#unsent.push(line);
+    } else if (withdrawal !== undefined) {
+      this.#quarantined.delete(keyOf(withdrawal));
+      // Without the holder's consent, an owner must not be able to remove files from its backup.
+      if (this.#quarantined.has(keyOf({ ...withdrawal, collection: quarantineOf(withdrawal.collection) }))) return;
+      this.#withdrawn.add(keyOf(withdrawal));
+      this.#unsent.push(line);
+    } else if (edit !== undefined && mayRestrict(line) && editStateOf(edit.kind)?.waitsForBackup !== true) {
+      this.#unsent.push(line);
+    }
+  }
+
+  /** Drops the lines that the bucket has. Positions cannot tell, because a restore or a promotion changes the journal. */
+  async #compare(signal: AbortSignal) {
+    const { destination, ownIds } = this.#parts;
+    await using bucket = await openBucketOfSecret(destination, FULL_ACCESS);
+    const reader = await readBackups(bucket, signal);
+    const backup = reader.backups.findLast(({ archive }) => ownIds().includes(archive));
+    if (backup === undefined) return null;
+    const text = await reader.restrictions(backup);
+    const unsent = new Set(this.#unsent.map(textOf));
+    for await (const line of parsedLines(reader.journal(backup))) unsent.delete(textOf(line));
+    for (const line of linesIn(text)) unsent.delete(textOf(line));
+    this.#unsent = this.#unsent.filter((line) => unsent.has(textOf(line)));
+    return { key: restrictionsKey(backup.archive, backup.at), text };
+  }
+}
+
+/** The removals whose delay has not passed, and that no later value has replaced. */
+function waitingRemovals(lines: readonly ParsedLine[], nowMs: number): ReadonlySet<ParsedLine> {
+  const waiting = new Map<string, ParsedLine>();
+  for (const line of lines) {
+    const { edit } = line;
+    if (edit === undefined) continue;
+    const delayMs = edit.value === null ? (editStateOf(edit.kind)?.removalDelayMs ?? 0) : 0;
+    if (Math.abs(nowMs - Date.parse(edit.editedAt)) < delayMs) waiting.set(editKey(edit), line);
+    else waiting.delete(editKey(edit));
+  }
+  return new Set(waiting.values());
+}
+
+function linesIn(text: string): readonly ParsedLine[] {
+  return text.split("\n").map(parseLine);
+}
+
+function textOf({ entry, withdrawal, edit }: ParsedLine): string {
+  return `${JSON.stringify(entry ?? withdrawal ?? edit)}\n`;
+}
