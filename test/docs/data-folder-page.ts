@@ -49,10 +49,10 @@ work. Only one node can use a folder. A second one exits with code 3, and so doe
 indexes in the folder.`;
 
 export function dataFolderPage(): string {
-  const kinds = EDIT_STATES.map(({ kind, contents, merge, liveRestore }) => [
+  const kinds = EDIT_STATES.map(({ kind, contents, merge, liveRestore, waitsForBackup }) => [
     code(kind),
     contents,
-    merge.description,
+    waitsForBackup === true ? `${merge.description} (not saved between backups)` : merge.description,
     LIVE_RESTORES[liveRestore],
   ]);
   const secrets = SECRET_STATES.map(({ secret, contents, formerFile }) => [

@@ -3,8 +3,12 @@
  *
  * @module-tag system
  */
-import { rm, writeFile } from "node:fs/promises";
+import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { expect, test } from "vitest";
+import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
+import { signRevocation } from "../../../node/src/protocol/revocation.ts";
+import { peersOf } from "../../testkit/running-node.ts";
+import { recordSigner } from "../../testkit/signed-records.ts";
 import { releasedProgram } from "../../cluster/released-program.mjs";
 import { LAST_RELEASE } from "../../cluster/releases.mjs";
 import { archiveMembers } from "../../testkit/archive-members.ts";
@@ -31,15 +35,20 @@ async function expectToFollow(primary: SyncNode, replica: SyncNode, name: string
   expect(primary.node.log() + replica.node.log()).not.toContain("could not exchange secrets");
 }
 
-test("members of two releases work together, and the secrets of the earlier one outlive its volume and token", async () => {
+test("members of two releases work together, and the secrets, blocks and revocations of the earlier one outlive its volume and token", async () => {
   await using site = await startWebsite({ [`/hook/${SECRET_WORD}`]: "ok" });
   await using members = await archiveMembers(2, { allowInBrowser: { hosts: [new URL(site.url).host] } });
   const [primary, replica] = members.places as [SyncNode, SyncNode];
   const program = await releasedProgram(LAST_RELEASE);
 
+  const [blocked, revoked] = [recordSigner(Date.now()), recordSigner(Date.now())];
+  const files = dataFiles(primary.dataDir);
+  await mkdir(primary.dataDir);
+  await writeFile(files.revocations, JSON.stringify([signRevocation(revoked.identityKey, Date.now())]));
   primary.program = program;
   await Promise.all([primary.start({ web: true }), replica.start()]);
   await saveLogin(primary, "before");
+  await primary.ask("peer-block", { nodeId: blocked.nodeId });
   await saveWebhook(await logIn(primary.node), site);
   await expectToFollow(primary, replica, "first");
 
@@ -59,6 +68,8 @@ test("members of two releases work together, and the secrets of the earlier one 
   await writeFile(members.tokenFile, "another-access-token-of-sufficient-length\n");
   await replica.start();
   await primary.start({ web: true });
+  expect(await peersOf(primary.node)).toContainEqual(expect.objectContaining({ node_id: blocked.nodeId, admission: "blocked" }));
+  expect(await readFile(files.journal, "utf8")).toContain(`"kind":"identity-revocation","key":"${revoked.nodeId}"`);
   expect(await usableLogins(primary)).toEqual(["after", "before"]);
   await expectWebhookToWork(await logIn(primary.node), site);
 }, 600_000);

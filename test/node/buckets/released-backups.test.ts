@@ -11,10 +11,13 @@ import { LAST_RELEASE, releasesSince } from "../../cluster/releases.mjs";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { runNodeCommand } from "../../testkit/node-command.ts";
 import { configuredNode } from "../../testkit/node-config.ts";
+import { peersOf, sendNodeCommand } from "../../testkit/running-node.ts";
 import { s3Bucket } from "../../testkit/s3-bucket.ts";
 import { S3_PROGRAM } from "../../testkit/s3-service.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
+
+const BLOCKED = "b".repeat(64);
 
 for (const commit of releasesSince("d9011c4e")) {
   test.skipIf(S3_PROGRAM === undefined)(
@@ -34,6 +37,8 @@ for (const commit of releasesSince("d9011c4e")) {
         await using config = await configuredNode({ dataDir, restoreFrom });
         await using node = await startArchiveNode({ ...version, dataDir, args: ["--config", config.configFile] });
         await using archive = new NodeArchive(node);
+        // Earlier releases kept blocks outside the journal, so their backups have none.
+        if (commit === LAST_RELEASE) expect(await peersOf(node)).toMatchObject([{ node_id: BLOCKED, admission: "blocked" }]);
         return await archive.hashes();
       };
       await using config = await configuredNode({ dataDir: old, backup });
@@ -44,6 +49,7 @@ for (const commit of releasesSince("d9011c4e")) {
         await using node = await startArchiveNode({ ...version, dataDir: old, args: ["--config", config.configFile] });
         await using archive = new NodeArchive(node);
         await archive.upload(file.bytes);
+        if (version === released) await sendNodeCommand(old, "peer-block", { nodeId: BLOCKED });
         await backUp();
         if (version === released) expect(await restored("current", {})).toEqual([first.sha256]);
         else expect((await config.status()).backup?.backups).toMatchObject([{ files: 2 }, { files: 1 }]);

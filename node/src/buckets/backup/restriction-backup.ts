@@ -66,27 +66,29 @@ export class RestrictionBackup {
       const bytes = Buffer.concat([rest, chunk]);
       // The last line may still be incomplete.
       const length = bytes.lastIndexOf("\n") + 1;
-      for (const line of linesIn(bytes.toString("utf8", 0, length))) this.#collect(line);
+      this.#unsent.push(...linesIn(bytes.toString("utf8", 0, length)).filter((line) => this.#isWanted(line)));
       this.#readBytes += length;
       rest = bytes.subarray(length);
     }
   }
 
-  #collect(line: ParsedLine): void {
+  /** Must see each line once, in order. */
+  #isWanted(line: ParsedLine): boolean {
     const { entry, withdrawal, edit } = line;
-    if (entry !== undefined) {
-      if (entry.collection.endsWith(quarantineOf(""))) this.#quarantined.add(keyOf(entry));
-      // It ends the withdrawal.
-      if (this.#withdrawn.delete(keyOf(entry))) this.#unsent.push(line);
-    } else if (withdrawal !== undefined) {
-      this.#quarantined.delete(keyOf(withdrawal));
-      // Without the holder's consent, an owner must not be able to remove files from its backup.
-      if (this.#quarantined.has(keyOf({ ...withdrawal, collection: quarantineOf(withdrawal.collection) }))) return;
-      this.#withdrawn.add(keyOf(withdrawal));
-      this.#unsent.push(line);
-    } else if (edit !== undefined && mayRestrict(line) && editStateOf(edit.kind)?.waitsForBackup !== true) {
-      this.#unsent.push(line);
+    if (edit !== undefined) return mayRestrict(line) && editStateOf(edit.kind)?.waitsForBackup !== true;
+    const file = entry ?? withdrawal;
+    if (file === undefined) return false;
+    if (file.collection.startsWith(quarantineOf(""))) {
+      if (file === entry) this.#quarantined.add(keyOf(file));
+      else this.#quarantined.delete(keyOf(file));
+      return false;
     }
+    // An upload ends the withdrawal of its file.
+    if (file === entry) return this.#withdrawn.delete(keyOf(file));
+    // Without the holder's consent, an owner must not be able to remove files from its backup.
+    if (this.#quarantined.has(keyOf({ ...file, collection: quarantineOf(file.collection) }))) return false;
+    this.#withdrawn.add(keyOf(file));
+    return true;
   }
 
   /** Drops the lines that the bucket has. Positions cannot tell, because a restore or a promotion changes the journal. */
