@@ -188,8 +188,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
     requests: { current: () => document.current?.requests, onChange: (listener) => document.onChange(listener) },
   });
   const archiveUid = () => ofOperator.delivered?.archiveUid;
-  const backUp = () => void buckets.backupsOnDemand?.begin([]);
-  const peerObjects = new PeerObjects({ services, document, archiveUid, backUp, state, logger });
+  const peerObjects = new PeerObjects({ services, document, archiveUid, state, logger });
   const syncMetrics = createSyncMetrics(registry);
   const presentId = (id: string) => peers.successions.current(id);
   const sync = createSync({
@@ -712,7 +711,14 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
     components: [
       // Probes are served while the archive starts, which can take long after a crash, so that the pod is not killed.
       ...probes,
-      createRestore({ config, secrets, collectionList: services.collectionList, nodeId, logger }),
+      createRestore({
+        config,
+        replicas: () => replicasOf({ loaded, identity, secrets, logger }),
+        secrets,
+        collectionList: services.collectionList,
+        nodeId,
+        logger,
+      }),
       archive,
       createMissingFileCheck({ config, state, logger, holdings: services.holdings, offloads: services.offloads }),
       watcher,

@@ -8,6 +8,7 @@ import { followPlaces } from "../archive/replica/follow-places.ts";
 import { Follower } from "../archive/replica/follower.ts";
 import { canAnswerFor } from "../archive/replica/member-state.ts";
 import { createPeerReadMetrics, createReplicaMetrics } from "../archive/replica/metrics.ts";
+import { PendingRestrictions } from "../archive/replica/pending-restrictions.ts";
 import { createPrimary } from "../archive/replica/primary.ts";
 import { ReplicaProgress } from "../archive/replica/progress.ts";
 import { createMemberRepair } from "../archive/replica/repair-from-member.ts";
@@ -110,6 +111,7 @@ export async function createReplica(loaded: Role, primaryUrl: string, logger: Lo
   const follower = new Follower({
     ...following,
     primary: withSecrets(following.primary, { secrets, connection, credentials, logger }),
+    restrictions: new PendingRestrictions({ ...following, files: dataFiles(dataDir) }),
     journal: reader?.journal ?? services.journal,
     monotonicMs: () => performance.now(),
     now: () => new Date(),

@@ -16,7 +16,10 @@ export async function createMetricsApp(options: MetricsAppOptions): Promise<Fast
   const app = createApp(options);
   enforceRoles(app);
   const refuseOtherMethods = watchMethods(app);
-  await app.register(healthRoutes, { phase: () => options.state.probedPhase });
+  await app.register(healthRoutes, {
+    phase: () => options.state.probedPhase,
+    isOutdated: () => options.state.isOutdated,
+  });
   await app.register(metricsRoutes, { metrics: options.registry });
   refuseOtherMethods();
   return app;

@@ -65,6 +65,7 @@ import { addClientCertificates, type ClientCertificates } from "./requests/clien
 import { PUBLIC } from "./requests/declarations.ts";
 import { enforceRoles } from "./requests/enforce-roles.ts";
 import { redirectForeignLinks } from "./requests/foreign-links.ts";
+import { refuseWhileOutdated } from "./requests/outdated-replica.ts";
 import type { BodyLimits } from "./requests/paced-body.ts";
 import { addPrimaryForwarding, type IsDividedMirror, type PrimaryForwarding } from "./requests/primary-forwarding.ts";
 import { addSignedRequests, type SignedRequests } from "./requests/signed-requests.ts";
@@ -176,6 +177,7 @@ export async function createArchiveApp(options: PublicAppOptions): Promise<Fasti
   reportUnlistedProxies(app, options);
   addStrictJson(app);
   if (options.primary !== undefined) addPrimaryForwarding(app, options.primary, options.isDividedMirror);
+  refuseWhileOutdated(app, options);
   if (options.certificates !== undefined) addClientCertificates(app, options.certificates);
   if (options.signed !== undefined) addSignedRequests(app, options.signed);
   redirectForeignLinks(app, options);
@@ -216,7 +218,7 @@ export function captureOptions({
 
 async function addApiRoutes(app: FastifyInstance, options: PublicAppOptions): Promise<void> {
   const { access, callerOf, state } = options;
-  await app.register(healthRoutes, { phase: () => state.phase });
+  await app.register(healthRoutes, { phase: () => state.phase, isOutdated: () => state.isOutdated });
   await app.register(collectionRoutes, { access, callerOf });
   await app.register(limitedRoutes, options);
   // These routes have their own limits: the service counts unauthenticated callers.
@@ -259,6 +261,7 @@ export async function createReplayApp(
   reportUnlistedProxies(app, options);
   redirectForeignLinks(app, options);
   if (options.primary !== undefined) addPrimaryForwarding(app, options.primary, options.isDividedMirror);
+  refuseWhileOutdated(app, options);
   await limitUntrusted(app, options.callerOf, options.untrusted);
   const captures = captureOptions(options);
   await app.register(captureRoutes, { ...captures, onLookup: options.onLookup });

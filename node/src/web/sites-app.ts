@@ -17,6 +17,7 @@ import { limitUntrusted } from "./limits/limit-untrusted.ts";
 import type { UntrustedLimits } from "./limits/untrusted-slots.ts";
 import { addAppearance } from "./requests/appearance.ts";
 import { enforceRoles } from "./requests/enforce-roles.ts";
+import { type OutdatedOptions, refuseWhileOutdated } from "./requests/outdated-replica.ts";
 import { SITE_PATH } from "./requests/site-request.ts";
 
 /** Any path outside `SITE_PATH` is an archived page of the site, and is routed here. */
@@ -27,7 +28,11 @@ type SiteCaptures = SiteRoutesOptions & {
   readonly settings: SettingsView;
 };
 
-export async function addSites(app: FastifyInstance, options: AppOptions, captures: SiteCaptures): Promise<void> {
+export async function addSites(
+  app: FastifyInstance,
+  options: AppOptions & OutdatedOptions,
+  captures: SiteCaptures,
+): Promise<void> {
   const sites = await createSites(options, captures);
   app.addHook("onClose", () => sites.close());
   const [handleArchive] = app.server.listeners("request") as RequestListener[];
@@ -40,7 +45,7 @@ export async function addSites(app: FastifyInstance, options: AppOptions, captur
 
 /** Creates a handler for archived sites only, for a caller with its own HTTP server. */
 export async function createSites(
-  options: AppOptions,
+  options: AppOptions & OutdatedOptions,
   siteCaptures: SiteCaptures,
 ): Promise<{ readonly answer: RequestListener; readonly close: () => Promise<void> }> {
   const captures = { ...siteCaptures, callerOf: siteCallers(siteCaptures) };
@@ -49,6 +54,7 @@ export async function createSites(
   addAppearance(sites, captures.settings);
   excludeRobots(sites);
   enforceRoles(sites);
+  refuseWhileOutdated(sites, options);
   await limitUntrusted(sites, captures.callerOf, captures.untrusted);
   await sites.register(siteProbeRoutes);
   await sites.register(flashPlayerRoutes);

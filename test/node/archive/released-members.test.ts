@@ -7,8 +7,6 @@ import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { expect, test } from "vitest";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { signRevocation } from "../../../node/src/protocol/revocation.ts";
-import { peersOf } from "../../testkit/running-node.ts";
-import { recordSigner } from "../../testkit/signed-records.ts";
 import { releasedProgram } from "../../cluster/released-program.mjs";
 import { LAST_RELEASE } from "../../cluster/releases.mjs";
 import { archiveMembers } from "../../testkit/archive-members.ts";
@@ -20,6 +18,8 @@ import {
   usableLogins,
 } from "../../testkit/entered-secrets.ts";
 import { logIn } from "../../testkit/logged-in.ts";
+import { peersOf } from "../../testkit/running-node.ts";
+import { recordSigner } from "../../testkit/signed-records.ts";
 import type { SyncNode } from "../../testkit/sync-nodes.ts";
 import { checkDeclared } from "../../testkit/undeclared-files.ts";
 import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
@@ -68,7 +68,9 @@ test("members of two releases work together, and the secrets, blocks and revocat
   await writeFile(members.tokenFile, "another-access-token-of-sufficient-length\n");
   await replica.start();
   await primary.start({ web: true });
-  expect(await peersOf(primary.node)).toContainEqual(expect.objectContaining({ node_id: blocked.nodeId, admission: "blocked" }));
+  expect(await peersOf(primary.node)).toContainEqual(
+    expect.objectContaining({ node_id: blocked.nodeId, admission: "blocked" }),
+  );
   expect(await readFile(files.journal, "utf8")).toContain(`"kind":"identity-revocation","key":"${revoked.nodeId}"`);
   expect(await usableLogins(primary)).toEqual(["after", "before"]);
   await expectWebhookToWork(await logIn(primary.node), site);

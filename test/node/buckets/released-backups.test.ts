@@ -38,7 +38,8 @@ for (const commit of releasesSince("d9011c4e")) {
         await using node = await startArchiveNode({ ...version, dataDir, args: ["--config", config.configFile] });
         await using archive = new NodeArchive(node);
         // Earlier releases kept blocks outside the journal, so their backups have none.
-        if (commit === LAST_RELEASE) expect(await peersOf(node)).toMatchObject([{ node_id: BLOCKED, admission: "blocked" }]);
+        if (commit === LAST_RELEASE)
+          expect(await peersOf(node)).toMatchObject([{ node_id: BLOCKED, admission: "blocked" }]);
         return await archive.hashes();
       };
       await using config = await configuredNode({ dataDir: old, backup });

@@ -1,13 +1,13 @@
 import { writeFile } from "node:fs/promises";
-import { dataFiles } from "../../platform/config/data-files.ts";
-import { PendingRestrictions } from "./pending-restrictions.ts";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { skipPauses } from "../../../../test/testkit/no-pauses.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
+import { dataFiles } from "../../platform/config/data-files.ts";
 import { NodeState } from "../../platform/lifecycle/node-state.ts";
 import { StorageError } from "../storage/errors.ts";
 import { Follower, type FollowerParts } from "./follower.ts";
+import { PendingRestrictions } from "./pending-restrictions.ts";
 import { ReplicaProgress } from "./progress.ts";
 
 skipPauses();
@@ -103,14 +103,11 @@ test("a replica is closed if the primary goes on with another journal", async ()
 test("no file is left out because the volume of the replica is full", async () => {
   let tries = 0;
   let isGiven = false;
-  await using replica = await following(
-    journalOf(LINE),
-    async (_lines, fetch) => {
-      isGiven = (await fetch(HASH, signal)) !== undefined;
-      tries += 1;
-      if (tries < 10) throw new StorageError("DISK_FULL", { reason: "test" });
-    },
-  );
+  await using replica = await following(journalOf(LINE), async (_lines, fetch) => {
+    isGiven = (await fetch(HASH, signal)) !== undefined;
+    tries += 1;
+    if (tries < 10) throw new StorageError("DISK_FULL", { reason: "test" });
+  });
   await replica.follower.start(signal);
   expect({ tries, isGiven, missing: replica.memory.missing }).toEqual({ tries: 10, isGiven: true, missing: [] });
 });

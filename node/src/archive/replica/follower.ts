@@ -12,9 +12,9 @@ import { background } from "../../platform/scheduling/background.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";
 import type { JournalPage, JournalPosition, JournalService } from "../archive.ts";
 import { JOURNAL_START } from "../catalog/journal-page.ts";
-import type { PendingRestrictions } from "./pending-restrictions.ts";
 import { StorageError } from "../storage/errors.ts";
 import { estimateLines, lastLines, lineGroups } from "./line-groups.ts";
+import type { PendingRestrictions } from "./pending-restrictions.ts";
 import type { Primary } from "./primary.ts";
 import type { ReplicaProgress } from "./progress.ts";
 
@@ -102,7 +102,10 @@ export class Follower implements Component {
     await this.#parts.memory.load();
     this.#reportMissing();
     await this.#parts.restrictions.load();
-    this.#following = Promise.all([this.#follow(this.#lifetime.signal), this.#watchRestrictions(this.#lifetime.signal)]);
+    this.#following = Promise.all([
+      this.#follow(this.#lifetime.signal),
+      this.#watchRestrictions(this.#lifetime.signal),
+    ]);
     try {
       await unlessAborted(this.#ready.promise, signal);
     } catch (error) {

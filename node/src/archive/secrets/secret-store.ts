@@ -9,7 +9,14 @@ import { seal, unseal } from "../../contract/sealed-text.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
-import { areSecretsIntact, laterSecrets, parseFormerSecrets, parseSecrets, type SealedSecret, secretKey } from "./sealed-secrets.ts";
+import {
+  areSecretsIntact,
+  laterSecrets,
+  parseFormerSecrets,
+  parseSecrets,
+  type SealedSecret,
+  secretKey,
+} from "./sealed-secrets.ts";
 import { SECRET_STATES, type SecretKind } from "./secret-states.ts";
 
 type SecretValue = Omit<SealedSecret, "kind" | "id" | "changedMs">;

@@ -149,7 +149,8 @@ async function sendArchive(parts: Sending, signal: AbortSignal): Promise<Omissio
   // A node that lost its volume has no files. If its journal object had the settings made since, earlier versions
   // would restore it instead of the backup before.
   const hasFiles = await namesFiles(journalUpTo(journal, end));
-  if (!hasFiles && end > 0) await bucket.write(settingsKey(archive, at), inParts(journalUpTo(journal, end), PART_BYTES), signal);
+  if (!hasFiles && end > 0)
+    await bucket.write(settingsKey(archive, at), inParts(journalUpTo(journal, end), PART_BYTES), signal);
   const lines = hasFiles ? journalOfBackup(journal, end) : journalUpTo(journal, 0);
   await bucket.write(journalKey(archive, at), inParts(lines, PART_BYTES), signal);
   return { damaged, leftAtSources };

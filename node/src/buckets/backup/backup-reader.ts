@@ -33,7 +33,8 @@ export async function readBackups(bucket: Pick<Bucket, "list" | "read">, signal:
   return {
     backups: await storedBackups(bucket, signal),
     journal,
-    restrictions: async ({ restrictions }) => restrictions === undefined ? "" : readCurrent(bucket, restrictions.key, signal),
+    restrictions: async ({ restrictions }) =>
+      restrictions === undefined ? "" : readCurrent(bucket, restrictions.key, signal),
     secrets: async ({ secrets }) =>
       secrets === undefined ? [] : parseSecrets(await text(bucket.read(secrets, signal))),
     summary: async (backup) => (await stored(backup)) ?? computed(backup),

@@ -21,11 +21,11 @@ import { type ScheduledTask, Scheduler, WALL_CLOCK } from "../../platform/schedu
 import type { BackupParts } from "./back-up.ts";
 import { BucketState, uncontinuedMessage } from "./bucket-state.ts";
 import type { BucketFindings, Inspected, ListedBackup } from "./inspect-bucket.ts";
-import type { RestrictionBackup } from "./restriction-backup.ts";
-import type { RestoreParts } from "./restore.ts";
 import { namesFiles } from "./journal-lines.ts";
 import type { BackupMetrics } from "./metrics.ts";
 import { parseReport, type RequestSource, reportedMessage } from "./requests.ts";
+import type { RestoreParts } from "./restore.ts";
+import type { RestrictionBackup } from "./restriction-backup.ts";
 
 export interface BackupsParts {
   readonly config: NodeConfig;
@@ -256,7 +256,11 @@ class ScheduledBackups implements Backups {
     if (this.#bucket.report.check === "Rejected") return;
     const { RestrictionBackup } = await import("./restriction-backup.ts");
     const { journal, place } = this.#inspected;
-    this.#restrictions ??= new RestrictionBackup({ journal, destination: place.destination, ownIds: this.#parts.ownIds });
+    this.#restrictions ??= new RestrictionBackup({
+      journal,
+      destination: place.destination,
+      ownIds: this.#parts.ownIds,
+    });
     await this.#restrictions.update(signal);
     this.#noteRestrictions(undefined);
   }

@@ -34,10 +34,7 @@ export function laterBackups({ backup, history: { backups, heads } }: SelectedBa
 }
 
 /** Only a journal that contains a restriction can lift it: that of a volume that was rolled back still lists the file. */
-export async function laterRestrictions(
-  reader: JournalReader,
-  selected: SelectedBackup,
-): Promise<LaterRestrictions> {
+export async function laterRestrictions(reader: JournalReader, selected: SelectedBackup): Promise<LaterRestrictions> {
   const others = [...(selected.backup.restrictions === undefined ? [] : [selected.backup]), ...laterBackups(selected)];
   if (others.length === 0) return { withdrawals: "", edits: [] };
   const own = await restrictionsIn(reader.journal(selected.backup));

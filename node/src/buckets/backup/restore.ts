@@ -12,9 +12,9 @@ import { copyConcurrently } from "../../archive/bucket/copy-concurrently.ts";
 import { openBucketOfSecret } from "../../archive/bucket/open-bucket.ts";
 import { optionalSetting } from "../../archive/bucket/secret-files.ts";
 import type { Edit } from "../../archive/catalog/journal.ts";
+import { type JournalPosition, journalPosition } from "../../archive/catalog/journal-page.ts";
 import { editKey, finalState } from "../../archive/catalog/journal-state.ts";
 import { RESTRICTING_KINDS, restrictedEdits } from "../../archive/edits/merge-edits.ts";
-import { type JournalPosition, journalPosition } from "../../archive/catalog/journal-page.ts";
 import type { ReplicaSource } from "../../archive/replica/primary-recovery.ts";
 import type { SecretStore } from "../../archive/secrets/secret-store.ts";
 import type { BlobStore } from "../../archive/storage/blob-store.ts";
@@ -76,7 +76,8 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
   await pipeline(bucket.read(backup.journal, signal), createWriteStream(draft, { flush: true }), { signal });
   // The primary recovers the later lines from such a replica, which it cannot do once their journals differ.
   const isReplicated =
-    backup.restrictions !== undefined && (await isContinuedByReplica(parts, journalPosition(draft, backup.journal.sizeBytes), signal));
+    backup.restrictions !== undefined &&
+    (await isContinuedByReplica(parts, journalPosition(draft, backup.journal.sizeBytes), signal));
   const source = isReplicated ? { ...reader, restrictions: async () => "" } : reader;
   const { withdrawals, edits: later } = await laterRestrictions(source, selected);
   await appendFile(draft, withdrawals, { flush: true });
@@ -108,7 +109,11 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
   logger.info({ files: objects.size, missing: missing.size }, "restored the backup; indexing its files");
 }
 
-async function isContinuedByReplica({ replicas }: RestoreParts, end: JournalPosition, signal: AbortSignal): Promise<boolean> {
+async function isContinuedByReplica(
+  { replicas }: RestoreParts,
+  end: JournalPosition,
+  signal: AbortSignal,
+): Promise<boolean> {
   const within = AbortSignal.any([signal, AbortSignal.timeout(REPLICA_RESPONSE_MS)]);
   const responses = replicas().map(async (replica) => {
     const page = await replica.page(end, false, within).catch(() => undefined);

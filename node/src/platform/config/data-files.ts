@@ -216,6 +216,11 @@ export const FILE_STATES = {
     keep: "member",
     contents: "the progress of a read replica, and files that no other member could serve",
   }),
+  pendingRestriction: defineState({
+    file: "pending-restriction",
+    keep: "member",
+    contents: "exists while a read replica [lacks a restriction](../guides/replicas.md#a-replica-cannot-follow)",
+  }),
   takingBack: defineState({
     file: "taking-back",
     keep: "member",

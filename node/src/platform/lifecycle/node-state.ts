@@ -25,6 +25,7 @@ export class NodeState {
   readonly #entries: Entry[] = [];
   readonly #checks: Check[] = [];
   #isRestarting = false;
+  #isOutdated = false;
   readonly #draining = new AbortController();
 
   /** Aborts when the node begins to stop. */
@@ -70,6 +71,20 @@ export class NodeState {
   /** Registers a problem source. The node keeps serving reads, but is `Degraded` while there is a message. */
   problem(): Report {
     return this.#register(true);
+  }
+
+  /** Whether this read replica lacks a restriction of the primary. It must not serve readers then. */
+  get isOutdated(): boolean {
+    return this.#isOutdated;
+  }
+
+  /** Like `problem`, for the one source that sets `isOutdated`. */
+  outdated(): Report {
+    const report = this.problem();
+    return (message) => {
+      this.#isOutdated = message !== undefined;
+      report(message);
+    };
   }
 
   /** Registers a source of messages that need attention but do not degrade the node. */

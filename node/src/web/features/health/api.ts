@@ -9,6 +9,7 @@ import { PUBLIC } from "../../requests/declarations.ts";
 
 export interface HealthRoutesOptions {
   readonly phase: () => NodePhase;
+  readonly isOutdated: () => boolean;
 }
 
 const READY: ReadonlySet<NodePhase> = new Set<NodePhase>(["Serving", "Degraded"]);
@@ -17,7 +18,7 @@ export const healthRoutes: FastifyPluginAsync<HealthRoutesOptions> = async (app,
   app.get("/healthz", { config: PUBLIC, schema: { hide: true } as object }, () => ({ status: "ok" }));
   app.get("/readyz", { config: PUBLIC, schema: { hide: true } as object }, (_request, reply) => {
     const phase = options.phase();
-    return reply.code(READY.has(phase) ? 200 : 503).send({ phase });
+    return reply.code(READY.has(phase) && !options.isOutdated() ? 200 : 503).send({ phase });
   });
 };
 
