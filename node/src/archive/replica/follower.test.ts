@@ -155,9 +155,9 @@ test("a file that the primary cannot serve is retried with backoff", async () =>
   let atMs = 0;
   const askedAtMs: number[] = [];
   await using replica = await following(
-    async ({ bytes }) => {
+    async ({ bytes, isProbe }) => {
       await new Promise((resolve) => setImmediate(resolve));
-      atMs += 1_000;
+      if (isProbe !== true) atMs += 1_000;
       return { lines: Buffer.alloc(0), end: bytes };
     },
     async () => {},
