@@ -282,7 +282,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
       EarlierLoss:
         "As NotContinued, but the archive went on after the loss with a version that did not detect it, or `spec.restoreFrom.backup` selected an older backup.",
       NotContinued:
-        "The archive lacks files or withdrawals of an earlier backup, for example because its volume was lost. Add them with `spec.backup.restore`, or continue without them with `spec.backup.supersede`.",
+        "The archive lacks files or restrictions of an earlier backup, for example because its volume was lost. Add them with `spec.backup.restore`, or continue without them with `spec.backup.supersede`.",
       Failed: "The message says why. Fix the cause; the backup is retried within an hour.",
       Incomplete:
         "Some files are damaged on the volume and not in the backup. Upload them again, or copy them from a peer.",

@@ -81,7 +81,7 @@ function fromReport(last: BackupReport, { node, storedBackup }: BackupInput): De
 
 function lossMessage({ backup, archive, files }: NonNullable<BackupReport["uncontinued"]>[number]): string {
   const remedy = `add them with spec.backup.restore: { request: "${backup}", backup: "${backup}", archive: ${archive} }, or continue without them with spec.backup.supersede: ["${backup}"]`;
-  return `the archive lacks files or withdrawals of its backup ${backup} (${files} files), which new backups do not supersede: ${remedy}`;
+  return `the archive lacks files or restrictions of its backup ${backup} (${files} files), which new backups do not supersede: ${remedy}`;
 }
 
 function fromLastRun({ result, message, problem, leftAtSources, uncontinued: [lost] = [] }: BackupReport): Decision {
