@@ -30,13 +30,15 @@ export class MappedArchive {
   readonly rotten = new Set<string>();
   readonly freed = new Set<string>();
   readonly refused = new Set<string>();
+  /** Files with captures that it hides. */
+  readonly hidden = new Set<string>();
   isReleased = false;
   /** It claims to verify, and finds nothing. */
   isCareless = false;
   /** Its checks say nothing about the files. */
   isUnreadable = false;
   /** How it answers every audit. */
-  auditOutcome: "absent" | "unclear" | undefined;
+  auditOutcome: "absent" | "unclear" | "refused" | undefined;
   /** How it answers the audit of a rotten file. */
   rottenOutcome: "wrong" | "absent" | "unclear" = "wrong";
   #damaged: ReadonlySet<string> = new Set();
@@ -143,6 +145,7 @@ export class MappedArchive {
       mirrorsOf: () => this.mirrors,
       onPlanChange: () => {},
       mayCopy: (peer) => !this.refused.has(peer),
+      isWithheld: async (_collection, file) => this.hidden.has(file),
       nodeId: () => this.nodeId,
       currentId: (nodeId) => nodeId,
       nameOf: (nodeId) => nodeId,

@@ -32,7 +32,7 @@ export function connectCopyMap({
   records,
   ...parts
 }: Parts): CopyMapComponents {
-  const { holdings, stored } = services;
+  const { holdings, stored, withdrawnPages } = services;
   const collections = services.collectionList.all;
   const currentId = (nodeId: string) => peers.successions.current(nodeId);
   const access = new AccessPolicy(collections, undefined, currentId);
@@ -65,6 +65,12 @@ export function connectCopyMap({
       records().onChange(listener);
     },
     mayCopy: (nodeId, collection) => isCopyable(nodeId, collection) || contributorsOf(collection).includes(nodeId),
+    isWithheld: async ({ name, mirror, access: level }, hash, signal) => {
+      // The peer of a policy lists no files at all if it has other restrictions than withdrawn pages.
+      if (mirror === undefined) return (await withdrawnPages.restrictedOf(name, [hash], signal)).has(hash);
+      // That goes for a custodian too, because the holder may not have consented to it.
+      return level === "Private" || (await withdrawnPages.withHiddenCaptures(name, [hash], signal)).has(hash);
+    },
     currentId,
     nameOf: peers.names.of,
     peerOf: (nodeId) => {

@@ -261,3 +261,41 @@ test("a failed file that is repaired later is audited again within the hour", SL
   network.skippedMs += 3_600_000;
   await expectLevels(owner, { state: "Enough", 2: 2 });
 });
+
+test("a mirror accepts a refusal only for a hidden file that has not failed otherwise", SLOW, async () => {
+  const network = await archives();
+  const owner = network.create("owner").add([1, 2, 3]);
+  const b = network.mirror("b", owner).add([1, 2, 3]);
+  owner.isCareless = true;
+  owner.rotten.add(hashOf(1));
+  await network.start();
+  await expectLevels(b, { state: "NoMinimum", 2: 3 });
+  network.skippedMs += 3_600_000;
+  await expectHolder(b, owner, { audits: { confirmed: { files: 2 }, failedFiles: 1 } });
+  owner.auditOutcome = "refused";
+  network.skippedMs += 3_600_000;
+  await expectHolder(b, owner, { state: "unproven" });
+  for (const file of [1, 2, 3]) b.hidden.add(hashOf(file));
+  network.skippedMs += 3_600_000;
+  await expectHolder(b, owner, { state: "current", audits: { failedFiles: 1 } });
+  expect(await b.unreliable(1)).toEqual([owner.nodeId]);
+});
+
+test("a holder that denies the collection for a while returns with its failures", SLOW, async () => {
+  const network = await archives();
+  const [a, b] = [network.create("a").add([1]), network.create("b").add([1])];
+  a.policies = [{ peers: [b.nodeId], replication: { minCopies: 2, targetCopies: 2 } }];
+  b.auditOutcome = "absent";
+  await network.start();
+  await expectLevels(a, { state: "Enough", 2: 1 });
+  await a.service.verify("news", NEVER);
+  await expectLevels(a, { state: "TooFew", 1: 1 });
+  b.auditOutcome = "unclear";
+  b.refused.add(a.nodeId);
+  network.skippedMs += COPY_LISTS.confirmationMs;
+  await expectLevels(a, { state: "Unattainable", 1: 1 });
+  b.refused.clear();
+  network.skippedMs += COPY_LISTS.confirmationMs;
+  await expectHolder(a, b, { state: "current" });
+  expect(levelsOf(await a.map())).toEqual({ state: "TooFew", 1: 1 });
+});

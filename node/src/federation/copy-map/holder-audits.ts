@@ -14,7 +14,10 @@ const UNANSWERED: readonly AuditOutcome[] = ["late", "offline", "unclear"];
 /** Half of what a peer allows, because freeing a copy needs audits too. */
 const RATE = { perSecond: 0.5, burst: 5 };
 
-type AuditsParts = Pick<CopyMapParts, "audit" | "nodeId" | "nowMs" | "monotonicMs" | "logger">;
+interface AuditsParts
+  extends Pick<CopyMapParts, "audit" | "isWithheld" | "nodeId" | "nowMs" | "monotonicMs" | "logger"> {
+  readonly signal: AbortSignal;
+}
 
 export class HolderAudits {
   readonly #parts: AuditsParts;
@@ -33,8 +36,8 @@ export class HolderAudits {
   }
 
   /** Never fails. */
-  async run(holding: Holding, signal: AbortSignal): Promise<void> {
-    const { monotonicMs, logger } = this.#parts;
+  async run(holding: Holding): Promise<void> {
+    const { monotonicMs, logger, signal } = this.#parts;
     const { collection, holder } = holding;
     const at = { collection: collection.name, peer: holder.peer };
     holder.audits.begin(monotonicMs());
@@ -50,17 +53,25 @@ export class HolderAudits {
 
   /** Stores what an audit has proven, whichever part of the node asked for it. */
   async record(holding: Holding, hash: string, outcome: AuditOutcome): Promise<void> {
-    if (outcome === "passed") await this.#store(holding, hash, "passed");
-    else if (this.#isFailure(holding, outcome)) await this.#store(holding, hash, "failed");
+    const result = await this.#resultOf(holding, hash, outcome);
+    if (result !== undefined) await this.#store(holding, hash, result);
   }
 
-  #isFailure({ collection, holder }: Holding, outcome: AuditOutcome): boolean {
-    const { nodeId, monotonicMs } = this.#parts;
+  async #resultOf(
+    { collection, holder }: Holding,
+    hash: string,
+    outcome: AuditOutcome,
+  ): Promise<AuditResult | undefined> {
+    const { nodeId, isWithheld, monotonicMs, signal } = this.#parts;
+    if (outcome === "passed") return "passed";
+    if (outcome === "wrong") return "failed";
     // Software without copy lists need not answer audits.
-    if (outcome === "absent") return holder.stateAt(monotonicMs()) !== "unverified";
-    // A mirror serves every file to its owner. To others, a holder refuses files with hidden captures.
-    if (outcome === "refused") return collection.owner === nodeId() && !holder.isSameName;
-    return outcome === "wrong";
+    if (holder.stateAt(monotonicMs()) === "unverified") return undefined;
+    if (outcome === "absent") return "failed";
+    if (outcome !== "refused") return undefined;
+    // A mirror serves every file to its owner.
+    if (collection.owner === nodeId() && !holder.isSameName) return "refused";
+    return (await isWithheld(collection.config, hash, signal)) ? "exempt" : "refused";
   }
 
   get #validSinceMs(): number {
@@ -82,8 +93,8 @@ export class HolderAudits {
     if (!(await collection.call("recordAudit", { ...at, result, atMs: nowMs() }))) return;
     collection.revision += 1;
     if (result === "unanswered") holder.audits.unanswered(monotonicMs());
-    if (result !== "failed") return;
+    if (result !== "failed" && result !== "refused") return;
     holder.audits.failed(monotonicMs());
-    logger.warn(at, "a copy no longer counts, because its holder failed an audit of it");
+    logger.warn(at, `a copy no longer counts, because its holder ${result} an audit of it`);
   }
 }

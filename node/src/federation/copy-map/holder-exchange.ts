@@ -131,6 +131,7 @@ export class HolderExchange {
     if (!isDeepStrictEqual(report.disputes, holder.report?.disputes)) collection.auditSoon(report.disputes ?? []);
     holder.report = report;
     holder.isSameName = result.same_name;
+    if (!result.more) await collection.restoreFailures(holder);
   }
 }
 

@@ -33,6 +33,8 @@ export class MappedCollection {
   #plan: CollectionPlan = { wanted: undefined, mirrors: [], sameName: [] };
   #candidates: ReadonlySet<string> = new Set();
   #sameName: ReadonlySet<string> = new Set();
+  /** By node id: the failed files of holders whose lists were dropped. */
+  readonly #formerFailures = new Map<string, readonly string[]>();
   /** Position in the catalog's changes. */
   cursor: string | undefined;
   /** The cursor at the end of the own list. */
@@ -224,11 +226,22 @@ export class MappedCollection {
   /** Removes the holder's list from the store. */
   async dropList(holder: Holder): Promise<void> {
     if (holder.slot === undefined) return;
+    if (holder.failed.length > 0) this.#formerFailures.set(holder.peer, holder.failed);
     holder.slot = undefined;
     holder.cursor = undefined;
     holder.report = undefined;
     while (await this.call("drop", { collection: this.name, peer: holder.peer }));
     this.revision += 1;
+  }
+
+  /** Call it when a list has been read to its end: denying the collection for a moment must not undo failed audits. */
+  async restoreFailures({ peer }: Holder): Promise<void> {
+    const at = { collection: this.name, peer, atMs: this.#parts.nowMs() };
+    for (const hash of this.#formerFailures.get(peer) ?? []) {
+      await this.call("recordAudit", { ...at, hash, result: "refused" });
+      this.revision += 1;
+    }
+    this.#formerFailures.delete(peer);
   }
 
   #present(): readonly Holder[] {

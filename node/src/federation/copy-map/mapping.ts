@@ -138,7 +138,7 @@ export class Mapping {
       const allowed = holdings.filter(({ collection, holder }) => collection.mayAsk(holder));
       this.#exchange(peer, allowed, byPeer.size * PAUSE_MS_PER_PEER);
       const audited = allowed.find((holding) => this.audits.isDue(holding));
-      if (audited !== undefined) this.#start(`audit ${peer}`, () => this.audits.run(audited, this.#parts.signal));
+      if (audited !== undefined) this.#start(`audit ${peer}`, () => this.audits.run(audited));
     }
   }
 

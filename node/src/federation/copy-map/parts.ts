@@ -36,6 +36,8 @@ export interface CopyMapParts {
   readonly onPlanChange: (listener: () => void) => void;
   /** Whether a trusted peer may have the files of a collection. */
   readonly mayCopy: (peer: string, collection: string) => boolean;
+  /** Whether a holder that hides the same captures as this archive may refuse it the file. */
+  readonly isWithheld: (collection: CollectionConfig, hash: string, signal: AbortSignal) => Promise<boolean>;
   /** Of an index-only mirror whose record is current. */
   readonly indexOf?: (collection: string) => IndexProgress | undefined;
   readonly nodeId: () => string;

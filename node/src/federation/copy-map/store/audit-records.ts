@@ -20,6 +20,7 @@ interface OpenAudit extends FileRow, PatternFile {
   readonly slot: number;
   readonly claim: Mark;
   readonly unanswered: number;
+  readonly conclusive: number;
   readonly atMs: number;
 }
 
@@ -60,13 +61,18 @@ export class AuditRecords {
     const mark = markAt(row?.pattern ?? "", slot);
     if (row === undefined || !isListed(mark)) return false;
     const earlier = this.#openAt({ id, slot }).find((audit) => audit.id === row.id);
+    const isConclusive = result === "failed" || earlier?.conclusive === 1;
+    if (result === "exempt") {
+      if (earlier !== undefined && !isConclusive) this.#tables.transaction(() => this.#forget(id, earlier));
+      return true;
+    }
     const claim = isClaim(mark) ? mark : (earlier?.claim ?? MARKS.held);
     const attempts = (earlier?.unanswered ?? 0) + 1;
     const isUndecided = result === "unanswered" && isClaim(mark) && attempts < MAX_UNANSWERED;
     const isPassed = result === "passed";
     this.#tables.transaction(() => {
       this.#tables.run(
-        "INSERT OR REPLACE INTO audits VALUES (:id, :slot, :file, :passed, :atMs, :claim, :unanswered)",
+        "INSERT OR REPLACE INTO audits VALUES (:id, :slot, :file, :passed, :atMs, :claim, :unanswered, :conclusive)",
         {
           id,
           slot,
@@ -75,6 +81,7 @@ export class AuditRecords {
           atMs,
           claim,
           unanswered: isUndecided ? attempts : 0,
+          conclusive: Number(isConclusive),
         },
       );
       this.#tables.setMark(id, row, slot, isPassed || isUndecided ? claim : MARKS.disproved);
@@ -117,12 +124,14 @@ export class AuditRecords {
     this.#tables.transaction(() => {
       const passed = `DELETE FROM audits WHERE ${OF_HOLDER} AND passed AND at_ms < :validSinceMs`;
       this.#tables.run(passed, { id, slot, validSinceMs });
-      for (const audit of this.#openAt({ id, slot })) {
-        if (audit.atMs >= validSinceMs) continue;
-        this.#tables.run(`DELETE FROM audits WHERE ${OF_HOLDER} AND file = :file`, { id, slot, file: audit.id });
-        if (markAt(audit.pattern, slot) === MARKS.disproved) this.#tables.setMark(id, audit, slot, audit.claim);
-      }
+      for (const audit of this.#openAt({ id, slot })) if (audit.atMs < validSinceMs) this.#forget(id, audit);
     });
+  }
+
+  #forget(id: number, audit: OpenAudit): void {
+    const { slot } = audit;
+    this.#tables.run(`DELETE FROM audits WHERE ${OF_HOLDER} AND file = :file`, { id, slot, file: audit.id });
+    if (markAt(audit.pattern, slot) === MARKS.disproved) this.#tables.setMark(id, audit, slot, audit.claim);
   }
 
   #openAt({ id, slot }: Slot): readonly OpenAudit[] {
@@ -132,7 +141,8 @@ export class AuditRecords {
   /** The oldest first. */
   #open(id: number): readonly OpenAudit[] {
     return this.#tables.all(
-      `SELECT f.id, lower(hex(hash)) AS hash, size, pattern, verified_ms AS verifiedMs, slot, claim, unanswered, at_ms AS atMs
+      `SELECT f.id, lower(hex(hash)) AS hash, size, pattern, verified_ms AS verifiedMs, slot, claim, unanswered,
+         conclusive, at_ms AS atMs
        FROM audits a JOIN files f ON f.id = a.file WHERE a.collection = :id AND NOT passed ORDER BY at_ms`,
       { id },
     );

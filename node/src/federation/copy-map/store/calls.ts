@@ -61,7 +61,8 @@ export interface OwnPage extends OwnTimes {
   readonly more: boolean;
 }
 
-export type AuditResult = "passed" | "failed" | "unanswered";
+/** `refused` is a failure. `exempt` is a refusal that the restrictions justify: it undoes any failure but `failed`. */
+export type AuditResult = "passed" | "failed" | "unanswered" | "refused" | "exempt";
 
 export interface AuditCounts {
   readonly slot: number;

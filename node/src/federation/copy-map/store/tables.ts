@@ -9,7 +9,8 @@ import type { PatternFile } from "./calls.ts";
  * `files` is in the order of arrival, which the lists of all holders roughly share, so that applying a page writes few
  * disk pages. `own` repeats the first mark of the pattern for an index, and `seq` is the position in the own list.
  * `patterns` has the totals of `files`. An audit's `claim` is the mark that a failed audit replaced. An audit that
- * has not passed has failed, unless `unanswered` still counts the attempts without a usable answer.
+ * has not passed has failed, unless `unanswered` still counts the attempts without a usable answer. A failure is
+ * `conclusive` if the holder sent a wrong digest or denied having the file.
  */
 export const MIGRATIONS: readonly Migration[] = [
   `CREATE TABLE collections (
@@ -35,7 +36,8 @@ export const MIGRATIONS: readonly Migration[] = [
    ALTER TABLE holders ADD COLUMN inconclusive_rounds INTEGER NOT NULL DEFAULT 0`,
   `ALTER TABLE holders DROP COLUMN audit_failures;
    ALTER TABLE holders DROP COLUMN inconclusive_rounds;
-   ALTER TABLE audits ADD COLUMN unanswered INTEGER NOT NULL DEFAULT 0`,
+   ALTER TABLE audits ADD COLUMN unanswered INTEGER NOT NULL DEFAULT 0;
+   ALTER TABLE audits ADD COLUMN conclusive INTEGER NOT NULL DEFAULT 1`,
 ];
 
 /** Rows that one call rewrites, so that other calls wait only briefly. */
