@@ -35,8 +35,12 @@ export const SelectRequestSchema = Type.Object({
 });
 export type SelectRequest = Static<typeof SelectRequestSchema>;
 
-/** Those of the files that have a capture of one of the sites within the period. */
-export const SelectResponseSchema = Type.Object({ hashes: Hashes });
+export const SelectResponseSchema = Type.Object({
+  /** Those of the files that have a capture of one of the sites within the period. */
+  hashes: Hashes,
+  /** Those of the files that only custodians get, whatever the sites and the period. */
+  restricted: Type.Optional(Hashes),
+});
 
 export const OriginalsRequestSchema = Type.Object({
   collection: Collection,

@@ -1,6 +1,6 @@
-/** What two real archives accept as evidence of a copy, and how the alarms of the copy map end. The tests share them. */
+/** What real archives accept as evidence of a copy, and how the alarms of the copy map end. The tests share them. */
 import { randomBytes } from "node:crypto";
-import { writeFile } from "node:fs/promises";
+import { rm, writeFile } from "node:fs/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { blobPath, dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { DeclaredCampaign, holdPage, startSites } from "../../testkit/campaign-archives.ts";
@@ -11,9 +11,10 @@ import { startWebsite } from "../../testkit/website.ts";
 const cleanUp = new AsyncDisposableStack();
 let owner: MirrorArchive;
 let partner: MirrorArchive;
+let custodian: MirrorArchive;
 
 beforeAll(async () => {
-  ({ owner, partner } = await MirrorArchive.startAll(cleanUp, "owner", "partner"));
+  ({ owner, partner, custodian } = await MirrorArchive.startAll(cleanUp, "owner", "partner", "custodian"));
 });
 afterAll(() => cleanUp.disposeAsync());
 
@@ -118,6 +119,69 @@ test("a mirror passes the owner's audits after the collection has become private
   await untilMap("diary", { summary: { fewestCopies: 2 } });
   await owner.place.ask("copies-verify", { collection: "diary" });
   await untilMap("diary", { holders: [{}, { state: "current", audits: { confirmed: { files: 1 } } }] });
+});
+
+test("the copies of a policy's peer that refuses audits count only if the refusal is justified or ends", async () => {
+  const files = ["one", "two", "three"].map((name) => sampleFile({ name, pages: 1 }));
+  const addresses = files.flatMap(({ urls }) => urls);
+  const withdrawal = { collection: "shared", reason: "asked", tellReaders: false };
+  for (const archive of [owner, partner]) {
+    await archive.declare({ name: "shared", copies: { minCopies: 2 } });
+    await archive.upload("shared", ...files);
+  }
+  await owner.place.ask("policy-add", {
+    name: "shared",
+    intervalSeconds: 60,
+    include: ["shared"],
+    peers: [partner.id],
+  });
+  await untilMap("shared", { summary: { state: "Enough", files: 3 } });
+  const audit = async (members: object): Promise<void> => {
+    await owner.place.ask("copies-verify", { collection: "shared" });
+    await untilMap("shared", members);
+  };
+
+  for (const address of addresses) await partner.place.ask("withdraw-page", { ...withdrawal, address });
+  await audit({ summary: { filesAtRisk: 3 }, holders: [{}, { state: "unproven" }] });
+  await owner.place.ask("withdraw-page", { ...withdrawal, address: addresses[0] ?? "" });
+  await audit({ summary: { filesAtRisk: 2 }, holders: [{}, { state: "current" }] });
+  await partner.declare({ name: "shared", custodians: [owner.id] });
+  await audit({ summary: { state: "Enough" } });
+});
+
+test("a divided mirror's files with hidden captures go to a custodian that is named later", async () => {
+  const filesOf = (kind: string) =>
+    Array.from({ length: 12 }, (_, at) => sampleFile({ name: `${kind}${at}`, pages: 1 }));
+  const [hidden, open] = [filesOf("hidden"), filesOf("open")];
+  const divided = { name: "divided", copies: { minCopies: 1, targetCopies: 2, maxCopies: 2 } };
+  await owner.declare(divided);
+  for (const holder of [partner, custodian]) await holder.addMirror("divided", owner, { divided: true });
+  await owner.upload("divided", ...open);
+  await untilMap("divided", { summary: { holders: 3, files: 12, fewestCopies: 2 } });
+  const restricted = { ...divided, exclude: hidden.flatMap(({ urls }) => urls) };
+  await owner.declare(restricted);
+  for (const holder of [partner, custodian]) await holder.untilMirror("divided", { dark: true });
+  await owner.upload("divided", ...hidden);
+  await untilMap("divided", { summary: { files: 24, fewestCopies: 1 } });
+
+  await owner.declare({ ...restricted, custodians: [custodian.id] });
+  for (const file of hidden) await custodian.until("a file with hidden captures", () => custodian.stores(file));
+  await untilMap("divided", { summary: { files: 24, fewestCopies: 2 } });
+  for (const file of hidden) expect(await partner.stores(file)).toBe(false);
+});
+
+test("a campaign's owner fetches a lost file again while it runs", { tags: "linux" }, async () => {
+  await owner.declare({ name: "sealed", access: "Private" });
+  const seeds = (await startSites(cleanUp, 1)).map(({ seed }) => seed);
+  const campaign = new DeclaredCampaign(owner, "sealing");
+  await campaign.declare({ collection: "sealed", seeds, campaign: { invite: [custodian.id], capacity: 0 } });
+  await campaign.join(custodian, { capacity: 1 });
+  await campaign.until([owner], { done: 1 });
+  const [hash = ""] = await owner.api.hashes("sealed");
+  const bytes = await owner.place.storedFile(hash);
+  await rm(blobPath(dataFiles(owner.place.dataDir).blobs, hash));
+  await owner.place.ask("copies-verify", { collection: "sealed" });
+  await owner.until("the lost file", async () => bytes.equals(await owner.place.storedFile(hash)));
 });
 
 test("a holder that is gone leaves the map when its peer is removed", async () => {

@@ -15,6 +15,7 @@ import type {
 import type { EditService } from "../../archive/edits/edits.ts";
 import { repairFiles } from "../../archive/integrity/repair-files.ts";
 import type { FileSelectionService } from "../../archive/services/file-selection.ts";
+import type { PageWithdrawalService } from "../../archive/services/withdrawal-service.ts";
 import { isRestricted } from "../../contract/collection-rules.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import type { AdminPolicies, MissingReason } from "../../contract/federation-reports.ts";
@@ -64,6 +65,7 @@ import { PeerLists } from "./target/peer-lists.ts";
 export interface SyncParts extends FederationSource {
   readonly config: NodeConfig;
   readonly archive: ExposureSources & {
+    readonly withdrawnPages: Pick<PageWithdrawalService, "of">;
     readonly holdings: HoldingQueries;
     readonly intake: IntakeService;
     readonly stored: StoredFiles;

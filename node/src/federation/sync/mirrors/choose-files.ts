@@ -8,6 +8,11 @@ import type { DueItem } from "../wanted/calls.ts";
 import type { WantedStore } from "../wanted/store.ts";
 import type { MirrorSource } from "./mirror-source.ts";
 
+const UNSIGNED: Placement = { kind: "left-out", reason: "unsigned" };
+const NOT_SELECTED: Placement = { kind: "left-out", reason: "not-selected" };
+/** The source is asked again, because restrictions end and holders become custodians. */
+const WITHHELD: Placement = { ...NOT_SELECTED, waitMs: 3_600_000 };
+
 export interface MirrorChoiceParts {
   readonly peer: string;
   readonly collection: string;
@@ -32,24 +37,16 @@ export async function chooseMirrorFiles(
   items: readonly DueItem[],
   signal: AbortSignal,
 ): Promise<readonly Placement[] | undefined> {
-  const { peer, collection, mirror, byCopies } = parts;
+  const { collection, byCopies } = parts;
   const decided = new Map<string, Placement>();
   const open = () => items.filter(({ hash }) => !decided.has(hash));
   const hashes = () => open().map(({ hash }) => hash);
-  const leaveOut = (reason: "unsigned" | "not-selected", kept: ReadonlySet<string>): void => {
-    for (const hash of hashes()) if (!kept.has(hash)) decided.set(hash, { kind: "left-out", reason });
-  };
   // The attempt to fetch a file that is here counts it as held.
   for (const hash of await parts.holdings.heldOf(collection, hashes(), signal)) decided.set(hash, COPY);
-  leaveOut("unsigned", await parts.mirrors.signedFiles(collection, hashes(), signal));
+  const inRecord = await parts.mirrors.signedFiles(collection, hashes(), signal);
+  for (const hash of hashes()) if (!inRecord.has(hash)) decided.set(hash, UNSIGNED);
   const signed = hashes();
-  if (mirror.limits?.sites?.length === 0) leaveOut("not-selected", new Set());
-  else if (mirror.limits !== undefined) {
-    const { sites, from, to } = mirror.limits;
-    const limits = { ...(sites && { sites: [...sites] }), ...(from && { from }), ...(to && { to }) };
-    const request = { collection: mirror.remote, hashes: hashes(), ...limits };
-    leaveOut("not-selected", await parts.lists.select(peer, request, signal));
-  }
+  for (const [hash, placement] of await outsideLimits(parts, signed, signal)) decided.set(hash, placement);
   const rest = open();
   const placements = byCopies === undefined || rest.length === 0 ? [] : await byCopies(rest);
   if (placements === undefined) return undefined;
@@ -57,4 +54,19 @@ export async function chooseMirrorFiles(
   // Read last, so that an original that was found during the calls above is not left out.
   for (const hash of await parts.store.call("originalsAmong", { collection, hashes: signed })) decided.set(hash, COPY);
   return items.map(({ hash }) => decided.get(hash) ?? COPY);
+}
+
+/** The placements of the files that a limited mirror leaves out, by hash. */
+async function outsideLimits(
+  { peer, mirror, lists }: MirrorChoiceParts,
+  hashes: string[],
+  signal: AbortSignal,
+): Promise<ReadonlyMap<string, Placement>> {
+  if (mirror.limits === undefined) return new Map();
+  const { sites, from, to } = mirror.limits;
+  if (sites?.length === 0) return new Map(hashes.map((hash) => [hash, NOT_SELECTED]));
+  const limits = { ...(sites && { sites: [...sites] }), ...(from && { from }), ...(to && { to }) };
+  const { selected, restricted } = await lists.select(peer, { collection: mirror.remote, hashes, ...limits }, signal);
+  const others = hashes.filter((hash) => !selected.has(hash));
+  return new Map(others.map((hash) => [hash, restricted.has(hash) ? WITHHELD : NOT_SELECTED]));
 }

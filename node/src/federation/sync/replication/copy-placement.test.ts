@@ -43,6 +43,7 @@ test.each<[how: string, ends: (peer: TargetFiles) => Promise<void>]>([
   const placement = new CopyPlacement({
     store,
     evidence: noEvidence,
+    custodyOf: () => undefined,
     heldOf: async () => new Set(),
     monotonicMs: () => performance.now(),
     sites: { own: async () => site("c".repeat(64)), of: site },
@@ -76,6 +77,7 @@ test("a file stops standing by once it has enough copies, and its wait is not re
   const placement = new CopyPlacement({
     store,
     evidence: noEvidence,
+    custodyOf: () => undefined,
     heldOf: async () => new Set(),
     monotonicMs: () => performance.now(),
     sites: { own: async () => site("c".repeat(64), 1), of: site },

@@ -8,9 +8,10 @@ import type { DueItem } from "../wanted/calls.ts";
 import type { WantedStore } from "../wanted/store.ts";
 import type { CopyEvidence } from "./copy-evidence.ts";
 import type { PlaceFiles } from "./placed-files.ts";
-import { COPY, type CopyCounts, type OtherSite, type Placement, placementOf } from "./placement.ts";
+import { COPY, type CopyCounts, type FileSites, type OtherSite, type Placement, placementOf } from "./placement.ts";
 import { Presences } from "./presences.ts";
 import type { Site } from "./rendezvous.ts";
+import { type Custody, placeRestricted } from "./restricted-files.ts";
 
 /** What nodes advertise about themselves, and what this node has observed. */
 export interface CopySites {
@@ -30,6 +31,7 @@ export interface CopyPlacementParts {
   /** Audits have shown that a peer keeps its files. */
   readonly isVetted: (nodeId: string) => boolean;
   readonly evidence: () => CopyEvidence;
+  readonly custodyOf: (collection: string) => Custody | undefined;
   readonly store: Pick<WantedStore, "call">;
   /** Filters the hashes to the files that this node holds. */
   readonly heldOf: (collection: string, hashes: readonly string[]) => Promise<ReadonlySet<string>>;
@@ -55,6 +57,7 @@ export class CopyPlacement {
   /** The targets at the last check, used to detect policy changes. */
   #seen: readonly ReportedTarget[] | undefined;
   #evidenceRevision = 0;
+  #custodyVersions = "";
   #mirrorHolders: ReadonlySet<string> = new Set();
   /** When the current targets were planned. */
   #followed: { readonly targets: readonly ReportedTarget[]; readonly sinceMs: number } | undefined;
@@ -93,7 +96,7 @@ export class CopyPlacement {
     }
   }
 
-  /** When a peer appears or disappears, or a copy becomes unreliable, files placed on other nodes are re-evaluated. */
+  /** Files placed on other nodes are re-evaluated when peers, the reliability of copies or restrictions change. */
   #watch(): void {
     const { sites, targets, store, wake, changed, monotonicMs, logger } = this.#parts;
     const counting = targets().filter(({ planned }) => planned.policy.replication !== undefined);
@@ -105,7 +108,8 @@ export class CopyPlacement {
     const revision = this.#parts.evidence().revision();
     const hasNewEvidence = seen.length > 0 && revision !== this.#evidenceRevision;
     this.#evidenceRevision = revision;
-    const isChanged = this.#presences.observe(seen) || hasLostHolder || hasNewEvidence;
+    const hasNewCustody = this.#hasNewCustody(counting);
+    const isChanged = this.#presences.observe(seen) || hasLostHolder || hasNewEvidence || hasNewCustody;
     if (isChanged || (seen.length > 0 && (policiesChanged || nowMs - this.#notifiedMs >= NOTIFY_MS))) {
       this.#notifiedMs = nowMs;
       this.#seen = targets();
@@ -128,6 +132,13 @@ export class CopyPlacement {
       holders.map(({ planned: { peer, collection }, takesNoShare }) => `${peer}/${collection} ${takesNoShare}`),
     );
     return [...before].some((key) => !this.#mirrorHolders.has(key));
+  }
+
+  #hasNewCustody(targets: readonly ReportedTarget[]): boolean {
+    const before = this.#custodyVersions;
+    const mirrors = new Set(targets.flatMap(({ planned }) => (planned.mirror === undefined ? [] : planned.collection)));
+    this.#custodyVersions = Array.from(mirrors, (name) => this.#parts.custodyOf(name)?.version).join("");
+    return this.#custodyVersions !== before;
   }
 
   async #decide(
@@ -154,18 +165,20 @@ export class CopyPlacement {
     const holders = Map.groupBy(copies, ({ hash }) => hash);
     const held = await this.#parts.heldOf(collection, hashes);
     const evidence = await this.#parts.evidence().of(collection, hashes);
-    return items.map(({ hash, reason, dueMs }): Placement => {
-      // It came by another way. The attempt to fetch it counts it as held.
-      if (held.has(hash)) return COPY;
+    const files = items.map(({ hash, reason, dueMs }): FileSites => {
       // Peers that promised to keep a file count as holders even before their lists are read again.
       const having = new Set([...(holders.get(hash) ?? []).map(({ peer }) => peer), ...(freed.get(hash) ?? [])]);
       // The due time is reset to 0 when another peer gets the file, which restarts the wait.
       const hasStoodBy = reason === "standing-by" && dueMs > 0;
       const unreliable = evidence.get(hash)?.unreliable;
-      return placementOf(
-        { hash, self, others, holders: having, unreliable, hasStoodBy, isFreed: freed.has(hash) },
-        counts,
-      );
+      return { hash, self, others, holders: having, unreliable, hasStoodBy, isFreed: freed.has(hash) };
+    });
+    const custody = this.#parts.custodyOf(collection);
+    const restricted = custody && (await placeRestricted(files, counts, custody));
+    return files.map((file) => {
+      // It came by another way. The attempt to fetch it counts it as held.
+      if (held.has(file.hash)) return COPY;
+      return restricted?.get(file.hash) ?? placementOf(file, counts);
     });
   }
 

@@ -1,5 +1,7 @@
 /** Creates the components for placement, audits and promises, and the store of wanted files that they share. */
 
+import type { PageWithdrawalService } from "../../../archive/services/withdrawal-service.ts";
+import { hidesCaptures } from "../../../contract/collection-rules.ts";
 import type { NodeConfig } from "../../../contract/config-schema.ts";
 import type { FederationDocument, PolicyEntry } from "../../../contract/documents.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
@@ -15,13 +17,15 @@ import type { AuditOutcome } from "./audit-peer.ts";
 import { AuditResults } from "./audit-results.ts";
 import { CopyKeeping, type CopyKeepingParts } from "./copy-keeping.ts";
 import { CopyPlacement, type CopySites } from "./copy-placement.ts";
+import type { Custody } from "./restricted-files.ts";
 import { markExcessCopies, SpareCopies } from "./spare-copies.ts";
 
-export interface CopiesParts
-  extends Pick<CopyKeepingParts, "archive" | "calls" | "signer" | "serviceKeyOf" | "evidence"> {
+export interface CopiesParts extends Pick<CopyKeepingParts, "calls" | "signer" | "serviceKeyOf" | "evidence"> {
+  readonly archive: CopyKeepingParts["archive"] & { readonly withdrawnPages: Pick<PageWithdrawalService, "of"> };
+  readonly presentId?: (nodeId: string) => string;
   readonly config: NodeConfig;
   readonly sites: CopySites;
-  readonly lists: Pick<PeerLists, "pages">;
+  readonly lists: Pick<PeerLists, "pages" | "select">;
   /** Names of the collections whose files trusted peers may copy. */
   readonly shared: () => readonly string[];
   readonly mayCopy: (peer: string, collection: string) => boolean;
@@ -42,6 +46,7 @@ interface Copying {
 
 /** Default when no policy sets `minCopies`. */
 const MIN_COPIES = 2;
+const SELECT_MS = 30_000;
 
 export interface Copies {
   readonly store: WantedStore;
@@ -113,11 +118,37 @@ export function createCopies(parts: CopiesParts, copying: () => Copying): Copies
     targets,
     heldOf: (collection, hashes) => parts.archive.holdings.heldOf(collection, hashes, parts.lifetime),
     evidence: parts.evidence,
+    custodyOf: (collection) => custodyOf(parts, entryOf(collection)),
     isVetted: (peer) => auditResults.isVetted(peer),
     wake: () => copying().wake(),
     changed: () => spare.check(),
   });
   return { store, placement, keeping, spare };
+}
+
+function custodyOf(parts: CopiesParts, entry: CollectionConfig | undefined): Custody | undefined {
+  const { archive, lists, lifetime, logger, presentId = (nodeId) => nodeId } = parts;
+  if (entry?.mirror === undefined) return undefined;
+  const custodians = entry.mirror.custodians.map((nodeId) => presentId(nodeId));
+  if (!custodians.includes(parts.signer().nodeId)) return undefined;
+  const withdrawals = archive.withdrawnPages.of(entry.name).length;
+  if (withdrawals === 0 && !hidesCaptures(entry)) return undefined;
+  return {
+    owner: presentId(entry.mirror.owner),
+    custodians,
+    version: JSON.stringify([entry, withdrawals]),
+    restrictedAt: async (peer, hashes) => {
+      const source = parts.mirrorOf(entry.name)?.sources.find((one) => one.peer === peer);
+      const request = { collection: source?.collection ?? entry.name, hashes: [...hashes] };
+      const signal = AbortSignal.any([lifetime, AbortSignal.timeout(SELECT_MS)]);
+      try {
+        return (await lists.select(peer, request, signal)).restricted;
+      } catch (error) {
+        logger.debug({ err: error, peer }, "could not ask which files need a custodian; will retry");
+        return undefined;
+      }
+    },
+  };
 }
 
 /** The region of each peer. Called per peer, so it is cached until the document changes. */

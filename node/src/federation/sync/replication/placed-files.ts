@@ -106,7 +106,9 @@ const ELSEWHERE: Placement = { kind: "elsewhere" };
 function storedStateOf(item: DueItem, placement: Placement, nowMs: number): Pick<DueItem, "reason" | "dueMs"> {
   if (placement.kind === "elsewhere") return { reason: "placed-elsewhere", dueMs: nowMs + RECOUNT_MS };
   if (placement.kind === "stand-by") return { reason: "standing-by", dueMs: nowMs + placement.waitMs };
-  if (placement.kind === "left-out") return { reason: placement.reason, dueMs: NEVER_MS };
+  if (placement.kind === "left-out") {
+    return { reason: placement.reason, dueMs: placement.waitMs === undefined ? NEVER_MS : nowMs + placement.waitMs };
+  }
   const wasLeft = item.reason === "standing-by" || LEFT_OUT.includes(item.reason);
   return { reason: wasLeft ? "queued" : item.reason, dueMs: item.dueMs };
 }

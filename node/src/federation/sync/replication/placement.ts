@@ -50,8 +50,8 @@ export type Placement =
   /** Other nodes rank higher. This node copies the file if they have not done so after `waitMs`. */
   | { readonly kind: "stand-by"; readonly waitMs: number }
   | { readonly kind: "elsewhere" }
-  /** A mirror does not want the file, whatever its copies. */
-  | { readonly kind: "left-out"; readonly reason: "not-selected" | "unsigned" };
+  /** A mirror does not want the file, whatever its copies. That is final unless there is a `waitMs`. */
+  | { readonly kind: "left-out"; readonly reason: "not-selected" | "unsigned"; readonly waitMs?: number };
 
 /** For a file that is copied whatever its other copies. */
 export const COPY: Placement = { kind: "copy", copies: 0, isSpare: false };

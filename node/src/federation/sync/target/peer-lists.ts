@@ -44,6 +44,12 @@ interface Offered {
   readonly restricted: ReadonlySet<string>;
 }
 
+interface Selection {
+  readonly selected: ReadonlySet<string>;
+  /** They have hidden captures, and are selected only for a custodian. */
+  readonly restricted: ReadonlySet<string>;
+}
+
 export class PeerLists {
   readonly #calls: PeerCalls;
   readonly #monotonicMs: () => number;
@@ -160,14 +166,16 @@ export class PeerLists {
    *
    * @throws {SyncError} as `collections`; what the calls throw; the signal's reason
    */
-  async select(peer: string, request: SelectRequest, signal: AbortSignal): Promise<ReadonlySet<string>> {
+  async select(peer: string, request: SelectRequest, signal: AbortSignal): Promise<Selection> {
     const selected = new Set<string>();
+    const restricted = new Set<string>();
     for (let at = 0; at < request.hashes.length; at += FILE_SELECTION.items) {
       const body = { ...request, hashes: request.hashes.slice(at, at + FILE_SELECTION.items) };
-      const { hashes } = await this.#ask(peer, { path: FILE_SELECTION.selectPath, body }, SelectResponseSchema, signal);
-      for (const hash of hashes) selected.add(hash);
+      const found = await this.#ask(peer, { path: FILE_SELECTION.selectPath, body }, SelectResponseSchema, signal);
+      for (const hash of found.hashes) selected.add(hash);
+      for (const hash of found.restricted ?? []) restricted.add(hash);
     }
-    return selected;
+    return { selected, restricted };
   }
 
   /**

@@ -50,8 +50,13 @@ export const fileSelectionRoutes: FastifyPluginAsyncTypebox<FileSelectionRoutesO
       const { name } = collectionFor(request, collection);
       takeSlot(request, reply, callerOf(request), slots);
       const found = await fileSelection.matching(name, hashes, { sites, from, to }, requestSignal(request));
-      const withheld = await withheldOf(request, name, found, options);
-      return { hashes: found.filter((hash) => !withheld.has(hash)) };
+      const restricted = await options.withdrawnPages.withHiddenCaptures(name, hashes, requestSignal(request));
+      const getsAll = options.access.isUnrestricted(callerOf(request), name);
+      return {
+        hashes: found.filter((hash) => getsAll || !restricted.has(hash)),
+        // In the order of the request, because that of the index would tell something about the hidden addresses.
+        ...(restricted.size > 0 && { restricted: hashes.filter((hash) => restricted.has(hash)) }),
+      };
     },
   );
   app.post(
