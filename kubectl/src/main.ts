@@ -47,6 +47,9 @@ const HELP = `kubectl archive COMMAND [-n NAMESPACE] [--context CONTEXT] [--kube
   mirror ARCHIVE consent NAME ID     accepts such a change
   mirror ARCHIVE adopt NAME          makes the mirror of a lost owner a collection of this archive
   mirror ARCHIVE COMMAND...          any other command of archive-node mirror, such as offers PEER
+  collection ARCHIVE holders NAME    which holders have confirmed the current rules of a collection
+  collection ARCHIVE admit NAME PEER lets a trusted peer mirror a restricted collection
+  collection ARCHIVE reopen NAME     opens a collection that waits for its holders after a restore
   collection ARCHIVE restore ADDRESS rebuilds its collections from the mirrors at this address
   source ARCHIVE [show NAME]         its sources, with the progress of a load and the files that have problems
   import ARCHIVE pywb CLAIM[/DIR]    prints the ArchiveNode with the collections of a pywb installation

@@ -20,6 +20,8 @@ export const PrimaryAssignmentSchema = Type.Object({
   /** As `primary.name` and `primary.url` of the configuration, which they override. */
   name: Type.String({ minLength: 1, maxLength: 253 }),
   url: Type.String({ pattern: "^https://[^/?#@]+$", maxLength: 512 }),
+  /** While `Starting`: the named member has the whole journal of the former primary. */
+  isLossless: Type.Optional(Type.Boolean()),
 });
 export type PrimaryAssignment = Static<typeof PrimaryAssignmentSchema>;
 

@@ -17,6 +17,7 @@ import { RecordServer } from "../federation/mirrors/records/record-server.ts";
 import type { RecordStore } from "../federation/mirrors/records/record-store.ts";
 import { Recovery, type RecoveryParts } from "../federation/mirrors/recovery/recovery.ts";
 import { ReturningFiles } from "../federation/mirrors/recovery/returning-files.ts";
+import { RollbackCheck, type RollbackCheckParts } from "../federation/mirrors/recovery/rollback-check.ts";
 import type { Sync } from "../federation/sync/sync.ts";
 import type { LoadedConfig } from "../platform/config/config.ts";
 import type { NodeState } from "../platform/lifecycle/node-state.ts";
@@ -24,8 +25,10 @@ import type { Logger } from "../platform/observability/logging.ts";
 import type { NoticeQuery } from "../protocol/collection-messages.ts";
 import { MIRROR_RULES_FEATURE, MIRRORS_FEATURE } from "../protocol/limits.ts";
 
-export interface PublishingParts extends Pick<RecoveryParts, "peerEditor" | "identify"> {
-  readonly config: Pick<LoadedConfig["config"], "capabilities">;
+export interface PublishingParts
+  extends Pick<RecoveryParts, "peerEditor" | "identify">,
+    Pick<RollbackCheckParts, "assignment"> {
+  readonly config: Pick<LoadedConfig["config"], "capabilities" | "dataDir">;
   readonly services: ArchiveServices;
   readonly store: RecordStore;
   readonly identity: NodeIdentity;
@@ -57,8 +60,10 @@ export function createPublishing(parts: PublishingParts) {
     confirmations,
     report: state.note(),
   });
+  const rollback = new RollbackCheck({ ...parts, dataDir: parts.config.dataDir, peers: ofOwner });
   const recovery = new Recovery({
     ...parts,
+    rollback,
     publisher,
     returning,
     canEnforce,
@@ -101,7 +106,7 @@ export function createPublishing(parts: PublishingParts) {
   const routes = { server, noticeFor, hasStore: parts.config.capabilities.includes("store"), draining: state.draining };
   const { settings, collectionList, nameConflictOf } = services;
   const ownCollections = { settings, collectionList, nameConflictOf, recovery, holders, isTrusted, changes };
-  return { ownCollections, returning, routes, recovery, holders, components: [publisher, recovery] };
+  return { ownCollections, returning, routes, recovery, rollback, holders, components: [publisher, recovery] };
 }
 
 export function ownerPeers(

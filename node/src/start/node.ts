@@ -51,7 +51,6 @@ import { createSyncMetrics } from "../federation/sync/metrics.ts";
 import type { CopyEvidence } from "../federation/sync/replication/copy-evidence.ts";
 import { importFormerPromises } from "../federation/sync/replication/former-promises.ts";
 import { createSync } from "../federation/sync/sync.ts";
-import type { LoadedConfig } from "../platform/config/config.ts";
 import { dataFiles } from "../platform/config/data-files.ts";
 import { FileWatcher } from "../platform/config/file-watcher.ts";
 import { NodeState } from "../platform/lifecycle/node-state.ts";
@@ -95,14 +94,14 @@ import { createInnerConnections, createPeerListeners, type PeerListeners } from 
 import { createPrimaryRecovery, replicasOf } from "./primary-recovery.ts";
 import { modeOfReaders } from "./replay-hosts.ts";
 import { ResponseCache } from "./response-cache.ts";
-import { memberStatus } from "./role.ts";
+import { memberStatus, type Role } from "./role.ts";
 import { createLogins, displayAddress, type Node, tokenReporter } from "./running-node.ts";
 import { createSecretUpkeep, openSecrets } from "./secrets.ts";
 import { sourceReports } from "./source-reports.ts";
 import { Watcher } from "./watches/watcher.ts";
 import { createWithdrawalRequests } from "./withdrawal-requests.ts";
 
-export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Promise<Node> {
+export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node> {
   const { config } = loaded;
   let nameOfPeer: ((nodeId: string) => string | undefined) | undefined;
   const logger = withPeerNames(nodeLogger, (peer) => nameOfPeer?.(peer));
@@ -286,6 +285,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
   const ofMirrors = { store: recordStore, peerEditor: editors.peers, identify };
   const publishing = createPublishing({
     ...ofMirrors,
+    assignment: loaded.assigned?.started,
     config,
     services,
     identity,
@@ -390,6 +390,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
   const { otherArchives } = search;
   const archiveCopies = new ArchiveCopies({
     ...intake,
+    collections: services.collectionList.allAsWritten,
     archives: otherArchives,
     holdings: services.holdings,
     withheld,
@@ -737,6 +738,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
       coverage.component,
       ...(admin === undefined ? [] : [admin]),
       primaryRecovery,
+      publishing.rollback,
       archive.collectionHistory,
       peerObjects,
       checkpointAdoption(config.dataDir, logger),

@@ -26,6 +26,9 @@ const PrimaryRecordSchema = Type.Object({
 });
 export type PrimaryRecord = Readonly<Static<typeof PrimaryRecordSchema>>;
 
+/** The `risk` of a promotion whose successor had the whole journal. */
+export const NO_RISK = "nothing was lost";
+
 const FIRST: PrimaryRecord = { term: 0, state: "Active", ordinal: 0 };
 
 /** @param annotations - of an ArchiveNode, or of one of its claims */

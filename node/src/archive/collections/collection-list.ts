@@ -23,7 +23,7 @@ import type { Settings } from "../settings/settings.ts";
 import { editOf } from "../settings/user-entries.ts";
 import type { Hiding } from "../withdrawals/hidden-captures.ts";
 import { CollectionImages } from "./collection-images.ts";
-import { CollectionStandings } from "./collection-standings.ts";
+import { CollectionOverrides } from "./collection-overrides.ts";
 
 export const DESCRIPTION = "collection-description";
 const isDescription = lazyValidator(CollectionDescriptionSchema);
@@ -33,7 +33,7 @@ export type Restriction = { readonly kind: "excluded" } | { readonly kind: "emba
 
 export class CollectionList {
   readonly images: CollectionImages;
-  readonly standings: CollectionStandings;
+  readonly overrides: CollectionOverrides;
   readonly #settings: Settings;
   readonly #edits: Pick<EditService, "write">;
   readonly #descriptions: CachedEdits;
@@ -42,7 +42,7 @@ export class CollectionList {
   /** @param edits - of an archive that has not started */
   constructor(settings: Settings, edits: Pick<EditService, "write" | "get" | "cached">) {
     this.images = new CollectionImages(edits);
-    this.standings = new CollectionStandings(settings, edits);
+    this.overrides = new CollectionOverrides(settings, edits);
     this.#settings = settings;
     this.#edits = edits;
     this.#descriptions = edits.cached(DESCRIPTION);
@@ -51,12 +51,15 @@ export class CollectionList {
   /** In the order of the configuration, then by name. It is the same list until something changes. */
   readonly all = (): readonly CollectionConfig[] => this.#settings.list("collections");
 
-  /** The entry without what `standings` derive. Changes of its settings start from this. */
+  /** The entry without what `overrides` derive. Changes of its settings start from this. */
   asWritten(collection: CollectionConfig): CollectionConfig {
     const { name, mirror } = collection;
     const owner = mirror === undefined ? this.#settings.get("collections", name)?.owner : undefined;
     return (owner && this.#settings.of(owner, "collections")?.get(name)) ?? collection;
   }
+
+  /** Decides what may be copied into a collection. One that is closed for now will show its files later. */
+  readonly allAsWritten = (): readonly CollectionConfig[] => this.all().map((one) => this.asWritten(one));
 
   /** The collections that are not mirrors. */
   own(): readonly CollectionConfig[] {

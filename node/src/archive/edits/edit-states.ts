@@ -299,6 +299,18 @@ export const EDIT_STATES: readonly EditState[] = [
     contents: "collections that are closed because a later record is lost",
   }),
   defineState({
+    kind: "collection-rollback",
+    merge: latestWins,
+    liveRestore: "skipped",
+    contents: "collections that are closed after a restore or failover, until their holders respond",
+  }),
+  defineState({
+    kind: "journal-origin",
+    merge: latestWins,
+    liveRestore: "skipped",
+    contents: "the file and the term of the primary's journal, by which a copy is recognised",
+  }),
+  defineState({
     kind: "holder-confirmation",
     merge: latestWins,
     liveRestore: "skipped",

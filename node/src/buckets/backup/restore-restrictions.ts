@@ -108,7 +108,7 @@ export async function prepareCollection(
   name: string,
   required: readonly CollectionConfig[],
 ): Promise<string | undefined> {
-  const current = collectionList.all().find((collection) => collection.name === name);
+  const current = collectionList.allAsWritten().find((collection) => collection.name === name);
   if (collectionList.deleted().includes(name)) return `the collection "${name}" was deleted, so it is not restored`;
   if (current === undefined) return `the archive has no collection "${name}": add it and restore again`;
   const rules = neededRules(current, required);

@@ -274,7 +274,8 @@ function runBackgroundTasks(
     logger,
   });
   const mayKnow = (peer: string, collection: string) =>
-    parts.sites.of(peer).isTrusted || accessOf(archive, collection) === "Public";
+    parts.sites.of(peer).isTrusted ||
+    archive.collectionList.all().some(({ name, access }) => name === collection && access === "Public");
   const targets = { targets: () => parts.puller.targets, nextTargets: parts.puller.nextTargets };
   return Promise.all([
     originals.run(lifetime),
@@ -350,7 +351,7 @@ function createDryRuns(
 
 /** A collection that was just deleted counts as Public, so that nothing restricted is copied into it. */
 function accessOf({ collectionList }: ExposureSources, collection: string): CollectionAccess {
-  return collectionList.all().find(({ name }) => name === collection)?.access ?? "Public";
+  return collectionList.allAsWritten().find(({ name }) => name === collection)?.access ?? "Public";
 }
 
 function createAnnouncements(

@@ -1,6 +1,7 @@
 /** Tells the sync component which files the mirrors want, and from whom. */
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { copyCountsOf } from "../../../contract/settings/policies.ts";
+import { rulesVersionOf } from "../../../protocol/collection-record.ts";
 import type { MirrorPlan, MirrorSource } from "../../sync/mirrors/mirror-source.ts";
 import type { CollectionRecords } from "../records/interfaces.ts";
 import { refOf } from "./apply-record.ts";
@@ -9,7 +10,7 @@ import type { FollowedMirror, FollowedMirrors } from "./mirrors.ts";
 export function mirrorSourceOf(
   followed: FollowedMirrors,
   { mirrorStates }: Pick<ArchiveServices, "mirrorStates">,
-  records: Pick<CollectionRecords, "signedFiles">,
+  records: Pick<CollectionRecords, "get" | "signedFiles">,
 ): MirrorSource {
   return {
     plans: () =>
@@ -21,6 +22,11 @@ export function mirrorSourceOf(
     versionOf: (name) => {
       const mirror = followed.get(name);
       return mirror?.isCurrent === true ? mirror.version : undefined;
+    },
+    restrictionsOf: (name) => {
+      const state = mirrorStates.all.get(name);
+      const record = state && records.get(refOf(state))?.record;
+      return record && `${rulesVersionOf(record)} ${record.custodians.join()}`;
     },
     signedFiles: async (name, hashes, signal) => {
       const state = mirrorStates.all.get(name);

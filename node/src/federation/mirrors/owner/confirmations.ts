@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from "node:util";
 import Type, { type Static } from "typebox";
 import type { PeerCaller } from "../../../archive/caller.ts";
-import { type CachedEdits, type EditService, internalEdit, type NewEdit } from "../../../archive/edits/edits.ts";
+import { type EditService, internalEdit, type NewEdit } from "../../../archive/edits/edits.ts";
 import { CONSENT_KINDS, type ConsentKind } from "../../../contract/settings/mirrors.ts";
 import { lazyValidator } from "../../../platform/lazy-validator.ts";
 import type { RecordQuery } from "../../../protocol/collection-messages.ts";
@@ -25,23 +25,29 @@ const isConfirmation = lazyValidator(ConfirmationSchema);
 
 export class Confirmations {
   readonly #edits: Pick<EditService, "write">;
-  readonly #stored: CachedEdits;
+  /** By collection, and by the node id with which the holder reported. */
+  readonly #stored = new Map<string, Map<string, Confirmation>>();
   readonly #current: (nodeId: string) => string;
 
   /** @param edits - of an archive that has not started @param current - follows changes of identity */
   constructor(edits: Pick<EditService, "write" | "cached">, current: (nodeId: string) => string) {
     this.#edits = edits;
-    this.#stored = edits.cached(KIND);
     this.#current = current;
+    edits.cached(KIND).onChange((changed) => {
+      for (const { key, value } of changed) {
+        const [collection = "", reporter = ""] = key.split("/");
+        const reports = this.#stored.get(collection) ?? new Map<string, Confirmation>();
+        if (isConfirmation(value)) reports.set(reporter, value);
+        else reports.delete(reporter);
+        this.#stored.set(collection, reports);
+      }
+    });
   }
 
   /** By present node id. */
   of(collection: string): ReadonlyMap<string, Confirmation> {
     const found = new Map<string, Confirmation>();
-    const prefix = `${collection}/`;
-    for (const { key, value } of this.#stored.all()) {
-      if (!key.startsWith(prefix) || !isConfirmation(value)) continue;
-      const reporter = key.slice(prefix.length);
+    for (const [reporter, value] of this.#stored.get(collection) ?? []) {
       const nodeId = this.#current(reporter);
       if (nodeId === reporter || !found.has(nodeId)) found.set(nodeId, value);
     }

@@ -185,7 +185,7 @@ export class Publisher implements Component {
     }
   }
 
-  /** @returns `undefined` if it is no collection of this archive, or a later record of it is lost */
+  /** @returns `undefined` if it is no collection of this archive, or a later record of it may be lost */
   #contentOf(name: string, options: PublishOptions): RecordContent | undefined {
     const { mirror } = options;
     const { services, store, peers } = this.#parts;
@@ -194,7 +194,7 @@ export class Publisher implements Component {
     if (settings.reserved("collections").has(name)) return before && deletedContent(before);
     const entry = settings.get("collections", name)?.value;
     if (entry === undefined || entry.mirror !== undefined) return undefined;
-    if (collectionList.standings.awaitedVersion(name) !== undefined) return undefined;
+    if (collectionList.overrides.isClosed(name)) return undefined;
     const mirrors = before?.mirrors ?? [];
     const addresses = mirrors.find(({ node_id }) => node_id === mirror?.node_id)?.addresses ?? [];
     const state = {

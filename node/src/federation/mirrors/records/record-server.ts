@@ -204,8 +204,9 @@ export class RecordServer {
     const entry = entries.find(
       ({ mirror }) => mirror?.collection === ref.collection && current(mirror.owner) === current(ref.owner),
     );
-    // An archive that passes on a record is taken for a holder of its files.
-    if (entry === undefined || entry.mirror?.isIndexOnly === true) return undefined;
+    if (entry === undefined) return undefined;
+    // Other holders take an archive that passes on a record for a holder of its files. The owner may have lost its rules.
+    if (entry.mirror?.isIndexOnly === true && !this.#isOwner(caller, held)) return undefined;
     const { admitted, isDark } = termsOf(record);
     // For a dark copy the access policy also requires this archive's consent to the custodian.
     const isAllowed = admitted !== undefined && !isDark ? caller.isTrusted : access.isMirrorable(caller, entry.name);

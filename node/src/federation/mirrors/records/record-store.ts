@@ -1,7 +1,7 @@
 /** Stores collection records with their feeds and images in the journal: those of other owners, and this archive's own. */
 import { isDeepStrictEqual } from "node:util";
 import type { CollectionImage } from "../../../archive/collections/collection-images.ts";
-import { enforcersEdit } from "../../../archive/collections/collection-standings.ts";
+import { enforcersEdit } from "../../../archive/collections/collection-overrides.ts";
 import type { CachedEdits, Edit, EditService, NewEdit } from "../../../archive/edits/edits.ts";
 import { checkImage, IMAGE_LIMITS } from "../../../contract/raster-image.ts";
 import { lazyValidator } from "../../../platform/lazy-validator.ts";

@@ -91,7 +91,7 @@ export class CollectionRestorer {
       const found = await this.#askMirrors(first, request, mayTrust, signal);
       await this.#awaitRecord(collection, Math.max(...found.map(({ noticed }) => noticed)));
       await this.#apply(found, request, signal);
-      await services.collectionList.standings.settle(collection, found[0].signed.record.version);
+      await services.collectionList.overrides.settle(collection, found[0].signed.record.version);
     }
     this.#found.delete(collection);
     // A needless version would replace a later record at a mirror that has not responded yet.
@@ -112,11 +112,22 @@ export class CollectionRestorer {
     if (notice?.owner === owner && notice.version <= beforeMs) await this.#awaitRecord(collection, notice.version);
   }
 
+  /** Closes the collection if the holder has a record or a notice that is unknown here. @returns the record's version */
+  async checkHolder({ collection, peer }: RestoreRequest, signal: AbortSignal): Promise<number | undefined> {
+    const { calls, ownIds } = this.#parts;
+    const [owner = ""] = ownIds();
+    const { signed, notice } = (await calls.record(peer, { owner, collection }, signal)) ?? {};
+    for (const found of [signed?.record, notice?.notice]) {
+      if (found !== undefined && ownIds().includes(found.owner)) await this.#awaitRecord(collection, found.version);
+    }
+    return signed?.record.version;
+  }
+
   /** Closes the collection if this archive does not know that version. */
   async #awaitRecord(collection: string, version: number): Promise<void> {
     const { edits, collectionList } = this.#parts.services;
     if (!(await isKnownVersion(edits, collection, version)))
-      await collectionList.standings.awaitRecord(collection, version);
+      await collectionList.overrides.awaitRecord(collection, version);
   }
 
   async #fetch(peer: string, { collection, author }: RestoreRequest, signal: AbortSignal): Promise<Found | undefined> {

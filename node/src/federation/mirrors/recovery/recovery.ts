@@ -21,10 +21,12 @@ import { RecordError } from "../records/errors.ts";
 import { ownRef } from "../records/record-store.ts";
 import { CollectionRestorer, type RestoreRequest, type RestorerParts, refused } from "./collection-restorer.ts";
 import type { ReturningFiles } from "./returning-files.ts";
+import type { RollbackCheck } from "./rollback-check.ts";
 
 export interface RecoveryParts extends RestorerParts {
   readonly services: RestorerParts["services"] & Pick<ArchiveServices, "collections">;
   readonly returning: ReturningFiles;
+  readonly rollback: RollbackCheck;
   /** The trusted peers that are connected and support mirrors. */
   readonly connected: () => readonly string[];
   /** The node id of whoever responds at an address. */
@@ -82,7 +84,7 @@ export class Recovery implements Component {
     const surveyed = Promise.allSettled([this.#settleRestored(), this.#survey([...new Set(mirrors)])]).finally(
       this.#started.resolve,
     );
-    this.#running = Promise.all([surveyed, returning.run(signal), this.#retry(signal)]);
+    this.#running = Promise.all([surveyed, returning.run(signal), this.#retry(signal), this.#askHolders(signal)]);
   }
 
   async stop(): Promise<void> {
@@ -97,7 +99,7 @@ export class Recovery implements Component {
     );
     const [closed] = this.#closed();
     const [suspicious] = this.#suspicious;
-    if (suspicious === undefined) return failed ?? (closed && `collection "${closed}": ${closedProblem(closed)}`);
+    if (suspicious === undefined) return failed ?? (closed && `collection "${closed}": ${this.#whyClosed(closed)}`);
     return (
       `a mirror has reported a record of "${suspicious}" that this node did not sign; ` +
       "stop any second node with this identity, or else run archive-node identity recover"
@@ -139,13 +141,17 @@ export class Recovery implements Component {
     return true;
   };
 
-  /** Goes on with the present settings, without the record that is lost. @returns whether the collection was closed */
+  /** Goes on with the present settings, without the record that may be lost. @returns whether the collection was closed */
   readonly reopen = async (collection: string, author: string): Promise<boolean> => {
     const { services, changes } = this.#parts;
-    if (!(await services.collectionList.standings.settle(collection))) return false;
+    if (!this.#isClosed(collection)) return false;
+    const isLost = services.collectionList.overrides.awaitedVersion(collection) !== undefined;
+    await services.collectionList.overrides.settle(collection);
+    await services.collectionList.overrides.stopAwaitingHolders(collection);
     const subject = `${collection}: reopened without its latest record`;
     await changes.record(author, { action: "change-collection", collection, subject });
-    await this.refresh(collection, { isForced: true });
+    // A needless version would replace a later record at a holder that has not responded yet.
+    await this.refresh(collection, { isForced: isLost });
     return true;
   };
 
@@ -216,12 +222,37 @@ export class Recovery implements Component {
 
   #problemOf(collection: string): Pick<RestoreStatus, "problem" | "isClosed"> | undefined {
     const problem = this.#pending.get(collection)?.problem;
-    if (this.#closed().includes(collection)) return { problem: problem ?? closedProblem(collection), isClosed: true };
+    if (this.#closed().includes(collection)) return { problem: problem ?? this.#whyClosed(collection), isClosed: true };
     return problem === undefined ? undefined : { problem };
   }
 
   #isClosed(collection: string): boolean {
-    return this.#parts.services.collectionList.standings.awaitedVersion(collection) !== undefined;
+    return this.#parts.services.collectionList.overrides.isClosed(collection);
+  }
+
+  #whyClosed(collection: string): string {
+    const { services, rollback, nameOf } = this.#parts;
+    const awaited = rollback.awaited(collection).map((id) => nameOf(id));
+    const cause =
+      services.collectionList.overrides.awaitedVersion(collection) === undefined
+        ? `its holders may have later rules after a restore or failover; wait for ${awaited.join(", ") || "them"}`
+        : "this archive has lost a later version of its rules; connect a holder that has them";
+    return `it is closed, because ${cause}, or check its settings and run archive-node collection reopen ${collection}`;
+  }
+
+  async #askHolders(signal: AbortSignal): Promise<void> {
+    const { services, rollback, isTrusted } = this.#parts;
+    const changed = new Wakeup();
+    // A former primary can hand over a closed collection.
+    services.settings.onChange("collections", changed.wake);
+    while (!signal.aborted) {
+      await rollback.askHolders(async (collection, peer) => {
+        const limit = AbortSignal.any([signal, AbortSignal.timeout(SURVEY_MS)]);
+        const version = await this.#restorer.checkHolder({ collection, peer }, limit);
+        if (version !== undefined && isTrusted(peer)) await this.#compare(collection, peer, version);
+      });
+      await changed.wait(signal, rollback.waiting().length > 0 ? RETRY_MS : undefined);
+    }
   }
 
   /** Without those that are closed only while the first attempt to restore them runs. */
@@ -235,8 +266,8 @@ export class Recovery implements Component {
   async #settleRestored(): Promise<void> {
     const { edits, collectionList } = this.#parts.services;
     for (const name of this.#closed()) {
-      const version = collectionList.standings.awaitedVersion(name) ?? 0;
-      if (await isKnownVersion(edits, name, version)) await collectionList.standings.settle(name, version);
+      const version = collectionList.overrides.awaitedVersion(name) ?? 0;
+      if (await isKnownVersion(edits, name, version)) await collectionList.overrides.settle(name, version);
     }
   }
 
@@ -251,7 +282,7 @@ export class Recovery implements Component {
   }
 
   async #catchUp(caller: PeerCaller, query: RecordQuery, mayHave: () => boolean): Promise<void> {
-    const { store, connected } = this.#parts;
+    const { store, connected, rollback } = this.#parts;
     const { collection, after, follows, closed } = query;
     await this.#started.promise;
     this.#absent.delete(caller.nodeId);
@@ -260,6 +291,9 @@ export class Recovery implements Component {
     if (mayHaveNotice && caller.isTrusted) await this.#checkNotice(collection, caller.nodeId);
     if (after !== undefined && caller.isTrusted) await this.#compare(collection, caller.nodeId, after);
     else if (store.own(collection) === undefined && mayHave()) await this.#survey(connected());
+    // This archive may be unable to call the holder.
+    const isCurrent = after !== undefined && after === store.own(collection)?.version;
+    if (isCurrent && query.applied === after && closed === undefined) rollback.responded(collection, caller.nodeId);
     const running = this.#pending.get(collection)?.running;
     if (running !== undefined) await Promise.race([running, delay(WAIT_MS, undefined, { ref: false })]);
   }
@@ -373,11 +407,4 @@ export class Recovery implements Component {
     // The publisher tries again, and reports its own failures.
     if (store.own(collection) !== undefined) await publisher.publish(collection).catch(() => undefined);
   }
-}
-
-function closedProblem(collection: string): string {
-  return (
-    "it is closed, because this archive has lost a later version of its rules; connect a holder that has them, " +
-    `or check its settings and run archive-node collection reopen ${collection}`
-  );
 }

@@ -37,6 +37,8 @@ export interface MirrorSource {
    * record is known. A new version makes the mirror look for new files at once. Called often.
    */
   readonly versionOf: (collection: string) => number | undefined;
+  /** Changes when the sources may give files that they have withheld: with the rules, withdrawals and custodians. */
+  readonly restrictionsOf?: (collection: string) => string | undefined;
   /**
    * Those of the hashes that the owner has signed as files of the collection, and has not withdrawn. No other file is
    * copied from anyone.

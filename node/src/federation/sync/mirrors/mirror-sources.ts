@@ -28,6 +28,9 @@ export class MirrorSources implements Omit<MirrorSource, "onChange"> {
   readonly versionOf: MirrorSource["versionOf"] = (collection) =>
     this.#byName.get(collection)?.source.versionOf(collection);
 
+  readonly restrictionsOf = (collection: string): string | undefined =>
+    this.#byName.get(collection)?.source.restrictionsOf?.(collection);
+
   readonly signedFiles: MirrorSource["signedFiles"] = async (collection, hashes, signal) =>
     (await this.#byName.get(collection)?.source.signedFiles(collection, hashes, signal)) ?? new Set();
 

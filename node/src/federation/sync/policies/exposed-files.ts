@@ -4,6 +4,7 @@
  */
 import type { HoldingQueries } from "../../../archive/archive.ts";
 import { excludedPrefixes } from "../../../archive/catalog/exclusion.ts";
+import type { CollectionList } from "../../../archive/collections/collection-list.ts";
 import type { PageWithdrawalService } from "../../../archive/services/withdrawal-service.ts";
 import { type LeftToPeers, withoutFreed } from "../../../archive/withdrawals/withheld.ts";
 import { areAsStrict, isRestricted } from "../../../contract/collection-rules.ts";
@@ -17,7 +18,7 @@ export type ExposedFiles = (
 ) => Promise<ReadonlySet<string>>;
 
 export interface ExposureSources {
-  readonly collectionList: { readonly all: () => readonly CollectionConfig[] };
+  readonly collectionList: Pick<CollectionList, "all" | "allAsWritten">;
   readonly holdings: Pick<HoldingQueries, "filesOf" | "withdrawnAmong">;
   readonly withdrawnPages: Pick<PageWithdrawalService, "restrictedOf">;
 }
@@ -31,7 +32,7 @@ export function createExposedFiles(archive: ExposureSources, leftToPeers: LeftTo
     signal: AbortSignal,
   ) => {
     if (source.name === name) return new Set<string>();
-    const target = collectionList.all().find((one) => one.name === name);
+    const target = collectionList.allAsWritten().find((one) => one.name === name);
     if (target === undefined || showsMore(target, source)) return new Set(hashes);
     return withdrawnPages.restrictedOf(source.name, hashes, signal);
   };

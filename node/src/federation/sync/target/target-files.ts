@@ -197,9 +197,11 @@ export class TargetFiles {
     return this.#store.call("nextDue", this.#pair);
   }
 
-  /** Makes the files due that the owner's record did not list. */
-  async recheckUnsigned(): Promise<void> {
-    if (this.#tally.counts.has("unsigned")) await this.#store.call("recheckUnsigned", this.#pair);
+  /** Makes the files due that are missing for these reasons. */
+  async recheck(...reasons: readonly MissingReason[]): Promise<void> {
+    for (const reason of reasons) {
+      if (this.#tally.counts.has(reason)) await this.#store.call("recheck", { pair: this.#pair, reason });
+    }
   }
 
   missingBytes(): Promise<number> {

@@ -39,7 +39,7 @@ import { blocksAllFiles, reportedCounts, reportedReason, stateOf, type TargetVie
 
 export interface TargetDeps {
   readonly place: PlaceFiles;
-  readonly mirrors: MirrorChoiceParts["mirrors"] & Pick<MirrorSource, "versionOf">;
+  readonly mirrors: MirrorChoiceParts["mirrors"] & Pick<MirrorSource, "versionOf" | "restrictionsOf">;
   readonly isMirror: (collection: string) => boolean;
   /** Shared by the targets of a policy or mirror that fill the same collection. */
   readonly meter: Pick<TransferMeter, "received" | "stored" | "begin">;
@@ -117,6 +117,7 @@ export class Target implements ReportedTarget {
   #isPartial = false;
   /** The version of a mirror's record that the last pass used. */
   #recordVersion: number | undefined;
+  #restrictions: string | undefined;
   /** When a blocked target of a mirror counts the files that came from other sources; `undefined` if none came. */
   #arrivalsDueMs: number | undefined;
   #failures = 0;
@@ -347,7 +348,11 @@ export class Target implements ReportedTarget {
     const { mirror, collection } = this.planned;
     const version = mirror && this.#deps.mirrors.versionOf(collection);
     if (version === undefined || version === this.#recordVersion) return;
-    await this.#files.recheckUnsigned();
+    const restrictions = this.#deps.mirrors.restrictionsOf?.(collection);
+    await this.#files.recheck("unsigned");
+    // A source also leaves the files with hidden captures out of a selection.
+    if (restrictions !== this.#restrictions) await this.#files.recheck("refused", "not-selected");
+    this.#restrictions = restrictions;
     if (this.#hasEnded && mirror?.isOwner === true) this.#clock.runEarly();
     this.#recordVersion = version;
   }

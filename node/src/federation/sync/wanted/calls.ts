@@ -241,8 +241,8 @@ export type WantedCalls = {
   readonly fetched: (input: { readonly policy: string; readonly day: number }) => number;
   readonly noteFetched: (input: { readonly policy: string; readonly day: number; readonly bytes: number }) => void;
   readonly backlog: (input: { readonly collection: string; readonly peers: readonly string[] }) => Backlog;
-  /** Makes the `unsigned` files of the pair due. */
-  readonly recheckUnsigned: (pair: number) => void;
+  /** Makes the pair's files with this reason due. */
+  readonly recheck: (input: { readonly pair: number; readonly reason: MissingReason }) => void;
   /** Records files to which revisit records of the collection refer, and makes them due if they were left out. */
   readonly addOriginals: (input: { readonly collection: string; readonly hashes: readonly string[] }) => number;
   /** Filters the hashes to those that `addOriginals` recorded. */

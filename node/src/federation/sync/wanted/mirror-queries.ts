@@ -21,7 +21,7 @@ const BACKLOG = `WITH files AS (
     total(size) FILTER (WHERE NOT elsewhere AND NOT abandoned) AS bytes,
     total(size IS NULL AND NOT elsewhere AND NOT abandoned) AS unsized FROM files`;
 
-export function backlogQueries(database: DatabaseSync): Pick<WantedCalls, "backlog" | "recheckUnsigned"> {
+export function backlogQueries(database: DatabaseSync): Pick<WantedCalls, "backlog" | "recheck"> {
   return {
     backlog: ({ collection, peers }) => {
       const row = database.prepare(BACKLOG).get({ collection, peers: JSON.stringify(peers) });
@@ -34,8 +34,8 @@ export function backlogQueries(database: DatabaseSync): Pick<WantedCalls, "backl
         elsewhere: total("elsewhere"),
       };
     },
-    recheckUnsigned: (pair) =>
-      void database.prepare("UPDATE wanted SET due = 0 WHERE pair = ? AND reason = 'unsigned'").run(pair),
+    recheck: ({ pair, reason }) =>
+      void database.prepare("UPDATE wanted SET due = 0 WHERE pair = :pair AND reason = :reason").run({ pair, reason }),
   };
 }
 

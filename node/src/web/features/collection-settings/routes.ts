@@ -274,7 +274,7 @@ export function sendSettings(
     imageHash: collectionList.images.hashOf(name),
     owner: !isNew && collectionList.isDeclared(name) ? owner : undefined,
     isManageable: isNew || access.isManageable(caller, name),
-    isClosed: collectionList.standings.awaitedVersion(name) !== undefined,
+    isClosed: collectionList.overrides.isClosed(name),
     canFeature: hasRole(caller, "administrator"),
     isDeletable: hasRole(caller, "administrator") && !collectionList.isDeclared(name),
     custody: access.isManageable(caller, name)

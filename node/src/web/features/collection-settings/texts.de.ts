@@ -17,7 +17,7 @@ export const de: typeof en = {
   title: "Einstellungen der Sammlung",
   heading: (collection) => html`Einstellungen von ${collection}`,
   saved: "Ihre Änderungen wurden gespeichert.",
-  closed: html`Diese Sammlung ist vorerst privat, weil das Archiv eine neuere Fassung ihrer Regeln verloren hat. Prüfen Sie diese Einstellungen und <a href="/restore">öffnen Sie sie dann wieder</a>.`,
+  closed: html`Diese Sammlung ist vorerst privat, weil das Archiv eine neuere Fassung ihrer Regeln verloren haben könnte. Prüfen Sie diese Einstellungen und <a href="/restore">öffnen Sie sie dann wieder</a>.`,
   description: {
     heading: "Beschreibung",
     title: "Titel",

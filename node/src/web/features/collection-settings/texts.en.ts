@@ -16,7 +16,7 @@ export const en = {
   title: "Collection settings",
   heading: (collection: Html) => html`Settings of ${collection}`,
   saved: "Your changes were saved.",
-  closed: html`This collection is private for now, because the archive has lost a later version of its rules. Check these settings, then <a href="/restore">reopen it</a>.`,
+  closed: html`This collection is private for now, because the archive may have lost a later version of its rules. Check these settings, then <a href="/restore">reopen it</a>.`,
   description: {
     heading: "Description",
     title: "Title",

@@ -8,7 +8,7 @@
 import { ACCEPT_LOSS, type ArchiveNodeReason, type ArchiveNodeStatus } from "@archivestream/crds";
 import { durationMs } from "../../../cluster/duration.ts";
 import { podName } from "../../../cluster/names.ts";
-import { type PrimaryRecord, primaryPod } from "../../../model/primary-record.ts";
+import { NO_RISK, type PrimaryRecord, primaryPod } from "../../../model/primary-record.ts";
 import { type EffectiveNode, replicasOf } from "../effective.ts";
 import type { ObservedPod, ObservedState } from "../observed.ts";
 import { podResponses, reportOf } from "../observed.ts";
@@ -36,7 +36,6 @@ export interface PromotionStep {
 const DEFAULT_DELAY = "2m";
 /** Covers the time until a failure is seen: about six minutes when the operator ran on the same machine. */
 const MAX_LAG_MS = 15 * 60_000;
-const NO_RISK = "nothing was lost";
 
 /** The documents for `node.primary` must have been stored before this is called. */
 export function planPromotion(input: PromotionInput): PromotionStep {

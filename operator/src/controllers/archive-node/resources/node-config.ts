@@ -10,6 +10,7 @@ import {
 import { durationMs } from "../../../cluster/duration.ts";
 import { podHost, podName } from "../../../cluster/names.ts";
 import { scheduleForNode } from "../../../cluster/schedule.ts";
+import { NO_RISK } from "../../../model/primary-record.ts";
 import type { EffectiveNode } from "../effective.ts";
 import { fileEntries } from "../settings/file-entries.ts";
 import { allowInBrowserOf } from "./allow-in-browser.ts";
@@ -73,8 +74,9 @@ export function omitsPublicUrl({ entriesIn, spec }: EffectiveNode): boolean {
  * overrides it.
  */
 export function assignmentOf(node: EffectiveNode): Pick<FederationDocument, "primary"> {
-  const { term, state, ordinal } = node.primary;
-  return term === 0 && state === "Active" ? {} : { primary: { term, state, ...memberAt(node, ordinal) } };
+  const { term, state, ordinal, risk } = node.primary;
+  const lossless = state === "Starting" && risk === NO_RISK && { isLossless: true };
+  return term === 0 && state === "Active" ? {} : { primary: { term, state, ...memberAt(node, ordinal), ...lossless } };
 }
 
 /** The node reads the namespace for its backups from this URL. */

@@ -1,41 +1,74 @@
 /**
  * What follows for this archive's collections from their signed records, whoever owns their entries: which holders stay
- * admitted under restrictions, and which collections are closed because their latest rules are lost. Both are in the
+ * admitted under restrictions, and which collections are closed because their latest rules may be lost. Both are in the
  * journal, so read replicas derive the same entries.
  */
 import Type from "typebox";
 import { isRestricted } from "../../contract/collection-rules.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
+import { Semaphore } from "../../platform/limits/semaphore.ts";
 import { type CachedEdits, type EditService, internalEdit, type NewEdit } from "../edits/edits.ts";
 import type { Settings } from "../settings/settings.ts";
 
 const ENFORCERS = "collection-enforcers";
 const LOST_RECORD = "collection-lost-record";
+const ROLLBACK = "collection-rollback";
 const EnforcersSchema = Type.Array(Type.String());
 /** `isSettled`: the record was restored, or an administrator has decided to go on without it. */
 const LostRecordSchema = Type.Object({ version: Type.Integer(), isSettled: Type.Boolean() });
 const areEnforcers = lazyValidator(EnforcersSchema);
 const isLostRecord = lazyValidator(LostRecordSchema);
 
+/** Why the journal may lack the latest changes. */
+export type RollbackCause = "restore" | "promotion";
+
 export const enforcersEdit = (collection: string, nodeIds: readonly string[] | undefined): NewEdit =>
   internalEdit(ENFORCERS, collection, nodeIds ?? null);
 
-export class CollectionStandings {
+export class CollectionOverrides {
   readonly #edits: Pick<EditService, "write">;
   readonly #enforcers: CachedEdits;
   readonly #lost: CachedEdits;
+  readonly #rollbacks: CachedEdits;
+  /** Holders respond concurrently, and the latest version must win. */
+  readonly #locks = new Semaphore();
 
   /** @param edits - of an archive that has not started */
   constructor(settings: Pick<Settings, "derive">, edits: Pick<EditService, "write" | "cached">) {
     this.#edits = edits;
     this.#enforcers = edits.cached(ENFORCERS);
     this.#lost = edits.cached(LOST_RECORD);
+    this.#rollbacks = edits.cached(ROLLBACK);
     const refresh = settings.derive("collections", (entries) =>
       entries.map((entry) => ({ ...entry, value: this.#adjusted(entry.value) })),
     );
     this.#enforcers.onChange(refresh);
     this.#lost.onChange(refresh);
+    this.#rollbacks.onChange(refresh);
+  }
+
+  /** Whether it is private for now, and nothing may be signed for it. */
+  isClosed(collection: string): boolean {
+    return this.rollbackOf(collection) !== undefined || this.awaitedVersion(collection) !== undefined;
+  }
+
+  /** Set while the collection is closed because its holders may have later rules. */
+  rollbackOf(collection: string): RollbackCause | undefined {
+    const value = this.#rollbacks.get(collection)?.value;
+    return value === "restore" || value === "promotion" ? value : undefined;
+  }
+
+  /** @throws {StorageError} */
+  async awaitHolders(collections: readonly string[], cause: RollbackCause): Promise<void> {
+    // A restore needs more responses than a promotion that follows it.
+    const changed = collections.filter((name) => this.rollbackOf(name) !== "restore");
+    if (changed.length > 0) await this.#edits.write(...changed.map((name) => internalEdit(ROLLBACK, name, cause)));
+  }
+
+  /** @throws {StorageError} */
+  async stopAwaitingHolders(collection: string): Promise<void> {
+    if (this.rollbackOf(collection) !== undefined) await this.#edits.write(internalEdit(ROLLBACK, collection, null));
   }
 
   /** The version of the record for which the collection is closed. */
@@ -46,22 +79,23 @@ export class CollectionStandings {
 
   /** Closes the collection, unless this version or a later one was settled. @throws {StorageError} */
   async awaitRecord(collection: string, version: number): Promise<void> {
+    using _held = await this.#locks.acquire(collection);
     const value = this.#lost.get(collection)?.value;
     if (isLostRecord(value) && value.version >= version) return;
     await this.#edits.write(internalEdit(LOST_RECORD, collection, { version, isSettled: false }));
   }
 
-  /** @param upTo - the newest version that is settled @returns whether that opens the collection */
-  async settle(collection: string, upTo = Number.POSITIVE_INFINITY): Promise<boolean> {
+  /** @param upTo - the newest version that is settled @throws {StorageError} */
+  async settle(collection: string, upTo = Number.POSITIVE_INFINITY): Promise<void> {
+    using _held = await this.#locks.acquire(collection);
     const version = this.awaitedVersion(collection);
-    if (version === undefined || version > upTo) return false;
+    if (version === undefined || version > upTo) return;
     await this.#edits.write(internalEdit(LOST_RECORD, collection, { version, isSettled: true }));
-    return true;
   }
 
   #adjusted({ enforcers: _written, ...entry }: CollectionConfig): CollectionConfig {
     if (entry.mirror !== undefined) return entry;
-    const isClosed = this.awaitedVersion(entry.name) !== undefined;
+    const isClosed = this.isClosed(entry.name);
     const applying: CollectionConfig = isClosed ? { ...entry, access: "Private", networks: [] } : entry;
     const enforcers = this.#enforcers.get(entry.name)?.value;
     return isRestricted(applying) && enforcers !== undefined && areEnforcers(enforcers)

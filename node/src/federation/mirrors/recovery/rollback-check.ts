@@ -1,0 +1,133 @@
+/**
+ * Closes the mirrored collections when the journal may have gone back in time, until their holders have said which
+ * versions they have. The journal notes in which file and term it was written, so a restored backup, a copied data
+ * folder and a promoted replica all notice the change. A snapshot of a whole file system does not.
+ */
+import { existsSync } from "node:fs";
+import { stat } from "node:fs/promises";
+import type { ArchiveServices } from "../../../archive/archive.ts";
+import type { RollbackCause } from "../../../archive/collections/collection-overrides.ts";
+import { internalEdit } from "../../../archive/edits/edits.ts";
+import type { PrimaryAssignment } from "../../../contract/primary-assignment.ts";
+import { membersOf } from "../../../contract/settings/accept-entries.ts";
+import { dataFiles } from "../../../platform/config/data-files.ts";
+import type { Component } from "../../../platform/lifecycle/component.ts";
+import type { Logger } from "../../../platform/observability/logging.ts";
+import { knownHolders } from "../../../protocol/collection-record.ts";
+import type { OwnerPeers } from "../owner/record-content.ts";
+import type { RecordStore } from "../records/record-store.ts";
+
+export interface RollbackCheckParts {
+  readonly dataDir: string;
+  /** With which this member has started; `undefined` if the archive has one process. */
+  readonly assignment: PrimaryAssignment | undefined;
+  readonly services: Pick<ArchiveServices, "edits" | "collectionList">;
+  readonly store: Pick<RecordStore, "own" | "allOwn" | "onChange">;
+  readonly peers: Pick<OwnerPeers, "current" | "isBlocked">;
+  readonly logger: Pick<Logger, "warn">;
+}
+
+interface JournalOrigin {
+  readonly file: string;
+  readonly term: number;
+}
+
+const ORIGIN = ["journal-origin", "primary"] as const;
+
+/** Starts after the journal is complete, and before the listeners. */
+export class RollbackCheck implements Component {
+  readonly name = "rollback check";
+  readonly #parts: RollbackCheckParts;
+  /** The holders that have responded since the start, by collection. */
+  readonly #responded = new Map<string, Set<string>>();
+  #unsaved: JournalOrigin | undefined;
+
+  constructor(parts: RollbackCheckParts) {
+    this.#parts = parts;
+  }
+
+  async start(): Promise<void> {
+    const { dataDir, assignment, services, store } = this.#parts;
+    const origin = { file: await fileIdentity(dataFiles(dataDir).journal), term: assignment?.term ?? 0 };
+    const { file, term } = membersOf((await services.edits.get(...ORIGIN))?.value);
+    if (file === origin.file && term === origin.term) return;
+    const cause = this.#causeAfter(term);
+    const mirrored = store.allOwn().filter(({ record }) => record.deleted !== true && knownHolders(record).length > 0);
+    const names = mirrored.map(({ ref }) => ref.collection);
+    if (cause !== undefined) await services.collectionList.overrides.awaitHolders(names, cause);
+    this.#unsaved = origin;
+    store.onChange(() => void this.#saveOrigin());
+    await this.#saveOrigin();
+  }
+
+  async stop(): Promise<void> {
+    this.#unsaved = undefined;
+  }
+
+  /** The collections that are closed until their holders respond. */
+  waiting(): readonly string[] {
+    const { services, store } = this.#parts;
+    const names = store.allOwn().map(({ ref }) => ref.collection);
+    return names.filter((name) => services.collectionList.overrides.rollbackOf(name) !== undefined);
+  }
+
+  /** The holders for which the collection is closed. */
+  awaited(collection: string): readonly string[] {
+    const { services, store, peers } = this.#parts;
+    const record = store.own(collection);
+    if (record === undefined || services.collectionList.overrides.rollbackOf(collection) === undefined) return [];
+    return knownHolders(record)
+      .map(peers.current)
+      .filter((id) => !peers.isBlocked(id) && this.#responded.get(collection)?.has(id) !== true);
+  }
+
+  /** Call it when the holder's version is known here, or has closed the collection. */
+  responded(collection: string, holder: string): void {
+    if (!this.awaited(collection).includes(holder)) return;
+    this.#responded.set(collection, (this.#responded.get(collection) ?? new Set<string>()).add(holder));
+  }
+
+  /**
+   * Asks each awaited holder once, and opens the collections that have enough responses. Never rejects.
+   *
+   * @param ask - resolves under the condition of `responded`
+   */
+  async askHolders(ask: (collection: string, holder: string) => Promise<void>): Promise<void> {
+    const { overrides } = this.#parts.services.collectionList;
+    const check = async (collection: string): Promise<void> => {
+      await Promise.allSettled(
+        this.awaited(collection).map((id) => ask(collection, id).then(() => this.responded(collection, id))),
+      );
+      // A failover is unattended, so a single partner that is down must not keep the collection closed.
+      const isEnough = overrides.rollbackOf(collection) === "promotion" && this.#responded.has(collection);
+      if (isEnough || this.awaited(collection).length === 0) await overrides.stopAwaitingHolders(collection);
+    };
+    await Promise.allSettled(this.waiting().map(check));
+  }
+
+  /** @param term - of the stored origin, which journals of earlier releases lack */
+  #causeAfter(term: unknown): RollbackCause | undefined {
+    const { dataDir, assignment } = this.#parts;
+    if (typeof term !== "number") return existsSync(dataFiles(dataDir).restoredBackup) ? "restore" : undefined;
+    if (assignment?.state !== "Starting" || assignment.term <= term) return "restore";
+    return assignment.isLossless === true && assignment.term === term + 1 ? undefined : "promotion";
+  }
+
+  /** Not before the first record, because an empty journal marks a new archive. */
+  async #saveOrigin(): Promise<void> {
+    const { services, store, logger } = this.#parts;
+    const origin = this.#unsaved;
+    if (origin === undefined || store.allOwn().length === 0) return;
+    this.#unsaved = undefined;
+    await services.edits.write(internalEdit(...ORIGIN, origin)).catch((err: unknown) => {
+      this.#unsaved = origin;
+      logger.warn({ err }, "cannot store the origin of the journal");
+    });
+  }
+}
+
+/** Inode numbers are reused, and device numbers change when a volume is attached again. */
+async function fileIdentity(file: string): Promise<string> {
+  const { ino, birthtimeNs } = await stat(file, { bigint: true });
+  return `${ino} ${birthtimeNs}`;
+}
