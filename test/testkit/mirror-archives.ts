@@ -99,6 +99,11 @@ export class MirrorArchive implements AsyncDisposable {
     this.#running = { api: new NodeArchive(node) };
   }
 
+  async stop(): Promise<void> {
+    await this.#disconnect();
+    await this.place.end();
+  }
+
   async kill(): Promise<void> {
     await this.#disconnect();
     await this.place.kill();
@@ -113,8 +118,7 @@ export class MirrorArchive implements AsyncDisposable {
   }
 
   async restart(whileStopped?: () => Promise<void>): Promise<void> {
-    await this.#disconnect();
-    await this.place.end();
+    await this.stop();
     await whileStopped?.();
     await this.start();
   }
@@ -225,8 +229,7 @@ export class MirrorArchive implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.#disconnect();
-    await this.place.end();
+    await this.stop();
     await this.#folder.remove();
   }
 

@@ -88,6 +88,14 @@ test("a withdrawn file does not hide another file's capture with the same addres
   await untilOnlyThirds(file, "2020");
 });
 
+test("the collection of an owner that is just restarting cannot be adopted", async () => {
+  await owner.stop();
+  await holder.untilMirror("dark", { state: "OwnerUnreachable" });
+  const adoption = holder.place.ask("mirror-adopt", { name: "dark" });
+  await Promise.all([expect(adoption).rejects.toThrow("still responds"), owner.start()]);
+  await holder.untilMirror("dark", { state: "Following" });
+});
+
 test("a blocked custodian adopts a running owner's collection only after it has blocked the owner", async () => {
   const file = ofOwner("dark");
   await owner.upload("dark", file);

@@ -66,6 +66,17 @@ test("a trusted mirror applies an exclusion, gets no file with hidden captures, 
   await holder.untilShown("town", hiding.urls[0]);
 });
 
+test("a mirror of some sites gets a withheld file when the exclusion is lifted", async () => {
+  await mirrored("sites", { sites: ["example.org"], consent: { opening: true } });
+  const [hiding, plain] = [sample("withheld"), sample("selected")];
+  await owner.saveCollection("sites", { exclude: hiding.urls[0] ?? "" });
+  await owner.upload("sites", hiding, plain);
+  await holder.untilShown("sites", plain.urls[0]);
+  expect(await holder.stores(hiding)).toBe(false);
+  await owner.saveCollection("sites", { exclude: "" });
+  await holder.untilShown("sites", hiding.urls[0]);
+});
+
 test("copies of a private collection count, and a new holder needs an admission", async () => {
   const { first, file } = await mirrored("letters");
   await owner.saveCollection("letters", { access: "Private" });

@@ -12,6 +12,7 @@ import { DEFAULT_COLLECTION } from "../../../contract/settings/collections.ts";
 import type { MirrorSetting } from "../../../contract/settings/mirrors.ts";
 import { timeoutWithoutPauses } from "../../../platform/lifecycle/pauses.ts";
 import { background } from "../../../platform/scheduling/background.ts";
+import type { PeerLinks } from "../../peers/peer-links.ts";
 import { checkUserEntry } from "../../settings/entry-owner.ts";
 import { PeerSettingsError } from "../../settings/errors.ts";
 import { adoptionRefusal, contactAfter, type OwnerContact } from "./adoption.ts";
@@ -27,6 +28,7 @@ import { createWithdrawnCollection } from "./withdrawn-collection.ts";
 export interface MirrorEditorParts extends ReportParts, Pick<KeeperParts, "withdraw" | "withdrawals"> {
   readonly federation: { readonly allowsUserEntries: boolean };
   readonly changes: Pick<AuditLogService, "record">;
+  readonly calls: Pick<PeerLinks, "resetBackoff">;
   /** It was added, or has been heard of. */
   readonly isKnownPeer: (nodeId: string) => boolean;
 }
@@ -215,10 +217,12 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
 
   /** Asks until the time is up, because a single failed request does not show that the owner is lost. */
   async #askOwner(state: MirrorState, signal: AbortSignal): Promise<OwnerContact> {
-    const { client, presentId } = this.#parts;
+    const { client, calls, presentId } = this.#parts;
     using timeout = timeoutWithoutPauses(ASK_OWNER_MS);
     const limit = AbortSignal.any([signal, timeout.signal]);
     while (!limit.aborted) {
+      // After an outage, the circuit breaker would fail the request for minutes without sending it.
+      calls.resetBackoff(presentId(state.owner));
       const contact = await client
         .pull(presentId(state.owner), refOf(state), { signal: limit })
         .then((result): OwnerContact => (result.state === "not-offered" ? "not-offered" : "responds"), contactAfter);

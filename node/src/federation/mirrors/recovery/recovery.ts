@@ -291,9 +291,7 @@ export class Recovery implements Component {
     if (mayHaveNotice && caller.isTrusted) await this.#checkNotice(collection, caller.nodeId);
     if (after !== undefined && caller.isTrusted) await this.#compare(collection, caller.nodeId, after);
     else if (store.own(collection) === undefined && mayHave()) await this.#survey(connected());
-    // This archive may be unable to call the holder.
-    const isCurrent = after !== undefined && after === store.own(collection)?.version;
-    if (isCurrent && query.applied === after && closed === undefined) rollback.responded(collection, caller.nodeId);
+    rollback.noteReport(caller.nodeId, query);
     const running = this.#pending.get(collection)?.running;
     if (running !== undefined) await Promise.race([running, delay(WAIT_MS, undefined, { ref: false })]);
   }

@@ -13,6 +13,7 @@ import { membersOf } from "../../../contract/settings/accept-entries.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
+import type { RecordQuery } from "../../../protocol/collection-messages.ts";
 import { knownHolders } from "../../../protocol/collection-record.ts";
 import type { OwnerPeers } from "../owner/record-content.ts";
 import type { RecordStore } from "../records/record-store.ts";
@@ -81,8 +82,13 @@ export class RollbackCheck implements Component {
       .filter((id) => !peers.isBlocked(id) && this.#responded.get(collection)?.has(id) !== true);
   }
 
-  /** Call it when the holder's version is known here, or has closed the collection. */
-  responded(collection: string, holder: string): void {
+  /** A holder that this archive cannot call still reports its version. */
+  noteReport(holder: string, { collection, after, applied, closed }: RecordQuery): void {
+    const isCurrent = after !== undefined && after === this.#parts.store.own(collection)?.version;
+    if (isCurrent && applied === after && closed === undefined) this.#noteResponse(collection, holder);
+  }
+
+  #noteResponse(collection: string, holder: string): void {
     if (!this.awaited(collection).includes(holder)) return;
     this.#responded.set(collection, (this.#responded.get(collection) ?? new Set<string>()).add(holder));
   }
@@ -90,13 +96,13 @@ export class RollbackCheck implements Component {
   /**
    * Asks each awaited holder once, and opens the collections that have enough responses. Never rejects.
    *
-   * @param ask - resolves under the condition of `responded`
+   * @param ask - resolves when the holder's version is known here, or has closed the collection
    */
   async askHolders(ask: (collection: string, holder: string) => Promise<void>): Promise<void> {
     const { overrides } = this.#parts.services.collectionList;
     const check = async (collection: string): Promise<void> => {
       await Promise.allSettled(
-        this.awaited(collection).map((id) => ask(collection, id).then(() => this.responded(collection, id))),
+        this.awaited(collection).map((id) => ask(collection, id).then(() => this.#noteResponse(collection, id))),
       );
       // A failover is unattended, so a single partner that is down must not keep the collection closed.
       const isEnough = overrides.rollbackOf(collection) === "promotion" && this.#responded.has(collection);
