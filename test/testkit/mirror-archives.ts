@@ -51,9 +51,9 @@ export class MirrorArchive implements AsyncDisposable {
     return MirrorArchive.#start(cleanUp, names, []);
   }
 
-  /** The same with archives that also admit untrusted peers. */
+  /** The same with archives that also admit and call untrusted peers. */
   static startPublic<N extends string>(cleanUp: AsyncDisposableStack, ...names: readonly Named<N>[]) {
-    return MirrorArchive.#start(cleanUp, names, ["--trust", "Public"]);
+    return MirrorArchive.#start(cleanUp, names, ["--trust", "Public", "--allow-net", "127.0.0.1/32"]);
   }
 
   static async #start<N extends string>(

@@ -60,6 +60,21 @@ test("a copied data folder waits for every holder, or for an administrator", asy
   await stale.untilShown("town", hidden, false);
 });
 
+test("the notice that closed an untrusted mirror also closes the restored collection", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { owner, stranger } = await MirrorArchive.startPublic(cleanUp, "owner", "stranger");
+  await owner.place.ask("peer-remove", { nodeId: stranger.id });
+  await owner.place.ask("collection-add", { name: "town", access: "Public" });
+  await stranger.addMirror("town", owner);
+  await stranger.untilMirror("town", { state: "Following" });
+  const restore = await owner.snapshot();
+  await owner.saveCollection("town", { access: "Private" });
+  await stranger.untilMirror("town", { state: "Refused" });
+  await restore();
+  await owner.until("the collection to close", async () => !(await isPublic(owner.place, "town")));
+  expect(await owner.place.ask("collection-restores", {})).toMatchObject([{ collection: "town", isClosed: true }]);
+});
+
 test("a failover waits for one holder, and a planned promotion for none", { tags: "system" }, async () => {
   await using cleanUp = new AsyncDisposableStack();
   const { holder, absent } = await MirrorArchive.startAll(cleanUp, "holder", "absent");

@@ -286,9 +286,9 @@ export class Recovery implements Component {
     const { collection, after, follows, closed } = query;
     await this.#started.promise;
     this.#absent.delete(caller.nodeId);
-    // Earlier releases do not say whether they are closed.
-    const mayHaveNotice = (follows === undefined || closed !== undefined) && (after ?? Infinity) <= this.#startedMs;
-    if (mayHaveNotice && caller.isTrusted) await this.#checkNotice(collection, caller.nodeId);
+    // Earlier releases do not say whether they are closed. A notice is signed and only closes, so it needs no trust.
+    const mayHaveNotice = closed !== undefined || (follows === undefined && caller.isTrusted);
+    if (mayHaveNotice && (after ?? Infinity) <= this.#startedMs) await this.#checkNotice(collection, caller.nodeId);
     if (after !== undefined && caller.isTrusted) await this.#compare(collection, caller.nodeId, after);
     else if (store.own(collection) === undefined && mayHave()) await this.#survey(connected());
     rollback.noteReport(caller.nodeId, query);
