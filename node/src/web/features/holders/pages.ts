@@ -1,6 +1,6 @@
 /** The holders of a collection with the rules that they have confirmed, and what new rules would mean for them. Pure. */
 import type { CollectionHolder, CollectionHolders, CustodyNeed } from "../../../contract/collection-holders.ts";
-import { errorNotice, formTokenField, joined, urlText } from "../../ui/elements.ts";
+import { errorNotice, formTokenField, joined, successNotice, urlText } from "../../ui/elements.ts";
 import { FORMATS } from "../../ui/formats.ts";
 import { type Html, html } from "../../ui/html.ts";
 import type { Catalog, Language } from "../../ui/language.ts";
@@ -21,7 +21,8 @@ export interface HoldersPage {
   readonly report: CollectionHolders;
   /** The trusted peers that need an admission. */
   readonly candidates: readonly NamedPeer[];
-  readonly problem: keyof typeof en.problems | undefined;
+  readonly problem?: keyof typeof en.problems;
+  readonly hasAdmitted?: boolean;
   readonly settingsPath: string;
   readonly formToken: string;
 }
@@ -38,7 +39,7 @@ export function holdersPage(page: HoldersPage, language: Language): string {
   const { name, problem, report } = page;
   const { rulesVersion, holders, needCustodian } = report;
   const need = custodyNeed(needCustodian, language);
-  const main = html`<h1>${t.heading(viewLink(name, language))}</h1>${errorNotice(problem && t.problems[problem])}
+  const main = html`<h1>${t.heading(viewLink(name, language))}</h1>${errorNotice(problem && t.problems[problem])}${page.hasAdmitted === true ? successNotice(t.admission.done) : undefined}
 <p>${t.introduction} ${rulesVersion === undefined ? undefined : t.changed(timeOf(rulesVersion, language))}</p>
 ${holders.length === 0 ? html`<p>${t.none}</p>` : html`<ul class="plain changes">${holders.map((holder) => holderItem(holder, language))}</ul>`}
 ${need && html`<section><h2>${t.needHeading}</h2>${need}<p><a href="${page.settingsPath}#custody">${t.chooseCustodians}</a></p></section>`}

@@ -14,12 +14,12 @@ import { trustedPeers } from "../collection-settings/routes.ts";
 import type { FeatureOptions } from "../options.ts";
 import { HOLDERS_PATH, type HoldersPage, holdersPage, holdersPath } from "./pages.ts";
 
-const Query = Type.Object({ name: CollectionName });
+const Query = Type.Object({ name: CollectionName, admitted: Type.Optional(Type.String()) });
 const Form = Type.Object({ name: CollectionName, peer: NodeIdSchema });
 
 export const holderPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
   const { access, callerOf, collectionHolders, federation } = options;
-  const show = async (reply: FastifyReply, name: string, problem?: HoldersPage["problem"]) => {
+  const show = async (reply: FastifyReply, name: string, result: Pick<HoldersPage, "problem" | "hasAdmitted">) => {
     const { request } = reply;
     const collection = access.manageable(callerOf(request), name);
     const report = await collectionHolders.report(collection, requestSignal(request));
@@ -32,7 +32,7 @@ export const holderPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async
       name,
       report,
       candidates,
-      problem,
+      ...result,
       settingsPath: collectionSettingsPath(name),
       formToken: request.formToken,
     };
@@ -42,7 +42,7 @@ export const holderPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async
   app.get(
     HOLDERS_PATH,
     pageRoute({ role: "administrator", in: "query.name", runsOn: "primary" }, { querystring: Query }),
-    ({ query }, reply) => show(reply, query.name),
+    ({ query }, reply) => show(reply, query.name, { hasAdmitted: query.admitted !== undefined }),
   );
 
   app.post(
@@ -52,7 +52,8 @@ export const holderPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async
       const { name, peer } = request.body;
       const caller = callerOf(request);
       const problem = await collectionHolders.admit(access.manageable(caller, name), peer, authorOf(caller));
-      return problem === undefined ? reply.redirect(holdersPath(name), 303) : show(reply.code(400), name, problem);
+      if (problem !== undefined) return show(reply.code(400), name, { problem });
+      return reply.redirect(`${holdersPath(name)}&admitted`, 303);
     },
   );
 };

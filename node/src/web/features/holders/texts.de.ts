@@ -42,6 +42,7 @@ export const de: typeof en = {
     peer: "Vertrauenswürdiger Partner",
     hint: "Er erfährt die ausgeschlossenen und zurückgezogenen Adressen und darf die Dateien ohne ausgeblendete Inhalte kopieren.",
     submit: "Zulassen",
+    done: "Der Partner ist zugelassen. Bitten Sie ihn, den Spiegel anzulegen oder dem erneuten Öffnen zuzustimmen.",
   },
   problems: {
     untrusted: "Nur ein vertrauenswürdiger Partner kann eine beschränkte Sammlung spiegeln.",

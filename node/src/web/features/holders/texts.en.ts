@@ -41,6 +41,7 @@ export const en = {
     peer: "Trusted peer",
     hint: "It learns the excluded and withdrawn addresses, and may copy the files without hidden captures.",
     submit: "Admit",
+    done: "The peer is admitted. Ask its administrator to add the mirror, or to consent to reopening it.",
   },
   problems: {
     untrusted: "A holder of a restricted collection must be a trusted peer.",

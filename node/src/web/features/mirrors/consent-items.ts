@@ -47,7 +47,7 @@ function detailsOf(change: PendingConsent, { peerName }: ConsentView, language: 
       return html`<p>${t.opening}</p>${differences(change.from, change.to, language)}${ended}${listOf(change.examples)}`;
     }
     case "custodians":
-      return html`<p>${t.custodians}</p>${listOf(change.added.map((nodeId) => `${peerName(nodeId)} (${nodeId})`))}`;
+      return html`<p>${t.custodians}</p>${listOf(change.added.map((nodeId) => `${peerName(nodeId)}: ${nodeId}`))}`;
   }
 }
 

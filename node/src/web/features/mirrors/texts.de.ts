@@ -41,7 +41,7 @@ export const de: typeof en = {
   suspended: "ausgesetzt",
   dark: "gesperrte Kopie",
   darkHint:
-    "Sie enthält beschränkte Inhalte. Leser und Personal sehen hier nur, was der Eigentümer öffentlich zeigt. Die Dateien sind nicht verschlüsselt: Wer diesen Server verwaltet, kann sie lesen.",
+    "Die Sammlung enthält beschränkte Inhalte. Weitere Dateien mit ausgeblendeten Inhalten erhalten nur ihre Verwahrer. Leser und Personal sehen hier nur, was der Eigentümer öffentlich zeigt. Die Dateien sind nicht verschlüsselt: Wer diesen Server verwaltet, kann sie lesen.",
   indexOnly: "nur Index",
   indexOnlyHint:
     "Dieses Archiv speichert Adressen und Texte und beantwortet Suchanfragen. Zum Anzeigen holt es die Seiten von den Archiven mit Kopien. Es zählt nicht als Kopie.",

@@ -39,7 +39,7 @@ export const en = {
   suspended: "suspended",
   dark: "dark copy",
   darkHint:
-    "It has restricted content. Readers and staff here see only what the owner shows to the public. The files are not encrypted, so whoever administers this server can read them.",
+    "The collection has restricted content, and only its custodians get further files with hidden captures. Readers and staff here see only what the owner shows to the public. The files are not encrypted, so whoever administers this server can read them.",
   indexOnly: "index only",
   indexOnlyHint:
     "This archive keeps the addresses and texts, and answers searches. It fetches pages from the holders to show them. It does not count as a copy.",
