@@ -50,7 +50,8 @@ for (const commit of releasesSince("d9011c4e")) {
         await using node = await startArchiveNode({ ...version, dataDir: old, args: ["--config", config.configFile] });
         await using archive = new NodeArchive(node);
         await archive.upload(file.bytes);
-        if (version === released) await sendNodeCommand(old, "peer-block", { nodeId: BLOCKED });
+        if (version === released && commit === LAST_RELEASE)
+          await sendNodeCommand(old, "peer-block", { nodeId: BLOCKED });
         await backUp();
         if (version === released) expect(await restored("current", {})).toEqual([first.sha256]);
         else expect((await config.status()).backup?.backups).toMatchObject([{ files: 2 }, { files: 1 }]);

@@ -216,7 +216,7 @@ export const de: typeof en = {
     uncontinued: "Nicht fortgeführt",
     files: (count) => `Dateien: ${count}`,
     uncontinuedReason:
-      "Dem Archiv fehlen Dateien oder Rücknahmen aus dieser Sicherung. Neue Sicherungen ersetzen sie nicht.",
+      "Dem Archiv fehlen Dateien, Rücknahmen oder Sperren aus dieser Sicherung. Neue Sicherungen ersetzen sie nicht.",
     uncontinuedStep: "Stellen Sie sie im Archiv wieder her, oder ersetzen Sie sie, um ohne sie weiterzuarbeiten.",
   },
   certificates: {

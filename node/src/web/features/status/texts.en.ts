@@ -196,7 +196,8 @@ export const en = {
     bucketStep: "Fix the cause. The bucket is checked again automatically.",
     uncontinued: "Not continued",
     files: (count: string) => `Files: ${count}`,
-    uncontinuedReason: "The archive lacks files or withdrawals of this backup. New backups do not supersede it.",
+    uncontinuedReason:
+      "The archive lacks files, withdrawals or blocks of this backup. New backups do not supersede it.",
     uncontinuedStep: "Restore it into the archive, or supersede it to continue without it.",
   },
   certificates: {
