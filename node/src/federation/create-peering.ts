@@ -81,6 +81,8 @@ export interface Peering {
   readonly isSuspended: (nodeId: string) => boolean;
   /** The listener is called whenever a peer may have gained or lost trust. */
   readonly onTrustChange: (listener: () => void) => void;
+  /** The listener is called when a peer responds again after an outage. */
+  readonly onReachable: (listener: (nodeId: string) => void) => void;
   /** Admits these nodes, and no others, to the routes of campaigns. By node id, with their addresses. */
   readonly admitGuests: (guests: Trust["guests"]) => void;
   /** Adds the routes in the reverse direction and through relays, which themselves need the links. */
@@ -135,6 +137,7 @@ export function createPeering(parts: PeeringParts): Peering {
   });
   let indirect: PeerLinkParts["indirect"];
   const trustListeners: (() => void)[] = [];
+  const reachableListeners: ((nodeId: string) => void)[] = [];
   const shared = { nodeId, serviceKey, own, trust, table, nowMs };
   const { links, linkParts, others, ...outgoing } = outgoingLinks(logger, {
     ...shared,
@@ -150,6 +153,9 @@ export function createPeering(parts: PeeringParts): Peering {
     tls: () => identity.keys().tls,
     certificate: (roomChars) => showCertificate(nodeId(), identity.keys().tls, roomChars),
     handshakeEnded: (result) => metrics.handshake("out", result),
+    reachable: (id) => {
+      for (const listener of reachableListeners) listener(id);
+    },
     successorOf: (id) => successions.successor(id),
   });
   const handshakes = new HandshakeService({
@@ -204,6 +210,7 @@ export function createPeering(parts: PeeringParts): Peering {
     component,
     identityJournal: persistent.journal,
     ...forReverse,
+    onReachable: (listener) => void reachableListeners.push(listener),
     own,
     address: addresses.endpoint,
     trust,

@@ -195,6 +195,7 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
     config,
     archive: services,
     calls: peers.links,
+    onReachable: peers.onReachable,
     signer: identity.keys,
     serviceKeyOf: (peer) => serviceKeyOf(peers.table, peer, Date.now()),
     bans: peers.bans,

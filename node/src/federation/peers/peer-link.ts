@@ -64,6 +64,8 @@ export interface PeerLinkParts extends HandshakeClientParts, CertificateCallsPar
   readonly handshakeEnded: (result: string) => void;
   /** See `Moves`. */
   readonly successorOf: (nodeId: string) => string | undefined;
+  /** Called when a peer responds whose calls were paused after failures. */
+  readonly reachable?: (nodeId: string) => void;
 }
 
 export class PeerLink {
@@ -236,7 +238,9 @@ export class PeerLink {
     if (closed !== undefined) throw new PeerError("BREAKER_OPEN", { retryAfterMs: closed.waitMs, last: closed.last });
     try {
       const result = await work();
+      const wasUnreachable = this.breaker !== "closed";
       this.#breaker.succeeded();
+      if (wasUnreachable) this.#parts.reachable?.(this.#nodeId);
       return result;
     } catch (error) {
       this.#recordFailure(error);

@@ -76,6 +76,8 @@ export interface SyncParts extends FederationSource {
     readonly fileSelection: FileSelectionService;
   };
   readonly calls: PeerCalls;
+  /** The listener is called when a peer responds again after an outage. */
+  readonly onReachable?: (listener: (nodeId: string) => void) => void;
   /** The node id that a peer has after a change of its identity. */
   readonly presentId?: (nodeId: string) => string;
   readonly signer: OwnListsDeps["signer"];
@@ -162,6 +164,7 @@ export function createSync(parts: SyncParts): Sync {
     if (isStarted) follower.planSoon();
     for (const { collection } of isStarted ? mirrors.plans() : []) puller.wake(collection);
   });
+  parts.onReachable?.((nodeId) => puller.peerReturned(nodeId));
   const stopped = new StoppedPeers({
     file: dataFiles(config.dataDir).listReaders,
     access,

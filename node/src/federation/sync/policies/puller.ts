@@ -112,6 +112,10 @@ export class Puller implements PolicyRunner {
     for (const target of this.#running.values) if (target.planned.collection === collection) target.compareNow();
   }
 
+  peerReturned(nodeId: string): void {
+    for (const target of this.#running.values) if (target.planned.peer === nodeId) target.peerReturned();
+  }
+
   filesArrived(): void {
     for (const target of this.#running.values) target.filesArrived();
   }

@@ -236,6 +236,13 @@ export class Target implements ReportedTarget {
     this.wake();
   }
 
+  /** Ends the wait for a peer that was offline, which has grown with the outage. */
+  peerReturned(): void {
+    if (this.#blocked !== "holder-offline") return;
+    this.#clock.retryIn(0);
+    this.wake();
+  }
+
   /** Sets the reason that is reported while the target does not run. */
   halt(reason: MissingReason): void {
     this.#halted = reason;
