@@ -17,7 +17,7 @@ import type { PagePool } from "./page-pool.ts";
 import { type BlobReading, ReadAhead } from "./read-ahead.ts";
 import type { ReadCapture } from "./read-capture.ts";
 import { resolveRevisits } from "./resolve-revisits.ts";
-import type { LongPayload, SourceBlob } from "./source.ts";
+import { isIndexFile, type LongPayload, type SourceBlob } from "./source.ts";
 
 /** After this many captures, yield to commands and the heartbeat, and check for withdrawals. */
 const CAPTURES_PER_YIELD = 16;
@@ -92,7 +92,8 @@ export function resolveDueRevisits(
 
 function extractionOf(deps: BlobDeps, blob: SourceBlob, isRenewed: boolean, signal: AbortSignal): BatchDeps {
   return {
-    holds: (collection, urlkey, digest) => deps.writer.texts.holds(collection, urlkey, digest, isRenewed),
+    holds: (collection, urlkey, digest) =>
+      deps.writer.texts.holds(collection, urlkey, digest, isRenewed || isIndexFile(blob)),
     latest: (collection, urlkey) => deps.writer.texts.latest(collection, urlkey),
     nowMs: deps.cpuMs,
     readDocument: (body, url) => readDocument(deps, { blob, body, url }, signal),

@@ -418,9 +418,10 @@ export class IndexWriter {
     const { urlkey, digest, bringsText } = entry;
     const document = entry.document && this.#packed(entry.document);
     if (bringsText) this.#borrowed.notePayload({ collection, urlkey, digest }, doc);
+    this.#addSighting({ page, doc, timestamp: Number(entry.timestamp), blob, bringsText });
     if (document !== undefined && document.bodyWords > 0 && this.#renewal.lacksText(doc)) {
       this.#renewal.replace({ doc, page, urlkey, digest, document });
-    } else this.#addSighting({ page, doc, timestamp: Number(entry.timestamp), blob, bringsText });
+    }
   }
 
   #packed(document: IndexDocument | PackedDocument): PackedDocument {

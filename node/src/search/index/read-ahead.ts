@@ -6,7 +6,7 @@ import type { CommitDeps } from "./commits.ts";
 import { loadExtraction } from "./load-extraction.ts";
 import type { PagePool } from "./page-pool.ts";
 import type { ReadCapture } from "./read-capture.ts";
-import type { SourceBlob, SourceCapture } from "./source.ts";
+import { isIndexFile, type SourceBlob, type SourceCapture } from "./source.ts";
 
 /** Keeps one thread busy during most of a commit. */
 const MAX_BYTES = 12 * 1024 ** 2;
@@ -144,7 +144,7 @@ export class ReadAhead implements AsyncDisposable {
     return { kind: "capture", read, key, isKnown };
   }
 
-  #holds({ collection }: SourceBlob, { urlkey, digest }: SourceCapture, isRenewed: boolean): boolean {
-    return this.#deps.writer.texts.holds(collection, urlkey, digest, isRenewed);
+  #holds(blob: SourceBlob, { urlkey, digest }: SourceCapture, isRenewed: boolean): boolean {
+    return this.#deps.writer.texts.holds(blob.collection, urlkey, digest, isRenewed || isIndexFile(blob));
   }
 }

@@ -10,6 +10,9 @@ export interface SourceBlob {
   readonly origin?: { readonly original?: string } | undefined;
 }
 
+/** It may replace an index file that had no text for the same payload. */
+export const isIndexFile = ({ origin }: SourceBlob): boolean => origin?.original !== undefined;
+
 /** A blob that was removed from the archive. */
 export interface WithdrawnBlob {
   /** Position of the withdrawal in the order of commits; positive and increasing. */
