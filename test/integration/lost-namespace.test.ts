@@ -9,6 +9,7 @@ import { ANNOTATIONS, API_VERSION, type Crawl, type FederationPeer } from "@arch
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { EVENTS } from "@archivestream/kube-runtime/runtime/event-recorder.ts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { restrictionsKey } from "../../node/src/buckets/backup/bucket-layout.ts";
 import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
 import { discoveredName } from "../../operator/src/model/generated-names.ts";
 import { type MonitoredCluster, startMonitoredCluster } from "../alerts/monitored-cluster.ts";
@@ -101,7 +102,7 @@ describe.skipIf(!canMount() || S3_PROGRAM === undefined)("with real nodes (needs
     expect((await west.node("library"))?.status?.restoredFrom).toBeUndefined();
   });
 
-  test("deleting or blocking a peer causes a backup", async () => {
+  test("deleting or blocking a peer is recorded in the bucket", async () => {
     await command(east, "peer", "accept", (await command(west, "peer", "invite")).trim());
     invited = await east.eventually("the invited peer", async () => (await peers())[0]?.metadata.name);
     await east.edit("FederationPeer", invited, { metadata: { labels: { tier: "gold" } }, spec: RESTRICTIONS });
@@ -114,9 +115,15 @@ describe.skipIf(!canMount() || S3_PROGRAM === undefined)("with real nodes (needs
 
     await east.remove("FederationPeer", discoveredName(DELETED));
     await east.edit("FederationPeer", discoveredName(BLOCKED), { spec: { admission: "Blocked" } });
-    const backups = async () => (await east.node("library"))?.status?.backup?.available ?? [];
-    await east.eventually("another backup", async () => (await backups()).length > 2);
-    expect(await backups()).toHaveLength(3);
+    const recorded = await east.eventually("the deletion in the bucket", async () => {
+      const { nodeID = "", backup } = (await east.node("library"))?.status ?? {};
+      if (backup?.available?.length !== 2) return false;
+      const restrictions = String(await s3.get(restrictionsKey(nodeID, backup.available[0] ?? "")));
+      return (
+        restrictions.split("\n").some((line) => line.includes(DELETED) && line.includes('"value":null')) && restrictions
+      );
+    });
+    expect(recorded).toContain(BLOCKED);
   });
 
   test("the restored archive names its backup, and gets its peers back before it is ready", async () => {
