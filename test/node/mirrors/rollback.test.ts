@@ -1,5 +1,7 @@
 /** An owner that may have lost its latest rules shows nothing until its holders have responded. */
 import { expect, test } from "vitest";
+import { federationUrl } from "../../../node/src/contract/federation-url.ts";
+import { freePort } from "../../testkit/free-port.ts";
 import { MirrorArchive } from "../../testkit/mirror-archives.ts";
 import { type OperatedMember, operatedArchive } from "../../testkit/operated-archive.ts";
 import type { SyncNode } from "../../testkit/sync-nodes.ts";
@@ -58,6 +60,29 @@ test("a copied data folder waits for every holder, or for an administrator", asy
   expect([await owner.shows("town", hidden), await owner.shows("town", kept)]).toEqual([false, true]);
   await owner.untilShown("urgent", hidden, false);
   await stale.untilShown("town", hidden, false);
+});
+
+test("a reopened owner does not replace the later record of a holder that it cannot call yet", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { owner, holder } = await MirrorArchive.startAll(cleanUp, "owner", "holder");
+  await owner.place.ask("collection-add", { name: "town", access: "Public" });
+  await holder.addMirror("town", owner);
+  await owner.untilHolder("town", holder, { state: "confirmed" });
+  const restore = await owner.snapshot();
+  await owner.saveCollection("town", { access: "Private" });
+  await holder.untilMirror("town", { dark: true });
+  await holder.stop();
+  await restore();
+  const endpoint = federationUrl(`https://127.0.0.1:${await freePort()}`) ?? "";
+  await owner.place.ask("peer-add", { nodeId: holder.id, endpoint });
+  await owner.place.ask("collection-reopen", { name: "town" });
+  await owner.saveCollection("town", { title: "Signed after the restore" });
+
+  await holder.start();
+  await owner.until("the collection to close", async () => !(await isPublic(owner.place, "town")));
+  await owner.place.addPeer(holder.place);
+  await owner.untilHolder("town", holder, { state: "confirmed", pending: [] });
+  expect(await isPublic(owner.place, "town")).toBe(false);
 });
 
 test("the notice that closed an untrusted mirror also closes the restored collection", async () => {

@@ -48,6 +48,8 @@ interface Pending {
 const SURVEY_MS = 4_000;
 /** After a start, the operator may still have to deliver the peers, or to write them back from a backup. */
 const PEERS_RETURN_MS = 5 * 60_000;
+/** How long a mirror that cannot be called keeps its unknown record. After that, it must get new restrictions again. */
+const FETCH_RECORD_MS = 5 * 60_000;
 const RETRY_MS = 3_000;
 /** How long a mirror's request waits for a restore. */
 const WAIT_MS = 2_000;
@@ -64,6 +66,8 @@ export class Recovery implements Component {
   readonly #confirmed = new Set<string>();
   /** The same for those that were asked for a notice. */
   readonly #checked = new Set<string>();
+  /** The same for those with an unknown version: until when they get no record, which would replace it. */
+  readonly #heldBackUntilMs = new Map<string, number>();
   /** The holders in its records that were not trusted at the start, and have not called since. */
   #absent = new Set<string>();
   readonly #attempted = new Wakeup();
@@ -114,12 +118,11 @@ export class Recovery implements Component {
 
   /** See `RecordServerParts`. */
   readonly prepare = async (caller: PeerCaller, query: RecordQuery, mayHave: () => boolean): Promise<void> => {
-    const { store, publisher, services } = this.#parts;
+    const { publisher, services } = this.#parts;
     const { collection, after = 0 } = query;
     if (!caller.isTrusted && !mayHave()) return;
     await this.#catchUp(caller, query, mayHave);
-    // Nothing is restored from a peer that is not trusted, but neither is it sent an older state.
-    const isAhead = !caller.isTrusted && after > (store.own(collection)?.version ?? 0);
+    const isAhead = this.#isAhead(caller, query);
     const notReady = () => new RecordError("RECORD_NOT_READY", { collection });
     // A peer that claims a version, and is slow to show it, must not keep restrictions from the other mirrors.
     const isKnown = this.#pending.has(collection) && (await isKnownVersion(services.edits, collection, after));
@@ -213,6 +216,13 @@ export class Recovery implements Component {
   /** Stops waiting for files that no mirror has. @returns whether the collection was waiting */
   readonly end = (collection: string): Promise<boolean> => this.#parts.returning.end(collection);
 
+  #isAhead({ nodeId, isTrusted }: PeerCaller, { collection, after }: RecordQuery): boolean {
+    if (after === undefined) return false;
+    if (isTrusted) return Date.now() < (this.#heldBackUntilMs.get(`${collection} ${nodeId}`) ?? 0);
+    // Nothing is restored from a peer that is not trusted, but neither is it sent an older state.
+    return after > (this.#parts.store.own(collection)?.version ?? 0);
+  }
+
   #optionsFor({ nodeId }: PeerCaller, { local, follows }: RecordQuery): PublishOptions {
     // A holder also asks without a report, for example before an adoption.
     if ((follows ?? local) === undefined && this.#parts.canEnforce(nodeId)) return {};
@@ -286,12 +296,12 @@ export class Recovery implements Component {
     const { collection, after, follows, closed } = query;
     await this.#started.promise;
     this.#absent.delete(caller.nodeId);
+    await rollback.noteReport(caller, query);
     // Earlier releases do not say whether they are closed. A notice is signed and only closes, so it needs no trust.
     const mayHaveNotice = closed !== undefined || (follows === undefined && caller.isTrusted);
     if (mayHaveNotice && (after ?? Infinity) <= this.#startedMs) await this.#checkNotice(collection, caller.nodeId);
     if (after !== undefined && caller.isTrusted) await this.#compare(collection, caller.nodeId, after);
     else if (store.own(collection) === undefined && mayHave()) await this.#survey(connected());
-    rollback.noteReport(caller.nodeId, query);
     const running = this.#pending.get(collection)?.running;
     if (running !== undefined) await Promise.race([running, delay(WAIT_MS, undefined, { ref: false })]);
   }
@@ -341,11 +351,17 @@ export class Recovery implements Component {
   async #compare(collection: string, peer: string, version: number): Promise<void> {
     const { services, store } = this.#parts;
     const own = store.own(collection);
+    const key = `${collection} ${peer}`;
     if (own?.version === version || (await isKnownVersion(services.edits, collection, version))) {
-      this.#confirmed.add(`${collection} ${peer}`);
+      this.#confirmed.add(key);
+      this.#heldBackUntilMs.delete(key);
     } else if (own !== undefined && !this.#mayBeLost(collection, peer, version))
       await this.#supersede(collection, peer, version);
-    else if (!this.#pending.has(collection)) void this.#attempt({ request: { collection, peer } });
+    else {
+      const exists = services.settings.get("collections", collection) !== undefined;
+      if (exists && !this.#heldBackUntilMs.has(key)) this.#heldBackUntilMs.set(key, Date.now() + FETCH_RECORD_MS);
+      if (!this.#pending.has(collection)) void this.#attempt({ request: { collection, peer } });
+    }
   }
 
   /** A version that this archive has lost was signed before the start, and some mirror has had it since. */
@@ -373,12 +389,17 @@ export class Recovery implements Component {
     this.#pending.set(collection, pending);
     this.#attempted.wake();
     pending.running = this.#restorer.restore(pending.request, this.#lifetime.signal).then(
-      () => void this.#pending.delete(collection),
+      () => {
+        this.#pending.delete(collection);
+        this.#heldBackUntilMs.delete(`${collection} ${peer}`);
+      },
       (error: unknown) => {
         const problem = messageOf(error);
         if (problem !== pending.problem)
           this.#parts.logger.warn({ peer, collection, err: error }, "cannot restore a collection");
         Object.assign(pending, { problem, running: undefined });
+        const hasResponded = error instanceof RecordError && error.code === "RESTORE_REFUSED";
+        if (hasResponded) this.#heldBackUntilMs.delete(`${collection} ${peer}`);
         // A mere claim of a peer must not stop the publishing.
         if (!this.#restorer.hasFound(collection)) this.#pending.delete(collection);
       },

@@ -6,6 +6,7 @@
 import { existsSync } from "node:fs";
 import { stat } from "node:fs/promises";
 import type { ArchiveServices } from "../../../archive/archive.ts";
+import type { PeerCaller } from "../../../archive/caller.ts";
 import type { RollbackCause } from "../../../archive/collections/collection-overrides.ts";
 import { internalEdit } from "../../../archive/edits/edits.ts";
 import type { PrimaryAssignment } from "../../../contract/primary-assignment.ts";
@@ -15,6 +16,7 @@ import type { Component } from "../../../platform/lifecycle/component.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import type { RecordQuery } from "../../../protocol/collection-messages.ts";
 import { knownHolders } from "../../../protocol/collection-record.ts";
+import { isKnownVersion } from "../owner/known-versions.ts";
 import type { OwnerPeers } from "../owner/record-content.ts";
 import type { RecordStore } from "../records/record-store.ts";
 
@@ -42,6 +44,8 @@ export class RollbackCheck implements Component {
   /** The holders that have responded since the start, by collection. */
   readonly #responded = new Map<string, Set<string>>();
   #unsaved: JournalOrigin | undefined;
+  /** Versions from before this time may be lost. It is 0 after an ordinary start. */
+  #lostBeforeMs = 0;
 
   constructor(parts: RollbackCheckParts) {
     this.#parts = parts;
@@ -55,7 +59,10 @@ export class RollbackCheck implements Component {
     const cause = this.#causeAfter(term);
     const mirrored = store.allOwn().filter(({ record }) => record.deleted !== true && knownHolders(record).length > 0);
     const names = mirrored.map(({ ref }) => ref.collection);
-    if (cause !== undefined) await services.collectionList.overrides.awaitHolders(names, cause);
+    if (cause !== undefined) {
+      this.#lostBeforeMs = Date.now();
+      await services.collectionList.overrides.awaitHolders(names, cause);
+    }
     this.#unsaved = origin;
     store.onChange(() => void this.#saveOrigin());
     await this.#saveOrigin();
@@ -82,10 +89,21 @@ export class RollbackCheck implements Component {
       .filter((id) => !peers.isBlocked(id) && this.#responded.get(collection)?.has(id) !== true);
   }
 
-  /** A holder that this archive cannot call still reports its version. */
-  noteReport(holder: string, { collection, after, applied, closed }: RecordQuery): void {
-    const isCurrent = after !== undefined && after === this.#parts.store.own(collection)?.version;
-    if (isCurrent && applied === after && closed === undefined) this.#noteResponse(collection, holder);
+  /**
+   * A holder that this archive cannot call still reports its version. That is not signed, so it closes the collection
+   * only after a start that may have lost one.
+   *
+   * @throws {StorageError}
+   */
+  async noteReport({ nodeId, isTrusted }: PeerCaller, query: RecordQuery): Promise<void> {
+    const { services, store } = this.#parts;
+    const { collection, id, after, follows, closed } = query;
+    const version = closed ?? after;
+    if (!isTrusted || version === undefined || id === undefined || id !== store.own(collection)?.id) return;
+    if (await isKnownVersion(services.edits, collection, version)) {
+      // Earlier releases do not say whether a later notice has closed them.
+      if (follows !== undefined) this.#noteResponse(collection, nodeId);
+    } else if (version < this.#lostBeforeMs) await services.collectionList.overrides.awaitRecord(collection, version);
   }
 
   #noteResponse(collection: string, holder: string): void {

@@ -88,7 +88,7 @@ ${descriptionFields(page, language)}
   const isUnsaved = page.preview !== undefined || (error !== undefined && !/^(?:image|custody)-/.test(error.kind));
   // One form, so that each of its buttons saves both the description and the access settings.
   const main = html`<h1>${isNew ? t.newCollection : t.heading(viewLink(name, language))}</h1>
-${errorNotice(error && t.errors[error.kind](error.value ?? ""))}${page.isClosed === true ? errorNotice(t.closed) : savedNotice(page, language)}
+${errorNotice(error && t.errors[error.kind](error.value ?? ""))}${page.isClosed === true ? errorNotice(t.closed) : undefined}${savedNotice(page, language)}
 <form method="post" action="${COLLECTION_SETTINGS_PATH}"${isUnsaved ? html` data-unsaved` : undefined}>${formTokenField(page.formToken)}${sections}</form>
 ${isNew ? undefined : html`${custodySection(page, language)}${checkForm(page, language)}${imageForm(page, language)}${deletionLink(page, language)}${unsavedInputGuard(language)}`}`;
   return pageOf({ language, title: isNew ? t.newCollection : t.title, main, query: "" });

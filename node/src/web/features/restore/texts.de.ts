@@ -26,7 +26,7 @@ export const de: typeof en = {
   untrusted: (id) => html`${id} wird hier nicht vertraut. Fügen Sie das Archiv als Partner hinzu.`,
   end: "Nicht länger auf fehlende Dateien und Spiegel warten",
   closed: (path) =>
-    html`Wiederholen Sie vor dem Öffnen die Beschränkungen und Rücknahmen, die in den <a href="${path}">Einstellungen der Sammlung</a> fehlen.`,
+    html`Die Sammlung ist nur vorläufig privat. Nach dem Öffnen gelten <a href="${path}">ihre Einstellungen</a>: Sie kann dadurch öffentlich werden, und entfernte Spiegel können wieder zugelassen sein. Wiederholen Sie zuerst die Beschränkungen und Rücknahmen, die dort fehlen.`,
   reopen: "Mit den jetzigen Einstellungen öffnen",
   refresh: "Aktualisieren",
   another: "Aus einem weiteren Spiegel wiederherstellen",

@@ -22,7 +22,7 @@ export const en = {
   untrusted: (id: Html) => html`${id} is not trusted here. Add it as a peer.`,
   end: "Stop waiting for missing files and holders",
   closed: (path: string) =>
-    html`Before you reopen the collection, repeat the restrictions and withdrawals that <a href="${path}">its settings</a> lack.`,
+    html`The collection is private only for now. Reopening applies <a href="${path}">its settings</a>, which can make it public and admit holders that you had removed. First repeat the restrictions and withdrawals that they lack.`,
   reopen: "Reopen with the present settings",
   refresh: "Refresh",
   another: "Restore from another mirror",
