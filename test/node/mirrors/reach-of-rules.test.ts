@@ -88,7 +88,9 @@ test("a withdrawn file does not hide another file's capture with the same addres
   await untilOnlyThirds(file, "2020");
 });
 
-test("the collection of an owner that is just restarting cannot be adopted", async () => {
+// The owner must start within the ten seconds for which it is asked.
+test("the collection of an owner that is just restarting cannot be adopted", { tags: "system" }, async () => {
+  await holder.untilMirror("dark", { state: "Following" });
   await owner.stop();
   await holder.untilMirror("dark", { state: "OwnerUnreachable" });
   const adoption = holder.place.ask("mirror-adopt", { name: "dark" });
