@@ -120,7 +120,9 @@ export class Consortium implements AsyncDisposable {
   }
 
   async #live(step: LifeStep): Promise<void> {
-    await this.#life.run(step, this.member(step.at));
+    const member = this.member(step.at);
+    const before = await Promise.all(this.files.map((file) => member.onDisk(file)));
+    if (await this.#life.run(step, member)) this.model.lose(step.at, (file) => before[file] !== "intact");
     if (step.kind === "back-up") this.model.backUp(step.at);
     if (step.kind === "restore") for (const lift of this.model.liftedSinceBackup(step.at)) await this.#perform(lift);
   }

@@ -11,7 +11,7 @@ import { insertedAtRandom } from "./mirror-steps.ts";
 const KINDS = ["promote", "back-up", "restore", "rotate-key"] as const;
 const SOON = { deadlineMs: 120_000, everyMs: 250 };
 
-/** None of them may lose a file or lift a restriction. */
+/** None of them may lose an intact file or lift a restriction. */
 export interface LifeStep {
   readonly kind: (typeof KINDS)[number];
   readonly at: number;
@@ -54,10 +54,12 @@ export class LaterLife {
     this.#cleanUp = cleanUp;
   }
 
-  run({ kind }: LifeStep, member: Member): Promise<void> {
+  /** @returns whether the archive has reported that the new volume lacks files */
+  async run({ kind }: LifeStep, member: Member): Promise<boolean> {
     if (kind === "promote") return promote(member);
-    if (kind === "rotate-key") return rotateKey(member);
-    return kind === "back-up" ? this.#beginBackups(member) : this.#restore(member);
+    if (kind === "restore") return this.#restore(member);
+    await (kind === "back-up" ? this.#beginBackups(member) : rotateKey(member));
+    return false;
   }
 
   /** The model does not describe backups of a state that a rollback has discarded. */
@@ -70,11 +72,11 @@ export class LaterLife {
     const bucket = this.#cleanUp.use(await s3Bucket());
     await member.kill();
     member.settings = { backup: { destination: bucket.secrets.all } };
-    this.#older.set(member, await backUp(member));
+    this.#older.set(member, (await backUp(member)).name);
   }
 
   /** The volume is lost after a backup. The new one gets an older backup, and then the latest while the archive runs. */
-  async #restore(member: Member): Promise<void> {
+  async #restore(member: Member): Promise<boolean> {
     if (!this.#older.has(member)) await this.#beginBackups(member);
     const latest = await backUp(member);
     await member.kill();
@@ -82,7 +84,7 @@ export class LaterLife {
     const { backup } = member.settings;
     member.settings = { backup, restoreFrom: backup?.destination, restoreBackup: this.#older.get(member) };
     await member.start();
-    await sendNodeCommand(member.dataDir, "restore-start", { backup: latest });
+    await sendNodeCommand(member.dataDir, "restore-start", { backup: latest.name });
     const hasEnded = async () => {
       const report = await sendNodeCommand(member.dataDir, "restore-status", {});
       return report !== null && report.state !== "Running" && report;
@@ -90,28 +92,28 @@ export class LaterLife {
     const report = await waitUntil("the restore", hasEnded, SOON);
     if (report.state === "Failed") throw new Error(`the restore failed: ${report.message}`);
     this.discardBackups(member);
+    return latest.message.includes("not in the backup");
   }
 }
 
-/** @returns the name of the backup */
-async function backUp(member: Member): Promise<string> {
+async function backUp(member: Member): Promise<{ readonly name: string; readonly message: string }> {
   const { dataDir } = await member.start();
   const begun = await sendNodeCommand(dataDir, "backup-start", {});
   const hasEnded = async () => {
     const { ended, last } = await sendNodeCommand(dataDir, "backup-status", {});
     return ended >= begun && last;
   };
-  const { message } = await waitUntil("the backup", hasEnded, SOON);
+  const { message = "" } = await waitUntil("the backup", hasEnded, SOON);
   const name = (await sendNodeCommand(dataDir, "backup-list", {}))
     .map(({ backup }) => backup)
     .toSorted()
     .at(-1);
   if (name === undefined) throw new Error(`the backup failed: ${message}`);
-  return name;
+  return { name, message };
 }
 
 /** A new replica catches up, and takes over when the primary is lost with its volume. */
-async function promote(member: Member): Promise<void> {
+async function promote(member: Member): Promise<boolean> {
   await member.start();
   const journalOf = ({ dataDir }: { readonly dataDir: string }) => readFile(join(dataDir, "journal.ndjson"));
   await using replica = await member.startReplica();
@@ -122,7 +124,7 @@ async function promote(member: Member): Promise<void> {
   await rm(member.dataDir, { recursive: true });
   await rename(replica.dataDir, member.dataDir);
   member.term += 1;
-  await member.start();
+  return (await (await member.person()).get("/state")).text.includes("no read replica could serve");
 }
 
 async function rotateKey(member: Member): Promise<void> {

@@ -68,6 +68,13 @@ export class Model {
     this.#spread();
   }
 
+  /** A new volume cannot get the files that were damaged or missing on the former one. */
+  lose(at: number, isLost: (file: number) => boolean): void {
+    for (const { mustHold } of COLLECTIONS.map((name) => this.of(at)[name])) {
+      for (const file of mustHold) if (isLost(file)) mustHold.delete(file);
+    }
+  }
+
   backUp(at: number): void {
     this.#backups.set(at, structuredClone(this.of(at)));
   }

@@ -8,9 +8,24 @@ import { RULED, ruledPagesAt } from "./rule-steps.ts";
 
 const mirrorAt = async ({ dataDir }: Member) => (await sendNodeCommand(dataDir, "mirror-show", { name: RULED })).status;
 
+/** A restored owner waits for its holders. Its administrator goes on without those that block it, and for no other reason. */
+async function closedCollections({ members, model }: Consortium): Promise<readonly string[]> {
+  const { dataDir } = members[OWNER] as Member;
+  const closed = (await sendNodeCommand(dataDir, "collection-restores", {})).filter(({ isClosed }) => isClosed);
+  for (const { collection: name, problem = "" } of closed) {
+    const isNamed = ({ nodeIds }: Member) => [...nodeIds].some((id) => problem.includes(id.slice(0, 8)));
+    const awaited = members.flatMap((member, at) => (isNamed(member) ? at : []));
+    if (awaited.length > 0 && awaited.every((at) => model.of(at).blocked.has(OWNER)))
+      await sendNodeCommand(dataDir, "collection-reopen", { name });
+  }
+  return closed.map((status) => `the owner keeps a collection closed: ${JSON.stringify(status)}`);
+}
+
 /** What must become true without any administrator: restrictions reach every holder that listens, and hide nothing else. */
 export async function unsettledRules(consortium: Consortium): Promise<readonly string[]> {
   const { members, model, rules } = consortium;
+  const closed = await closedCollections(consortium);
+  if (closed.length > 0) return closed;
   const ofOwner = await ruledPagesAt(consortium.member(OWNER));
   const found: string[] = [];
   for (const [at, member] of members.entries()) {

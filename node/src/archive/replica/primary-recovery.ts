@@ -86,9 +86,12 @@ export class PrimaryRecovery implements Component {
   }
 
   async start(signal: AbortSignal): Promise<void> {
-    if (this.#parts.replicas.length === 0) return;
+    const { replicas, missing } = this.#parts;
     try {
-      await this.#recover(signal);
+      await missing.load();
+      if (replicas.length > 0) await this.#recover(signal);
+      // Files that a promoted replica never got are still missing when the other members are removed.
+      else await missing.take([], signal);
     } catch (error) {
       // `stop` is not called for a component that failed to start.
       await this.#close();
@@ -99,7 +102,6 @@ export class PrimaryRecovery implements Component {
 
   async #recover(signal: AbortSignal): Promise<void> {
     const { unfinishedFile, missing, monotonicMs } = this.#parts;
-    await missing.load();
     this.#goal = goalOf(await readIfExists(unfinishedFile));
     const untilMs = monotonicMs() + STARTING_MS;
     while (!(await this.#step(monotonicMs() >= untilMs, signal)));
