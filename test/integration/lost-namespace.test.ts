@@ -9,7 +9,7 @@ import { ANNOTATIONS, API_VERSION, type Crawl, type FederationPeer } from "@arch
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { EVENTS } from "@archivestream/kube-runtime/runtime/event-recorder.ts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { restrictionsKey, restrictionsKey } from "../../node/src/buckets/backup/bucket-layout.ts";
+import { restrictionsKey } from "../../node/src/buckets/backup/bucket-layout.ts";
 import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
 import { discoveredName } from "../../operator/src/model/generated-names.ts";
 import { type MonitoredCluster, startMonitoredCluster } from "../alerts/monitored-cluster.ts";
@@ -20,7 +20,6 @@ import { type S3Bucket, s3Bucket } from "../testkit/s3-bucket.ts";
 import { S3_PROGRAM } from "../testkit/s3-service.ts";
 import { canMount } from "../testkit/small-volume.ts";
 import { type SampleFile, sampleFile } from "../testkit/uploads.ts";
-import { waitUntil } from "../testkit/wait-until.ts";
 import { startWebsite, type Website } from "../testkit/website.ts";
 
 const TEST_MS = 600_000;

@@ -45,9 +45,11 @@ export async function readBackups(bucket: Pick<Bucket, "list" | "read">, signal:
 /** For an object that a running archive may replace at any time. */
 async function readCurrent(bucket: Pick<Bucket, "list" | "read">, key: string, signal: AbortSignal): Promise<string> {
   for (let attempts = 1; ; attempts += 1) {
-    const object = (await Array.fromAsync(bucket.list(key, signal))).find((one) => one.key === key);
     try {
-      return object === undefined ? "" : await text(bucket.read(object, signal));
+      for await (const object of bucket.list(key, signal)) {
+        if (object.key === key) return await text(bucket.read(object, signal));
+      }
+      return "";
     } catch (error) {
       if (attempts === READ_ATTEMPTS || !(error instanceof BucketError) || error.code !== "CHANGED") throw error;
     }
