@@ -3,7 +3,7 @@ import { type CampaignWebsite, SITE_NETWORK, startSites } from "../../testkit/ca
 import { sendNodeCommand } from "../../testkit/running-node.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { CampaignModel } from "./campaign-model.ts";
-import type { Member } from "./member.ts";
+import { type Member, PACE } from "./member.ts";
 import { insertedAtRandom, OWNER } from "./mirror-steps.ts";
 
 /** Of the campaign and of its collection, at every archive. */
@@ -83,7 +83,7 @@ export class SharedCampaign {
 
   async #create(owner: Member): Promise<void> {
     const invite = this.#members.filter((one) => one !== owner).map(({ nodeId }) => nodeId);
-    const options = { ...TERMS, scope: "Host", delayMs: 0, leaseSeconds: 10, invite };
+    const options = { ...TERMS, scope: "Host", delayMs: 0, leaseSeconds: PACE.leaseSeconds, invite };
     await this.#post(owner, "", { name: CAMPAIGN, collection: CAMPAIGN, seeds: await this.#newSeeds(), ...options });
     const isOffered = async ({ dataDir }: Member) =>
       (await sendNodeCommand(dataDir, "campaign-offers", { peer: owner.nodeId })).offers.length > 0;

@@ -14,13 +14,13 @@ import { Consortium } from "./consortium.ts";
 import { falseOwnCopies, unsettledMaps } from "./copy-maps.ts";
 import { type Holdings, holdingsOf, unservedFiles, unsettledHoldings, wrongHoldings } from "./holdings.ts";
 import { withLifeSteps } from "./later-life.ts";
+import { IS_FULL } from "./member.ts";
 import { keptName, withMirrorSteps } from "./mirror-steps.ts";
 import { leaks, unsettledResults } from "./readers.ts";
 import { unsettledAfterConsent, unsettledRules } from "./rule-claims.ts";
 import { withRuleSteps } from "./rule-steps.ts";
 import { COLLECTIONS, randomRounds } from "./steps.ts";
 
-const IS_FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
 /** One search returns at most 100 pages, which limits the number of rounds. */
 const { archives, rounds } = IS_FULL ? { archives: 5, rounds: 12 } : { archives: 4, rounds: 1 };
 /** The short run is a regression test. The long one searches for new faults, with a new seed each time. */

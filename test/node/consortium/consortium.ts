@@ -10,7 +10,7 @@ import { type SampleFile, sha256Of } from "../../testkit/uploads.ts";
 import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
 import { CAMPAIGN, type CampaignStep, isCampaignStep, SharedCampaign } from "./campaign-steps.ts";
 import { isLifeStep, LaterLife, type LifeStep } from "./later-life.ts";
-import { harm, Member } from "./member.ts";
+import { harm, Member, PACE } from "./member.ts";
 import { isMirrorStep, keptName, type MirrorStep, OWNER, runMirrorStep } from "./mirror-steps.ts";
 import { Model, PAGES, type Page } from "./model.ts";
 import { RuleModel } from "./rule-model.ts";
@@ -22,7 +22,12 @@ export const COMMON_WORD = "consortium";
 export const SITE = "pages.example.org";
 const KEPT = { name: keptName(OWNER), access: "Public", embargoSeconds: 0, exclude: [], copies: { minCopies: 3 } };
 const RESCUED = { name: CAMPAIGN, access: "Public", embargoSeconds: 0, exclude: [] };
-const POLICY = { name: "copies", include: ["news"], intervalSeconds: 2, backoff: { minSeconds: 1, maxSeconds: 2 } };
+const POLICY = {
+  name: "copies",
+  include: ["news"],
+  intervalSeconds: PACE.policySeconds,
+  backoff: { minSeconds: 1, maxSeconds: PACE.policySeconds },
+};
 
 export const urlOf = ({ file, page }: Page): string => `https://${SITE}/${file}/${page}`;
 export const bodyOf = ({ file, page }: Page): string =>

@@ -34,6 +34,10 @@ interface BackupSettings {
 
 export type OnDisk = "intact" | "damaged" | "absent";
 
+export const IS_FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
+/** In the long form, short intervals would keep a third of a core busy with polls that find nothing. */
+export const PACE = IS_FULL ? { policySeconds: 6, leaseSeconds: 30 } : { policySeconds: 2, leaseSeconds: 10 };
+
 const LOG_CHARS = 2_000;
 
 export class Member {
