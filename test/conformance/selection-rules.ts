@@ -28,6 +28,17 @@ export const SELECTION_RULES: readonly Rule[] = [
     },
   },
   {
+    id: "select-unknown-file",
+    says: "A file that the node does not have is neither selected nor named as restricted",
+    check: async (visit) => {
+      const request = { collection: "default", hashes: [randomName(32)] };
+      const { status, body } = await post(visit, FILE_SELECTION.selectPath, request);
+      if (status === 403 || status === 404) throw new NotApplicable("the node shares no collection named default");
+      const named = [body["hashes"], body["restricted"] ?? []].flat();
+      must(status === 200 && named.length === 0, `it is answered with ${status}, or with a file`);
+    },
+  },
+  {
     id: "select-too-many",
     says: "A selection among more than 100 files is refused",
     check: async (visit) => {
