@@ -64,6 +64,7 @@ export function createPublishing(parts: PublishingParts) {
   const recovery = new Recovery({
     ...parts,
     rollback,
+    resetBackoff: (id) => peers.links.resetBackoff(id),
     publisher,
     returning,
     canEnforce,

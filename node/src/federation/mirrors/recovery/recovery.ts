@@ -29,6 +29,7 @@ export interface RecoveryParts extends RestorerParts {
   readonly rollback: RollbackCheck;
   /** The trusted peers that are connected and support mirrors. */
   readonly connected: () => readonly string[];
+  readonly resetBackoff: (nodeId: string) => void;
   /** The node id of whoever responds at an address. */
   readonly identify: (endpoint: string, signal: AbortSignal) => Promise<string>;
   /** Whether a peer announces the feature `mirror-rules`. */
@@ -358,6 +359,8 @@ export class Recovery implements Component {
     } else if (own !== undefined && !this.#mayBeLost(collection, peer, version))
       await this.#supersede(collection, peer, version);
     else {
+      // The mirror is up, and a backoff from its absence could outlast the time for which it keeps its record.
+      this.#parts.resetBackoff(peer);
       const exists = services.settings.get("collections", collection) !== undefined;
       if (exists && !this.#heldBackUntilMs.has(key)) this.#heldBackUntilMs.set(key, Date.now() + FETCH_RECORD_MS);
       if (!this.#pending.has(collection)) void this.#attempt({ request: { collection, peer } });
