@@ -77,10 +77,10 @@ type Content = ReturnType<typeof contentOf>;
 const CONTENTS = NAMES.map(contentOf);
 
 /**
- * - `opens`: its description, and the names of its files
+ * - `opens`: its description
  * - `reads`: its pages, which the rules of the last three kinds hide
  * - `asks`: the same by the routes for peers
- * - `downloads`: whole files; `lists`: also if single files are restricted
+ * - `downloads`: whole files; `lists`: their names, also if single files are restricted
  * - `copies`: whole files by the routes for peers; `compares`: also if single files are restricted
  * - `manages`: withdrawals and settings
  */
@@ -157,8 +157,8 @@ const ROUTES: Readonly<Record<string, Route>> = {
   "list of collections": ["opens", () => "/api/v1/collections", ({ name }) => `"${name}"`],
   "start page": ["opens", () => "/", ({ about }) => about],
   "page of the collection": ["opens", ({ name }) => `/${name}/`, ({ about }) => about],
-  "list of files": ["opens", (c) => `${api(c)}/warcs`, filename],
-  "state of a file": ["opens", (c) => `${api(c)}/warcs/${c.hash}`, filename],
+  "list of files": ["lists", (c) => `${api(c)}/warcs`, filename],
+  "state of a file": ["lists", (c) => `${api(c)}/warcs/${c.hash}`, filename],
   search: ["reads", ({ word }) => `/api/v1/search?q=${word}`, text],
   "search page": ["reads", ({ word }) => `/search?q=${word}`, text],
   "suggested spelling": ["reads", ({ word }) => `/api/v1/search?q=tex${word}`, text],

@@ -5,7 +5,7 @@ import type { FastifyRequest } from "fastify";
 import Type from "typebox";
 import { originFor, placeFor } from "../../../archive/access.ts";
 import type { BlobContents, BlobInfo, BlobQueries, PackageService } from "../../../archive/archive.ts";
-import { authorOf, type Caller, hasRole } from "../../../archive/caller.ts";
+import { authorOf, type Caller } from "../../../archive/caller.ts";
 import type { PageWithdrawalService, WithdrawalService } from "../../../archive/services/withdrawal-service.ts";
 import { hidesCaptures } from "../../../contract/collection-rules.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
@@ -249,7 +249,7 @@ function blobReply(
   const caller = callerOf(request);
   const collection = access.readable(caller, request.params.name);
   // Files are often named after the site that they contain.
-  const showsName = !hidesCaptures(collection) || hasRole(caller, "contributor", collection.name);
+  const showsName = !hidesCaptures(collection) || access.isWritable(caller, collection.name);
   const { filename, reason, damaged, digests, ...rest } = blob;
   return {
     ...rest,
