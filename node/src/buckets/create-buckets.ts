@@ -6,12 +6,13 @@ import type { Component } from "../platform/lifecycle/component.ts";
 import { type Backups, type BackupsParts, createBackups } from "./backup/backups.ts";
 import { createBackupMetrics } from "./backup/metrics.ts";
 import { Restores } from "./backup/restores.ts";
+import { RestrictionRecovery } from "./backup/restriction-recovery.ts";
 import { createOffloadMetrics } from "./offload/metrics.ts";
 import { createOffloading, type Offloading, type OffloadingParts } from "./offload/offloading.ts";
 import { IndexSnapshots } from "./offload/snapshots/index-snapshots.ts";
 
 interface BucketsParts
-  extends Omit<BackupsParts, "stored" | "collectionList" | "metrics" | "isRestoring">,
+  extends Omit<BackupsParts, "stored" | "collectionList" | "metrics" | "isRestoring" | "recoverRestrictions">,
     Pick<OffloadingParts, "identity"> {
   readonly services: ArchiveServices;
   readonly registry: Registry;
@@ -22,6 +23,8 @@ export interface Buckets extends Pick<Offloading, "recover"> {
   /** Absent unless the archive has a bucket and may have read replicas. */
   readonly snapshots: IndexSnapshots | undefined;
   readonly restores: Restores;
+  /** Starts earlier than `components`. */
+  readonly restrictionRecovery: Component;
   readonly components: readonly Component[];
   /** Their part of the status. */
   readonly status: () => Pick<AdminStatus, "backup" | "restore" | "restoredFrom" | "objectStore">;
@@ -36,11 +39,13 @@ export function createBuckets({ services, registry, ...parts }: BucketsParts): B
     onRestored: () => backups.checkAgain(),
   });
   const isRestoring = () => restores.isActive;
+  const restrictionRecovery = new RestrictionRecovery({ ...parts, services });
   const backups = createBackups({
     ...parts,
     stored,
     collectionList,
     isRestoring,
+    recoverRestrictions: (signal) => restrictionRecovery.complete(signal),
     metrics: () => createBackupMetrics(registry),
   });
   const offloading = createOffloading({ ...parts, services, metrics: () => createOffloadMetrics(registry) });
@@ -49,6 +54,7 @@ export function createBuckets({ services, registry, ...parts }: BucketsParts): B
   return {
     components: [restores, backups, offloading, ...(snapshots === undefined ? [] : [snapshots])],
     restores,
+    restrictionRecovery,
     snapshots,
     recover: offloading.recover,
     backupsOnDemand: backups.onDemand,

@@ -739,6 +739,7 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
       coverage.component,
       ...(admin === undefined ? [] : [admin]),
       primaryRecovery,
+      buckets.restrictionRecovery,
       publishing.rollback,
       archive.collectionHistory,
       peerObjects,

@@ -3,13 +3,14 @@
  *
  * @module-tag system
  */
-import { rm } from "node:fs/promises";
+import { cp, rm } from "node:fs/promises";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { restrictionsKey } from "../../../node/src/buckets/backup/bucket-layout.ts";
+import { restrictionsKey, secretsKey } from "../../../node/src/buckets/backup/bucket-layout.ts";
 import { RETURNED_EDITS_PATH } from "../../../node/src/contract/primary-assignment.ts";
 import { type OperatedMember, operatedArchive } from "../../testkit/operated-archive.ts";
 import { peersOf } from "../../testkit/running-node.ts";
 import { type S3Bucket, s3Bucket } from "../../testkit/s3-bucket.ts";
+import { tempDir } from "../../testkit/temp-dir.ts";
 import { sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
@@ -81,6 +82,69 @@ test("a restored primary still recovers the later files from its replica", async
   await loseVolume(primary);
   expect(await (await primary.start()).hashes()).toEqual([later.sha256, kept.sha256]);
   expect(await isBlocked(primary)).toBe(true);
+});
+
+/** Stops the member. @returns a function that stops it again and puts the present data folder back */
+async function snapshot(member: OperatedMember, folder: string): Promise<() => Promise<void>> {
+  const { place } = member;
+  await place.kill();
+  await cp(place.dataDir, folder, { recursive: true, filter: (path) => !path.endsWith(".sock") });
+  return async () => {
+    await loseVolume(member);
+    await cp(folder, place.dataDir, { recursive: true });
+  };
+}
+
+test("a volume that was rolled back gets the later restrictions, which can then be lifted", async () => {
+  await using archive = await newArchive(1, false);
+  await using folder = await tempDir("snapshot");
+  const [member] = archive.members as [OperatedMember];
+  const api = await member.start();
+  for (const { bytes } of [kept, withdrawn]) await api.upload(bytes);
+  await member.place.command("backup");
+  const rollBack = await snapshot(member, folder.path);
+  await (await member.start()).withdraw(withdrawn.sha256);
+  const key = await block(member);
+  const sent = String(await s3.get(key));
+  await rollBack();
+  expect(await (await member.start()).hashes()).toEqual([kept.sha256]);
+  expect(await isBlocked(member)).toBe(true);
+
+  await member.place.command("peer", "unblock", BLOCKED);
+  await member.place.kill();
+  await member.start();
+  expect(await isBlocked(member)).toBe(false);
+  expect(String(await s3.get(key))).toContain(sent);
+});
+
+test("a restored primary has the restrictions that its replica lacks", async () => {
+  await using archive = await newArchive(2);
+  const [primary, replica] = archive.members as [OperatedMember, OperatedMember];
+  const api = await primary.start();
+  await api.upload(withdrawn.bytes);
+  await primary.place.command("backup");
+  await api.upload(later.bytes);
+  await replica.start();
+  await replica.place.kill();
+  await api.withdraw(withdrawn.sha256);
+  await block(primary);
+  await loseVolume(primary);
+  await replica.start();
+  expect(await (await primary.start()).hashes()).toEqual([later.sha256]);
+  expect(await isBlocked(primary)).toBe(true);
+});
+
+test("both kinds of restore report a damaged file of secrets", async () => {
+  await using archive = await newArchive(1);
+  const [member] = archive.members as [OperatedMember];
+  await (await member.start()).upload(kept.bytes);
+  await member.place.command("backup");
+  const [newest] = await member.place.ask("backup-list", {});
+  await s3.put(secretsKey(member.place.node.nodeId, newest?.backup ?? ""), Buffer.from("[{"));
+  await expect(member.place.command("restore")).rejects.toThrow(/secrets\.json of the backup \S+ is damaged/);
+  await loseVolume(member);
+  await member.start();
+  await member.until("the report", ({ message }) => message.includes("the file of secrets was damaged"));
 });
 
 test("an archive without files is restored with its blocks, and only once", async () => {

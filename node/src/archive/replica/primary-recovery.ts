@@ -308,7 +308,7 @@ function furthest(found: readonly ReplicaState[]): Extract<ReplicaState, { kind:
   return found.filter((one) => one.kind === "ahead").toSorted((a, b) => b.page.end - a.page.end)[0];
 }
 
-function isNameUnknown(error: unknown): boolean {
+export function isNameUnknown(error: unknown): boolean {
   for (let cause: unknown = error; cause instanceof Error; cause = cause.cause) {
     if ("code" in cause && (cause.code === "ENOTFOUND" || cause.code === "EAI_NONAME")) return true;
     if (/ENOTFOUND/.test(cause.message)) return true;

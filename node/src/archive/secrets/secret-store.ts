@@ -57,6 +57,11 @@ export class SecretStore {
     return `the file of secrets was damaged: restore a backup into this archive or enter missing secrets again, then delete ${copy}; until then no backup expires`;
   }
 
+  /** Keeps the damaged file of a backup, so that `damage` reports it. */
+  keepDamaged(text: string): Promise<void> {
+    return keepCopy(dataFiles(this.#dataDir).secrets, Buffer.from(text));
+  }
+
   /** Sets the one listener. Each change waits for it. */
   onChange(listener: (() => Promise<void>) | undefined): void {
     this.#changed = listener;
@@ -157,11 +162,15 @@ async function readSecrets(file: string): Promise<readonly SealedSecret[]> {
   if (text === undefined) return [];
   const secrets = parseSecrets(text);
   if (areSecretsIntact(text)) return secrets;
-  let copy = `${file}${DAMAGED}`;
-  while (existsSync(copy)) copy += DAMAGED;
-  await writeDurably(copy, await readFile(file));
+  await keepCopy(file, await readFile(file));
   await writeDurably(file, JSON.stringify(secrets));
   return secrets;
+}
+
+async function keepCopy(file: string, content: Buffer): Promise<void> {
+  let copy = `${file}${DAMAGED}`;
+  while (existsSync(copy)) copy += DAMAGED;
+  await writeDurably(copy, content);
 }
 
 /** Only just later than the secret, so that it does not overrule what a user has done at another member. */

@@ -3,7 +3,6 @@ import type { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import type { Bucket } from "../../archive/bucket/bucket.ts";
 import { BucketError } from "../../archive/bucket/errors.ts";
-import { parseSecrets, type SealedSecret } from "../../archive/secrets/sealed-secrets.ts";
 import { type StoredBackup, storedBackups } from "./bucket-layout.ts";
 import { firstFileAt, heldFiles } from "./journal-lines.ts";
 import { type BackupOrigin, type BackupSummary, readSummary } from "./summary.ts";
@@ -14,7 +13,8 @@ export interface BackupReader {
   readonly journal: (backup: StoredBackup) => Readable;
   /** Journal lines with the restrictions that were made after it. */
   readonly restrictions: (backup: StoredBackup) => Promise<string>;
-  readonly secrets: (backup: StoredBackup) => Promise<readonly SealedSecret[]>;
+  /** The text of its file of secrets. */
+  readonly secrets: (backup: StoredBackup) => Promise<string>;
   /** Computed from the journal if none is stored. */
   readonly summary: (backup: StoredBackup) => Promise<BackupSummary>;
   readonly origin: (backup: StoredBackup) => Promise<BackupOrigin | undefined>;
@@ -35,15 +35,18 @@ export async function readBackups(bucket: Pick<Bucket, "list" | "read">, signal:
     journal,
     restrictions: async ({ restrictions }) =>
       restrictions === undefined ? "" : readCurrent(bucket, restrictions.key, signal),
-    secrets: async ({ secrets }) =>
-      secrets === undefined ? [] : parseSecrets(await text(bucket.read(secrets, signal))),
+    secrets: async ({ secrets }) => (secrets === undefined ? "[]" : text(bucket.read(secrets, signal))),
     summary: async (backup) => (await stored(backup)) ?? computed(backup),
     origin: async (backup) => (await stored(backup))?.origin,
   };
 }
 
 /** For an object that a running archive may replace at any time. */
-async function readCurrent(bucket: Pick<Bucket, "list" | "read">, key: string, signal: AbortSignal): Promise<string> {
+export async function readCurrent(
+  bucket: Pick<Bucket, "list" | "read">,
+  key: string,
+  signal: AbortSignal,
+): Promise<string> {
   for (let attempts = 1; ; attempts += 1) {
     try {
       for await (const object of bucket.list(key, signal)) {

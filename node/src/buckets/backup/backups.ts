@@ -6,6 +6,7 @@ import { journalBytes } from "../../archive/catalog/journal-bytes.ts";
 import type { SecretStore } from "../../archive/secrets/secret-store.ts";
 import { openForReading } from "../../archive/storage/database.ts";
 import { type AdminBackup, AdminBackupSchema } from "../../contract/admin-api.ts";
+import { bucketMessage } from "../../contract/backup-messages.ts";
 import type { BackupConfig, NodeConfig } from "../../contract/config-schema.ts";
 import type { BackupPolicy } from "../../contract/settings-document.ts";
 import { DAY_MS } from "../../contract/time-units.ts";
@@ -19,7 +20,7 @@ import type { Logger } from "../../platform/observability/logging.ts";
 import { scheduleProblem } from "../../platform/scheduling/schedule.ts";
 import { type ScheduledTask, Scheduler, WALL_CLOCK } from "../../platform/scheduling/scheduler.ts";
 import type { BackupParts } from "./back-up.ts";
-import { BucketState, uncontinuedMessage } from "./bucket-state.ts";
+import { BucketState } from "./bucket-state.ts";
 import type { BucketFindings, Inspected, ListedBackup } from "./inspect-bucket.ts";
 import { namesFiles } from "./journal-lines.ts";
 import type { BackupMetrics } from "./metrics.ts";
@@ -44,6 +45,8 @@ export interface BackupsParts {
     | undefined;
   /** No backup is deleted while a restore may read it. */
   readonly isRestoring: () => boolean;
+  /** Resolves once the archive has the restrictions that were added to its newest backup. */
+  readonly recoverRestrictions: (signal: AbortSignal) => Promise<void>;
   readonly state: NodeState;
   readonly logger: Logger;
 }
@@ -128,7 +131,9 @@ class ScheduledBackups implements Backups {
     countsFromEnd: true,
     run: (signal) => this.#backUpRestrictions(signal),
     onError: (error) => {
-      this.#noteRestrictions(`recent restrictions may be missing from the backup: ${reportedMessage(error)}`);
+      this.#noteRestrictions(
+        `recent restrictions may be missing from the backup or the archive: ${reportedMessage(error)}`,
+      );
       return undefined;
     },
   });
@@ -229,8 +234,8 @@ class ScheduledBackups implements Backups {
   }
 
   #publish(): void {
-    const { result, message, lastSuccess, problem, uncontinued } = this.status();
-    const finding = problem === undefined ? uncontinuedMessage(uncontinued) : `backups will fail: ${problem}`;
+    const { result, message, lastSuccess } = this.status();
+    const finding = bucketMessage(this.status());
     this.#note(finding);
     this.#metrics.ended(
       result === "Succeeded" && message === undefined && finding === undefined,
@@ -254,6 +259,7 @@ class ScheduledBackups implements Backups {
   async #backUpRestrictions(signal: AbortSignal): Promise<undefined> {
     // The check of the bucket reports wrong settings, and finds out when they are corrected.
     if (this.#bucket.report.check === "Rejected") return;
+    await this.#parts.recoverRestrictions(signal);
     const { RestrictionBackup } = await import("./restriction-backup.ts");
     const { journal, place } = this.#inspected;
     this.#restrictions ??= new RestrictionBackup({
@@ -334,11 +340,12 @@ function reportAfter(
 }
 
 async function attempt(
-  { collectionList, stored, secrets, logger, isRestoring }: BackupsParts,
+  { collectionList, stored, secrets, logger, isRestoring, recoverRestrictions }: BackupsParts,
   run: Omit<BackupParts, "collections" | "stored" | "secrets" | "mayDeleteOld">,
   signal: AbortSignal,
 ): Promise<Outcome> {
   try {
+    await recoverRestrictions(signal);
     // Loaded lazily: most nodes have no backups, and the S3 client takes memory and time to load.
     const { backUp } = await import("./back-up.ts");
     const mayDeleteOld = () => !isRestoring() && secrets.damage === undefined;

@@ -3,7 +3,6 @@ import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { BucketError, type BucketErrorCode } from "../../archive/bucket/errors.ts";
 import type { AdminBackup } from "../../contract/admin-api.ts";
-import type { CountedBackup } from "../../contract/backup-requests.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";
 import type { BucketFindings, Inspected } from "./inspect-bucket.ts";
 import { reportedMessage } from "./requests.ts";
@@ -105,14 +104,4 @@ async function versionOf(folder: string): Promise<string> {
   } catch (error) {
     return reportedMessage(error);
   }
-}
-
-const NAMES_IN_MESSAGE = 3;
-
-/** @returns `undefined` if there are none */
-export function uncontinuedMessage(uncontinued: readonly CountedBackup[] = []): string | undefined {
-  const [first] = uncontinued;
-  if (first === undefined) return undefined;
-  const names = uncontinued.slice(0, NAMES_IN_MESSAGE).map(({ backup, files }) => `${backup} (${files} files)`);
-  return `this archive lacks files or restrictions of its backup ${names.join(", ")}, which new backups do not supersede: add them with archive-node restore --backup ${first.backup} --archive ${first.archive}, or continue without them with archive-node backup --supersede ${first.backup}`;
 }

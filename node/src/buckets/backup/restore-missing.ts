@@ -53,6 +53,7 @@ interface RestorePlan {
   readonly withdrawn: number;
   /** Files that the archive has although its own backup records them as withdrawn. */
   readonly kept: readonly Withdrawal[];
+  readonly secretsProblem: string | undefined;
   /** By collection: why no files may be added to it. */
   readonly refusals: ReadonlyMap<string, string | undefined>;
 }
@@ -68,7 +69,13 @@ export async function restoreMissing(parts: RestoreMissingParts, signal: AbortSi
   const selected = await selectBackup(reader, { own, named, at, ifPresent }, bucket.name);
   if (selected === undefined) return { missing: 0, added: 0, withdrawn: 0, failed: 0 };
   const { backup } = selected;
-  const { missing: lacking, withdrawn, refusals, kept } = await prepare(parts, reader, selected, signal);
+  const {
+    missing: lacking,
+    withdrawn,
+    refusals,
+    kept,
+    secretsProblem,
+  } = await prepare(parts, reader, selected, signal);
   const objects = await objectsOf(bucket, backup, lacking, signal);
   const hasLeftFiles = (await reader.summary(backup)).leftAtSources !== undefined;
   const missing = lacking.filter(({ hash, origin }) => !hasLeftFiles || objects.has(hash) || origin?.kind !== "source");
@@ -94,8 +101,10 @@ export async function restoreMissing(parts: RestoreMissingParts, signal: AbortSi
     parts.onProgress(progress);
   });
   const locked = lockedSecretsMessage(parts.secrets, parts.services.settings);
-  if (locked === undefined) return progress;
-  return { ...progress, message: reportedMessage([progress.message ?? [], locked].flat().join("; ")) };
+  const messages = [progress.message, secretsProblem, locked].filter((message) => message !== undefined);
+  if (messages.length === 0) return progress;
+  const failed = progress.failed + (secretsProblem === undefined ? 0 : 1);
+  return { ...progress, failed, message: reportedMessage(messages.join("; ")) };
 }
 
 /** Restrictions are restored before any file, so that nothing is visible in between. */
@@ -117,7 +126,8 @@ async function prepare(
   // Outside of Kubernetes, many archives have the same name.
   const isSameObject = isNamesake && namespace !== undefined && namespace === parts.own.namespace;
   const isOwn = isSameObject || parts.ownIds.includes(backup.archive);
-  if (isOwn) await parts.secrets.merge(await restoredSecrets(reader, selected));
+  const found = isOwn ? await restoredSecrets(reader, selected) : undefined;
+  if (found !== undefined) await parts.secrets.merge(found.secrets);
   const made = await restoreSettings(parts, {
     restored: edits.filter(isRestored),
     later: laterEdits.filter(isRestored),
@@ -135,7 +145,13 @@ async function prepare(
     const mismatch = mismatched.has(collection) ? mismatchMessage(collection) : undefined;
     refusals.set(collection, mismatch ?? (await prepareCollection(parts, collection, required)));
   }
-  return { missing, withdrawn, refusals, kept: isOwn || isNamesake ? kept : [] };
+  return {
+    missing,
+    withdrawn,
+    refusals,
+    kept: isOwn || isNamesake ? kept : [],
+    secretsProblem: found?.damaged?.message,
+  };
 }
 
 function keptFiles(kept: readonly Withdrawal[]): Pick<RestoreProgress, "failed" | "message"> {

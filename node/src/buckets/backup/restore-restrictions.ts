@@ -3,13 +3,15 @@
  * collections. Where the archive and the backup differ, the stricter one wins.
  */
 import { createReadStream } from "node:fs";
+import { Readable } from "node:stream";
 import type { ArchiveServices } from "../../archive/archive.ts";
 import { copyConcurrently } from "../../archive/bucket/copy-concurrently.ts";
 import type { Edit, Withdrawal } from "../../archive/catalog/journal.ts";
-import { editKey } from "../../archive/catalog/journal-state.ts";
+import { editKey, finalState, parsedLines } from "../../archive/catalog/journal-state.ts";
 import { keyOf } from "../../archive/catalog/superseded-lines.ts";
 import { kindsWhere } from "../../archive/edits/edit-states.ts";
 import { restrictedEdits } from "../../archive/edits/merge-edits.ts";
+import { isFreed, withoutFreeing } from "../../archive/withdrawals/freed-copies.ts";
 import { CLOSED_RULES, isDeletedCollection } from "../../contract/collection-rules.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { knownFacts, withdrawalFact } from "./continuity.ts";
@@ -96,6 +98,47 @@ export async function restoreWithdrawals(
     if (recorded === undefined) kept.push(withdrawal);
   });
   return kept;
+}
+
+/**
+ * Applies the lines that this archive added to its backup, as far as its journal has lost them. Unlike a restore, this
+ * removes a file, unless it arrived after its withdrawal.
+ *
+ * @returns the withdrawals that were repeated
+ */
+export async function applyRestrictions(target: RestoreTarget, lines: string): Promise<readonly Withdrawal[]> {
+  const { journal, services } = target;
+  const { edits, withdrawals } = withoutFreeing(await finalState(Readable.from(lines, { objectMode: false })));
+  await restoreSettings(target, { restored: [], later: [...edits.values()], isOwn: true });
+  const repeated: Withdrawal[] = [];
+  for (const withdrawal of await lostWithdrawals(journal, withdrawals)) {
+    if ((await isFreed(services.edits, withdrawal)) === true) continue;
+    // Does not wait for the search index, which may be rebuilding.
+    await services.withdrawals.withdraw(withdrawal.collection, withdrawal.hash, AbortSignal.abort(), {
+      evenIfUnknown: true,
+    });
+    repeated.push(withdrawal);
+  }
+  return repeated;
+}
+
+/** Those that the journal neither has, nor has overruled with a later line. */
+async function lostWithdrawals(
+  journal: string,
+  withdrawals: ReadonlyMap<string, Withdrawal>,
+): Promise<readonly Withdrawal[]> {
+  if (withdrawals.size === 0) return [];
+  const lost = new Map(withdrawals);
+  const seconds = (time: string): number => Math.floor(Date.parse(time) / 1_000);
+  for await (const { entry, withdrawal } of parsedLines(createReadStream(journal))) {
+    const file = entry ?? withdrawal;
+    const other = file && lost.get(keyOf(file));
+    if (other === undefined) continue;
+    const isKnown = withdrawal !== undefined && seconds(withdrawal.withdrawnAt) >= seconds(other.withdrawnAt);
+    const isOverruled = entry !== undefined && seconds(entry.receivedAt) > seconds(other.withdrawnAt);
+    if (isKnown || isOverruled) lost.delete(keyOf(other));
+  }
+  return [...lost.values()];
 }
 
 /**

@@ -5,6 +5,7 @@
 
 import { createReadStream, createWriteStream } from "node:fs";
 import { appendFile, rename, rm } from "node:fs/promises";
+import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { READ_ONLY } from "../../archive/bucket/access.ts";
 import type { Bucket, StoredObject } from "../../archive/bucket/bucket.ts";
@@ -15,7 +16,7 @@ import type { Edit } from "../../archive/catalog/journal.ts";
 import { type JournalPosition, journalPosition } from "../../archive/catalog/journal-page.ts";
 import { editKey, finalState } from "../../archive/catalog/journal-state.ts";
 import { RESTRICTING_KINDS, restrictedEdits } from "../../archive/edits/merge-edits.ts";
-import type { ReplicaSource } from "../../archive/replica/primary-recovery.ts";
+import { isNameUnknown, type ReplicaSource } from "../../archive/replica/primary-recovery.ts";
 import type { SecretStore } from "../../archive/secrets/secret-store.ts";
 import type { BlobStore } from "../../archive/storage/blob-store.ts";
 import { createFileBlobStore } from "../../archive/storage/file-blob-store.ts";
@@ -24,19 +25,19 @@ import type { NodeConfig } from "../../contract/config-schema.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { COLLECTIONS, DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
-import { readIfExists } from "../../platform/files/durable-file.ts";
+import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import { syncFolder } from "../../platform/files/folder-sync.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
-import { readBackups } from "./backup-reader.ts";
+import { type BackupReader, readBackups } from "./backup-reader.ts";
 import { filesFolder } from "./bucket-layout.ts";
 import { BackupError } from "./errors.ts";
 import { editsIn, heldFiles, namesFiles } from "./journal-lines.ts";
-import { laterRestrictions } from "./later-restrictions.ts";
+import { laterBackups, laterRestrictions } from "./later-restrictions.ts";
 import { recordMissingFiles } from "./missing-files.ts";
 import { madeCollections, neededRules, requiredRules } from "./required-rules.ts";
 import { recordRestoredBackup } from "./restored-backup.ts";
 import { restoredSecrets } from "./restored-secrets.ts";
-import { selectBackup } from "./select-backup.ts";
+import { type SelectedBackup, selectBackup } from "./select-backup.ts";
 
 export interface RestoreParts {
   readonly config: NodeConfig;
@@ -44,7 +45,7 @@ export interface RestoreParts {
   readonly declared: readonly CollectionConfig[];
   /** Folder with the settings of the bucket. */
   readonly from: string;
-  readonly secrets: Pick<SecretStore, "merge">;
+  readonly secrets: Pick<SecretStore, "merge" | "keepDamaged">;
   readonly nodeId: () => string;
   /** Opens connections to the pods that may be read replicas. */
   readonly replicas: () => readonly ReplicaSource[];
@@ -75,15 +76,21 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
   const draft = `${journal}.restored`;
   await pipeline(bucket.read(backup.journal, signal), createWriteStream(draft, { flush: true }), { signal });
   // The primary recovers the later lines from such a replica, which it cannot do once their journals differ.
+  // `RestrictionRecovery` then applies those that the replica lacked.
   const isReplicated =
     backup.restrictions !== undefined &&
-    (await isContinuedByReplica(parts, journalPosition(draft, backup.journal.sizeBytes), signal));
+    laterBackups(selected).length === 0 &&
+    (await mayBeContinuedByReplica(parts, journalPosition(draft, backup.journal.sizeBytes), signal));
+  const deferred = isReplicated ? await reader.restrictions(backup) : "";
   const source = isReplicated ? { ...reader, restrictions: async () => "" } : reader;
   const { withdrawals, edits: later } = await laterRestrictions(source, selected);
   await appendFile(draft, withdrawals, { flush: true });
   const { files, edits } = await finalState(createReadStream(draft));
   const required = await requiredRules(reader, selected, madeCollections([...edits.values(), ...later]));
-  checkConfigured(declared, new Set([...files.values()].map(({ collection }) => collection)), required);
+  const filled = new Set([...files.values()].map(({ collection }) => collection));
+  const { edits: deferredEdits } = await finalState(Readable.from(deferred, { objectMode: false }));
+  const deferredRules = await requiredRules(reader, selected, madeCollections([...deferredEdits.values()]));
+  checkConfigured(declared, filled, [...required, ...deferredRules]);
   const blobs = createFileBlobStore({ dataDir, reserveBytes: limits.reserveBytes });
   await blobs.prepare();
   const missing = await heldFiles(createReadStream(draft));
@@ -100,7 +107,8 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
   await recordMissingFiles(dataDir, [...missing.keys()]);
   await appendFile(draft, defaultRulesLine(edits, required));
   await keepOwnValues(dataDir, draft, [...later, ...required.map(rulesEdit)]);
-  await parts.secrets.merge(await restoredSecrets(reader, selected));
+  await restoreSecrets(parts, reader, selected);
+  await writeDurably(dataFiles(dataDir).restoredRestrictions, deferred);
   // The backup may be older than the use of an invitation.
   await rm(dataFiles(dataDir).invitationEpoch, { force: true });
   await recordRestoredBackup(dataDir, backup, await reader.summary(backup));
@@ -109,16 +117,30 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
   logger.info({ files: objects.size, missing: missing.size }, "restored the backup; indexing its files");
 }
 
-async function isContinuedByReplica(
+async function restoreSecrets(parts: RestoreParts, reader: BackupReader, selected: SelectedBackup): Promise<void> {
+  const { secrets, damaged } = await restoredSecrets(reader, selected);
+  await parts.secrets.merge(secrets);
+  if (damaged === undefined) return;
+  parts.logger.error(damaged.message);
+  await parts.secrets.keepDamaged(damaged.text);
+}
+
+/** A replica that does not respond now may do so when the files are restored. */
+async function mayBeContinuedByReplica(
   { replicas }: RestoreParts,
   end: JournalPosition,
   signal: AbortSignal,
 ): Promise<boolean> {
   const within = AbortSignal.any([signal, AbortSignal.timeout(REPLICA_RESPONSE_MS)]);
   const responses = replicas().map(async (replica) => {
-    const page = await replica.page(end, false, within).catch(() => undefined);
-    await replica.close();
-    return page !== undefined && page.lines.length > 0;
+    try {
+      const page = await replica.page(end, false, within);
+      return page !== undefined && page.lines.length > 0;
+    } catch (error) {
+      return !isNameUnknown(error);
+    } finally {
+      await replica.close();
+    }
   });
   return (await Promise.all(responses)).includes(true);
 }

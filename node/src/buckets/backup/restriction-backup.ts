@@ -14,8 +14,9 @@ import { keyOf } from "../../archive/catalog/superseded-lines.ts";
 import { quarantineOf } from "../../archive/collections/mirror-states.ts";
 import { editStateOf } from "../../archive/edits/edit-states.ts";
 import { mayRestrict } from "../../archive/edits/merge-edits.ts";
-import { readBackups } from "./backup-reader.ts";
+import { readBackups, readCurrent } from "./backup-reader.ts";
 import { restrictionsKey } from "./bucket-layout.ts";
+import { namesFiles } from "./journal-lines.ts";
 
 interface Parts {
   /** Path of the journal. */
@@ -26,11 +27,25 @@ interface Parts {
   readonly ownIds: () => readonly string[];
 }
 
+/** The lines that were added to the archive's newest backup. @throws {BucketError} {PeerError} */
+export async function storedRestrictions(
+  { journal, destination, ownIds }: Parts,
+  signal: AbortSignal,
+): Promise<string> {
+  await using bucket = await openBucketOfSecret(destination, FULL_ACCESS);
+  const reader = await readBackups(bucket, signal);
+  const backup = reader.backups.findLast(({ archive }) => ownIds().includes(archive));
+  if (backup?.restrictions === undefined) return "";
+  // A lost volume has to stay empty, or neither a restore nor a read replica could fill it.
+  const isLost = !(await namesFiles(createReadStream(journal))) && (await namesFiles(reader.journal(backup)));
+  return isLost ? "" : await reader.restrictions(backup);
+}
+
 /** For one backup. Create another when the archive has made the next. */
 export class RestrictionBackup {
   readonly #parts: Parts;
   /** The object in the bucket; `null` if the archive has no backup. */
-  #stored: { readonly key: string; readonly text: string } | null | undefined;
+  #key: string | null | undefined;
   #readBytes = 0;
   #unsent: ParsedLine[] = [];
   /** By `keyOf`: the files that the journal has withdrawn so far, and those that a mirror keeps in spite of that. */
@@ -43,18 +58,17 @@ export class RestrictionBackup {
 
   /** Sends what is new. Calls must not overlap. @throws {BucketError} {PeerError} */
   async update(signal: AbortSignal): Promise<void> {
-    if (this.#stored === null) return;
+    if (this.#key === null) return;
     await this.#readJournal();
     if (this.#unsent.length === 0) return;
-    const stored = this.#stored ?? (await this.#compare(signal));
-    this.#stored = stored;
+    this.#key ??= await this.#compare(signal);
     const waiting = waitingRemovals(this.#unsent, Date.now());
-    if (stored === null || waiting.size === this.#unsent.length) return;
+    if (this.#key === null || waiting.size === this.#unsent.length) return;
     const due = this.#unsent.filter((line) => !waiting.has(line));
-    const text = stored.text + due.map(textOf).join("");
     await using bucket = await openBucketOfSecret(this.#parts.destination, FULL_ACCESS);
-    await bucket.write(stored.key, inParts(Readable.from([Buffer.from(text)]), PART_BYTES), signal);
-    this.#stored = { key: stored.key, text };
+    // Read each time, because a former primary may have added lines.
+    const text = (await readCurrent(bucket, this.#key, signal)) + due.map(textOf).join("");
+    await bucket.write(this.#key, inParts(Readable.from([Buffer.from(text)]), PART_BYTES), signal);
     this.#unsent = [...waiting];
   }
 
@@ -92,7 +106,7 @@ export class RestrictionBackup {
   }
 
   /** Drops the lines that the bucket has. Positions cannot tell, because a restore or a promotion changes the journal. */
-  async #compare(signal: AbortSignal) {
+  async #compare(signal: AbortSignal): Promise<string | null> {
     const { destination, ownIds } = this.#parts;
     await using bucket = await openBucketOfSecret(destination, FULL_ACCESS);
     const reader = await readBackups(bucket, signal);
@@ -103,7 +117,7 @@ export class RestrictionBackup {
     for await (const line of parsedLines(reader.journal(backup))) unsent.delete(textOf(line));
     for (const line of linesIn(text)) unsent.delete(textOf(line));
     this.#unsent = this.#unsent.filter((line) => unsent.has(textOf(line)));
-    return { key: restrictionsKey(backup.archive, backup.at), text };
+    return restrictionsKey(backup.archive, backup.at);
   }
 }
 

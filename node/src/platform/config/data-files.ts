@@ -206,6 +206,11 @@ export const FILE_STATES = {
     keep: "member",
     contents: "the backup from which the volume was filled",
   }),
+  restoredRestrictions: defineState({
+    file: "restored-restrictions.ndjson",
+    keep: "member",
+    contents: "restrictions that a restore has yet to apply",
+  }),
   restoringSnapshot: defineState({
     file: "restoring-snapshot",
     keep: "member",

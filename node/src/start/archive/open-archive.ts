@@ -417,7 +417,7 @@ function reportRecovery(
     const { hash, reason } = event;
     logger.error({ hash, reason }, "a stored file cannot be read, and its captures are missing; upload it again");
   } else {
-    logger.info({ hash: event.hash, outcome: event.kind }, "file recovered after an unclean shutdown");
+    logger.info({ hash: event.hash, outcome: event.kind }, "updated a file to match the journal");
   }
 }
 

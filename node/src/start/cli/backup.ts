@@ -1,8 +1,8 @@
 /** `archive-node backup`, `backups` and `restore`. The running node does the work. */
 import { resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { uncontinuedMessage } from "../../buckets/backup/bucket-state.ts";
 import type { AdminBackup } from "../../contract/admin-api.ts";
+import { uncontinuedMessage } from "../../contract/backup-messages.ts";
 import { BACKUP_NAME_PATTERN, type RestoreReport } from "../../contract/backup-requests.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { parseHash } from "../../contract/hash-input.ts";

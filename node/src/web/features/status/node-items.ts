@@ -1,4 +1,5 @@
 /** Describes the node, its files, backups, certificates and open tasks for the status page. Pure. */
+import { bucketMessage } from "../../../contract/backup-messages.ts";
 import { EXPORT_WARNING } from "../../../contract/identity-export.ts";
 import { REPLAY_MODES } from "../../../contract/replay-mode.ts";
 import { joined, urlText } from "../../ui/elements.ts";
@@ -15,10 +16,11 @@ import { commandsFor } from "./commands.ts";
 export function nodeItems({ status, owner }: StatePage, language: Language): readonly StateItem[] {
   const t = STATE_TEXTS[language].node;
   const { phase, objectStore } = status;
-  // That warning is a task of its own, with a link.
+  // These have items of their own.
+  const shownElsewhere = [EXPORT_WARNING, ...(bucketMessage(status.backup)?.split("; ") ?? [])];
   const message = status.message
     .split("; ")
-    .filter((note) => note !== EXPORT_WARNING)
+    .filter((note) => !shownElsewhere.includes(note))
     .join("; ");
   const node: StateItem = {
     name: owner.archive,

@@ -1,5 +1,6 @@
 /** What the status page reports as needing attention. */
 import { expect, test } from "vitest";
+import { bucketMessage } from "../../../contract/backup-messages.ts";
 import type { MissingReason } from "../../../contract/federation-reports.ts";
 import type { StatePage } from "./archive-state.ts";
 import { attentionItems, statePage } from "./pages.ts";
@@ -66,6 +67,8 @@ function copyingWith(reason: MissingReason, more = {}): Partial<StatePage> {
   };
 }
 
+const UNCONTINUED = { uncontinued: [{ backup: "2026-12-20T02:30:00Z", archive: "a".repeat(64), files: 558 }] };
+
 test.each<[string, Partial<StatePage>]>([
   ["peer.example: Unreachable", DEAD],
   ["new.example: Waiting for approval", APPLICANT],
@@ -87,7 +90,8 @@ test.each<[string, Partial<StatePage>]>([
     {
       status: {
         ...HEALTHY.status,
-        backup: { uncontinued: [{ backup: "2026-12-20T02:30:00Z", archive: "a".repeat(64), files: 558 }] },
+        message: bucketMessage(UNCONTINUED) ?? "",
+        backup: UNCONTINUED,
       },
     },
   ],

@@ -1,0 +1,73 @@
+/**
+ * Applies the restrictions that were added to the newest backup and that the journal lacks: after a rollback of the
+ * volume, a forced promotion, or a restore that has left them to this component.
+ */
+import { rm } from "node:fs/promises";
+import type { NodeConfig } from "../../contract/config-schema.ts";
+import { dataFiles } from "../../platform/config/data-files.ts";
+import { readIfExists } from "../../platform/files/durable-file.ts";
+import type { Component } from "../../platform/lifecycle/component.ts";
+import { Semaphore } from "../../platform/limits/semaphore.ts";
+import type { Logger } from "../../platform/observability/logging.ts";
+import type { RestoreTarget } from "./restore-restrictions.ts";
+
+interface Parts extends Pick<RestoreTarget, "services"> {
+  readonly config: Pick<NodeConfig, "dataDir" | "backup">;
+  readonly ownIds: () => readonly string[];
+  readonly logger: Pick<Logger, "warn">;
+}
+
+/** The archive also starts while its bucket is down. */
+const START_WAIT_MS = 5_000;
+
+/** Starts before the listeners, and after the recovery from read replicas, which needs an unchanged journal. */
+export class RestrictionRecovery implements Component {
+  readonly name = "restrictions since the last backup";
+  readonly #parts: Parts;
+  readonly #lock = new Semaphore();
+  #isComplete = false;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+  }
+
+  async start(signal: AbortSignal): Promise<void> {
+    const { config, logger } = this.#parts;
+    const { restoredRestrictions } = dataFiles(config.dataDir);
+    const restored = await readIfExists(restoredRestrictions);
+    if (restored !== undefined) {
+      await this.#apply(restored);
+      await rm(restoredRestrictions);
+    }
+    await this.complete(signal, START_WAIT_MS).catch((err: unknown) => {
+      signal.throwIfAborted();
+      logger.warn({ err }, "could not compare the restrictions with those in the bucket; will retry");
+    });
+  }
+
+  readonly stop = async (): Promise<void> => undefined;
+
+  /**
+   * Must succeed before a backup or a restriction is sent, which would replace those that the archive lacks.
+   *
+   * @throws {BucketError} {PeerError} {StorageError}
+   */
+  async complete(signal: AbortSignal, waitMs?: number): Promise<void> {
+    using _turn = await this.#lock.acquire();
+    const { config, ownIds } = this.#parts;
+    if (this.#isComplete || config.backup === undefined) return;
+    const { storedRestrictions } = await import("./restriction-backup.ts");
+    const { journal } = dataFiles(config.dataDir);
+    const within = waitMs === undefined ? signal : AbortSignal.any([signal, AbortSignal.timeout(waitMs)]);
+    await this.#apply(await storedRestrictions({ journal, destination: config.backup.destination, ownIds }, within));
+    this.#isComplete = true;
+  }
+
+  async #apply(lines: string): Promise<void> {
+    if (lines === "") return;
+    const { config, services, logger } = this.#parts;
+    const { applyRestrictions } = await import("./restore-restrictions.ts");
+    const withdrawn = await applyRestrictions({ journal: dataFiles(config.dataDir).journal, services }, lines);
+    for (const file of withdrawn) logger.warn(file, "repeated a withdrawal that only the backup had");
+  }
+}

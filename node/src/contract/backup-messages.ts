@@ -1,0 +1,17 @@
+/** What the message of the status says about the bucket of the backups. */
+import type { AdminBackup } from "./admin-api.ts";
+import type { CountedBackup } from "./backup-requests.ts";
+
+const NAMES_IN_MESSAGE = 3;
+
+/** @returns `undefined` if there are none */
+export function uncontinuedMessage(uncontinued: readonly CountedBackup[] = []): string | undefined {
+  const [first] = uncontinued;
+  if (first === undefined) return undefined;
+  const names = uncontinued.slice(0, NAMES_IN_MESSAGE).map(({ backup, files }) => `${backup} (${files} files)`);
+  return `this archive lacks files or restrictions of its backup ${names.join(", ")}, which new backups do not supersede: add them with archive-node restore --backup ${first.backup} --archive ${first.archive}, or continue without them with archive-node backup --supersede ${first.backup}`;
+}
+
+export function bucketMessage({ problem, uncontinued }: AdminBackup = {}): string | undefined {
+  return problem === undefined ? uncontinuedMessage(uncontinued) : `backups will fail: ${problem}`;
+}
