@@ -70,6 +70,19 @@ test("a restore has the withdrawals and blocks that came after the backup", asyn
   await expect(s3.get(key)).rejects.toThrow("404");
 });
 
+test("an archive that starts empty cannot lift the restrictions of its backup", async () => {
+  await using archive = await newArchive(1, false);
+  const [member] = archive.members as [OperatedMember];
+  await (await member.start()).upload(kept.bytes);
+  await member.place.command("backup");
+  await block(member);
+  await loseVolume(member);
+  const api = await member.start();
+  for (const command of ["peer-block", "peer-unblock"] as const) await member.place.ask(command, { nodeId: BLOCKED });
+  await api.upload(later.bytes);
+  await waitUntil("the block to return", () => isBlocked(member), SOON);
+});
+
 test("a restored primary still recovers the later files from its replica", async () => {
   await using archive = await newArchive(2);
   const [primary, replica] = archive.members as [OperatedMember, OperatedMember];

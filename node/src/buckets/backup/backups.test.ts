@@ -57,7 +57,7 @@ function backupsIn(dataDir: string, parts: Partial<BackupsParts>) {
     nodeId: () => "",
     ownIds: () => [],
     requests: { current: () => undefined, onChange: () => undefined },
-    recoverRestrictions: async () => undefined,
+    recoverRestrictions: async () => true,
     isRestoring: () => false,
     state: new NodeState(),
     logger: createLogger("error", "test"),

@@ -46,7 +46,7 @@ export interface BackupsParts {
   /** No backup is deleted while a restore may read it. */
   readonly isRestoring: () => boolean;
   /** Resolves once the archive has the restrictions that were added to its newest backup. */
-  readonly recoverRestrictions: (signal: AbortSignal) => Promise<void>;
+  readonly recoverRestrictions: (signal: AbortSignal) => Promise<boolean>;
   readonly state: NodeState;
   readonly logger: Logger;
 }
@@ -259,7 +259,7 @@ class ScheduledBackups implements Backups {
   async #backUpRestrictions(signal: AbortSignal): Promise<undefined> {
     // The check of the bucket reports wrong settings, and finds out when they are corrected.
     if (this.#bucket.report.check === "Rejected") return;
-    await this.#parts.recoverRestrictions(signal);
+    if (!(await this.#parts.recoverRestrictions(signal))) return;
     const { RestrictionBackup } = await import("./restriction-backup.ts");
     const { journal, place } = this.#inspected;
     this.#restrictions ??= new RestrictionBackup({

@@ -27,18 +27,22 @@ interface Parts {
   readonly ownIds: () => readonly string[];
 }
 
-/** The lines that were added to the archive's newest backup. @throws {BucketError} {PeerError} */
+/**
+ * The lines that were added to the archive's newest backup; `undefined` if the archive has lost its volume since.
+ *
+ * @throws {BucketError} {PeerError}
+ */
 export async function storedRestrictions(
   { journal, destination, ownIds }: Parts,
   signal: AbortSignal,
-): Promise<string> {
+): Promise<string | undefined> {
   await using bucket = await openBucketOfSecret(destination, FULL_ACCESS);
   const reader = await readBackups(bucket, signal);
   const backup = reader.backups.findLast(({ archive }) => ownIds().includes(archive));
   if (backup?.restrictions === undefined) return "";
   // A lost volume has to stay empty, or neither a restore nor a read replica could fill it.
   const isLost = !(await namesFiles(createReadStream(journal))) && (await namesFiles(reader.journal(backup)));
-  return isLost ? "" : await reader.restrictions(backup);
+  return isLost ? undefined : await reader.restrictions(backup);
 }
 
 /** For one backup. Create another when the archive has made the next. */

@@ -2,6 +2,7 @@
  * Applies the restrictions that were added to the newest backup and that the journal lacks: after a rollback of the
  * volume, a forced promotion, or a restore that has left them to this component.
  */
+import { createReadStream } from "node:fs";
 import { rm } from "node:fs/promises";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
@@ -9,6 +10,7 @@ import { readIfExists } from "../../platform/files/durable-file.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
+import { namesFiles } from "./journal-lines.ts";
 import type { RestoreTarget } from "./restore-restrictions.ts";
 
 interface Parts extends Pick<RestoreTarget, "services"> {
@@ -25,7 +27,7 @@ export class RestrictionRecovery implements Component {
   readonly name = "restrictions since the last backup";
   readonly #parts: Parts;
   readonly #lock = new Semaphore();
-  #isComplete = false;
+  #state: "unknown" | "volume-lost" | "complete" = "unknown";
 
   constructor(parts: Parts) {
     this.#parts = parts;
@@ -50,17 +52,21 @@ export class RestrictionRecovery implements Component {
   /**
    * Must succeed before a backup or a restriction is sent, which would replace those that the archive lacks.
    *
+   * @returns false while the archive is empty after the loss of its volume
    * @throws {BucketError} {PeerError} {StorageError}
    */
-  async complete(signal: AbortSignal, waitMs?: number): Promise<void> {
+  async complete(signal: AbortSignal, waitMs?: number): Promise<boolean> {
     using _turn = await this.#lock.acquire();
     const { config, ownIds } = this.#parts;
-    if (this.#isComplete || config.backup === undefined) return;
+    if (this.#state === "complete" || config.backup === undefined) return true;
     const { storedRestrictions } = await import("./restriction-backup.ts");
     const { journal } = dataFiles(config.dataDir);
+    if (this.#state === "volume-lost" && !(await namesFiles(createReadStream(journal)))) return false;
     const within = waitMs === undefined ? signal : AbortSignal.any([signal, AbortSignal.timeout(waitMs)]);
-    await this.#apply(await storedRestrictions({ journal, destination: config.backup.destination, ownIds }, within));
-    this.#isComplete = true;
+    const lines = await storedRestrictions({ journal, destination: config.backup.destination, ownIds }, within);
+    if (lines !== undefined) await this.#apply(lines);
+    this.#state = lines === undefined ? "volume-lost" : "complete";
+    return lines !== undefined;
   }
 
   async #apply(lines: string): Promise<void> {
