@@ -17,7 +17,7 @@ test("a policy does not wait for the end of its backoff when the peer responds a
     backoff: { minSeconds: 3_600, maxSeconds: 3_600 },
   });
   const failed = await untilPolicy(copier, "the failure", (row) => row.problem !== undefined);
-  expect(failed).toMatchObject({ held: null, problem: expect.stringContaining("holder-offline") });
+  expect(failed).toMatchObject({ held: null, problem: expect.stringContaining("holder-offline") as unknown });
   await network.advance("1m");
 
   await source.start();
