@@ -1,4 +1,6 @@
 /** Compares what the owner and the holders of a collection with changing rules show. Each function returns the differences. */
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
 import type { MirrorStatus } from "../../../node/src/contract/mirror-status.ts";
 import { sendNodeCommand } from "../../testkit/running-node.ts";
 import type { Consortium } from "./consortium.ts";
@@ -8,14 +10,27 @@ import { RULED, ruledPagesAt } from "./rule-steps.ts";
 
 const mirrorAt = async ({ dataDir }: Member) => (await sendNodeCommand(dataDir, "mirror-show", { name: RULED })).status;
 
-/** A restored owner waits for its holders. Its administrator goes on without those that block it, and for no other reason. */
-async function closedCollections({ members, model }: Consortium): Promise<readonly string[]> {
+/** Whether the owner waits for a record that none of the holders that it can talk to has any more. */
+async function isRecordLost({ members, model }: Consortium, collection: string): Promise<boolean> {
+  const journal = await readFile(join((members[OWNER] as Member).dataDir, "journal.ndjson"), "utf8");
+  const line = journal.split("\n").findLast((one) => one.includes(`"collection-lost-record","key":"${collection}"`));
+  const awaited = /"version":(\d+),"isSettled":false/.exec(line ?? "")?.[1];
+  if (awaited === undefined) return false;
+  const holders = members.filter((_member, at) => model.arePeers(OWNER, at));
+  const mirrors = await Promise.all(holders.map(({ dataDir }) => sendNodeCommand(dataDir, "mirror-list", {})));
+  return !mirrors.flat().some(({ status }) => status.collection === collection && status.version === Number(awaited));
+}
+
+/** A restored owner waits for its holders. Its administrator goes on only if they block it, or have lost the record too. */
+async function closedCollections(consortium: Consortium): Promise<readonly string[]> {
+  const { members, model } = consortium;
   const { dataDir } = members[OWNER] as Member;
   const closed = (await sendNodeCommand(dataDir, "collection-restores", {})).filter(({ isClosed }) => isClosed);
   for (const { collection: name, problem = "" } of closed) {
     const isNamed = ({ nodeIds }: Member) => [...nodeIds].some((id) => problem.includes(id.slice(0, 8)));
     const awaited = members.flatMap((member, at) => (isNamed(member) ? at : []));
-    if (awaited.length > 0 && awaited.every((at) => model.of(at).blocked.has(OWNER)))
+    const isBlocked = awaited.length > 0 && awaited.every((at) => model.of(at).blocked.has(OWNER));
+    if (isBlocked || (await isRecordLost(consortium, name)))
       await sendNodeCommand(dataDir, "collection-reopen", { name });
   }
   return closed.map((status) => `the owner keeps a collection closed: ${JSON.stringify(status)}`);
