@@ -71,8 +71,9 @@ function isBusy(statuses: readonly MirrorStatus[], { refusal, copying }: MirrorV
   return refusal === undefined && statuses.some(isActive);
 }
 
-function copyingState(files: MirrorFiles | undefined, language: Language): Html | undefined {
-  if (files === undefined) return undefined;
+function copyingState({ state }: MirrorStatus, files: MirrorFiles | undefined, language: Language): Html | undefined {
+  // Only the owner can confirm that a mirror is up to date.
+  if (files === undefined || (files.state === "Synced" && state !== "Following")) return undefined;
   if (files.progress !== undefined) return html`<p>${transferProgress(files.progress, language)}</p>`;
   const t = MIRROR_TEXTS[language];
   const { states, reasons } = STATE_TEXTS[language].copies;
@@ -107,7 +108,7 @@ function summaryOf(status: MirrorStatus, view: MirrorView, language: Language): 
     html`<a href="${copiesPath(name)}">${t.copyMap}</a>`,
   ];
   return html`${joined(marks, " ")}<p class="facts">${joined(facts)}</p>${message === undefined ? undefined : html`<p>${inEnglish(message)}</p>`}
-${copyingState(view.copying.get(name), language)}${state === "Conflict" ? undefined : html`<p>${joined(links)}</p>`}`;
+${copyingState(status, view.copying.get(name), language)}${state === "Conflict" ? undefined : html`<p>${joined(links)}</p>`}`;
 }
 
 function formStart(action: string, { status, formToken }: MirrorPage, attributes?: Html): Html {
