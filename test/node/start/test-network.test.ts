@@ -10,8 +10,11 @@ test("while the clock advances, files are copied and live peers stay connected",
   await using network = await testNetwork(3);
   const [owner, holder, leaving] = network.nodes;
   await using archive = new NodeArchive(owner);
-  const policy = await runCommandInProcess("policy", "add", "copies", "--peer", owner.nodeId, "--data", holder.dataDir);
+  const options = ["--peer", owner.nodeId, "--interval", "30s", "--data", holder.dataDir];
+  const policy = await runCommandInProcess("policy", "add", "copies", ...options);
   expect(policy.exitCode).toBe(0);
+  const hasRun = async () => (await sendNodeCommand(holder.dataDir, "policy-list", {}))[0]?.held === 0;
+  await network.until("the first run", hasRun, { deadlineMs: 120_000 });
   await network.idle();
   expect((await archive.upload(sampleFile({ name: "fern", pages: 1 }).bytes, DEFAULT_COLLECTION)).status).toBe(201);
   await leaving.stop();
