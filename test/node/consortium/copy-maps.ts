@@ -9,9 +9,16 @@ import { keptName, OWNER } from "./mirror-steps.ts";
 interface Subject {
   readonly nameAt: (at: number) => string;
   readonly samples: readonly SampleFile[];
+  /** Whether the archive refuses audits of the file. Others stop counting its copy at their first attempt. */
+  readonly withholds?: (at: number, file: number) => boolean;
 }
 
 const keptOf = ({ keptFiles }: Consortium): Subject => ({ nameAt: keptName, samples: keptFiles });
+const newsOf = ({ files, model }: Consortium): Subject => ({
+  nameAt: () => "news",
+  samples: files,
+  withholds: (at, file) => model.of(at).news.withWithdrawnPage.has(file),
+});
 
 /** @returns `undefined` if the archive has no such collection, or shows nothing of it yet */
 async function read<T>(member: Member, collection: string, path: string): Promise<T | undefined> {
@@ -55,7 +62,7 @@ export async function falseOwnCopies(consortium: Consortium, at: number): Promis
 export async function unsettledMaps(consortium: Consortium): Promise<readonly string[]> {
   const all = [...consortium.members.keys()];
   const found: string[] = [];
-  for (const subject of [keptOf(consortium), { nameAt: () => "news", samples: consortium.files }]) {
+  for (const subject of [keptOf(consortium), newsOf(consortium)]) {
     const copies = await Promise.all(all.map((at) => copiesAt(consortium, subject, at)));
     for (const at of all) found.push(...(await wrongMap(consortium, subject, at, copies)));
   }
@@ -64,7 +71,7 @@ export async function unsettledMaps(consortium: Consortium): Promise<readonly st
 
 async function wrongMap(
   { members }: Consortium,
-  { nameAt, samples }: Subject,
+  { nameAt, samples, withholds }: Subject,
   at: number,
   copies: readonly ReadonlySet<string>[],
 ): Promise<readonly string[]> {
@@ -76,8 +83,11 @@ async function wrongMap(
   const current = map.holders.filter(({ state }) => state === "current").map(({ nodeId }) => numberOf(nodeId));
   const found = files.flatMap(({ hash, verifiedBy }) => {
     const counted = String(verifiedBy.map(numberOf).toSorted((a, b) => a - b));
-    const existing = String(current.filter((holder) => copies[holder]?.has(hash)).toSorted((a, b) => a - b));
     const file = samples.findIndex(({ sha256 }) => sha256 === hash);
+    const hasRefused = (holder: number) =>
+      holder !== at && withholds?.(holder, file) === true && !verifiedBy.map(numberOf).includes(holder);
+    const holding = current.filter((holder) => copies[holder]?.has(hash) && !hasRefused(holder));
+    const existing = String(holding.toSorted((a, b) => a - b));
     return counted === existing ? [] : `counts file ${file} at [${counted}], but it is at [${existing}]`;
   });
   const { state, minCopies = 1, filesAtRisk, isMirror } = map.summary;
