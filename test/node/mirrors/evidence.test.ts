@@ -1,4 +1,8 @@
-/** What real archives accept as evidence of a copy, and how the alarms of the copy map end. The tests share them. */
+/**
+ * What real archives accept as evidence of a copy, and how the alarms of the copy map end. The tests share them.
+ *
+ * @module-tag system
+ */
 import { randomBytes } from "node:crypto";
 import { rm, writeFile } from "node:fs/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";

@@ -1,4 +1,8 @@
-/** An owner that may have lost its latest rules shows nothing until its holders have responded. */
+/**
+ * An owner that may have lost its latest rules shows nothing until its holders have responded.
+ *
+ * @module-tag system
+ */
 import { expect, test } from "vitest";
 import { federationUrl } from "../../../node/src/contract/federation-url.ts";
 import { freePort } from "../../testkit/free-port.ts";
