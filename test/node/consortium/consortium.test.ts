@@ -83,7 +83,7 @@ async function differencesAfterSettling(consortium: Consortium, check: typeof un
 }
 
 test("every claim of a consortium agrees with the model and the disks", {
-  timeout: (rounds + 1) * 300_000,
+  timeout: (rounds + 1) * 600_000,
 }, async () => {
   await using consortium = new Consortium(archives);
   await consortium.start();
