@@ -62,14 +62,6 @@ test("a node imports from a container, keeps its files in another, and is restor
   }
   expect(await runNodeCommand("backup", "--data", first.dataDir)).toMatchObject({ exitCode: 0, stderr: "" });
 
-  expect((await node.archive.withdraw(large.sha256)).status).toBe(204);
-  await using stored = await openBucketOfSecret(files.secrets.all, FULL_ACCESS);
-  const hashes = () =>
-    Readable.from(stored.list("warcs/", signal))
-      .map(({ key }: { key: string }) => key.slice(-64))
-      .toArray();
-  await expect.poll(hashes, { timeout: BUCKET_WAIT.deadlineMs }).toEqual([imported.sha256]);
-
   await using data = await tempDir("restored");
   await using restoring = await configuredNode({ dataDir: data.path, restoreFrom: backups.secrets.reading });
   await using second = await startArchiveNode({ dataDir: data.path, args: ["--config", restoring.configFile] });
@@ -77,6 +69,14 @@ test("a node imports from a container, keeps its files in another, and is restor
   for (const [url] of [imported.urls, large.urls]) {
     expect((await restored.get(`/default/2026id_/${url}`)).text).toContain(`on ${url}</p>`);
   }
+
+  expect((await node.archive.withdraw(large.sha256)).status).toBe(204);
+  await using stored = await openBucketOfSecret(files.secrets.all, FULL_ACCESS);
+  const hashes = () =>
+    Readable.from(stored.list("warcs/", signal))
+      .map(({ key }: { key: string }) => key.slice(-64))
+      .toArray();
+  await expect.poll(hashes, { timeout: BUCKET_WAIT.deadlineMs }).toEqual([imported.sha256]);
 });
 
 test("with a workload identity, the primary offloads files and a reader starts from its snapshot", async () => {
