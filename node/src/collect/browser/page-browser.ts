@@ -121,6 +121,10 @@ export class PageBrowser {
    * What any visit has found is kept.
    */
   async #openWithoutPause(fetched: FetchedPage, options: OpenOptions, signal: AbortSignal): Promise<RenderedPage> {
+    signal.throwIfAborted();
+    clearTimeout(this.#lingering);
+    // Loading the browser's library blocks this thread, which must not count as a pause of the first visit.
+    await repeatAfterPause(() => this.#ready(signal));
     const visits: RenderedPage[] = [];
     let memory: Attempt["memory"] | undefined;
     try {
