@@ -45,7 +45,7 @@ export interface BackupsParts {
     | undefined;
   /** No backup is deleted while a restore may read it. */
   readonly isRestoring: () => boolean;
-  /** Resolves once the archive has the restrictions that were added to its newest backup. */
+  /** Applies the restrictions that were added to the newest backup. @returns false while a lost volume is still empty */
   readonly recoverRestrictions: (signal: AbortSignal) => Promise<boolean>;
   readonly state: NodeState;
   readonly logger: Logger;

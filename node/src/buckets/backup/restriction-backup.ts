@@ -15,7 +15,7 @@ import { quarantineOf } from "../../archive/collections/mirror-states.ts";
 import { editStateOf } from "../../archive/edits/edit-states.ts";
 import { mayRestrict } from "../../archive/edits/merge-edits.ts";
 import { readBackups, readCurrent } from "./backup-reader.ts";
-import { restrictionsKey } from "./bucket-layout.ts";
+import { restrictionsKey, type StoredBackup } from "./bucket-layout.ts";
 import { namesFiles } from "./journal-lines.ts";
 
 interface Parts {
@@ -38,7 +38,7 @@ export async function storedRestrictions(
 ): Promise<string | undefined> {
   await using bucket = await openBucketOfSecret(destination, FULL_ACCESS);
   const reader = await readBackups(bucket, signal);
-  const backup = reader.backups.findLast(({ archive }) => ownIds().includes(archive));
+  const backup = newestOwnBackup(reader.backups, ownIds());
   if (backup?.restrictions === undefined) return "";
   // A lost volume has to stay empty, or neither a restore nor a read replica could fill it.
   const isLost = !(await namesFiles(createReadStream(journal))) && (await namesFiles(reader.journal(backup)));
@@ -114,7 +114,7 @@ export class RestrictionBackup {
     const { destination, ownIds } = this.#parts;
     await using bucket = await openBucketOfSecret(destination, FULL_ACCESS);
     const reader = await readBackups(bucket, signal);
-    const backup = reader.backups.findLast(({ archive }) => ownIds().includes(archive));
+    const backup = newestOwnBackup(reader.backups, ownIds());
     if (backup === undefined) return null;
     const text = await reader.restrictions(backup);
     const unsent = new Set(this.#unsent.map(textOf));
@@ -123,6 +123,10 @@ export class RestrictionBackup {
     this.#unsent = this.#unsent.filter((line) => unsent.has(textOf(line)));
     return restrictionsKey(backup.archive, backup.at);
   }
+}
+
+function newestOwnBackup(backups: readonly StoredBackup[], ownIds: readonly string[]): StoredBackup | undefined {
+  return backups.findLast(({ archive }) => ownIds.includes(archive));
 }
 
 /** The removals whose delay has not passed, and that no later value has replaced. */
