@@ -7,6 +7,7 @@ import { cp, rm } from "node:fs/promises";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { restrictionsKey, secretsKey } from "../../../node/src/buckets/backup/bucket-layout.ts";
 import { RETURNED_EDITS_PATH } from "../../../node/src/contract/primary-assignment.ts";
+import { logIn } from "../../testkit/logged-in.ts";
 import { type OperatedMember, operatedArchive } from "../../testkit/operated-archive.ts";
 import { peersOf } from "../../testkit/running-node.ts";
 import { type S3Bucket, s3Bucket } from "../../testkit/s3-bucket.ts";
@@ -81,6 +82,30 @@ test("an archive that starts empty cannot lift the restrictions of its backup", 
   for (const command of ["peer-block", "peer-unblock"] as const) await member.place.ask(command, { nodeId: BLOCKED });
   await api.upload(later.bytes);
   await waitUntil("the block to return", () => isBlocked(member), SOON);
+});
+
+test("a collection that an archive deletes after it has lost its volume keeps its files in the backup", async () => {
+  await using archive = await newArchive(1, false);
+  const [member] = archive.members as [OperatedMember];
+  const addCollection = () => member.place.ask("collection-add", { name: "news", access: "Public" });
+  const first = await member.start();
+  await addCollection();
+  await first.upload(kept.bytes, "news");
+  await member.place.command("backup");
+  await loseVolume(member);
+  const api = await member.start();
+  await addCollection();
+  const person = await logIn({ ...member.place.node, webUrl: member.webUrl });
+  expect(await person.send("/collection", "/collection/delete", { name: "news", confirm: "news" })).toBe(303);
+  await api.upload(later.bytes);
+  await block(member);
+
+  await loseVolume(member);
+  const restored = await member.start();
+  await member.place.command("restore");
+  const collections = await member.place.ask("collection-list", {});
+  expect(collections.find(({ key }) => key === "news")?.value.access).toBe("Private");
+  expect((await restored.content(kept.sha256, "news")).status).toBe(200);
 });
 
 test("a restored primary still recovers the later files from its replica", async () => {

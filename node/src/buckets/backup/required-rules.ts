@@ -1,6 +1,13 @@
 /** The rules that the collections had in a backup. No restore may add files to a collection that is less restricted. */
 import type { Edit } from "../../archive/catalog/journal.ts";
-import { areAsStrict, type CollectionRules, fromStoredRules, stricterRules } from "../../contract/collection-rules.ts";
+import {
+  areAsStrict,
+  CLOSED_RULES,
+  type CollectionRules,
+  fromStoredRules,
+  isDeletedCollection,
+  stricterRules,
+} from "../../contract/collection-rules.ts";
 import { type Custody, narrowerCustody } from "../../contract/custody.ts";
 import { COLLECTIONS, type CollectionConfig } from "../../contract/settings/collections.ts";
 import type { BackupReader } from "./backup-reader.ts";
@@ -10,6 +17,11 @@ import type { SelectedBackup } from "./select-backup.ts";
 /** The collections that users made with these edits. */
 export function madeCollections(edits: readonly Edit[]): readonly CollectionConfig[] {
   return edits.flatMap(({ kind, key, value }) => (kind === COLLECTIONS.editKind ? storedCollection(key, value) : []));
+}
+
+/** Keeps the files of these collections, and shows them to nobody. Other edits stay as they are. */
+export function closedInsteadOfDeleted(edit: Edit, collections: ReadonlySet<string>): Edit {
+  return isDeletedCollection(edit.value) && collections.has(edit.key) ? { ...edit, value: CLOSED_RULES } : edit;
 }
 
 function storedCollection(name: string, stored: unknown): readonly CollectionConfig[] {

@@ -12,13 +12,12 @@ import { keyOf } from "../../archive/catalog/superseded-lines.ts";
 import { kindsWhere } from "../../archive/edits/edit-states.ts";
 import { restrictedEdits } from "../../archive/edits/merge-edits.ts";
 import { isFreed, withoutFreeing } from "../../archive/withdrawals/freed-copies.ts";
-import { CLOSED_RULES, isDeletedCollection } from "../../contract/collection-rules.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { knownFacts, withdrawalFact } from "./continuity.ts";
 import { BackupError } from "./errors.ts";
 import { editsIn } from "./journal-lines.ts";
 import { reportedMessage } from "./requests.ts";
-import { madeCollections, neededRules } from "./required-rules.ts";
+import { closedInsteadOfDeleted, madeCollections, neededRules } from "./required-rules.ts";
 
 export interface RestoreTarget {
   /** Path of the archive's journal. */
@@ -60,8 +59,7 @@ export async function restoreSettings(
   // A restore deletes no file, so a collection that this archive has is closed instead.
   const filled = (await services.collections.totals()).keys();
   const live = new Set([...filled, ...services.collectionList.all().map(({ name }) => name)]);
-  const withoutDeletion = (edit: Edit): Edit =>
-    isDeletedCollection(edit.value) && live.has(edit.key) ? { ...edit, value: CLOSED_RULES } : edit;
+  const withoutDeletion = (edit: Edit): Edit => closedInsteadOfDeleted(edit, live);
   const isAdded = (edit: Edit) =>
     isUnseen(edit) && addedKinds.has(edit.kind) && edit.value !== null && !keys.has(editKey(edit));
   const added = restored.filter(isAdded).map(withoutDeletion);

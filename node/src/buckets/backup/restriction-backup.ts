@@ -9,14 +9,17 @@ import { FULL_ACCESS } from "../../archive/bucket/access.ts";
 import { openBucketOfSecret } from "../../archive/bucket/open-bucket.ts";
 import { inParts, PART_BYTES } from "../../archive/bucket/send-file.ts";
 import { parseLine } from "../../archive/catalog/journal.ts";
-import { editKey, type ParsedLine, parsedLines } from "../../archive/catalog/journal-state.ts";
+import { editKey, finalState, type ParsedLine, parsedLines } from "../../archive/catalog/journal-state.ts";
 import { keyOf } from "../../archive/catalog/superseded-lines.ts";
 import { quarantineOf } from "../../archive/collections/mirror-states.ts";
 import { editStateOf } from "../../archive/edits/edit-states.ts";
 import { mayRestrict } from "../../archive/edits/merge-edits.ts";
+import { isDeletedCollection } from "../../contract/collection-rules.ts";
 import { readBackups, readCurrent } from "./backup-reader.ts";
 import { restrictionsKey, type StoredBackup } from "./bucket-layout.ts";
+import { knownFacts } from "./continuity.ts";
 import { namesFiles } from "./journal-lines.ts";
+import { closedInsteadOfDeleted } from "./required-rules.ts";
 
 interface Parts {
   /** Path of the journal. */
@@ -39,7 +42,7 @@ export async function storedRestrictions(
   await using bucket = await openBucketOfSecret(destination, FULL_ACCESS);
   const reader = await readBackups(bucket, signal);
   const backup = newestOwnBackup(reader.backups, ownIds());
-  if (backup?.restrictions === undefined) return "";
+  if (backup === undefined) return "";
   // A lost volume has to stay empty, or neither a restore nor a read replica could fill it.
   const isLost = !(await namesFiles(createReadStream(journal))) && (await namesFiles(reader.journal(backup)));
   return isLost ? undefined : await reader.restrictions(backup);
@@ -48,8 +51,8 @@ export async function storedRestrictions(
 /** For one backup. Create another when the archive has made the next. */
 export class RestrictionBackup {
   readonly #parts: Parts;
-  /** The object in the bucket; `null` if the archive has no backup. */
-  #key: string | null | undefined;
+  /** `null` if the archive has none. */
+  #backup: StoredBackup | null | undefined;
   #readBytes = 0;
   #unsent: ParsedLine[] = [];
   /** By `keyOf`: the files that the journal has withdrawn so far, and those that a mirror keeps in spite of that. */
@@ -62,18 +65,34 @@ export class RestrictionBackup {
 
   /** Sends what is new. Calls must not overlap. @throws {BucketError} {PeerError} */
   async update(signal: AbortSignal): Promise<void> {
-    if (this.#key === null) return;
+    if (this.#backup === null) return;
     await this.#readJournal();
     if (this.#unsent.length === 0) return;
-    this.#key ??= await this.#compare(signal);
+    this.#backup ??= await this.#compare(signal);
+    const backup = this.#backup;
     const waiting = waitingRemovals(this.#unsent, Date.now());
-    if (this.#key === null || waiting.size === this.#unsent.length) return;
-    const due = this.#unsent.filter((line) => !waiting.has(line));
+    if (backup === null || waiting.size === this.#unsent.length) return;
     await using bucket = await openBucketOfSecret(this.#parts.destination, FULL_ACCESS);
+    const due = await this.#sparingUnknownFiles(
+      this.#unsent.filter((line) => !waiting.has(line)),
+      () => bucket.read(backup.journal, signal),
+    );
+    const key = restrictionsKey(backup.archive, backup.at);
     // Read each time, because a former primary may have added lines.
-    const text = (await readCurrent(bucket, this.#key, signal)) + due.map(textOf).join("");
-    await bucket.write(this.#key, inParts(Readable.from([Buffer.from(text)]), PART_BYTES), signal);
+    const text = (await readCurrent(bucket, key, signal)) + due.map(textOf).join("");
+    await bucket.write(key, inParts(Readable.from([Buffer.from(text)]), PART_BYTES), signal);
     this.#unsent = [...waiting];
+  }
+
+  /** Deleting a collection only closes it in the backup if that has files of it that the archive has lost. */
+  async #sparingUnknownFiles(lines: readonly ParsedLine[], backedUp: () => Readable): Promise<readonly ParsedLine[]> {
+    if (!lines.some(({ edit }) => isDeletedCollection(edit?.value))) return lines;
+    const known = await knownFacts(createReadStream(this.#parts.journal));
+    const { files } = await finalState(backedUp());
+    const spared = new Set([...files].flatMap(([key, { collection }]) => (known.has(key) ? [] : collection)));
+    return lines.map((line) =>
+      line.edit === undefined ? line : { ...line, edit: closedInsteadOfDeleted(line.edit, spared) },
+    );
   }
 
   async #readJournal(): Promise<void> {
@@ -110,7 +129,7 @@ export class RestrictionBackup {
   }
 
   /** Drops the lines that the bucket has. Positions cannot tell, because a restore or a promotion changes the journal. */
-  async #compare(signal: AbortSignal): Promise<string | null> {
+  async #compare(signal: AbortSignal): Promise<StoredBackup | null> {
     const { destination, ownIds } = this.#parts;
     await using bucket = await openBucketOfSecret(destination, FULL_ACCESS);
     const reader = await readBackups(bucket, signal);
@@ -121,7 +140,7 @@ export class RestrictionBackup {
     for await (const line of parsedLines(reader.journal(backup))) unsent.delete(textOf(line));
     for (const line of linesIn(text)) unsent.delete(textOf(line));
     this.#unsent = this.#unsent.filter((line) => unsent.has(textOf(line)));
-    return restrictionsKey(backup.archive, backup.at);
+    return backup;
   }
 }
 
