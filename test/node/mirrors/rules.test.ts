@@ -186,6 +186,7 @@ test("a blocked holder closes at once, and a removed peer at the first withdrawa
   await withdrawPage("parted", first);
   await other.untilShown("parted", second, false);
   await owner.untilHolder("parted", other, { role: "not-admitted", state: "not-confirmed" });
+  expect(await pageText(owner, `/collection/holders?name=parted&admitted=${other.id}`)).not.toContain("is admitted");
 
   await owner.place.ask("peer-unblock", { nodeId: holder.id });
   await owner.place.addPeer(holder.place);

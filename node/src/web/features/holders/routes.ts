@@ -14,12 +14,17 @@ import { trustedPeers } from "../collection-settings/routes.ts";
 import type { FeatureOptions } from "../options.ts";
 import { HOLDERS_PATH, type HoldersPage, holdersPage, holdersPath } from "./pages.ts";
 
-const Query = Type.Object({ name: CollectionName, admitted: Type.Optional(Type.String()) });
+const Query = Type.Object({ name: CollectionName, admitted: Type.Optional(Type.String({ maxLength: 64 })) });
 const Form = Type.Object({ name: CollectionName, peer: NodeIdSchema });
+
+interface Result extends Pick<HoldersPage, "problem"> {
+  /** The node id of the peer whose admission the page confirms. */
+  readonly admitted?: string | undefined;
+}
 
 export const holderPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
   const { access, callerOf, collectionHolders, federation } = options;
-  const show = async (reply: FastifyReply, name: string, result: Pick<HoldersPage, "problem" | "hasAdmitted">) => {
+  const show = async (reply: FastifyReply, name: string, { admitted, ...result }: Result) => {
     const { request } = reply;
     const collection = access.manageable(callerOf(request), name);
     const report = await collectionHolders.report(collection, requestSignal(request));
@@ -33,6 +38,7 @@ export const holderPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async
       report,
       candidates,
       ...result,
+      hasAdmitted: admitted !== undefined && isAdmitted(admitted),
       settingsPath: collectionSettingsPath(name),
       formToken: request.formToken,
     };
@@ -42,7 +48,7 @@ export const holderPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async
   app.get(
     HOLDERS_PATH,
     pageRoute({ role: "administrator", in: "query.name", runsOn: "primary" }, { querystring: Query }),
-    ({ query }, reply) => show(reply, query.name, { hasAdmitted: query.admitted !== undefined }),
+    ({ query }, reply) => show(reply, query.name, { admitted: query.admitted }),
   );
 
   app.post(
@@ -53,7 +59,7 @@ export const holderPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async
       const caller = callerOf(request);
       const problem = await collectionHolders.admit(access.manageable(caller, name), peer, authorOf(caller));
       if (problem !== undefined) return show(reply.code(400), name, { problem });
-      return reply.redirect(`${holdersPath(name)}&admitted`, 303);
+      return reply.redirect(`${holdersPath(name)}&admitted=${peer}`, 303);
     },
   );
 };
