@@ -11,8 +11,11 @@ const NODE_LAYERS = [
   "replay",
   "collect",
   "buckets",
+  "operations",
   "web",
+  "features",
   "start",
+  "cli",
 ];
 const operator = (folders) => `^operator/src/(${folders})/`;
 const OPERATOR_LAYERS = ["config", "observability", "cluster", "model", "documents", "wiring", "controllers", "start"];
@@ -20,7 +23,7 @@ const forbid = (name, comment, from, to) => ({ name, severity: "error", comment,
 const TESTS = "\\.(test|bench)\\.ts$";
 /** The files that render pages. */
 const WEB_PAGES =
-  "^node/src/web/(ui/|features/[^/]+/(pages|paths|forms|timeline|commands|archive-state|.*-(page|items|forms)|.*texts\\.(en|de))\\.ts$)";
+  "^node/src/(web/ui/|features/[^/]+/(pages|paths|forms|timeline|commands|archive-state|.*-(page|items|forms)|.*texts\\.(en|de))\\.ts$)";
 
 /** One rule per folder: it cannot import from the folders that come after it. */
 function layerRules(program, layers, pathOf) {
@@ -74,7 +77,7 @@ export default {
       "peers-answer-locally",
       "a peer's query is answered from the local index and never forwarded",
       {
-        path: "^node/src/(web/features/federation/(search|captures)|search/(leaf|local)-search|start/archive/full-text)\\.ts$",
+        path: "^node/src/(features/federation/(search|captures)|search/(leaf|local)-search|start/archive/full-text)\\.ts$",
       },
       {
         path: "^node/src/federation/(search/(federated|fan-out|peer-client)|peers/(?!peer-calls))",
@@ -92,7 +95,7 @@ export default {
       "web calls services through the interfaces that it declares",
       { path: node("web"), pathNot: TESTS },
       {
-        path: "^node/src/(?!contract|protocol|platform|archive/(access|caller)\\.ts|web|.*/errors\\.ts)",
+        path: "^node/src/(?!contract|protocol|platform|archive/(access|caller)\\.ts|operations|web|.*/errors\\.ts)",
         dependencyTypesNot: ["type-only"],
       },
     ),
@@ -124,7 +127,7 @@ export default {
       "sqlite-in-storage",
       "only storage, the indexes and the stores that have a database of their own may import SQLite",
       {
-        path: "^node/src/(?!archive/(storage|catalog)|search/(index|query|sites)|federation/(sync/wanted|copy-map/store)|collect/(crawl/frontier|watches/watch-store))",
+        path: "^node/src/(?!archive/(storage|catalog)|search/(index|query|sites)|federation/(sync/wanted|copy-map/store)|collect/crawl/frontier|features/watches/watch-store)",
         pathNot: TESTS,
       },
       { path: "^node:sqlite$" },
@@ -173,14 +176,14 @@ export default {
     ),
     forbid(
       "fastify-in-web",
-      "only web imports fastify",
-      { path: "^node/src/(?!web)", pathNot: TESTS },
+      "only routes and their listeners import fastify",
+      { path: "^node/src/(?!web|features|start/apps/)", pathNot: TESTS },
       { path: "node_modules/(@?fastify)" },
     ),
     forbid(
       "commander-in-cli",
       "only the command line imports commander",
-      { path: "^node/src/(?!start/cli/)" },
+      { path: "^node/src/(?!cli/)" },
       { path: "node_modules/commander/" },
     ),
     forbid(

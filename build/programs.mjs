@@ -21,11 +21,11 @@ const PROGRAMS = {
     out: "node/dist",
     parts: {
       // `warc check` stays within its memory limit only without the code of other commands.
-      arguments: /src\/start\/cli\/command-line\.ts$/,
-      warc: /src\/start\/cli\/warc-\w+\.ts$/,
-      commands: /src\/start\/cli\/(?:free|session|token|withdraw)\.ts$/,
-      archive: /src\/start\/cli\/(?:backup|crawl|identity|stopped-node)\.ts$/,
-      serve: /src\/start\/cli\/serve\.ts$/,
+      arguments: /src\/cli\/command-line\.ts$/,
+      warc: /src\/cli\/warc-\w+\.ts$/,
+      commands: /src\/cli\/(?:free|session|token|withdraw)\.ts$/,
+      archive: /src\/cli\/(?:backup|crawl|identity|stopped-node)\.ts$/,
+      serve: /src\/cli\/serve\.ts$/,
     },
     onDemand: [
       "undici",

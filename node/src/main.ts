@@ -11,6 +11,6 @@ if (major < MINIMUM_NODE.major || (major === MINIMUM_NODE.major && minor < MINIM
   process.stderr.write(`archive-node needs Node ${needed} or newer, and this is ${process.version}.\n`);
   process.exitCode = USAGE;
 } else {
-  const { runCommandLine } = await import("./start/cli/command-line.ts");
+  const { runCommandLine } = await import("./cli/command-line.ts");
   process.exitCode = await runCommandLine(process.argv.slice(2));
 }

@@ -104,7 +104,7 @@ export const ATTACKS: readonly Attack[] = [
   {
     name: "oversized requests",
     guard: {
-      file: "node/src/web/features/federation/handshake.ts",
+      file: "node/src/features/federation/handshake.ts",
       text: "bodyLimit: ASFP_LIMITS.handshakeBodyBytes,",
       replacement: "",
     },
@@ -166,7 +166,7 @@ export const ATTACKS: readonly Attack[] = [
   },
   {
     name: "malformed requests that parsers interpret differently",
-    guard: { file: "node/src/web/public-app.ts", text: "  addStrictJson(app);", replacement: "" },
+    guard: { file: "node/src/start/apps/public-app.ts", text: "  addStrictJson(app);", replacement: "" },
     test: "test/node/federation/conformance.test.ts",
   },
   {

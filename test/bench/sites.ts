@@ -3,7 +3,7 @@ import { stat } from "node:fs/promises";
 import { loadavg } from "node:os";
 import { join } from "node:path";
 import { SITE_ORDERS } from "../../node/src/contract/site-orders.ts";
-import { SITES_PER_PAGE } from "../../node/src/web/features/site-list/site-items.ts";
+import { SITES_PER_PAGE } from "../../node/src/features/site-list/site-items.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "../testkit/archive-node-process.ts";
 import { logIn } from "../testkit/logged-in.ts";
 import { sendNodeCommand } from "../testkit/running-node.ts";

@@ -1,11 +1,6 @@
 /** `docs/reference/command-line.md`, from the declarations of the commands. Pure. */
-import { COMMANDS } from "../../node/src/start/cli/declarations/all-commands.ts";
-import {
-  type Declaration,
-  optionsOf,
-  summaryOf,
-  synopsisOf,
-} from "../../node/src/start/cli/declarations/declaration.ts";
+import { COMMANDS } from "../../node/src/cli/declarations/all-commands.ts";
+import { type Declaration, optionsOf, summaryOf, synopsisOf } from "../../node/src/cli/declarations/declaration.ts";
 import { code, GENERATED, page, table } from "./markdown.ts";
 
 export function commandLinePage(): string {

@@ -16,8 +16,8 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { openFileSource } from "../../node/src/archive/warc/byte-source.ts";
 import type { DamagedRange } from "../../node/src/archive/warc/record.ts";
 import { readArchive } from "../../node/src/archive/warc/record-reader.ts";
-import type { CommandOutput } from "../../node/src/start/cli/command-io.ts";
-import { runWarcIndex } from "../../node/src/start/cli/warc-index.ts";
+import type { CommandOutput } from "../../node/src/cli/command-io.ts";
+import { runWarcIndex } from "../../node/src/cli/warc-index.ts";
 import { fixturePath } from "../testkit/fixtures.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
 import {

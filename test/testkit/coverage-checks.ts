@@ -1,6 +1,6 @@
 /** Coverage checks through the HTTP API of a real node. */
 import type { Static } from "typebox";
-import type { CheckMessage, SiteSchema } from "../../node/src/web/features/coverage/exports.ts";
+import type { CheckMessage, SiteSchema } from "../../node/src/features/coverage/exports.ts";
 import type { TestNode } from "./test-node.ts";
 import { waitUntil } from "./wait-until.ts";
 

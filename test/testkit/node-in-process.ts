@@ -2,7 +2,7 @@
  * A whole node in the test's process: the serve loop of `archive-node serve`, with its threads and listeners. Such nodes
  * share the environment, the `outgoing` settings and the metrics of the process, and cannot respond while the test blocks.
  */
-import type { Invocation } from "../../node/src/start/cli/program.ts";
+import type { Invocation } from "../../node/src/cli/program.ts";
 import { nodeProgram } from "./node-program.ts";
 import { prepareNode, type TestNode, type TestNodeOptions } from "./test-node.ts";
 import { checkDeclared } from "./undeclared-files.ts";

@@ -235,6 +235,19 @@ export class AccessPolicy {
   }
 
   /** Whether `overseeable` would allow it. */
+  /**
+   * Refuses before it looks the name up, so that an error does not confirm a private collection.
+   *
+   * @param allowsMirrors - for an administrator: the collection may be a mirror
+   * @throws {AccessError}
+   */
+  requireRoleIn(caller: Caller, role: Role, name: string, allowsMirrors = false): void {
+    if (role === "administrator" && allowsMirrors) this.overseeable(caller, name);
+    else if (role === "administrator") this.manageable(caller, name);
+    else if (role === "contributor") this.writable(caller, name);
+    else requireRole(caller, role, this.readable(caller, name).name);
+  }
+
   isOverseeable(caller: Caller, name: string): boolean {
     return hasRole(caller, "administrator", name) && this.has(name);
   }

@@ -1,10 +1,10 @@
 /** Connects thumbnails to replay, to the crawls that share their browsers, and to their setting. */
 import type { ArchiveServices } from "../archive/archive.ts";
 import type { CrawlService } from "../collect/crawl/crawl-service.ts";
-import { FrontPageThumbnails } from "../collect/thumbnails/front-page-thumbnails.ts";
-import { Thumbnails, type ThumbnailsParts } from "../collect/thumbnails/thumbnails.ts";
-import type { PublicAppOptions } from "../web/public-app.ts";
-import { openReplaySource } from "../web/replay-source.ts";
+import { FrontPageThumbnails } from "../features/thumbnails/front-page-thumbnails.ts";
+import { Thumbnails, type ThumbnailsParts } from "../features/thumbnails/thumbnails.ts";
+import type { PublicAppOptions } from "./apps/public-app.ts";
+import { openReplaySource } from "./apps/replay-source.ts";
 
 interface Parts extends Pick<ThumbnailsParts, "config" | "browsers" | "registry" | "logger"> {
   readonly services: ArchiveServices;

@@ -4,21 +4,21 @@ import type { Registry } from "prom-client";
 import { AccessPolicy } from "../archive/access.ts";
 import type { ArchiveServices } from "../archive/archive.ts";
 import type { NodeConfig } from "../contract/config-schema.ts";
+import type { AdminRoutesOptions } from "../features/admin/api.ts";
 import type { NodeIdentity } from "../federation/identity/node-identity.ts";
 import type { LoadedConfig } from "../platform/config/config.ts";
 import { forwardersOf } from "../platform/config/forwarders.ts";
 import { type HostPort, parseHostPort } from "../platform/config/host-port.ts";
 import type { RunningWork } from "../platform/lifecycle/running-work.ts";
-import { createAdminApp } from "../web/admin-app.ts";
 import { createDeferredApp } from "../web/deferred-app.ts";
-import type { AdminRoutesOptions } from "../web/features/admin/api.ts";
 import { type PublicListener, publicListener } from "../web/kept-ports.ts";
 import type { SharedCounter } from "../web/limits/request-counts.ts";
 import { createUntrustedLimits } from "../web/limits/untrusted-slots.ts";
 import { UploadSlots } from "../web/limits/upload-slots.ts";
 import { Listener } from "../web/listener.ts";
-import { createMetricsApp } from "../web/metrics-app.ts";
-import { createArchiveApp, createReplayApp, type PublicAppOptions } from "../web/public-app.ts";
+import { createAdminApp } from "./apps/admin-app.ts";
+import { createMetricsApp } from "./apps/metrics-app.ts";
+import { createArchiveApp, createReplayApp, type PublicAppOptions } from "./apps/public-app.ts";
 import { configuredHosts } from "./replay-hosts.ts";
 
 /** Minimum upload rate: 16 KiB per 20 s of waiting, so that a very slow client cannot occupy a slot for long. */

@@ -30,6 +30,9 @@ import { createSourceMetrics } from "../collect/sources/metrics.ts";
 import { createSources } from "../collect/sources/sources.ts";
 import type { IndexProgress } from "../contract/copy-map.ts";
 import { endsOf } from "../contract/moves.ts";
+import { createCopyReporting } from "../features/copies/create-copy-reporting.ts";
+import { Notifications } from "../features/notifications/notifications.ts";
+import { Watcher } from "../features/watches/watcher.ts";
 import { createCoordination } from "../federation/coordination/create-coordination.ts";
 import { copySites } from "../federation/copy-sites.ts";
 import { createGossip } from "../federation/create-gossip.ts";
@@ -51,6 +54,8 @@ import { createSyncMetrics } from "../federation/sync/metrics.ts";
 import type { CopyEvidence } from "../federation/sync/replication/copy-evidence.ts";
 import { importFormerPromises } from "../federation/sync/replication/former-promises.ts";
 import { createSync } from "../federation/sync/sync.ts";
+import { ControlError } from "../operations/errors.ts";
+import { ReportReaders } from "../operations/report-readers.ts";
 import { dataFiles } from "../platform/config/data-files.ts";
 import { FileWatcher } from "../platform/config/file-watcher.ts";
 import { NodeState } from "../platform/lifecycle/node-state.ts";
@@ -59,18 +64,15 @@ import { type Logger, withPeerNames } from "../platform/observability/logging.ts
 import { createRegistry } from "../platform/observability/registry.ts";
 import type { Measured } from "../protocol/campaign-messages.ts";
 import { createHttpMetrics } from "../web/metrics.ts";
-import type { PublicAppOptions } from "../web/public-app.ts";
-import { openReplaySource } from "../web/replay-source.ts";
 import { createAuthentication, type RecognisedCallers } from "../web/requests/authenticate.ts";
+import { featureOptions, type PublicAppOptions } from "./apps/public-app.ts";
+import { openReplaySource } from "./apps/replay-source.ts";
 import { openArchive } from "./archive/open-archive.ts";
 import { collectionsReport, keepsCopies } from "./collections-report.ts";
 import { type CommandHandler, createCommandHandler } from "./control/command-handler.ts";
 import { ControlServer } from "./control/control-server.ts";
-import { ControlError } from "./control/errors.ts";
 import { isMemberProof } from "./control/member-proof.ts";
 import { freedRows } from "./control/reports.ts";
-import { createCopyReporting } from "./copies/create-copy-reporting.ts";
-import { ReportReaders } from "./copies/report-readers.ts";
 import { connectCopyMap } from "./copy-map.ts";
 import { crawlStatus } from "./crawl-status.ts";
 import { createBrowsers } from "./create-browsers.ts";
@@ -85,7 +87,6 @@ import { createThumbnails } from "./create-thumbnails.ts";
 import { cdxWithHolders, dividedCollections } from "./divided-collections.ts";
 import { adminListener, admission, probeListener, readerListeners } from "./listeners.ts";
 import { nodeStatus } from "./node-status.ts";
-import { Notifications } from "./notifications/notifications.ts";
 import { crawlsReport } from "./operator-settings/crawls-report.ts";
 import { openOperatorSettings } from "./operator-settings/operator-settings.ts";
 import { createOtherArchivesReport } from "./operator-settings/other-archives-report.ts";
@@ -98,7 +99,6 @@ import { memberStatus, type Role } from "./role.ts";
 import { createLogins, displayAddress, type Node, tokenReporter } from "./running-node.ts";
 import { createSecretUpkeep, openSecrets } from "./secrets.ts";
 import { sourceReports } from "./source-reports.ts";
-import { Watcher } from "./watches/watcher.ts";
 import { createWithdrawalRequests } from "./withdrawal-requests.ts";
 
 export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node> {
@@ -520,6 +520,22 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
     primaryOnly: {
       partialUploads,
       changes,
+      backups: buckets.backupsOnDemand,
+      restores: buckets.restores,
+      free: sync.keeping.free.bind(sync.keeping),
+      freed: sync.keeping.freed.bind(sync.keeping),
+      verify: (signal) => verifyAll(services.stored, signal),
+      isTrusted: publishing.ownCollections.isTrusted,
+      nameConflictOf: publishing.ownCollections.nameConflictOf,
+      policyProgress: sync,
+      readers: new ReportReaders(),
+      webUrl: (): string => {
+        if (config.publicUrl !== undefined) return config.publicUrl;
+        const web = readers.find(({ name, isOpen }) => name === "web" && isOpen);
+        return web === undefined
+          ? `https://${displayAddress(federation.boundTo)}`
+          : `http://${displayAddress(web.boundTo)}`;
+      },
       snapshots: buckets.snapshots,
       checkpoints: checkpointSource(config.dataDir, owned.intake),
       handleCommand: (...command) => handleCommand(...command),
@@ -624,6 +640,7 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
     stopped: state.draining,
   };
   const handleCommand: CommandHandler = createCommandHandler(
+    featureOptions(routes),
     {
       nodeId,
       federation: async () => editors,
@@ -634,7 +651,6 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
       sites: () => ({ ...services, changes }),
       sources: () => sources.service,
       research: () => research,
-      watches: () => ({ service: staffWatches, settings: services.settings }),
       mirrorFiles,
       progress: sync.list,
       stoppedPeers: () => sync.stopped.all(),
@@ -678,13 +694,7 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
       appearance: () => services.appearance,
       withNames: peers.names.inText,
       record: (subject) => changes.record("", { action: "command", subject }),
-      webUrl: () => {
-        if (config.publicUrl !== undefined) return config.publicUrl;
-        const web = readers.find(({ name, isOpen }) => name === "web" && isOpen);
-        return web === undefined
-          ? `https://${displayAddress(federation.boundTo)}`
-          : `http://${displayAddress(web.boundTo)}`;
-      },
+      webUrl: () => featureOptions(routes).webUrl(),
     },
     logger,
   );

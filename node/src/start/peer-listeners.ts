@@ -23,12 +23,12 @@ import { signResponse } from "../protocol/message-signature.ts";
 import type { PublicListener } from "../web/kept-ports.ts";
 import { publicListener } from "../web/kept-ports.ts";
 import { Listener } from "../web/listener.ts";
-import { createArchiveApp, type PublicAppOptions } from "../web/public-app.ts";
 import { type RecognisedCallers, recognisePeer } from "../web/requests/authenticate.ts";
 import type { ClientCertificates } from "../web/requests/client-certificates.ts";
 import { InnerConnections } from "../web/tunnels/inner-connections.ts";
 import { createTunnelMetrics } from "../web/tunnels/metrics.ts";
 import { acceptTunnels } from "../web/tunnels/tunnel-ends.ts";
+import { createArchiveApp, type PublicAppOptions } from "./apps/public-app.ts";
 import { isMemberProof } from "./control/member-proof.ts";
 
 interface PeerListenerParts {

@@ -12,7 +12,7 @@ import {
 import { readToken } from "../federation/identity/access-token.ts";
 import type { NodeIdentity } from "../federation/identity/node-identity.ts";
 import { matches } from "../federation/sync/policies/plan.ts";
-import type { PublicAppOptions } from "../web/public-app.ts";
+import type { PublicAppOptions } from "./apps/public-app.ts";
 
 export function replicaCaptures(
   {

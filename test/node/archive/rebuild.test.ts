@@ -7,8 +7,8 @@ import { appendFile, cp, open as openFile, readFile, rename, rm, stat, truncate,
 import { join, resolve } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { exitCodeOf, messageOf } from "../../../node/src/cli/exit-code.ts";
 import { EXIT_CODES } from "../../../node/src/contract/exit-codes.ts";
-import { exitCodeOf, messageOf } from "../../../node/src/start/cli/exit-code.ts";
 import { openFolder } from "../../testkit/archive-in-process.ts";
 import { runCommandInProcess, runNodeCommand } from "../../testkit/node-command.ts";
 import { configuredNode } from "../../testkit/node-config.ts";

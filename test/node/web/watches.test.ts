@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { WatchRow } from "../../../node/src/start/control/watch-commands.ts";
+import type { OperationResult } from "../../../node/src/features/operations.ts";
 import { type ArchiveMembers, archiveMembers } from "../../testkit/archive-members.ts";
 import { nodeClient } from "../../testkit/node-client.ts";
 import { runCommandInProcess } from "../../testkit/node-command.ts";
@@ -65,7 +65,7 @@ async function succeed(...args: readonly string[]): Promise<string> {
 
 /** Checks a watch. @returns all its notifications so far */
 async function checked(name: string) {
-  const status = JSON.parse(await succeed("watch", "check", name, "--json")) as WatchRow;
+  const status = JSON.parse(await succeed("watch", "check", name, "--json")) as OperationResult<"watch-show">;
   return { status, sent: received.filter(({ text }) => text.includes(`watch ${name}`)) };
 }
 

@@ -21,7 +21,7 @@ export interface Change {
   readonly subject: string;
 }
 
-/** `command`: by the command line, on the machine of the archive. */
+/** `command`: any command of the command line, in entries that releases up to 9619e632 wrote. */
 export type ChangeAction =
   | "upload"
   | "withdraw"
@@ -94,7 +94,7 @@ export type ChangeAction =
   | "export-identity"
   | "command";
 
-type ChangeDetails = Pick<Change, "action" | "collection" | "subject">;
+export type ChangeDetails = Pick<Change, "action" | "collection" | "subject">;
 
 export interface AuditLogService {
   /**

@@ -34,6 +34,7 @@ import type { WithdrawalCounts } from "../../archive/withdrawals/withdrawal-coun
 import type { WithdrawnPages } from "../../archive/withdrawals/withdrawn-pages.ts";
 import type { ContentReader } from "../../collect/exports/content-reader.ts";
 import { createExportService } from "../../collect/exports/export-service.ts";
+import { createWatchService } from "../../features/watches/watch-service.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { PackageSigner } from "../../protocol/package-signature.ts";
 import { createPackageService } from "../../replay/wacz/wacz-export.ts";
@@ -52,7 +53,6 @@ import {
 } from "./file-services.ts";
 import type { FullText } from "./full-text.ts";
 import { sharedJournal } from "./shared-journal.ts";
-import { createWatchService } from "./watch-service.ts";
 
 export interface Engines extends FileEngines {
   readonly fileEvents: FileEvents;

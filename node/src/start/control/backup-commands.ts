@@ -5,7 +5,7 @@ import type { ListedBackup } from "../../buckets/backup/inspect-bucket.ts";
 import { reportedMessage } from "../../buckets/backup/requests.ts";
 import type { RestoreOptions, Restores } from "../../buckets/backup/restores.ts";
 import { BackupRequestsSchema, type RestoreReport, RestoreRequestSchema } from "../../contract/backup-requests.ts";
-import { ControlError } from "./errors.ts";
+import { ControlError } from "../../operations/errors.ts";
 
 export interface BackupContext {
   readonly backups: BackupsOnDemand | undefined;

@@ -12,10 +12,10 @@ import {
 } from "../../contract/campaign-requests.ts";
 import type { CampaignSitePage } from "../../contract/campaign-view.ts";
 import { NodeIdSchema } from "../../contract/documents.ts";
+import { seedsText } from "../../features/campaigns/downloads.ts";
+import { ControlError } from "../../operations/errors.ts";
+import type { ReportReaders } from "../../operations/report-readers.ts";
 import type { CampaignStatus, Offers } from "../../protocol/campaign-status.ts";
-import { seedsText } from "../../web/features/campaigns/downloads.ts";
-import type { ReportReaders } from "../copies/report-readers.ts";
-import { ControlError } from "./errors.ts";
 
 export interface CampaignContext {
   /** Absent when no node runs. */

@@ -21,7 +21,7 @@ import {
 import { Sha256Hex } from "../../contract/sha256.ts";
 import type { Holders } from "../../federation/mirrors/owner/holders.ts";
 import type { Recovery } from "../../federation/mirrors/recovery/recovery.ts";
-import { ControlError } from "./errors.ts";
+import { ControlError } from "../../operations/errors.ts";
 
 export interface OwnCollections {
   readonly settings: Pick<Settings, "entries" | "get" | "save">;

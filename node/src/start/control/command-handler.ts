@@ -3,20 +3,34 @@
 import Value from "typebox/value";
 import { messageOf } from "../../contract/coded-error.ts";
 import type { CommandResponse } from "../../contract/member-api.ts";
+import { operationNamed } from "../../features/operations.ts";
+import type { FeatureOptions } from "../../features/options.ts";
+import { invoke, LOCAL_USER } from "../../operations/invoke.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { workingMs } from "./command-time.ts";
-import { COMMAND_SCHEMAS, type CommandContext, type CommandName, runControlCommand } from "./commands.ts";
+import { COMMAND_SCHEMAS, type CommandContext, type OldName, runControlCommand } from "./commands.ts";
 
 /** @param left - aborts when the caller has gone */
 export type CommandHandler = (name: string, params: unknown, left: AbortSignal) => Promise<CommandResponse>;
 
-export function isCommand(name: string): name is CommandName {
+export function isCommand(name: string): name is OldName {
   return Object.hasOwn(COMMAND_SCHEMAS, name);
 }
 
 /** The handler never rejects. */
-export function createCommandHandler(context: CommandContext, logger: Logger): CommandHandler {
+export function createCommandHandler(
+  services: FeatureOptions,
+  context: CommandContext,
+  logger: Logger,
+): CommandHandler {
   return async (name, params, left) => {
+    const operation = operationNamed(name);
+    if (operation !== undefined) {
+      return invoke(operation, services, params, { ...LOCAL_USER, left }).then(
+        (result: unknown) => ({ status: 200, body: { result } }),
+        (error: unknown) => refusalOf(error, logger),
+      );
+    }
     if (!isCommand(name)) {
       const message = `the running node does not support "${name}"; restart it`;
       return { status: 404, body: { code: "COMMAND_UNKNOWN", message } };

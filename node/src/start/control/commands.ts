@@ -2,6 +2,7 @@
  * Commands about peers, policies and stored files. A running node receives them through its socket; for a stopped node,
  * the command line runs them on its folder. Their names and parameters are the socket's wire format.
  */
+
 import Type, { type Static, type TSchema } from "typebox";
 import { grantsOf, ROLES } from "../../archive/caller.ts";
 import type { Verification } from "../../archive/integrity/verify-all.ts";
@@ -14,6 +15,8 @@ import { shownAddress } from "../../contract/federation-url.ts";
 import { PageWithdrawalSchema } from "../../contract/page-withdrawal.ts";
 import { CrawlConfigSchema } from "../../contract/settings/crawls.ts";
 import { Sha256Hex } from "../../contract/sha256.ts";
+import type { OperationInput, OperationName, OperationResult } from "../../features/operations.ts";
+import { ControlError } from "../../operations/errors.ts";
 import type { PersonalToken, PersonalTokens } from "../../web/login/personal-tokens.ts";
 import {
   APPEARANCE_COMMANDS,
@@ -41,7 +44,6 @@ import {
   type CoverageContext,
   type CoverageResults,
 } from "./coverage-commands.ts";
-import { ControlError } from "./errors.ts";
 import {
   FEDERATION_COMMANDS,
   FEDERATION_SCHEMAS,
@@ -72,7 +74,6 @@ import {
 import { SEARCH_COMMANDS, SEARCH_SCHEMAS, type SearchContext, type SearchResults } from "./search-commands.ts";
 import { SITE_COMMANDS, SITE_SCHEMAS, type SiteContext, type SiteResults } from "./site-commands.ts";
 import { SOURCE_COMMANDS, SOURCE_SCHEMAS, type SourceContext, type SourceResults } from "./source-commands.ts";
-import { WATCH_COMMANDS, WATCH_SCHEMAS, type WatchContext, type WatchResults } from "./watch-commands.ts";
 
 export interface Elsewhere {
   /** Other collections that still have what was withdrawn. Absent from a node of an earlier release. */
@@ -90,7 +91,6 @@ export interface CommandContext
     SearchContext,
     SiteContext,
     SourceContext,
-    WatchContext,
     ResearchContext,
     OtherArchiveContext,
     FederationContext,
@@ -181,7 +181,6 @@ export const COMMAND_SCHEMAS = {
   ...MIRROR_SCHEMAS,
   ...SITE_SCHEMAS,
   ...SOURCE_SCHEMAS,
-  ...WATCH_SCHEMAS,
   ...RESEARCH_SCHEMAS,
   ...CAMPAIGN_SCHEMAS,
   withdraw: FileParams,
@@ -209,9 +208,9 @@ export const COMMAND_SCHEMAS = {
   ...OTHER_ARCHIVE_SCHEMAS,
 } as const satisfies Readonly<Record<string, TSchema>>;
 
-export type CommandName = keyof typeof COMMAND_SCHEMAS;
-export type CommandParams<C extends CommandName> = Static<(typeof COMMAND_SCHEMAS)[C]>;
-export interface CommandResults
+export type OldName = keyof typeof COMMAND_SCHEMAS;
+export type OldParams<C extends OldName> = Static<(typeof COMMAND_SCHEMAS)[C]>;
+export interface OldResults
   extends AppearanceResults,
     BackupResults,
     CampaignResults,
@@ -222,7 +221,6 @@ export interface CommandResults
     SearchResults,
     SiteResults,
     SourceResults,
-    WatchResults,
     ResearchResults,
     OtherArchiveResults,
     FederationResults,
@@ -249,19 +247,18 @@ export interface CommandResults
   readonly "identity-export": null;
 }
 
-type Run<C extends CommandName> = (
+type Run<C extends OldName> = (
   context: CommandContext,
-  params: CommandParams<C>,
+  params: OldParams<C>,
   signal: AbortSignal,
-) => Promise<CommandResults[C]>;
+) => Promise<OldResults[C]>;
 
-const COMMANDS: { readonly [C in CommandName]: Run<C> } = {
+const COMMANDS: { readonly [C in OldName]: Run<C> } = {
   ...FEDERATION_COMMANDS,
   ...INVITATION_COMMANDS,
   ...MIRROR_COMMANDS,
   ...SITE_COMMANDS,
   ...SOURCE_COMMANDS,
-  ...WATCH_COMMANDS,
   ...RESEARCH_COMMANDS,
   ...CAMPAIGN_COMMANDS,
   withdraw: async (context, { collection, hash }, signal) => {
@@ -321,7 +318,7 @@ const COMMANDS: { readonly [C in CommandName]: Run<C> } = {
 };
 
 /** They change nothing. */
-export const READING: ReadonlySet<CommandName> = new Set([
+export const READING: ReadonlySet<OldName> = new Set([
   "peer-list",
   "peer-self",
   "peer-check",
@@ -333,8 +330,6 @@ export const READING: ReadonlySet<CommandName> = new Set([
   "source-list",
   "source-show",
   "source-check",
-  "watch-list",
-  "watch-check",
   "cite",
   "cite-verify",
   "export-start",
@@ -372,12 +367,12 @@ export const READING: ReadonlySet<CommandName> = new Set([
 ]);
 
 /** @throws {ControlError} */
-export async function runControlCommand<C extends CommandName>(
+export async function runControlCommand<C extends OldName>(
   name: C,
   context: CommandContext,
-  params: CommandParams<C>,
+  params: OldParams<C>,
   signal: AbortSignal,
-): Promise<CommandResults[C]> {
+): Promise<OldResults[C]> {
   const operands = Object.values(params).filter((value) => typeof value === "string");
   const typed = [name, ...operands.map(shownAddress)].join(" ");
   // A peer has a name only after it is added, and until it is removed.
@@ -389,3 +384,9 @@ export async function runControlCommand<C extends CommandName>(
   if (!READING.has(name)) await context.record(before === typed ? (context.withNames?.(typed) ?? typed) : before);
   return result;
 }
+
+export type CommandName = OldName | OperationName;
+export type CommandParams<C extends CommandName> = C extends OperationName ? OperationInput<C> : OldParams<C & OldName>;
+export type CommandResults = {
+  readonly [C in CommandName]: C extends OperationName ? OperationResult<C> : OldResults[C & OldName];
+};

@@ -2,9 +2,9 @@
 
 import { request } from "node:http";
 import { messageOf } from "../../contract/coded-error.ts";
+import { ControlError } from "../../operations/errors.ts";
 import { responseTimeoutMs } from "./command-time.ts";
 import type { CommandName, CommandParams, CommandResults } from "./commands.ts";
-import { ControlError } from "./errors.ts";
 import { withSocketPath } from "./socket-path.ts";
 
 /** Errors that mean that no node is running: there is no socket, or a killed process left one. */

@@ -3,10 +3,10 @@
 import Type, { type Static } from "typebox";
 import type { FileCopiesPage } from "../../contract/copy-map.ts";
 import { Sha256Hex } from "../../contract/sha256.ts";
+import type { CollectionCopies, CopyService } from "../../features/copies/service.ts";
 import type { VerifyReceipt } from "../../federation/copy-map/copy-map-service.ts";
-import type { CollectionCopies, CopyService } from "../../web/features/copies/service.ts";
-import type { ReportReaders } from "../copies/report-readers.ts";
-import { ControlError } from "./errors.ts";
+import { ControlError } from "../../operations/errors.ts";
+import type { ReportReaders } from "../../operations/report-readers.ts";
 
 export interface CopyContext {
   /** Absent when no node runs. */
@@ -70,7 +70,7 @@ export const COPY_COMMANDS: Commands = {
     const { service, reports } = running(context);
     const map = known(collection, await service.map(collection, signal));
     // Commands on a stopped node load this module too, and need no pages.
-    const { signedReport } = await import("../../web/features/copies/report.ts");
+    const { signedReport } = await import("../../features/copies/report.ts");
     const request = { map, format, created: new Date().toISOString(), language: "en", csvStart: "" } as const;
     return reports.open(signedReport(service, request, AbortSignal.timeout(REPORT_MS)));
   },

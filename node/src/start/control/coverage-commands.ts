@@ -2,7 +2,7 @@
 import Type, { type Static } from "typebox";
 import { CHECK_SCOPES, SITE_FILTERS } from "../../contract/coverage.ts";
 import type { CheckStatus, CoverageService, SitePage } from "../../federation/coverage/coverage-service.ts";
-import { ControlError } from "./errors.ts";
+import { ControlError } from "../../operations/errors.ts";
 
 export interface CoverageContext {
   /** Absent when no node runs. */

@@ -12,7 +12,7 @@ import type { FederationEditors } from "../../federation/settings/editors.ts";
 import { PeerSettingsError } from "../../federation/settings/errors.ts";
 import type { PeerRow } from "../../federation/settings/peer-rows.ts";
 import type { RelayState } from "../../federation/settings/relay-editor.ts";
-import { ControlError } from "./errors.ts";
+import { ControlError } from "../../operations/errors.ts";
 import { type PolicyRow, policyRows, stoppedPeerRow } from "./reports.ts";
 
 export interface FederationContext {

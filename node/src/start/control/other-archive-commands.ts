@@ -7,7 +7,7 @@ import type { OtherArchives } from "../../federation/other-archives/other-archiv
 import type { FederationEditors } from "../../federation/settings/editors.ts";
 import type { OtherArchiveRow } from "../../federation/settings/other-archive-editor.ts";
 import type { PeerRow } from "../../federation/settings/peer-rows.ts";
-import { ControlError } from "./errors.ts";
+import { ControlError } from "../../operations/errors.ts";
 
 export interface OtherArchiveContext {
   readonly federation: () => Promise<FederationEditors>;

@@ -4,7 +4,7 @@ import type { PageResources } from "../../archive/services/missing-resources.ts"
 import type { Comparison, ComparisonService } from "../../collect/quality/comparisons.ts";
 import type { MissingFetch, MissingFetchService } from "../../collect/quality/missing-fetches.ts";
 import type { PageRef } from "../../collect/quality/page-ref.ts";
-import { ControlError } from "./errors.ts";
+import { ControlError } from "../../operations/errors.ts";
 
 interface Quality {
   readonly comparisons: ComparisonService;

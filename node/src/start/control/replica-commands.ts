@@ -9,11 +9,11 @@ import type { Verification } from "../../archive/integrity/verify-all.ts";
 import { messageOf } from "../../contract/coded-error.ts";
 import { type CommandResponse, MEMBER_PATHS } from "../../contract/member-api.ts";
 import type { NodeIdentity } from "../../federation/identity/node-identity.ts";
+import { ControlError } from "../../operations/errors.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import type { MemberConnection } from "../../platform/outgoing/member-connection.ts";
 import { type CommandHandler, isCommand } from "./command-handler.ts";
 import { forwardingTimeoutMs } from "./command-time.ts";
-import { ControlError } from "./errors.ts";
 import { memberCredentials } from "./member-proof.ts";
 
 export interface ReplicaCommandParts {

@@ -5,16 +5,16 @@ import type { AccessPolicy } from "../../archive/access.ts";
 import type { ArchiveServices } from "../../archive/archive.ts";
 import { messageOf } from "../../contract/coded-error.ts";
 import { ALL_ARCHIVES } from "../../contract/replay-path.ts";
-import { citationIn, citationPath, MAX_URL_CHARS } from "../../web/features/citations/link.ts";
-import { CITATION_TEXTS } from "../../web/features/citations/pages.ts";
-import { plainReferences, referencesOf } from "../../web/features/citations/references.ts";
-import { findShown, type Lookup, type Resolution, resolveCitation } from "../../web/features/citations/resolve.ts";
-import { exportedCollection, exportedSearch } from "../../web/features/exports/exported.ts";
-import { jsonLines } from "../../web/features/exports/json-lines.ts";
+import { citationIn, citationPath, MAX_URL_CHARS } from "../../features/citations/link.ts";
+import { CITATION_TEXTS } from "../../features/citations/pages.ts";
+import { plainReferences, referencesOf } from "../../features/citations/references.ts";
+import { findShown, type Lookup, type Resolution, resolveCitation } from "../../features/citations/resolve.ts";
+import { exportedCollection, exportedSearch } from "../../features/exports/exported.ts";
+import { jsonLines } from "../../features/exports/json-lines.ts";
+import { ControlError } from "../../operations/errors.ts";
+import type { ReportReaders } from "../../operations/report-readers.ts";
 import { periodIn } from "../../web/requests/typed-date.ts";
 import { shownAppearance } from "../../web/ui/appearance.ts";
-import type { ReportReaders } from "../copies/report-readers.ts";
-import { ControlError } from "./errors.ts";
 
 interface Research extends Pick<Lookup, "mementos" | "logger"> {
   readonly services: ArchiveServices;

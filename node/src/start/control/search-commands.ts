@@ -2,8 +2,8 @@
 import Type, { type Static } from "typebox";
 import type { AccessPolicy } from "../../archive/access.ts";
 import type { FederatedResponse, FederatedSearchService } from "../../archive/archive.ts";
+import { ControlError } from "../../operations/errors.ts";
 import { SearchQuery, searchArchives, searchRequestOf } from "../../web/requests/search-request.ts";
-import { ControlError } from "./errors.ts";
 
 export interface SearchContext {
   /** Absent when no node runs. */

@@ -6,7 +6,7 @@ import type { Curator } from "../../archive/collections/site-notes.ts";
 import type { SiteListing } from "../../archive/services/site-list.ts";
 import { SiteNoteSchema, siteEntryKey, typedHost } from "../../contract/settings/sites.ts";
 import { SITE_ORDERS } from "../../contract/site-orders.ts";
-import { ControlError } from "./errors.ts";
+import { ControlError } from "../../operations/errors.ts";
 
 type SiteParts = Pick<ArchiveServices, "settings" | "siteList" | "siteNotes"> & Pick<Curator, "changes">;
 

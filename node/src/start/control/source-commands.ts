@@ -3,7 +3,7 @@ import Type, { type Static } from "typebox";
 import type { SourceService } from "../../collect/sources/source-service.ts";
 import { SourceConfigSchema } from "../../contract/settings/sources.ts";
 import type { SourceView } from "../../contract/source-view.ts";
-import { ControlError } from "./errors.ts";
+import { ControlError } from "../../operations/errors.ts";
 
 export interface SourceContext {
   /** @throws {Error} for a stopped node */

@@ -1,7 +1,7 @@
 /** Enforces the role that each route declares (`declarations.ts`), and rejects routes that declare nothing. */
 import type { FastifyInstance, FastifyReply, FastifyRequest, RouteOptions } from "fastify";
 import { type AccessPolicy, requireRole, requireRoleInAnyCollection } from "../../archive/access.ts";
-import { type Caller, hasRole, isKnown, type PeerCaller, type Role } from "../../archive/caller.ts";
+import { type Caller, hasRole, isKnown, type PeerCaller } from "../../archive/caller.ts";
 import { ADMIN_CLIENT_NAME } from "../../contract/admin-api.ts";
 import type { Logins } from "../login/logins.ts";
 import { HttpProblem } from "../responses/problem.ts";
@@ -18,7 +18,7 @@ declare module "fastify" {
 /** Without a member, the routes that need it refuse every request. */
 export interface Guards {
   readonly callerOf?: CallerOf;
-  readonly access?: Pick<AccessPolicy, "readable" | "writable" | "manageable" | "overseeable">;
+  readonly access?: Pick<AccessPolicy, "requireRoleIn">;
   readonly logins?: Pick<Logins, "sessionOf">;
 }
 
@@ -73,26 +73,13 @@ function check(caller: Caller, declared: RouteDeclaration, request: FastifyReque
   else if (role === "trusted-peer") requireTrust(asPeer(caller));
   else if (role === "trusted") requireTrust(caller);
   else if (declared.in === "any-collection") requireRoleInAnyCollection(caller, role);
-  else if (declared.in !== undefined)
-    requireRoleIn(fieldOf(request, declared.in), caller, { ...declared, role }, access);
-  else if (declared.refusesWith401 !== true) requireRole(caller, role);
+  else if (declared.in !== undefined) {
+    if (access === undefined) throw new TypeError("this listener has no collections");
+    access.requireRoleIn(caller, role, fieldOf(request, declared.in), declared.allowsMirrors);
+  } else if (declared.refusesWith401 !== true) requireRole(caller, role);
   else if (!hasRole(caller, role)) {
     throw new HttpProblem("auth-required", `this needs the role ${role}: send the archive's access token`);
   }
-}
-
-/** The access policy refuses before it looks the name up, so that an error does not confirm a private collection. */
-function requireRoleIn(
-  collection: string,
-  caller: Caller,
-  { role, allowsMirrors }: RouteDeclaration & { readonly role: Role },
-  access: Guards["access"],
-): void {
-  if (access === undefined) throw new TypeError("this listener has no collections");
-  if (role === "administrator" && allowsMirrors === true) access.overseeable(caller, collection);
-  else if (role === "administrator") access.manageable(caller, collection);
-  else if (role === "contributor") access.writable(caller, collection);
-  else requireRole(caller, role, access.readable(caller, collection).name);
 }
 
 /** @param path - such as `params.name` */

@@ -4,13 +4,12 @@ import Type from "typebox";
 import { EditError, SettingsError } from "../../archive/errors.ts";
 import type { Entry, SettingsView } from "../../archive/settings/settings.ts";
 import type { SettingKind, SettingValue } from "../../contract/settings/kinds.ts";
+import { ControlError } from "../../operations/errors.ts";
+import { MAX_ENTRIES } from "../../operations/setting-operations.ts";
 import { HttpProblem } from "../responses/problem.ts";
 
 /** The fields of a form as they were typed. The settings model validates them, so that the form can be shown again. */
 export const TypedFields = Type.Record(Type.String(), Type.String());
-
-/** Each entry has a task or a connection. */
-const MAX_ENTRIES = 256;
 
 /** @throws {HttpProblem} `not-found` */
 export function knownEntry<K extends SettingKind>(
@@ -39,12 +38,14 @@ export function invalidField(kind: SettingKind, path: string, problem: string): 
  * @returns the reason, for showing the form again; `undefined` if the change was made
  * @throws the refusal itself for a program, which has no form
  */
-export async function refusalOf(request: FastifyRequest, change: () => Promise<void>): Promise<string | undefined> {
+export async function refusalOf(request: FastifyRequest, change: () => Promise<unknown>): Promise<string | undefined> {
   try {
     await change();
     return undefined;
   } catch (error) {
-    if (request.formToken === "" || !(error instanceof SettingsError || error instanceof EditError)) throw error;
+    const isInvalid = error instanceof ControlError && error.code === "BAD_PARAMETERS";
+    if (request.formToken === "" || !(isInvalid || error instanceof SettingsError || error instanceof EditError))
+      throw error;
     const isGeneral = error instanceof SettingsError && error.code === "INVALID" && error.details.path === "";
     return isGeneral ? error.details.problem : error.message;
   }

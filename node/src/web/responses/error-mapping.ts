@@ -2,7 +2,12 @@
  * Maps any error that a handler threw to one of the problems in `problem.ts`. Details of unknown errors are not sent to
  * the client.
  */
-import type { AccessErrorCode, EditErrorCode, SettingsErrorCode } from "../../archive/errors.ts";
+import {
+  type AccessErrorCode,
+  type EditErrorCode,
+  SettingsError,
+  type SettingsErrorCode,
+} from "../../archive/errors.ts";
 import type { IngestErrorCode } from "../../archive/ingest/errors.ts";
 import type { StorageErrorCode } from "../../archive/storage/errors.ts";
 import type { WarcErrorCode } from "../../archive/warc/errors.ts";
@@ -15,6 +20,7 @@ import type { CoverageErrorCode } from "../../federation/coverage/errors.ts";
 import type { IdentityErrorCode } from "../../federation/identity/errors.ts";
 import { InvitationError, isTemporary } from "../../federation/invitations/errors.ts";
 import type { OtherArchiveError } from "../../federation/other-archives/errors.ts";
+import { ControlError, type ControlErrorCode } from "../../operations/errors.ts";
 import {
   HandshakeError,
   type HandshakeErrorCode,
@@ -35,6 +41,7 @@ interface Codes {
   readonly ArchiveCopyError: ArchiveCopyError["code"];
   readonly CampaignError: CampaignError["code"];
   readonly CdxError: CdxErrorCode;
+  readonly ControlError: ControlErrorCode;
   readonly CoverageError: CoverageErrorCode;
   readonly EditError: EditErrorCode;
   readonly FullTextError: FullTextErrorCode;
@@ -78,6 +85,29 @@ const PROBLEM_CODES: { readonly [Kind in keyof Codes]: Readonly<Record<Codes[Kin
     CAMPAIGN_UNAVAILABLE: "inviter-unavailable",
   },
   CdxError: { COLLECTION_UNKNOWN: "collection-unknown", BAD_QUERY: "bad-query" },
+  ControlError: {
+    BAD_ADDRESS: "bad-request",
+    BAD_COLLECTION_CHANGE: "operation-refused",
+    BAD_PARAMETERS: "bad-request",
+    CHANGED_MEANWHILE: "changed-meanwhile",
+    COLLECTION_UNKNOWN: "collection-unknown",
+    CRAWL_UNKNOWN: "not-found",
+    DOCUMENTS_MANAGED: "operation-refused",
+    ENTRY_UNKNOWN: "not-found",
+    FILE_UNKNOWN: "not-found",
+    LOCAL_ONLY: "local-only",
+    NEEDS_NODE: "internal",
+    NO_BACKUPS: "operation-refused",
+    NODE_ID_MISSING: "operation-refused",
+    NOT_ANSWERING: "internal",
+    PRIMARY_OUTDATED: "primary-unavailable",
+    PRIMARY_UNREACHABLE: "primary-unavailable",
+    REFUSED: "operation-refused",
+    REPLICA_STARTING: "operation-refused",
+    SOURCE_UNKNOWN: "not-found",
+    STOPPED_REPLICA: "internal",
+    TOKEN_UNKNOWN: "not-found",
+  },
   CoverageError: {
     LIST_EMPTY: "bad-request",
     LIST_TOO_LONG: "payload-too-large",
@@ -226,10 +256,19 @@ function fromCodedError(error: CodedError): HttpProblem {
   return new HttpProblem(code, error.message, {
     cause: error,
     ...(error instanceof HandshakeError ? handshakeOptions(error) : {}),
+    ...invalidFieldOf(error),
     ...(error instanceof SignatureRefusal && error.code === "CLOCK_SKEW"
       ? { members: { server_time: error.details.serverTime, delta_ms: error.details.aheadMs } }
       : {}),
   });
+}
+
+/** A JSON pointer into the request's input. */
+function invalidFieldOf(error: CodedError): ProblemOptions {
+  if (error instanceof ControlError && error.code === "BAD_PARAMETERS")
+    return { members: { field: error.details.field } };
+  const field = error instanceof SettingsError && error.code === "INVALID" ? error.details.path : "";
+  return field === "" ? {} : { members: { field } };
 }
 
 function fromInvitationError({ code: reason, message }: InvitationError): HttpProblem {

@@ -1,9 +1,15 @@
 /** Lists the URLs of a collection that share a prefix, with the number of captures of each. */
 import type { CdxService } from "../../archive/services/cdx-service.ts";
 import type { View } from "../../archive/services/view.ts";
-import type { ListedAddress } from "../features/calendar/addresses-page.ts";
-import type { ListedCapture } from "../features/calendar/pages.ts";
-import { capturesOf } from "./listed-captures.ts";
+import { capturesOf, type ListedCapture } from "./listed-captures.ts";
+
+export interface ListedAddress {
+  readonly url: string;
+  readonly mime: string | undefined;
+  readonly captures: number;
+  readonly first: string;
+  readonly last: string;
+}
 
 /** URLs per page of the list. */
 const PAGE_SIZE = 100;

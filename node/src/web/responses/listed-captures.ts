@@ -1,7 +1,18 @@
 /** Parses the captures of a URL from the output of the CDX service, for pages that list them. */
 import type { CdxService } from "../../archive/services/cdx-service.ts";
 import type { View } from "../../archive/services/view.ts";
-import type { ListedCapture } from "../features/calendar/pages.ts";
+
+/** A capture in a list. */
+export interface ListedCapture {
+  readonly urlkey?: string;
+  readonly url: string;
+  readonly timestamp: string;
+  readonly status?: string;
+  readonly mime?: string;
+  readonly digest?: string;
+  /** Name of the peer that has it; absent if this archive has it. */
+  readonly holder?: string | undefined;
+}
 
 export interface CaptureQuery {
   readonly url: string;

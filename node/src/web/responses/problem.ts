@@ -192,6 +192,24 @@ export const PROBLEMS = {
     advice: "Skip it, or send it with `?again=true` to restore it.",
     retryable: false,
   },
+  "operation-refused": {
+    status: 409,
+    title: "The archive refuses this operation",
+    advice: "`detail` says why.",
+    retryable: false,
+  },
+  "local-only": {
+    status: 403,
+    title: "This is possible only on a machine of the archive",
+    advice: "Run the command with `--data`. It names a local file or folder, or concerns the archive's keys.",
+    retryable: false,
+  },
+  "changed-meanwhile": {
+    status: 412,
+    title: "The resource does not match the precondition",
+    advice: "Read it again, and repeat the change with its new `ETag` in `If-Match`.",
+    retryable: false,
+  },
   "campaign-conflict": {
     status: 409,
     title: "The campaign does not allow this change",

@@ -5,7 +5,7 @@ import { withoutComments } from "../../contract/script-text.ts";
 import { Html } from "./html.ts";
 
 const UI = new URL("./", import.meta.url);
-const FEATURES = new URL("../features/", UI);
+const FEATURES = new URL("../../features/", UI);
 
 /** The shared styles, and the `styles.css` of every feature. */
 export const STYLE = new Html(

@@ -1,0 +1,60 @@
+/** Resolves the names, addresses and node ids by which users refer to peers in commands. */
+import { parseHash } from "../contract/hash-input.ts";
+import { findPeer } from "../federation/names/find-peer.ts";
+import { ControlError } from "../operations/errors.ts";
+import { StartError } from "../platform/config/errors.ts";
+import type { CommandResults } from "../start/control/commands.ts";
+import { commandOn } from "./data-folder.ts";
+
+export interface PeerOperand {
+  readonly nodeId: string;
+  /** Ends a message about it: its name in parentheses, or nothing. */
+  readonly suffix: string;
+}
+
+export type AllPeers = CommandResults["peer-list-all"];
+
+/** Nodes, and archives that speak Memento or CDX. A running node of an earlier release has none of these. */
+export async function allPeers(dataDir: string): Promise<AllPeers> {
+  try {
+    return await commandOn(dataDir, "peer-list-all", {});
+  } catch (error) {
+    if (!(error instanceof ControlError) || error.code !== "REFUSED") throw error;
+    return { peers: await commandOn(dataDir, "peer-list", {}), others: [] };
+  }
+}
+
+/** `self` is this archive. @throws {StartError} `BAD_USAGE` @throws {PeerSettingsError} `PEER_AMBIGUOUS` */
+export async function peerOperand(dataDir: string, typed: string, known?: AllPeers): Promise<PeerOperand> {
+  if (typed === "self") {
+    const { node_id: nodeId } = await commandOn(dataDir, "peer-self", {});
+    return { nodeId, suffix: "" };
+  }
+  const rows = known?.peers ?? (await commandOn(dataDir, "peer-list", {}));
+  const nodeId = findPeer(typed, rows);
+  if (nodeId === undefined) {
+    throw new StartError("BAD_USAGE", {
+      reason: `"${typed}" is not a node id (64 characters of 0-9 and a-f) or the name of a peer; see archive-node peer list`,
+    });
+  }
+  const name = rows.find((row) => row.node_id === nodeId)?.display_name;
+  return { nodeId, suffix: name === undefined ? "" : ` (${name})` };
+}
+
+/** Replaces the names in the lines of `--peer` by node ids. Other lines stay, and are validated later. */
+export async function peerIdsOf(dataDir: string, typed: string): Promise<string> {
+  const lines = typed.split("\n");
+  const isName = (line: string) => line !== "" && line !== "all" && !line.split(",").every((id) => parseHash(id));
+  if (!lines.some(isName)) return typed;
+  const rows = await commandOn(dataDir, "peer-list", {});
+  return lines.map((line) => (isName(line) ? (findPeer(line, rows) ?? line) : line)).join("\n");
+}
+
+/** Says who these peers are, on standard error, because scripts read the node ids. It never fails a command. */
+export async function printPeerNames(dataDir: string, nodeIds: ReadonlySet<string>): Promise<void> {
+  if (nodeIds.size === 0) return;
+  const rows = await commandOn(dataDir, "peer-list", {}).catch(() => []);
+  for (const { node_id: nodeId, display_name: name } of rows) {
+    if (nodeIds.has(nodeId) && name !== undefined) process.stderr.write(`${nodeId} is ${name}\n`);
+  }
+}

@@ -1,0 +1,132 @@
+/**
+ * `archive-node rebuild --data DIR`: rebuilds the indexes from the stored files and the journal. The old indexes are
+ * kept under other names until the new ones are complete, because the old catalog may list files that the journal does
+ * not. A file that is in neither is not assigned to a collection, because the collection decides who may read it.
+ */
+
+import { createReadStream, existsSync } from "node:fs";
+import { access, rename, rm } from "node:fs/promises";
+import { finalState } from "../archive/catalog/journal-state.ts";
+import { deletedEdits, PreviousCatalog } from "../archive/catalog/previous-catalog.ts";
+import { lockDataFolder } from "../archive/storage/data-lock.ts";
+import { isDeletedCollection } from "../contract/collection-rules.ts";
+import { EXIT_CODES } from "../contract/exit-codes.ts";
+import { acceptEntries } from "../contract/settings/accept-entries.ts";
+import { COLLECTIONS, DEFAULT_COLLECTION } from "../contract/settings/collections.ts";
+import { type LoadedConfig, loadConfig } from "../platform/config/config.ts";
+import { dataFiles, filesKeptAs } from "../platform/config/data-files.ts";
+import { StartError } from "../platform/config/errors.ts";
+import { NodeState } from "../platform/lifecycle/node-state.ts";
+import { createLogger } from "../platform/observability/logging.ts";
+import { createRegistry } from "../platform/observability/registry.ts";
+import { useOutgoingConfig } from "../platform/outgoing/outgoing-settings.ts";
+import { type Adoption, openArchive } from "../start/archive/open-archive.ts";
+import type { Input } from "./declarations/all-commands.ts";
+
+const SUFFIXES = ["", "-wal", "-shm"];
+const FORMER = ".old";
+
+export async function rebuild(options: Input<"rebuild">): Promise<number> {
+  const loaded = await loadConfig({
+    data: options.data,
+    config: options.config,
+    listen: undefined,
+    web: undefined,
+    replay: undefined,
+    metrics: undefined,
+  });
+  const { config } = loaded;
+  useOutgoingConfig(config.outgoing);
+  await checkCollection(loaded, options.adopt);
+  using _lock = lockDataFolder(config.dataDir);
+  const { catalog, journal } = dataFiles(config.dataDir);
+  const indexes = filesKeptAs(config.dataDir, "index");
+  for (const file of indexes) await setAside(file);
+  const { left, missing } = await fill(loaded, { catalog: `${catalog}${FORMER}`, journal }, options.adopt);
+  for (const file of indexes) await removeFormer(file);
+  const problems: string[] = [];
+  if (left > 0) {
+    problems.push(
+      `${left} files are in no collection, because neither the journal nor the previous catalog lists them; they ` +
+        "remain stored. Assign them with: archive-node rebuild --data DIR --adopt COLLECTION",
+    );
+  }
+  if (missing.length > 0) {
+    problems.push(
+      `${missing.length} files are lost or cannot be read, such as ${missing[0]}: upload them again, or restore them from a backup`,
+    );
+  }
+  for (const problem of problems) process.stderr.write(`archive-node: ${problem}\n`);
+  return problems.length === 0 ? EXIT_CODES.ok : EXIT_CODES.damaged;
+}
+
+interface Filled extends Adoption {
+  readonly missing: readonly string[];
+}
+
+async function fill(
+  { config, entries }: LoadedConfig,
+  former: { readonly catalog: string; readonly journal: string },
+  fallback: string | undefined,
+): Promise<Filled> {
+  const logger = createLogger("warn", config.name);
+  const registry = createRegistry();
+  const archive = openArchive({ config, entries, logger, registry, state: new NodeState(), isCommand: true });
+  const never = new AbortController().signal;
+  try {
+    await archive.start(never);
+    using catalog = new PreviousCatalog(former.catalog);
+    // Restores edits that the journal lost. After an interrupted rebuild, the old catalog may still contain edits that
+    // users have deleted since.
+    const isDeleted = deletedEdits(former.journal);
+    for (const edit of catalog.edits()) {
+      const isLost = !isDeleted(edit) && (await archive.services.edits.get(edit.kind, edit.key)) === undefined;
+      if (isLost) await archive.services.edits.writeReturned([edit]);
+    }
+    const adoption = await archive.adopt({ entriesOf: (hash) => catalog.entriesOf(hash), fallback }, never);
+    await archive.searchable(never);
+    const { blobs, captures } = await archive.count(never);
+    const { adopted } = adoption;
+    process.stdout.write(`rebuilt: ${blobs} files, ${captures} captures; ${adopted} files were not in the journal\n`);
+    return { ...adoption, missing: [...archive.missing] };
+  } finally {
+    await archive.stop(never);
+  }
+}
+
+/** @throws {StartError} `BAD_USAGE` */
+async function checkCollection({ config, entries }: LoadedConfig, adopt: string | undefined): Promise<void> {
+  if (adopt === undefined) return;
+  const names = new Set(acceptEntries("collections", entries.collections ?? [DEFAULT_COLLECTION]).values.keys());
+  const { journal } = dataFiles(config.dataDir);
+  if (existsSync(journal)) {
+    const { files, edits } = await finalState(createReadStream(journal));
+    for (const { collection } of files.values()) names.add(collection);
+    const stored = [...edits.values()].filter(({ kind }) => kind === COLLECTIONS.editKind);
+    for (const { key } of stored) names.add(key);
+    for (const { key } of stored.filter(({ value }) => isDeletedCollection(value))) names.delete(key);
+  }
+  if (names.has(adopt)) return;
+  const reason = `--adopt ${adopt}: the configuration has no such collection, only ${[...names].join(", ")}; see --config`;
+  throw new StartError("BAD_USAGE", { reason });
+}
+
+/** After an interrupted rebuild, the old index is already under the other name, and the new one is incomplete. */
+async function setAside(file: string): Promise<void> {
+  const exists = await access(`${file}${FORMER}`).then(
+    () => true,
+    () => false,
+  );
+  for (const suffix of SUFFIXES) {
+    const operation = exists ? rm(`${file}${suffix}`) : rename(`${file}${suffix}`, `${file}${FORMER}${suffix}`);
+    await operation.catch(ignoreMissing);
+  }
+}
+
+async function removeFormer(file: string): Promise<void> {
+  for (const suffix of SUFFIXES) await rm(`${file}${FORMER}${suffix}`, { force: true });
+}
+
+function ignoreMissing(error: NodeJS.ErrnoException): void {
+  if (error.code !== "ENOENT") throw error;
+}

@@ -1,0 +1,55 @@
+/** Runs an operation on the folder of a stopped node, with the part of the archive that it declares. */
+import { existsSync } from "node:fs";
+import { type AuditLogService, recordOfflineChange } from "../../archive/edits/audit-log.ts";
+import { ControlError } from "../../operations/errors.ts";
+import { invoke, LOCAL_USER } from "../../operations/invoke.ts";
+import type { AnyOperation, StoppedPart } from "../../operations/operation.ts";
+import { dataFiles } from "../../platform/config/data-files.ts";
+import { lastRun } from "../../start/archive/last-run.ts";
+
+export interface StoppedFolder {
+  readonly dataDir: string;
+  /** The operator manages its keys, peers and policies. */
+  readonly isManaged: boolean;
+  readonly isReading: boolean;
+  readonly changes: Pick<AuditLogService, "record">;
+  /** Receives what must be closed after the operation. */
+  readonly opened: AsyncDisposableStack;
+}
+
+/** Each returns what the operations that declare the part need. */
+const PARTS: Readonly<Record<StoppedPart, (folder: StoppedFolder) => Promise<object>>> = {
+  nothing: async () => ({}),
+
+  federation: async () => ({}),
+
+  invitations: async () => ({}),
+
+  withdrawals: async () => ({}),
+
+  sessions: async () => ({}),
+};
+
+/** The caller must hold the folder's lock. @throws {ControlError} */
+export async function invokeOnStopped(
+  operation: AnyOperation,
+  dataDir: string,
+  input: unknown,
+  opened: AsyncDisposableStack,
+): Promise<unknown> {
+  const files = dataFiles(dataDir);
+  // Earlier releases leave no record. Under the operator, their folder has a copy of the trust document, but no keys.
+  const { isReplica, isManaged = existsSync(files.trust) && !existsSync(files.keys) } = await lastRun(dataDir);
+  const isReading = operation.audit === "read-only";
+  // A line that a replica wrote by itself would fork the archive's journal.
+  if (!isReading && isReplica === true) throw new ControlError("STOPPED_REPLICA", {});
+  if (operation.whenStopped === undefined) throw new ControlError("NEEDS_NODE", {});
+  const changes: StoppedFolder["changes"] = {
+    record: (author, change) =>
+      recordOfflineChange(files.changes, { ...change, author, at: new Date().toISOString() }).catch(
+        (error: unknown) => void process.stderr.write(`could not write to the audit log: ${String(error)}\n`),
+      ),
+  };
+  const needs = await PARTS[operation.whenStopped]({ dataDir, isManaged, isReading, changes, opened });
+  return invoke(operation, { changes, ...needs } as never, input, LOCAL_USER);
+}

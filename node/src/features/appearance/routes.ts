@@ -1,0 +1,70 @@
+/** `/_appearance`: the name, logo, colour, introduction and links of the archive, and what search engines may index. */
+import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+import type { FastifyReply } from "fastify";
+import Type from "typebox";
+import { authorOf } from "../../archive/caller.ts";
+import { SettingsError } from "../../archive/errors.ts";
+import type { TypedAppearance } from "../../archive/settings/appearance-fields.ts";
+import { membersOf } from "../../contract/settings/accept-entries.ts";
+import { APPEARANCE_DEFAULTS, APPEARANCE_FIELDS } from "../../contract/settings/appearance.ts";
+import { appearanceOf } from "../../web/requests/appearance.ts";
+import { ADMINISTRATION } from "../../web/requests/declarations.ts";
+import { addMultipartForms } from "../../web/requests/multipart-forms.ts";
+import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
+import { sendPage } from "../../web/responses/send-page.ts";
+import { shownOwner } from "../../web/ui/entries.ts";
+import type { FeatureOptions } from "../options.ts";
+import { APPEARANCE_PATH, type AppearancePage, appearancePage, TEXTS } from "./pages.ts";
+
+const Query = Type.Object({ saved: Type.Optional(Type.String()) });
+/** Well above the limit for logos, so that a photo from a camera is rejected with a message in the form. */
+const FORM_BYTES = 16 * 1024 ** 2;
+
+export const appearancePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+  const { appearance, changes, callerOf } = options;
+  const show = (reply: FastifyReply, result: Pick<AppearancePage, "isSaved" | "refused">) => {
+    const { request } = reply;
+    const rows = appearance.rows().map((row) => ({ ...row, owner: shownOwner(row.owner, options.owner) }));
+    const page = { ...result, rows, logo: appearanceOf(request).logo, formToken: request.formToken };
+    return sendPage(reply, (language) => appearancePage(page, language));
+  };
+
+  addMultipartForms(app);
+
+  const page = pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "settings" } }, { querystring: Query });
+  app.get(APPEARANCE_PATH, page, async ({ query }, reply) => show(reply, { isSaved: query.saved !== undefined }));
+
+  // The role is checked before the body is read into memory.
+  const form = { ...formRoute({ ...ADMINISTRATION, isCheckedFirst: true }), bodyLimit: FORM_BYTES };
+  app.post(APPEARANCE_PATH, form, async (request, reply) => {
+    const typed = await typedIn(membersOf(request.body));
+    const author = authorOf(callerOf(request));
+    try {
+      const changed = await appearance.change(typed, author);
+      if (changed.length > 0)
+        await changes.record(author, { action: "change-appearance", subject: changed.join(", ") });
+    } catch (error) {
+      if (request.formToken === "" || !(error instanceof SettingsError)) throw error;
+      const field =
+        error.code === "INVALID" ? APPEARANCE_FIELDS.find((one) => `/${one}` === error.details.path) : undefined;
+      return show(reply.code(400), { isSaved: false, refused: { typed, field } });
+    }
+    return reply.redirect(`${APPEARANCE_PATH}?saved`, 303);
+  });
+};
+
+async function typedIn(body: Readonly<Record<string, unknown>>): Promise<TypedAppearance> {
+  const defaults: TypedAppearance = APPEARANCE_DEFAULTS;
+  const texts = APPEARANCE_FIELDS.flatMap((field) => {
+    const value = body[field];
+    // A colour picker and a list cannot be left empty.
+    return typeof value === "string" ? [[field, value === defaults[field] ? "" : value] as const] : [];
+  });
+  return { ...Object.fromEntries(texts), logo: await logoIn(body) };
+}
+
+/** A file field without a file leaves the logo as it is. */
+async function logoIn({ logo, removeLogo }: Readonly<Record<string, unknown>>): Promise<string | undefined> {
+  if (logo instanceof Blob && logo.size > 0) return Buffer.from(await logo.arrayBuffer()).toString("base64");
+  return removeLogo === undefined ? undefined : "";
+}

@@ -1,0 +1,58 @@
+import { type Html, html } from "../../web/ui/html.ts";
+
+export const en = {
+  card: {
+    title: "Copy from another archive",
+    text: "Add a page or a site from the Wayback Machine, pywb or another archive",
+  },
+  introduction:
+    "The captures keep their original dates, and record where they came from. What this archive excludes or has withdrawn is not copied.",
+  start: "Start a copy",
+  noArchives: "No other archive is switched on.",
+  addArchive: "Add one",
+  askAdministrator: "Ask an administrator to add one.",
+  fields: {
+    url: "Address",
+    archive: "Archive",
+    collection: "Collection",
+    scope: "What to copy",
+    versions: "Versions",
+    from: "Captured from",
+    to: "Captured until",
+    max_captures: "Maximum number of captures",
+    max_size: "Maximum size",
+  },
+  hints: {
+    url: "The original address. It is sent to the other archive.",
+    period: "Both are optional: a year, a month or a day, such as 2014-05-31.",
+    captures: "Including images, styles and other resources.",
+  },
+  scopes: { page: "One page with its resources", site: "All pages below the address" },
+  versions: { latest: "The latest version", all: "All versions" },
+  submit: "Start copying",
+  copies: "Copies",
+  none: "Nothing has been copied yet.",
+  route: (archive: string, collection: Html) => html`From ${archive} into ${collection}`,
+  states: {
+    waiting: "Waiting",
+    running: "Running",
+    finished: "Finished",
+    limited: "Limit reached",
+    cancelled: "Cancelled",
+    failed: "Failed",
+  },
+  nothing: "Nothing copied",
+  limited: "Start it again with higher limits, or copy less. Captures are not stored twice.",
+  counts: {
+    stored: "Stored",
+    received: "Received",
+    held: "Already held",
+    excluded: "Excluded",
+    missing: "Not in that archive",
+    failed: "Failed",
+    left: "Left",
+  },
+  gaps: "What is missing",
+  view: "Show the captures of this address",
+  cancel: "Cancel",
+};

@@ -1,0 +1,26 @@
+/** The audit log. Pure. */
+import type { Change } from "../../archive/edits/audit-log.ts";
+import { joined } from "../../web/ui/elements.ts";
+import { FORMATS } from "../../web/ui/formats.ts";
+import { type Html, html } from "../../web/ui/html.ts";
+import type { Catalog, Language } from "../../web/ui/language.ts";
+import { pageOf } from "../../web/ui/layout.ts";
+import { de } from "./texts.de.ts";
+import { en } from "./texts.en.ts";
+
+export const TEXTS: Catalog<typeof en> = { en, de };
+
+export function changesPage(changes: readonly Change[], language: Language): string {
+  const t = TEXTS[language];
+  const list = html`<p><a href="/changes.csv">${t.download}</a></p>
+<ul class="plain changes">${changes.map((change) => item(change, language))}</ul>`;
+  const main = html`<h1>${t.title}</h1>${changes.length === 0 ? html`<p class="empty">${t.empty}</p>` : list}`;
+  return pageOf({ language, title: t.title, main, query: "" });
+}
+
+function item({ at, action, author, subject, collection }: Change, language: Language): Html {
+  const t = TEXTS[language];
+  const anonymous = action === "command" ? t.byCommand : t.byToken;
+  return html`<li>${t.actions[action]}: <b>${subject}</b>
+<span class="facts">${joined([FORMATS[language].dateTime(at), author === "" ? anonymous : author, collection])}</span></li>`;
+}

@@ -1,0 +1,170 @@
+/** Shows the captures of a URL in a calendar, or lists all URLs with a prefix if it ends with `*`. */
+
+import type { FastifyReply } from "fastify";
+import type { CaptureSearch } from "../../archive/services/raw-capture-service.ts";
+import type { View } from "../../archive/services/view.ts";
+import { reportHolders } from "../../web/responses/holder-coverage.ts";
+import { listAddresses } from "../../web/responses/listed-addresses.ts";
+import type { ListedCapture } from "../../web/responses/listed-captures.ts";
+import { allCaptures, capturesOf } from "../../web/responses/listed-captures.ts";
+import { sendPage } from "../../web/responses/send-page.ts";
+import type { ConsoleRoutesOptions } from "../options.ts";
+import { sendNotArchived } from "../replay/not-archived.ts";
+import { addressesPage } from "./addresses-page.ts";
+import { type ChangeMeter, MEASURED } from "./changes.ts";
+import { calendarPage, type OtherArchivesPart } from "./pages.ts";
+
+export interface CalendarRequest {
+  readonly view: View;
+  readonly url: string;
+  /** Timestamp digits; may be empty. */
+  readonly asked: string;
+}
+
+interface CalendarOptions extends ConsoleRoutesOptions {
+  readonly meter: ChangeMeter;
+}
+
+/** Maximum captures that a calendar counts: one every five minutes for a year. */
+const COUNTED = 100_000;
+/** The size limit of the lists that peers send. */
+const COUNTED_OF_ALL = 10_000;
+const LISTED = 200;
+/** Up to this many captures are listed together, whatever their years. */
+const FEW = 30;
+/** The capture before a period may be a redirect, or have duplicates. */
+const PRECEDING = 10;
+/** Options after the `*` of a prefix. */
+const LIST_OPTIONS = /\*\?(show=all)?&?(?:from=(\d{1,9}))?$/;
+
+export async function sendCaptures(
+  reply: FastifyReply,
+  { view, url, asked }: CalendarRequest,
+  options: CalendarOptions,
+  signal: AbortSignal,
+): Promise<FastifyReply> {
+  const [, all, from = "0"] = LIST_OPTIONS.exec(url) ?? [];
+  const prefix = url.replace(LIST_OPTIONS, "*");
+  if (!prefix.endsWith("*")) return sendCalendar(reply, { view, url, asked }, options, signal);
+  const choice = { isPagesOnly: all === undefined, offset: Number(from) };
+  const found = await listAddresses(options.services.cdx, view, prefix, choice, signal);
+  const listed = { collection: view.name, prefix, isIncomplete: reportHolders(reply, options.mementos, view) };
+  const { title } = options.services.collectionList.descriptionOf(view.name);
+  return sendPage(reply, (language) => addressesPage({ title, ...listed, ...choice, ...found }, language));
+}
+
+async function sendCalendar(
+  reply: FastifyReply,
+  { view, url, asked }: CalendarRequest,
+  options: CalendarOptions,
+  signal: AbortSignal,
+): Promise<FastifyReply> {
+  const found =
+    !options.access.spansArchives(view.name) && options.mementos.holderOutcomes(view).length === 0
+      ? await listHere(view, url, options, signal)
+      : await listAll(view, url, options, signal);
+  const { timestamps, isCut, others } = found;
+  const latest = timestamps.at(-1);
+  if (latest === undefined) return sendNotArchived(reply, { view, url }, options, signal);
+  const period = periodOf(asked, timestamps) ?? latest.slice(0, 4);
+  const listedPeriod = timestamps.length <= FEW && period.length === 4 ? "" : period;
+  const { listed, measured } = await found.during(listedPeriod);
+  const changes = await options.meter.measure(
+    `${view.name} ${url}`,
+    (...limits) => options.services.texts.history({ captures: options.mementos, view }, measured, ...limits),
+    listedPeriod,
+    signal,
+  );
+  // The URL as recorded, which may differ from what was typed.
+  const recorded = listed.at(-1)?.url ?? url;
+  const { access, callerOf, services } = options;
+  const own = {
+    title: services.collectionList.descriptionOf(view.name).title,
+    tags: services.tags.of(view.name, { url: recorded }),
+    isWritable: access.isWritable(callerOf(reply.request), view.name),
+    isManageable: access.isManageable(callerOf(reply.request), view.name),
+  };
+  const isIncomplete = reportHolders(reply, options.mementos, view);
+  const shown = { collection: view.name, url: recorded, timestamps, isCut, period, listed, isIncomplete, others };
+  return sendPage(reply, (language) => calendarPage({ ...shown, ...own, listedPeriod, changes }, language));
+}
+
+interface FoundCaptures {
+  /** Oldest first. */
+  readonly timestamps: readonly string[];
+  readonly isCut: boolean;
+  readonly others?: OtherArchivesPart;
+  /** The first captures of a year or a day; of all time, if the period is empty. */
+  readonly during: (period: string) => Promise<{
+    readonly listed: readonly ListedCapture[];
+    /** More of them, and some before. */
+    readonly measured: CaptureSearch["captures"];
+  }>;
+}
+
+async function listHere(
+  view: View,
+  url: string,
+  { services: { cdx, captureLists } }: ConsoleRoutesOptions,
+  signal: AbortSignal,
+): Promise<FoundCaptures> {
+  const exact = { url, matchType: "exact" } as const;
+  const timestamps: string[] = [];
+  for await (const part of capturesOf(cdx, view, { ...exact, fields: "timestamp" }, signal)) {
+    for (const { timestamp } of part) timestamps.push(timestamp);
+  }
+  const listing = { ...exact, fields: "url,timestamp,status,mime,digest", limit: String(LISTED) };
+  const during = async (period: string) => {
+    const from = timestamps[Math.max(0, timestamps.findIndex((time) => time.startsWith(period)) - PRECEDING)];
+    const inPeriod = timestamps.filter((time) => time >= (from ?? "") && time.slice(0, period.length) <= period);
+    const [listed, measured] = await Promise.all([
+      allCaptures(cdx, view, { ...listing, ...(period !== "" && { from: period, to: period }) }, signal),
+      captureLists.list(view, url, { from, limit: Math.min(inPeriod.length, MEASURED + PRECEDING) }, signal),
+    ]);
+    return { listed, measured };
+  };
+  return { timestamps, isCut: timestamps.length >= COUNTED, during };
+}
+
+/** Includes the captures of peers, or of the other holders. */
+async function listAll(
+  view: View,
+  url: string,
+  { mementos, peerName }: ConsoleRoutesOptions,
+  signal: AbortSignal,
+): Promise<FoundCaptures> {
+  const found = await mementos.listAll(view, url, { from: undefined, limit: COUNTED_OF_ALL }, signal);
+  const { captures, next } = found;
+  const outcomes = new Map(found.archives.map((outcome) => [outcome.nodeId, outcome]));
+  const archives = mementos.otherArchives?.(view) ?? [];
+  const others = {
+    archives,
+    unanswered: archives.filter(({ id }) => outcomes.get(id)?.hasAnswered === false),
+    shortened: archives.filter(({ id, view: own }) => outcomes.get(id)?.hasMore === true && own !== view.name),
+    views: new Map(
+      captures.flatMap(({ timestamp, otherArchive }) => (otherArchive ? [[timestamp, otherArchive.view]] : [])),
+    ),
+  };
+  return {
+    others,
+    timestamps: captures.map(({ timestamp }) => timestamp),
+    isCut: next !== undefined,
+    during: async (period) => ({
+      measured: captures,
+      listed: captures
+        .filter(({ timestamp }) => timestamp.startsWith(period))
+        .slice(0, LISTED)
+        .map(({ status, heldBy, ...capture }) => ({
+          ...capture,
+          holder: heldBy && peerName(heldBy),
+          ...(status === undefined ? {} : { status: String(status) }),
+        })),
+    }),
+  };
+}
+
+/** The requested day or year, if it has captures. */
+function periodOf(requested: string, timestamps: readonly string[]): string | undefined {
+  const day = requested.length >= 8 ? requested.slice(0, 8) : requested.slice(0, 4);
+  return requested.length >= 4 && timestamps.some((timestamp) => timestamp.startsWith(day)) ? day : undefined;
+}

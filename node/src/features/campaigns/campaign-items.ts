@@ -1,0 +1,96 @@
+/** What several pages about campaigns show: their paths, their state and their terms. Pure. */
+
+import { isLimit } from "../../contract/campaign-requests.ts";
+import type { CampaignTerms } from "../../protocol/campaign.ts";
+import type { CampaignStatus, Offer } from "../../protocol/campaign-status.ts";
+import { joined } from "../../web/ui/elements.ts";
+import { FORMATS } from "../../web/ui/formats.ts";
+import { type Html, html, type Part } from "../../web/ui/html.ts";
+import type { Catalog, Language } from "../../web/ui/language.ts";
+import { timeText } from "../../web/ui/transfer-progress.ts";
+import { SCHEDULES } from "../crawls/forms.ts";
+import { CRAWL_TEXTS } from "../crawls/pages.ts";
+import { de } from "./texts.de.ts";
+import { en } from "./texts.en.ts";
+
+export const CAMPAIGN_TEXTS: Catalog<typeof en> = { en, de };
+
+type Query = Readonly<Record<string, string>>;
+
+export function partPath(part: "settings" | "sites.csv" | "seeds.txt", name: string, more: Query = {}): string {
+  return `/campaigns/${part}?${new URLSearchParams({ name, ...more }).toString()}`;
+}
+
+export function invitationPath({ owner, campaign }: Pick<Offer, "owner" | "campaign">, part = "invitation"): string {
+  return `/campaigns/${part}?${new URLSearchParams({ peer: owner, campaign }).toString()}`;
+}
+
+export const timeOf = (ms: number, language: Language): Html => FORMATS[language].dateTime(new Date(ms).toISOString());
+
+export function stateText({ ended, progress }: CampaignStatus, language: Language): string {
+  const t = CAMPAIGN_TEXTS[language];
+  if (ended !== undefined) return t.ended[ended];
+  return progress === undefined ? t.unknown : t.states[progress.state];
+}
+
+/** Whether it is about to change without an action here. */
+export function isActive({ ended, problem, progress, definition }: CampaignStatus): boolean {
+  if (ended !== undefined) return false;
+  if (progress === undefined) return problem === undefined;
+  return progress.state === "running" || progress.state === "blocked" || progress.version !== definition?.version;
+}
+
+export function factRows(rows: readonly (readonly [label: string, value: Part])[]): Html {
+  const shown = rows.filter(([, value]) => value !== undefined);
+  return html`<dl class="crawl-settings">${shown.map(([label, value]) => html`<dt>${label}</dt><dd>${value}</dd>`)}</dl>`;
+}
+
+/** @returns `undefined` for a term that is not set */
+export function termText(name: keyof CampaignTerms, terms: CampaignTerms, language: Language): Part {
+  const { scopes, pages: pagesText, form } = CRAWL_TEXTS[language];
+  const { number, size } = FORMATS[language];
+  const { collection, scope, depth, exclude = [], steps = [], schedule, delay_ms, per_host } = terms;
+  const limits = ({ pages, bytes, seconds }: Partial<CampaignTerms["limits"]> = {}) =>
+    [pages, bytes, seconds].some(isLimit)
+      ? joined([limitOf(pages, pagesText), limitOf(bytes, size), limitOf(seconds, timeText)], ", ")
+      : CAMPAIGN_TEXTS[language].noLimit;
+  const codes = (lines: readonly string[]) =>
+    lines.length === 0 ? undefined : lines.map((line) => html`<div><code>${line}</code></div>`);
+  const preset = (["daily", "weekly", "monthly"] as const).find((one) => SCHEDULES[one] === schedule);
+  const texts: Readonly<Record<keyof CampaignTerms, () => Part>> = {
+    collection: () => collection,
+    scope: () => scopes[scope],
+    depth: () => depth,
+    exclude: () => codes(exclude),
+    steps: () => codes(steps.map((step) => JSON.stringify(step))),
+    interact: () => (terms.interact === false ? CRAWL_TEXTS[language].crawl.no : undefined),
+    schedule: () => (preset ? form.schedules[preset] : schedule && html`<code>${schedule}</code> (UTC)`),
+    limits: () => limits(terms.limits),
+    host_limits: () => limits(terms.host_limits),
+    delay_ms: () => `${number(delay_ms / 1_000)} s`,
+    per_host: () => per_host,
+  };
+  return texts[name]();
+}
+
+const limitOf = (amount: number | undefined, text: (amount: number) => string) =>
+  isLimit(amount) ? text(amount) : undefined;
+
+export const TERM_NAMES = Object.keys(en.terms) as readonly (keyof CampaignTerms)[];
+
+/** What a campaign or an invitation asks an archive to crawl. */
+export function termRows(
+  { terms, seeds, sites, browserSites }: Pick<Offer, "terms" | "seeds" | "sites" | "browserSites">,
+  seedsPath: string,
+  language: Language,
+): readonly (readonly [string, Part])[] {
+  const t = CAMPAIGN_TEXTS[language];
+  return [
+    [
+      CRAWL_TEXTS[language].form.seeds,
+      html`${t.seedsOn(seeds, sites)} · <a href="${seedsPath}">${t.downloadSeeds}</a>`,
+    ],
+    [t.needBrowser, browserSites === 0 ? undefined : FORMATS[language].number(browserSites)],
+    ...TERM_NAMES.map((name) => [t.terms[name], termText(name, terms, language)] as const),
+  ];
+}

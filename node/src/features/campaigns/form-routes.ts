@@ -1,0 +1,156 @@
+/** `/campaigns/new` creates a campaign, and `/campaigns/settings` changes one. Their forms can carry a list of seeds. */
+import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+import type { FastifyReply } from "fastify";
+import Type from "typebox";
+import { authorOf, type Caller } from "../../archive/caller.ts";
+import type { SeedChange } from "../../collect/campaigns/campaign-service.ts";
+import { CommandSchema, CreationSchema, newEntry, SEED_LIST_BYTES } from "../../contract/campaign-requests.ts";
+import type { CampaignStatus } from "../../protocol/campaign-status.ts";
+import { addMultipartForms } from "../../web/requests/multipart-forms.ts";
+import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
+import { sendPage } from "../../web/responses/send-page.ts";
+import { shownOwner } from "../../web/ui/entries.ts";
+import { CAMPAIGN_PATHS, campaignPath } from "../../web/ui/paths.ts";
+import { filled, type TypedValues } from "../../web/ui/typed-values.ts";
+import { gapsOf } from "../coverage/downloads.ts";
+import type { FormValues } from "../crawls/forms.ts";
+import { CRAWLING, linesOf } from "../crawls/options.ts";
+import type { FeatureOptions } from "../options.ts";
+import { INVITE_PREFIX } from "./forms.ts";
+import { newCampaignPage } from "./new-forms.ts";
+import { authorizeChange, authorizedCreation, authorizeOptions, mayChange, visibleCampaign } from "./permissions.ts";
+import { type SettingsPage, settingsPage } from "./settings-page.ts";
+import { formOf, reasonOf } from "./shown.ts";
+import {
+  checked,
+  fieldsOf,
+  optionValues,
+  ownTermValues,
+  seedsOf,
+  typedOptions,
+  typedOwnTerms,
+} from "./typed-fields.ts";
+
+const SETTINGS_PATH = "/campaigns/settings";
+/** The role is checked before the body is read into memory. */
+const SENDING = { ...CRAWLING, isCheckedFirst: true };
+/** With room for the other fields. */
+const bodyLimit = SEED_LIST_BYTES + 1024 ** 2;
+
+const Named = Type.Object({
+  name: Type.String({ maxLength: 63 }),
+  /** Fills in the form for single sites. */
+  sites: Type.Optional(Type.String({ maxLength: 255 })),
+});
+
+export const campaignFormRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+  const { campaigns, callerOf, access } = options;
+  const defaults = optionValues({ ...newEntry("", ""), networks: "public" });
+  addMultipartForms(app);
+
+  const showNew = async (reply: FastifyReply, values: FormValues, refusal?: string) => {
+    const form = { ...(await formOf(options, reply.request)), values, refusal };
+    const collections = access.allWritable(callerOf(reply.request)).map(({ name }) => name);
+    return sendPage(reply, (language) => newCampaignPage(form, collections, language));
+  };
+
+  const showSettings = async (
+    reply: FastifyReply,
+    name: string,
+    { values: typed = {}, ...outcome }: Partial<Pick<SettingsPage, "values" | "refusal" | "result">>,
+  ) => {
+    const caller = callerOf(reply.request);
+    const status = visibleCampaign(options, name, caller);
+    const entry = campaigns.entryOf(name);
+    const saved = status.role === "owner" && entry ? optionValues(entry) : ownTermValues(status.ownTerms ?? {});
+    // A form does not send its unticked boxes.
+    const values = typed["action"] === "edit" || typed["action"] === "terms" ? typed : { ...saved, ...typed };
+    const readOnly = whyReadOnly(options, status, caller);
+    const page = { ...(await formOf(options, reply.request)), ...outcome, status, values, readOnly };
+    return sendPage(reply, (language) => settingsPage(page, language));
+  };
+
+  app.get(CAMPAIGN_PATHS.create, pageRoute(CRAWLING), (_request, reply) => showNew(reply, defaults));
+
+  app.post(CAMPAIGN_PATHS.draft, { ...formRoute(SENDING), bodyLimit }, (request, reply) => {
+    const fields = fieldsOf(request.body);
+    const seeds = "coverage" in fields ? gapsOf(options.coverage, callerOf(request), fields) : fields["seeds"];
+    return showNew(reply, { ...defaults, seeds });
+  });
+
+  app.post(CAMPAIGN_PATHS.create, { ...formRoute(SENDING), bodyLimit }, async (request, reply) => {
+    const caller = callerOf(request);
+    const fields = fieldsOf(request.body);
+    try {
+      const creation = authorizedCreation(options, typedCreation(fields), caller);
+      const { name, ...result } = await campaigns.create(creation, await seedsOf(request.body), authorOf(caller));
+      if (result.skipped === 0) return await reply.redirect(campaignPath(name), 303);
+      return await showSettings(reply, name, { result });
+    } catch (error) {
+      return showNew(reply.code(400), fields, reasonOf(error, request));
+    }
+  });
+
+  app.get(SETTINGS_PATH, pageRoute(CRAWLING, { querystring: Named }), ({ query: { name, sites } }, reply) =>
+    showSettings(reply, name, { values: { sites } }),
+  );
+
+  app.post(SETTINGS_PATH, { ...formRoute(SENDING, { querystring: Named }), bodyLimit }, async (request, reply) => {
+    const { name } = request.query;
+    const fields = fieldsOf(request.body);
+    try {
+      const result = await change(options, name, request.body, callerOf(request));
+      if (result !== undefined) return await showSettings(reply, name, { result });
+    } catch (error) {
+      return showSettings(reply.code(400), name, { values: fields, refusal: reasonOf(error, request) });
+    }
+    return reply.redirect(campaigns.service.get(name) ? campaignPath(name) : CAMPAIGN_PATHS.list, 303);
+  });
+};
+
+function whyReadOnly(options: FeatureOptions, status: CampaignStatus, caller: Caller): SettingsPage["readOnly"] {
+  const owner = shownOwner(status.managedBy, options.owner);
+  if (owner !== "user") return owner === "operator" ? "inKubernetes" : "inFile";
+  return mayChange(options, status, caller) ? undefined : "restricted";
+}
+
+function typedCreation(fields: TypedValues) {
+  const boxes = Object.keys(fields).filter((name) => name.startsWith(INVITE_PREFIX));
+  const invite = boxes.map((name) => name.slice(INVITE_PREFIX.length));
+  const [name, collection] = [filled(fields["name"]), filled(fields["collection"])];
+  return checked(CreationSchema, { ...typedOptions(fields), name, collection, invite });
+}
+
+/** @returns what happened to the seeds, if the form was about them */
+async function change(
+  options: FeatureOptions,
+  name: string,
+  body: unknown,
+  caller: Caller,
+): Promise<SeedChange | undefined> {
+  const { campaigns } = options;
+  const { service } = campaigns;
+  const fields = fieldsOf(body);
+  const { action = "" } = fields;
+  const author = authorizeChange(options, name, action, caller);
+  if (action === "add-seeds") return service.addSeeds(name, await seedsOf(body), author);
+  if (action === "remove-seeds") return service.removeSeeds(name, await seedsOf(body), author);
+  if (action === "edit") {
+    const typed = typedOptions(fields, campaigns.entryOf(name));
+    authorizeOptions(typed, caller);
+    await campaigns.edit(name, typed, author);
+  } else if (action === "terms") await campaigns.setTerms(name, typedOwnTerms(fields), author);
+  else if (action === "leave") await service.leave(name, author);
+  else if (action === "delete") await service.change(name, { action }, author);
+  else await campaigns.command(name, typedCommand(fields), author);
+  return undefined;
+}
+
+function typedCommand({ action, peer, assignee, sites = "" }: TypedValues) {
+  const chosen = filled(action === "assign" ? assignee : peer);
+  return checked(CommandSchema, {
+    action: action === "assign" && chosen === undefined ? "unassign" : action,
+    peers: chosen === undefined ? [] : [chosen],
+    sites: linesOf(sites),
+  });
+}

@@ -1,0 +1,52 @@
+/** Who may see and change a campaign, in pages and in the HTTP API. The rules are those of crawls. */
+import { requireRole } from "../../archive/access.ts";
+import { authorOf, type Caller, hasRole, type Role } from "../../archive/caller.ts";
+import type { Creation, Options } from "../../contract/campaign-requests.ts";
+import type { CampaignStatus } from "../../protocol/campaign-status.ts";
+import { roleFor } from "../crawls/options.ts";
+import type { FeatureOptions } from "../options.ts";
+import { governingCollection } from "./listed.ts";
+
+type Parts = Pick<FeatureOptions, "campaigns" | "access">;
+
+/** It refuses before it says that a name is unknown. */
+export function visibleCampaign({ campaigns }: Parts, name: string, caller: Caller): CampaignStatus {
+  if (campaigns.service.get(name) === undefined) requireRole(caller, "contributor");
+  const status = campaigns.status(name);
+  requireRole(caller, "contributor", governingCollection(status));
+  return status;
+}
+
+/** The role in the whole archive that a change needs, in addition to seeing the campaign. */
+function roleToChange({ campaigns }: Parts, { name, role }: CampaignStatus, action: string): Role | undefined {
+  // Taking part makes this archive fetch what another one chooses, and an invitation lets that one read the collection.
+  if (role === "participant" || action === "invite" || action === "uninvite") return "administrator";
+  return action === "pause" || action === "stop" ? undefined : roleFor(campaigns.entryOf(name) ?? {});
+}
+
+export function mayChange(parts: Parts, status: CampaignStatus, caller: Caller): boolean {
+  const role = roleToChange(parts, status, "edit");
+  return role === undefined || hasRole(caller, role);
+}
+
+/** @returns the author for the audit log */
+export function authorizeChange(parts: Parts, name: string, action: string, caller: Caller): string {
+  const role = roleToChange(parts, visibleCampaign(parts, name, caller), action);
+  if (role !== undefined) requireRole(caller, role);
+  return authorOf(caller);
+}
+
+/** For settings that an edit introduces. */
+export function authorizeOptions({ networks = "public", session }: Options, caller: Caller): void {
+  const role = roleFor({ networks, session: session ?? undefined });
+  if (role !== undefined) requireRole(caller, role);
+}
+
+/** @returns the request with its defaults: the caller's first collection, and only public addresses */
+export function authorizedCreation({ access }: Parts, wanted: Creation, caller: Caller): Creation {
+  const { collection = access.allWritable(caller)[0]?.name ?? "", networks = "public", invite = [] } = wanted;
+  access.writable(caller, collection);
+  authorizeOptions(wanted, caller);
+  if (invite.length > 0) requireRole(caller, "administrator");
+  return { ...wanted, collection, networks };
+}

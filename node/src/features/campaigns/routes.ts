@@ -1,0 +1,127 @@
+/** `/campaigns` lists the campaigns. `/campaign` follows and controls one of them, and has its downloads. */
+import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+import type { FastifyReply } from "fastify";
+import Type, { type Static } from "typebox";
+import type { CampaignConsole } from "../../collect/campaigns/console/campaign-console.ts";
+import { SiteQuerySchema } from "../../contract/campaign-requests.ts";
+import { SITE_STATES } from "../../contract/campaign-view.ts";
+import { CAMPAIGN_LIMITS } from "../../contract/settings/campaign.ts";
+import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
+import { requestSignal } from "../../web/requests/request-signal.ts";
+import { sendPage } from "../../web/responses/send-page.ts";
+import { CAMPAIGN_PATHS, campaignPath } from "../../web/ui/paths.ts";
+import { CRAWLING } from "../crawls/options.ts";
+import type { FeatureOptions } from "../options.ts";
+import { CAMPAIGN_TEXTS } from "./campaign-items.ts";
+import { campaignPage } from "./campaign-page.ts";
+import { sitesInBatches } from "./downloads.ts";
+import { campaignFormRoutes } from "./form-routes.ts";
+import { invitationRoutes } from "./invitation-routes.ts";
+import { campaignsPage } from "./list-page.ts";
+import { listedFor } from "./listed.ts";
+import { authorizeChange, mayChange, visibleCampaign } from "./permissions.ts";
+import { firstSeeds, reasonOf, sendSeeds, sendSitesCsv } from "./shown.ts";
+
+const SITES_PER_PAGE = 50;
+const DOWNLOADING = { ...CRAWLING, needsSession: false };
+
+const Named = Type.Object({ name: Type.String({ maxLength: 63 }) });
+/** The filter form also sends its empty fields. */
+const OfSites = Type.Object({
+  ...Named.properties,
+  ...Type.Pick(SiteQuerySchema, ["run", "text", "after"]).properties,
+  state: Type.Optional(Type.Enum(["", ...SITE_STATES])),
+  crawler: Type.Optional(Type.String({ maxLength: 64 })),
+  problems: Type.Optional(Type.String({ maxLength: 8 })),
+});
+const OfSeeds = Type.Object({ ...Named.properties, pending: Type.Optional(Type.String()) });
+const Command = Type.Union([
+  Type.Object({ action: Type.Enum(["pause", "resume", "stop", "start", "retry", "browser-for-scripts"]) }),
+  Type.Object({ action: Type.Literal("approve"), digest: Type.String({ maxLength: 64 }) }),
+]);
+
+function filterOf({ run, state, crawler, text, problems }: Static<typeof OfSites>) {
+  return {
+    run,
+    state: state || undefined,
+    crawler: crawler || undefined,
+    text: text?.trim().toLowerCase() || undefined,
+    hasProblems: problems ? true : undefined,
+  };
+}
+
+export const campaignPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+  const { campaigns, callerOf } = options;
+
+  app.get(
+    CAMPAIGN_PATHS.list,
+    pageRoute({ ...CRAWLING, card: { texts: CAMPAIGN_TEXTS, section: "crawl", related: ["/campaign"] } }),
+    async (request, reply) => {
+      const listed = await listedFor(campaigns, callerOf(request), "ofCampaigns");
+      return sendPage(reply, (language) => campaignsPage(listed, language));
+    },
+  );
+
+  const show = async (reply: FastifyReply, query: Static<typeof OfSites>, refusal?: string) => {
+    const { request } = reply;
+    const { name, run, state, crawler, text, problems, after } = query;
+    const status = visibleCampaign(options, name, callerOf(request));
+    const mayRun = mayChange(options, status, callerOf(request));
+    const { sites, total } = await campaigns.sites(name, { ...filterOf(query), after, limit: SITES_PER_PAGE + 1 });
+    const given = Object.entries({ run: run?.toString(), state, crawler, text, problems, after });
+    const pending = status.pending?.sites
+      ? campaigns.service.seeds(name, requestSignal(request), "pending")
+      : undefined;
+    const page = {
+      ...{ status, mayRun, total, refusal, formToken: request.formToken },
+      filter: Object.fromEntries(given.filter(([, value]) => value)),
+      sites: sites.slice(0, SITES_PER_PAGE),
+      hasMore: sites.length > SITES_PER_PAGE,
+      mayAssign: mayRun && status.role === "owner" && status.managedBy === "user" && run === undefined,
+      pendingSeeds: pending === undefined ? [] : await firstSeeds(pending),
+    };
+    return sendPage(reply, (language) => campaignPage(page, language));
+  };
+
+  app.get("/campaign", pageRoute(CRAWLING, { querystring: OfSites }), ({ query }, reply) => show(reply, query));
+
+  app.post("/campaign", formRoute(CRAWLING, { querystring: Named, body: Command }), async (request, reply) => {
+    const { name } = request.query;
+    const author = authorizeChange(options, name, request.body.action, callerOf(request));
+    try {
+      await run(campaigns, name, request.body, author);
+    } catch (error) {
+      return show(reply.code(400), { name }, reasonOf(error, request));
+    }
+    return reply.redirect(campaignPath(name), 303);
+  });
+
+  app.get("/campaigns/sites.csv", pageRoute(DOWNLOADING, { querystring: OfSites }), (request, reply) => {
+    const status = visibleCampaign(options, request.query.name, callerOf(request));
+    return sendSitesCsv(reply, campaigns, status, filterOf(request.query));
+  });
+
+  app.get("/campaigns/seeds.txt", pageRoute(DOWNLOADING, { querystring: OfSeeds }), (request, reply) => {
+    const { name } = visibleCampaign(options, request.query.name, callerOf(request));
+    const only = request.query.pending === undefined ? undefined : "pending";
+    return sendSeeds(reply, name, campaigns.service.seeds(name, requestSignal(request), only));
+  });
+
+  await app.register(campaignFormRoutes, options);
+  await app.register(invitationRoutes, options);
+};
+
+async function run(campaigns: CampaignConsole, name: string, command: Static<typeof Command>, author: string) {
+  if (command.action === "approve") return campaigns.service.approve(name, command.digest, author);
+  const { action } = command;
+  if (action !== "browser-for-scripts") return campaigns.command(name, { action }, author);
+  const sites: string[] = [];
+  for await (const batch of sitesInBatches((page) => campaigns.sites(name, { hasProblems: true, ...page }))) {
+    sites.push(
+      ...batch.filter(({ browser, problems }) => !browser && problems["needs-scripts"]).map(({ site }) => site),
+    );
+    // The service refuses that many, and says why.
+    if (sites.length > CAMPAIGN_LIMITS.listedSites) break;
+  }
+  return campaigns.command(name, { action: "use-browser", sites }, author);
+}

@@ -1,0 +1,60 @@
+/** What a collection holds, and how it grew. Each chart is a table with a bar beside each number, so that it can be read as text. Pure. */
+import type { Facet } from "../../archive/archive.ts";
+import { table } from "../../web/ui/elements.ts";
+import { FORMATS } from "../../web/ui/formats.ts";
+import { type Html, html } from "../../web/ui/html.ts";
+import type { Catalog, Language } from "../../web/ui/language.ts";
+import { pageOf } from "../../web/ui/layout.ts";
+import { type CollectionHead, collectionHead } from "../collections/pages.ts";
+import { de } from "./texts.de.ts";
+import { en } from "./texts.en.ts";
+
+const TEXTS: Catalog<typeof en> = { en, de };
+
+export interface ChartsPage {
+  readonly head: CollectionHead;
+  /** Counts only searchable addresses. */
+  readonly years: readonly Facet[];
+  readonly types: readonly Facet[];
+  readonly hosts: readonly Facet[];
+  /** Bytes received by month, as `2024-05`. Absent if the reader may not download whole files. */
+  readonly growth: readonly Facet[] | undefined;
+}
+
+export function chartsPage({ head, years, types, hosts, growth }: ChartsPage, language: Language): string {
+  const t = TEXTS[language];
+  const { number, size } = FORMATS[language];
+  const byYear = years.toSorted((one, other) => (one.value < other.value ? -1 : 1));
+  const addresses = { unit: t.addresses, format: number };
+  const charts = [
+    { ...t.years, ...addresses, values: byYear },
+    { ...t.types, ...addresses, values: types },
+    { ...t.hosts, ...addresses, values: hosts },
+    ...(growth === undefined ? [] : [{ ...t.growth, unit: t.size, format: size, values: growth }]),
+  ];
+  const main = html`${collectionHead(head, "statistics", language)}
+<p class="hint">${t.counted}</p>
+<div class="charts">${charts.map((each) => html`<section><h2>${each.title}</h2>${chart(each, language)}</section>`)}</div>`;
+  const title = t.title(head.description.title || head.name);
+  return pageOf({ language, title, main, query: "", collections: [head.name] });
+}
+
+interface Chart {
+  readonly title: string;
+  readonly label: string;
+  readonly unit: string;
+  readonly values: readonly Facet[];
+  readonly format: (count: number) => string;
+}
+
+function chart({ title, label, unit, values, format }: Chart, language: Language): Html {
+  const t = TEXTS[language];
+  if (values.length === 0) return html`<p class="empty">${t.empty}</p>`;
+  const largest = Math.max(...values.map(({ count }) => count), 1);
+  const row = ({ value, count }: Facet) => {
+    const percent = Math.max(1, Math.round((count / largest) * 100));
+    return html`<tr><th scope="row">${value}</th><td>${format(count)}</td>
+<td><svg class="bar" width="100%" height="12" aria-hidden="true"><rect width="${percent}%" height="12" rx="2"/></svg></td></tr>`;
+  };
+  return table(title, [label, unit, html`<span class="unseen">${t.bar}</span>`], values.map(row));
+}

@@ -1,0 +1,142 @@
+/**
+ * Finds the capture that a citation names: in each collection that the reader may see, and then at each trusted peer.
+ * All look-ups are those of replay, so a hidden capture is treated exactly like one that does not exist.
+ */
+import type { AccessPolicy } from "../../archive/access.ts";
+import type { ArchiveServices, CaptureSearchService } from "../../archive/archive.ts";
+import type { View } from "../../archive/services/view.ts";
+import { ALL_ARCHIVES } from "../../contract/replay-path.ts";
+import type { Logger } from "../../platform/observability/logging.ts";
+import { withoutOtherArchives } from "../../web/requests/requested-view.ts";
+import type { Citation } from "./link.ts";
+import { type ReadCopy, readCopy } from "./read-copy.ts";
+
+export interface Copy extends ReadCopy {
+  /** The view in which replay shows it; absent: replay might show other content of the same second. */
+  readonly shownIn: string | undefined;
+  /** Anonymous readers may be unable to see it. */
+  readonly isRestricted: boolean;
+}
+
+export type Resolution =
+  | { readonly kind: "found"; readonly copy: Copy }
+  | {
+      /** `different`: the captures of that second have other content. `unreadable`: one of them could not be checked. */
+      readonly kind: "absent" | "different" | "unreadable" | "redirect";
+      /** What exists instead. */
+      readonly others: readonly Copy[];
+      /** Number of peers that answered; absent: they were not searched. */
+      readonly peerCount?: number;
+    };
+
+export interface Lookup {
+  readonly services: Pick<ArchiveServices, "captureLists" | "pages">;
+  readonly mementos: CaptureSearchService;
+  readonly access: Pick<AccessPolicy, "isPublic" | "spansArchives">;
+  readonly logger: Logger;
+  readonly signal: AbortSignal;
+}
+
+type Wanted = Pick<Citation, "url" | "timestamp">;
+type Reading = Copy | "unreadable" | undefined;
+
+/** Captures of one URL that are listed from the cited second on. */
+const LISTED = 100;
+
+/** For a new citation: the capture that replay shows in this view at exactly this time. */
+export async function findShown(lookup: Lookup, view: View, wanted: Wanted): Promise<Resolution> {
+  const copy = await read(lookup, trusted(view), wanted);
+  if (copy === "unreadable") return { kind: copy, others: [] };
+  if (copy?.timestamp !== wanted.timestamp) return { kind: "absent", others: copy ? [copy] : [] };
+  return copy.isRedirect ? { kind: "redirect", others: [copy] } : { kind: "found", copy };
+}
+
+/** @param all - the reader's view of all archives */
+export async function resolveCitation(lookup: Lookup, all: View, cited: Citation): Promise<Resolution> {
+  const readings: Reading[] = [];
+  for (const view of await localViews(lookup, all, cited)) {
+    const copy = await read(lookup, view, cited);
+    if (isCited(copy, cited)) return { kind: "found", copy };
+    readings.push(copy);
+  }
+  const atPeers = await readAtPeers(lookup, { ...trusted(all), collections: [] }, cited);
+  readings.push(...atPeers.readings);
+  const copies = readings.filter((one) => typeof one === "object").filter((one) => one.timestamp === cited.timestamp);
+  // The view of all archives chooses among the captures of one second by itself.
+  const isAmbiguous = new Set(copies.map(({ digest }) => digest)).size > 1;
+  const linked = copies.map((one) => (isAmbiguous && one.heldBy !== undefined ? { ...one, shownIn: undefined } : one));
+  const copy = linked.find((one) => isCited(one, cited));
+  if (copy !== undefined) return { kind: "found", copy };
+  const { peerCount } = atPeers;
+  if (readings.includes("unreadable")) return { kind: "unreadable", others: linked, peerCount };
+  if (linked.length > 0) return { kind: "different", others: linked, peerCount };
+  const nearest = await read(lookup, trusted(all), cited);
+  // A peer that failed to list its captures may answer now.
+  if (isCited(nearest, cited)) return { kind: "found", copy: nearest };
+  return { kind: "absent", others: typeof nearest === "object" ? [nearest] : [], peerCount };
+}
+
+function isCited(copy: Reading, { timestamp, digest }: Citation): copy is Copy {
+  return typeof copy === "object" && copy.timestamp === timestamp && copy.digest === digest && !copy.isRedirect;
+}
+
+/** Anybody can run an untrusted peer, and could confirm a forged citation with it. */
+function trusted(view: View): View {
+  return { ...withoutOtherArchives(view), trustedPeers: "all" };
+}
+
+/** The collections that have a capture of that second, public ones first. */
+async function localViews({ services, access, signal }: Lookup, all: View, wanted: Wanted): Promise<readonly View[]> {
+  const listed = await services.captureLists.list(all, wanted.url, { from: wanted.timestamp, limit: LISTED }, signal);
+  const names = new Set(listed.filter((one) => one.timestamp === wanted.timestamp).map((one) => one.collection));
+  return all.collections
+    .filter((name) => names.has(name))
+    .map((name) => ({ name, collections: [name], audience: undefined }))
+    .sort((a, b) => Number(access.isPublic(b)) - Number(access.isPublic(a)));
+}
+
+async function readAtPeers(
+  lookup: Lookup,
+  peers: View,
+  cited: Citation,
+): Promise<{ readonly readings: readonly Reading[]; readonly peerCount: number }> {
+  const page = { from: cited.timestamp, limit: LISTED };
+  const { captures, archives } = await lookup.mementos.listAll(peers, cited.url, page, lookup.signal);
+  const answered = archives.flatMap(({ nodeId, hasAnswered }) => (hasAnswered ? (nodeId ?? []) : []));
+  const holders = new Set(captures.flatMap((one) => (one.timestamp === cited.timestamp ? (one.heldBy ?? []) : [])));
+  const readAt = (nodeId: string) => read(lookup, { ...peers, trustedPeers: { nodeId } }, cited);
+  const readings: Reading[] = [];
+  for (const nodeId of holders) readings.push((await readAt(nodeId)) ?? "unreadable");
+  // The list names only one of the peers that claim the same digest, and its copy may be damaged.
+  for (const nodeId of holders.size === 0 ? [] : answered.filter((id) => !holders.has(id))) {
+    if (readings.some((one) => isCited(one, cited))) break;
+    readings.push(await readAt(nodeId));
+  }
+  return { readings, peerCount: answered.length };
+}
+
+/** Reads the capture of the view that is nearest to the time. */
+async function read(lookup: Lookup, view: View, { url, timestamp }: Wanted): Promise<Reading> {
+  const { mementos, services, logger, signal } = lookup;
+  try {
+    await using capture = await mementos.nearest(view, timestamp, url, signal, "page");
+    if (capture === undefined) return undefined;
+    const copy = await readCopy(capture, services.pages, signal);
+    return copy === undefined ? "unreadable" : { ...copy, ...(await placeOf(lookup, view, copy)) };
+  } catch (error) {
+    signal.throwIfAborted();
+    logger.warn({ err: error }, "a capture could not be read for a citation");
+    return "unreadable";
+  }
+}
+
+async function placeOf(
+  { access, services, signal }: Lookup,
+  view: View,
+  { url, timestamp, heldBy }: ReadCopy,
+): Promise<Pick<Copy, "shownIn" | "isRestricted">> {
+  if (!access.spansArchives(view.name)) return { shownIn: view.name, isRestricted: !access.isPublic(view) };
+  if (heldBy !== undefined) return { shownIn: ALL_ARCHIVES, isRestricted: view.audience === "member" };
+  const held = await services.captureLists.best(view, url, timestamp, signal);
+  return { shownIn: held?.collection, isRestricted: !access.isPublic({ collections: [held?.collection ?? ""] }) };
+}

@@ -1,0 +1,74 @@
+/** The section of a collection's settings that says who may mirror it, and how many copies it should have. Pure. */
+import { hash } from "node:crypto";
+import { type Custody, custodyOf } from "../../contract/custody.ts";
+import { COPY_FIELDS, type CustodyFields, custodyText } from "../../contract/settings/custody-fields.ts";
+import { formTokenField } from "../../web/ui/elements.ts";
+import { type Html, html } from "../../web/ui/html.ts";
+import type { en } from "./texts.en.ts";
+
+export const CUSTODY_PATH = "/collection/custody";
+
+export interface CustodySection {
+  readonly stored: Custody;
+  /** Those that are trusted or named. */
+  readonly peers: readonly { readonly nodeId: string; readonly name: string; readonly isTrusted: boolean }[];
+  /** Of a form that was refused. */
+  readonly typed?: CustodyFields | undefined;
+}
+
+type Texts = typeof en.custody;
+
+/** A form that was opened before someone else removed a custodian must not add it again. */
+export const custodyFingerprint = (custody: Custody): string =>
+  hash("sha256", custodyText(custodyOf(custody)), "base64url");
+
+export function custodyFieldsIn(form: Readonly<Record<string, string>>): CustodyFields {
+  const ticked = (prefix: string) =>
+    Object.keys(form).flatMap((name) => new RegExp(`^${prefix}-([0-9a-f]{64})$`).exec(name)?.[1] ?? []);
+  const { limited, minCopies = "", targetCopies = "", maxCopies = "" } = form;
+  const holders = ticked("holder");
+  const isLimited = limited !== undefined || holders.length > 0;
+  return { custodians: ticked("custodian"), holders: isLimited ? holders : "all", minCopies, targetCopies, maxCopies };
+}
+
+export function custodyForm(
+  { name, formToken }: { readonly name: string; readonly formToken: string },
+  { stored, peers, typed }: CustodySection,
+  t: Texts,
+): Html {
+  const holders = typed?.holders ?? stored.holders ?? "all";
+  const tick = (field: string, isChecked: boolean, label: string) =>
+    html`<label class="tick"><input type="checkbox" name="${field}"${isChecked ? html` checked` : undefined}> ${label}</label>`;
+  const ticks = (prefix: string, chosen: readonly string[]) =>
+    peers.map((peer) =>
+      tick(
+        `${prefix}-${peer.nodeId}`,
+        chosen.includes(peer.nodeId),
+        peer.isTrusted ? peer.name : t.untrusted(peer.name),
+      ),
+    );
+  const numbers = COPY_FIELDS.map(
+    (field) =>
+      html`<label for="${field}">${t[field]}</label><input id="${field}" name="${field}" type="number" min="1" max="100" value="${typed?.[field] ?? stored.copies?.[field]}" aria-describedby="copies-hint">`,
+  );
+  return html`<form class="fields" method="post" action="${CUSTODY_PATH}">${formTokenField(formToken)}
+<input type="hidden" name="name" value="${name}"><input type="hidden" name="opened" value="${custodyFingerprint(stored)}">
+<fieldset class="choices"><legend>${t.custodians}</legend><p class="hint">${t.custodiansHint} <b>${t.warning}</b></p>
+${peers.length === 0 ? html`<p>${t.noPeers}</p>` : ticks("custodian", typed?.custodians ?? stored.custodians ?? [])}</fieldset>
+<fieldset class="choices"><legend>${t.holders}</legend><p class="hint">${t.holdersHint}</p>
+${tick("limited", holders !== "all", t.limited)}${ticks("holder", holders === "all" ? [] : holders)}</fieldset>
+${numbers}<p class="hint" id="copies-hint">${t.copiesHint}</p>
+<button>${t.save}</button></form>`;
+}
+
+export function custodySummary({ stored, peers }: CustodySection, t: Texts): Html {
+  const names = (ids: readonly string[]) =>
+    ids.map((id) => peers.find(({ nodeId }) => nodeId === id)?.name ?? id).join(", ") || t.nobody;
+  const numbers = COPY_FIELDS.flatMap((field) => {
+    const count = stored.copies?.[field];
+    return count === undefined ? [] : html`<li>${t[field]}: ${count}</li>`;
+  });
+  return html`<ul><li>${t.custodians}: ${names(stored.custodians ?? [])}</li>
+<li>${t.holders}: ${stored.holders === undefined ? t.everyPeer : names(stored.holders)}</li>${numbers}</ul>
+<p class="hint">${t.custodiansHint} ${t.warning}</p>`;
+}

@@ -1,0 +1,245 @@
+/** Creates a collection, and edits its description, image and access settings. Pure. */
+
+import type { Explanation } from "../../archive/catalog/access.ts";
+import type { HiddenPreview } from "../../archive/services/withdrawal-service.ts";
+import type { CollectionRules } from "../../contract/collection-rules.ts";
+import type { CollectionDescription } from "../../contract/collection-settings.ts";
+import { MAX_DATE_CHARS, writtenDate } from "../../contract/date-input.ts";
+import type { IndexingSetting } from "../../contract/indexing.ts";
+import { IMAGE_LIMITS, IMAGE_TYPES } from "../../contract/raster-image.ts";
+import { errorNotice, formTokenField, successNotice } from "../../web/ui/elements.ts";
+import { FORMATS } from "../../web/ui/formats.ts";
+import { type Html, html } from "../../web/ui/html.ts";
+import type { Catalog, Language } from "../../web/ui/language.ts";
+import { pageOf, unsavedInputGuard } from "../../web/ui/layout.ts";
+import { COLLECTION_IMAGE_PATH, collectionImagePath, viewLink } from "../../web/ui/paths.ts";
+import { type HolderEffects, holderEffects, holdersLink } from "../holders/pages.ts";
+import { hiddenCaptures } from "../withdrawn-pages/pages.ts";
+import { type CustodySection, custodyForm, custodySummary } from "./custody-forms.ts";
+import { fieldsOf } from "./forms.ts";
+import { de } from "./texts.de.ts";
+import { en } from "./texts.en.ts";
+
+export const TEXTS: Catalog<typeof en> = { en, de };
+
+export const COLLECTION_SETTINGS_PATH = "/collection";
+export const DELETION_PATH = `${COLLECTION_SETTINGS_PATH}/delete`;
+
+export interface CollectionSettingsPage {
+  /** For a new collection, the name as typed so far. */
+  readonly name: string;
+  readonly isNew: boolean;
+  readonly description: CollectionDescription;
+  readonly imageHash: string | undefined;
+  readonly rules: CollectionRules & IndexingSetting;
+  /** Where the access settings are managed; absent: on this page. */
+  readonly owner: CollectionOwner | undefined;
+  /** Whether the user may change the access settings. */
+  readonly isManageable: boolean;
+  readonly canFeature: boolean;
+  readonly isDeletable: boolean;
+  /** Only for those who may change the access settings. */
+  readonly custody: CustodySection | undefined;
+  readonly check?: RuleCheck | undefined;
+  /** What the typed exclusions and rules would hide. */
+  readonly preview?: HiddenPreview;
+  readonly effects?: HolderEffects | undefined;
+  /** It is private, whatever these settings say, because its latest rules are lost. */
+  readonly isClosed?: boolean;
+  readonly error?: SettingsError;
+  readonly saved?: "settings" | "image" | undefined;
+  /** `fingerprintOf` the fields before the user changed any. */
+  readonly opened: string;
+  readonly formToken: string;
+}
+
+/** A URL and a date as typed, and what the saved rules decide for them, or which field is invalid. */
+export interface RuleCheck {
+  readonly url: string;
+  readonly date: string;
+  readonly result: (Explanation & { readonly timestamp: string }) | "url" | "date";
+}
+
+export interface SettingsError {
+  readonly kind: keyof typeof en.errors;
+  /** The rejected input, or the limit that it exceeds. */
+  readonly value?: string;
+}
+
+export interface CollectionOwner {
+  readonly kind: "kubernetes" | "file";
+  /** Name of the ArchiveNode. */
+  readonly archive: string;
+}
+
+export function collectionSettingsPath(name: string): string {
+  return `${COLLECTION_SETTINGS_PATH}?name=${name}`;
+}
+
+export function collectionSettingsPage(page: CollectionSettingsPage, language: Language): string {
+  const t = TEXTS[language];
+  const { name, isNew, owner, isManageable, error } = page;
+  const access = owner === undefined && isManageable ? rulesFields(page, language) : readOnlyRules(page, language);
+  const sections = isNew
+    ? html`<div class="fields">${access}</div>`
+    : html`<input type="hidden" name="name" value="${name}"><input type="hidden" name="opened" value="${page.opened}">
+${descriptionFields(page, language)}
+<section aria-labelledby="rules"><h2 id="rules">${t.access.heading}</h2><div class="fields">${access}</div></section>`;
+  const isUnsaved = page.preview !== undefined || (error !== undefined && !/^(?:image|custody)-/.test(error.kind));
+  // One form, so that each of its buttons saves both the description and the access settings.
+  const main = html`<h1>${isNew ? t.newCollection : t.heading(viewLink(name, language))}</h1>
+${errorNotice(error && t.errors[error.kind](error.value ?? ""))}${page.isClosed === true ? errorNotice(t.closed) : undefined}${savedNotice(page, language)}
+<form method="post" action="${COLLECTION_SETTINGS_PATH}"${isUnsaved ? html` data-unsaved` : undefined}>${formTokenField(page.formToken)}${sections}</form>
+${isNew ? undefined : html`${custodySection(page, language)}${checkForm(page, language)}${imageForm(page, language)}${deletionLink(page, language)}${unsavedInputGuard(language)}`}`;
+  return pageOf({ language, title: isNew ? t.newCollection : t.title, main, query: "" });
+}
+
+function savedNotice({ saved, rules }: CollectionSettingsPage, language: Language): Html | undefined {
+  if (saved === undefined) return undefined;
+  const t = TEXTS[language];
+  return successNotice(`${saved === "image" ? t.image.saved : t.saved} ${t.access.summary(t.readers[rules.access])}`);
+}
+
+function descriptionFields(
+  { description, isManageable, canFeature }: CollectionSettingsPage,
+  language: Language,
+): Html {
+  const t = TEXTS[language].description;
+  return html`<section aria-labelledby="description"><h2 id="description">${t.heading}</h2>
+<div class="fields">
+<label for="title">${t.title}</label><input id="title" name="title" value="${description.title}" maxlength="200">
+<label for="text">${t.text}</label><textarea id="text" name="text" rows="6" maxlength="10000">${description.text}</textarea>
+<label for="language">${t.language}</label><input id="language" name="language" value="${description.language}" maxlength="35" pattern="[A-Za-z]{2,8}(-[A-Za-z0-9]{1,8})*" aria-describedby="language-hint">
+<p class="hint" id="language-hint">${t.languageHint}</p>
+<label for="contact">${t.contact}</label><input id="contact" name="contact" value="${description.contact}" maxlength="300" aria-describedby="contact-hint">
+<p class="hint" id="contact-hint">${t.contactHint}</p>
+<label for="licence">${t.licence}</label><input id="licence" name="licence" value="${description.licence}" maxlength="300" aria-describedby="licence-hint">
+<p class="hint" id="licence-hint">${t.licenceHint}</p>
+<label class="tick"><input type="checkbox" name="featured"${description.isFeatured === true ? html` checked` : undefined}${canFeature ? undefined : html` disabled`}> ${t.featured}</label>
+<label class="tick"><input type="checkbox" name="silent"${description.isSilent === true ? html` checked` : undefined}${isManageable ? undefined : html` disabled`}> ${t.silent}</label>
+<button name="do" value="save">${t.save}</button></div></section>`;
+}
+
+function custodySection(page: CollectionSettingsPage, language: Language): Html | undefined {
+  const { custody, owner } = page;
+  if (custody === undefined) return undefined;
+  const t = TEXTS[language].custody;
+  const content =
+    owner === undefined
+      ? custodyForm(page, custody, t)
+      : html`${custodySummary(custody, t)}<p>${howToChange(owner, language)}</p>`;
+  return html`<section aria-labelledby="custody"><h2 id="custody">${t.heading}</h2>${holdersLink(page.name, language)}${content}</section>`;
+}
+
+function howToChange({ kind, archive }: CollectionOwner, language: Language): Html {
+  const t = TEXTS[language].access;
+  return kind === "kubernetes" ? t.inKubernetes(`kubectl edit archivenode ${archive}`) : t.inFile;
+}
+
+function checkForm({ name, isManageable, check }: CollectionSettingsPage, language: Language): Html | undefined {
+  if (!isManageable) return undefined;
+  const t = TEXTS[language].check;
+  return html`<section aria-labelledby="check"><h2 id="check">${t.heading}</h2>${check && checkResult(check, language)}
+<form class="fields" action="${COLLECTION_SETTINGS_PATH}#check"><input type="hidden" name="name" value="${name}">
+<label for="url">${t.url}</label><input id="url" name="url" value="${check?.url ?? ""}" required maxlength="2048" inputmode="url" autocapitalize="none" spellcheck="false">
+<label for="date">${t.date}</label><input id="date" name="date" value="${check?.date ?? ""}" maxlength="${MAX_DATE_CHARS}" aria-describedby="date-hint">
+<p class="hint" id="date-hint">${t.dateHint}</p>
+<button class="minor">${t.submit}</button></form></section>`;
+}
+
+function checkResult({ result }: RuleCheck, language: Language): Html | undefined {
+  const t = TEXTS[language].check;
+  if (typeof result === "string") return errorNotice(t.invalid[result]);
+  const { outcome, rule, timestamp } = result;
+  const reason =
+    rule === undefined || outcome === "embargo" ? undefined : html` ${t.rule} <code class="url">${rule}</code>`;
+  const text = html`${t.outcomes[outcome](writtenDate(timestamp))}${reason}`;
+  return outcome === "shown" ? successNotice(text) : html`<p class="notice" role="status">${text}</p>`;
+}
+
+function deletionLink({ name, isDeletable }: CollectionSettingsPage, language: Language): Html | undefined {
+  if (!isDeletable) return undefined;
+  const t = TEXTS[language].deletion;
+  return html`<section aria-labelledby="deletion"><h2 id="deletion">${t.title}</h2><p><a href="${DELETION_PATH}?name=${name}">${t.link}</a></p></section>`;
+}
+
+function imageForm({ name, imageHash, formToken }: CollectionSettingsPage, language: Language): Html {
+  const t = TEXTS[language].image;
+  const current =
+    imageHash === undefined
+      ? undefined
+      : html`<form class="fields" method="post" action="${COLLECTION_IMAGE_PATH}/remove?name=${name}">${formTokenField(formToken)}
+<img class="cover" src="${collectionImagePath(name, imageHash)}" alt="${t.current}"><button class="minor danger">${t.remove}</button></form>`;
+  return html`<section aria-labelledby="image-heading"><h2 id="image-heading">${t.heading}</h2>${current}
+<form class="fields" method="post" action="${COLLECTION_IMAGE_PATH}?name=${name}" enctype="multipart/form-data">${formTokenField(formToken)}
+<label for="image">${t.file}</label><input id="image" name="image" type="file" accept="${IMAGE_TYPES.join(",")}" required aria-describedby="image-hint">
+<p class="hint" id="image-hint">${t.hint(FORMATS[language].size(IMAGE_LIMITS.bytes), IMAGE_LIMITS.sidePixels)}</p>
+<button>${t.upload}</button></form></section>`;
+}
+
+function rulesFields(page: CollectionSettingsPage, language: Language): Html {
+  const { name, isNew, description, rules, preview, error } = page;
+  const { access: t, readers } = TEXTS[language];
+  const options = Object.entries(readers).map(
+    ([access, text]) =>
+      html`<option value="${access}"${access === rules.access ? html` selected` : undefined}>${text}</option>`,
+  );
+  const nameField = isNew
+    ? html`<input type="hidden" name="new" value="true"><label for="name">${t.name}</label>
+<input id="name" name="name" value="${name}" required maxlength="63" pattern="[a-z0-9]([\\-_a-z0-9]*[a-z0-9])?" autocapitalize="none" spellcheck="false" aria-describedby="name-hint">
+<p class="hint" id="name-hint">${t.nameHint}</p>
+<label for="title">${TEXTS[language].description.title}</label><input id="title" name="title" value="${description.title}" maxlength="200">`
+    : undefined;
+  const fields = fieldsOf({ description, rules });
+  const states = Object.entries(t.fullTextStates).map(
+    ([state, text]) =>
+      html`<option value="${state}"${state === fields.fullText ? html` selected` : undefined}>${text}</option>`,
+  );
+  const hidden = preview && hiddenCaptures(preview, language);
+  const further = html`<label for="networks">${t.networks}</label><textarea id="networks" name="networks" rows="2" spellcheck="false" aria-describedby="networks-hint">${fields.networks}</textarea>
+<p class="hint" id="networks-hint">${t.networksHint}</p>
+<label for="embargo">${t.embargo}</label><input id="embargo" name="embargo" type="number" min="0" max="36500" required value="${fields.embargo}">
+<label for="exclude">${t.exclude}</label><textarea id="exclude" name="exclude" rows="5" spellcheck="false" aria-describedby="exclude-hint">${fields.exclude}</textarea>
+<p class="hint" id="exclude-hint">${t.excludeHint}</p>
+<label for="visibility-rules">${t.rules}</label><textarea id="visibility-rules" name="rules" rows="5" spellcheck="false" autocapitalize="none" aria-describedby="rules-hint">${fields.rules}</textarea>
+<p class="hint" id="rules-hint">${t.rulesHint}</p>
+<label for="full-text">${t.fullText}</label><select id="full-text" name="fullText" aria-describedby="full-text-hint">${states}</select>
+<p class="hint" id="full-text-hint">${t.fullTextHint}</p>`;
+  const folded = html`<details${error === undefined ? undefined : html` open`}><summary>${t.further}</summary><div class="fields">${further}</div></details>`;
+  return html`${nameField}
+<label for="access">${t.readers}</label><select id="access" name="access">${options}</select>
+${isNew ? folded : further}
+${hidden && html`<div id="preview" role="status"><h3>${hidden.heading}</h3>${hidden.list}</div>`}
+${page.effects && holderEffects(page.effects, language)}${isNew ? undefined : html`<p class="hint">${t.sentToMirrors}</p>`}
+<p class="actions">${isNew ? undefined : html`<button class="minor" name="do" value="preview" formaction="${COLLECTION_SETTINGS_PATH}#preview">${t.preview}</button>`}<button name="do" value="save">${isNew ? t.create : t.save}</button></p>`;
+}
+
+function readOnlyRules({ name, rules, owner }: CollectionSettingsPage, language: Language): Html {
+  const { access: t, readers } = TEXTS[language];
+  const summary = t.summary(readers[rules.access]);
+  if (owner === undefined) return html`<p>${summary} ${t.administratorsOnly}</p>`;
+  return html`<p>${summary} ${howToChange(owner, language)}</p><pre>${yamlOf(name, rules, owner)}</pre><p class="hint">${t.sentToMirrors}</p>`;
+}
+
+function yamlOf(
+  name: string,
+  { access, embargoSeconds, exclude, visibilityRules, networks, fullText }: CollectionRules & IndexingSetting,
+  { kind }: CollectionOwner,
+): string {
+  const isKubernetes = kind === "kubernetes";
+  const embargo = isKubernetes ? `embargo: ${embargoSeconds}s` : `embargoSeconds: ${embargoSeconds}`;
+  const lines = [
+    "collections:",
+    `  - name: ${name}`,
+    `    access: ${access}`,
+    ...(embargoSeconds === 0 && isKubernetes ? [] : [`    ${embargo}`]),
+    `    exclude: ${JSON.stringify(exclude)}`,
+    ...(visibilityRules ?? []).flatMap((rule, at) => [
+      ...(at === 0 ? ["    visibilityRules:"] : []),
+      `      - ${rule}`,
+    ]),
+    ...(networks === undefined ? [] : [`    networks: ${JSON.stringify(networks)}`]),
+    ...(fullText === false ? ["    fullText: false"] : []),
+  ];
+  return (isKubernetes ? ["spec:", ...lines.map((line) => `  ${line}`)] : lines).join("\n");
+}

@@ -1,0 +1,350 @@
+/** `/collection`: creates collections, describes them, and sets who may read them. */
+
+import { isDeepStrictEqual } from "node:util";
+import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+import type { FastifyReply } from "fastify";
+import Type, { type Static, type TString } from "typebox";
+import { type AccessPolicy, requireRole } from "../../archive/access.ts";
+import { authorOf, type Caller, hasRole } from "../../archive/caller.ts";
+import type { CollectionList } from "../../archive/collections/collection-list.ts";
+import type { NameCheck } from "../../archive/collections/new-collection.ts";
+import type { AuditLogService } from "../../archive/edits/audit-log.ts";
+import type { PageWithdrawalService } from "../../archive/services/withdrawal-service.ts";
+import { addressProblem } from "../../contract/address-in-time.ts";
+import { type CollectionRules, rulesOf } from "../../contract/collection-rules.ts";
+import { CollectionDescriptionSchema, collectionProblem } from "../../contract/collection-settings.ts";
+import type { Custody } from "../../contract/custody.ts";
+import { MAX_DATE_CHARS, parseDate } from "../../contract/date-input.ts";
+import { type IndexingSetting, indexingOf } from "../../contract/indexing.ts";
+import type { CollectionConfig } from "../../contract/settings/collections.ts";
+import {
+  type CustodyFields,
+  type CustodyProblem,
+  custodyText,
+  withCustodyFields,
+} from "../../contract/settings/custody-fields.ts";
+import { DAY_SECONDS } from "../../contract/time-units.ts";
+import { earliestTimestamp, timestampOf } from "../../contract/timestamp.ts";
+import type { Holders } from "../../federation/mirrors/owner/holders.ts";
+import type { PeerNames } from "../../federation/names/peer-names.ts";
+import type { PeerEditor } from "../../federation/settings/peer-editor.ts";
+import { needsCustody } from "../../protocol/collection-record.ts";
+import type { CallerOf } from "../../web/requests/authenticate.ts";
+import { redirectToLogin } from "../../web/requests/enforce-roles.ts";
+import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
+import { requestSignal } from "../../web/requests/request-signal.ts";
+import { CollectionName } from "../../web/responses/schemas.ts";
+import { sendPage } from "../../web/responses/send-page.ts";
+import type { CustodySection } from "./custody-forms.ts";
+import { type CollectionSettings, fieldsOf, fingerprintOf, withChanges } from "./forms.ts";
+import {
+  COLLECTION_SETTINGS_PATH,
+  type CollectionOwner,
+  type CollectionSettingsPage,
+  collectionSettingsPage,
+  collectionSettingsPath,
+  type RuleCheck,
+  type SettingsError,
+} from "./pages.ts";
+
+export interface CollectionSettingsOptions {
+  readonly access: AccessPolicy;
+  readonly callerOf: CallerOf;
+  readonly services: {
+    readonly collectionList: CollectionList;
+    readonly withdrawnPages: Pick<PageWithdrawalService, "previewExcluded" | "hiddenIn">;
+    readonly nameConflictOf: NameCheck;
+  };
+  readonly changes: AuditLogService;
+  readonly collectionHolders: Pick<Holders, "report">;
+  readonly federation: { readonly peers: Pick<PeerEditor, "list">; readonly names: Pick<PeerNames, "of"> };
+  /** Who manages the configured collections. */
+  readonly owner: CollectionOwner;
+}
+
+const Query = Type.Object({
+  name: Type.Optional(CollectionName),
+  saved: Type.Optional(Type.String()),
+  /** A capture to check against the rules. */
+  url: Type.Optional(Type.String({ maxLength: 8192 })),
+  date: Type.String({ default: "", maxLength: MAX_DATE_CHARS }),
+});
+const { title, text, language, contact } = CollectionDescriptionSchema.properties;
+/** Has no defaults: a field is absent if the user may not change it, or the collection is new. */
+const Form = Type.Object({
+  name: Type.String({ maxLength: 200 }),
+  /** Set by the form for a new collection, which must not change an existing one. */
+  new: Type.Boolean({ default: false }),
+  opened: Type.Optional(Type.String({ maxLength: 200 })),
+  title: optional(title),
+  text: optional(text),
+  language: optional(language),
+  contact: optional(contact),
+  licence: CollectionDescriptionSchema.properties.licence,
+  /** Checkboxes. */
+  featured: Type.Optional(Type.String()),
+  silent: Type.Optional(Type.String()),
+  access: Type.Optional(Type.Union([Type.Literal("Public"), Type.Literal("Federation"), Type.Literal("Private")])),
+  embargo: Type.Optional(Type.Integer({ minimum: 0, maximum: 36_500 })),
+  exclude: Type.Optional(Type.String({ maxLength: 200_000 })),
+  rules: Type.Optional(Type.String({ maxLength: 200_000 })),
+  networks: Type.Optional(Type.String({ maxLength: 10_000 })),
+  fullText: Type.Optional(Type.Enum(["on", "off"])),
+  /** The node id of one to add; empty for none. */
+  custodian: Type.Optional(Type.String({ maxLength: 64 })),
+  do: Type.Union([Type.Literal("preview"), Type.Literal("save")], { default: "save" }),
+});
+const OPEN: CollectionRules = { access: "Public", embargoSeconds: 0, exclude: [] };
+
+export const collectionSettingsRoutes: FastifyPluginAsyncTypebox<CollectionSettingsOptions> = async (app, options) => {
+  app.get(
+    COLLECTION_SETTINGS_PATH,
+    pageRoute({ role: "contributor", in: "any-collection", runsOn: "primary" }, { querystring: Query }),
+    async (request, reply) => {
+      const { name, saved, url, date } = request.query;
+      const check =
+        name === undefined || url === undefined
+          ? undefined
+          : checkOf(options, options.access.manageable(options.callerOf(request), name), { url, date });
+      return sendSettings(reply, options, {
+        name: name ?? "",
+        isNew: name === undefined,
+        check,
+        saved: saved === undefined || saved === "image" ? saved : "settings",
+      });
+    },
+  );
+
+  // The second path is that of pages which an earlier release served.
+  for (const path of [COLLECTION_SETTINGS_PATH, `${COLLECTION_SETTINGS_PATH}/description`]) {
+    app.post(
+      path,
+      formRoute({ role: "contributor", in: "any-collection", runsOn: "primary" }, { body: Form }),
+      (request, reply) => submit(reply, options, request.body),
+    );
+  }
+};
+
+/** Saves everything that the form changes, or nothing if a part is invalid. */
+async function submit(
+  reply: FastifyReply,
+  options: CollectionSettingsOptions,
+  form: Static<typeof Form>,
+): Promise<FastifyReply> {
+  const { access, callerOf, services } = options;
+  const { collectionList, withdrawnPages } = services;
+  const caller = callerOf(reply.request);
+  const name = form.name.trim();
+  const { hasRules, isNew } = authorize(access, caller, form);
+  const current = {
+    description: collectionList.descriptionOf(name),
+    rules: isNew ? OPEN : collectionList.asWritten(access.writable(caller, name)),
+  };
+  const next = withChanges(current, { ...form, ...checkboxesOf(form, access, caller) }, form.opened);
+  const view = { name, isNew, ...next };
+  const conflict = isNew ? await services.nameConflictOf(name, next.rules, requestSignal(reply.request)) : undefined;
+  const ofName = conflict && { kind: conflict, value: name };
+  const error = ofName ?? (hasRules ? errorOf(name, next.rules, collectionList) : undefined);
+  if (error !== undefined) return sendSettings(reply.code(400), options, { ...view, error });
+  if (form.do === "preview") {
+    const preview = await withdrawnPages.previewExcluded(name, next.rules, requestSignal(reply.request));
+    return sendSettings(reply, options, { ...view, preview, effects: await effectsOf(reply, options, view) });
+  }
+  const custody = form.custodian ? withCustodian(options, access.manageable(caller, name), form.custodian) : undefined;
+  if (typeof custody === "string")
+    return sendSettings(reply.code(400), options, { ...view, error: { kind: `custody-${custody}` } });
+  await save(options, { name, isNew, current, next, custody }, authorOf(caller));
+  return reply.redirect(savedPath(name, "settings"), 303);
+}
+
+async function effectsOf(
+  { request }: FastifyReply,
+  options: CollectionSettingsOptions,
+  { name, rules }: Pick<CollectionSettingsPage, "name" | "rules">,
+): Promise<CollectionSettingsPage["effects"]> {
+  const { access, callerOf, collectionHolders, federation } = options;
+  if (!needsCustody(rules) || !access.isManageable(callerOf(request), name)) return undefined;
+  const entry = access.manageable(callerOf(request), name);
+  const others = trustedPeers(options).filter((nodeId) => entry.custodians?.includes(nodeId) !== true);
+  return {
+    report: await collectionHolders.report(entry, requestSignal(request), rules),
+    candidates: others.map((nodeId) => ({ nodeId, name: federation.names.of(nodeId) })),
+  };
+}
+
+function withCustodian(options: CollectionSettingsOptions, before: Custody, nodeId: string): Custody | CustodyProblem {
+  const custodians = [...(before.custodians ?? []), nodeId];
+  return withCustodyFields(before, { custodians }, (id) => trustedPeers(options).includes(id));
+}
+
+/** Browsers do not send an empty checkbox. It counts as cleared if the form has it, and the user may change it. */
+function checkboxesOf(form: Static<typeof Form>, access: AccessPolicy, caller: Caller) {
+  const ifAllowed = (sent: string | undefined, mayChange: boolean) =>
+    form.title !== undefined && mayChange ? (sent ?? "") : undefined;
+  return {
+    // It decides whether readers learn what administrators have hidden.
+    silent: ifAllowed(form.silent, access.isManageable(caller, form.name.trim())),
+    // The home page belongs to the whole archive.
+    featured: ifAllowed(form.featured, hasRole(caller, "administrator")),
+  };
+}
+
+/** Checks the role before it looks the name up, so that an error does not confirm a name. @throws {AccessError} */
+function authorize(
+  access: AccessPolicy,
+  caller: Caller,
+  form: Static<typeof Form>,
+): { readonly hasRules: boolean; readonly isNew: boolean } {
+  const name = form.name.trim();
+  const hasRules = [
+    form.access,
+    form.embargo,
+    form.exclude,
+    form.rules,
+    form.networks,
+    form.fullText,
+    form.custodian,
+  ].some((field) => field !== undefined);
+  if (hasRules) requireRole(caller, "administrator", name);
+  else access.writable(caller, name);
+  const isNew = form.new || !access.has(name);
+  if (isNew) requireRole(caller, "administrator");
+  return { hasRules, isNew };
+}
+
+interface Change {
+  readonly name: string;
+  readonly isNew: boolean;
+  readonly current: CollectionSettings;
+  readonly next: CollectionSettings;
+  /** `undefined`: it stays as it is. */
+  readonly custody: Custody | undefined;
+}
+
+/** The rules come first, so that a new description is not shown to readers who are about to lose access. */
+async function save(
+  { services: { collectionList }, changes }: CollectionSettingsOptions,
+  { name, isNew, current, next, custody }: Change,
+  author: string,
+): Promise<void> {
+  const stored = ({ rules }: CollectionSettings) => ({ ...rulesOf(rules), ...indexingOf(rules) });
+  if (isNew || custody !== undefined || !isDeepStrictEqual(stored(next), stored(current))) {
+    await collectionList.save(name, next.rules, author, custody);
+    const held = custody === undefined ? "" : `; ${custodyText(custody)}`;
+    const action = isNew ? "make-collection" : "change-collection";
+    await changes.record(author, { action, collection: name, subject: `${name}: ${textOf(next.rules)}${held}` });
+  }
+  if (!isDeepStrictEqual(next.description, { isSilent: false, ...current.description })) {
+    await collectionList.describe(name, next.description, author);
+    await changes.record(author, { action: "change-collection", collection: name, subject: `description of ${name}` });
+  }
+}
+
+type SettingsView = Pick<CollectionSettingsPage, "name"> &
+  Partial<
+    Pick<
+      CollectionSettingsPage,
+      "isNew" | "description" | "rules" | "preview" | "effects" | "error" | "saved" | "check"
+    >
+  > & {
+    readonly typedCustody?: CustodyFields;
+  };
+
+export function sendSettings(
+  reply: FastifyReply,
+  options: CollectionSettingsOptions,
+  { typedCustody, ...view }: SettingsView,
+): FastifyReply {
+  const { access, callerOf, owner } = options;
+  const { collectionList } = options.services;
+  const { request } = reply;
+  const { name, isNew = false } = view;
+  const { formToken } = request;
+  if (formToken === "") return redirectToLogin(reply);
+  if (isNew) requireRole(callerOf(request), "administrator");
+  const caller = callerOf(request);
+  const stored = {
+    description: collectionList.descriptionOf(name),
+    rules: isNew ? OPEN : collectionList.asWritten(access.writable(caller, name)),
+  };
+  const page: CollectionSettingsPage = {
+    isNew,
+    ...stored,
+    opened: fingerprintOf(fieldsOf(stored)),
+    imageHash: collectionList.images.hashOf(name),
+    owner: !isNew && collectionList.isDeclared(name) ? owner : undefined,
+    isManageable: isNew || access.isManageable(caller, name),
+    isClosed: collectionList.overrides.isClosed(name),
+    canFeature: hasRole(caller, "administrator"),
+    isDeletable: hasRole(caller, "administrator") && !collectionList.isDeclared(name),
+    custody: access.isManageable(caller, name)
+      ? custodySectionOf(options, access.manageable(caller, name), typedCustody)
+      : undefined,
+    formToken,
+    ...view,
+  };
+  return sendPage(reply, (language) => collectionSettingsPage(page, language));
+}
+
+export function trustedPeers({ federation }: Pick<CollectionSettingsOptions, "federation">): readonly string[] {
+  return federation.peers.list().flatMap(({ node_id, admission }) => (admission === "approved" ? node_id : []));
+}
+
+function custodySectionOf(
+  options: CollectionSettingsOptions,
+  stored: CollectionConfig,
+  typed: CustodyFields | undefined,
+): CustodySection {
+  const trusted = new Set(trustedPeers(options));
+  const ids = new Set([...trusted, ...(stored.custodians ?? []), ...(stored.holders ?? [])]);
+  const { of: nameOf } = options.federation.names;
+  return {
+    stored,
+    typed,
+    peers: [...ids].map((nodeId) => ({ nodeId, name: nameOf(nodeId), isTrusted: trusted.has(nodeId) })),
+  };
+}
+
+/** The settings page with a confirmation. */
+export function savedPath(name: string, saved: "settings" | "image"): string {
+  return `${collectionSettingsPath(name)}&saved${saved === "image" ? "=image" : ""}`;
+}
+
+function checkOf(
+  { services }: CollectionSettingsOptions,
+  collection: CollectionConfig,
+  typed: Pick<RuleCheck, "url" | "date">,
+): RuleCheck {
+  const now = new Date();
+  const period = typed.date.trim() === "" ? { from: timestampOf(now) } : parseDate(typed.date);
+  if (addressProblem({ address: typed.url.trim() }) !== undefined) return { ...typed, result: "url" };
+  if ("cause" in period) return { ...typed, result: "date" };
+  const timestamp = earliestTimestamp(period.from);
+  const withdrawn = services.withdrawnPages.hiddenIn(collection.name);
+  const explained = services.collectionList.explain(collection, { url: typed.url, timestamp }, now, withdrawn);
+  return { ...typed, result: { ...explained, timestamp } };
+}
+
+function errorOf(
+  name: string,
+  rules: CollectionRules,
+  collectionList: Pick<CollectionList, "isDeclared">,
+): SettingsError | undefined {
+  if (collectionList.isDeclared(name)) return { kind: "declared" };
+  return collectionProblem(name, rules);
+}
+
+function optional(schema: TString) {
+  const { default: _default, ...constraints } = schema as TString & { readonly default?: string };
+  return Type.Optional(Type.String(constraints));
+}
+
+/** For the audit log. */
+function textOf(collection: CollectionRules & IndexingSetting): string {
+  const { access, embargoSeconds, exclude, visibilityRules = [], networks = [] } = collection;
+  const text = collection.fullText === false ? ", full text off" : "";
+  const rules = visibilityRules.length === 0 ? "" : `, rules: ${visibilityRules.join("; ").slice(0, 300)}`;
+  const rooms = networks.length === 0 ? "" : `, readable from ${networks.join(", ").slice(0, 300)}`;
+  const embargo = embargoSeconds === 0 ? "" : `, embargo of ${embargoSeconds / DAY_SECONDS} days`;
+  return `${access}${text}${rooms}${embargo}${exclude.length === 0 ? "" : `, without ${exclude.join(", ").slice(0, 300)}`}${rules}`;
+}

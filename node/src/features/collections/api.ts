@@ -1,0 +1,38 @@
+/** `GET /api/v1/collections`: what this caller may read. */
+
+import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+import Type from "typebox";
+import type { AccessPolicy } from "../../archive/access.ts";
+import type { CallerOf } from "../../web/requests/authenticate.ts";
+import { PUBLIC } from "../../web/requests/declarations.ts";
+import { CollectionName, ProblemReplies } from "../../web/responses/schemas.ts";
+
+export interface CollectionRoutesOptions {
+  readonly access: AccessPolicy;
+  readonly callerOf: CallerOf;
+}
+
+const Reply = Type.Object({
+  collections: Type.Array(
+    Type.Object({
+      name: CollectionName,
+      access: Type.Union([Type.Literal("Public"), Type.Literal("Federation"), Type.Literal("Private")], {
+        description: "Who may read it: everyone, trusted peers, or token holders",
+      }),
+    }),
+    { description: "The collections" },
+  ),
+});
+
+export const collectionRoutes: FastifyPluginAsyncTypebox<CollectionRoutesOptions> = async (app, options) => {
+  app.get(
+    "/api/v1/collections",
+    {
+      config: PUBLIC,
+      schema: { summary: "Collections the caller may read", response: { 200: Reply, ...ProblemReplies } },
+    },
+    (request) => ({
+      collections: options.access.allReadable(options.callerOf(request)).map(({ name, access }) => ({ name, access })),
+    }),
+  );
+};

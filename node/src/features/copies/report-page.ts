@@ -1,0 +1,54 @@
+/** The report about the copies of a collection, as a document that needs no other file. Pure. */
+import type { CopyMap, FileCopiesPage } from "../../contract/copy-map.ts";
+import { STYLE } from "../../web/ui/assets.ts";
+import { FORMATS } from "../../web/ui/formats.ts";
+import { html, type Part } from "../../web/ui/html.ts";
+import type { Language } from "../../web/ui/language.ts";
+import { banner, COPY_TEXTS, figures, fileTable, findingOf, holderTable, levelChart, levelOf } from "./map-items.ts";
+
+interface ReportPage {
+  readonly map: CopyMap;
+  readonly atRisk: FileCopiesPage;
+  /** RFC 3339. */
+  readonly created: string;
+  readonly nodeId: string;
+  readonly version: string;
+}
+
+/** The optional end tags are left out, because the signature must be the last line. */
+export function reportPage({ map, atRisk, created, nodeId, version }: ReportPage, language: Language): string {
+  const { report: t, atRisk: ofFiles, mirrorOf } = COPY_TEXTS[language];
+  const { summary, holders } = map;
+  const title = t.title(summary.collection);
+  const id = (text: string) => html`<span class="hash">${text}</span>`;
+  const fact = (label: string, value: Part) => html`<dt>${label}</dt><dd>${value}</dd>`;
+  const list = (items: readonly string[]) => html`<ul>${items.map((item) => html`<li>${item}</li>`)}</ul>`;
+  const files = html`<h2>${ofFiles.heading}</h2>${fileTable(map, atRisk.files, language)}
+${atRisk.next === undefined ? undefined : html`<p>${t.moreFiles}</p>`}`;
+  return html`<!doctype html>
+<html lang="${language}" class="copy-report">
+<head>
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width">
+<title>${title}</title>
+<style>${STYLE}</style>
+</head>
+<body>
+<main>
+<h1>${title}</h1>
+<dl class="issued">${[
+    fact(t.date, FORMATS[language].dateTime(created)),
+    fact(t.archive, html`<bdi>${[...holders, ...(map.indexes ?? [])].find(({ isSelf }) => isSelf)?.name}</bdi>`),
+    fact(t.nodeId, id(nodeId)),
+    map.mirrorOf && fact(t.origin, mirrorOf(map.mirrorOf.collection, map.mirrorOf.owner)),
+    fact(t.software, `archive-node ${version}`),
+  ]}</dl>
+${banner(levelOf(summary), findingOf(summary, language), undefined)}${figures(map, language)}
+${levelChart(map, language)}${holderTable(map, language, (holder) => id(holder.nodeId))}
+${atRisk.files.length === 0 ? undefined : files}
+<h2>${t.methodHeading}</h2>${list(t.method)}
+<h2>${t.limitsHeading}</h2>${list(t.limits)}
+<h2>${t.signatureHeading}</h2><p>${t.signature}</p>
+<pre>archive-node copies check-report FILE --node-id ${nodeId}</pre>
+`.text;
+}

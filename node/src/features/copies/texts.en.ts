@@ -1,0 +1,176 @@
+import { VERIFICATION_VALID_DAYS } from "../../contract/copy-map.ts";
+import { FORMATS } from "../../web/ui/formats.ts";
+import { type Html, html } from "../../web/ui/html.ts";
+
+const { count, number } = FORMATS.en;
+const files = (n: number) => count(n, "file", "files");
+const copies = (n: number) => count(n, "verified copy", "verified copies");
+const collections = (n: number) => count(n, "collection", "collections");
+const have = (n: number) => (n === 1 ? "has" : "have");
+
+export const en = {
+  card: { title: "Copy map", text: "How many verified copies exist, and where" },
+  title: (collection: string) => `Copies of ${collection}`,
+  allCollections: "Copies of all collections",
+  mirrorOf: (collection: string, owner: string) => `Mirror of ${collection} at ${owner}`,
+  reportAsHtml: "Signed report (HTML)",
+  reportAsCsv: "Signed list of all files (CSV)",
+  files,
+  states: {
+    Unknown: "Not counted yet",
+    NoMinimum: "No minimum set",
+    Enough: "Enough copies",
+    Unverified: "Not verified",
+    TooFew: "Too few copies",
+    Unattainable: "Too few holders",
+  },
+  findings: {
+    unknown: "The copies have not been counted yet.",
+    empty: "This collection has no files.",
+    enough: (fewest: number) => `Every file has at least ${copies(fewest)}.`,
+    tooFew: (atRisk: number, all: number, min: number) =>
+      `${number(atRisk)} of ${files(all)} ${have(atRisk)} ${min === 1 ? "no verified copy" : `fewer than ${copies(min)}`}.`,
+    unattainable: (min: number, holders: number) =>
+      `${number(min)} copies are wanted, but only ${count(holders, "archive keeps", "archives keep")} this collection.`,
+    unverified: (min: number) =>
+      `Some files reach ${count(min, "copy", "copies")} only with copies that are not verified.`,
+  },
+  advice: {
+    NoMinimum: (settings: string) =>
+      html`Set a minimum number of copies in the <a href="${settings}">settings</a> to be warned when there are too few.`,
+    Unverified: "Holders that run an older release do not report verifications. Ask them to upgrade.",
+    TooFew:
+      "This is expected while holders are still copying. Otherwise, check the holders and the files at risk. Files with hidden pages are copied only by custodians.",
+    Unattainable: "Ask another archive to mirror the collection, or lower the minimum.",
+    ofMirror: "The owner sets the number of copies. Its own map may show holders that this archive does not know.",
+  },
+  status: { heading: "Verified copies", empty: "No collection of this archive has a minimum number of copies." },
+  figures: {
+    files: "Files",
+    fewest: "Fewest copies",
+    wanted: (min: number | undefined, target: number | undefined) =>
+      min === undefined
+        ? "no minimum set"
+        : `minimum ${min}${target === undefined || target === min ? "" : `, target ${target}`}`,
+    atRisk: "Files at risk",
+    holders: "Holders",
+    includingThis: "including this archive",
+  },
+  chart: {
+    heading: "Files by number of copies",
+    columns: ["Verified", "Files", "Size"],
+    copies: (n: number) => (n === 0 ? "No copy" : count(n, "copy", "copies")),
+    tooFew: "too few",
+    onlyClaimed: (n: number) => `${files(n)} would have enough copies if those that holders only claim were verified.`,
+  },
+  indexes: {
+    heading: "Indexes",
+    columns: ["Archive", "Claims to have indexed"],
+    hint: "These archives keep only addresses and texts, and answer searches. They do not count as copies.",
+    complete: "Complete",
+    incomplete: "Incomplete",
+    missing: (n: number) => `${number(n)} missing`,
+  },
+  holders: {
+    heading: "Holders",
+    columns: ["Archive", "Claims to hold", "Verified by itself", "Confirmed by our audits"],
+    hint: `A copy counts if its holder is trusted, responds, and has checked the bytes against their hash within ${VERIFICATION_VALID_DAYS} days. In an audit, this archive asks a holder for proof of a randomly chosen file.`,
+    self: "this archive",
+    owner: "owner",
+    states: {
+      current: "Counted",
+      reading: "Being counted",
+      unverified: "Older release",
+      unproven: "Fails audits",
+      unreachable: "Unreachable",
+      refused: "No longer listed",
+      unadmitted: "Not admitted",
+      untrusted: "Not trusted",
+    },
+    none: "None",
+    damaged: (n: number) => `${number(n)} missing or damaged`,
+    failedAudits: (n: number) => `${number(n)} failed`,
+    lastContact: (date: Html) => html`last contact ${date}`,
+    last: (time: Html) => html`last ${time}`,
+    allSince: (date: Html) => html`all since ${date}`,
+  },
+  verify: {
+    button: "Verify now",
+    heading: "Verification",
+    columns: ["Archive", "Checked", "State"],
+    states: { waiting: "Waiting to start", running: "Running", done: "Finished", failed: "Failed" },
+    stale: "Unknown: no response",
+    progress: (checked: number, all: number) => `${number(checked)} of ${files(all)}`,
+    found: (n: number) => `found ${number(n)} missing or damaged`,
+    skipped: (n: number) =>
+      `${count(n, "holder", "holders")} did not accept the request: unreachable, not trusted, or an older release.`,
+  },
+  transfers: {
+    heading: "Running transfers",
+    policy: (name: string) => `Policy ${name}`,
+    mirror: (name: string) => `Mirror ${name}`,
+  },
+  atRisk: {
+    heading: "Files at risk",
+    columns: ["File", "Size", "Copies", "Verified at"],
+    absent: "This archive lacks the file",
+    fetch: "Fetch the file",
+    fetchHint: "Its captures become part of the collection, as with an upload.",
+    reason: "Reason for withdrawing it",
+    withdraw: "Withdraw the file",
+    withdrawHint: "The file leaves the collection and this map. Mirrors hide their copies, and may delete them.",
+    nobody: "No holder",
+    claimedBy: (names: Html) => html`not counted: ${names}`,
+    damagedAt: (names: Html) => html`missing or damaged: ${names}`,
+    paging: "Pages of the files at risk",
+    first: "First page",
+    next: "More files",
+  },
+  overview: {
+    heading: "Collections by holder",
+    hint: "The share of each collection's files of which an archive has a verified copy.",
+    columns: ["Collection", "Copies"],
+    self: "This archive",
+    mirror: "Mirror",
+    tooFew: (n: number, all: number) => `${number(n)} of ${collections(all)} ${have(n)} too few copies.`,
+    enough: (n: number, all: number) =>
+      n === 0
+        ? "No collection is known to have enough copies."
+        : `${number(n)} of ${collections(all)} ${have(n)} enough verified copies.`,
+    undecided: (n: number) =>
+      `${collections(n)} ${have(n)} no minimum, or copies that are not counted or verified yet.`,
+    fewest: (n: number, min: number | undefined) => `fewest ${number(n)}${min === undefined ? "" : `, minimum ${min}`}`,
+    atRisk: (n: number) => `${files(n)} at risk`,
+    paging: "Pages of the collections",
+    previous: "Previous",
+    next: "Next",
+  },
+  report: {
+    title: (collection: string) => `Report on the copies of ${collection}`,
+    date: "Date",
+    archive: "Issued by",
+    nodeId: "Node ID",
+    origin: "Origin",
+    software: "Software",
+    moreFiles: "More files are at risk. The CSV report lists all of them.",
+    methodHeading: "Method",
+    method: [
+      "Each file is identified by the SHA-256 hash of its bytes. A holder checks this hash when it receives the file, periodically afterwards, and on request.",
+      `A copy counts as verified if its holder is trusted by the issuing archive, responds to it, and reports such a check within the last ${VERIFICATION_VALID_DAYS} days. Each archive counts once, whatever replicas and backups it has.`,
+      "Holders are identified by their keys, and report over authenticated, encrypted connections.",
+      "In an audit, the issuing archive asks a holder for a digest of a randomly chosen part of a file, and compares it with its own. A copy that failed its last audit does not count.",
+    ],
+    limitsHeading: "Limits",
+    limits: [
+      "Verifications are statements of the holders. Audits confirm only samples, and only of files that the issuing archive has itself.",
+      "Holders report dates for the whole collection: the date given for a file is the earliest at which it can have been verified last.",
+      "Nothing here proves that holders use independent storage, sites or staff.",
+      "Holders that the issuing archive does not know are not included. Files that change while the report is written may be shown in either state.",
+      "The report covers the integrity of the stored bytes, not whether captures are complete or can be replayed.",
+      "Dates come from the clocks of the archives. The signature proves the issuer and that the report is unchanged; it is not a trusted timestamp, and does not show whether the key was revoked.",
+    ],
+    signatureHeading: "Signature",
+    signature:
+      "The last line of this file signs everything before it with the key of the issuing archive. Get the archive's node ID from a source that you trust, and check the unchanged file with this command, which needs no network:",
+  },
+};

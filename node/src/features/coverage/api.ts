@@ -1,0 +1,132 @@
+/** `/api/v1/coverage`: which archives hold the sites of a list. */
+import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+import Type from "typebox";
+import { CHECK_SCOPES, LIST_LIMITS } from "../../contract/coverage.ts";
+import { MAX_OTHER_ARCHIVES } from "../../contract/settings/other-archives.ts";
+import { linkTo } from "../../web/links.ts";
+import { requestSignal } from "../../web/requests/request-signal.ts";
+import { ProblemReplies, textReply } from "../../web/responses/schemas.ts";
+import {
+  CHECKING,
+  CheckId,
+  type CoverageOptions,
+  FilterFields,
+  requireResults,
+  sendSites,
+  siteQueryOf,
+} from "./downloads.ts";
+import { CheckSchema, checkMessage, SiteSchema, siteMessage } from "./exports.ts";
+
+const PATH = "/api/v1/coverage";
+const config = { ...CHECKING, isCheckedFirst: true };
+const OfCheck = { security: [{ token: [] }], params: Type.Object({ id: CheckId }) };
+
+const Start = Type.Object({
+  scope: Type.Enum([...CHECK_SCOPES], {
+    default: "trusted",
+    description: "Who gets the list: `trusted` peers, `all` known peers, or no peer (`local`)",
+  }),
+  archive: Type.Optional(
+    Type.Array(Type.String({ maxLength: 63 }), {
+      maxItems: MAX_OTHER_ARCHIVES,
+      description: "Ids of Memento and CDX archives that also get the list, at their own pace",
+    }),
+  ),
+});
+const Paging = Type.Object({
+  ...FilterFields,
+  offset: Type.Integer({ minimum: 0, maximum: LIST_LIMITS.sites, default: 0 }),
+  limit: Type.Integer({ minimum: 1, maximum: 1_000, default: 100 }),
+});
+const Sites = Type.Object({
+  sites: Type.Array(SiteSchema, { description: "In the order of the list" }),
+  matching: Type.Integer({ minimum: 0, description: "All sites that match the filter" }),
+});
+const FILES = [
+  { name: "sites.csv", format: "csv", type: "text/csv", summary: "The results of a coverage check as CSV" },
+  { name: "sites.txt", format: "text", type: "text/plain", summary: "Sites of a coverage check as a list of seeds" },
+] as const;
+
+export const coverageRoutes: FastifyPluginAsyncTypebox<CoverageOptions> = async (app, { coverage, callerOf }) => {
+  app.removeAllContentTypeParsers();
+  app.addContentTypeParser("*", { parseAs: "buffer" }, (_request, body, done) => done(null, body));
+  app.post(
+    PATH,
+    {
+      config,
+      bodyLimit: LIST_LIMITS.bytes,
+      schema: {
+        summary: "Start to check which archives hold the sites of a list",
+        description:
+          "The body is text, CSV or a bookmark export with up to 100,000 sites and 16 MiB. The sites are sent to " +
+          "the peers in the scope. Only the caller can read the check, until an hour after its last use.",
+        security: OfCheck.security,
+        consumes: ["application/octet-stream"],
+        querystring: Start,
+        response: { 202: CheckSchema, ...ProblemReplies },
+      },
+    },
+    async (request, reply) => {
+      const list = Buffer.isBuffer(request.body) ? request.body : Buffer.alloc(0);
+      const { scope, archive: archives } = request.query;
+      const id = await coverage.start(list, { scope, archives }, callerOf(request), requestSignal(request));
+      reply.code(202).header("location", linkTo(request, `${PATH}/${id}`));
+      return checkMessage(coverage.results(id, callerOf(request)).status());
+    },
+  );
+
+  app.get(
+    `${PATH}/:id`,
+    {
+      config,
+      schema: {
+        ...OfCheck,
+        summary: "The progress and the totals of a coverage check",
+        querystring: Type.Object({ since: FilterFields.since }),
+        response: { 200: CheckSchema, ...ProblemReplies },
+      },
+    },
+    async (request) =>
+      checkMessage(coverage.results(request.params.id, callerOf(request)).status(siteQueryOf(request.query).since)),
+  );
+
+  app.get(
+    `${PATH}/:id/sites`,
+    {
+      config,
+      schema: {
+        ...OfCheck,
+        summary: "The result for each site of a coverage check, so far",
+        querystring: Paging,
+        response: { 200: Sites, ...ProblemReplies },
+      },
+    },
+    async (request) => {
+      const { query } = request;
+      const results = requireResults(coverage.results(request.params.id, callerOf(request)));
+      const { sites, matching } = results.page(siteQueryOf(query), query.offset, query.limit);
+      return { sites: sites.map(siteMessage), matching };
+    },
+  );
+
+  for (const { name, format, type, summary } of FILES) {
+    const response = { 200: textReply("One line for each site", type), ...ProblemReplies };
+    const schema = { ...OfCheck, summary, querystring: Type.Object(FilterFields), response };
+    app.get(`${PATH}/:id/${name}`, { config, schema }, async (request, reply) => {
+      await sendSites(
+        reply,
+        coverage.results(request.params.id, callerOf(request)),
+        siteQueryOf(request.query),
+        format,
+      );
+      return reply;
+    });
+  }
+
+  const response = { 204: Type.Null({ description: "It is deleted" }), ...ProblemReplies };
+  const schema = { ...OfCheck, summary: "Stop a coverage check, and delete its results", response };
+  app.delete(`${PATH}/:id`, { config, schema }, async (request, reply) => {
+    coverage.remove(request.params.id, callerOf(request));
+    return reply.code(204).send(null);
+  });
+};

@@ -1,0 +1,90 @@
+/** The results of a crawl for each seed, and its earlier runs. Pure. */
+import type { CrawlStatus } from "../../collect/crawl/crawl-service.ts";
+import type { SeedResult } from "../../collect/crawl/frontier/seed-results.ts";
+import type { RunSummary } from "../../collect/crawl/lifecycle/run-summary.ts";
+import { KEPT_RUNS } from "../../contract/crawl-requests.ts";
+import { FORMATS } from "../../web/ui/formats.ts";
+import { type Html, html } from "../../web/ui/html.ts";
+import { inEnglish, type Language } from "../../web/ui/language.ts";
+import { pageOf } from "../../web/ui/layout.ts";
+import { stackedTable } from "../copies/map-items.ts";
+import { CRAWL_TEXTS, crawlPath, crawlTitle, dotted, resultsPath } from "./pages.ts";
+
+export interface SeedsPage {
+  readonly crawl: CrawlStatus;
+  /** Start of the run, epoch milliseconds; `undefined` if none has begun. */
+  readonly begunMs: number | undefined;
+  /** That run has not ended. */
+  readonly isOpen: boolean;
+  readonly onlyProblems: boolean;
+  /** `undefined` when the volume does not have them. */
+  readonly seeds: readonly SeedResult[] | undefined;
+  readonly hasMore: boolean;
+}
+
+const timeOf = (ms: number, language: Language): Html => FORMATS[language].dateTime(new Date(ms).toISOString());
+
+export function problemsOf(problems: Readonly<Partial<Record<string, number>>>, language: Language): readonly string[] {
+  const names: Readonly<Record<string, string>> = CRAWL_TEXTS[language].problems;
+  return Object.entries(problems).map(
+    ([kind, count = 0]) => `${Object.hasOwn(names, kind) ? names[kind] : kind}: ${FORMATS[language].number(count)}`,
+  );
+}
+
+function frame(crawl: CrawlStatus, heading: string, links: Html, content: Html, language: Language): string {
+  const t = CRAWL_TEXTS[language];
+  const title = crawlTitle(crawl, language);
+  const main = html`<h1>${heading} <span class="url">${title}</span></h1>
+<p class="crawl-actions">${links}<a href="${crawlPath(crawl.id)}">${t.crawl.overview}</a></p>${content}`;
+  return pageOf({ language, title: `${heading} ${title}`, main, query: "" });
+}
+
+export function seedsPage(page: SeedsPage, language: Language): string {
+  const { results: t, crawl: texts } = CRAWL_TEXTS[language];
+  const { crawl, begunMs, onlyProblems, seeds, hasMore } = page;
+  const runs = html`<a href="${resultsPath("runs", crawl.id)}">${t.runs}</a>`;
+  if (seeds === undefined || begunMs === undefined) {
+    return frame(crawl, t.seeds, runs, html`<p class="empty">${t.noSeeds}</p>`, language);
+  }
+  const ofRun = { run: String(begunMs) };
+  const filtered = { ...ofRun, problems: "on" };
+  const shown = onlyProblems ? filtered : ofRun;
+  const links = html`<a href="${resultsPath("seeds", crawl.id, onlyProblems ? ofRun : filtered)}">${onlyProblems ? t.allSeeds : t.onlyProblems}</a><a href="${resultsPath("seeds.csv", crawl.id, shown)}">${t.csv}</a>${runs}`;
+  const next = resultsPath("seeds", crawl.id, { ...shown, after: String(seeds.at(-1)?.id) });
+  const content = html`<p>${texts.begun(timeOf(begunMs, language))}</p>${seedsTable(page, language)}
+${hasMore ? html`<p><a href="${next}">${texts.nextPage}</a></p>` : undefined}`;
+  return frame(crawl, t.seeds, links, content, language);
+}
+
+function seedsTable({ seeds = [], isOpen }: SeedsPage, language: Language): Html {
+  const { results: t, none, form } = CRAWL_TEXTS[language];
+  const { number, size } = FORMATS[language];
+  if (seeds.length === 0) return html`<p class="empty">${none}</p>`;
+  const rows = seeds.map(({ url, result, pages, bytes, problems, detail }) => [
+    html`<span class="crawl-seed">${url}</span>`,
+    isOpen && result === "interrupted" ? t.open : t.kinds[result],
+    number(pages),
+    size(bytes),
+    Object.keys(problems).length === 0
+      ? none
+      : dotted([...problemsOf(problems, language), ...(detail === undefined ? [] : [inEnglish(detail)])]),
+  ]);
+  return stackedTable(t.seeds, [form.url, t.result, t.pages, t.size, t.problems], rows);
+}
+
+export function runsPage(crawl: CrawlStatus, runs: readonly RunSummary[], language: Language): string {
+  const { results: t, none, states } = CRAWL_TEXTS[language];
+  const { number, size } = FORMATS[language];
+  const rows = runs.map(({ begunMs, endedMs, state, pages, bytes, problems }) => [
+    html`<a href="${resultsPath("seeds", crawl.id, { run: String(begunMs) })}">${timeOf(begunMs, language)}</a>`,
+    endedMs === undefined ? t.replaced : timeOf(endedMs, language),
+    states[state],
+    number(pages),
+    size(bytes),
+    Object.keys(problems).length === 0 ? none : dotted(problemsOf(problems, language)),
+  ]);
+  const table = stackedTable(t.runs, [t.begun, t.ended, t.result, t.pages, t.size, t.problems], rows);
+  const content =
+    runs.length === 0 ? html`<p class="empty">${t.noRuns}</p>` : html`<p>${t.kept(KEPT_RUNS)}</p>${table}`;
+  return frame(crawl, t.runs, html`<a href="${resultsPath("runs.csv", crawl.id)}">${t.csv}</a>`, content, language);
+}

@@ -1,0 +1,261 @@
+/** Who may see and change which crawls, and what their pages say. No crawl thread runs here, so no URL is fetched. */
+
+import fastify from "fastify";
+import { expect, test } from "vitest";
+import { crawlLifecycle } from "../../../../test/testkit/crawl-lifecycle.ts";
+import { tempDir } from "../../../../test/testkit/temp-dir.ts";
+import { AccessPolicy } from "../../archive/access.ts";
+import { grantsOf } from "../../archive/caller.ts";
+import { type CrawlConfig, DEFAULT_CRAWL_LIMITS, DEFAULT_POLITENESS } from "../../contract/settings/crawls.ts";
+import { enforceRoles } from "../../web/requests/enforce-roles.ts";
+import { trackClient } from "../../web/requests/request-signal.ts";
+import { crawlPageRoutes } from "./routes.ts";
+
+const OPEN = { embargoSeconds: 0, exclude: [] };
+const NIGHTLY: CrawlConfig = {
+  name: "nightly-crawl",
+  collection: "books",
+  seeds: ["https://nightly.example/"],
+  scope: "Host",
+  schedule: "0 3 * * *",
+  headers: { Authorization: "Bearer hunter2" },
+  limits: DEFAULT_CRAWL_LIMITS,
+  ...DEFAULT_POLITENESS,
+};
+
+async function setUp() {
+  const stack = new AsyncDisposableStack();
+  const folder = stack.use(await tempDir("crawl-pages"));
+  const { crawls, settings } = await crawlLifecycle(folder.path, {
+    collections: () => ["books", "secret"],
+    urls: { list: async () => undefined, seeds: async () => undefined },
+  });
+  settings.declare("operator", { crawls: [NIGHTLY] });
+  await crawls.work();
+  const person = { name: "ada", grants: grantsOf("contributor", undefined) };
+  const app = stack.use(fastify());
+  app.addHook("onRequest", async (request, reply) => trackClient(request, reply));
+  const guards = {
+    logins: { sessionOf: () => ({ ...person, formToken: "1" }) },
+    callerOf: () => ({ kind: "token" as const, ...person }),
+    access: new AccessPolicy([
+      { name: "books", access: "Public", ...OPEN },
+      { name: "secret", access: "Private", ...OPEN },
+    ]),
+  };
+  enforceRoles(app, guards);
+  await app.register(crawlPageRoutes, {
+    ...guards,
+    crawls,
+    campaigns: { all: () => [], invitations: async () => undefined },
+    owner: { kind: "kubernetes", archive: "library" },
+    changes: { record: async () => {}, latest: async () => [], all: async function* () {} },
+  });
+  const post = (url: string, payload: object) => app.inject({ method: "POST", url, payload });
+  return { app, crawls, person, post, [Symbol.asyncDispose]: () => stack.disposeAsync() };
+}
+
+test("contributors of one collection see its crawls, and neither others nor those of the configuration", async () => {
+  await using pages = await setUp();
+  const { app, crawls, person } = pages;
+  const ofBooks = await crawls.start({ seed: "https://books.example/", collection: "books" });
+  const ofSecret = await crawls.start({ seed: "https://secret.example/", collection: "secret" });
+  const shown = async () => {
+    const { body } = await app.inject("/crawls");
+    return ["books.example", "secret.example", "nightly-crawl"].filter((text) => body.includes(text));
+  };
+  const isOpen = (path: string) =>
+    Promise.all(
+      [ofBooks, ofSecret, NIGHTLY.name].map(async (id) => (await app.inject(`${path}?id=${id}`)).statusCode === 200),
+    );
+
+  expect(await shown()).toEqual(["books.example", "secret.example", "nightly-crawl"]);
+  expect(await isOpen("/crawl.csv")).toEqual([true, true, true]);
+  person.grants = grantsOf("contributor", "books");
+  expect(await shown()).toEqual(["books.example"]);
+  expect(await isOpen("/crawl")).toEqual([true, false, false]);
+  expect(await isOpen("/crawl.csv")).toEqual([true, false, false]);
+});
+
+test("a contributor can pause a crawl of the private network, but only an administrator can run it", async () => {
+  await using pages = await setUp();
+  const { crawls, person, post } = pages;
+  const id = await crawls.start({ seed: "https://wiki.example/", networks: "private" });
+  for (const action of ["pause", "resume"]) await post(`/crawl?id=${id}`, { action });
+  await post(`/crawl?id=${id}`, { action: "schedule", schedule: "daily" });
+  expect(await crawls.status(id)).toMatchObject({ isPaused: true });
+  expect((await crawls.status(id))?.settings.schedule).toBeUndefined();
+  await post("/crawls/new", { seeds: "wiki.example", scope: "Host", collection: "books", private: "on" });
+  expect((await crawls.all()).map((crawl) => crawl.id)).toEqual([id, NIGHTLY.name]);
+  person.grants = grantsOf("administrator", undefined);
+  await post(`/crawl?id=${id}`, { action: "resume" });
+  expect(await crawls.status(id)).toMatchObject({ isPaused: false });
+});
+
+test("a crawl of the ArchiveNode can be paused and run, and shows the YAML that changes it without its headers", async () => {
+  await using pages = await setUp();
+  const { body } = await pages.app.inject("/crawl?id=nightly-crawl");
+  expect(body).toContain("kubectl edit archivenode library");
+  expect(body).toMatch(/spec:\n {2}crawl:\n {4}- name: &quot;nightly-crawl&quot;.*\n {6}schedule: &quot;0 3 /s);
+  expect(body).not.toMatch(/value="(?:exclude|schedule|delete|repeat)"|\/crawls\/edit|hunter2/);
+  const send = (action: string) => pages.post("/crawl?id=nightly-crawl", { action });
+  for (const action of ["pause", "repeat"]) await send(action);
+  expect(await pages.crawls.status(NIGHTLY.name)).toMatchObject({ isPaused: true, isOver: true });
+  pages.person.grants = grantsOf("administrator", undefined);
+  for (const action of ["exclude", "schedule", "delete"])
+    expect((await send(action)).body).toContain("change it there");
+  expect((await pages.app.inject("/crawls/edit?id=nightly-crawl")).body).toContain("change it there");
+  await send("repeat");
+  expect(await pages.crawls.status(NIGHTLY.name)).toMatchObject({ isPaused: false, isOver: false });
+});
+
+test("editing a crawl says what happens to its run, and needs the roles for its old and its new settings", async () => {
+  await using pages = await setUp();
+  const { app, crawls, person, post } = pages;
+  const seeds = ["https://a.example/wiki/Fern_(plant).", "b.example/x?y=1,2"] as const;
+  const id = await crawls.start({ seed: `"${seeds[0]}"`, moreSeeds: [seeds[1]], networks: "public" });
+  const ofSecret = await crawls.start({ seed: "c.example", collection: "secret", networks: "public" });
+  const ofNetwork = await crawls.start({ seed: "d.example", networks: "private" });
+  person.grants = grantsOf("contributor", "books");
+  const { body } = await app.inject(`/crawls/edit?id=${id}`);
+  expect(body).toContain("ends the run and starts a new one");
+  const shown = /<textarea id="seeds".*?>(.*?)<\/textarea>/s.exec(body)?.[1]?.replaceAll("&quot;", '"');
+  const form = { seeds: shown, scope: "Page", collection: "books", pages: 7 };
+  const edit = (crawl: string, more: object = {}) => post(`/crawls/edit?id=${crawl}`, { ...form, ...more });
+
+  const before = await crawls.all();
+  await Promise.all([edit(ofSecret), edit(ofNetwork), edit(id, { collection: "secret" }), edit(id, { private: "on" })]);
+  const refused = await edit(id, { exclude: "(?=a)" });
+  expect([refused.statusCode, refused.body]).toEqual([400, expect.stringMatching(/Edit crawl.*\(\?=a\)<\/textarea>/s)]);
+  expect(await crawls.all()).toEqual(before);
+
+  expect((await edit(id)).headers.location).toBe(`/crawl?id=${id}`);
+  expect((await crawls.work()).tasks[0]).toMatchObject({ name: id, seeds, round: 1, limits: { pages: 7 } });
+  await edit(id, { scope: "Host" });
+  expect((await crawls.work()).tasks[0]).toMatchObject({ name: id, round: 2, scope: "Host" });
+});
+
+test("a rejected form is shown again with what was entered", async () => {
+  await using pages = await setUp();
+  const entered = { seeds: "a.example\n<b>", scope: "Host", collection: "secret", schedule: "weekly", depth: "2" };
+  const { statusCode, body } = await pages.post("/crawls/new", entered);
+  expect(statusCode).toBe(400);
+  for (const part of ["a.example\n&lt;b&gt;</textarea>", '"Host" selected', '"secret" selected', '"weekly" selected']) {
+    expect(body).toContain(part);
+  }
+});
+
+test("a list with unusable entries shows how it was read, and starts only when they are skipped on purpose", async () => {
+  await using pages = await setUp();
+  const seeds = "Title\tURL\nHall\thall.example\nLibrary\t<soon>";
+  const payload = { seeds, scope: "Host", collection: "books" };
+  expect((await pages.post("/crawls/new", payload)).body).toMatch(
+    /1 URL was understood.*https:\/\/hall.example\/.*HTTPS first.*Line 1 · Header.*&lt;soon&gt;.*Line 3 · Not a URL.*name="skip"/s,
+  );
+  expect(await pages.crawls.all()).toMatchObject([{ id: NIGHTLY.name }]);
+  expect((await pages.post("/crawls/new", { ...payload, skip: "on" })).statusCode).toBe(303);
+  expect(await pages.crawls.all()).toMatchObject([{ seed: "https://hall.example/" }, { id: NIGHTLY.name }]);
+});
+
+test("only a page that was captured is opened, and the CSV keeps formulas from running", async () => {
+  await using pages = await setUp();
+  const { app, crawls } = pages;
+  const url = "https://site.example/members";
+  const ended = async (captured: number) => {
+    const name = await crawls.start({ seed: url });
+    const problems = [{ kind: "login" as const, count: 1, examples: [{ url, detail: '=HYPERLINK("x")' }] }];
+    const report = { captured, failed: 0, excluded: 0, problems, traps: [] };
+    const figures = { begunMs: 0, pages: captured, bytes: 1, excluded: 0, failed: 0 };
+    await crawls.applyProgress([{ name, state: "finished", seedDate: "2024-05-06T07:08:09Z", report, ...figures }]);
+    return name;
+  };
+  expect((await app.inject(`/crawl?id=${await ended(1)}&open=copy`)).body).toContain(
+    'data-next="/books/20240506070809/',
+  );
+  const id = await ended(0);
+  const { body } = await app.inject(`/crawl?id=${id}&open=copy`);
+  expect(body).toMatch(/Archived with problems.*data-next="".*Login page: 1/s);
+  expect((await app.inject(`/crawl.csv?id=${id}`)).body).toContain(`"login","'=HYPERLINK(""x"")"\r\n`);
+});
+
+test("the figures of a crawl account for all URLs that a retry fetches", async () => {
+  await using pages = await setUp();
+  pages.person.grants = grantsOf("administrator", undefined);
+  const name = await pages.crawls.start({ seed: "https://site.example/" });
+  const problems = [
+    { kind: "unreachable" as const, count: 1, examples: [] },
+    { kind: "not-found" as const, count: 2, examples: [] },
+  ];
+  const report = { captured: 1, failed: 1, excluded: 0, problems, traps: [] };
+  const figures = { begunMs: 0, pages: 1, bytes: 1, excluded: 0, failed: 1 };
+  await pages.crawls.applyProgress([{ name, state: "finished", report, ...figures }]);
+  const { body } = await pages.app.inject(`/crawl?id=${name}`);
+  expect(body).toMatch(/1 failed.*2 error responses.*Retry failures \(3\)/s);
+});
+
+test("only administrators choose a proxy, and its password is neither shown nor sent to another one", async () => {
+  await using pages = await setUp();
+  const { app, crawls, person, post } = pages;
+  const form = { seeds: "a.example", scope: "Host", collection: "books" };
+  const proxied = { ...form, proxy: "abroad.example:3128", proxyUsername: "ada", proxyPassword: "s3cret" };
+  expect((await app.inject("/crawls/new")).body).not.toContain("proxyPassword");
+  expect((await post("/crawls/new", proxied)).statusCode).toBeGreaterThanOrEqual(400);
+  expect(await crawls.all()).toHaveLength(1);
+
+  person.grants = grantsOf("administrator", undefined);
+  const refused = await post("/crawls/new", { ...proxied, proxy: "socks5://ada:s3cret@abroad.example" });
+  expect([refused.statusCode, refused.body]).toEqual([400, expect.stringContaining('"socks5://abroad.example"')]);
+  const edit = String((await post("/crawls/new", proxied)).headers.location).replace("/crawl", "/crawls/edit");
+  const task = async () => (await crawls.work()).tasks.find(({ name }) => edit.endsWith(name));
+  const expected = { proxy: { url: "http://abroad.example:3128" }, proxyPassword: "s3cret" };
+  expect(await task()).toMatchObject(expected);
+  expect(JSON.stringify([refused.body, (await app.inject(edit)).body, await crawls.all()])).not.toContain("s3cret");
+
+  expect((await post(edit, { ...proxied, proxyPassword: "", pages: 7 })).statusCode).toBe(303);
+  expect((await post(edit, { ...proxied, proxyPassword: "", proxy: "other.example:3128" })).statusCode).toBe(400);
+  person.grants = grantsOf("contributor", undefined);
+  await post(edit, form);
+  expect(await task()).toMatchObject({ ...expected, limits: { pages: 7 } });
+  person.grants = grantsOf("administrator", undefined);
+  await post(edit, form);
+  expect(await task()).not.toHaveProperty("proxy");
+});
+
+test("a crawl whose proxy password was lost waits for it", async () => {
+  await using folder = await tempDir("crawl-pages");
+  const { crawls, settings } = await crawlLifecycle(folder.path);
+  const id = await crawls.start({ seed: "a.example", proxy: { url: "ada:s3cret@abroad.example:3128" } });
+  const saved = (await crawls.status(id))?.settings;
+  const lost = { ...saved, proxy: { ...saved?.proxy, passwordSecret: "0".repeat(32) } } as NonNullable<typeof saved>;
+  await settings.save("crawls", lost, "");
+  expect((await crawls.work()).tasks).toEqual([]);
+  expect(crawls.problems).toEqual([expect.stringContaining("password for the proxy http://abroad.example:3128")]);
+});
+
+test("the password in a seed is not shown, and is kept while its origin is among the seeds", async () => {
+  await using pages = await setUp();
+  const { app, crawls, post } = pages;
+  const form = { seeds: "https://ada:s3cret@a.example/", scope: "Host", collection: "books" };
+  const shown = String((await post("/crawls/new", form)).headers.location);
+  const edit = shown.replace("/crawl", "/crawls/edit");
+  const task = async () => (await crawls.work()).tasks.find(({ name }) => edit.endsWith(name));
+  const bodies = await Promise.all([shown, edit].map(async (path) => (await app.inject(path)).body));
+  expect(JSON.stringify([bodies, await crawls.all()])).not.toContain("s3cret");
+  await post(edit, { ...form, seeds: "https://a.example/members/" });
+  expect(await task()).toMatchObject({ credentials: { "https://a.example": "ada:s3cret" } });
+  await post(edit, { ...form, seeds: "http://a.example/" });
+  expect(await task()).not.toHaveProperty("credentials");
+});
+
+test("the form turns the controls off and on again", async () => {
+  await using pages = await setUp();
+  const { app, crawls, post } = pages;
+  const form = { seeds: "https://a.example/", scope: "Host", collection: "books" };
+  const shown = String((await post("/crawls/new", { ...form, skipControls: "on" })).headers.location);
+  const edit = shown.replace("/crawl", "/crawls/edit");
+  const task = async () => (await crawls.work()).tasks.find(({ name }) => edit.endsWith(name));
+  expect(await task()).toMatchObject({ interact: false });
+  expect((await app.inject(edit)).body).toMatch(/name="skipControls"[^>]* checked/);
+  await post(edit, form);
+  expect(await task()).not.toHaveProperty("interact");
+});

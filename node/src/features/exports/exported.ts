@@ -1,0 +1,57 @@
+/** Selects what a caller exports, and finds out what the export will lack. For the API and for the command. */
+import type { AccessPolicy } from "../../archive/access.ts";
+import type { ArchiveServices } from "../../archive/archive.ts";
+import type { Caller } from "../../archive/caller.ts";
+import { AccessError } from "../../archive/errors.ts";
+import type { ExportBatch, ExportContent } from "../../archive/services/export-service.ts";
+import { searchRequestOf } from "../../web/requests/search-request.ts";
+import type { Shortfall } from "./json-lines.ts";
+
+export interface ExportSource {
+  readonly access: AccessPolicy;
+  readonly services: Pick<ArchiveServices, "exports" | "pendingText" | "settings">;
+  readonly caller: Caller;
+  readonly signal: AbortSignal;
+}
+
+export interface Exported {
+  /** The start of the file name. */
+  readonly name: string;
+  readonly collections: readonly string[];
+  readonly batches: AsyncIterable<ExportBatch>;
+  readonly shortfalls: readonly Shortfall[];
+}
+
+type Matches = Omit<Parameters<typeof searchRequestOf>[0], "limit" | "offset" | "scope" | "collapse">;
+
+/** @throws {AccessError} */
+export function exportedCollection(source: ExportSource, collection: string, rows: ExportContent): Exported {
+  const { name } = source.access.readable(source.caller, collection);
+  const batches = source.services.exports.ofCollection(name, rows, source.signal);
+  return { name, collections: [name], batches, shortfalls: dividedOf(source, [name]) };
+}
+
+/** @throws {AccessError} */
+export async function exportedSearch(source: ExportSource, matches: Matches, rows: ExportContent): Promise<Exported> {
+  const { access, services, caller, signal } = source;
+  const search = searchRequestOf({ ...matches, limit: 1, offset: 0, scope: "local", collapse: "none" }, caller, access);
+  const { collections, named = [], withoutFullText = [] } = search;
+  const unknown = named.find((name) => !collections.includes(name));
+  if (unknown !== undefined) throw new AccessError("COLLECTION_UNKNOWN", { collection: unknown });
+  const shortfalls = [
+    ...shortfall("without-full-text", "full text is switched off for", withoutFullText),
+    ...shortfall("indexing", "text is still being indexed in", await services.pendingText(collections, signal)),
+    ...dividedOf(source, collections),
+  ];
+  return { name: "search", collections, batches: services.exports.ofSearch(search, rows, signal), shortfalls };
+}
+
+function dividedOf({ services }: ExportSource, collections: readonly string[]): readonly Shortfall[] {
+  const mirrors = services.settings.list("mirrors").filter(({ divided }) => divided === true);
+  const divided = collections.filter((one) => mirrors.some((mirror) => mirror.name === one));
+  return shortfall("divided", "other archives hold parts of", divided);
+}
+
+function shortfall(code: Shortfall["code"], detail: string, collections: readonly string[]): readonly Shortfall[] {
+  return collections.length === 0 ? [] : [{ code, detail: `${detail} ${collections.join(", ")}` }];
+}

@@ -1,0 +1,173 @@
+/** The list of features. `docs/internals/add-a-page.md` describes how to add one. */
+
+import type { FastifyPluginAsync } from "fastify";
+import { addOperationRoutes } from "../web/operation-routes.ts";
+import { addForms } from "../web/requests/forms.ts";
+import { logoRoutes } from "./appearance/logo-routes.ts";
+import { appearancePageRoutes } from "./appearance/routes.ts";
+import { archiveCopyRoutes } from "./archive-copies/api.ts";
+import { archiveCopyPageRoutes } from "./archive-copies/routes.ts";
+import { changePageRoutes } from "./audit-log/routes.ts";
+import { campaignApiRoutes } from "./campaigns/api.ts";
+import { campaignPageRoutes } from "./campaigns/routes.ts";
+import { cdxRoutes } from "./cdx/api.ts";
+import { waybackCdxRoutes } from "./cdx/wayback-api.ts";
+import { chartRoutes } from "./charts/routes.ts";
+import { checkRoutes } from "./checks/api.ts";
+import { missingResourcesRoutes } from "./checks/missing-api.ts";
+import { checkPageRoutes } from "./checks/routes.ts";
+import { citationRoutes } from "./citations/routes.ts";
+import { custodyRoutes } from "./collection-settings/custody-routes.ts";
+import { collectionDeletionRoutes } from "./collection-settings/delete-routes.ts";
+import { collectionImageFormRoutes, collectionImageRoutes } from "./collection-settings/image-routes.ts";
+import { collectionListRoutes } from "./collection-settings/list-routes.ts";
+import { collectionSettingsRoutes } from "./collection-settings/routes.ts";
+import { homeRoutes } from "./collections/home-routes.ts";
+import { collectionPageRoutes } from "./collections/routes.ts";
+import { compareRoutes } from "./compare/api.ts";
+import { comparePageRoutes } from "./compare/routes.ts";
+import { copyRoutes } from "./copies/api.ts";
+import { copyPageRoutes } from "./copies/routes.ts";
+import { coverageRoutes } from "./coverage/api.ts";
+import { coveragePageRoutes } from "./coverage/routes.ts";
+import { sessionPageRoutes } from "./crawl-sessions/routes.ts";
+import { crawlPageRoutes } from "./crawls/routes.ts";
+import { urlListRoutes } from "./crawls/url-lists-api.ts";
+import { exportRoutes } from "./exports/api.ts";
+import { warcRoutes } from "./files/api.ts";
+import { damagedFileRoutes } from "./files/damaged-api.ts";
+import { wasapiRoutes } from "./files/wasapi-api.ts";
+import { holderApiRoutes } from "./holders/api.ts";
+import { holderPageRoutes } from "./holders/routes.ts";
+import { identityPageRoutes } from "./identity/routes.ts";
+import { invitationApiRoutes } from "./invitations/api.ts";
+import { connectedRoutes } from "./invitations/connected-routes.ts";
+import { invitationPageRoutes } from "./invitations/routes.ts";
+import { languageRoutes } from "./language/routes.ts";
+import { loginRoutes } from "./login/routes.ts";
+import { loginRolePageRoutes } from "./login-roles/routes.ts";
+import { managePageRoutes } from "./manage/routes.ts";
+import { mirrorOfferRoutes } from "./mirrors/offer-routes.ts";
+import { mirrorRoutes } from "./mirrors/routes.ts";
+import { notificationPageRoutes } from "./notifications/routes.ts";
+import { OPERATIONS } from "./operations.ts";
+import type { FeatureOptions } from "./options.ts";
+import { otherArchivePageRoutes } from "./other-archives/routes.ts";
+import { peerRoutes } from "./peers/routes.ts";
+import { policyRoutes } from "./policies/routes.ts";
+import { relayPageRoutes } from "./relay/routes.ts";
+import { capturePageRoutes } from "./replay/routes.ts";
+import { restorePageRoutes } from "./restore/routes.ts";
+import { searchRoutes } from "./search/api.ts";
+import { resultsFilesRoutes } from "./search/download-routes.ts";
+import { resultsRoutes } from "./search/routes.ts";
+import { siteListRoutes } from "./site-list/api.ts";
+import { siteListPageRoutes } from "./site-list/routes.ts";
+import { sourceApiRoutes } from "./sources/api.ts";
+import { sourcePageRoutes } from "./sources/routes.ts";
+import { statePageRoutes } from "./status/routes.ts";
+import { tagPageRoutes } from "./tags/routes.ts";
+import { thumbnailRoutes } from "./thumbnails/routes.ts";
+import { tokenPageRoutes } from "./tokens/routes.ts";
+import { uploadRoutes } from "./uploads/api.ts";
+import { uploadPageRoutes } from "./uploads/routes.ts";
+import { partialUploadRoutes } from "./uploads/tus-api.ts";
+import { feedRoutes } from "./watches/feed-routes.ts";
+import { watchPageRoutes } from "./watches/routes.ts";
+import { withdrawalRequestPageRoutes } from "./withdrawal-requests/routes.ts";
+import { withdrawPageRoutes } from "./withdrawals/routes.ts";
+import { withdrawnPageRoutes } from "./withdrawn-pages/api.ts";
+import { withdrawnPagesRoutes } from "./withdrawn-pages/routes.ts";
+
+type Routes = FastifyPluginAsync<FeatureOptions>;
+
+/** Routes for browsers, whose bodies are forms. The navigation shows their cards in this order. */
+const PAGES: readonly Routes[] = [
+  managePageRoutes,
+  uploadPageRoutes,
+  crawlPageRoutes,
+  campaignPageRoutes,
+  coveragePageRoutes,
+  archiveCopyPageRoutes,
+  sessionPageRoutes,
+  sourcePageRoutes,
+  checkPageRoutes,
+  collectionListRoutes,
+  collectionSettingsRoutes,
+  custodyRoutes,
+  holderPageRoutes,
+  collectionDeletionRoutes,
+  collectionImageRoutes,
+  collectionImageFormRoutes,
+  peerRoutes,
+  invitationPageRoutes,
+  connectedRoutes,
+  otherArchivePageRoutes,
+  mirrorRoutes,
+  mirrorOfferRoutes,
+  policyRoutes,
+  copyPageRoutes,
+  statePageRoutes,
+  withdrawPageRoutes,
+  withdrawnPagesRoutes,
+  withdrawalRequestPageRoutes,
+  appearancePageRoutes,
+  logoRoutes,
+  notificationPageRoutes,
+  watchPageRoutes,
+  changePageRoutes,
+  loginRolePageRoutes,
+  tokenPageRoutes,
+  identityPageRoutes,
+  relayPageRoutes,
+  restorePageRoutes,
+  loginRoutes,
+  languageRoutes,
+  homeRoutes,
+  collectionPageRoutes,
+  siteListPageRoutes,
+  tagPageRoutes,
+  resultsRoutes,
+  resultsFilesRoutes,
+  chartRoutes,
+  thumbnailRoutes,
+  citationRoutes,
+  feedRoutes,
+  comparePageRoutes,
+  capturePageRoutes,
+];
+
+/** Routes for programs. */
+const APIS: readonly Routes[] = [
+  uploadRoutes,
+  damagedFileRoutes,
+  warcRoutes,
+  withdrawnPageRoutes,
+  holderApiRoutes,
+  partialUploadRoutes,
+  checkRoutes,
+  copyRoutes,
+  urlListRoutes,
+  campaignApiRoutes,
+  coverageRoutes,
+  archiveCopyRoutes,
+  invitationApiRoutes,
+  sourceApiRoutes,
+  siteListRoutes,
+  searchRoutes,
+  exportRoutes,
+  cdxRoutes,
+  waybackCdxRoutes,
+  missingResourcesRoutes,
+  compareRoutes,
+  wasapiRoutes,
+];
+
+export const featureRoutes: Routes = async (app, options) => {
+  addOperationRoutes(app, options, OPERATIONS);
+  for (const routes of APIS) await app.register(routes, options);
+  await app.register(async (pages) => {
+    addForms(pages, options.logins);
+    for (const routes of PAGES) await pages.register(routes, options);
+  });
+};

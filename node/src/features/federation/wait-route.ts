@@ -1,0 +1,61 @@
+/** The long poll by which a peer learns that signed documents that it follows have changed. */
+import { PassThrough } from "node:stream";
+import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+import Type from "typebox";
+import type { PeerCaller } from "../../archive/caller.ts";
+import { FEDERATION_PATH } from "../../contract/federation-url.ts";
+import { Semaphore } from "../../platform/limits/semaphore.ts";
+import { COLLECTION_RECORDS, StateSchema } from "../../protocol/collection-messages.ts";
+import type { CallerOf } from "../../web/requests/authenticate.ts";
+import { asPeer } from "../../web/requests/enforce-roles.ts";
+import { deadlineSignal } from "../../web/requests/request-signal.ts";
+import { HttpProblem } from "../../web/responses/problem.ts";
+import { ProblemReplies } from "../../web/responses/schemas.ts";
+
+interface WaitRouteOptions {
+  readonly path: string;
+  readonly summary: string;
+  readonly callerOf: CallerOf;
+  readonly server: { readonly nextState: (caller: PeerCaller, state: string, signal: AbortSignal) => Promise<string> };
+  /** Aborts when the node begins to stop. */
+  readonly draining: AbortSignal;
+}
+
+const WAITING = { perPeer: 8, untrusted: 256 } as const;
+
+export const waitRoute: FastifyPluginAsyncTypebox<WaitRouteOptions> = async (
+  app,
+  { callerOf, server, draining, path, summary },
+) => {
+  const waiting = new Semaphore();
+  app.get(
+    `${FEDERATION_PATH}${path}`,
+    {
+      config: { role: "peer", runsOn: "primary" },
+      schema: {
+        summary,
+        querystring: StateSchema,
+        response: {
+          200: Type.Unknown({ description: "The present `state`, after at most 25 seconds" }),
+          ...ProblemReplies,
+        },
+      },
+    },
+    (request, reply) => {
+      const caller = asPeer(callerOf(request));
+      const untrusted = caller.isTrusted ? [] : [{ key: "untrusted", limit: WAITING.untrusted }];
+      const permit = waiting.tryAcquire([{ key: caller.nodeId, limit: WAITING.perPeer }, ...untrusted]);
+      if (permit === undefined) throw new HttpProblem("overloaded", "too many requests are already waiting");
+      const signal = AbortSignal.any([deadlineSignal(request, COLLECTION_RECORDS.maxWaitSeconds * 1000), draining]);
+      // The head is sent at once: the caller measures round trips by it.
+      const body = new PassThrough();
+      body.write(" ");
+      server
+        .nextState(caller, request.query.state, signal)
+        .then((state) => body.end(JSON.stringify({ state })))
+        .catch((error: unknown) => body.destroy(error as Error))
+        .finally(permit.release);
+      return reply.type("application/json").send(body);
+    },
+  );
+};

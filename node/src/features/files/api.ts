@@ -1,0 +1,263 @@
+/** `/api/v1/collections/{name}/warcs`: lists, downloads and withdraws files. */
+
+import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+import type { FastifyRequest } from "fastify";
+import Type from "typebox";
+import { originFor, placeFor } from "../../archive/access.ts";
+import type { BlobContents, BlobInfo, BlobQueries, PackageService } from "../../archive/archive.ts";
+import { authorOf, type Caller } from "../../archive/caller.ts";
+import type { PageWithdrawalService, WithdrawalService } from "../../archive/services/withdrawal-service.ts";
+import { hidesCaptures } from "../../contract/collection-rules.ts";
+import { Semaphore } from "../../platform/limits/semaphore.ts";
+import { takeSlot } from "../../web/limits/caller-slots.ts";
+import { COSTLY } from "../../web/limits/limit-untrusted.ts";
+import type { UntrustedLimits } from "../../web/limits/untrusted-slots.ts";
+import { PUBLIC } from "../../web/requests/declarations.ts";
+import { withoutIdleLimit } from "../../web/requests/idle-limit.ts";
+import { requestSignal } from "../../web/requests/request-signal.ts";
+import { checkWholeCollection, checkWholeFile, whileFilesAllowed } from "../../web/requests/whole-files.ts";
+import { FileReplies } from "../../web/responses/file-replies.ts";
+import { HttpProblem } from "../../web/responses/problem.ts";
+import { whileAllowed } from "../../web/responses/running-permission.ts";
+import {
+  BlobInfoSchema,
+  CollectionName,
+  Hash,
+  ListCursor,
+  ProblemReplies,
+  TypedHash,
+  textReply,
+} from "../../web/responses/schemas.ts";
+import { sendBlob } from "../../web/responses/send-blob.ts";
+import { sendHeadOnly, sendStream } from "../../web/responses/stream-reply.ts";
+import type { UploadRoutesOptions } from "../uploads/api.ts";
+import { remainsNote } from "../withdrawals/remains-note.ts";
+
+export interface WarcRoutesOptions extends Pick<UploadRoutesOptions, "access" | "callerOf" | "isDraining" | "changes"> {
+  readonly withdrawals: WithdrawalService;
+  readonly withdrawnPages: Pick<PageWithdrawalService, "of" | "withHiddenCaptures">;
+  readonly blobs: Pick<BlobQueries, "blob" | "blobs">;
+  readonly contents: Pick<BlobContents, "read">;
+  readonly packages: PackageService;
+  readonly untrusted: UntrustedLimits;
+}
+
+const WACZ_TYPE = "application/wacz";
+/** For each trusted peer. */
+const CONCURRENT_EXPORTS = 2;
+const Params = Type.Object({ name: CollectionName });
+const BlobParams = Type.Object({ name: CollectionName, hash: TypedHash });
+const ListQuery = Type.Object(
+  {
+    limit: Type.Integer({ minimum: 1, maximum: 1000, default: 100, description: "Number of files" }),
+    after: Type.Optional(ListCursor),
+  },
+  { additionalProperties: false },
+);
+const BlobPage = Type.Object({
+  blobs: Type.Array(BlobInfoSchema, { description: "The files" }),
+  next: Type.Optional(Type.String({ description: "`after` of the next page, if there is one" })),
+});
+
+export const warcRoutes: FastifyPluginAsyncTypebox<WarcRoutesOptions> = async (app, options) => {
+  const { access, blobs } = options;
+  await app.register(withdrawRoute, options);
+  await app.register(packageRoute, options);
+
+  app.get(
+    "/api/v1/collections/:name/warcs",
+    {
+      config: { ...PUBLIC, ...COSTLY },
+      schema: {
+        summary: "Files of a collection, newest first",
+        params: Params,
+        querystring: ListQuery,
+        response: { 200: BlobPage, ...ProblemReplies },
+      },
+    },
+    async (request) => {
+      const { name } = access.readable(options.callerOf(request), request.params.name);
+      const { limit, after } = request.query;
+      const page = await blobs.blobs(name, { limit, after }, requestSignal(request));
+      if (page === undefined)
+        throw new HttpProblem("blob-unknown", "`after` does not name a known file; start with the first page");
+      const files = page.blobs.map((blob) => blobReply(blob, request, options));
+      return { blobs: files, ...(page.next === undefined ? {} : { next: page.next }) };
+    },
+  );
+
+  app.get(
+    "/api/v1/collections/:name/warcs/:hash",
+    {
+      config: PUBLIC,
+      schema: {
+        summary: "State of one file",
+        params: BlobParams,
+        response: { 200: BlobInfoSchema, ...ProblemReplies },
+      },
+    },
+    async (request) => blobReply(await findBlob(request, request.params, options), request, options),
+  );
+
+  app.get(
+    "/api/v1/collections/:name/warcs/:hash/content",
+    {
+      config: PUBLIC,
+      schema: {
+        summary: "The file, byte for byte as received",
+        description:
+          "Needs the token if the collection has an embargo or exclusions, or the file has withdrawn pages. " +
+          "Readers without the token get 16 files at a time per network, and 64 in total.",
+        params: BlobParams,
+        response: FileReplies,
+      },
+    },
+    async (request, reply) => {
+      const caller = options.callerOf(request);
+      access.downloadable(caller, request.params.name);
+      const blob = await findBlob(request, request.params, options);
+      const file = { collection: request.params.name, hash: blob.hash };
+      whileFilesAllowed(request, [file], options);
+      await checkWholeFile(caller, file, options, requestSignal(request));
+      takeSlot(request, reply, caller, { untrusted: options.untrusted.files });
+      return sendBlob(request, reply, {
+        blob,
+        etag: `"sha256:${blob.hash}"`,
+        cacheControl: "private, max-age=31536000, immutable",
+        read: (range) => options.contents.read(request.params.name, blob.hash, range, requestSignal(request)),
+      });
+    },
+  );
+};
+
+const packageRoute: FastifyPluginAsyncTypebox<WarcRoutesOptions> = async (app, options) => {
+  const slots = { peers: new Semaphore(CONCURRENT_EXPORTS), untrusted: options.untrusted.packages };
+  app.get(
+    "/api/v1/collections/:name/wacz",
+    {
+      config: { ...PUBLIC, ...COSTLY },
+      schema: {
+        summary: "The whole collection as a WACZ file",
+        description:
+          "Its files as they were received, with an index and a list of pages. Files that the volume has lost " +
+          "are omitted, and `datapackage.json` lists them. Needs the token if the collection has an embargo, " +
+          "exclusions or withdrawn pages. At most two exports at a time per trusted peer; for readers without " +
+          "the token, two per network and eight in total.",
+        params: Params,
+        response: {
+          200: textReply("Streamed, so its length is not known in advance", WACZ_TYPE),
+          ...ProblemReplies,
+        },
+      },
+    },
+    async (request, reply) => {
+      const caller = options.callerOf(request);
+      const { name } = options.access.downloadable(caller, request.params.name);
+      checkWholeCollection(caller, name, options);
+      whileExportAllowed(request, name, options);
+      takeSlot(request, reply, caller, slots);
+      reply.headers({ "content-type": WACZ_TYPE, "content-disposition": `attachment; filename="${name}.wacz"` });
+      if (request.method === "HEAD") return sendHeadOnly(reply);
+      return sendStream(reply, options.packages.wacz(name, requestSignal(request)));
+    },
+  );
+};
+
+/** A withdrawn file ends the export for everyone, a withdrawn page only for those who may not have whole files then. */
+function whileExportAllowed(request: FastifyRequest, name: string, options: WarcRoutesOptions): void {
+  const { access, callerOf, withdrawals } = options;
+  const withdrawnFiles = withdrawals.countsIn(name).files;
+  const confirm = async (caller: Caller): Promise<boolean> => {
+    checkWholeCollection(caller, name, options);
+    return withdrawals.countsIn(name).files === withdrawnFiles;
+  };
+  whileAllowed(request, { access, callerOf, collections: [name], isWholeFiles: true, confirm });
+}
+
+const Withdrawn = Type.Object({
+  hash: Hash,
+  withdrawnAt: Type.String({ description: "When it was withdrawn" }),
+  detail: Type.String({ description: "What is still to be done" }),
+});
+
+const withdrawRoute: FastifyPluginAsyncTypebox<WarcRoutesOptions> = async (app, options) => {
+  app.delete(
+    "/api/v1/collections/:name/warcs/:hash",
+    {
+      config: { role: "administrator", in: "params.name", runsOn: "primary" },
+      schema: {
+        summary: "Withdraw a file from a collection",
+        description:
+          "With status 204, its captures, its text and, unless another collection holds it, its bytes are " +
+          "deleted. The archive remembers the withdrawal: sync from peers does not restore the file, and an " +
+          "upload does only with `again`. The request is idempotent. The header `Archive-Still-In` lists the " +
+          "other collections that the caller may read and that hold the file. The bytes of a file that stays in " +
+          "place are not deleted: the header `Archive-Remains-At` names its source.",
+        security: [{ token: [] }],
+        params: BlobParams,
+        response: {
+          202: Withdrawn,
+          204: { description: "The file is withdrawn", type: "null" },
+          ...ProblemReplies,
+        },
+      },
+    },
+    async (request, reply) => {
+      const hash = request.params.hash.toLowerCase();
+      const { name } = request.params;
+      if (options.isDraining()) throw new HttpProblem("draining", "the node is shutting down; try again later");
+      const readable = options.access.allReadable(options.callerOf(request));
+      const stillIn = await options.withdrawals.stillHeldIn(name, hash, readable, requestSignal(request));
+      const withdrawn = await withoutIdleLimit(request, () =>
+        options.withdrawals.withdraw(name, hash, requestSignal(request)),
+      );
+      if (withdrawn === undefined) throw unknownBlob(name);
+      const change = { action: "withdraw", collection: name, subject: `${hash}${remainsNote(withdrawn)}` } as const;
+      await options.changes.record(authorOf(options.callerOf(request)), change);
+      if (stillIn.length > 0) reply.header("archive-still-in", stillIn.join(", "));
+      if (withdrawn.remainsAt !== undefined) reply.header("archive-remains-at", withdrawn.remainsAt);
+      if (withdrawn.isTextOut) return reply.code(204).send(null);
+      const detail = "searches may find its text until the indexer has removed it: repeat the request to wait for that";
+      return reply.code(202).send({ hash, withdrawnAt: withdrawn.withdrawnAt, detail });
+    },
+  );
+};
+
+async function findBlob(
+  request: FastifyRequest,
+  params: { readonly name: string; readonly hash: string },
+  options: WarcRoutesOptions,
+): Promise<BlobInfo> {
+  const { name } = options.access.readable(options.callerOf(request), params.name);
+  const hash = params.hash.toLowerCase();
+  const blob = await options.blobs.blob(name, hash, requestSignal(request));
+  if (blob !== undefined) return blob;
+  const withdrawnAt = await options.withdrawals.withdrawnAt(name, hash, requestSignal(request));
+  if (withdrawnAt === undefined) throw unknownBlob(name);
+  throw new HttpProblem("blob-withdrawn", `it was withdrawn from collection "${name}" at ${withdrawnAt}`);
+}
+
+function unknownBlob(collection: string): HttpProblem {
+  return new HttpProblem("blob-unknown", `collection "${collection}" holds no file with this hash`);
+}
+
+function blobReply(
+  blob: BlobInfo,
+  request: FastifyRequest & { readonly params: { readonly name: string } },
+  { access, callerOf }: WarcRoutesOptions,
+) {
+  const caller = callerOf(request);
+  const collection = access.readable(caller, request.params.name);
+  // Files are often named after the site that they contain.
+  const showsName = !hidesCaptures(collection) || access.isWritable(caller, collection.name);
+  const { filename, reason, damaged, digests, ...rest } = blob;
+  return {
+    ...rest,
+    origin: originFor(caller, blob.origin),
+    ...placeFor(caller, blob),
+    damaged: [...damaged],
+    ...(digests && { digests }),
+    ...(filename === undefined || !showsName ? {} : { filename }),
+    ...(reason === undefined ? {} : { reason }),
+  };
+}

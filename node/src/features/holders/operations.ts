@@ -1,0 +1,1 @@
+export const HOLDER_OPERATIONS = {};

@@ -1,0 +1,105 @@
+/** `/invitations`: administrators invite archives, and accept their invitations. */
+import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+import type { FastifyReply } from "fastify";
+import Type from "typebox";
+import { authorOf } from "../../archive/caller.ts";
+import { INVITATION_LIMITS } from "../../contract/invitation.ts";
+import { InvitationError, readInvitation } from "../../federation/invitations/errors.ts";
+import { ADMINISTRATION } from "../../web/requests/declarations.ts";
+import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
+import { requestSignal } from "../../web/requests/request-signal.ts";
+import { sendPage } from "../../web/responses/send-page.ts";
+import type { FeatureOptions } from "../options.ts";
+import {
+  connectedPath,
+  INVITATION_TEXTS,
+  type InvitationsPage,
+  invitationsPage,
+  previewPage,
+  sentInvitation,
+} from "./pages.ts";
+
+const Short = Type.String({ maxLength: 1_000 });
+const Invite = Type.Record(Type.String(), Short);
+const Pasted = Type.Object({
+  invitation: Type.String({ maxLength: INVITATION_LIMITS.textChars }),
+  name: Type.Optional(Short),
+});
+const Id = Type.Object({ id: Short });
+
+export const invitationPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+  const { invitations, callerOf } = options;
+  const author = (reply: FastifyReply) => authorOf(callerOf(reply.request));
+
+  const sendList = (reply: FastifyReply, view: Pick<InvitationsPage, "created" | "refusal" | "typed"> = {}) => {
+    const { isAllowed, issued } = invitations;
+    const page = {
+      isAllowed,
+      rows: issued.list(),
+      unaccepted: invitations.unacceptedFiles(),
+      shared: invitations.sharedCollections(),
+      offerable: invitations.offerableCollections(),
+      ...view,
+    };
+    const { formToken } = reply.request;
+    return sendPage(reply, (language) => invitationsPage({ ...page, formToken }, language));
+  };
+
+  /** Does not contact the inviter, because the administrator has not seen its addresses yet. */
+  const sendPreview = (reply: FastifyReply, text: string, name?: string, refusal?: InvitationError) => {
+    try {
+      const invitation = readInvitation(text);
+      invitations.check(invitation);
+      const isExpired = Date.now() >= invitation.expires_at;
+      const page = { invitation, text, name, refusal, isExpired, shared: invitations.sharedCollections() };
+      const { formToken } = reply.request;
+      return sendPage(reply, (language) => previewPage({ ...page, formToken }, language));
+    } catch (error) {
+      return sendList(reply.code(400), { refusal: refusalOf(error), typed: { invitation: text } });
+    }
+  };
+
+  app.get(
+    "/invitations",
+    pageRoute({ ...ADMINISTRATION, card: { texts: INVITATION_TEXTS, section: "partners", related: ["/connected"] } }),
+    (_request, reply) => sendList(reply),
+  );
+
+  app.post("/invitations", formRoute(ADMINISTRATION, { body: Invite }), async ({ body }, reply) => {
+    const typed = sentInvitation(body);
+    try {
+      return await sendList(reply, { created: await invitations.invite(typed, author(reply)) });
+    } catch (error) {
+      return sendList(reply.code(400), { refusal: refusalOf(error), typed });
+    }
+  });
+
+  app.post("/invitations/revoke", formRoute(ADMINISTRATION, { body: Id }), async ({ body }, reply) => {
+    try {
+      await invitations.issued.revoke(body.id, author(reply));
+      return await reply.redirect("/invitations", 303);
+    } catch (error) {
+      return sendList(reply.code(400), { refusal: refusalOf(error) });
+    }
+  });
+
+  app.post("/invitations/preview", formRoute(ADMINISTRATION, { body: Pasted }), ({ body }, reply) =>
+    sendPreview(reply, body.invitation),
+  );
+
+  app.post("/invitations/accept", formRoute(ADMINISTRATION, { body: Pasted }), async (request, reply) => {
+    const { invitation: text, name } = request.body;
+    try {
+      const accepted = await invitations.accept(readInvitation(text), name, author(reply), requestSignal(request));
+      return await reply.redirect(connectedPath(accepted.node_id), 303);
+    } catch (error) {
+      return sendPreview(reply.code(400), text, name, refusalOf(error));
+    }
+  });
+};
+
+/** @throws the error itself, if it is of another kind */
+function refusalOf(error: unknown): InvitationError {
+  if (error instanceof InvitationError) return error;
+  throw error;
+}

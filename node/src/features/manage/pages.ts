@@ -1,0 +1,102 @@
+/** The start page for staff: first steps, key figures, the pages by task, and the account. Pure. */
+import { formTokenField, pageHeading } from "../../web/ui/elements.ts";
+import { FORMATS } from "../../web/ui/formats.ts";
+import { type Html, html } from "../../web/ui/html.ts";
+import type { Catalog, Language } from "../../web/ui/language.ts";
+import { pageOf } from "../../web/ui/layout.ts";
+import { icon, NAVIGATION_TEXTS, type SectionPages, type StaffPage, sectionsOf } from "../../web/ui/navigation.ts";
+import type { FirstStep } from "./first-steps.ts";
+import { de } from "./texts.de.ts";
+import { en } from "./texts.en.ts";
+
+const TEXTS: Catalog<typeof en> = { en, de };
+
+/** Where each step is carried out; `texts.steps` has one label for each path. */
+const STEP_PATHS: Readonly<Record<FirstStep["name"], readonly string[]>> = {
+  name: ["/_appearance"],
+  collection: ["/collection"],
+  content: ["/crawls/new", "/upload"],
+  partner: ["/invitations"],
+  backup: ["/state"],
+  key: ["/identity"],
+};
+
+export interface ManagePage {
+  readonly name: string;
+  readonly formToken: string;
+  /** The pages that the user may open. */
+  readonly pages: readonly StaffPage[];
+  /** Administrator of the whole archive. */
+  readonly isAdministrator: boolean;
+  /** Logged in with a personal token, which others may have too. */
+  readonly hasToken: boolean;
+  /** Number of items on the status page that need attention. */
+  readonly attentionItems: number;
+  /** Empty unless the user is an administrator and the state is known. */
+  readonly steps: readonly FirstStep[];
+  readonly figures: Readonly<Record<keyof typeof en.figures, number>> | undefined;
+}
+
+export function managePage(page: ManagePage, language: Language): string {
+  const t = TEXTS[language];
+  const { attentionItems } = page;
+  const create = page.isAdministrator ? { path: "/collection", label: t.newCollection } : undefined;
+  const main = html`${pageHeading(t.heading, create)}
+${attentionItems === 0 ? undefined : html`<p class="notice"><a href="/state">${t.attention(attentionItems)}</a></p>`}
+${stepList(page.steps, language)}${figureList(page, language)}
+<div class="tasks">${sectionsOf(page.pages).map((section) => task(section, language))}</div>
+${account(page, language)}`;
+  return pageOf({ language, title: t.title, main, query: "" });
+}
+
+/** Collapsed once the required steps and an optional one are done, and absent when all are. */
+function stepList(steps: readonly FirstStep[], language: Language): Html | undefined {
+  const t = TEXTS[language];
+  const remaining = steps.filter(({ isDone }) => !isDone);
+  if (remaining.length === 0) return undefined;
+  const done = steps.length - remaining.length;
+  const isCollapsed =
+    remaining.every((step) => step.isOptional) && steps.some((step) => step.isOptional && step.isDone);
+  return html`<details class="first-steps"${isCollapsed ? undefined : html` open`}>
+<summary><b>${t.firstSteps}</b> <span class="facts">${t.stepsDone(done, steps.length)}</span> <progress value="${done}" max="${steps.length}" aria-hidden="true"></progress></summary>
+<ol>${steps.map((step) => stepItem(step, step === remaining[0], language))}</ol></details>`;
+}
+
+function stepItem({ name, isDone }: FirstStep, isNext: boolean, language: Language): Html {
+  const t = TEXTS[language];
+  const { title, text, actions } = t.steps[name];
+  if (isDone) return html`<li class="done"><p><b>${title}</b> <span class="mark good">${t.done}</span></p></li>`;
+  const links = STEP_PATHS[name].map(
+    (path, at) => html`<a class="button${isNext && at === 0 ? "" : " minor"}" href="${path}">${actions[at]}</a>`,
+  );
+  return html`<li><p><b>${title}</b><span class="facts">${text}</span></p><p class="actions">${links}</p></li>`;
+}
+
+function figureList({ figures }: ManagePage, language: Language): Html | undefined {
+  if (figures === undefined || figures.bytes === 0) return undefined;
+  const t = TEXTS[language].figures;
+  const figure = (label: string, value: string) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`;
+  const counted = (name: keyof typeof t) => figure(t[name], figures[name].toLocaleString(language));
+  return html`<dl class="key-figures">${counted("collections")}${counted("captures")}${figure(t.bytes, FORMATS[language].size(figures.bytes))}${counted("partners")}</dl>`;
+}
+
+function task({ section, pages }: SectionPages, language: Language): Html {
+  const items = pages.map(({ path, texts }) => {
+    const { title, text } = texts[language].card;
+    return html`<li><a href="${path}">${title}</a><span class="facts">${text}</span></li>`;
+  });
+  return html`<section><h2>${icon(section)}${NAVIGATION_TEXTS[language].sections[section]}</h2><ul class="plain">${items}</ul></section>`;
+}
+
+function account({ name, formToken, isAdministrator, hasToken }: ManagePage, language: Language): Html {
+  const t = TEXTS[language];
+  const endSessions = isAdministrator
+    ? html`<label for="person">${t.endSessionsLabel}</label>
+<input id="person" name="name" maxlength="100" value="${name}"><button class="minor danger">${t.endSessions}</button>`
+    : html`<input type="hidden" name="name" value="${name}"><button class="minor">${t.logOutEverywhere}</button>`;
+  const endSessionsForm = html`<form class="fields" method="post" action="/logins/end">${formTokenField(formToken)}${endSessions}</form>`;
+  return html`<h2 id="account">${t.account}</h2><div class="own-account">
+<form class="fields" method="post" action="/logout">${formTokenField(formToken)}
+<p>${name === "" ? t.loggedIn : t.loggedInAs(name)}</p><button class="minor">${t.logOut}</button></form>
+${isAdministrator || !hasToken ? endSessionsForm : undefined}</div>`;
+}

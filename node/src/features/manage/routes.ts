@@ -1,0 +1,62 @@
+/** `/manage`: the start page for the archive's staff. */
+import type { FastifyPluginAsync, FastifyRequest } from "fastify";
+import { hasRole } from "../../archive/caller.ts";
+import { DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
+import { appearanceOf } from "../../web/requests/appearance.ts";
+import { pageRoute } from "../../web/requests/page-routes.ts";
+import { requestSignal } from "../../web/requests/request-signal.ts";
+import { viewerOf } from "../../web/requests/viewer.ts";
+import { sendPage } from "../../web/responses/send-page.ts";
+import { trustedPeers } from "../collection-settings/routes.ts";
+import type { FeatureOptions } from "../options.ts";
+import { attentionItems } from "../status/pages.ts";
+import { readState } from "../status/routes.ts";
+import { firstSteps } from "./first-steps.ts";
+import { managePage } from "./pages.ts";
+
+export const managePageRoutes: FastifyPluginAsync<FeatureOptions> = async (app, options) => {
+  const { logins, callerOf, isPrimary } = options;
+  // Only the primary can count what needs attention.
+  const route = pageRoute({ role: "reader", in: "any-collection", runsOn: "primary-if-reachable" });
+  app.get("/manage", route, async (request, reply) => {
+    const viewer = viewerOf(request);
+    const { name = "", tokenId } = logins.sessionOf(request) ?? {};
+    const isAdministrator = hasRole(callerOf(request), "administrator");
+    // Users must be able to log out even when a part of the node fails.
+    const overview =
+      isAdministrator && isPrimary ? await readOverview(request, options).catch(() => undefined) : undefined;
+    return sendPage(reply, (language) => {
+      const page = {
+        name,
+        formToken: request.formToken,
+        pages: viewer.kind === "user" ? viewer.pages : [],
+        isAdministrator,
+        hasToken: tokenId !== undefined,
+        attentionItems: overview === undefined ? 0 : attentionItems(overview.state, language).length,
+        steps: overview?.steps ?? [],
+        figures: overview?.figures,
+      };
+      return managePage(page, language);
+    });
+  });
+};
+
+async function readOverview(request: FastifyRequest, options: FeatureOptions) {
+  const { collectionList, collections } = options.services;
+  const [state, totals] = await Promise.all([readState(options, requestSignal(request)), collections.totals()]);
+  const all = collectionList.all();
+  const sumOf = (field: "files" | "captures" | "bytes") =>
+    all.reduce((sum, { name }) => sum + (totals.get(name)?.[field] ?? 0), 0);
+  const partners = trustedPeers(options).length;
+  const steps = firstSteps({
+    ...state,
+    isNamed: appearanceOf(request).isNamed,
+    hasCollection: all.some(
+      ({ name }) => name !== DEFAULT_COLLECTION.name || collectionList.descriptionOf(name).title !== "",
+    ),
+    files: sumOf("files"),
+    partners,
+  });
+  const figures = { collections: all.length, captures: sumOf("captures"), bytes: sumOf("bytes"), partners };
+  return { state, steps, figures };
+}

@@ -1,0 +1,96 @@
+/** `/mirrors` and `/mirror`: administrators follow, change, adopt and remove mirrors, and give their consent. */
+import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+import type { FastifyReply } from "fastify";
+import Type from "typebox";
+import { authorOf } from "../../archive/caller.ts";
+import type { ListedMirror } from "../../federation/mirrors/follow/mirrors.ts";
+import { ADMINISTRATION } from "../../web/requests/declarations.ts";
+import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
+import { requestSignal } from "../../web/requests/request-signal.ts";
+import { sendPage } from "../../web/responses/send-page.ts";
+import { collectionPath, mirrorPath } from "../../web/ui/paths.ts";
+import type { FeatureOptions } from "../options.ts";
+import { MIRROR_TEXTS, type MirrorRefusal, sentFields } from "./forms.ts";
+import { MirrorForm } from "./offer-routes.ts";
+import { type MirrorPage, mirrorPage, mirrorsPage } from "./pages.ts";
+import { mirrorRefusalOf, saveTyped } from "./refusals.ts";
+
+const Named = Type.Object({ name: Type.String({ maxLength: 200 }) });
+const Consent = Type.Object({ ...Named.properties, id: Type.String({ maxLength: 200 }) });
+const Adoption = Type.Object({ ...Named.properties, confirmed: Type.Literal("true") });
+const Removal = Type.Object({ ...Named.properties, deleteFiles: Type.Optional(Type.Literal("true")) });
+
+export const mirrorRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+  const { mirrors, federation, access, callerOf } = options;
+  const author = (reply: FastifyReply) => authorOf(callerOf(reply.request));
+  const list = (reply: FastifyReply) => mirrors.list(requestSignal(reply.request));
+  const viewOf = async (reply: FastifyReply, shown: readonly ListedMirror[]) => {
+    const copying = shown.map(async ({ status: { name } }) => [name, await options.mirrorFiles(name)] as const);
+    return {
+      peerName: federation.names.of,
+      isReadable: (name: string) => access.isReadable(callerOf(reply.request), name),
+      copying: new Map(await Promise.all(copying)),
+    };
+  };
+
+  const sendList = async (reply: FastifyReply, refusal?: MirrorRefusal) => {
+    const all = await list(reply);
+    const page = { ...(await viewOf(reply, all)), mirrors: all, refusal };
+    return sendPage(reply, (language) => mirrorsPage(page, language));
+  };
+
+  const sendMirror = async (reply: FastifyReply, name: string, refused: Pick<MirrorPage, "refusal" | "typed"> = {}) => {
+    const mirror = (await list(reply)).find(({ status }) => status.name === name);
+    if (mirror === undefined) return sendList(reply.code(404), { code: "MIRROR_UNKNOWN", details: { name } });
+    const page = {
+      ...(await viewOf(reply, [mirror])),
+      ...mirror,
+      ...refused,
+      archive: options.owner,
+      formToken: reply.request.formToken,
+    };
+    return sendPage(reply, (language) => mirrorPage(page, language));
+  };
+
+  /** Makes a change, and then opens the page at `next`. */
+  const act = async (reply: FastifyReply, name: string, next: string, change: () => Promise<void>) => {
+    const refusal = await mirrorRefusalOf(change);
+    return refusal === undefined ? reply.redirect(next, 303) : sendMirror(reply.code(400), name, { refusal });
+  };
+
+  app.get(
+    "/mirrors",
+    pageRoute({ ...ADMINISTRATION, card: { texts: MIRROR_TEXTS, section: "partners", related: ["/mirror"] } }),
+    (_request, reply) => sendList(reply),
+  );
+
+  app.get("/mirror", pageRoute(ADMINISTRATION, { querystring: Named }), ({ query }, reply) =>
+    sendMirror(reply, query.name),
+  );
+
+  app.post("/mirror", formRoute(ADMINISTRATION, { body: MirrorForm }), async ({ body }, reply) => {
+    const { name = "" } = body;
+    const entry = (await list(reply)).find(({ status }) => status.name === name)?.entry;
+    if (entry === undefined) return sendMirror(reply, name);
+    const typed = { ...sentFields(body), takeOver: undefined };
+    const refusal = await saveTyped(entry.value, typed, (setting) => mirrors.change(setting, author(reply)));
+    if (refusal === undefined) return reply.redirect("/mirrors", 303);
+    return sendMirror(reply.code(400), name, { refusal, typed });
+  });
+
+  app.post("/mirror/consent", formRoute(ADMINISTRATION, { body: Consent }), ({ body: { name, id } }, reply) =>
+    act(reply, name, mirrorPath(name), () => mirrors.consent(name, id, author(reply))),
+  );
+
+  app.post("/mirror/decline", formRoute(ADMINISTRATION, { body: Consent }), ({ body: { name, id } }, reply) =>
+    act(reply, name, mirrorPath(name), () => mirrors.decline(name, id, author(reply))),
+  );
+
+  app.post("/mirror/adopt", formRoute(ADMINISTRATION, { body: Adoption }), ({ body: { name } }, reply) =>
+    act(reply, name, collectionPath(name), () => mirrors.adopt(name, author(reply), requestSignal(reply.request))),
+  );
+
+  app.post("/mirror/remove", formRoute(ADMINISTRATION, { body: Removal }), ({ body: { name, deleteFiles } }, reply) =>
+    act(reply, name, "/mirrors", () => mirrors.remove(name, deleteFiles ? "delete" : "keep", author(reply))),
+  );
+};

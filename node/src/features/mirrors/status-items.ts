@@ -1,0 +1,57 @@
+/** Describes the mirrors of this archive on the status page, with the changes that wait for consent. Pure. */
+import type { MirrorStatus } from "../../contract/mirror-status.ts";
+import type { MirrorFiles } from "../../federation/sync/mirrors/mirror-source.ts";
+import { html } from "../../web/ui/html.ts";
+import { inEnglish, type Language } from "../../web/ui/language.ts";
+import { mirrorPath } from "../../web/ui/paths.ts";
+import { type MirrorWithFiles, STATE_TEXTS, type StateItem } from "../status/archive-state.ts";
+import { copyLevel } from "../status/federation-items.ts";
+import { MIRROR_TEXTS } from "./forms.ts";
+
+export function mirrorItems(mirrors: readonly MirrorWithFiles[], language: Language): readonly StateItem[] {
+  const t = MIRROR_TEXTS[language];
+  return mirrors.flatMap(({ status, files }) => {
+    const named = { name: t.heading(status.name), path: mirrorPath(status.name) };
+    const consents = status.pending.map(
+      ({ kind }): StateItem => ({
+        ...named,
+        state: t.needsConsent,
+        level: "attention",
+        reason: t.status.pending[kind],
+        nextStep: html`<a href="${named.path}">${t.status.review}</a>`,
+      }),
+    );
+    const facts = [
+      t.size(status.files, status.bytes),
+      status.dark ? t.dark : undefined,
+      status.indexOnly ? t.indexOnly : undefined,
+    ];
+    return [{ ...named, facts, ...stateOf(status, files, language) }, ...consents];
+  });
+}
+
+function stateOf(status: MirrorStatus, files: MirrorFiles | undefined, language: Language): Omit<StateItem, "name"> {
+  const t = MIRROR_TEXTS[language];
+  const { state, message, suspended } = status;
+  if (state !== "Following") {
+    // An unreachable owner is reported among the peers.
+    const isExpected = message === undefined || state === "Removed" || state === "OwnerUnreachable";
+    return {
+      state: t.states[state],
+      level: isExpected ? "waiting" : "attention",
+      reason: message && inEnglish(message),
+    };
+  }
+  if (suspended || files === undefined) return { state: suspended ? t.suspended : t.states[state], level: "waiting" };
+  const copying = filesState(files, language);
+  return { ...copying, reason: copying.reason ?? (message && inEnglish(message)) };
+}
+
+function filesState(files: MirrorFiles, language: Language): Omit<StateItem, "name"> {
+  const { states, reasons, steps } = STATE_TEXTS[language].copies;
+  const { reason } = files;
+  const known: Partial<Record<NonNullable<typeof reason>, string>> = steps;
+  const level = copyLevel(files);
+  const nextStep = level === "attention" ? ((reason && known[reason]) ?? steps.failed) : undefined;
+  return { state: states[files.state], level, reason: reason && reasons[reason], nextStep };
+}

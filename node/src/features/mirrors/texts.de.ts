@@ -1,0 +1,162 @@
+import { FORMATS } from "../../web/ui/formats.ts";
+import { html } from "../../web/ui/html.ts";
+import type { en } from "./texts.en.ts";
+
+const { count, size } = FORMATS.de;
+const files = (number: number) => count(number, "Datei", "Dateien");
+
+export const de: typeof en = {
+  card: { title: "Spiegel", text: "Sammlungen anderer Archive aufbewahren" },
+  title: "Spiegel",
+  introduction:
+    "Ein Spiegel ist eine schreibgeschützte Kopie der Sammlung eines Partners. Er folgt der Beschreibung, den Regeln und den Rücknahmen des Eigentümers.",
+  empty: "Dieses Archiv spiegelt noch keine Sammlung.",
+  allMirrors: "Alle Spiegel",
+  forbidden: "Das Plattform-Team erlaubt hier keine neuen Spiegel. Es kann sie in einer SyncPolicy festlegen.",
+  heading: (name) => `Spiegel ${name}`,
+  follows: (collection, owner) => html`<b class="url">${collection}</b> von ${owner}`,
+  size: (number, bytes) => `${files(number)}, ${size(bytes)}`,
+  missing: (number, bytes) => `Fehlend: ${files(number)}${bytes > 0 ? ` (${size(bytes)})` : ""}`,
+  elsewhere: (number) => `${files(number)} bei anderen Archiven`,
+  confirmed: (time) => html`Regeln bestätigt am ${time}`,
+  states: {
+    Waiting: "wartet auf den Eigentümer",
+    Following: "folgt",
+    OwnerUnreachable: "Eigentümer nicht erreichbar",
+    Refused: "vom Eigentümer abgelehnt",
+    Closed: "geschlossen",
+    Conflict: "Name vergeben",
+    Removed: "entfernt, Dateien behalten",
+  },
+  status: {
+    pending: {
+      deletions: "Der Eigentümer hat Dateien zurückgezogen. Sie sind hier ausgeblendet und noch nicht gelöscht.",
+      fewerCopies: "Der Eigentümer will weniger Kopien. Hier gelten noch die bisherigen Zahlen.",
+      opening: "Der Eigentümer zeigt mehr als bisher. Hier ist es noch ausgeblendet.",
+      custodians:
+        "Der Eigentümer hat neue Verwahrer benannt. Sie können hier noch keine beschränkten Dateien kopieren.",
+    },
+    review: "Änderung prüfen",
+  },
+  suspended: "ausgesetzt",
+  dark: "gesperrte Kopie",
+  darkHint:
+    "Die Sammlung enthält beschränkte Inhalte. Weitere Dateien mit ausgeblendeten Inhalten erhalten nur ihre Verwahrer. Leser und Personal sehen hier nur, was der Eigentümer öffentlich zeigt. Die Dateien sind nicht verschlüsselt: Wer diesen Server verwaltet, kann sie lesen.",
+  indexOnly: "nur Index",
+  indexOnlyHint:
+    "Dieses Archiv speichert Adressen und Texte und beantwortet Suchanfragen. Zum Anzeigen holt es die Seiten von den Archiven mit Kopien. Es zählt nicht als Kopie.",
+  needsConsent: "braucht Ihre Zustimmung",
+  ownFiles: (link) => html`Dateien, die der Eigentümer nicht hat, wurden nach ${link} verschoben.`,
+  browse: "Ansehen",
+  copyMap: "Kopien",
+  offers: {
+    title: "Sammlungen, die Partner anbieten",
+    link: "Angebote der Partner ansehen",
+    noPeers: "Dieses Archiv hat noch keinen vertrauten Partner.",
+    invite: "Ein Archiv einladen",
+    none: "Er bietet diesem Archiv keine Sammlung an.",
+    unreachable: "Er hat nicht geantwortet.",
+    unsupported: "Seine Version lässt sich nicht spiegeln. Eine Richtlinie kann seine Dateien kopieren.",
+    newPolicy: "Neue Richtlinie",
+    ownedBy: (owner) => `gehört ${owner}`,
+    mirroredAs: (link) => html`Hier gespiegelt als ${link}`,
+    add: "Spiegeln",
+    options: "Name, einen Teil oder nur den Index wählen",
+    more: "Weitere Partner",
+  },
+  consent: {
+    decline: "Ablehnen",
+    declined: "Abgelehnte Änderungen",
+    declinedHint: "Der Eigentümer kann sehen, dass Sie sie abgelehnt haben. Sie können weiterhin zustimmen.",
+    heading: "Wartet auf Ihre Zustimmung",
+    hint: "Strengere Regeln gelten bereits. Fragen Sie bei einer unerwarteten Änderung zuerst den Eigentümer.",
+    deletions: (number, bytes) =>
+      `Der Eigentümer hat ${files(number)} (${size(bytes)}) zurückgezogen. Solche Dateien sind hier ausgeblendet. Mit Ihrer Zustimmung werden sie gelöscht.`,
+    fewerCopies: "Der Eigentümer wünscht weniger Kopien. Mit Ihrer Zustimmung können hier Kopien gelöscht werden.",
+    copies: (min, target, max) => `mindestens ${min}, Ziel ${target}, höchstens ${max}`,
+    opening: "Der Eigentümer zeigt mehr. Mit Ihrer Zustimmung wird es auch hier gezeigt.",
+    ended: (pages, number) => `Aufgehobene Rücknahmen: ${count(pages, "Seite", "Seiten")}, ${files(number)}`,
+    custodians:
+      "Der Eigentümer hat neue Verwahrer benannt. Mit Ihrer Zustimmung können sie alle Dateien von diesem Archiv kopieren.",
+    from: "Jetzt",
+    to: "Nach der Zustimmung",
+    days: (days) => count(days, "Tag", "Tage"),
+    removedRules: "Entfällt",
+    addedRules: "Neu",
+    accept: "Zustimmen",
+  },
+  form: {
+    ofCampaign: (name, keepAll) =>
+      `Er gehört zur Kampagne ${name} und enthält ${keepAll ? "alle Dateien" : "nur die Dateien, die dieses Archiv crawlt, und Zweitkopien"}. Ändern Sie das in der Kampagne, oder verlassen Sie sie, um den Spiegel zu entfernen.`,
+    newMirror: "Neuer Spiegel",
+    settings: "Einstellungen",
+    groups: { part: "Nur ein Teil", rules: "Strengere Regeln hier", consent: "Zustimmung im Voraus" },
+    create: "Spiegel anlegen",
+    save: "Speichern",
+    access: { Public: "Wie beim Eigentümer", Federation: "Nur vertraute Partner", Private: "Niemand" },
+    consent: {
+      deletions: "Dateien löschen, die der Eigentümer zurückzieht",
+      fewerCopies: "Weniger Kopien annehmen",
+      opening: "Mehr zeigen, wenn der Eigentümer es tut",
+      custodians: "Neue Verwahrer annehmen",
+    },
+    consentHint:
+      "Sonst wartet jede solche Änderung auf Sie, damit ein gestohlener Schlüssel Ihre Kopie weder vernichten noch veröffentlichen kann.",
+  },
+  labels: {
+    name: "Name in diesem Archiv",
+    site: "Websites",
+    from: "Von",
+    to: "Bis",
+    divided: "Dateien unter den Archiven aufteilen, statt alle zu kopieren",
+    access: "Wer darf lesen",
+    embargo: "Sperrfrist",
+    exclude: "Ausschlüsse",
+    rule: "Sichtbarkeitsregeln",
+    consent: "Zustimmung im Voraus",
+    bandwidth: "Bandbreite",
+    suspend: "Kopieren aussetzen",
+    indexOnly: "Nur Index: die Sammlung hier durchsuchen, die Dateien bei den anderen Archiven lassen",
+    takeOver: "Meine Sammlung dieses Namens zum Spiegel machen, ohne ihre Dateien erneut zu kopieren",
+  },
+  hints: {
+    site: "Ein Host je Zeile, etwa example.org. Dateien mit einer Aufnahme davon werden ganz kopiert.",
+    from: "Ein Jahr, Monat oder Tag, etwa 2014-05.",
+    embargo: "Etwa 30d oder 2y.",
+    exclude: "Eine URL, ein Präfix oder ein Host je Zeile.",
+    bandwidth: "Bytes pro Sekunde, etwa 10Mi. Vorgabe: unbegrenzt.",
+  },
+  adopt: {
+    heading: "Sammlung übernehmen",
+    hint: "Wenn der Eigentümer endgültig ausfällt, kann die Sammlung mit Regeln, Beschreibung und Schlagwörtern an dieses Archiv übergehen. Ihr Personal kann dann alles darin lesen und ändern.",
+    confirm: "Der Eigentümer kehrt nicht zurück",
+    submit: "Übernehmen",
+  },
+  remove: {
+    heading: "Spiegel entfernen",
+    hint: "Die Dateien bleiben schreibgeschützt erhalten, wenn Sie sie nicht löschen. Neue Beschränkungen des Eigentümers gelten weiterhin.",
+    deleteFiles: "Dateien löschen. Das lässt sich nicht rückgängig machen",
+    submit: "Spiegel entfernen",
+  },
+  errors: {
+    MIRROR_UNKNOWN: "Diesen Spiegel gibt es nicht.",
+    MIRROR_EXISTS: "Ein anderer Spiegel hat diesen Namen. Wählen Sie einen anderen.",
+    ALREADY_MIRRORED: "Dieses Archiv spiegelt die Sammlung bereits.",
+    MIRROR_NAME_TAKEN:
+      "Eine Sammlung dieses Archivs hat diesen Namen. Wählen Sie einen anderen, oder machen Sie sie zum Spiegel.",
+    MIRROR_NAME_RESERVED: "Dieser Name bleibt nach dem Löschen reserviert. Wählen Sie einen anderen.",
+    MIRROR_ADOPTED: "Dieses Archiv hat die Sammlung übernommen. Sie ist kein Spiegel mehr.",
+    MIRROR_FORBIDDEN: "Das Plattform-Team erlaubt hier keine neuen Spiegel.",
+    FILES_NOT_OWNERS:
+      "Die Sammlung hat Dateien, die dem neuen Eigentümer fehlen. Warten Sie, oder wählen Sie einen anderen Namen.",
+    TAKE_OVER_RUNNING: "Die Sammlung wird noch zum Spiegel umgewandelt. Versuchen Sie es später erneut.",
+    MIRRORS_UNSUPPORTED:
+      "Die Version des Partners lässt sich nicht spiegeln. Eine Richtlinie kann seine Dateien kopieren.",
+    MIRROR_PEER_UNREACHABLE: "Der Partner ist nicht erreichbar.",
+    NOT_OFFERED:
+      "Der Partner bietet diese Sammlung nicht an. Ist sie beschränkt, muss der Eigentümer dieses Archiv als Verwahrer benennen.",
+    CONSENT_OUTDATED: "Der Eigentümer hat dies inzwischen geändert. Prüfen Sie es erneut.",
+    OWNER_REACHABLE: "Der Eigentümer antwortet noch. Nur eine verwaiste Sammlung kann übernommen werden.",
+    NOT_ADOPTABLE: "Die Sammlung kann nicht übernommen werden:",
+  },
+};

@@ -1,0 +1,80 @@
+/** `/notifications` lists the destinations and tests or removes one. `/notification` creates or edits one. */
+import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+import type { FastifyReply } from "fastify";
+import Type from "typebox";
+import { authorOf } from "../../archive/caller.ts";
+import { ADMINISTRATION } from "../../web/requests/declarations.ts";
+import { checkNewEntry, knownEntry, refusalOf, TypedFields } from "../../web/requests/entry-forms.ts";
+import { withoutIdleLimit } from "../../web/requests/idle-limit.ts";
+import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
+import { sendPage } from "../../web/responses/send-page.ts";
+import { shownOwner } from "../../web/ui/entries.ts";
+import type { FeatureOptions } from "../options.ts";
+import { DESTINATION_TYPES, valuesOf } from "./forms.ts";
+import { destinationPage, type NotificationsPage, notificationsPage, TEXTS } from "./pages.ts";
+import { destinationOf } from "./submitted-destination.ts";
+
+const Action = Type.Object({ key: Type.String(), do: Type.Enum(["test", "remove"]) });
+const querystring = Type.Object({
+  name: Type.Optional(Type.String()),
+  type: Type.Enum(DESTINATION_TYPES, { default: "webhook" }),
+});
+
+export const notificationPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+  const { settings, notifications, changes, callerOf } = options;
+  const sendList = (reply: FastifyReply, test?: NotificationsPage["test"]) => {
+    const destinations = settings.entries("notifications").map((entry) => ({
+      ...entry,
+      owner: shownOwner(entry.owner, options.owner),
+      ...notifications.statusOf(entry.key),
+    }));
+    const page = { destinations, formToken: reply.request.formToken, test };
+    return sendPage(reply, (language) => notificationsPage(page, language));
+  };
+
+  app.get(
+    "/notifications",
+    pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "monitoring", related: ["/notification"] } }),
+    async (_request, reply) => sendList(reply),
+  );
+
+  app.post("/notifications", formRoute(ADMINISTRATION, { body: Action }), async (request, reply) => {
+    const { key: name } = knownEntry(settings, "notifications", request.body.key);
+    if (request.body.do === "test")
+      return sendList(reply, { name, isSent: await withoutIdleLimit(request, () => notifications.test(name)) });
+    const author = authorOf(callerOf(request));
+    await notifications.remove(name, author);
+    await changes.record(author, { action: "remove-notification", subject: name });
+    return reply.redirect("/notifications", 303);
+  });
+
+  app.get("/notification", pageRoute(ADMINISTRATION, { querystring }), async (request, reply) => {
+    const { query, formToken } = request;
+    const entry = query.name === undefined ? undefined : knownEntry(settings, "notifications", query.name);
+    if (entry === undefined)
+      return sendPage(reply, (language) =>
+        destinationPage({ type: query.type, isNew: true, values: {}, formToken }, language),
+      );
+    if (entry.owner !== "user") return reply.redirect("/notifications", 303);
+    const type = entry.value.email === undefined ? "webhook" : "email";
+    const values = valuesOf(entry.value);
+    return sendPage(reply, (language) => destinationPage({ type, isNew: false, values, formToken }, language));
+  });
+
+  app.post("/notification", formRoute(ADMINISTRATION, { querystring, body: TypedFields }), async (request, reply) => {
+    const { body: values, query, formToken } = request;
+    const isNew = "new" in values;
+    const author = authorOf(callerOf(request));
+    const refusal = await refusalOf(request, async () => {
+      const before = isNew ? undefined : knownEntry(settings, "notifications", values["name"] ?? "").value;
+      const { entry, secret } = destinationOf(query.type, values, before);
+      if (isNew) checkNewEntry(settings, "notifications", entry.name);
+      await notifications.save(entry, secret, author);
+      const subject = `${entry.name}: ${entry.email?.to.join(", ") ?? "webhook"}`;
+      await changes.record(author, { action: "save-notification", subject });
+    });
+    if (refusal === undefined) return reply.redirect("/notifications", 303);
+    const form = { type: query.type, isNew, values, formToken, refusal };
+    return sendPage(reply.code(400), (language) => destinationPage(form, language));
+  });
+};

@@ -1,0 +1,82 @@
+/** The list of operations. Their names, inputs and results are the wire format of the control socket and of the client. */
+import type { AnyOperation, InputOf, ResultOf } from "../operations/operation.ts";
+import { APPEARANCE_OPERATIONS } from "./appearance/operations.ts";
+import { ARCHIVE_COPY_OPERATIONS } from "./archive-copies/operations.ts";
+import { AUDIT_LOG_OPERATIONS } from "./audit-log/operations.ts";
+import { BACKUP_OPERATIONS } from "./backups/operations.ts";
+import { CAMPAIGN_OPERATIONS } from "./campaigns/operations.ts";
+import { CHECK_OPERATIONS } from "./checks/operations.ts";
+import { CITATION_OPERATIONS } from "./citations/operations.ts";
+import { COLLECTION_OPERATIONS } from "./collection-settings/operations.ts";
+import { COPY_OPERATIONS } from "./copies/operations.ts";
+import { COVERAGE_OPERATIONS } from "./coverage/operations.ts";
+import { SESSION_OPERATIONS } from "./crawl-sessions/operations.ts";
+import { CRAWL_OPERATIONS } from "./crawls/operations.ts";
+import { EXPORT_OPERATIONS } from "./exports/operations.ts";
+import { FILE_OPERATIONS } from "./files/operations.ts";
+import { HOLDER_OPERATIONS } from "./holders/operations.ts";
+import { IDENTITY_OPERATIONS } from "./identity/operations.ts";
+import { INVITATION_OPERATIONS } from "./invitations/operations.ts";
+import { LOGIN_ROLE_OPERATIONS } from "./login-roles/operations.ts";
+import { MIRROR_OPERATIONS } from "./mirrors/operations.ts";
+import { NOTIFICATION_OPERATIONS } from "./notifications/operations.ts";
+import type { FeatureOptions } from "./options.ts";
+import { OTHER_ARCHIVE_OPERATIONS } from "./other-archives/operations.ts";
+import { PEER_OPERATIONS } from "./peers/operations.ts";
+import { POLICY_OPERATIONS } from "./policies/operations.ts";
+import { RELAY_OPERATIONS } from "./relay/operations.ts";
+import { RESTORE_OPERATIONS } from "./restore/operations.ts";
+import { SEARCH_OPERATIONS } from "./search/operations.ts";
+import { SITE_OPERATIONS } from "./site-list/operations.ts";
+import { SOURCE_OPERATIONS } from "./sources/operations.ts";
+import { STATUS_OPERATIONS } from "./status/operations.ts";
+import { TAG_OPERATIONS } from "./tags/operations.ts";
+import { TOKEN_OPERATIONS } from "./tokens/operations.ts";
+import { WATCH_OPERATIONS } from "./watches/operations.ts";
+import { WITHDRAWAL_REQUEST_OPERATIONS } from "./withdrawal-requests/operations.ts";
+import { WITHDRAWN_PAGE_OPERATIONS } from "./withdrawn-pages/operations.ts";
+
+export const OPERATIONS = {
+  ...APPEARANCE_OPERATIONS,
+  ...ARCHIVE_COPY_OPERATIONS,
+  ...AUDIT_LOG_OPERATIONS,
+  ...BACKUP_OPERATIONS,
+  ...CAMPAIGN_OPERATIONS,
+  ...CHECK_OPERATIONS,
+  ...CITATION_OPERATIONS,
+  ...COLLECTION_OPERATIONS,
+  ...COPY_OPERATIONS,
+  ...COVERAGE_OPERATIONS,
+  ...SESSION_OPERATIONS,
+  ...CRAWL_OPERATIONS,
+  ...EXPORT_OPERATIONS,
+  ...FILE_OPERATIONS,
+  ...HOLDER_OPERATIONS,
+  ...IDENTITY_OPERATIONS,
+  ...INVITATION_OPERATIONS,
+  ...LOGIN_ROLE_OPERATIONS,
+  ...MIRROR_OPERATIONS,
+  ...NOTIFICATION_OPERATIONS,
+  ...OTHER_ARCHIVE_OPERATIONS,
+  ...PEER_OPERATIONS,
+  ...POLICY_OPERATIONS,
+  ...RELAY_OPERATIONS,
+  ...RESTORE_OPERATIONS,
+  ...SEARCH_OPERATIONS,
+  ...SITE_OPERATIONS,
+  ...SOURCE_OPERATIONS,
+  ...STATUS_OPERATIONS,
+  ...TAG_OPERATIONS,
+  ...TOKEN_OPERATIONS,
+  ...WATCH_OPERATIONS,
+  ...WITHDRAWAL_REQUEST_OPERATIONS,
+  ...WITHDRAWN_PAGE_OPERATIONS,
+} satisfies Readonly<Record<string, AnyOperation<FeatureOptions>>>;
+
+export type OperationName = keyof typeof OPERATIONS;
+export type OperationInput<N extends OperationName> = InputOf<(typeof OPERATIONS)[N]>;
+export type OperationResult<N extends OperationName> = ResultOf<(typeof OPERATIONS)[N]>;
+
+export function operationNamed(name: string): AnyOperation<FeatureOptions> | undefined {
+  return Object.hasOwn(OPERATIONS, name) ? OPERATIONS[name as OperationName] : undefined;
+}

@@ -1,0 +1,47 @@
+/** What the routes of every feature are given. A feature picks the members that it needs. */
+import type { AccessPolicy } from "../archive/access.ts";
+import type { ArchiveServices, CaptureSearchService, FederatedSearchService } from "../archive/archive.ts";
+import type { Logger } from "../platform/observability/logging.ts";
+import type { UntrustedLimits } from "../web/limits/untrusted-slots.ts";
+import type { UploadSlots } from "../web/limits/upload-slots.ts";
+import type { Logins } from "../web/login/logins.ts";
+import type { OpenIdLogin } from "../web/login/openid-login.ts";
+import type { CallerOf } from "../web/requests/authenticate.ts";
+import type { BodyLimits } from "../web/requests/paced-body.ts";
+import type { SiteHosts } from "../web/requests/site-request.ts";
+import type { PrimaryServices } from "./primary-services.ts";
+import type { MemberCheck } from "./replicas/member-check.ts";
+
+/** What all members of an archive have. */
+export interface ConsoleRoutesOptions {
+  readonly services: ArchiveServices;
+  readonly federated: FederatedSearchService;
+  /** Captures of this archive and of its peers. */
+  readonly mementos: CaptureSearchService;
+  readonly access: AccessPolicy;
+  readonly callerOf: CallerOf;
+  readonly logins: Logins;
+  readonly openId?: OpenIdLogin | undefined;
+  /** Where this listener shows archived sites on their own hosts; absent: nowhere. */
+  readonly sites?: SiteHosts | undefined;
+  /** This node's id. */
+  readonly nodeId: () => string;
+  /** The name of a peer, for readers. */
+  readonly peerName: (nodeId: string) => string;
+  /** Deadline for lookups and searches, in milliseconds. */
+  readonly deadlineMs: number;
+}
+
+export interface FeatureOptions extends ConsoleRoutesOptions, ArchiveServices, PrimaryServices, MemberCheck {
+  /** Whether `PrimaryServices` can be used. They always can in a route that runs on the primary. */
+  readonly isPrimary: boolean;
+  /** The partner archives that every reader may know. */
+  readonly partnerNames: () => Promise<readonly string[]>;
+  readonly isDraining: () => boolean;
+  /** Aborts when the node begins to stop. */
+  readonly draining: AbortSignal;
+  readonly untrusted: UntrustedLimits;
+  readonly body: BodyLimits;
+  readonly slots: UploadSlots;
+  readonly logger: Logger;
+}

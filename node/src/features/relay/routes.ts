@@ -1,0 +1,50 @@
+/** `/relay`: switches relaying on and off, and limits its bandwidth. */
+import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+import type { FastifyReply } from "fastify";
+import Type from "typebox";
+import { authorOf } from "../../archive/caller.ts";
+import { sizeText } from "../../contract/size-input.ts";
+import { ADMINISTRATION } from "../../web/requests/declarations.ts";
+import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
+import { sendPage } from "../../web/responses/send-page.ts";
+import { shownOwner } from "../../web/ui/entries.ts";
+import type { FeatureOptions } from "../options.ts";
+import { refusalOf } from "../peers/refusals.ts";
+import { type RelayPage, relayPage, TEXTS } from "./pages.ts";
+
+const Form = Type.Object({
+  enabled: Type.Optional(Type.String()),
+  bandwidth: Type.Optional(Type.String({ maxLength: 64 })),
+});
+
+export const relayPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+  const { federation, changes, callerOf } = options;
+  const show = (reply: FastifyReply, refused?: RelayPage["refused"]) => {
+    const state = federation.relay.state();
+    const page = {
+      state: { ...state, owner: shownOwner(state.owner, options.owner) },
+      peers: options.relayedPeers(),
+      formToken: reply.request.formToken,
+      refused,
+    };
+    return sendPage(reply, (language) => relayPage(page, language));
+  };
+
+  app.get(
+    "/relay",
+    pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "settings" } }),
+    async (_request, reply) => show(reply),
+  );
+
+  app.post("/relay", formRoute(ADMINISTRATION, { body: Form }), async (request, reply) => {
+    const typed = { enabled: request.body.enabled !== undefined, bandwidth: request.body.bandwidth };
+    const author = authorOf(callerOf(request));
+    const refusal = await refusalOf(() => federation.relay.change(typed, author));
+    if (refusal !== undefined) {
+      return show(reply.code(400), { typed, reason: refusal.kind === "invalid" ? "badBandwidth" : "otherOwner" });
+    }
+    const subject = `${sizeText(federation.relay.state().maxBytesPerSecond)}/s`;
+    await changes.record(author, { action: typed.enabled ? "enable-relay" : "disable-relay", subject });
+    return reply.redirect("/relay", 303);
+  });
+};

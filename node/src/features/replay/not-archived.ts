@@ -1,0 +1,45 @@
+/** Sends the page for a URL that is not in a collection, with the other collections that have it. */
+
+import type { FastifyReply } from "fastify";
+import type { View } from "../../archive/services/view.ts";
+import { DAY_SECONDS } from "../../contract/time-units.ts";
+import { reportHolders } from "../../web/responses/holder-coverage.ts";
+import { allCaptures } from "../../web/responses/listed-captures.ts";
+import { HttpProblem } from "../../web/responses/problem.ts";
+import { widerView } from "../../web/responses/restricted-page.ts";
+import { sendPage, wantsPage } from "../../web/responses/send-page.ts";
+import { excludedNotice, notArchivedPage, withdrawnNotice } from "../../web/ui/problem-page.ts";
+import type { ConsoleRoutesOptions } from "../options.ts";
+
+export async function sendNotArchived(
+  reply: FastifyReply,
+  { view, url }: { readonly view: View; readonly url: string },
+  { access, callerOf, services, mementos }: ConsoleRoutesOptions,
+  signal: AbortSignal,
+): Promise<FastifyReply> {
+  const isIncomplete = reportHolders(reply, mementos, view);
+  if (!wantsPage(reply.request)) throw new HttpProblem("capture-unknown", "this URL is not in the collection");
+  const withdrawn = services.withdrawnPages.noticeFor(view.collections, url);
+  if (withdrawn !== undefined) {
+    const { withdrawnAt } = withdrawn;
+    return sendPage(reply.code(410), (language) => withdrawnNotice(url, withdrawnAt, language));
+  }
+  const restriction = services.collectionList.restrictionOf(view.collections, url);
+  if (restriction?.kind === "excluded") {
+    return sendPage(reply.code(403), (language) => excludedNotice(view.name, url, language));
+  }
+  const notifying = view.collections.filter((name) => services.collectionList.descriptionOf(name).isSilent !== true);
+  const removedAt = await services.withdrawals.urlWithdrawnAt(notifying, url, signal);
+  if (removedAt !== undefined)
+    return sendPage(reply.code(410), (language) => withdrawnNotice(url, removedAt, language));
+  const embargoDays = restriction && Math.ceil(restriction.seconds / DAY_SECONDS);
+  const others = access.allReadable(callerOf(reply.request)).filter(({ name }) => !view.collections.includes(name));
+  const query = { url, matchType: "exact", fields: "timestamp", limit: "1" } as const;
+  const found = await Promise.all(
+    others.map(async ({ name }) => ((await allCaptures(services.cdx, name, query, signal)).length > 0 ? [name] : [])),
+  );
+  const archives = mementos.otherArchives?.(view) ?? [];
+  const wider = widerView(view, access);
+  const shown = { collection: view.name, url, elsewhere: found.flat(), embargoDays, isIncomplete, archives };
+  return sendPage(reply.code(404), (language) => notArchivedPage({ ...shown, wider }, language));
+}

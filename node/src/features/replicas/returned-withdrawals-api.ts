@@ -1,0 +1,34 @@
+/** Lets a former primary look up withdrawals, and record those of files that the promoted one never had (`archive/promotion/hand-over.ts`). */
+import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+import Type from "typebox";
+import type { WithdrawalService } from "../../archive/archive.ts";
+import { RETURNED_WITHDRAWALS_PATH } from "../../contract/primary-assignment.ts";
+import { requestSignal } from "../../web/requests/request-signal.ts";
+import { CollectionName, Hash } from "../../web/responses/schemas.ts";
+import { MEMBERS } from "./api.ts";
+
+interface ReturnedWithdrawalsOptions {
+  readonly withdrawals: Pick<WithdrawalService, "withdrawnAt" | "withdraw">;
+}
+
+const PATH = `${RETURNED_WITHDRAWALS_PATH}/:name/:hash`;
+const HIDDEN = { hide: true } as object;
+const Params = Type.Object({ name: CollectionName, hash: Hash });
+
+export const returnedWithdrawalRoutes: FastifyPluginAsyncTypebox<ReturnedWithdrawalsOptions> = async (
+  app,
+  { withdrawals },
+) => {
+  const schema = { ...HIDDEN, params: Params };
+
+  app.get(PATH, { config: { ...MEMBERS, runsOn: "any" }, schema }, async (request) => {
+    const { name, hash } = request.params;
+    return { withdrawnAt: await withdrawals.withdrawnAt(name, hash, requestSignal(request)) };
+  });
+
+  app.put(PATH, { config: MEMBERS, schema }, async (request, reply) => {
+    const { name, hash } = request.params;
+    await withdrawals.withdraw(name, hash, requestSignal(request), { evenIfUnknown: true });
+    return reply.code(204).send();
+  });
+};

@@ -1,0 +1,59 @@
+/** The form that restores collections from a mirror, and how far each has come. Pure. */
+
+import type { RestoreStatus } from "../../contract/restore-status.ts";
+import { errorNotice, formTokenField, successNotice, urlText } from "../../web/ui/elements.ts";
+import { FORMATS } from "../../web/ui/formats.ts";
+import { type Html, html } from "../../web/ui/html.ts";
+import type { Catalog, Language } from "../../web/ui/language.ts";
+import { pageOf } from "../../web/ui/layout.ts";
+import { collectionSettingsPath } from "../collection-settings/pages.ts";
+import { inputField } from "../crawls/forms.ts";
+import { de } from "./texts.de.ts";
+import { en } from "./texts.en.ts";
+
+export const TEXTS: Catalog<typeof en> = { en, de };
+export const RESTORE_PATH = "/restore";
+export const END_RESTORE_PATH = `${RESTORE_PATH}/end`;
+export const REOPEN_PATH = `${RESTORE_PATH}/reopen`;
+
+export interface RestorePage {
+  readonly nodeId: string;
+  readonly restores: readonly RestoreStatus[];
+  readonly formToken: string;
+  readonly isStarted?: boolean;
+  readonly typed?: { readonly address: string; readonly nodeId: string };
+  /** In English. */
+  readonly refusal?: string;
+}
+
+export function restorePage(page: RestorePage, language: Language): string {
+  const t = TEXTS[language];
+  const { restores, refusal, typed = {} } = page;
+  const isDone = page.isStarted === true && restores.length === 0;
+  const main = html`<h1>${t.card.title}</h1>${errorNotice(refusal && t.refused(english(refusal)))}${isDone ? successNotice(t.done) : undefined}
+${restores.map((status) => section(status, page.formToken, language))}
+${restores.length === 0 ? undefined : html`<p><a href="${RESTORE_PATH}?started">${t.refresh}</a></p><h2>${t.another}</h2>`}
+<p>${t.introduction}</p><p class="facts">${t.nodeId(urlText(page.nodeId))}</p>
+<form class="fields" method="post" action="${RESTORE_PATH}">${formTokenField(page.formToken)}
+${inputField({ name: "address", label: t.address, hint: t.addressHint, attributes: html`required inputmode="url" maxlength="2048"` }, typed)}
+${inputField({ name: "nodeId", label: t.mirrorId, hint: t.mirrorIdHint, attributes: html`maxlength="64"` }, typed)}
+<button>${t.submit}</button></form>`;
+  return pageOf({ language, title: t.card.title, main, query: "" });
+}
+
+function section(status: RestoreStatus, formToken: string, language: Language): Html {
+  const t = TEXTS[language];
+  const { number } = FORMATS[language];
+  const { collection, state, problem, files, totalFiles, holders } = status;
+  const holder = ({ name, nodeId, isTrusted }: RestoreStatus["holders"][number]) =>
+    html`<li>${isTrusted ? name : t.untrusted(urlText(nodeId))}</li>`;
+  const details = html`<p>${t.files(number(Math.min(files, totalFiles)), number(totalFiles))}</p>
+<ul aria-label="${t.holders}">${holders.map(holder)}</ul>
+<form method="post" action="${END_RESTORE_PATH}">${formTokenField(formToken)}<input type="hidden" name="name" value="${collection}"><button class="minor">${t.end}</button></form>`;
+  const reopening = html`<p>${t.closed(collectionSettingsPath(collection))}</p>
+<form method="post" action="${REOPEN_PATH}">${formTokenField(formToken)}<input type="hidden" name="name" value="${collection}"><button class="minor danger">${t.reopen}</button></form>`;
+  return html`<section><h2>${collection}: ${t.states[state]}</h2>${errorNotice(problem && english(problem))}
+${state === "Copying" || state === "Restored" ? details : undefined}${status.isClosed === true ? reopening : undefined}</section>`;
+}
+
+const english = (text: string): Html => html`<span lang="en">${text}</span>`;

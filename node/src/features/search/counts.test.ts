@@ -1,0 +1,231 @@
+/** Counts and downloads of searches over two real indexes that hold copies of each other's pages. */
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { federationOf, leafPeer, type PeerHandler, SELF } from "../../../../test/testkit/federation-in-process.ts";
+import { type FullTextArchive, temporaryFullTextArchive } from "../../../../test/testkit/full-text-archive.ts";
+import { AccessPolicy } from "../../archive/access.ts";
+import type { FederatedResponse } from "../../archive/archive.ts";
+import { ANONYMOUS } from "../../archive/caller.ts";
+import { createLogger } from "../../platform/observability/logging.ts";
+import { createRegistry } from "../../platform/observability/registry.ts";
+import { createApp } from "../../web/app.ts";
+import { createHttpMetrics } from "../../web/metrics.ts";
+import { searchRoutes } from "./api.ts";
+import { type ResultsFilesOptions, resultsFilesRoutes } from "./download-routes.ts";
+import { resultsRoutes } from "./routes.ts";
+
+/** All have `fern`, every tenth `moss`, those below 250 `ivy`, and those of the peer alone `oak`. */
+const pages = (from: number, to: number) =>
+  Array.from({ length: to - from }, (_none, at) => from + at).map((n) => ({
+    url: `https://${n < 800 ? "a" : "b"}.example/${n}`,
+    timestamp: `${2020 + (n % 3)}0101000000`,
+    digest: String(n),
+    mime: "text/plain",
+    text: `fern w${n} ${n % 10 === 0 ? "moss" : ""} ${n < 250 ? "ivy" : ""} ${n >= 1_100 && n < 1_300 ? "oak" : ""}`,
+  }));
+
+let archives: AsyncDisposableStack;
+let own: FullTextArchive;
+let other: FullTextArchive;
+
+beforeAll(async () => {
+  archives = new AsyncDisposableStack();
+  own = archives.use(await temporaryFullTextArchive({}));
+  other = archives.use(await temporaryFullTextArchive({}));
+  await Promise.all([own.add([...pages(0, 1_100), ...pages(1_300, 1_400)]), other.add(pages(700, 1_300))]);
+  await other.add(pages(700, 1_300), "copy");
+  const changed = pages(1_100, 1_300).map((page) => ({
+    ...page,
+    digest: `${page.digest}b`,
+    text: `${page.text} again`,
+  }));
+  await other.add(changed, "recrawl");
+}, 120_000);
+afterAll(() => archives.disposeAsync());
+
+const peerWith =
+  (...collections: string[]): PeerHandler =>
+  async ({ query, size = 20, languages = [] }, signal) => {
+    const asked = { query: other.leaf.parse(query, {}), collections, size, languages, features: true, stats: true };
+    return { status: 200, body: await other.leaf.ask({ ...asked, budgetMs: 60_000 }, signal) };
+  };
+
+async function get(
+  path: string | { readonly url: string; readonly headers: Record<string, string> },
+  peers: Readonly<Record<string, PeerHandler>> = { peer: peerWith("web") },
+  { services, ...more }: Readonly<Record<string, object>> = {},
+) {
+  const metrics = createHttpMetrics(createRegistry());
+  await using app = createApp({ logger: createLogger("error", "test"), metrics, listener: "test" });
+  const options = {
+    federated: federationOf(own, { peers, settings: { timeoutMs: 60_000 } }),
+    access: new AccessPolicy([{ name: "web", access: "Public", embargoSeconds: 0, exclude: [] }]),
+    callerOf: () => ANONYMOUS,
+    nodeId: () => SELF,
+    peerName: (nodeId: string) => nodeId,
+    deadlineMs: 120_000,
+    untrusted: {},
+    services: { collectionList: { descriptionOf: () => ({ title: "" }) }, ...services },
+    ...more,
+  } as unknown as ResultsFilesOptions;
+  await app.register(searchRoutes, options);
+  await app.register(resultsRoutes, options);
+  await app.register(resultsFilesRoutes, options);
+  return await app.inject(path);
+}
+
+const search = async (q: string, peers?: Readonly<Record<string, PeerHandler>>) =>
+  (await get(`/api/v1/search?q=${q}`, peers)).json<FederatedResponse>();
+
+test("when all matches are sent, each count is the number of results that it leads to", async () => {
+  const found = await search("moss");
+  expect(found).toMatchObject({ total: 140, totalIsLowerBound: false });
+  expect(found).not.toHaveProperty("totalEstimate");
+  expect([found.facets.host.length, found.facets.year.length]).toEqual([2, 3]);
+  for (const field of ["host", "year", "type"] as const) {
+    for (const facet of found.facets[field]) {
+      expect(facet).toEqual({ value: facet.value, count: (await search(`moss+${field}:${facet.value}`)).total });
+    }
+  }
+});
+
+test("the chart keeps all years when one is chosen, and its links keep the order", async () => {
+  const { body } = await get("/search?q=ivy+year:2021&sort=oldest", {});
+  const bars = [...body.matchAll(/<a href="([^"]+)" title="(\d{4}: [^"]+)"[^>]*?( aria-current="true")?>/g)];
+  expect(bars.map(([, path, label, current]) => [path, label, current !== undefined])).toEqual([
+    ["/search?q=ivy+year%3A2020&amp;sort=oldest", "2020: 84 pages", false],
+    ["/search?q=ivy&amp;sort=oldest", "2021: 83 pages", true],
+    ["/search?q=ivy+year%3A2022&amp;sort=oldest", "2022: 83 pages", false],
+  ]);
+  expect(body).toContain("/api/v1/search/export?q=ivy+year%3A2021&amp;sort=oldest");
+});
+
+test("a CSV of several batches is in the order by date", async () => {
+  const { body } = await get("/search.csv?q=ivy&sort=newest", {});
+  const years = body
+    .trim()
+    .split("\r\n")
+    .slice(1)
+    .map((line) => line.slice(1, 5));
+  expect([years.length, years]).toEqual([250, years.toSorted().toReversed()]);
+});
+
+test("otherwise the total is a true lower bound, and estimates are marked", async () => {
+  const found = await search("fern");
+  expect(found).toMatchObject({ total: 1_300, totalIsLowerBound: true });
+  expect(Math.abs((found.totalEstimate ?? 0) - 1_400)).toBeLessThan(100);
+  expect(found.facets.host).toMatchObject([{ isEstimate: true }, { isEstimate: true }]);
+  const { body } = await get("/search?q=fern");
+  expect(body).toMatch(/<strong>About 1,\d{3} pages/);
+  expect(body).toMatch(/class="count">about\s\d+/);
+  expect(body).toContain("Downloads have only the first 1,000 results");
+});
+
+test("the counts of the only archive with matches are exact", async () => {
+  const found = await search("ivy");
+  expect([found.total, found.totalIsLowerBound, found.facets.host]).toEqual([
+    250,
+    false,
+    [{ value: "a.example", count: 250 }],
+  ]);
+});
+
+test("archives that match on different sites add up exactly", async () => {
+  const found = await search("ivy+OR+oak");
+  expect(found).toMatchObject({ total: 450, totalIsLowerBound: false });
+  expect(found.facets.type).toEqual([{ value: "text/plain", count: 450 }]);
+});
+
+test("pages that a peer has in two collections do not raise the lower bound", async () => {
+  const found = await search("host:b.example", { peer: peerWith("web", "copy") });
+  expect(found.totalIsLowerBound).toBe(true);
+  expect(found.total).toBeLessThanOrEqual(600);
+});
+
+test("nor do other texts of those pages, even if the peer does not say how many URLs it has counted", async () => {
+  const peer = peerWith("web", "recrawl");
+  const former: PeerHandler = async (message, signal) => {
+    const { body } = await peer(message, signal);
+    return {
+      status: 200,
+      body: JSON.parse(JSON.stringify(body), (key, value: unknown) => (key === "urls" ? undefined : value)) as unknown,
+    };
+  };
+  expect(await search("oak", { peer })).toMatchObject({ total: 200, totalIsLowerBound: true });
+  const found = await search("oak", { former });
+  expect(found.totalIsLowerBound).toBe(true);
+  expect(found.total).toBeLessThanOrEqual(200);
+});
+
+test("the CSV says that it is incomplete if peers were not asked", async () => {
+  const federated = federationOf(own, { peers: { peer: peerWith("web") }, mayAskAnonymously: () => false });
+  const { headers } = await get("/search.csv?q=moss", {}, { federated });
+  expect(headers["content-disposition"]).toContain('"search-incomplete.csv"');
+  expect(headers["results-incomplete"]).toBe("incomplete");
+});
+
+test("a list of tagged files that is cut says how many more there are", async () => {
+  const tagged = Array.from({ length: 103 }, (_none, n) => ({
+    collection: "web",
+    file: String(n).padStart(64, "0"),
+    tags: ["old"],
+  }));
+  const services = {
+    tags: { having: () => tagged },
+    blobs: { blob: async (_collection: string, hash: string) => ({ hash, filename: "tagged.warc" }) },
+  };
+  const { body } = await get("/search?q=tag:old", {}, { services });
+  expect(body.match(/tagged\.warc/g)).toHaveLength(100);
+  expect(body).toContain("and 3 more files");
+});
+
+const paging: PeerHandler = (message, signal) => leafPeer(other.leaf)(message, signal);
+const withoutDepth: PeerHandler = (message, signal) =>
+  (message.depth === undefined ? paging : failing)(message, signal);
+const failing: PeerHandler = async () => ({ status: 500, body: undefined });
+
+test.each([
+  ["ivy", {}, 250, /"search\.csv"/],
+  ["ivy", undefined, 250, /"search\.csv"/],
+  ["ivy", { failing }, 250, /"search-not-all-archives\.csv"/],
+  ["fern", {}, 1_000, /"search-first-1000-of-1200\.csv"/],
+  ["fern", { withoutDepth }, 100, /"search-first-100-of-about-\d+\.csv"/],
+  ["moss", { paging }, 140, /"search\.csv"/],
+  ["fern", { paging }, 1_000, /"search-first-1000-of-(about-)?\d+\.csv"/],
+])("the CSV for %s has all hits, or says that it has not (%#)", async (q, peers, rows, name) => {
+  const { body, headers } = await get(`/search.csv?q=${q}`, peers);
+  expect(new Set(body.trim().split("\r\n").slice(1)).size).toBe(rows);
+  expect(headers["content-disposition"]).toMatch(name);
+  expect(headers["results-incomplete"] === undefined).toBe(name.test('"search.csv"'));
+});
+
+test("the CSV ends where peers can no longer be asked", async () => {
+  const allowed = [true, true];
+  const mayAskAnonymously = () => allowed.pop() ?? false;
+  const federated = federationOf(own, { peers: { paging }, settings: { timeoutMs: 60_000 }, mayAskAnonymously });
+  const { headers } = await get("/search.csv?q=fern", {}, { federated });
+  expect(headers["results-incomplete"]).toMatch(/^first-200-of-/);
+});
+
+test("the CSV links a page that only a peer has to the view of all archives", async () => {
+  expect((await get("/search.csv?q=w1200")).body).toContain("/memento/20200101000000/https://b.example/1200");
+});
+
+test.each([
+  [{ "sec-fetch-mode": "navigate" }, true],
+  [{ "upgrade-insecure-requests": "1" }, true],
+  [{ "sec-fetch-mode": "cors", accept: "text/html, */*" }, false],
+])("only a browser navigation gets a CSV with a byte order mark: %o", async (headers, hasMark) => {
+  const { body } = await get({ url: "/search.csv?q=w1200", headers });
+  expect(body.startsWith(hasMark ? '\ufeff"time"' : '"time"')).toBe(true);
+});
+
+test("an invalid collection name is explained in words", async () => {
+  const { detail } = (await get("/api/v1/search?q=ivy&collection=News")).json<{ detail: string }>();
+  expect(detail).toContain("must be a collection name: lowercase letters");
+});
+
+test("a host with www. also finds the pages without it, but not those of other subdomains", async () => {
+  const total = async (q: string) => (await search(`w1200 ${q}`)).total;
+  expect(await total("site:https://www.b.example/")).toBe(1);
+  expect(await total("site:www.example")).toBe(0);
+});

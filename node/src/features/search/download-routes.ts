@@ -1,0 +1,151 @@
+/** `/search.csv` and `/search.warc.gz`: the results of a search for spreadsheets, and their captures for other tools. */
+
+import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+import type { FastifyRequest } from "fastify";
+import Type, { type Static } from "typebox";
+import type {
+  FederatedHit,
+  FederatedRequest,
+  FederatedResponse,
+  FederatedSearchService,
+} from "../../archive/archive.ts";
+import { ALL_ARCHIVES } from "../../contract/replay-path.ts";
+import { MAX_PAGED_HITS } from "../../contract/search-results.ts";
+import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
+import { Semaphore } from "../../platform/limits/semaphore.ts";
+import { takeSlot } from "../../web/limits/caller-slots.ts";
+import { COSTLY } from "../../web/limits/limit-untrusted.ts";
+import type { UntrustedLimits } from "../../web/limits/untrusted-slots.ts";
+import { originOf } from "../../web/links.ts";
+import { PUBLIC, PUBLIC_SEARCH } from "../../web/requests/declarations.ts";
+import { deadlineSignal, requestSignal } from "../../web/requests/request-signal.ts";
+import { SearchQuery, searchArchives, searchRequestOf } from "../../web/requests/search-request.ts";
+import { csvLine, csvStart } from "../../web/responses/csv.ts";
+import { downloadHeaders, lacksArchivesOf } from "../../web/responses/download-extent.ts";
+import { isStillAllowed, whileAllowed } from "../../web/responses/running-permission.ts";
+import { sendStream } from "../../web/responses/stream-reply.ts";
+import { pagePath } from "../../web/ui/paths.ts";
+import type { ConsoleRoutesOptions } from "../options.ts";
+
+export interface ResultsFilesOptions extends ConsoleRoutesOptions {
+  readonly untrusted: Pick<UntrustedLimits, "packages">;
+}
+
+const { limit: _limit, offset: _offset, ...Asked } = SearchQuery.properties;
+const Query = Type.Object(Asked);
+const BATCH_SIZE = 100;
+const COLUMNS = ["time", "address", "title", "collection", "type", "language", "captures", "archived page"];
+
+export const resultsFilesRoutes: FastifyPluginAsyncTypebox<ResultsFilesOptions> = async (app, options) => {
+  const slots = { peers: new Semaphore(1), untrusted: options.untrusted.packages };
+  const schema = { ...({ hide: true } as object), querystring: Query };
+
+  app.get("/search.csv", { config: { ...PUBLIC_SEARCH, ...COSTLY }, schema }, async (request, reply) => {
+    const { hits, response } = await allowedHits(request, request.query, options);
+    if (!(await isStillAllowed(request))) {
+      reply.hijack().raw.destroy();
+      return reply;
+    }
+    const origin = originOf(request);
+    const lines = hits.map((hit) => csvLine(cellsOf(hit, origin, options.nodeId())));
+    return reply
+      .type("text/csv; charset=utf-8")
+      .headers(downloadHeaders(response, hits.length, "csv"))
+      .send([csvStart(request.headers), csvLine(COLUMNS), ...lines].join(""));
+  });
+
+  app.get("/search.warc.gz", { config: { ...PUBLIC, ...COSTLY }, schema }, async (request, reply) => {
+    takeSlot(request, reply, options.callerOf(request), slots);
+    // Captures held by peers are not included.
+    const { hits, response } = await allowedHits(request, { ...request.query, scope: "local" }, options);
+    reply.headers({ "content-type": "application/warc", ...downloadHeaders(response, hits.length, "warc.gz") });
+    return sendStream(reply, options.services.captureRecords.copy(hits, requestSignal(request)));
+  });
+};
+
+interface AllHits {
+  readonly hits: readonly FederatedHit[];
+  /** For the totals, and the archives that responded. */
+  readonly response: FederatedResponse;
+}
+
+/** The download ends if a collection with hits is restricted while they are collected or sent. */
+async function allowedHits(
+  request: FastifyRequest,
+  query: Static<typeof Query>,
+  options: ConsoleRoutesOptions,
+): Promise<AllHits> {
+  const { access, callerOf } = options;
+  const watched = new Map(
+    access.allReadable(callerOf(request)).map(({ name }) => [name, access.watchRestrictions([name])]),
+  );
+  const found = await allHits(request, query, options);
+  // The rules of every collection apply to the hits of peers.
+  const hasPeers = found.response.peers.length > 0;
+  const collections = hasPeers ? [...watched.keys()] : [...new Set(found.hits.map(({ collection }) => collection))];
+  const hasNewRestriction = () => collections.some((name) => watched.get(name)?.() ?? true);
+  whileAllowed(request, { access, callerOf, collections, hasNewRestriction });
+  return found;
+}
+
+async function allHits(
+  request: FastifyRequest,
+  query: Static<typeof Query>,
+  options: ConsoleRoutesOptions,
+): Promise<AllHits> {
+  const { access, callerOf, federated, deadlineMs } = options;
+  const signal = deadlineSignal(request, deadlineMs);
+  const search = searchRequestOf(
+    { ...query, limit: BATCH_SIZE, offset: 0, collapse: "none" },
+    callerOf(request),
+    access,
+  );
+  const first = await searchArchives(federated, search, signal);
+  if ((first.totalEstimate ?? first.total) <= first.hits.length) return { hits: first.hits, response: first };
+  if (first.peers.some(({ returned }) => returned > 0)) return hitsWithPeers(federated, search, first, signal);
+  // All hits are of this archive. Its own order may differ from one in which the words of peers count.
+  const isLocal = first.snapshot !== undefined;
+  const local = { ...search, scope: "local" } as const;
+  const start = isLocal ? first : await federated.search(local, signal);
+  const hits = [...start.hits];
+  let { coverage } = start;
+  for (let offset = BATCH_SIZE; offset < Math.min(start.total, MAX_PAGED_HITS); offset += BATCH_SIZE) {
+    const next = await federated.search({ ...local, offset, snapshot: start.snapshot }, signal);
+    hits.push(...next.hits);
+    if (next.coverage.local.status !== "ok") ({ coverage } = next);
+  }
+  return { hits, response: { ...start, coverage, peers: first.peers } };
+}
+
+/**
+ * Each batch is a search of its own, and counts towards the rate limits. The list ends where time runs out or an archive
+ * drops out, because further batches would be parts of another list.
+ */
+async function hitsWithPeers(
+  federated: FederatedSearchService,
+  search: FederatedRequest,
+  first: FederatedResponse,
+  signal: AbortSignal,
+): Promise<AllHits> {
+  // Without a snapshot, new pages can move a hit into the next batch.
+  const hits = new Map(first.hits.map((hit) => [hit.url, hit]));
+  let response = first;
+  for (let offset = BATCH_SIZE; offset < MAX_PAGED_HITS; offset += BATCH_SIZE) {
+    const next = await untilAborted(federated.search({ ...search, offset }, signal), signal);
+    if (next === undefined || lacksArchivesOf(first, next)) break;
+    for (const hit of next.hits) hits.set(hit.url, hit);
+    // Longer lists give better totals.
+    response = { ...next, peers: first.peers, coverage: first.coverage };
+    if (next.hits.length < BATCH_SIZE) break;
+  }
+  return { hits: [...hits.values()], response };
+}
+
+function cellsOf(hit: FederatedHit, origin: string, self: string): readonly string[] {
+  const { url, timestamp, title, collection, mime, language = "", captures, here, sources } = hit;
+  const shown = here ?? { collection: sources.includes(self) ? collection : ALL_ARCHIVES, timestamp, url };
+  const [, year, month, day, hour, minute, second] = /^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)$/.exec(timestamp) ?? [];
+  const time = year === undefined ? timestamp : `${year}-${month}-${day} ${hour}:${minute}:${second}`;
+  const page = hit.isOutOfReach === true ? "" : `${origin}${pagePath(shown.collection, shown.timestamp, shown.url)}`;
+  return [time, url, title, collection, mime, language, String(captures.count), page];
+}

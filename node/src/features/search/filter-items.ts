@@ -1,0 +1,104 @@
+/** The controls of the results page: order, facets and active filters. All are links. Pure. */
+import type { Facet, FederatedResponse } from "../../archive/services/search-services.ts";
+import { SORT_ORDERS } from "../../contract/search-results.ts";
+import { FORMATS } from "../../web/ui/formats.ts";
+import { type Html, html } from "../../web/ui/html.ts";
+import type { Catalog, Language } from "../../web/ui/language.ts";
+import { type SearchLink, searchPath } from "../../web/ui/paths.ts";
+import { de } from "./texts.de.ts";
+import { en } from "./texts.en.ts";
+
+export const TEXTS: Catalog<typeof en> = { en, de };
+
+/** A changed search starts on its first page. */
+export function firstPagePath(link: SearchLink): string {
+  return searchPath({ ...link, offset: 0, snapshot: undefined });
+}
+
+export function sortLinks(link: SearchLink, language: Language): Html {
+  const t = TEXTS[language];
+  const items = SORT_ORDERS.map((sort) => {
+    const current = sort === (link.sort ?? "relevance") ? html` aria-current="true"` : undefined;
+    return html`<a href="${firstPagePath({ ...link, sort })}" rel="nofollow"${current}>${t.orders[sort]}</a>`;
+  });
+  return html`<nav class="sort-order" aria-label="${t.order}">${items}</nav>`;
+}
+
+const CHOICE = /(?:^|\s)((?:host|site|type|lang|year):[^\s"]+)/gi;
+
+/** The titles of collections by name. One without a title, or of another archive, is shown by its name. */
+export type CollectionTitles = ReadonlyMap<string, string>;
+
+/** Each with a link that removes it. */
+export function activeFilters(link: SearchLink, titles: CollectionTitles, language: Language): Html | undefined {
+  const t = TEXTS[language];
+  const inText = [...link.q.matchAll(CHOICE)].map(([whole, choice = ""]) => ({
+    label: choice,
+    to: { ...link, q: link.q.replace(whole, "").trim() },
+  }));
+  const collections = (link.collection ?? []).map((name) => ({
+    label: t.inCollection(titles.get(name) || name),
+    to: { ...link, collection: link.collection?.filter((other) => other !== name) },
+  }));
+  const bounds = (["from", "to"] as const).flatMap((name) => {
+    const date = link[name];
+    return date === undefined || date === "" ? [] : { label: t.bounds[name](date), to: { ...link, [name]: undefined } };
+  });
+  const all = [...inText, ...collections, ...bounds].filter(({ to }) => to.q !== "");
+  if (all.length === 0) return undefined;
+  const items = all.map(
+    ({ label, to }) =>
+      html`<li><a href="${firstPagePath(to)}" aria-label="${t.removeFilter(label)}">${label} <span aria-hidden="true">×</span></a></li>`,
+  );
+  return html`<ul class="chosen" aria-label="${t.activeFilters}">${items}</ul>`;
+}
+
+const FIELDS = { host: "host", type: "type", language: "lang" } as const;
+
+export function facetLinks(
+  link: SearchLink,
+  { facets }: FederatedResponse,
+  titles: CollectionTitles,
+  language: Language,
+): Html | undefined {
+  const t = TEXTS[language];
+  const inText = (["host", "type", "language"] as const).map((kind) => {
+    const usable = facets[kind].filter(({ value }) => !/[\s"]/.test(value));
+    return facet(kind, usable, language, (value) => ({
+      label: kind === "language" ? languageName(value, language) : value,
+      to: { ...link, q: `${link.q} ${FIELDS[kind]}:${value}` },
+    }));
+  });
+  const collections = facet("collection", facets.collection ?? [], language, (value) => ({
+    label: titles.get(value) || value,
+    to: { ...link, collection: [value] },
+  }));
+  const shown = [collections, ...inText].filter((each) => each !== undefined);
+  if (shown.length === 0) return undefined;
+  return html`<nav class="facets" aria-label="${t.filters}">${shown}</nav>`;
+}
+
+type Kind = keyof (typeof en)["facets"];
+
+/** One value for all hits narrows nothing. */
+function facet(
+  kind: Kind,
+  values: readonly Facet[],
+  language: Language,
+  choiceOf: (value: string) => { readonly label: string; readonly to: SearchLink },
+): Html | undefined {
+  if (values.length < 2) return undefined;
+  const t = TEXTS[language];
+  const items = values.map(({ value, count, isEstimate }) => {
+    const number = FORMATS[language].number(count);
+    const shown = isEstimate === true ? t.estimate(number) : number;
+    const { label, to } = choiceOf(value);
+    return html`<li><a href="${firstPagePath(to)}" rel="nofollow"><bdi>${label}</bdi> <span class="count">${shown}</span></a></li>`;
+  });
+  return html`<div><p id="facet-${kind}">${t.facets[kind]}</p><ul aria-labelledby="facet-${kind}">${items}</ul></div>`;
+}
+
+/** Peers can send any text as a code. */
+function languageName(code: string, language: Language): string {
+  return (/^[a-z]{2,3}$/.test(code) && FORMATS[language].language(code)) || code;
+}

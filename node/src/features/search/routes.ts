@@ -1,0 +1,145 @@
+/** `GET /search`: full-text results from the archive and its peers, and this archive's captures of a URL. */
+
+import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+import Type from "typebox";
+import type { Facet, FederatedRequest, FederatedResponse } from "../../archive/archive.ts";
+import type { Caller } from "../../archive/caller.ts";
+import { withoutYears, yearsIn } from "../../contract/year-filter.ts";
+import { canonicalQuery } from "../../protocol/canonical-query.ts";
+import { COSTLY } from "../../web/limits/limit-untrusted.ts";
+import { withScheme } from "../../web/requests/archived-url.ts";
+import { PUBLIC_SEARCH } from "../../web/requests/declarations.ts";
+import { pageRoute } from "../../web/requests/page-routes.ts";
+import { deadlineSignal } from "../../web/requests/request-signal.ts";
+import { SearchQuery, searchArchives, searchRequestOf } from "../../web/requests/search-request.ts";
+import { toProblem } from "../../web/responses/error-mapping.ts";
+import { allCaptures } from "../../web/responses/listed-captures.ts";
+import { sendPage } from "../../web/responses/send-page.ts";
+import { rowLimitOf } from "../exports/row-limit.ts";
+import type { ConsoleRoutesOptions } from "../options.ts";
+import { taggedFiles } from "../tags/tagged-files.ts";
+import { type AddressFound, HITS, type SearchPage, searchPage } from "./pages.ts";
+
+/** An empty field is not an error, and external links may have additional parameters. */
+const Query = Type.Object({ ...SearchQuery.properties, q: Type.String({ maxLength: 1024, default: "" }) });
+const ADDRESS = /^(?:https?:\/\/\S+|[\p{L}\p{N}-]+(?:\.[\p{L}\p{N}-]+)+(?::\d+)?(?:\/\S*)?)$/iu;
+/** A timeline of this width can show at most one capture per month. */
+const MONTH_DIGITS = "6";
+const TICKS = "1000";
+const SINGLE_TAG = /^tag:(?:"([^"]+)"|([^\s"]+))$/i;
+const LISTED_FILES = 100;
+
+export const resultsRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = async (app, options) => {
+  app.get("/search", pageRoute({ ...PUBLIC_SEARCH, ...COSTLY }, { querystring: Query }), async (request, reply) => {
+    const { collection, ...asked } = request.query;
+    if (asked.q.trim() === "") return reply.redirect("/");
+    const signal = deadlineSignal(request, options.deadlineMs);
+    const searchQuery = searchRequestOf({ ...request.query, limit: HITS }, options.callerOf(request), options.access);
+    const [found, allYears, addresses, tagged] = await Promise.all([
+      runSearch(searchQuery, options, signal),
+      unfilteredYears(searchQuery, options, signal),
+      addressesOf(searchQuery, options, signal),
+      filesOf(searchQuery, options.callerOf(request), options, signal),
+    ]);
+    const captured = await timesOf(found.answer, options, signal);
+    const shown = { ...found, refusal: addresses.length > 0 ? undefined : found.refusal };
+    if (shown.refusal !== undefined) reply.code(400);
+    const understood = canonicalQuery(asked.q);
+    const page = {
+      ...shown,
+      understood,
+      exportRows: rowLimitOf(options.callerOf(request)),
+      addresses,
+      ...tagged,
+      captured,
+      self: options.nodeId(),
+      peerName: options.peerName,
+      titles: new Map(
+        searchQuery.collections.map((name) => [name, options.services.collectionList.descriptionOf(name).title]),
+      ),
+      years: allYears ?? found.answer?.facets.year ?? [],
+    };
+    return sendPage(reply, (language) => searchPage({ ...page, link: { ...asked, collection } }, language));
+  });
+};
+
+/** An invalid query is reported next to the search field. */
+async function runSearch(
+  searchQuery: FederatedRequest,
+  { federated }: ConsoleRoutesOptions,
+  signal: AbortSignal,
+): Promise<{ readonly answer: FederatedResponse | undefined; readonly refusal?: string }> {
+  try {
+    return { answer: await searchArchives(federated, searchQuery, signal) };
+  } catch (error) {
+    const problem = toProblem(error);
+    if (problem.code !== "bad-query") throw error;
+    return { answer: undefined, refusal: problem.message };
+  }
+}
+
+/** With a filter by year, a second search counts all years for the chart. `undefined`: there is none, or it failed. */
+async function unfilteredYears(
+  search: FederatedRequest,
+  { federated }: ConsoleRoutesOptions,
+  signal: AbortSignal,
+): Promise<readonly Facet[] | undefined> {
+  const understood = canonicalQuery(search.q);
+  const q = withoutYears(understood);
+  // Excluded words alone would be searched for.
+  if (yearsIn(understood) === undefined || !/(?:^|\s)[^-\s]/.test(q)) return undefined;
+  const all = await federated.search({ ...search, q, offset: 0, limit: 1 }, signal).catch(() => undefined);
+  return all?.facets.year.map((year) => (all.notice === undefined ? year : { ...year, isEstimate: true }));
+}
+
+async function addressesOf(
+  { q, collections }: FederatedRequest,
+  { services }: ConsoleRoutesOptions,
+  signal: AbortSignal,
+): Promise<readonly AddressFound[]> {
+  if (!ADDRESS.test(q.trim())) return [];
+  const query = {
+    url: withScheme(q.trim()),
+    matchType: "exact",
+    fields: "url,timestamp",
+    sort: "reverse",
+    limit: "1",
+  } as const;
+  const found = await Promise.all(
+    collections.map(async (collection) => {
+      const [latest] = await allCaptures(services.cdx, collection, query, signal);
+      return latest === undefined ? [] : [{ collection, url: latest.url, timestamp: latest.timestamp }];
+    }),
+  );
+  return found.flat();
+}
+
+async function filesOf(
+  { q, collections }: FederatedRequest,
+  caller: Caller,
+  { services, access }: ConsoleRoutesOptions,
+  signal: AbortSignal,
+): Promise<Pick<SearchPage, "files" | "moreFiles">> {
+  const [, quoted, tag = quoted] = SINGLE_TAG.exec(canonicalQuery(q).trim()) ?? [];
+  if (tag === undefined) return { files: [], moreFiles: 0 };
+  const whole = access.allDownloadable(caller).flatMap(({ name }) => (collections.includes(name) ? name : []));
+  const files = services.tags.having(whole, tag).filter(({ file }) => file !== undefined);
+  const listed = files.slice(0, LISTED_FILES);
+  return { files: await taggedFiles(listed, services.blobs, signal), moreFiles: files.length - listed.length };
+}
+
+async function timesOf(
+  response: FederatedResponse | undefined,
+  { services, nodeId }: ConsoleRoutesOptions,
+  signal: AbortSignal,
+): Promise<readonly (readonly string[])[]> {
+  const self = nodeId();
+  return Promise.all(
+    (response?.hits ?? []).map(async (hit) => {
+      if (!hit.sources.includes(self) || hit.captures.count < 2) return [];
+      const { collection, url } = hit.here ?? hit;
+      const query = { url, matchType: "exact", fields: "timestamp", collapseTime: MONTH_DIGITS, limit: TICKS } as const;
+      return (await allCaptures(services.cdx, collection, query, signal)).map(({ timestamp }) => timestamp);
+    }),
+  );
+}

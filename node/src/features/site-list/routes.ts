@@ -1,0 +1,89 @@
+/** `/_site`: the page of a site. `/_site/notes`: where curators describe and feature sites. */
+import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+import type { FastifyReply } from "fastify";
+import Type from "typebox";
+import { authorOf } from "../../archive/caller.ts";
+import { plainHost, type SiteSetting, siteEntryKey, typedHost } from "../../contract/settings/sites.ts";
+import { PUBLIC } from "../../web/requests/declarations.ts";
+import { refusalOf } from "../../web/requests/entry-forms.ts";
+import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
+import { deadlineSignal } from "../../web/requests/request-signal.ts";
+import { CollectionName } from "../../web/responses/schemas.ts";
+import { sendPage } from "../../web/responses/send-page.ts";
+import { sendRedirect } from "../../web/responses/send-redirect.ts";
+import { searchPath } from "../../web/ui/paths.ts";
+import type { FeatureOptions } from "../options.ts";
+import { noteFormPage, notesPage, SHOWN } from "./note-forms.ts";
+import { NOTES_PATH, notesPath, SITE_PATH, sitePath } from "./paths.ts";
+import { sitePage, unknownSitePage } from "./site-page.ts";
+
+const Site = { collection: CollectionName, host: Type.String({ minLength: 1, maxLength: 2048 }) };
+const SiteQuery = Type.Object({ ...Site, q: Type.Optional(Type.String({ maxLength: 700 })) });
+const NotesQuery = Type.Object({ ...Site, host: Type.Optional(Site.host) });
+/** The settings model checks the lengths, so that the form can be shown again. */
+const Form = Type.Object({
+  ...Site,
+  title: Type.String({ default: "" }),
+  description: Type.String({ default: "" }),
+  show: Type.Optional(Type.Enum(SHOWN)),
+  do: Type.Optional(Type.Enum(["save", "reset"])),
+});
+
+export const siteListPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+  const { access, callerOf, services, settings, deadlineMs } = options;
+  const placeOf = (collection: string) => ({
+    collection,
+    collectionTitle: services.collectionList.descriptionOf(collection).title || collection,
+  });
+  const entryOf = ({ collection, host }: SiteSetting) => settings.get("sites", siteEntryKey(collection, host));
+  const sendForm = (reply: FastifyReply, note: SiteSetting, refusal?: string) => {
+    const { formToken } = reply.request;
+    const page = { ...placeOf(note.collection), note, owner: entryOf(note)?.owner, refusal, formToken };
+    return sendPage(reply, (language) => noteFormPage(page, language));
+  };
+
+  app.get(
+    SITE_PATH,
+    pageRoute({ ...PUBLIC, isDescription: true }, { querystring: SiteQuery }),
+    async (request, reply) => {
+      const caller = callerOf(request);
+      const { name } = access.readable(caller, request.query.collection);
+      const [host, { q }] = [typedHost(request.query.host), request.query];
+      if (q !== undefined) {
+        const filter = `host:${plainHost(host).replace(/:\d+$/, "")}`;
+        return sendRedirect(reply, searchPath({ q: `${filter} ${q}`, collection: [name] }));
+      }
+      const { site, isUpdating } = await services.siteList.find(name, host, deadlineSignal(request, deadlineMs));
+      if (site === undefined)
+        return sendPage(reply.code(404), (language) => unknownSitePage(placeOf(name), isUpdating, language));
+      const page = { ...placeOf(name), site, isWritable: access.isWritable(caller, name) };
+      return sendPage(reply, (language) => sitePage(page, language));
+    },
+  );
+
+  const curating = { role: "contributor", runsOn: "primary" } as const;
+  const listing = pageRoute({ ...curating, in: "query.collection" }, { querystring: NotesQuery });
+  app.get(NOTES_PATH, listing, async (request, reply) => {
+    const { name: collection } = access.writable(callerOf(request), request.query.collection);
+    if (request.query.host !== undefined) {
+      const site = { collection, host: typedHost(request.query.host) };
+      return sendForm(reply, entryOf(site)?.value ?? site);
+    }
+    const entries = settings.entries("sites").filter(({ value }) => value.collection === collection);
+    return sendPage(reply, (language) => notesPage(placeOf(collection), entries, language));
+  });
+
+  app.post(NOTES_PATH, formRoute({ ...curating, in: "body.collection" }, { body: Form }), async (request, reply) => {
+    const caller = callerOf(request);
+    const { name: collection } = access.writable(caller, request.body.collection);
+    const { title, description, show } = request.body;
+    const host = typedHost(request.body.host);
+    const note = { collection, host, title, description, featured: show === "featured", unlisted: show === "unlisted" };
+    const change = request.body.do === "reset" ? "remove" : "save";
+    const curator = { author: authorOf(caller), changes: options.changes };
+    const refusal = await refusalOf(request, async () => void (await services.siteNotes[change](note, curator)));
+    if (refusal !== undefined) return sendForm(reply.code(400), note, refusal);
+    const { site } = await services.siteList.find(collection, host, deadlineSignal(request, deadlineMs));
+    return reply.redirect(site === undefined ? notesPath(collection) : sitePath(collection, host), 303);
+  });
+};

@@ -1,0 +1,67 @@
+import { FORMATS } from "../../web/ui/formats.ts";
+import type { en } from "./texts.en.ts";
+
+const { count, number } = FORMATS.de;
+
+export const de: typeof en = {
+  sites: "Websites",
+  total: (sites) => count(sites, "Website", "Websites"),
+  range: (from, to, total) => `Websites ${number(from)} bis ${number(to)} von ${number(total)}`,
+  captures: (captures) => count(captures, "Aufnahme", "Aufnahmen"),
+  pageCaptures: (captures) => count(captures, "Seitenaufnahme", "Seitenaufnahmen"),
+  featured: "Empfohlen",
+  filter: { label: "Websites filtern", words: "Titel oder Adresse", year: "Aufgenommen", anyYear: "Alle Jahre" },
+  sort: "Reihenfolge",
+  orders: {
+    featured: "Empfehlung",
+    title: "Titel, A bis Z",
+    captures: "Meiste Aufnahmen",
+    newest: "Neueste Aufnahme",
+    oldest: "Früheste Aufnahme",
+  },
+  apply: "Filtern",
+  showAll: "Alle Websites anzeigen",
+  searchText: (q) => `Im Text aller Seiten nach „${q}“ suchen`,
+  none: "Diese Sammlung zeigt noch keine Websites.",
+  noMatch: "Keine Website passt.",
+  updating: "Die Liste der Websites wird gerade aktualisiert. Einige können kurz fehlen.",
+  unavailable: "Die Liste der Websites ist gerade nicht verfügbar. Sie können weiter suchen und Adressen nachschlagen.",
+  paging: { label: "Weitere Websites", previous: "Zurück", next: "Weiter", page: (page) => `Seite ${page}` },
+  site: {
+    path: "Sie sind hier",
+    open: "Neueste Aufnahme öffnen",
+    calendar: "Alle Zeitpunkte",
+    addresses: "Alle Adressen",
+    edit: "Beschreiben oder empfehlen",
+    first: "Erste Aufnahme",
+    last: "Neueste Aufnahme",
+    pages: "Seiten",
+    captures: "Seitenaufnahmen",
+    searchLabel: "In dieser Website suchen",
+    search: "Suchen",
+    timeline: "Die Startseite im Lauf der Zeit",
+    years: "Aufnahmen nach Jahr",
+    mainPages: "Wichtigste Seiten",
+    unknown: "Website nicht gefunden",
+    notListed: "Diese Sammlung führt keine solche Website auf.",
+  },
+  notes: {
+    title: "Beschriebene und empfohlene Websites",
+    introduction:
+      "Um eine Website zu beschreiben, öffnen Sie ihre Seite in der Sammlung oder geben Sie hier ihre Adresse ein.",
+    host: "Adresse der Website",
+    next: "Beschreiben",
+    none: "Noch ist keine Website beschrieben oder empfohlen.",
+    edit: "Bearbeiten",
+    heading: (host) => `${host} beschreiben`,
+    siteTitle: "Titel",
+    titleHint: "Bleibt er leer, wird der Titel der Startseite angezeigt.",
+    description: "Beschreibung",
+    show: "In der Liste der Websites",
+    shown: { featured: "Empfohlen", listed: "Aufgeführt", unlisted: "Nicht aufgeführt" },
+    showHint:
+      "Die Aufnahmen einer nicht aufgeführten Website bleiben auffindbar und lesbar. Um sie zu verbergen, ziehen Sie ihre Seiten zurück.",
+    save: "Speichern",
+    reset: "Zurücksetzen",
+  },
+};

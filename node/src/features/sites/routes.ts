@@ -1,0 +1,342 @@
+/**
+ * The routes on the host of an archived site: a page that installs its service worker, the worker script, and the
+ * captures that the worker requests. Browsers isolate each host from all others, so archived scripts can run
+ * unmodified. The replay host has the same routes; there the parameter `site` names the site.
+ */
+
+import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+import type { FastifyReply, FastifyRequest } from "fastify";
+import Type from "typebox";
+import { ANONYMOUS } from "../../archive/caller.ts";
+import type { OriginService } from "../../archive/captures/captured-origins.ts";
+import type { PageService } from "../../archive/services/page-service.ts";
+import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
+import { fieldOf } from "../../contract/header-field.ts";
+import { archiveUrl, OPEN_PATH, readSiteName, type SiteSpace } from "../../contract/site-host.ts";
+import { ThreadError } from "../../platform/threads/errors.ts";
+import { COSTLY } from "../../web/limits/limit-untrusted.ts";
+import { PRIVATE } from "../../web/login/private-responses.ts";
+import { PUBLIC } from "../../web/requests/declarations.ts";
+import { languageOf } from "../../web/requests/language.ts";
+import { deadlineSignal } from "../../web/requests/request-signal.ts";
+import { type ShownSite, SITE_PATH } from "../../web/requests/site-request.ts";
+import { bodyHeaders } from "../../web/responses/capture-headers.ts";
+import { findRequestedCapture, findResponse, sentIn } from "../../web/responses/find-requested-capture.ts";
+import { fitsHeader } from "../../web/responses/header-budget.ts";
+import { reportHolders } from "../../web/responses/holder-coverage.ts";
+import { type LookUpOptions, lookUpMissing } from "../../web/responses/look-up-missing.ts";
+import { type MissingPage, missingPage } from "../../web/responses/missing-page.ts";
+import { HttpProblem } from "../../web/responses/problem.ts";
+import { allowCaching, sendNotModified, validate } from "../../web/responses/replay-caching.ts";
+import { widerView } from "../../web/responses/restricted-page.ts";
+import { requireStillShown, sendCaptureBody, whileCaptureAllowed } from "../../web/responses/send-capture.ts";
+import { siteHeaders, sitePolicy, siteTarget } from "../../web/responses/site-headers.ts";
+import { wholeCapture } from "../../web/responses/whole-capture.ts";
+import { checkPath } from "../../web/ui/paths.ts";
+import { type CaptureRoutesOptions, takeCaptureSlots } from "../replay/api.ts";
+import {
+  needsCode,
+  refuseForeignFrame,
+  refuseForeignParent,
+  type SiteAccessOptions,
+  sendForCode,
+  siteAccessRoutes,
+} from "./access-routes.ts";
+import { SITE_START_POLICY, siteResumePage, siteStartPage, siteWorkerScript } from "./pages.ts";
+import { siteToolbar } from "./toolbar.ts";
+
+const CaptureQuery = Type.Object({
+  url: Type.String(),
+  for: Type.Union([Type.Literal("page"), Type.Literal("part"), Type.Literal("script")]),
+  /** For a page in a frame: URL of the parent page. */
+  parent: Type.Optional(Type.String()),
+});
+
+const Clock = Type.Object({
+  is: Type.Union([Type.Literal("capture"), Type.Literal("present")]),
+  page: Type.String(),
+});
+const UrlQuery = Type.Object({ url: Type.String() });
+const StartQuery = Type.Object({ path: Type.String() });
+
+/**
+ * `Sec-Fetch-Dest` values of requests that can bypass the service worker: icons, embedded documents, and resources of
+ * frames without a URL.
+ */
+const PARTS: ReadonlySet<string> = new Set([
+  "audio",
+  "embed",
+  "font",
+  "image",
+  "manifest",
+  "object",
+  "script",
+  "style",
+  "track",
+  "video",
+]);
+/** Embedded documents bypass the service worker, so only these types are allowed. */
+const HARMLESS_DOCUMENT = /^(?:application\/pdf|audio\/|image\/(?!svg)|video\/)/i;
+/** The default cache key of nginx lacks the host, which names collection and time. For the others, see `refuseNavigation`. */
+const CAPTURE_VARY = ["Host", "Sec-Fetch-Mode", "Service-Worker"];
+
+export interface SiteRoutesOptions extends Omit<CaptureRoutesOptions, "sites">, SiteAccessOptions {
+  readonly untrusted: CaptureRoutesOptions["untrusted"] & LookUpOptions["untrusted"];
+  readonly origins: OriginService;
+  readonly pages: PageService;
+  readonly missingResources: LookUpOptions["missingResources"];
+}
+
+export const siteRoutes: FastifyPluginAsyncTypebox<SiteRoutesOptions> = async (app, options) => {
+  const siteOf = ({ headers, query }: FastifyRequest): ShownSite =>
+    options.sites.shown(headers.host, String((query as { readonly site?: unknown }).site));
+  const spaceOf = (request: FastifyRequest): SiteSpace => {
+    const space = options.sites.spaceOf(request.headers.host);
+    return space?.isShared ? space : siteOf(request).space;
+  };
+
+  app.removeAllContentTypeParsers();
+  app.addContentTypeParser("*", { parseAs: "buffer" }, (_request, body, done) => done(null, body));
+  app.addHook("onRequest", async (request) => {
+    const signal = () => deadlineSignal(request, options.deadlineMs);
+    for (const host of namedHosts(request)) await options.sites.resolve(host, options, signal);
+  });
+  app.addHook("onSend", async (request, reply) => {
+    if (!reply.hasHeader("cache-control") || options.callerOf(request) !== ANONYMOUS)
+      reply.header("cache-control", PRIVATE);
+  });
+  await app.register(siteAccessRoutes, options);
+
+  app.all(`${SITE_PATH}start`, { config: PUBLIC, schema: { querystring: StartQuery } }, async (request, reply) => {
+    const space = spaceOf(request);
+    const asked = request.query.path;
+    const named = asked.startsWith(OPEN_PATH) ? readSiteName(asked.slice(OPEN_PATH.length)) : undefined;
+    const page = space.isShared ? named : { site: siteOf(request).site, path: asked };
+    if (page === undefined) return sendStartPage(reply.code(404), siteResumePage(space, languageOf(request)));
+    const { site, path } = page;
+    const requested = { site, space };
+    if (PARTS.has(String(request.headers["sec-fetch-dest"]))) {
+      return sendWithoutWorker(request, reply, { site, space, url: site.origin + path, isPage: false }, options);
+    }
+    if (needsCode(request, requested, options)) return sendForCode(request, reply, requested, path, options.sites);
+    refuseForeignFrame(request, requested, options);
+    return sendStartPage(reply, siteStartPage(requested, path, sentForm(request), languageOf(request)));
+  });
+
+  app.get(`${SITE_PATH}worker.js`, { config: PUBLIC }, async (request, reply) => {
+    const script = siteWorkerScript(spaceOf(request), languageOf(request));
+    return reply
+      .type("text/javascript; charset=utf-8")
+      .headers({ "cache-control": "no-cache", "service-worker-allowed": "/" })
+      .send(script);
+  });
+
+  // Scripts in a page can neither compute a shortened name nor read one.
+  app.get(`${SITE_PATH}site`, { config: PUBLIC, schema: { querystring: UrlQuery } }, async (request) => {
+    const { site } = siteOf(request);
+    options.access.view(options.callerOf(request), site.collection);
+    const url = URL.parse(request.query.url);
+    if (url === null) throw new HttpProblem("bad-request", "url: not an address");
+    if (options.sites.includes(url.host)) {
+      const other = options.sites.requested(url.host)?.site;
+      return { origin: other?.collection === site.collection ? other.origin : undefined };
+    }
+    const signal = deadlineSignal(request, options.deadlineMs);
+    return { label: await options.sites.labelOf({ ...site, origin: url.origin }, options, signal) };
+  });
+
+  // Target of a toolbar link. Scripts may also call it; it only changes the clock that they see.
+  app.get(`${SITE_PATH}clock`, { config: PUBLIC, schema: { querystring: Clock } }, async (request, reply) => {
+    const space = spaceOf(request);
+    const { is, page } = request.query;
+    const own = `${space.scheme}//${request.headers.host}`;
+    const target = URL.parse(page, own);
+    return (
+      reply
+        .header("set-cookie", `archivestream-clock=${is}; Path=/; SameSite=Lax`)
+        // A path that begins with two slashes would be another host.
+        .redirect(target === null ? own : own + target.pathname + target.search)
+    );
+  });
+
+  app.get(
+    `${SITE_PATH}missing-in-source`,
+    { config: { ...PUBLIC, ...COSTLY }, schema: { querystring: UrlQuery } },
+    async (request) => {
+      const { site, space } = siteOf(request);
+      const url = options.sites.recordedUrl(request.query.url, { site, space });
+      if (url === undefined) throw new HttpProblem("bad-request", "url: not an address");
+      const view = options.access.view(options.callerOf(request), site.collection);
+      const found = await lookUpMissing(request, options, view, { url, timestamp: site.timestamp });
+      const check = found && archiveUrl(space, checkPath(site.collection, found.timestamp, found.url));
+      const substituted = found?.substituted.map((resource) => resource.url) ?? [];
+      return { missing: found?.missing ?? [], substituted, complete: found?.isCut === false, check };
+    },
+  );
+
+  app.all(`${SITE_PATH}capture`, { config: PUBLIC, schema: { querystring: CaptureQuery } }, async (request, reply) => {
+    refuseNavigation(request);
+    const requested = siteOf(request);
+    const url = options.sites.recordedUrl(request.query.url, requested);
+    if (url === undefined) throw new HttpProblem("bad-request", "url: not an address");
+    const { parent } = request.query;
+    if (parent !== undefined) refuseForeignParent(requested, parent, options);
+    const kind = { isPage: request.query.for === "page", isScript: request.query.for === "script" };
+    const wanted = { ...requested, url, ...kind };
+    try {
+      return await sendPart(request, reply, wanted, options);
+    } catch (error) {
+      // Rewriting needs memory and a thread. Most scripts work without it, and no page works without its scripts.
+      if (!wanted.isScript || !isOverload(error)) throw error;
+      reply.header("cache-control", "no-store");
+      return sendPart(request, reply, { ...wanted, isScript: false }, options);
+    }
+  });
+};
+
+function isOverload(error: unknown): boolean {
+  if (error instanceof ThreadError) return error.code === "OVERLOADED";
+  return error instanceof HttpProblem && error.code === "overloaded";
+}
+
+function sendStartPage(reply: FastifyReply, page: string): FastifyReply {
+  return reply
+    .type("text/html; charset=utf-8")
+    .headers({ "cache-control": "no-store", "content-security-policy": SITE_START_POLICY })
+    .send(page);
+}
+
+/** All hosts of archived sites that the routes may need to resolve. */
+function namedHosts({ headers, query }: FastifyRequest): ReadonlySet<string | undefined> {
+  const { url, parent, host } = query as Readonly<Record<string, unknown>>;
+  const ofUrls = [headers.referer, url, parent].map((address) => URL.parse(String(address))?.host);
+  return new Set([headers.host, String(host), ...ofUrls]);
+}
+
+function sentForm({ body, headers }: FastifyRequest): readonly (readonly string[])[] | undefined {
+  const isForm = headers["content-type"]?.startsWith("application/x-www-form-urlencoded") === true;
+  return isForm && body instanceof Uint8Array ? [...new URLSearchParams(Buffer.from(body).toString())] : undefined;
+}
+
+/**
+ * Captures are only for the service worker. Opened directly, or installed as a worker, archived content could reach the
+ * live web.
+ */
+function refuseNavigation({ headers }: FastifyRequest): void {
+  if (headers["sec-fetch-mode"] === "navigate" || headers["service-worker"] !== undefined) {
+    throw new HttpProblem("not-found", "only the site's service worker may request captures");
+  }
+}
+
+interface ResourceRequest extends ShownSite {
+  readonly url: string;
+  readonly isPage: boolean;
+  /** The browser will run it. */
+  readonly isScript?: boolean;
+}
+
+async function sendPart(
+  request: FastifyRequest,
+  reply: FastifyReply,
+  { site, space, url, isPage, isScript = false }: ResourceRequest,
+  options: SiteRoutesOptions,
+): Promise<FastifyReply> {
+  const { access, callerOf, pages, deadlineMs } = options;
+  const { collection, timestamp } = site;
+  const view = access.view(callerOf(request), collection);
+  const wanted = { url, timestamp, use: isPage ? "page" : "resource", sent: sentIn(request) } as const;
+  const shownAs = { collection, site: { space, timestamp, origin: site.origin }, requested: { url, timestamp } };
+  const find = async (signal: AbortSignal): Promise<RawCapture | undefined> => {
+    const recorded = await findResponse(options, view, wanted, signal);
+    return recorded && wholeCapture(recorded);
+  };
+  const hasNewRestriction = access.watchRestrictions(view.collections);
+  const deadline = deadlineSignal(request, deadlineMs);
+  const found = await find(deadline);
+  options.onLookup?.({ method: request.method, url, headers: request.headers, status: found?.status });
+  if (found === undefined) {
+    const missing = { isIncomplete: reportHolders(reply, options.captures, view), wider: widerView(view, access) };
+    return sendMissing(reply, { site, space, url, isPage }, missing);
+  }
+  const isFramed = space.isShared === true || (request.query as { readonly parent?: string }).parent !== undefined;
+  const toolbar = isPage
+    ? await siteToolbar(request, { view, capture: found, isFramed }, options, deadline)
+    : undefined;
+  const show = async (one: RawCapture, signal: AbortSignal): Promise<RawCapture> =>
+    isPage || isScript ? pages.browsable(one, { ...shownAs, toolbar, purpose: isPage ? "mp" : "js" }, signal) : one;
+  const open = async (): Promise<RawCapture | undefined> => {
+    const signal = deadlineSignal(request, deadlineMs);
+    const again = await find(signal);
+    return again && show(again, signal);
+  };
+  whileCaptureAllowed(request, found, open, { access, callerOf, collections: view.collections, hasNewRestriction });
+  allowCaching(
+    reply,
+    { view, status: found.status, vary: CAPTURE_VARY, isExact: found.timestamp === timestamp },
+    options,
+  );
+  if (validate(reply, found, [pages.build, shownAs, toolbar, isScript, sitePolicy(space)]))
+    return sendNotModified(reply, found);
+  const capture = await show(found, deadline);
+  await requireStillShown(request, capture);
+  await takeCaptureSlots(request, reply, capture, options);
+  const target = siteTarget(capture, { site, space, isPage });
+  if (target !== undefined) {
+    await capture[Symbol.asyncDispose]();
+    const [inHeader, inBody] = fitsHeader(target) ? [target, ""] : ["", target];
+    return reply.headers({ "archive-status": capture.status, "archive-location": inHeader }).send(inBody);
+  }
+  for (const [name, value] of siteHeaders(capture, space)) reply.header(name, value);
+  reply.header("archive-status", capture.status);
+  reply.code(200).type("application/octet-stream");
+  return sendCaptureBody(request, reply, capture, open);
+}
+
+async function sendWithoutWorker(
+  request: FastifyRequest,
+  reply: FastifyReply,
+  wantedResource: ResourceRequest,
+  options: SiteRoutesOptions,
+): Promise<FastifyReply> {
+  const { site, url } = wantedResource;
+  const view = options.access.view(options.callerOf(request), site.collection);
+  const isDocument = /^(?:embed|object)$/.test(String(request.headers["sec-fetch-dest"]));
+  const wanted = { url, timestamp: site.timestamp, use: "resource" } as const;
+  const open = () => findRequestedCapture(options, view, wanted, deadlineSignal(request, options.deadlineMs));
+  const hasNewRestriction = options.access.watchRestrictions(view.collections);
+  const capture = await open();
+  options.onLookup?.({ method: request.method, url, headers: request.headers, status: capture?.status });
+  const type = capture && fieldOf(bodyHeaders(capture), "content-type");
+  if (capture === undefined || (isDocument && !HARMLESS_DOCUMENT.test(type ?? ""))) {
+    await capture?.[Symbol.asyncDispose]();
+    return reply.code(404).send("");
+  }
+  const { access, callerOf } = options;
+  whileCaptureAllowed(request, capture, open, { access, callerOf, collections: view.collections, hasNewRestriction });
+  // A navigation to the same URL must get the page that starts the service worker.
+  allowCaching(reply, { view, status: capture.status, vary: ["Sec-Fetch-Dest"], isForBrowserOnly: true }, options);
+  if (validate(reply, capture, [options.pages.build])) return sendNotModified(reply, capture);
+  await requireStillShown(request, capture);
+  await takeCaptureSlots(request, reply, capture, options);
+  const coding = fieldOf(bodyHeaders(capture), "content-encoding");
+  reply.headers({ ...(type && { "content-type": type }), ...(coding && { "content-encoding": coding }) });
+  return sendCaptureBody(request, reply, capture, open);
+}
+
+function sendMissing(
+  reply: FastifyReply,
+  { site, space, url, isPage }: ResourceRequest,
+  missing: Pick<MissingPage, "isIncomplete" | "wider">,
+): FastifyReply {
+  reply.code(404);
+  if (!isPage) return reply.send("");
+  const { collection, timestamp } = site;
+  return reply
+    .header("x-archive-orig-content-type", "text/html; charset=utf-8")
+    .send(
+      missingPage(
+        { collection, timestamp, url, archive: archiveUrl(space, ""), ...missing },
+        languageOf(reply.request),
+      ),
+    );
+}

@@ -1,0 +1,111 @@
+/** The status page: everything that needs action, then peers, copies, files, backups and certificates. Pure. */
+import { joined } from "../../web/ui/elements.ts";
+import { type Html, html } from "../../web/ui/html.ts";
+import type { Language } from "../../web/ui/language.ts";
+import { pageOf } from "../../web/ui/layout.ts";
+import { CAMPAIGN_TEXTS } from "../campaigns/campaign-items.ts";
+import { campaignStateItems } from "../campaigns/list-page.ts";
+import { COPY_TEXTS } from "../copies/map-items.ts";
+import { ownCopyItems } from "../copies/status-items.ts";
+import { MIRROR_TEXTS } from "../mirrors/forms.ts";
+import { mirrorItems } from "../mirrors/status-items.ts";
+import { PEER_TEXTS } from "../peers/forms.ts";
+import { POLICY_TEXTS } from "../policies/forms.ts";
+import { STATE_TEXTS, type StateItem, type StatePage } from "./archive-state.ts";
+import { commandsFor } from "./commands.ts";
+import { copyItems, peerItems } from "./federation-items.ts";
+import { backupItems, certificateItems, damagedItems, nodeItems, replayItems, taskItems } from "./node-items.ts";
+import { restrictionItems } from "./restriction-items.ts";
+
+interface Section {
+  readonly heading: string;
+  readonly items: readonly StateItem[];
+  /** Shown when there are no items. */
+  readonly empty?: string;
+  readonly howToChange?: Html | undefined;
+}
+
+export function statePage(page: StatePage, language: Language): string {
+  const t = STATE_TEXTS[language];
+  const attention = attentionItems(page, language).map(
+    (item) => html`<li>${itemSummary(item)}${itemDetails(item, language)}</li>`,
+  );
+  const main = html`<h1>${t.heading}</h1>
+<section id="attention"><h2>${t.attention}</h2>
+${attention.length === 0 ? html`<p class="notice success">${t.allWell}</p>` : html`<ul class="plain changes notice">${attention}</ul>`}</section>
+<div class="status-sections">${sectionsOf(page, language).map((each) => section(each, language))}</div>`;
+  return pageOf({ language, title: t.title, main, query: "" });
+}
+
+export function attentionItems(page: StatePage, language: Language): readonly StateItem[] {
+  const all = [
+    ...sectionsOf(page, language).flatMap(({ items }) => items),
+    ...taskItems(page, language),
+    ...restrictionItems(page, language),
+  ];
+  return all.filter(({ level }) => level === "attention");
+}
+
+function sectionsOf(page: StatePage, language: Language): readonly Section[] {
+  const t = STATE_TEXTS[language];
+  const commands = commandsFor(page.owner);
+  const howTo = (code: string | undefined): Html | undefined => {
+    if (code === undefined) return undefined;
+    const where = page.owner.kind === "kubernetes" ? t.inKubernetes : t.inFile;
+    return html`<details class="how"><summary>${t.howToChange}</summary><p>${where}</p><pre>${code}</pre></details>`;
+  };
+  const campaigns = campaignStateItems(page.campaigns ?? { campaigns: [] }, language);
+  return [
+    { ...t.node, items: nodeItems(page, language) },
+    { heading: t.replay.heading, items: replayItems(page, language), howToChange: howTo(commands.changeReplay) },
+    {
+      ...t.peers,
+      items: peerItems(page, language),
+      howToChange: html`${link("/peers", PEER_TEXTS[language].card)}${howTo(commands.changePeers)}`,
+    },
+    {
+      heading: MIRROR_TEXTS[language].title,
+      empty: MIRROR_TEXTS[language].empty,
+      items: mirrorItems(page.mirrors ?? [], language),
+      howToChange: link("/mirrors", MIRROR_TEXTS[language].card),
+    },
+    {
+      ...t.copies,
+      items: copyItems(page, language),
+      howToChange: html`${link("/policies", POLICY_TEXTS[language].card)}${howTo(commands.changePolicies)}`,
+    },
+    {
+      ...COPY_TEXTS[language].status,
+      items: ownCopyItems(page.copySummaries, language),
+      howToChange: link("/copies", COPY_TEXTS[language].card),
+    },
+    ...(campaigns.length === 0 ? [] : [{ heading: CAMPAIGN_TEXTS[language].title, items: campaigns }]),
+    { ...t.damaged, items: damagedItems(page, language) },
+    { ...t.backup, items: backupItems(page, language), howToChange: howTo(commands.changeBackups) },
+    { ...t.certificates, items: certificateItems(page, language), howToChange: howTo(commands.changeCertificate) },
+  ];
+}
+
+function link(path: string, { text }: { readonly text: string }): Html {
+  return html`<p><a href="${path}">${text}</a></p>`;
+}
+
+function section({ heading, items, empty, howToChange }: Section, language: Language): Html {
+  // The details of items that need attention are at the top of the page.
+  const rows = items.map(
+    (item) =>
+      html`<li>${itemSummary(item)}${item.level === "attention" ? undefined : itemDetails(item, language)}</li>`,
+  );
+  return html`<section><h2>${heading}</h2>
+${rows.length === 0 ? html`<p class="empty">${empty}</p>` : html`<ul class="plain changes">${rows}</ul>`}${howToChange}</section>`;
+}
+
+export function itemSummary({ name, path, state, level, facts = [] }: StateItem): Html {
+  return html`<b>${path === undefined ? name : html`<a href="${path}">${name}</a>`}</b> <span class="mark ${level}">${state}</span> <span class="facts">${joined(facts)}</span>`;
+}
+
+export function itemDetails({ reason, nextStep, command }: StateItem, language: Language): Html {
+  return html`${reason === undefined ? undefined : html`<p>${reason}</p>`}
+${nextStep === undefined ? undefined : html`<p><b>${STATE_TEXTS[language].nextStep}</b> ${nextStep}</p>`}
+${command === undefined ? undefined : html`<pre>${command}</pre>`}`;
+}

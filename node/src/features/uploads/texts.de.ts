@@ -1,0 +1,48 @@
+import { html } from "../../web/ui/html.ts";
+import type { en } from "./texts.en.ts";
+
+export const de: typeof en = {
+  card: {
+    title: "Dateien hochladen",
+    text: "WARC-, ARC- und WACZ-Dateien von diesem Rechner hinzufügen",
+  },
+  title: "Dateien hochladen",
+  introduction: "WARC-, ARC- und WACZ-Dateien, auch komprimiert. Das Format wird am Inhalt erkannt.",
+  noScript: html`Diese Seite benötigt JavaScript. Sie können Dateien auch mit <code>curl -T DATEI</code> hochladen.`,
+  collection: "Sammlung",
+  chooseFiles: "Dateien auswählen",
+  chooseFolder: "Ordner auswählen",
+  drop: "Oder ziehen Sie Dateien und Ordner hierher.",
+  cancel: "Abbrechen",
+  openCollection: "Sammlung öffnen",
+  script: {
+    bytes: "Bytes",
+    pause: "Anhalten",
+    resume: "Fortsetzen",
+    waiting: "Wartet",
+    paused: "Angehalten",
+    cancelled: "Abgebrochen",
+    uploading: "Wird hochgeladen",
+    processing: "Wird verarbeitet",
+    progress: "{state} · {sent} von {size}",
+    done: "Im Archiv · {size}",
+    doneWithWarnings: "Mit Warnungen gespeichert · {size}",
+    partly: "Nur teilweise gespeichert · {size}",
+    warned: "Mit Problemen: {warned}",
+    summary: "Hochgeladen: {done} von {total}",
+    summaryWithFailures: "Hochgeladen: {done} von {total}. Fehlgeschlagen: {failed}",
+    retrying: "{reason} Neuer Versuch",
+    connectionLost: "Die Verbindung wurde unterbrochen.",
+    loggedOut: "Ihre Sitzung ist beendet. Laden Sie die Seite neu.",
+    empty: "Diese Datei ist leer.",
+    unreadable: "Diese Datei lässt sich nicht lesen. Wählen Sie sie erneut aus.",
+    proxyError: "Ein Proxy vor dem Archiv hat mit Status {status} geantwortet.",
+    proxyLimit:
+      "Ein Proxy vor dem Archiv lehnt Anfragen von {size} ab. Bitten Sie den Betreiber, das Limit zu erhöhen.",
+    notAnArchive: "Keine WARC-, ARC- oder WACZ-Datei.",
+    withdrawn: "Diese Datei wurde aus der Sammlung zurückgezogen.",
+    tooLarge: "Diese Datei ist zu groß.",
+    rejected: "Das Archiv hat diese Datei abgelehnt.",
+    unavailable: "Das Archiv kann zurzeit keine Dateien annehmen.",
+  },
+};

@@ -1,0 +1,132 @@
+/**
+ * One check of one watch: finds what is new, and sends one notification to each channel whose pause has ended. What
+ * waits is looked up again by each check, so a capture that is hidden in the meantime is never reported.
+ */
+import type { AccessPolicy } from "../../archive/access.ts";
+import type { MatchedPage, WatchedItem, WatchService } from "../../archive/services/watch-service.ts";
+import { DEFAULT_PAUSE_MINUTES, type WatchEntry } from "../../contract/settings/watches.ts";
+import type { SentNotice } from "../notifications/notices.ts";
+import type { NamedChannel } from "../notifications/notifications.ts";
+import { changeNotice, matchNotice, NAMED_PAGES } from "./watch-notice.ts";
+import type { Round } from "./watch-store.ts";
+
+export interface Check {
+  readonly watch: WatchEntry;
+  readonly round: Round;
+  readonly channels: readonly NamedChannel[];
+  readonly service: WatchService;
+  readonly access: Pick<AccessPolicy, "allReadable" | "isPublic">;
+  readonly nowMs: () => number;
+  readonly signal: AbortSignal;
+}
+
+export interface Checked {
+  readonly sentMs: number | undefined;
+  /** When something that waits can be sent; absent: nothing waits. */
+  readonly retryMs: number | undefined;
+}
+
+interface Subject<Item extends WatchedItem> {
+  readonly parts: AsyncIterable<readonly Item[]>;
+  /** `undefined`: they are no news. */
+  readonly noticeOf: (items: readonly Item[]) => Promise<SentNotice | undefined>;
+}
+
+/** The newest ones. Older matches are not looked at. */
+const MAX_MATCHES = 50_000;
+const TEXTS_MS = 60_000;
+export const RETRY_MS = 5 * 60_000;
+
+export function watchedCollections({ collections }: WatchEntry, access: Check["access"]): readonly string[] {
+  // As an administrator, who cannot read dark copies either.
+  const readable = access.allReadable({ kind: "token" }).map(({ name }) => name);
+  return readable.filter((name) => collections?.includes(name) ?? true);
+}
+
+/** @throws {Error} whose message says why the check failed */
+export function checkWatch(check: Check): Promise<Checked> {
+  const { url, query = "" } = check.watch;
+  return url === undefined ? report(check, searchSubject(check, query)) : report(check, pageSubject(check, url));
+}
+
+/** Every capture is an item, so that an old change is not taken for a new one when a capture next to it is withdrawn. */
+function pageSubject({ watch, service, access, signal }: Check, url: string): Subject<WatchedItem> {
+  const page = () => ({ url, collections: watchedCollections(watch, access) });
+  async function* parts() {
+    yield await service.captures(page(), signal);
+  }
+  return {
+    parts: parts(),
+    noticeOf: async (captures) => {
+      const keys = new Set(captures.map(({ key }) => key));
+      const { changes, isComplete, isPending } = await service.changes(page(), { keys, budgetMs: TEXTS_MS }, signal);
+      if (isPending) throw new Error("the new captures are still being compared");
+      // A capture that is lost for good must not hold back the later ones.
+      if (!isComplete && changes.length === 0) throw new Error("the text of a new capture cannot be read");
+      return changeNotice(watch.name, changes, (name) => access.isPublic({ collections: [name] }));
+    },
+  };
+}
+
+function searchSubject({ watch, service, access, signal }: Check, q: string): Subject<MatchedPage> {
+  const search = { q, collections: watchedCollections(watch, access), from: undefined, to: undefined };
+  const isPublic = ({ collection }: WatchedItem) => access.isPublic({ collections: [collection] });
+  async function* parts() {
+    let count = 0;
+    for await (const { pages, isCut } of service.matches(search, signal)) {
+      if (isCut) throw new Error("the search did not find all of its matches; if this persists, narrow it");
+      yield pages;
+      count += pages.length;
+      if (count >= MAX_MATCHES) return;
+    }
+  }
+  return {
+    parts: parts(),
+    noticeOf: async (pages) => {
+      const quoted = await service.describe(search, pages.filter(isPublic).slice(0, NAMED_PAGES), signal);
+      return matchNotice(watch.name, pages.length, quoted.filter(isPublic));
+    },
+  };
+}
+
+async function report<Item extends WatchedItem>(check: Check, { parts, noticeOf }: Subject<Item>): Promise<Checked> {
+  const { watch, round, channels, nowMs } = check;
+  const untold = await untoldItems(round, parts);
+  if (!round.isStarted) round.start();
+  const sent = [...round.channels.values()].flatMap(({ sentMs }) => sentMs ?? []);
+  const retries: number[] = [];
+  for (const { id, send } of channels) {
+    const position = round.channels.get(id);
+    const items = untold.flatMap(({ item, foundIn }) => (foundIn > (position?.round ?? 0) ? item : []));
+    if (items.length === 0) continue;
+    const notice = await noticeOf(items);
+    const pauseEndMs = pauseEnd(watch, position?.sentMs, nowMs());
+    if (notice === undefined) round.told(id);
+    else if (nowMs() < pauseEndMs) retries.push(pauseEndMs);
+    else if (await send(notice)) {
+      sent.push(nowMs());
+      round.told(id, nowMs());
+    } else retries.push(nowMs() + RETRY_MS);
+  }
+  return { sentMs: sent.sort((a, b) => b - a)[0], retryMs: retries.sort((a, b) => a - b)[0] };
+}
+
+/** A notification from the future was sent before the clock was corrected. */
+function pauseEnd({ pauseMinutes = DEFAULT_PAUSE_MINUTES }: WatchEntry, sentMs: number | undefined, nowMs: number) {
+  return sentMs === undefined || sentMs > nowMs ? 0 : sentMs + pauseMinutes * 60_000;
+}
+
+/** Notes all items. @returns those of which some channel has not heard */
+async function untoldItems<Item extends WatchedItem>(round: Round, parts: AsyncIterable<readonly Item[]>) {
+  const positions = round.isStarted ? [...round.channels.values()] : [];
+  const toldUpTo = Math.min(...positions.map((position) => position.round));
+  const untold = new Map<string, { readonly item: Item; readonly foundIn: number }>();
+  for await (const items of parts) {
+    const rounds = round.note(items.map(({ key }) => key));
+    for (const [at, item] of items.entries()) {
+      const foundIn = rounds[at] ?? 0;
+      if (foundIn > toldUpTo) untold.set(item.key, { item, foundIn });
+    }
+  }
+  return [...untold.values()];
+}

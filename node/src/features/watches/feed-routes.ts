@@ -1,0 +1,101 @@
+/** `GET /_feed` is the Atom feed of a page or a search, and `GET /_watch` the page that offers it. */
+import { hash } from "node:crypto";
+import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+import type { FastifyRequest } from "fastify";
+import Type, { type Static } from "typebox";
+import { hasRole } from "../../archive/caller.ts";
+import type { PageChanges } from "../../archive/services/watch-service.ts";
+import { COSTLY } from "../../web/limits/limit-untrusted.ts";
+import { originOf } from "../../web/links.ts";
+import { appearanceOf } from "../../web/requests/appearance.ts";
+import { PUBLIC } from "../../web/requests/declarations.ts";
+import { pageRoute } from "../../web/requests/page-routes.ts";
+import { deadlineSignal } from "../../web/requests/request-signal.ts";
+import { SearchQuery } from "../../web/requests/search-request.ts";
+import { periodIn } from "../../web/requests/typed-date.ts";
+import { HttpProblem } from "../../web/responses/problem.ts";
+import { CollectionName } from "../../web/responses/schemas.ts";
+import { sendPage } from "../../web/responses/send-page.ts";
+import { LANGUAGES } from "../../web/ui/language.ts";
+import type { FeatureOptions } from "../options.ts";
+import { atomFeed } from "./atom.ts";
+import { feedPage } from "./feed-page.ts";
+import { FEED_PATH, type Subject, WATCH_PATH } from "./paths.ts";
+
+const { q, from, to } = SearchQuery.properties;
+const querystring = Type.Object({
+  url: Type.Optional(Type.String({ minLength: 1, maxLength: 8192 })),
+  q: Type.Optional(q),
+  collection: Type.Optional(Type.Array(CollectionName, { maxItems: 64 })),
+  from,
+  to,
+  lang: Type.Optional(Type.Enum([...LANGUAGES])),
+});
+
+/** For reading the texts of a page. What was read is cached, so the next request gets further. */
+const TEXTS_MS = { feed: 8_000, page: 3_000 } as const;
+const COMPLETE = { isComplete: true, isPending: false } as const;
+
+interface Found extends PageChanges {
+  readonly subject: Subject;
+  readonly isRestricted: boolean;
+}
+
+export const feedRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+  const route = pageRoute({ ...PUBLIC, ...COSTLY }, { querystring });
+
+  app.get(FEED_PATH, route, async (request, reply) => {
+    const { lang: language = "en" } = request.query;
+    const { subject, changes: findings, isPending } = await find(request, request.query, TEXTS_MS.feed, options);
+    // A feed reader would take a part for the whole, and report the older changes as news when they follow.
+    if (isPending) throw new HttpProblem("overloaded", "the captures of this page are still being compared; try again");
+    const archiveName = appearanceOf(request).name[language];
+    const urlkey = subject.url && options.services.watches.urlkeyOf(subject.url);
+    const feed = atomFeed({ subject, urlkey, findings, archiveName, origin: originOf(request) }, language);
+    // There is no `Last-Modified`: a withdrawal changes the feed, but none of its dates.
+    const etag = `"${hash("sha256", feed, "base64url")}"`;
+    reply.headers({ etag, "cache-control": "private, no-cache" });
+    if (request.headers["if-none-match"]?.includes(etag) === true) return reply.code(304).send();
+    reply.header("content-security-policy", "default-src 'none'; sandbox");
+    return reply.type("application/atom+xml; charset=utf-8").send(feed);
+  });
+
+  app.get(WATCH_PATH, route, async (request, reply) => {
+    const { changes: findings, ...found } = await find(request, request.query, TEXTS_MS.page, options);
+    const mayNotify = hasRole(options.callerOf(request), "administrator");
+    const { collectionList } = options.services;
+    const titles = (found.subject.collection ?? []).map((name) => collectionList.descriptionOf(name).title || name);
+    return sendPage(reply, (language) =>
+      feedPage({ ...found, titles, findings, mayNotify, origin: originOf(request) }, language),
+    );
+  });
+};
+
+/** @throws {AccessError} @throws {SearchError} @throws {HttpProblem} */
+async function find(
+  request: FastifyRequest,
+  query: Static<typeof querystring>,
+  budgetMs: number,
+  { access, callerOf, services, deadlineMs }: FeatureOptions,
+): Promise<Found> {
+  const { url, q = "" } = query;
+  if ((url === undefined) === (q === "")) throw new HttpProblem("bad-request", "give either url or q");
+  const named = [...new Set(query.collection)].filter((name) => !access.spansArchives(name));
+  const readable = () => {
+    const caller = callerOf(request);
+    const all = named.length === 0 ? access.allReadable(caller) : named.map((name) => access.readable(caller, name));
+    return all.map(({ name }) => name);
+  };
+  const collections = readable();
+  const hasNewRestriction = access.watchRestrictions(collections);
+  const signal = deadlineSignal(request, deadlineMs);
+  const period = { from: periodIn("from", query.from)?.from, to: periodIn("to", query.to)?.to };
+  const found =
+    url === undefined
+      ? { changes: await services.watches.newMatches({ q, collections, ...period }, signal), ...COMPLETE }
+      : await services.watches.changes({ url, collections }, { budgetMs }, signal);
+  if (hasNewRestriction() || readable().join() !== collections.join())
+    throw new HttpProblem("overloaded", "the access rules have just changed; try again");
+  const subject = { collection: named, ...(url === undefined ? { q, from: query.from, to: query.to } : { url }) };
+  return { ...found, subject, isRestricted: !access.isPublic({ collections }) };
+}

@@ -1,0 +1,66 @@
+import { html } from "../../web/ui/html.ts";
+import type { en } from "./texts.en.ts";
+
+const PAUSES: Readonly<Record<number, string>> = {
+  0: "Sobald etwas gefunden wird",
+  60: "Höchstens einmal pro Stunde",
+  1440: "Höchstens einmal pro Tag",
+  10080: "Höchstens einmal pro Woche",
+};
+
+export const de: typeof en = {
+  heading: { page: "Diese Seite beobachten", search: "Diese Suche beobachten" },
+  feedTitle: { page: (url) => `Änderungen an ${url}`, search: (q) => `Neue Seiten zu „${q}“` },
+  subscribe: "Feed abonnieren",
+  explanation: {
+    page: "Kopieren Sie diese Adresse in einen Feedreader. Er erhält einen Eintrag, wenn eine neue Aufnahme einen anderen Text hat.",
+    search:
+      "Kopieren Sie diese Adresse in einen Feedreader. Er erhält einen Eintrag für jede neue Seite, die alle Wörter der Suche enthält.",
+  },
+  openFeed: "Atom-Feed",
+  needsToken: "Ihr Feedreader sieht beschränkte Sammlungen nur, wenn er ein Zugriffstoken sendet.",
+  notifyStaff: "Mitarbeitende benachrichtigen",
+  notifyText: "Das Archiv kann auch eine E-Mail oder eine Chatnachricht senden.",
+  add: "Benachrichtigungen einrichten",
+  latest: { page: "Letzte Änderungen", search: "Neueste Seiten" },
+  nothing: {
+    page: "Keine Änderungen vorhanden. Sie können den Feed abonnieren, bevor dieses Archiv die Seite aufgenommen hat.",
+    search: "Noch keine Seite dieses Archivs passt. Sie können den Feed trotzdem abonnieren.",
+  },
+  incomplete: "Einige Aufnahmen konnten noch nicht verglichen werden. Laden Sie die Seite neu, um mehr zu sehen.",
+  happened: { first: (day) => `Erstmals aufgenommen am ${day}`, change: (day) => `Neue Fassung vom ${day}` },
+  added: "Neu",
+  removed: "Entfernt",
+  capture: (time) => html`Aufnahme vom ${time}`,
+  compare: "Mit der Aufnahme davor vergleichen",
+  allCollections: "in allen Sammlungen",
+  inCollections: (names) => `in ${names}`,
+
+  card: { title: "Beobachtungen", text: "Benachrichtigungen zu geänderten Seiten und neuen Suchtreffern" },
+  introduction: (path) =>
+    html`Eine Beobachtung sendet eine <a href="${path}">Benachrichtigung</a>, wenn sich der Text einer Seite ändert oder eine neue Seite zu einer Suche passt. Sie prüft, was das Archiv aufnimmt, und startet keine Crawls.`,
+  noDestinations: (path) => html`Niemand wird benachrichtigt, bis Sie <a href="${path}">ein Ziel hinzufügen</a>.`,
+  empty: "Noch keine Beobachtungen.",
+  newWatch: { page: "Eine Seite beobachten", search: "Eine Suche beobachten" },
+  editWatch: (name) => `Beobachtung ${name}`,
+  kinds: { page: "Seite", search: "Suche" },
+  states: { watching: "Aktiv", waiting: "Neues wartet auf den Versand", problem: "Bitte prüfen" },
+  pause: (minutes) => PAUSES[minutes] ?? `Höchstens einmal in ${minutes} Minuten`,
+  notifies: (names) => `benachrichtigt ${names}`,
+  checked: (time) => html`geprüft ${time}`,
+  sent: (time) => html`zuletzt gesendet ${time}`,
+  check: "Jetzt prüfen",
+  nameHint: "Er steht in den Benachrichtigungen.",
+  url: "Adresse der Seite",
+  query: "Suche",
+  queryHint: "Wie im Suchfeld. Eine Seite muss alle Wörter enthalten.",
+  pauseLabel: "Wie oft benachrichtigen",
+  pauseHint: "Was dazwischen gefunden wird, kommt in einer Benachrichtigung.",
+  ticks: {
+    collections: {
+      legend: "Sammlungen",
+      hint: "Ohne Auswahl werden alle beobachtet. Benachrichtigungen nennen Adressen und Text nur aus öffentlichen Sammlungen.",
+    },
+    destinations: { legend: "Ziele", hint: "Ohne Auswahl werden alle benachrichtigt." },
+  },
+};

@@ -1,0 +1,65 @@
+import { type Html, html } from "../../web/ui/html.ts";
+
+const PAUSES: Readonly<Record<number, string>> = {
+  0: "As soon as something is found",
+  60: "At most once an hour",
+  1440: "At most once a day",
+  10080: "At most once a week",
+};
+
+export const en = {
+  heading: { page: "Watch this page", search: "Watch this search" },
+  feedTitle: { page: (url: string) => `Changes to ${url}`, search: (q: string) => `New pages for “${q}”` },
+  subscribe: "Subscribe to the feed",
+  explanation: {
+    page: "Copy this address into a feed reader. It gets an entry whenever a new capture has a different text.",
+    search:
+      "Copy this address into a feed reader. It gets an entry for each new page that has all words of the search.",
+  },
+  openFeed: "Atom feed",
+  needsToken: "Your feed reader sees restricted collections only if it sends an access token.",
+  notifyStaff: "Notify staff",
+  notifyText: "The archive can also send an e-mail or a chat message.",
+  add: "Set up notifications",
+  latest: { page: "Latest changes", search: "Latest pages" },
+  nothing: {
+    page: "No changes to show. You can subscribe before this archive has captured the page.",
+    search: "No page of this archive matches yet. You can subscribe all the same.",
+  },
+  incomplete: "Some captures could not be compared yet. Reload the page to see more.",
+  happened: { first: (day: string) => `First captured on ${day}`, change: (day: string) => `New version of ${day}` },
+  added: "Added",
+  removed: "Removed",
+  capture: (time: Html) => html`Capture of ${time}`,
+  compare: "Compare with the capture before",
+  allCollections: "in all collections",
+  inCollections: (names: string) => `in ${names}`,
+
+  card: { title: "Watches", text: "Notifications when a page changes or a new page matches a search" },
+  introduction: (path: string) =>
+    html`A watch sends a <a href="${path}">notification</a> when the text of a page changes, or when a new page matches a search. It looks at what the archive captures, and does not start crawls.`,
+  noDestinations: (path: string) => html`Nobody is notified until you <a href="${path}">add a destination</a>.`,
+  empty: "No watches yet.",
+  newWatch: { page: "Watch a page", search: "Watch a search" },
+  editWatch: (name: string) => `Watch ${name}`,
+  kinds: { page: "Page", search: "Search" },
+  states: { watching: "Watching", waiting: "News waits to be sent", problem: "Needs attention" },
+  pause: (minutes: number) => PAUSES[minutes] ?? `At most once in ${minutes} minutes`,
+  notifies: (names: string) => `notifies ${names}`,
+  checked: (time: Html) => html`checked ${time}`,
+  sent: (time: Html) => html`last sent ${time}`,
+  check: "Check now",
+  nameHint: "Notifications quote it.",
+  url: "Address of the page",
+  query: "Search",
+  queryHint: "Written as in the search field. A page must have all of its words.",
+  pauseLabel: "How often to notify",
+  pauseHint: "What is found in between is sent in one notification.",
+  ticks: {
+    collections: {
+      legend: "Collections",
+      hint: "Tick none to watch all. Notifications quote addresses and text only from public collections.",
+    },
+    destinations: { legend: "Destinations", hint: "Tick none to notify all." },
+  },
+};

@@ -1,0 +1,67 @@
+/** The confirmation page for withdrawing a file. Pure. */
+import type { BlobInfo } from "../../archive/archive.ts";
+import type { FileOrigin } from "../../contract/file-origin.ts";
+import { formTokenField, joined, urlText } from "../../web/ui/elements.ts";
+import { FORMATS } from "../../web/ui/formats.ts";
+import { type Html, html } from "../../web/ui/html.ts";
+import type { Catalog, Language } from "../../web/ui/language.ts";
+import { pageOf } from "../../web/ui/layout.ts";
+import { viewLink } from "../../web/ui/paths.ts";
+import { originText } from "../collections/origin-items.ts";
+import { de } from "./texts.de.ts";
+import { en } from "./texts.en.ts";
+
+export const WITHDRAW_TEXTS: Catalog<typeof en> = { en, de };
+
+export interface WithdrawPage {
+  readonly collection: string;
+  readonly file: BlobInfo;
+  readonly origin: FileOrigin;
+  readonly peerName: (nodeId: string) => string;
+  /** Other collections that hold the file. */
+  readonly stillIn: readonly string[];
+  readonly mayAskPeers: boolean;
+  readonly formToken: string;
+}
+
+export function withdrawPage(
+  { collection, file, origin, peerName, stillIn, mayAskPeers, formToken }: WithdrawPage,
+  language: Language,
+): string {
+  const t = WITHDRAW_TEXTS[language];
+  const { hash, filename = `${hash.slice(0, 16)}…`, captures, size } = file;
+  const main = html`<h1>${t.file.heading(urlText(filename))}</h1>
+${origin.kind === "unknown" ? undefined : html`<p class="facts">${originText(origin, peerName, language)}</p>`}
+<p>${t.file.effect(t.captures(captures), FORMATS[language].size(size), viewLink(collection, language))} ${file.inPlaceAt === undefined ? t.file.deleted : undefined} ${t.file.copies}</p>
+${file.inPlaceAt === undefined ? undefined : html`<p class="notice">${t.file.remains(file.inPlaceAt)}</p>`}
+${othersNotice(t.file.stillIn, stillIn, language)}
+<form class="fields" method="post" action="/withdraw">${formTokenField(formToken)}
+<input type="hidden" name="collection" value="${collection}"><input type="hidden" name="hash" value="${hash}">
+${reasonField(t.file.reasonHint, language)}
+${mayAskPeers ? askPeersField(language) : undefined}
+<button class="danger">${t.submit}</button></form>`;
+  return pageOf({ language, title: t.file.title, main, query: "" });
+}
+
+/** Names the collections to which the withdrawal does not apply. */
+export function othersNotice(
+  text: (links: Html) => Html,
+  names: readonly string[],
+  language: Language,
+): Html | undefined {
+  if (names.length === 0) return undefined;
+  const links = names.map((name) => viewLink(name, language));
+  return html`<p class="notice">${text(html`${joined(links, ", ")}`)}</p>`;
+}
+
+export function reasonField(hint: string, language: Language): Html {
+  return html`<label for="reason">${WITHDRAW_TEXTS[language].reason}</label>
+<input id="reason" name="reason" required maxlength="500" aria-describedby="reason-hint">
+<p class="hint" id="reason-hint">${hint}</p>`;
+}
+
+export function askPeersField(language: Language): Html {
+  const t = WITHDRAW_TEXTS[language];
+  return html`<label class="tick"><input type="checkbox" name="ask" aria-describedby="ask-hint"> ${t.askPeers}</label>
+<p class="hint" id="ask-hint">${t.askPeersHint("/withdrawal-requests")}</p>`;
+}

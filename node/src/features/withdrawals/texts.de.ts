@@ -1,0 +1,88 @@
+import { FORMATS } from "../../web/ui/formats.ts";
+import { html } from "../../web/ui/html.ts";
+import type { en } from "./texts.en.ts";
+
+const { count } = FORMATS.de;
+
+export const de: typeof en = {
+  reason: "Grund",
+  submit: "Zurückziehen",
+  askPeers: "Vertrauenswürdige Partnerarchive ebenfalls um Rücknahme bitten",
+  askPeersHint: (requests) =>
+    html`Sie sehen den Grund und entscheiden selbst. Die Antworten stehen unter <a href="${requests}">Rücknahmeanfragen</a>.`,
+  captures: (captures) => count(captures, "Aufnahme", "Aufnahmen"),
+  file: {
+    title: "Datei zurückziehen",
+    heading: (file) => html`${file} zurückziehen`,
+    effect: (captures, size, collection) =>
+      html`Die Datei (${captures}, ${size}) verschwindet aus Listen, Suchergebnissen und der Wiedergabe von ${collection}.`,
+    deleted: "Sie wird gelöscht, sofern keine andere Sammlung sie enthält.",
+    copies:
+      "Spiegel blenden die Datei aus und löschen sie, sobald dort zugestimmt wird, was auch im Voraus möglich ist. Verlassen Sie sich nicht darauf, sie von dort zurückzubekommen. Andere Kopien bleiben bestehen.",
+    remains: (source) =>
+      `Ihr Inhalt bleibt in der Quelle ${source}, in der das Archiv nie etwas löscht. Sie wird nicht erneut indexiert. Muss sie vernichtet werden, löschen Sie sie dort.`,
+    stillIn: (collections) =>
+      html`Die Datei bleibt in anderen Sammlungen, bis Sie sie auch dort zurückziehen: ${collections}`,
+    reasonHint: "Wird im Änderungsprotokoll festgehalten.",
+  },
+  pages: {
+    title: "Seiten zurückziehen",
+    heading: (collection) => html`Seiten aus ${collection} zurückziehen`,
+    url: "URL",
+    urlHint: html`Eine URL oder ein URL-Anfang mit * am Ende: <code>example.org/people*</code>`,
+    from: "Aufgenommen ab",
+    to: "Aufgenommen bis",
+    timeHint:
+      "Ein Jahr, Monat oder Tag, etwa 2014, 31.5.2014 oder 2014-05-31. Bleiben beide leer, werden alle Aufnahmen ausgeblendet, auch künftige.",
+    preview: "Vorschau der ausgeblendeten Aufnahmen",
+    understood: (url, period) => html`URL: <span class="url">${url}</span>. Zeitraum (UTC): ${period}.`,
+    effect:
+      "Sie verschwinden aus Listen, Suchergebnissen und der Wiedergabe. Die gespeicherten Dateien enthalten sie weiterhin, daher können nur angemeldete Personen diese Dateien herunterladen. Vertrauenswürdige Spiegel erfahren die Adresse und blenden die Seiten ebenfalls aus; andere Spiegel werden geschlossen. Nur Verwahrer können diese Dateien noch kopieren. Kopien außerhalb von Spiegeln bleiben sichtbar.",
+    stillIn: (collections) =>
+      html`Andere Sammlungen zeigen weiterhin Aufnahmen dieser URL, bis Sie sie auch dort zurückziehen: ${collections}`,
+    reasonHint: "Für die Mitarbeitenden des Archivs. Nicht öffentlich sichtbar.",
+    notifyReaders: "Beim Aufruf darauf hinweisen, dass die Seite zurückgezogen wurde",
+  },
+  preview: {
+    hides: (captures) => `Ausgeblendet: ${captures}`,
+    moreThan: (captures) => `mehr als ${captures}`,
+    on: (day) => html`Aufgenommen am ${day}. Erste URLs:`,
+    between: (first, last) => html`Aufgenommen zwischen dem ${first} und dem ${last}. Erste URLs:`,
+  },
+  done: {
+    hidden: (captures) => `Zurückgezogen. Ausgeblendet: ${captures}.`,
+    none: "Die Rücknahme ist gespeichert, aber die Sammlung hat keine solche Aufnahme. Prüfen Sie URL und Zeitraum.",
+  },
+  list: {
+    heading: "Zurückgezogene Seiten",
+    captured: "Aufgenommen",
+    withdrawn: "Zurückgezogen",
+    actions: "Aktionen",
+    silent: "(ohne Hinweis beim Aufruf)",
+    restore: "Wiederherstellen",
+    restoreUrl: (url) => `${url} wiederherstellen`,
+    invalid: (period) => `Gespeicherter Zeitraum ungültig (${period})`,
+    invalidStep:
+      "Eine Rücknahme mit ungültigem Zeitraum blendet alles aus, was gemeint sein kann. Ziehen Sie die Seite mit dem richtigen Zeitraum zurück und stellen Sie dann den alten Eintrag wieder her.",
+    paging: "Seiten der Liste",
+    page: (page, pages) => `Seite ${page} von ${pages}`,
+    newer: "Neuere",
+    older: "Ältere",
+    anyTime: "Jederzeit",
+    until: (to) => `bis ${to}`,
+    since: (from) => `ab ${from}`,
+    between: (from, to) => `${from} bis ${to}`,
+  },
+  errors: {
+    url: "Geben Sie eine URL oder einen URL-Anfang mit * am Ende ein.",
+    format: "Geben Sie ein Jahr, einen Monat oder einen Tag ein, etwa 2014 oder 2014-05-31.",
+    "short-year": "Geben Sie das Jahr mit vier Ziffern ein.",
+    digits: "Diese Ziffern sind mehrdeutig. Geben Sie das Datum mit Trennzeichen ein, etwa 2014-05-31.",
+    month: (month) => `Es gibt keinen Monat ${month}. Geben Sie das Datum als Jahr-Monat-Tag ein.`,
+    day: (day, month) => `Es gibt keinen Tag ${day} im Monat ${month}.`,
+    time: "Diese Uhrzeit gibt es nicht.",
+    zone: "Die Zeitzone ist unbekannt. Geben Sie den Abstand zu UTC ein, etwa +02:00.",
+    ambiguous: (one, other) => `Das kann ${one} oder ${other} bedeuten. Geben Sie eines davon ein.`,
+    order: "Das Ende des Zeitraums liegt vor seinem Beginn.",
+  },
+};

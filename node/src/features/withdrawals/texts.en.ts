@@ -1,0 +1,87 @@
+import { FORMATS } from "../../web/ui/formats.ts";
+import { type Html, html } from "../../web/ui/html.ts";
+
+const { count } = FORMATS.en;
+
+export const en = {
+  reason: "Reason",
+  submit: "Withdraw",
+  askPeers: "Ask trusted peers to withdraw it too",
+  askPeersHint: (requests: string) =>
+    html`They see the reason and decide for themselves. Their responses appear under <a href="${requests}">Withdrawal requests</a>.`,
+  captures: (captures: number) => count(captures, "capture", "captures"),
+  file: {
+    title: "Withdraw a file",
+    heading: (file: Html) => html`Withdraw ${file}`,
+    effect: (captures: string, size: string, collection: Html) =>
+      html`This removes the file (${captures}, ${size}) from lists, search results and replay in ${collection}.`,
+    deleted: "The file is deleted unless another collection contains it.",
+    copies:
+      "Mirrors hide the file, and erase it once their administrators consent, which some do in advance. Do not rely on them to get it back. Other copies stay.",
+    remains: (source: string) =>
+      `Its bytes remain at the source ${source}, where the archive never deletes anything. It will not be indexed again. If it must be erased, delete it there.`,
+    stillIn: (collections: Html) =>
+      html`The file stays in other collections until you withdraw it there too: ${collections}`,
+    reasonHint: "Recorded in the audit log.",
+  },
+  pages: {
+    title: "Withdraw pages",
+    heading: (collection: Html) => html`Withdraw pages from ${collection}`,
+    url: "URL",
+    urlHint: html`One URL, or a prefix ending in *: <code>example.org/people*</code>`,
+    from: "Captured from",
+    to: "Captured until",
+    timeHint:
+      "A year, month or day, such as 2014, 2014-05-31 or 31 May 2014. Leave both empty to hide all captures, including future ones.",
+    preview: "Preview hidden captures",
+    understood: (url: string, period: string) => html`URL: <span class="url">${url}</span>. Period (UTC): ${period}.`,
+    effect:
+      "They are removed from lists, search results and replay. The stored files still contain them, so only logged-in users can download these files. Trusted mirrors learn the address and hide the pages too; other mirrors close. Only custodians can still copy these files. Copies outside of mirrors stay visible.",
+    stillIn: (collections: Html) =>
+      html`Other collections still show captures of this URL until you withdraw it there too: ${collections}`,
+    reasonHint: "For the staff of this archive. Readers do not see it.",
+    notifyReaders: "Show readers a notice that the page was withdrawn",
+  },
+  preview: {
+    hides: (captures: string) => `This hides ${captures}`,
+    moreThan: (captures: string) => `more than ${captures}`,
+    on: (day: Html) => html`Captured on ${day}. First URLs:`,
+    between: (first: Html, last: Html) => html`Captured between ${first} and ${last}. First URLs:`,
+  },
+  done: {
+    hidden: (captures: string) => `Withdrawn. This hides ${captures}.`,
+    none: "The withdrawal is saved, but the collection has no such capture. Check the URL and the period.",
+  },
+  list: {
+    heading: "Withdrawn pages",
+    captured: "Captured",
+    withdrawn: "Withdrawn",
+    actions: "Actions",
+    silent: "(no notice to readers)",
+    restore: "Restore",
+    restoreUrl: (url: string) => `Restore ${url}`,
+    invalid: (period: string) => `Saved dates are invalid (${period})`,
+    invalidStep:
+      "A withdrawal with invalid dates hides all that they can have meant. Withdraw the page with the right dates, then restore the old entry.",
+    paging: "Pages of the list",
+    page: (page: number, pages: number) => `Page ${page} of ${pages}`,
+    newer: "Newer",
+    older: "Older",
+    anyTime: "Any time",
+    until: (to: string) => `until ${to}`,
+    since: (from: string) => `since ${from}`,
+    between: (from: string, to: string) => `${from} to ${to}`,
+  },
+  errors: {
+    url: "Enter a URL, or a URL prefix ending in *.",
+    format: "Enter a year, month or day, such as 2014 or 2014-05-31.",
+    "short-year": "Enter the year with four digits.",
+    digits: "These digits can mean several dates. Enter the date with separators, such as 2014-05-31.",
+    month: (month: number) => `There is no month ${month}. Enter the date as year-month-day.`,
+    day: (day: number, month: string) => `There is no day ${day} in ${month}.`,
+    time: "There is no such time of day.",
+    zone: "The time zone is unknown. Enter an offset, such as +02:00.",
+    ambiguous: (one: string, other: string) => `This can mean ${one} or ${other}. Enter one of these.`,
+    order: "The end of the period is before its start.",
+  },
+};

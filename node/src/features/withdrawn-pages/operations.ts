@@ -1,0 +1,1 @@
+export const WITHDRAWN_PAGE_OPERATIONS = {};

@@ -1,0 +1,167 @@
+/** Withdraws pages by their address: the form, what it would hide, and what is withdrawn already. Pure. */
+import type { HiddenPreview, WithdrawnPage } from "../../archive/services/withdrawal-service.ts";
+import { hasInvalidDate, hiddenPeriod } from "../../contract/address-in-time.ts";
+import {
+  type Bounds,
+  type BoundsProblem,
+  MAX_DATE_CHARS,
+  parseBounds,
+  writtenDate,
+} from "../../contract/date-input.ts";
+import { errorNotice, formTokenField, joined, successNotice, table } from "../../web/ui/elements.ts";
+import { FORMATS } from "../../web/ui/formats.ts";
+import { type Html, html } from "../../web/ui/html.ts";
+import type { Language } from "../../web/ui/language.ts";
+import { pageOf, unsavedInputGuard } from "../../web/ui/layout.ts";
+import { calendarPath, viewLink } from "../../web/ui/paths.ts";
+import { askPeersField, othersNotice, reasonField, WITHDRAW_TEXTS } from "../withdrawals/pages.ts";
+
+/** As typed. */
+export interface TypedAddress {
+  readonly address: string;
+  readonly from: string;
+  readonly to: string;
+}
+
+export interface WithdrawnPagesPage {
+  readonly collection: string;
+  readonly typed: TypedAddress;
+  /** Absent until an address was given that can be withdrawn. */
+  readonly preview: HiddenPreview | undefined;
+  readonly refusal: "url" | BoundsProblem | undefined;
+  /** The captures of the withdrawal that was just made. */
+  readonly hidden: HiddenPreview | undefined;
+  /** Other collections that show captures of that withdrawal, or of the previewed one. */
+  readonly stillIn: readonly string[];
+  /** All of the collection, newest first. */
+  readonly withdrawn: readonly WithdrawnPage[];
+  /** Of that list, from 1. Beyond its end, the last page is shown. */
+  readonly pageNumber: number;
+  readonly mayAskPeers: boolean;
+  readonly formToken: string;
+}
+
+export const WITHDRAWN_PAGES_PATH = "/withdraw-page";
+
+export function withdrawnPagesPath(collection: string, address = ""): string {
+  const query = new URLSearchParams({ collection, ...(address === "" ? {} : { address }) });
+  return `${WITHDRAWN_PAGES_PATH}?${query.toString()}`;
+}
+
+const PAGE_SIZE = 100;
+
+export function listPath(collection: string, pageNumber: number): string {
+  return `${withdrawnPagesPath(collection)}${pageNumber === 1 ? "" : `&page=${pageNumber}`}`;
+}
+
+export function withdrawnPagesPage(page: WithdrawnPagesPage, language: Language): string {
+  const { pages: t } = WITHDRAW_TEXTS[language];
+  const { collection, typed, refusal, preview, hidden } = page;
+  const main = html`<h1>${t.heading(viewLink(collection, language))}</h1>
+${errorNotice(refusal && refusalText(refusal, language))}${hidden && doneNotice(hidden, language)}
+${othersNotice(t.stillIn, page.stillIn, language)}
+<form class="fields" action="${WITHDRAWN_PAGES_PATH}"><input type="hidden" name="collection" value="${collection}">
+<label for="address">${t.url}</label>
+<input id="address" name="address" value="${typed.address}" required maxlength="2048" inputmode="url" autocapitalize="none" spellcheck="false" aria-describedby="address-hint">
+<p class="hint" id="address-hint">${t.urlHint}</p>
+<label for="from">${t.from}</label>
+<input id="from" name="from" value="${typed.from}" maxlength="${MAX_DATE_CHARS}" aria-describedby="time-hint">
+<label for="to">${t.to}</label>
+<input id="to" name="to" value="${typed.to}" maxlength="${MAX_DATE_CHARS}" aria-describedby="time-hint">
+<p class="hint" id="time-hint">${t.timeHint}</p>
+<button class="minor">${t.preview}</button></form>
+${preview === undefined ? undefined : withdrawForm(page, preview, language)}
+${withdrawnList(page, language)}${unsavedInputGuard(language)}`;
+  return pageOf({ language, title: t.title, main, query: "" });
+}
+
+function withdrawForm(page: WithdrawnPagesPage, preview: HiddenPreview, language: Language): Html {
+  const { pages: t, submit } = WITHDRAW_TEXTS[language];
+  const { collection, typed, mayAskPeers, formToken } = page;
+  const { heading, list } = hiddenCaptures(preview, language);
+  const period = parseBounds(typed);
+  // Shows what the button withdraws, which differs from the fields above once they are edited again.
+  const understood = "cause" in period ? undefined : t.understood(typed.address, periodOf(period, language));
+  return html`<section aria-labelledby="hides"><h2 id="hides">${heading}</h2>
+<p class="facts">${understood}</p>
+${list}
+<p>${t.effect}</p>
+<form class="fields" method="post" action="${WITHDRAWN_PAGES_PATH}">${formTokenField(formToken)}
+<input type="hidden" name="collection" value="${collection}"><input type="hidden" name="address" value="${typed.address}"><input type="hidden" name="from" value="${typed.from}"><input type="hidden" name="to" value="${typed.to}">
+${reasonField(t.reasonHint, language)}
+<label class="tick"><input type="checkbox" name="tell" checked> ${t.notifyReaders}</label>
+${mayAskPeers ? askPeersField(language) : undefined}
+<button class="danger">${submit}</button></form></section>`;
+}
+
+/** The preview of a withdrawal or an exclusion. */
+export function hiddenCaptures(
+  { captures, isCut, addresses, first, last }: HiddenPreview,
+  language: Language,
+): { readonly heading: string; readonly list: Html | undefined } {
+  const { preview: t, captures: counted } = WITHDRAW_TEXTS[language];
+  const { date } = FORMATS[language];
+  const heading = t.hides(isCut ? t.moreThan(counted(captures)) : counted(captures));
+  if (captures === 0 || first === undefined || last === undefined) return { heading, list: undefined };
+  const list = html`<p class="facts">${first === last ? t.on(date(first)) : t.between(date(first), date(last))}</p>
+<ul>${addresses.map((address) => html`<li class="url">${address}</li>`)}</ul>`;
+  return { heading, list };
+}
+
+function withdrawnList(
+  { collection, withdrawn, pageNumber, formToken }: WithdrawnPagesPage,
+  language: Language,
+): Html | undefined {
+  if (withdrawn.length === 0) return undefined;
+  const { list: t, pages, reason } = WITHDRAW_TEXTS[language];
+  const lastPage = Math.ceil(withdrawn.length / PAGE_SIZE);
+  const at = Math.min(pageNumber, lastPage);
+  const shown = withdrawn.slice((at - 1) * PAGE_SIZE, at * PAGE_SIZE);
+  const paging = html`<nav class="paging" aria-label="${t.paging}">
+${at === 1 ? undefined : html`<a rel="prev" href="${listPath(collection, at - 1)}#withdrawn">← ${t.newer}</a>`}
+<span class="facts">${t.page(at, lastPage)}</span>
+${at === lastPage ? undefined : html`<a rel="next" href="${listPath(collection, at + 1)}#withdrawn">${t.older} →</a>`}</nav>`;
+  const row = (
+    page: WithdrawnPage,
+  ) => html`<tr><td class="url">${addressLink(page)}</td><td>${periodCell(page, language)}</td>
+<td>${page.reason}${page.tellReaders ? undefined : html` <span class="facts">${t.silent}</span>`}</td>
+<td>${joined([FORMATS[language].date(page.withdrawnAt), page.author], ", ")}</td>
+<td><form method="post" action="${WITHDRAWN_PAGES_PATH}/restore">${formTokenField(formToken)}<input type="hidden" name="collection" value="${collection}"><input type="hidden" name="id" value="${page.id}"><input type="hidden" name="page" value="${at}">
+<button class="minor" aria-label="${t.restoreUrl(page.address)}">${t.restore}</button></form></td></tr>`;
+  return html`<section aria-labelledby="withdrawn"><h2 id="withdrawn">${t.heading}</h2>
+${shown.some(hasInvalidDate) ? html`<p class="notice">${t.invalidStep}</p>` : undefined}
+${table(t.heading, [pages.url, t.captured, reason, t.withdrawn, t.actions], shown.map(row))}${lastPage === 1 ? undefined : paging}</section>`;
+}
+
+function addressLink({ collection, address }: WithdrawnPage): Html {
+  return html`<a href="${calendarPath(collection, address)}">${address}</a>`;
+}
+
+function refusalText(refusal: "url" | BoundsProblem, language: Language): string {
+  const { errors, pages } = WITHDRAW_TEXTS[language];
+  if (refusal === "url") return errors.url;
+  if (refusal.cause === "order") return errors.order;
+  const field = `${pages[refusal.bound]}: `;
+  if (refusal.cause === "month") return field + errors.month(refusal.month);
+  if (refusal.cause === "day") return field + errors.day(refusal.day, refusal.yearMonth);
+  if (refusal.cause === "ambiguous") return field + errors.ambiguous(refusal.dayFirst, refusal.monthFirst);
+  return field + errors[refusal.cause];
+}
+
+function doneNotice({ captures, isCut }: HiddenPreview, language: Language): Html | undefined {
+  const { done: t, preview, captures: counted } = WITHDRAW_TEXTS[language];
+  if (captures === 0) return errorNotice(t.none);
+  return successNotice(t.hidden(isCut ? preview.moreThan(counted(captures)) : counted(captures)));
+}
+
+function periodCell(page: WithdrawnPage, language: Language): Html {
+  const period = periodOf(hiddenPeriod(page), language);
+  if (!hasInvalidDate(page)) return html`${period}`;
+  return html`${period}<br><strong>${WITHDRAW_TEXTS[language].list.invalid(periodOf(page, language))}</strong>`;
+}
+
+function periodOf({ from, to }: Bounds, language: Language): string {
+  const t = WITHDRAW_TEXTS[language].list;
+  if (from === undefined) return to === undefined ? t.anyTime : t.until(writtenDate(to));
+  return to === undefined ? t.since(writtenDate(from)) : t.between(writtenDate(from), writtenDate(to));
+}

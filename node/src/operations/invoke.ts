@@ -1,0 +1,101 @@
+/** Runs an operation for a form, a route or a command: checks the role and the input, and writes the audit log. */
+import { createHash } from "node:crypto";
+import type { Static, TObject } from "typebox";
+import Value from "typebox/value";
+import { type AccessPolicy, requireRole, requireRoleInAnyCollection } from "../archive/access.ts";
+import { authorOf, type Caller } from "../archive/caller.ts";
+import type { AuditLogService } from "../archive/edits/audit-log.ts";
+import { Semaphore } from "../platform/limits/semaphore.ts";
+import { ControlError } from "./errors.ts";
+import { type AnyOperation, type Operation, timeoutOf } from "./operation.ts";
+
+export interface InvokeServices {
+  /** Absent for a stopped archive, whose collections are not all known. */
+  readonly access?: Pick<AccessPolicy, "requireRoleIn">;
+  readonly changes: Pick<AuditLogService, "record">;
+}
+
+export interface Invocation {
+  readonly caller: Caller;
+  readonly isLocal: boolean;
+  /** Aborts when the caller has gone. */
+  readonly left?: AbortSignal;
+  /** The operation runs only if this accepts the present `ETag`, which is `undefined` if the resource does not exist. */
+  readonly precondition?: ((etag: string | undefined) => boolean) | undefined;
+}
+
+/** Whoever can use the socket or the data folder can read the access token. */
+export const LOCAL_USER: Invocation = { caller: { kind: "token" }, isLocal: true };
+
+/** By `version` function: the changes of one kind of resource take turns, so that none comes between a check and its change. */
+const turns = new WeakMap<object, Semaphore>();
+
+/** @throws {AccessError} {ControlError} and what the operation throws */
+export async function invoke<Needs, Input extends TObject, Result>(
+  operation: Operation<Needs, Input, Result>,
+  services: NoInfer<Needs> & InvokeServices,
+  given: unknown,
+  { caller, isLocal, left, precondition }: Invocation,
+): Promise<Result> {
+  const input = admittedInput(operation, services, given, { caller, isLocal }) as Static<Input> & never;
+  const { audit, version } = operation;
+  const isReading = audit === "read-only";
+  const timeout = AbortSignal.timeout(timeoutOf(operation));
+  // A change is completed even if its caller has gone.
+  const signal = isReading && left !== undefined ? AbortSignal.any([left, timeout]) : timeout;
+  using _turn = isReading || version === undefined ? undefined : await turnOf(version).acquire("", signal);
+  if (precondition?.(etagOf(operation, services, input)) === false) throw new ControlError("CHANGED_MEANWHILE", {});
+  const author = authorOf(caller);
+  const result = await operation.run(services, input, { caller, author, isLocal, signal });
+  const change = typeof audit === "function" ? audit(input, result, services) : undefined;
+  if (change !== undefined) await services.changes.record(author, change);
+  return result;
+}
+
+/** @returns `undefined` if the resource does not exist, or has no versions */
+export function etagOf<Needs>({ version }: AnyOperation<Needs>, services: Needs, input: unknown): string | undefined {
+  const value = version?.(services, input);
+  return value === undefined
+    ? undefined
+    : `"${createHash("sha256").update(JSON.stringify(value)).digest("base64url")}"`;
+}
+
+function turnOf(version: object): Semaphore {
+  const turn = turns.get(version) ?? new Semaphore();
+  turns.set(version, turn);
+  return turn;
+}
+
+function admittedInput(
+  operation: AnyOperation,
+  { access }: InvokeServices,
+  given: unknown,
+  { caller, isLocal }: Invocation,
+): unknown {
+  const { role, in: field, allowsMirrors, localOnly = [] } = operation;
+  const schema: TObject = operation.input;
+  if (field === undefined) requireRole(caller, role);
+  else requireRoleInAnyCollection(caller, role);
+  if (localOnly === true && !isLocal) throw new ControlError("LOCAL_ONLY", { field: undefined });
+  const input = Value.Default(schema, given);
+  if (!Value.Check(schema, input)) throw invalidInput(schema, input);
+  const local = isLocal || localOnly === true ? undefined : localOnly.find((name) => input[name] !== undefined);
+  if (local !== undefined) throw new ControlError("LOCAL_ONLY", { field: local });
+  if (field === undefined || field === "any-collection") return input;
+  const collection = input[field];
+  if (typeof collection === "string") access?.requireRoleIn(caller, role, collection, allowsMirrors);
+  else requireRole(caller, role);
+  return input;
+}
+
+export function invalidInput(schema: TObject, input: unknown): ControlError {
+  const [first] = Value.Errors(schema, input);
+  const [missing] = first?.keyword === "required" ? first.params.requiredProperties : [];
+  const path = first?.instancePath ?? "";
+  if (missing !== undefined)
+    return new ControlError("BAD_PARAMETERS", { field: `${path}/${missing}`, problem: "is missing" });
+  // The validator would quote the regular expression, which does not tell people what to change.
+  const problem =
+    first?.keyword === "pattern" ? "is not in the format that the API reference describes" : first?.message;
+  return new ControlError("BAD_PARAMETERS", { field: path || "/", problem: problem ?? "is wrong" });
+}

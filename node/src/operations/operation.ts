@@ -1,0 +1,112 @@
+/**
+ * How a management task is declared. The control socket, the HTTP API, its OpenAPI document and the client derive from
+ * these declarations; forms and commands call them. `docs/internals/add-an-operation.md` has an example.
+ */
+import type { Static, TObject, TSchema } from "typebox";
+import type { Caller, Role } from "../archive/caller.ts";
+import type { ChangeDetails } from "../archive/edits/audit-log.ts";
+
+/** Who runs an operation, and for how long. */
+export interface Call {
+  readonly caller: Caller;
+  /** The caller's name for the journal and the audit log. */
+  readonly author: string;
+  /** The caller has a shell on a machine of the archive, and so may name its files and folders. */
+  readonly isLocal: boolean;
+  /** Aborts at the time limit. For an operation that changes nothing, it also aborts when the caller leaves. */
+  readonly signal: AbortSignal;
+}
+
+/** The route of an operation in the REST API. Its other input fields are the query of GET and DELETE, or else the body. */
+export interface HttpBinding<Result> {
+  readonly route: `${"GET" | "PUT" | "POST" | "PATCH" | "DELETE"} /api/v1/${string}`;
+  /** The input field for each path parameter that has another name. */
+  readonly params?: Readonly<Record<string, string>>;
+  /** Default: 204 for the result `null`, otherwise 200. With 204, the result is not sent. */
+  readonly status?: 201 | 202 | 204;
+  /** For an array: the response has one page of it in this member, in the order of the keys. */
+  readonly list?: {
+    readonly name: string;
+    keyOf(item: Result extends readonly (infer Item)[] ? Item : never): string;
+  };
+  /** Released routes ignore unknown input fields, and return whole lists unless the client asks for a page. */
+  readonly isReleased?: true;
+  /** A read replica responds itself. Default: it forwards the request to the primary. */
+  readonly runsOn?: "any";
+}
+
+/** The parts of a stopped archive that a command can open. */
+export type StoppedPart = "nothing" | "federation" | "invitations" | "withdrawals" | "sessions";
+
+export interface Operation<Needs = never, Input extends TObject = TObject, Result = unknown> {
+  /** One line in the imperative, or a noun phrase for what it returns. */
+  readonly summary: string;
+  readonly description?: string;
+  readonly input: Input;
+  /** Describes the result for the OpenAPI document and the client. Nothing is removed from a result. */
+  readonly output: TSchema;
+  /** Needed in the whole archive, unless `in` says otherwise. */
+  readonly role: Role;
+  /** The input field that names the collection in which the role is needed. With `any-collection`, `run` checks which. */
+  readonly in?: string;
+  /** With the role `administrator` in a collection: it may be a mirror, also a dark one. The result has no content. */
+  readonly allowsMirrors?: true;
+  /** The whole operation, or these input fields, are refused over HTTP: they name local paths, or concern keys. */
+  readonly localOnly?: true | readonly string[];
+  readonly http?: string | HttpBinding<Result>;
+  /** Default: 20 seconds. */
+  readonly timeoutMs?: number;
+  /** Of the input as JSON. Default: the limit of all request bodies. */
+  readonly maxInputBytes?: number;
+  /** It also works while no node runs, with this part of the archive. */
+  readonly whenStopped?: StoppedPart;
+  /**
+   * The entry for the audit log, or `undefined` if nothing has changed. `read-only`: it changes nothing. `by-service`:
+   * the service writes the entry, because it also makes this change on its own.
+   */
+  readonly audit:
+    | "read-only"
+    | "by-service"
+    | ((input: Accepted<Static<Input>>, result: Result, needs: Needs) => ChangeDetails | undefined);
+  /** The stored value of the resource, or `undefined`. Its digest is the `ETag` that `If-Match` refers to. */
+  readonly version?: (needs: Needs, input: Accepted<Static<Input>>) => unknown;
+  readonly run: (needs: Needs, input: Static<Input>, call: Call) => Promise<Result>;
+}
+
+/** A schema's type, widened to the read-only arrays and explicit `undefined` that services use. */
+export type Accepted<T> = T extends readonly (infer Item)[]
+  ? readonly Accepted<Item>[]
+  : T extends object
+    ? { readonly [K in keyof T]: Accepted<T[K]> | (undefined extends T[K] ? undefined : never) }
+    : T;
+
+// biome-ignore lint/suspicious/noExplicitAny: inputs and results appear in parameters, so `unknown` would accept no operation
+export type AnyOperation<Needs = never> = Operation<Needs, any, any>;
+export type InputOf<O extends { readonly input: TSchema }> = Accepted<Static<O["input"]>>;
+export type ResultOf<O extends { readonly run: (...args: never[]) => unknown }> = Awaited<ReturnType<O["run"]>>;
+
+type Declared<Needs, Input extends TObject, Output extends TSchema, Result> = Operation<Needs, Input, Result> & {
+  readonly output: Output;
+  readonly in?: (keyof Input["properties"] & string) | "any-collection";
+  readonly localOnly?: true | readonly (keyof Input["properties"] & string)[];
+};
+
+/**
+ * Returns the function that declares the operations of a feature. Write `run` before `audit` and `http`, which use the
+ * type of its result.
+ */
+export function operationsWith<Needs>() {
+  return <Input extends TObject, Output extends TSchema, Result extends Accepted<Static<Output>>>(
+    operation: Declared<Needs, Input, Output, Result>,
+  ): Operation<Needs, Input, Result> => operation;
+}
+
+const DEFAULT_TIMEOUT_MS = 20_000;
+
+export function timeoutOf(operation: Pick<Operation, "timeoutMs"> | undefined): number {
+  return operation?.timeoutMs ?? DEFAULT_TIMEOUT_MS;
+}
+
+export function bindingOf({ http }: AnyOperation): HttpBinding<readonly unknown[]> | undefined {
+  return typeof http === "string" ? { route: http as HttpBinding<unknown>["route"] } : http;
+}

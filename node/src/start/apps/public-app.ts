@@ -1,0 +1,391 @@
+/** The `federation`, `web` and `replay` listeners: which routes each of them has. */
+
+import type { FastifyInstance } from "fastify";
+import type { AccessPolicy } from "../../archive/access.ts";
+import type { ArchiveServices, FederatedSearchService } from "../../archive/archive.ts";
+import type { SecretStore } from "../../archive/secrets/secret-store.ts";
+import type { CaptureSearchService, SharedCaptureService } from "../../archive/services/raw-capture-service.ts";
+import { FEDERATION_PATH } from "../../contract/federation-url.ts";
+import { shortId } from "../../contract/peer-name.ts";
+import { pathPrefixOf } from "../../contract/public-url.ts";
+import { logoRoutes } from "../../features/appearance/logo-routes.ts";
+import { collectionRoutes } from "../../features/collections/api.ts";
+import { featureRoutes } from "../../features/features.ts";
+import { type CampaignReportRoutesOptions, campaignReportRoutes } from "../../features/federation/campaign-reports.ts";
+import { type CampaignDefinitionRoutesOptions, campaignDefinitionRoutes } from "../../features/federation/campaigns.ts";
+import { captureListRoutes } from "../../features/federation/captures.ts";
+import { type CopiesRoutesOptions, copiesRoutes } from "../../features/federation/copies.ts";
+import { type CopyListRoutesOptions, copyListRoutes } from "../../features/federation/copy-lists.ts";
+import { type SiteSummaryRoutesOptions, siteSummaryRoutes } from "../../features/federation/coverage.ts";
+import { type CrawlRoutesOptions, crawlRoutes } from "../../features/federation/crawls.ts";
+import { type HandshakeResponder, handshakeRoutes } from "../../features/federation/handshake.ts";
+import { type InventoryRoutesOptions, inventoryRoutes } from "../../features/federation/inventory.ts";
+import { type InvitationRouteOptions, invitationRoute } from "../../features/federation/invitation.ts";
+import { type MirrorRecordRoutesOptions, mirrorRecordRoutes } from "../../features/federation/mirrors.ts";
+import type { Balancing } from "../../features/federation/peer-read.ts";
+import { type PeersRoutesOptions, peersRoutes } from "../../features/federation/peers.ts";
+import { probeRoutes } from "../../features/federation/probe.ts";
+import { profileRoutes } from "../../features/federation/profile.ts";
+import { type ReverseRoutesOptions, reverseRoutes } from "../../features/federation/reverse.ts";
+import { type LeafSearchRoutesOptions, leafSearchRoutes } from "../../features/federation/search.ts";
+import { syncRoutes } from "../../features/federation/sync.ts";
+import type { SyncRoutesOptions } from "../../features/federation/sync-options.ts";
+import { tunnelRoutes } from "../../features/federation/tunnel.ts";
+import { type WithdrawalRequestRoutesOptions, withdrawalRequestRoutes } from "../../features/federation/withdrawals.ts";
+import { flashPlayerRoutes } from "../../features/flash/routes.ts";
+import { healthRoutes } from "../../features/health/api.ts";
+import { mementoRoutes } from "../../features/memento/api.ts";
+import { waybackAvailableRoutes } from "../../features/memento/wayback-api.ts";
+import type { FeatureOptions } from "../../features/options.ts";
+import { ON_REPLICA, type PrimaryServices } from "../../features/primary-services.ts";
+import { CAPTURE_PATH, type CaptureRoutesOptions, captureRoutes, TICKET_PATH } from "../../features/replay/api.ts";
+import { memberRoutes } from "../../features/replicas/api.ts";
+import { type CommandRoutesOptions, commandRoutes } from "../../features/replicas/commands-api.ts";
+import { type CheckpointRoutesOptions, checkpointRoutes } from "../../features/replicas/crawls-api.ts";
+import { type MemberCheck, requireProofWithMirrors } from "../../features/replicas/member-check.ts";
+import { type ReplicaReads, readRoutes } from "../../features/replicas/reads-api.ts";
+import { returnedEditRoutes } from "../../features/replicas/returned-edits-api.ts";
+import { returnedWithdrawalRoutes } from "../../features/replicas/returned-withdrawals-api.ts";
+import { secretRoutes } from "../../features/replicas/secrets-api.ts";
+import { type SnapshotRoutesOptions, snapshotRoutes } from "../../features/replicas/snapshots-api.ts";
+import { addRobotRules } from "../../features/robots/routes.ts";
+import type { NodeState } from "../../platform/lifecycle/node-state.ts";
+import { CAPTURES_PATH } from "../../protocol/search-messages.ts";
+import { type AppOptions, createApp } from "../../web/app.ts";
+import { COSTLY, limitUntrusted } from "../../web/limits/limit-untrusted.ts";
+import type { UntrustedLimits } from "../../web/limits/untrusted-slots.ts";
+import type { UploadSlots } from "../../web/limits/upload-slots.ts";
+import type { Logins } from "../../web/login/logins.ts";
+import type { OpenIdLogin } from "../../web/login/openid-login.ts";
+import { keepResponsesPrivate } from "../../web/login/private-responses.ts";
+import { describeRoutes } from "../../web/openapi.ts";
+import { addAppearance } from "../../web/requests/appearance.ts";
+import type { CallerOf } from "../../web/requests/authenticate.ts";
+import { reportUnlistedProxies } from "../../web/requests/client-address.ts";
+import { addClientCertificates, type ClientCertificates } from "../../web/requests/client-certificates.ts";
+import { PUBLIC } from "../../web/requests/declarations.ts";
+import { enforceRoles } from "../../web/requests/enforce-roles.ts";
+import { redirectForeignLinks } from "../../web/requests/foreign-links.ts";
+import { refuseWhileOutdated } from "../../web/requests/outdated-replica.ts";
+import type { BodyLimits } from "../../web/requests/paced-body.ts";
+import {
+  addPrimaryForwarding,
+  type IsDividedMirror,
+  type PrimaryForwarding,
+} from "../../web/requests/primary-forwarding.ts";
+import { addSignedRequests, type SignedRequests } from "../../web/requests/signed-requests.ts";
+import { isLocalHost, type SiteHosts } from "../../web/requests/site-request.ts";
+import { addStrictJson } from "../../web/requests/strict-json.ts";
+import { addTusVersionCheck } from "../../web/requests/tus-protocol.ts";
+import { addViewer } from "../../web/requests/viewer.ts";
+import { watchMethods } from "../../web/requests/wrong-methods.ts";
+import { PEER_BUDGET_BYTES } from "../../web/responses/header-budget.ts";
+import { HttpProblem } from "../../web/responses/problem.ts";
+import { restrictInnerRequests } from "../../web/tunnels/inner-requests.ts";
+import type { TunnelEnd } from "../../web/tunnels/tunnel-ends.ts";
+import { addSites } from "./sites-app.ts";
+
+export interface PublicAppOptions extends AppOptions, MemberCheck, Balancing {
+  readonly services: ArchiveServices;
+  readonly federated: FederatedSearchService;
+  /** Captures of this archive and of its peers. */
+  readonly mementos: CaptureSearchService;
+  /** For the hosts of archived sites, whose requests a read replica cannot forward. Default: `mementos`. */
+  readonly siteCaptures?: SharedCaptureService;
+  /** Of this node. */
+  readonly nodeId: () => string;
+  /** The name of a peer, for readers. A read replica has no connections to peers, and does not know their names. */
+  readonly peerName?: (nodeId: string) => string;
+  /** For the home page. */
+  readonly partnerNames?: () => Promise<readonly string[]>;
+  readonly access: AccessPolicy;
+  readonly callerOf: CallerOf;
+  readonly logins: Logins;
+  readonly openId?: OpenIdLogin | undefined;
+  readonly state: NodeState;
+  readonly body: BodyLimits;
+  readonly slots: UploadSlots;
+  readonly untrusted: UntrustedLimits;
+  /** For a plain HTTP listener: browsers see each archived site on its own host. */
+  readonly sites?: SiteHosts;
+  /** `Host` must name this machine or the public address, which prevents DNS rebinding. */
+  readonly isLocalOnly?: boolean;
+  /** On the listener that read replicas call. */
+  readonly hasReplicas?: boolean;
+  /** For the exchange with other members. */
+  readonly secrets?: SecretStore;
+  /** Services of the primary. Read replicas forward requests to it. */
+  readonly primaryOnly?: PrimaryServices & {
+    readonly snapshots?: SnapshotRoutesOptions["snapshots"];
+    readonly checkpoints?: CheckpointRoutesOptions["checkpoints"];
+    readonly handleCommand?: CommandRoutesOptions["handleCommand"];
+    /** Checks whether a read replica has files that this archive lost. */
+    readonly checkReplicas?: () => void;
+  };
+  /** Set on a read replica. */
+  readonly primary?: PrimaryForwarding | undefined;
+  /** Set on a read replica. */
+  readonly isDividedMirror?: IsDividedMirror;
+  /** Set on a read replica. */
+  readonly peerReads?: ReplicaReads;
+  /** Takes the tunnels of peers. */
+  readonly tunnels?: TunnelEnd | undefined;
+  /** On the listener that peers call. */
+  readonly leafSearch?: Pick<LeafSearchRoutesOptions, "isPrivate" | "hasSearch" | "monotonicMs">;
+  readonly siteSummaries?: SiteSummaryRoutesOptions["siteSummaries"];
+  readonly handshakes?: HandshakeResponder;
+  readonly invitees?: InvitationRouteOptions["invitees"];
+  readonly peers?: Omit<PeersRoutesOptions, "callerOf">;
+  readonly reverse?: Omit<ReverseRoutesOptions, "callerOf">;
+  readonly signed?: SignedRequests;
+  /** Only peers with a certificate are served. */
+  readonly certificates?: ClientCertificates;
+  readonly crawls?: Pick<CrawlRoutesOptions, "progress">;
+  readonly withdrawalRequests?: Omit<WithdrawalRequestRoutesOptions, "callerOf">;
+  readonly campaignDefinitions?: Omit<CampaignDefinitionRoutesOptions, "callerOf">;
+  readonly campaignReports?: Omit<CampaignReportRoutesOptions, "callerOf">;
+  readonly mirrorRecords?: Omit<MirrorRecordRoutesOptions, "callerOf">;
+  readonly holdersOf?: InventoryRoutesOptions["holdersOf"];
+  readonly copyLists?: Omit<CopyListRoutesOptions, "access" | "callerOf">;
+  readonly copies?: Pick<CopiesRoutesOptions, "keeping" | "monotonicMs" | "hasStore">;
+  readonly sync?: Pick<
+    SyncRoutesOptions,
+    | "isPrivate"
+    | "hasStore"
+    | "offers"
+    | "comparing"
+    | "vouching"
+    | "partial"
+    | "sent"
+    | "slowed"
+    | "stopped"
+    | "isPartial"
+  >;
+}
+
+/** Deadline for lookups and searches, in milliseconds. */
+const QUERY_DEADLINE_MS = 30_000;
+
+/** All of `/api/v1`, CDX and raw captures. */
+export async function createArchiveApp(options: PublicAppOptions): Promise<FastifyInstance> {
+  const app = createApp(options);
+  addAppearance(app, options.services.settings);
+  addRobotRules(app, options.access);
+  addViewer(app, options.logins);
+  enforceRoles(app, options);
+  if (options.handshakes !== undefined) restrictInnerRequests(app);
+  const refuseOtherMethods = watchMethods(app);
+  if (options.isLocalOnly === true) refuseOtherHosts(app);
+  addTusVersionCheck(app);
+  addCors(app, options.isLocalOnly === true ? [CAPTURE_PATH, TICKET_PATH] : undefined);
+  keepResponsesPrivate(app, options.logins, options.access);
+  reportUnlistedProxies(app, options);
+  addStrictJson(app);
+  if (options.primary !== undefined) addPrimaryForwarding(app, options.primary, options.isDividedMirror);
+  refuseWhileOutdated(app, options);
+  if (options.certificates !== undefined) addClientCertificates(app, options.certificates);
+  if (options.signed !== undefined) addSignedRequests(app, options.signed);
+  redirectForeignLinks(app, options);
+  await addApiRoutes(app, options);
+  let description: Promise<object> | undefined;
+  app.get("/api/v1/openapi.json", { config: PUBLIC, schema: { hide: true } as object }, (request) => {
+    description ??= describeRoutes((described) => addApiRoutes(described, options), request.pathPrefix);
+    return description;
+  });
+  refuseOtherMethods();
+  if (options.sites !== undefined) {
+    const captures = options.siteCaptures ?? options.mementos;
+    await addSites(app, options, { ...captureOptions(options), captures, sites: options.sites });
+  }
+  return app;
+}
+
+/** For routes that show captures of this archive and of its peers. */
+export function captureOptions({
+  services,
+  mementos,
+  access,
+  callerOf,
+  logins,
+  untrusted,
+}: Omit<PublicAppOptions, "listener">) {
+  return {
+    ...services,
+    captures: mementos,
+    access,
+    callerOf,
+    logins,
+    siteAccess: logins.sites,
+    untrusted,
+    deadlineMs: QUERY_DEADLINE_MS,
+  };
+}
+
+async function addApiRoutes(app: FastifyInstance, options: PublicAppOptions): Promise<void> {
+  const { access, callerOf, state } = options;
+  await app.register(healthRoutes, { phase: () => state.phase, isOutdated: () => state.isOutdated });
+  await app.register(collectionRoutes, { access, callerOf });
+  await app.register(limitedRoutes, options);
+  // These routes have their own limits: the service counts unauthenticated callers.
+  if (options.hasReplicas === true) await app.register(replicaRoutes, options);
+  if (options.tunnels !== undefined) await app.register(tunnelRoutes, { tunnels: options.tunnels });
+  if (options.handshakes !== undefined) await app.register(handshakeRoutes, { handshakes: options.handshakes });
+  if (options.invitees !== undefined) await app.register(invitationRoute, { invitees: options.invitees });
+}
+
+async function replicaRoutes(app: FastifyInstance, options: PublicAppOptions): Promise<void> {
+  const { services, state, primaryOnly, isMemberProof } = options;
+  requireProofWithMirrors(app, services.collectionList, options);
+  const onUnknownPosition = primaryOnly?.checkReplicas;
+  const { draining } = state;
+  const onReplica = (member: string) => options.balancer?.seen(member);
+  await app.register(memberRoutes, { ...services, draining, onUnknownPosition, onReplica, isMemberProof });
+  if (options.peerReads !== undefined) {
+    await app.register(readRoutes, { services, draining, isMemberProof, ...options.peerReads });
+  }
+  await app.register(snapshotRoutes, { snapshots: primaryOnly?.snapshots });
+  await app.register(checkpointRoutes, { checkpoints: primaryOnly?.checkpoints, isMemberProof });
+  await app.register(commandRoutes, { handleCommand: primaryOnly?.handleCommand, isMemberProof });
+  if (options.secrets !== undefined) await app.register(secretRoutes, { secrets: options.secrets, isMemberProof });
+  await app.register(returnedEditRoutes, { edits: services.edits });
+  await app.register(returnedWithdrawalRoutes, { withdrawals: services.withdrawals });
+}
+
+/** Serves only archived content, on an origin that shares nothing with the API. */
+export async function createReplayApp(
+  options: PublicAppOptions & Pick<CaptureRoutesOptions, "onLookup">,
+): Promise<FastifyInstance> {
+  // Links stay on the separate host of this listener.
+  const app = createApp({ ...options, publicUrl: undefined, pathPrefix: pathPrefixOf(options.publicUrl) });
+  addAppearance(app, options.services.settings);
+  addRobotRules(app, options.access);
+  enforceRoles(app, options);
+  const refuseOtherMethods = watchMethods(app);
+  addCors(app);
+  keepResponsesPrivate(app, options.logins, options.access);
+  reportUnlistedProxies(app, options);
+  redirectForeignLinks(app, options);
+  if (options.primary !== undefined) addPrimaryForwarding(app, options.primary, options.isDividedMirror);
+  refuseWhileOutdated(app, options);
+  await limitUntrusted(app, options.callerOf, options.untrusted);
+  const captures = captureOptions(options);
+  await app.register(captureRoutes, { ...captures, onLookup: options.onLookup });
+  await app.register(mementoRoutes, captures);
+  await app.register(flashPlayerRoutes);
+  await app.register(logoRoutes);
+  refuseOtherMethods();
+  return app;
+}
+
+/** What the routes and operations of features are given. */
+export function featureOptions(options: Omit<PublicAppOptions, "listener">): FeatureOptions {
+  const { services, federated, mementos, nodeId, access, callerOf, logins, openId, sites, logger } = options;
+  const { state, body, slots, untrusted, primaryOnly, isMemberProof } = options;
+  return {
+    ...services,
+    ...{ services, federated, mementos, nodeId, access, callerOf, logins, openId, sites, logger },
+    ...{ body, slots, untrusted, isMemberProof },
+    ...(primaryOnly ?? ON_REPLICA),
+    deadlineMs: QUERY_DEADLINE_MS,
+    peerName: options.peerName ?? shortId,
+    partnerNames: options.partnerNames ?? (async () => []),
+    isPrimary: primaryOnly !== undefined,
+    isDraining: () => state.phase === "Draining",
+    draining: state.draining,
+  };
+}
+
+async function limitedRoutes(app: FastifyInstance, options: PublicAppOptions): Promise<void> {
+  const { services, access, callerOf, sites, untrusted } = options;
+  await limitUntrusted(app, callerOf, untrusted);
+  const shared = { ...services, access, callerOf, untrusted, deadlineMs: QUERY_DEADLINE_MS };
+  await app.register(featureRoutes, featureOptions(options));
+  const people = { ...captureOptions(options), sites };
+  await app.register(captureRoutes, people);
+  await app.register(mementoRoutes, people);
+  await app.register(flashPlayerRoutes);
+  await app.register(waybackAvailableRoutes, people);
+  if (options.leafSearch !== undefined) {
+    // Peers get only local captures, never those of other peers.
+    await app.register(captureRoutes, {
+      ...shared,
+      captures: { ...services.captures, holderOutcomes: () => [] },
+      pathPrefix: "",
+      forbidsCaching: true,
+      headerBudgetBytes: PEER_BUDGET_BYTES,
+      prefix: `${FEDERATION_PATH}${CAPTURES_PATH}`,
+    });
+  }
+  await app.register(peerRoutes, options);
+}
+
+/** What peers ask on behalf of their users. */
+async function lookupRoutes(app: FastifyInstance, options: PublicAppOptions): Promise<void> {
+  const { services, access, callerOf, siteSummaries, balancer } = options;
+  if (options.leafSearch === undefined) return;
+  const leafSearch = { ...services, access, callerOf, balancer, ...options.leafSearch };
+  await app.register(leafSearchRoutes, leafSearch);
+  await app.register(profileRoutes, leafSearch);
+  await app.register(inventoryRoutes, { ...leafSearch, holdersOf: options.holdersOf ?? (() => []) });
+  await app.register(captureListRoutes, { ...leafSearch, draining: options.state.draining });
+  if (siteSummaries !== undefined) await app.register(siteSummaryRoutes, { ...leafSearch, siteSummaries });
+}
+
+/** The peer-to-peer routes, except for captures. */
+async function peerRoutes(app: FastifyInstance, options: PublicAppOptions): Promise<void> {
+  const { services, access, callerOf, untrusted } = options;
+  app.addHook("onRoute", (route) => {
+    route.config = { ...route.config, ...COSTLY };
+  });
+  await lookupRoutes(app, options);
+  if (options.peers !== undefined) {
+    await app.register(peersRoutes, { callerOf, ...options.peers });
+    await app.register(probeRoutes, { callerOf, ...options.peers });
+  }
+  if (options.reverse !== undefined) await app.register(reverseRoutes, { callerOf, ...options.reverse });
+  if (options.crawls !== undefined) await app.register(crawlRoutes, { callerOf, ...options.crawls });
+  if (options.withdrawalRequests !== undefined) {
+    await app.register(withdrawalRequestRoutes, { callerOf, ...options.withdrawalRequests });
+  }
+  if (options.campaignDefinitions !== undefined) {
+    await app.register(campaignDefinitionRoutes, { callerOf, ...options.campaignDefinitions });
+  }
+  if (options.campaignReports !== undefined) {
+    await app.register(campaignReportRoutes, { callerOf, ...options.campaignReports });
+  }
+  if (options.mirrorRecords !== undefined) {
+    await app.register(mirrorRecordRoutes, { callerOf, ...options.mirrorRecords });
+  }
+  if (options.copyLists !== undefined) await app.register(copyListRoutes, { access, callerOf, ...options.copyLists });
+  if (options.copies !== undefined) {
+    await app.register(copiesRoutes, { ...services, access, callerOf, ...options.copies });
+  }
+  if (options.sync !== undefined)
+    await app.register(syncRoutes, { ...services, access, callerOf, untrusted, ...options.sync });
+}
+
+function refuseOtherHosts(app: FastifyInstance): void {
+  app.addHook("onRequest", async ({ headers, publicUrl }) => {
+    if (publicUrl !== undefined && headers.host === new URL(publicUrl).host) return;
+    if (!isLocalHost(headers.host)) throw new HttpProblem("bad-request", "Host: use localhost on this port");
+  });
+}
+
+/**
+ * Any origin may read public content. `Authorization` is not an allowed header, so nothing private is exposed.
+ *
+ * @param only - the paths of the only routes that other origins may read; absent: all. Every website that a reader visits can call the listener
+ *   on the reader's machine. Captures stay readable there, because rewritten pages have no origin and load their fonts and modules.
+ */
+function addCors(app: FastifyInstance, only?: readonly string[]): void {
+  app.addHook("onRequest", async (request, reply) => {
+    if (request.method !== "GET" && request.method !== "HEAD" && request.method !== "OPTIONS") return;
+    if (only !== undefined && !only.includes(request.routeOptions.url ?? "")) return;
+    reply.header("Access-Control-Allow-Origin", "*");
+    reply.header("Access-Control-Allow-Headers", "Accept-Datetime, Range");
+    reply.header(
+      "Access-Control-Expose-Headers",
+      "ASFP-Request-Id, ASFP-Source, ASFP-Archives, X-Memento-Count, Content-Range, Accept-Ranges, ETag, Repr-Digest, Link, Memento-Datetime, Retry-After",
+    );
+  });
+}

@@ -1,0 +1,191 @@
+/** The routes that derive from operations: the REST route of each, and one route that runs any of them by its name. */
+import type {
+  FastifyInstance,
+  FastifyReply,
+  FastifyRequest,
+  FastifySchema,
+  FastifySchemaCompiler,
+  HTTPMethods,
+} from "fastify";
+import Type, { type TObject, type TProperties, type TSchema } from "typebox";
+import Value from "typebox/value";
+import { requireRoleInAnyCollection } from "../archive/access.ts";
+import { COMMAND_BYTES } from "../contract/member-api.ts";
+import { OPERATIONS_PATH } from "../contract/operation-calls.ts";
+import { ControlError } from "../operations/errors.ts";
+import { etagOf, invalidInput } from "../operations/invoke.ts";
+import { type AnyOperation, bindingOf, type HttpBinding } from "../operations/operation.ts";
+import { HTTP_LIMITS } from "./app.ts";
+import type { RouteDeclaration } from "./requests/declarations.ts";
+import { type PerformServices, perform } from "./requests/perform.ts";
+import { HttpProblem } from "./responses/problem.ts";
+import { ProblemReplies } from "./responses/schemas.ts";
+
+type Fields = Readonly<Record<string, unknown>>;
+type Binding = HttpBinding<readonly unknown[]>;
+
+const PAGE_ITEMS = 1_000;
+const PAGING = {
+  limit: Type.Optional(Type.Integer({ minimum: 1, maximum: PAGE_ITEMS, description: "Entries per page" })),
+  after: Type.Optional(Type.String({ maxLength: 2_048, description: "`next` of the previous page" })),
+};
+const NEXT = Type.Optional(Type.String({ description: "`after` for the next page; absent on the last" }));
+const security = [{ token: [] }];
+
+/** Schemas of results only describe them, and `invoke` validates bodies. */
+const serializerCompiler = () => (data: unknown) => JSON.stringify(data);
+
+/** The texts of a URL are converted to the types of their fields. A body is taken as it is: `null` must not become 0. */
+const validatorCompiler: FastifySchemaCompiler<unknown> =
+  ({ schema: declared, httpPart }) =>
+  (data: unknown) => {
+    const schema = declared as TObject;
+    if (httpPart === "body") return { value: data };
+    const value = Value.Convert(schema, Value.Default(schema, { ...(data as Fields) }));
+    return httpPart === "params" || Value.Check(schema, value) ? { value } : { error: invalidInput(schema, value) };
+  };
+
+export function addOperationRoutes<Needs>(
+  app: FastifyInstance,
+  services: Needs & PerformServices,
+  operations: Readonly<Record<string, AnyOperation<Needs>>>,
+): void {
+  const run = async (operation: AnyOperation<Needs>, input: unknown, reply: FastifyReply): Promise<unknown> => {
+    const result: unknown = await perform(services, reply.request, operation, input);
+    const etag = etagOf(operation, services, input);
+    if (etag !== undefined) reply.header("etag", etag);
+    return result;
+  };
+
+  for (const [name, operation] of Object.entries(operations)) {
+    const binding = bindingOf(operation);
+    if (binding === undefined) continue;
+    const [method, url] = binding.route.split(" ") as [HTTPMethods, string];
+    const status = binding.status ?? (Type.IsNull(operation.output) ? 204 : 200);
+    app.route({
+      method,
+      url,
+      config: declarationOf(operation, binding),
+      schema: { ...requestSchema(operation, binding), ...described(name, operation, binding, status) },
+      serializerCompiler,
+      ...(binding.isReleased !== true && { validatorCompiler }),
+      ...(operation.maxInputBytes !== undefined && { bodyLimit: operation.maxInputBytes }),
+      handler: async (request, reply) => {
+        const { limit, after, ...rest } = request.query as { readonly limit?: number; readonly after?: string };
+        const query = binding.list === undefined ? (request.query as Fields) : rest;
+        const result = await run(operation, inputOf(operation, binding, request, query), reply);
+        if (status === 204) return reply.code(status).send();
+        return reply.code(status).send(binding.list === undefined ? result : pageOf(result, binding, limit, after));
+      },
+    });
+  }
+
+  const named = ({ params }: FastifyRequest): AnyOperation<Needs> => {
+    const { name } = params as { readonly name: string };
+    const operation = Object.hasOwn(operations, name) ? operations[name] : undefined;
+    if (operation === undefined) throw new HttpProblem("not-found", "this archive has no such operation");
+    return operation;
+  };
+  app.post(`${OPERATIONS_PATH}/:name`, {
+    config: { role: "reader", in: "any-collection", runsOn: "primary", isCheckedFirst: true },
+    schema: BY_NAME,
+    serializerCompiler,
+    bodyLimit: COMMAND_BYTES,
+    // Only those who may run an operation with a large input may send one.
+    preParsing: async (request) => {
+      const { role, maxInputBytes = HTTP_LIMITS.bodyBytes } = named(request);
+      requireRoleInAnyCollection(services.callerOf(request), role);
+      if (!(Number(request.headers["content-length"]) <= maxInputBytes))
+        throw new HttpProblem("payload-too-large", `send a Content-Length of at most ${maxInputBytes} bytes`);
+    },
+    handler: async (request, reply) => {
+      const operation = named(request);
+      refuseUnknown(request.body, operation.input.properties);
+      return { result: await run(operation, request.body, reply) };
+    },
+  });
+}
+
+const BY_NAME = {
+  summary: "Run an operation by its name",
+  description: "The command line and the client use this route. The reference of operations lists their names.",
+  security,
+  params: Type.Object({ name: Type.String({ maxLength: 64, description: "Name of the operation" }) }),
+  body: Type.Object({}, { additionalProperties: true, description: "Its input" }),
+  response: { 200: Type.Object({ result: Type.Unknown({ description: "Its result" }) }), ...ProblemReplies },
+};
+
+/** Pairs of a path parameter and its input field. */
+function pathFields({ route, params = {} }: Binding): readonly (readonly [string, string])[] {
+  return [...route.matchAll(/:(\w+)/g)].map(([, name = ""]) => [name, params[name] ?? name]);
+}
+
+/** Callers are refused before the body is read if the path says enough. `invoke` makes the complete check. */
+function declarationOf(
+  { role, in: field, allowsMirrors, maxInputBytes }: AnyOperation,
+  binding: Binding,
+): RouteDeclaration {
+  const [param] = pathFields(binding).find(([, one]) => one === field) ?? [];
+  return {
+    role,
+    runsOn: binding.runsOn ?? "primary",
+    ...(field !== undefined && { in: param === undefined ? "any-collection" : `params.${param}` }),
+    ...(allowsMirrors && { allowsMirrors }),
+    isCheckedFirst: maxInputBytes !== undefined || (binding.isReleased !== true && param === undefined),
+  };
+}
+
+function requestSchema(operation: AnyOperation, binding: Binding): FastifySchema {
+  const { properties }: TObject = operation.input;
+  const inPath = pathFields(binding);
+  const local = operation.localOnly === true ? [] : (operation.localOnly ?? []);
+  const isElsewhere = (field: string) => local.includes(field) || inPath.some(([, one]) => one === field);
+  const rest = Object.fromEntries(Object.entries(properties).filter(([field]) => !isElsewhere(field)));
+  const params = Object.fromEntries(inPath.map(([param, field]) => [param, properties[field] as TSchema]));
+  const hasBody = !/^(GET|DELETE) /.test(binding.route);
+  const query = { ...(!hasBody && rest), ...(binding.list && PAGING) };
+  const isFilled = (fields: object) => Object.keys(fields).length > 0;
+  return {
+    ...(isFilled(params) && { params: Type.Required(Type.Object(params)) }),
+    ...(isFilled(query) && { querystring: Type.Object(query) }),
+    ...(hasBody && isFilled(rest) && { body: Type.Object(rest) }),
+  };
+}
+
+function described(name: string, { summary, description, output }: AnyOperation, { list }: Binding, status: number) {
+  const page = list && Type.Object({ [list.name]: output, next: NEXT });
+  const result = status === 204 ? Type.Null({ description: "Done" }) : (page ?? output);
+  const response = { [status]: result, ...ProblemReplies };
+  return { operationId: name, summary, ...(description !== undefined && { description }), security, response };
+}
+
+function inputOf(operation: AnyOperation, binding: Binding, request: FastifyRequest, query: Fields): Fields {
+  const hasBody = !/^(GET|DELETE) /.test(binding.route);
+  const given = (hasBody ? (request.body ?? {}) : query) as Fields;
+  if (typeof given !== "object" || Array.isArray(given))
+    throw new ControlError("BAD_PARAMETERS", { field: "/", problem: "must be an object" });
+  if (binding.isReleased !== true) {
+    refuseUnknown(given, operation.input.properties);
+    if (hasBody) refuseUnknown(query, {});
+  }
+  const params = request.params as Fields;
+  return { ...given, ...Object.fromEntries(pathFields(binding).map(([param, field]) => [field, params[param]])) };
+}
+
+/** A misspelt restriction must not be ignored, nor an option that only a later release has. */
+function refuseUnknown(given: unknown, known: TProperties): void {
+  const field = Object.keys(given ?? {}).find((name) => !Object.hasOwn(known, name));
+  if (field !== undefined)
+    throw new ControlError("BAD_PARAMETERS", { field: `/${field.slice(0, 100)}`, problem: "is unknown" });
+}
+
+function pageOf(result: unknown, { list, isReleased }: Binding, limit: number | undefined, after: string | undefined) {
+  const { name, keyOf } = list as NonNullable<Binding["list"]>;
+  const all = result as readonly unknown[];
+  if (isReleased === true && limit === undefined && after === undefined) return { [name]: all };
+  const rest = all
+    .filter((item) => after === undefined || keyOf(item) > after)
+    .toSorted((one, other) => (keyOf(one) < keyOf(other) ? -1 : 1));
+  const page = rest.slice(0, limit ?? PAGE_ITEMS);
+  return { [name]: page, ...(page.length < rest.length && { next: keyOf(page.at(-1)) }) };
+}

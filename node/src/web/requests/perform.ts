@@ -1,0 +1,37 @@
+/** Runs an operation for the sender of a request. Forms and hand-written API routes change the archive only this way. */
+import type { FastifyRequest } from "fastify";
+import type { Static, TObject } from "typebox";
+import { type Invocation, type InvokeServices, invoke } from "../../operations/invoke.ts";
+import type { Accepted, Operation } from "../../operations/operation.ts";
+import type { CallerOf } from "./authenticate.ts";
+import { withoutIdleLimit } from "./idle-limit.ts";
+import { requestSignal } from "./request-signal.ts";
+
+export interface PerformServices extends InvokeServices {
+  readonly callerOf: CallerOf;
+}
+
+export function perform<Needs, Input extends TObject, Result>(
+  services: NoInfer<Needs> & PerformServices,
+  request: FastifyRequest,
+  operation: Operation<Needs, Input, Result>,
+  input: NoInfer<Accepted<Static<Input>>>,
+): Promise<Result> {
+  const invocation = {
+    caller: services.callerOf(request),
+    isLocal: false,
+    left: requestSignal(request),
+    precondition: preconditionOf(request),
+  };
+  return withoutIdleLimit(request, () => invoke(operation, services, input, invocation));
+}
+
+/** RFC 9110, 13.1.1 and 13.1.2. */
+function preconditionOf({ method, headers }: FastifyRequest): Invocation["precondition"] {
+  const { "if-match": wanted, "if-none-match": unwanted } = headers;
+  if (method === "GET" || method === "HEAD" || (wanted === undefined && unwanted === undefined)) return undefined;
+  // A proxy that compresses responses marks their tags as weak.
+  const names = (list: string, etag: string | undefined): boolean =>
+    etag !== undefined && list.split(",").some((one) => ["*", etag, `W/${etag}`].includes(one.trim()));
+  return (etag) => (wanted === undefined || names(wanted, etag)) && (unwanted === undefined || !names(unwanted, etag));
+}

@@ -1,0 +1,66 @@
+/** What all resources of the API have in common, shown with watches. */
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { sendNodeCommand } from "../../testkit/running-node.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
+
+let node: TestNode;
+beforeAll(async () => {
+  node = await startTestNode({ web: true });
+});
+afterAll(() => node[Symbol.asyncDispose]());
+
+async function call(method: string, path: string, body?: object, headers: Record<string, string> = {}) {
+  const response = await fetch(`${node.webUrl}/api/v1/${path}`, {
+    method,
+    headers: { authorization: `Bearer ${node.token}`, ...(body && { "content-type": "application/json" }), ...headers },
+    ...(body && { body: JSON.stringify(body) }),
+  });
+  const text = await response.text();
+  const json = (text === "" ? {} : JSON.parse(text)) as Record<string, unknown>;
+  return { status: response.status, etag: response.headers.get("etag") ?? "", json };
+}
+
+test("PUT is idempotent, and If-Match prevents a lost update", async () => {
+  const first = await call("PUT", "watches/ferns", { query: "ferns" }, { "if-none-match": "*" });
+  expect(first).toMatchObject({ status: 200, json: { name: "ferns", query: "ferns", owner: "user" } });
+  expect(await call("PUT", "watches/ferns", { query: "ferns" })).toMatchObject({ status: 200, etag: first.etag });
+  expect((await call("PUT", "watches/ferns", { query: "moss" }, { "if-none-match": "*" })).status).toBe(412);
+  const ifRead = { "if-match": (await call("GET", "watches/ferns")).etag };
+  const racing = await Promise.all(["a", "b", "c"].map((query) => call("PUT", "watches/ferns", { query }, ifRead)));
+  expect(racing.map(({ status }) => status).toSorted((a, b) => a - b)).toEqual([200, 412, 412]);
+  expect((await call("DELETE", "watches/ferns", undefined, ifRead)).json).toMatchObject({ code: "changed-meanwhile" });
+  expect((await call("DELETE", "watches/ferns")).status).toBe(204);
+  expect((await call("GET", "watches/ferns")).status).toBe(404);
+});
+
+test("a list has pages, which skip nothing when an entry is removed in between", async () => {
+  for (const name of ["c", "a", "b"]) await sendNodeCommand(node.dataDir, "watch-save", { name, query: name });
+  const { json } = await call("GET", "watches?limit=2");
+  expect(json).toMatchObject({ watches: [{ name: "a" }, { name: "b" }], next: "b" });
+  await call("DELETE", "watches/b");
+  expect((await call("GET", "watches?limit=2&after=b")).json).toEqual({
+    watches: [expect.objectContaining({ name: "c" })],
+  });
+});
+
+test.each([
+  ["PUT", "watches/x", { query: "x", pauseMinutes: -1 }, "/pauseMinutes"],
+  ["PUT", "watches/x", { query: "x", pauseMinutes: null }, "/pauseMinutes"],
+  ["PUT", "watches/x", { query: "x", colections: ["a"] }, "/colections"],
+  ["PUT", "watches/x", { url: "ftp://example.org/" }, "/url"],
+  ["POST", "operations/watch-save", { query: "x" }, "/name"],
+  ["POST", "operations/watch-save", { name: "x", query: "x", dryRun: true }, "/dryRun"],
+])("%s %s with %j names the invalid field", async (method, path, body, field) => {
+  expect(await call(method, path, body)).toMatchObject({ status: 400, json: { field } });
+  expect((await call("GET", "watches/x")).status).toBe(404);
+});
+
+test("an operation runs by its name, and only with a token", async () => {
+  const watch = { name: "named", query: "ferns" };
+  expect(await call("POST", "operations/watch-add", watch)).toMatchObject({ status: 200, json: { result: watch } });
+  expect((await call("POST", "operations/watch-add", watch)).status).toBe(200);
+  expect((await call("POST", "operations/watch-add", { ...watch, query: "moss" })).status).toBe(400);
+  expect((await call("POST", "operations/constructor", {})).status).toBe(404);
+  expect((await call("POST", "operations/watch-list", {}, { authorization: "Bearer wrong" })).status).toBe(401);
+});
