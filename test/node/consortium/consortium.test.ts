@@ -95,7 +95,8 @@ test("every claim of a consortium agrees with the model and the disks", {
   const random = randomFrom(testSeed(SHORT_SEED));
   const withMirrors = withMirrorSteps(randomRounds(random, archives, rounds), random, archives);
   const withCampaign = withCampaignSteps(withMirrors, random, archives);
-  for (const round of withLifeSteps(withRuleSteps(withCampaign, random, archives), random, archives)) {
+  const all = withLifeSteps(withRuleSteps(withCampaign, random, archives), random, archives);
+  for (const [number, round] of all.entries()) {
     for (const step of round) {
       history.push(`${new Date().toISOString()} ${JSON.stringify(step)}`);
       await consortium.run(step).catch((error: unknown) => expectNone([String(error)]));
@@ -112,5 +113,6 @@ test("every claim of a consortium agrees with the model and the disks", {
       await expectNone(await differencesAfterSettling(consortium, check));
     await expectNone(await violations(consortium));
     await noteFinishedSites(consortium);
+    console.log(`${new Date().toISOString()}: round ${number} of ${rounds} has passed`);
   }
 });

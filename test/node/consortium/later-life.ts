@@ -131,5 +131,6 @@ async function rotateKey(member: Member): Promise<void> {
   await member.kill();
   const { exitCode, stderr } = await runCommandInProcess("identity", "rotate", "--data", member.identityDir);
   if (exitCode !== 0) throw new Error(`the key was not changed: ${stderr}`);
+  member.rotatedMs = Date.now();
   await member.start();
 }

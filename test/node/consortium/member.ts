@@ -53,6 +53,8 @@ export class Member {
   nodeId = "";
   /** The present one and all former ones. */
   readonly nodeIds = new Set<string>();
+  /** When it last changed its key, epoch milliseconds. */
+  rotatedMs = 0;
   /** The number of promotions. */
   term = 0;
   /** For the configuration file of the next start. */

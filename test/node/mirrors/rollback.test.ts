@@ -66,6 +66,31 @@ test("a copied data folder waits for every holder, or for an administrator", asy
   await stale.untilShown("town", hidden, false);
 });
 
+test("a lost record of a former key is applied only on request, and the status says so", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { owner, holder } = await MirrorArchive.startAll(cleanUp, "owner", "holder");
+  await owner.place.ask("collection-add", { name: "town", access: "Public" });
+  await owner.upload("town", file);
+  await holder.addMirror("town", owner);
+  await holder.untilShown("town", hidden);
+  const restore = await owner.snapshot();
+  await owner.saveCollection("town", { exclude: hidden });
+  await holder.untilShown("town", hidden, false);
+  await holder.stop();
+  await restore();
+  await owner.restart(async () => void (await owner.place.command("identity", "rotate")));
+  await holder.start();
+  await owner.until("the advice", async () =>
+    JSON.stringify(await owner.place.ask("collection-restores", {})).includes("collection restore ADDRESS"),
+  );
+  expect(await isPublic(owner.place, "town")).toBe(false);
+
+  await owner.place.command("collection", "restore", holder.place.node.url);
+  await owner.until("the collection to open", () => isPublic(owner.place, "town"));
+  expect([await owner.shows("town", hidden), await owner.shows("town", kept)]).toEqual([false, true]);
+  await holder.untilMirror("town", { state: "Following" });
+});
+
 test("a reopened owner does not replace the later record of a holder that it cannot call yet", async () => {
   await using cleanUp = new AsyncDisposableStack();
   const { owner, holder } = await MirrorArchive.startAll(cleanUp, "owner", "holder");

@@ -242,12 +242,15 @@ export class Recovery implements Component {
   }
 
   #whyClosed(collection: string): string {
-    const { services, rollback, nameOf } = this.#parts;
+    const { services, rollback, nameOf, ownIds } = this.#parts;
     const awaited = rollback.awaited(collection).map((id) => nameOf(id));
+    // A record of a former key is restored only on request, because that key may have been stolen.
+    const onRequest =
+      ownIds().length > 1 ? " (after a change of keys, with archive-node collection restore ADDRESS)" : "";
     const cause =
       services.collectionList.overrides.awaitedVersion(collection) === undefined
         ? `its holders may have later rules after a restore or failover; wait for ${awaited.join(", ") || "them"}`
-        : "this archive has lost a later version of its rules; connect a holder that has them";
+        : `this archive has lost a later version of its rules; connect a holder that has them${onRequest}`;
     return `it is closed, because ${cause}, or check its settings and run archive-node collection reopen ${collection}`;
   }
 
