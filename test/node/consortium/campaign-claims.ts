@@ -10,6 +10,7 @@ import type {
   CampaignTotals,
 } from "../../../node/src/contract/campaign-view.ts";
 import { SITE_PATHS } from "../../testkit/campaign-archives.ts";
+import { sendNodeCommand } from "../../testkit/running-node.ts";
 import { CAMPAIGN, takesPart } from "./campaign-steps.ts";
 import type { Consortium } from "./consortium.ts";
 import type { Member } from "./member.ts";
@@ -20,6 +21,7 @@ const PATH = `/api/v1/campaigns/${CAMPAIGN}`;
 /** What must become true while all archives run and are connected. @returns the differences */
 export async function unsettledCampaign(consortium: Consortium): Promise<readonly string[]> {
   const { members, model } = consortium;
+  await inviteAgain(consortium);
   const following: number[] = [];
   for (const [at, member] of members.entries())
     if (at === OWNER || (model.arePeers(OWNER, at) && (await takesPart(member)))) following.push(at);
@@ -35,6 +37,19 @@ export async function unsettledCampaign(consortium: Consortium): Promise<readonl
   if (found.length > 0) return found;
   const ofHolders = await Promise.all(following.map((at) => falseCopies(consortium, at, sites)));
   return [...sites.flatMap((site) => falsePages(consortium, site)), ...ofHolders.flat()];
+}
+
+/** The owner's administrator renews the invitations that have ended with a block. */
+async function inviteAgain({ members, model, campaign }: Consortium): Promise<void> {
+  const { dataDir } = members[OWNER] as Member;
+  const invited = JSON.stringify(
+    (await sendNodeCommand(dataDir, "campaign-show", { name: CAMPAIGN })).definition?.invited,
+  );
+  const peers = [...campaign.model.mayBeUninvited]
+    .flatMap((at) => (model.arePeers(OWNER, at) ? (members[at] as Member).nodeId : []))
+    .filter((nodeId) => !invited.includes(nodeId));
+  if (peers.length > 0)
+    await sendNodeCommand(dataDir, "campaign-change", { name: CAMPAIGN, command: { action: "invite", peers } });
 }
 
 /** @param shown - by the owner */

@@ -11,6 +11,9 @@ interface Finished {
 export class CampaignModel {
   /** The owner was rolled back, which can lose seeds. */
   mayHaveLostSeeds = false;
+  /** A rolled back owner takes the participants' definition, which does not invite those that it had blocked. */
+  readonly mayBeUninvited = new Set<number>();
+  readonly #onceBlocked = new Set<number>();
   readonly #finished = new Map<string, Finished>();
   /** By archive: the sites that were finished at its last snapshot. */
   readonly #snapshots = new Map<number, ReadonlySet<string>>();
@@ -27,6 +30,15 @@ export class CampaignModel {
   rollBack(at: number): void {
     for (const site of this.#finished.keys())
       if (this.#snapshots.get(at)?.has(site) !== true) this.#finished.delete(site);
+  }
+
+  blockAtOwner(at: number): void {
+    this.#onceBlocked.add(at);
+  }
+
+  rollBackOwner(): void {
+    this.mayHaveLostSeeds = true;
+    for (const at of this.#onceBlocked) this.mayBeUninvited.add(at);
   }
 
   /** An archive does not accept the results of one that it blocks. */

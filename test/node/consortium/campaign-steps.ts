@@ -77,7 +77,7 @@ export class SharedCampaign {
 
   /** Call it after the archive was rolled back. */
   async rolledBack(at: number): Promise<void> {
-    this.model.mayHaveLostSeeds ||= at === OWNER;
+    if (at === OWNER) this.model.rollBackOwner();
     if (await takesPart(this.#members[at] as Member)) this.model.rollBack(at);
   }
 

@@ -98,7 +98,10 @@ export class Consortium implements AsyncDisposable {
     else if (isLifeStep(step)) await this.#live(step);
     else if (await this.#perform(step)) this.model.apply(step);
     for (const at of this.members.keys()) this.campaign.model.distrust(this.model.of(at).blocked);
-    for (const at of this.model.of(OWNER).blocked) this.rules.disturb(at);
+    for (const at of this.model.of(OWNER).blocked) {
+      this.rules.disturb(at);
+      this.campaign.model.blockAtOwner(at);
+    }
     if (step.kind === "roll-back" || step.kind === "restore") this.rules.disturb(step.at);
     if (step.kind === "roll-back" && step.at === OWNER) this.rules.rollBackOwner();
   }
