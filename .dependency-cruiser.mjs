@@ -3,6 +3,7 @@ const node = (folders) => `^node/src/(${folders})/`;
 /** A folder imports only from those before it. */
 const NODE_LAYERS = [
   "contract",
+  "client",
   "protocol",
   "platform",
   "archive",

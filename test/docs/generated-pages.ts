@@ -15,6 +15,7 @@ import { errorsPage } from "./errors-page.ts";
 import { httpApiPage, type OpenApiDocument } from "./http-api-page.ts";
 import { type AlertRule, type KnownMetric, metricsPage } from "./metrics-page.ts";
 import { nodeMetrics, operatorMetrics } from "./metrics-registries.ts";
+import { clientTypes, operationsPage } from "./operations-page.ts";
 
 const CHART = "charts/archive-operator";
 
@@ -38,6 +39,8 @@ export async function generatedPages(
     "docs/reference/data-folder.md": dataFolderPage(),
     "docs/reference/errors.md": errorsPage(),
     "docs/reference/http-api.md": httpApiPage(await openApiDocument()),
+    "docs/reference/operations.md": operationsPage(),
+    "node/src/client/operations.generated.ts": clientTypes(),
     "docs/reference/metrics.md": metricsPage({
       node: await known(nodeMetrics()),
       operator: await known(operatorMetrics()),

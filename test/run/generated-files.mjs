@@ -7,15 +7,15 @@ import { PlainError } from "./steps.mjs";
 
 const GENERATOR = "test/docs/write-pages.ts";
 /** Where it writes. */
-const FOLDERS = ["crds", "charts", "docs"];
+const FOLDERS = ["crds", "charts", "docs", "node/src/client"];
 
-/** Content hashes of every YAML, JSON and Markdown file in `FOLDERS`. */
+/** Content hashes of every YAML, JSON, Markdown and generated TypeScript file in `FOLDERS`. */
 function snapshot(root) {
   const hashes = new Map();
   for (const folder of FOLDERS) {
     for (const entry of readdirSync(join(root, folder), { recursive: true, withFileTypes: true })) {
       const path = join(entry.parentPath ?? entry.path, entry.name);
-      if (!entry.isFile() || path.includes("node_modules") || !/\.(ya?ml|json|md)$/.test(path)) continue;
+      if (!entry.isFile() || path.includes("node_modules") || !/\.(ya?ml|json|md|generated\.ts)$/.test(path)) continue;
       hashes.set(path, createHash("sha256").update(readFileSync(path)).digest("hex"));
     }
   }
