@@ -1,0 +1,51 @@
+/** The command line accepts what releases accepted, and prints what they printed. */
+import { expect, test } from "vitest";
+import { runCommandInProcess } from "../../testkit/node-command.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
+import { nodeProgram } from "../../testkit/node-program.ts";
+import { isRepeatable, linesOf } from "./command-lines.ts";
+import { type Output, withoutAdditions } from "./command-output.ts";
+import { readRecords } from "./records.ts";
+import { playScenario } from "./scenario.ts";
+
+/** Deliberate differences: by command, what replaces parts of its recorded output. Give the reason for each. */
+const CHANGED: Readonly<Record<string, Partial<Output>>> = {};
+
+test.each(readRecords("commands"))("accepts every command, operand and option of $commit", async ({ entries }) => {
+  const { parseArguments } = await nodeProgram();
+  const parse = (args: readonly string[]): Promise<unknown> => Promise.resolve(args).then(parseArguments);
+  const refused: string[] = [];
+  for (const synopsis of entries) {
+    for (const args of linesOf(synopsis))
+      await parse(args).catch((error: unknown) => refused.push(`${args.join(" ")}: ${String(error)}`));
+    for (const term of synopsis.optional.filter((one) => one.endsWith("..."))) {
+      const isKept = await isRepeatable(synopsis, term, parse).catch(() => false);
+      if (!isKept) refused.push(`${synopsis.command} ${term}: cannot be repeated`);
+    }
+  }
+  expect(refused).toEqual([]);
+});
+
+test.each(readRecords("output"))("prints the output of $commit, with its exit codes", async ({ entries }) => {
+  await using node = await startTestNode({ web: true });
+  const commands = entries.map(({ command }) => command);
+  const outputs = await playScenario(commands, node, runCommandInProcess);
+  for (const [at, recorded] of entries.entries()) {
+    const expected = { ...recorded, ...CHANGED[recorded.command] };
+    expect.soft(withoutAdditions(outputs[at]!, expected), recorded.command).toEqual(expected);
+  }
+});
+
+test("only further members and further columns at the end count as additions", () => {
+  const kept = (present: Partial<Output>, recorded: Partial<Output>): Output =>
+    withoutAdditions({ command: "", exitCode: 0, ...present }, { command: "", exitCode: 0, ...recorded });
+  expect(kept({ json: [[{ a: 1, b: 2 }, { b: 3 }]] }, { json: [[{ a: 2 }]] }).json).toEqual([[{ a: 1 }, { b: 3 }]]);
+  const text = ["NAME  SIZE", "a  1", "", "done"];
+  expect(kept({ text: ["NAME  SIZE  AGE", "a  1  2", "", "done"] }, { text }).text).toEqual(text);
+  for (const changed of [
+    ["NAME  AGE  SIZE", "a  2  1", "", "done"],
+    ["NAME  SIZE", "a  1  2", "", "done"],
+    ["NAME  SIZE  AGE", "a  1  2", "", "done  now"],
+  ])
+    expect(kept({ text: changed }, { text }).text).not.toEqual(text);
+});

@@ -1,0 +1,70 @@
+/** `npm run record-release -w test -- [COMMIT]`: records the commands, output, routes and socket commands of a release. */
+import { execFile } from "node:child_process";
+import { join } from "node:path";
+import type { TObject } from "typebox";
+import { releasedFolder, releasedProgram } from "../../cluster/released-program.mjs";
+import { LAST_RELEASE } from "../../cluster/releases.mjs";
+import { startArchiveNode } from "../../testkit/archive-node-process.ts";
+import type { CommandResult } from "../../testkit/node-command.ts";
+import { type OpenApiDocument, routesOf } from "./api-routes.ts";
+import { commandsIn, isRepeatable, type Synopsis, synopsisIn } from "./command-lines.ts";
+import { writeRecord } from "./records.ts";
+import { playScenario, SCENARIO } from "./scenario.ts";
+
+/** Modules of the release. A release that has moved them needs other paths. */
+const PARSER = "node/src/start/cli/program.ts";
+const SOCKET_COMMANDS = "node/src/start/control/commands.ts";
+const COMMAND_MS = 60_000;
+
+const [commit = LAST_RELEASE] = process.argv.slice(2);
+const folder = await releasedFolder(commit);
+const program = await releasedProgram(commit);
+process.env["ARCHIVE_TEST_BUNDLE"] = "1";
+
+function run(...args: readonly string[]): Promise<CommandResult> {
+  return new Promise((done) => {
+    execFile(process.execPath, [program, ...args], { timeout: COMMAND_MS }, (error, stdout, stderr) => {
+      done({ exitCode: error === null ? 0 : Number(error.code ?? -1), stdout, stderr });
+    });
+  });
+}
+
+async function recordCommands(): Promise<void> {
+  const { helpText, parseArguments } = (await import(join(folder, PARSER))) as {
+    readonly helpText: (args: readonly string[]) => string;
+    readonly parseArguments: (args: readonly string[]) => unknown;
+  };
+  const synopses: Synopsis[] = [];
+  for (const command of commandsIn(helpText([]))) {
+    const synopsis = synopsisIn(helpText(command.split(" ")), command);
+    const marked = async (term: string): Promise<string> =>
+      term.includes(" ") && (await isRepeatable(synopsis, term, parseArguments)) ? `${term}...` : term;
+    synopses.push({ ...synopsis, optional: await Promise.all(synopsis.optional.map(marked)) });
+  }
+  writeRecord("commands", commit, synopses);
+}
+
+async function recordSocket(): Promise<void> {
+  const { COMMAND_SCHEMAS } = (await import(join(folder, SOCKET_COMMANDS))) as {
+    readonly COMMAND_SCHEMAS: Readonly<Record<string, TObject>>;
+  };
+  // A parameter with the name `description` is an object.
+  const withoutTexts = (key: string, value: unknown): unknown =>
+    ["description", "x-absent"].includes(key) && typeof value === "string" ? undefined : value;
+  const commands = Object.entries(COMMAND_SCHEMAS).map(([name, schema]) => ({
+    name,
+    parameters: JSON.parse(JSON.stringify(schema, withoutTexts)) as TObject,
+  }));
+  writeRecord("socket", commit, commands);
+}
+
+async function recordRunningNode(): Promise<void> {
+  await using node = await startArchiveNode({ program, web: true });
+  const response = await fetch(`${node.webUrl}/api/v1/openapi.json`);
+  writeRecord("routes", commit, routesOf((await response.json()) as OpenApiDocument));
+  writeRecord("output", commit, await playScenario(SCENARIO, node, run));
+}
+
+await recordCommands();
+await recordSocket();
+await recordRunningNode();

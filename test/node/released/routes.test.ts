@@ -1,0 +1,52 @@
+/** The OpenAPI document still promises what those of releases did. */
+import { expect, test } from "vitest";
+import { startTestNode } from "../../testkit/node-in-process.ts";
+import { breakingChanges, type OpenApiDocument, routesOf } from "./api-routes.ts";
+import { readRecords } from "./records.ts";
+
+/** Deliberate differences, as the test reports them. Give the reason for each. */
+const CHANGED: readonly string[] = [];
+
+test.each(readRecords("routes"))("has the routes of $commit, and requires no new input", async ({ entries }) => {
+  await using node = await startTestNode({ web: true });
+  const response = await fetch(`${node.webUrl}/api/v1/openapi.json`);
+  const changes = breakingChanges(entries, routesOf((await response.json()) as OpenApiDocument));
+  expect(changes.filter((change) => !CHANGED.includes(change))).toEqual([]);
+});
+
+const TEXT = { type: "string" };
+const object = (properties: object, required = Object.keys(properties)) => ({ type: "object", properties, required });
+const BODY = object({ name: { ...TEXT, maxLength: 9 }, mode: { enum: ["a", "b"] } }, ["name"]);
+const RESULT = object({ items: { type: "array", items: object({ id: TEXT }) } });
+
+function routes({ body = BODY, result = RESULT, status = "200", path = "/a", parameters = [] as object[] }) {
+  const content = (schema: object) => ({ content: { "application/json": { schema } } });
+  const put = { parameters, requestBody: content(body), responses: { [status]: content(result) } };
+  return routesOf({ paths: { [path]: { put } } } as OpenApiDocument);
+}
+
+const bodyWith = (members: object, required = ["name"]) => ({
+  body: object({ ...BODY.properties, ...members }, required),
+});
+const itemOf = (items: object) => ({ result: object({ items: { type: "array", items } }) });
+
+test.each([
+  [{ path: "/b" }, "PUT /a: is missing"],
+  [{ status: "201" }, "200: is missing"],
+  [{ parameters: [{ name: "q", in: "query", required: true, schema: TEXT }] }, "query q: is new and required"],
+  [bodyWith({ more: TEXT }, ["name", "more"]), "more: is new and required"],
+  [bodyWith({}, ["name", "mode"]), "mode: is now required"],
+  [bodyWith({ mode: { enum: ["a"] } }), "mode: lacks the value b"],
+  [bodyWith({ name: { ...TEXT, maxLength: 8 } }), "name: now has maxLength:8"],
+  [bodyWith({ name: { type: "integer" } }), "name: no longer takes string"],
+  [itemOf(object({})), "items[].id: is missing"],
+  [itemOf(object({ id: TEXT }, [])), "items[].id: is now optional"],
+  [itemOf(object({ id: { anyOf: [TEXT, { type: "null" }] } })), "items[].id: can now be null"],
+])("finds the breaking change %#", (change, expected) => {
+  expect(breakingChanges(routes({}), routes(change))).toContainEqual(expect.stringContaining(expected));
+});
+
+test("allows optional input, wider limits and further members", () => {
+  const wider = bodyWith({ name: TEXT, mode: { enum: ["a", "b", "c"] }, more: object({ id: TEXT }) });
+  expect(breakingChanges(routes({}), routes({ ...wider, ...itemOf(object({ id: TEXT, more: TEXT })) }))).toEqual([]);
+});
