@@ -3,6 +3,10 @@ import { arch, cpus, release, totalmem, type } from "node:os";
 import { setup } from "../testkit/bundled-node.ts";
 
 const BENCHES: Readonly<Record<string, () => Promise<{ readonly run: () => Promise<void> }>>> = {
+  regression: async () => {
+    const { run } = await import("./regression.ts");
+    return { run: () => run(commit) };
+  },
   search: () => import("./search.ts"),
   "search-load": () => import("./search-load.ts"),
   scale: () => import("./scale.ts"),
@@ -50,11 +54,16 @@ function describeMachine(): string {
   return `${cpus().length} × ${cpu?.model ?? "unknown processor"}, ${memory}, ${type()} ${release()} ${arch()}, Node ${process.version}`;
 }
 
-const names = process.argv.slice(2);
+const args = process.argv.slice(2);
+// Only a hash: an installed commit is cached by this name, and a branch would move.
+const commit = args.find((arg, at) => args[at - 1] === "regression" && /^[0-9a-f]{7,40}$/.test(arg));
+const names = args.filter((arg) => arg !== commit);
 const unknown = names.filter((name) => !Object.hasOwn(BENCHES, name));
 if (names.length === 0 || unknown.length > 0) {
   if (unknown.length > 0) console.error(`no such bench: ${unknown.join(", ")}`);
-  console.error(`usage: npm run bench -- NAME...\nbenches: ${Object.keys(BENCHES).join(", ")}`);
+  console.error(
+    `usage: npm run bench -- NAME...\n       npm run bench -- regression [HASH]\nbenches: ${Object.keys(BENCHES).join(", ")}`,
+  );
   process.exit(2);
 }
 console.log(describeMachine());

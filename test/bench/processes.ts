@@ -1,5 +1,5 @@
 /** What a process has used, by `/proc`. */
-import { readdir, readFile } from "node:fs/promises";
+import { readdir, readFile, writeFile } from "node:fs/promises";
 
 /** The kernel counts processor time in hundredths of a second. */
 const TICK_MS = 10;
@@ -45,6 +45,12 @@ export async function threadProcessorMs(pid: number, prefix: string): Promise<nu
 }
 
 export const residentBytes = (pid: number): Promise<number> => statusBytes(pid, "VmRSS");
+
+/** Since its start, or since `resetPeak`. */
+export const peakResidentBytes = (pid: number): Promise<number> => statusBytes(pid, "VmHWM");
+
+/** See proc_pid_clear_refs(5). */
+export const resetPeak = (pid: number): Promise<void> => writeFile(`/proc/${pid}/clear_refs`, "5");
 
 /** Resident memory without mapped files, which the kernel can drop. */
 export const anonymousBytes = (pid: number): Promise<number> => statusBytes(pid, "RssAnon");
