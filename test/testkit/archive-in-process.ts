@@ -148,7 +148,12 @@ function sharedOptions(
     nodeId: () => SELF,
     primaryOnly: {
       ...ON_REPLICA,
-      changes: { record: async () => {}, latest: async () => [], all: async function* () {} },
+      changes: {
+        record: async () => {},
+        latest: async () => [],
+        page: async () => ({ changes: [] }),
+        all: async function* () {},
+      },
       thumbnails: { of: async () => undefined },
     },
     logins,

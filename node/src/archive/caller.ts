@@ -31,6 +31,10 @@ export interface TokenCaller extends ClientAddress {
   readonly identity?: string | undefined;
   /** Absent for the node's access token, which grants everything. */
   readonly grants?: Grants | undefined;
+  /** The personal token that it sent, or with which it logged in. */
+  readonly tokenId?: string | undefined;
+  /** The groups of the account with which it logged in. */
+  readonly groupIds?: readonly string[] | undefined;
 }
 
 /** Proved its key in a handshake. */

@@ -1,6 +1,6 @@
 /** `archive-node free HASH` deletes a local copy that enough peers keep; `archive-node freed` lists such copies. */
 import { EXIT_CODES } from "../contract/exit-codes.ts";
-import type { FreedRow } from "../start/control/reports.ts";
+import type { FreedRow } from "../features/copies/freed-rows.ts";
 import { commandOn, dataFolderOf } from "./data-folder.ts";
 import type { Input } from "./declarations/all-commands.ts";
 import { printPeerNames } from "./peer-operands.ts";

@@ -30,7 +30,7 @@ export const BackupRequestsSchema = Type.Object({
 });
 export type BackupRequests = Static<typeof BackupRequestsSchema>;
 
-const CountedBackupSchema = Type.Object({
+export const CountedBackupSchema = Type.Object({
   backup: BackupName,
   /** Node id of the archive that made it. */
   archive: Sha256Hex,

@@ -63,7 +63,6 @@ import { resultsFilesRoutes } from "./search/download-routes.ts";
 import { resultsRoutes } from "./search/routes.ts";
 import { siteListRoutes } from "./site-list/api.ts";
 import { siteListPageRoutes } from "./site-list/routes.ts";
-import { sourceApiRoutes } from "./sources/api.ts";
 import { sourcePageRoutes } from "./sources/routes.ts";
 import { statePageRoutes } from "./status/routes.ts";
 import { tagPageRoutes } from "./tags/routes.ts";
@@ -152,7 +151,6 @@ const APIS: readonly Routes[] = [
   coverageRoutes,
   archiveCopyRoutes,
   invitationApiRoutes,
-  sourceApiRoutes,
   siteListRoutes,
   searchRoutes,
   exportRoutes,

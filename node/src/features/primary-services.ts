@@ -1,7 +1,7 @@
 /** The services that only the primary has. */
 
 import type { NameCheck } from "../archive/collections/new-collection.ts";
-import type { AuditLogService } from "../archive/edits/audit-log.ts";
+import type { AuditLog, AuditLogService } from "../archive/edits/audit-log.ts";
 import type { PartialUploadService } from "../archive/ingest/partial-uploads.ts";
 import type { Verification } from "../archive/integrity/verify-all.ts";
 import type { BackupsOnDemand } from "../buckets/backup/backups.ts";
@@ -39,7 +39,7 @@ export interface PrimaryServices {
   /** Absent if no destination is configured. */
   readonly backups: BackupsOnDemand | undefined;
   readonly campaigns: CampaignConsole;
-  readonly changes: AuditLogService;
+  readonly changes: AuditLogService & Pick<AuditLog, "page">;
   readonly comparisons: ComparisonService;
   readonly copies: CopyService;
   readonly coverage: CoverageService;

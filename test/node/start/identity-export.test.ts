@@ -46,7 +46,9 @@ test(
     const { stdout: nodeId } = await identity("lost", "rotate");
     expect(await withFile("lost", "export")).toMatchObject({ exitCode: 0, stdout: nodeId });
     expect((await stat(at("key.pem"))).mode & 0o077).toBe(0);
-    expect(await readFile(at("lost/changes.ndjson"), "utf8")).toContain("identity-export");
+    expect(await readFile(at("lost/changes.ndjson"), "utf8")).toContain(
+      `"export-identity","subject":"${nodeId.trim()}"`,
+    );
     expect((await withFile("lost", "export")).stderr).toContain("cannot be created");
 
     expect(await withFile("new", "import")).toMatchObject({ exitCode: 0, stdout: nodeId });

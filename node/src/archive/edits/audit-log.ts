@@ -73,6 +73,9 @@ export type ChangeAction =
   | "consent-mirror"
   | "adopt-collection"
   | "verify-copies"
+  | "free-copy"
+  | "start-backup"
+  | "restore-backup"
   | "save-session"
   | "remove-session"
   | "save-source"
@@ -106,6 +109,12 @@ export interface AuditLogService {
   latest(): Promise<readonly Change[]>;
   /** The oldest first. */
   all(): AsyncIterable<Change>;
+}
+
+interface ChangePage {
+  readonly changes: readonly Change[];
+  /** Absent on the last page. */
+  readonly next?: string;
 }
 
 const KIND = "change";
@@ -171,9 +180,16 @@ export class AuditLog implements AuditLogService, Component {
   }
 
   async latest(): Promise<readonly Change[]> {
+    return (await this.page(LATEST)).changes;
+  }
+
+  /** The newest first. @param after - `next` of the previous page: a key, with "_" for its space so that it fits a URL */
+  async page(limit: number, after?: string): Promise<ChangePage> {
     await this.#store();
-    const found = await this.#parts.edits.list({ kind: KIND, limit: LATEST, descending: true });
-    return found.map(changeOf);
+    const query = { kind: KIND, after: after?.replace("_", " "), limit: limit + 1, descending: true };
+    const found = await this.#parts.edits.list(query);
+    const last = found.length > limit ? found[limit - 1] : undefined;
+    return { changes: found.slice(0, limit).map(changeOf), ...(last && { next: last.key.replace(" ", "_") }) };
   }
 
   async *all(): AsyncGenerator<Change, void> {

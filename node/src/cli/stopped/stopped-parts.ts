@@ -19,7 +19,11 @@ export interface StoppedFolder {
 
 /** Each returns what the operations that declare the part need. */
 const PARTS: Readonly<Record<StoppedPart, (folder: StoppedFolder) => Promise<object>>> = {
-  nothing: async () => ({}),
+  nothing: async ({ dataDir }) => {
+    const { localNodeId } = await import("../../federation/identity/local-identity.ts");
+    const nodeId = (await localNodeId(dataFiles(dataDir).keys)) ?? "";
+    return { nodeId: () => nodeId };
+  },
 
   federation: async () => ({}),
 

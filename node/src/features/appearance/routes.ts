@@ -2,7 +2,6 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
-import { authorOf } from "../../archive/caller.ts";
 import { SettingsError } from "../../archive/errors.ts";
 import type { TypedAppearance } from "../../archive/settings/appearance-fields.ts";
 import { membersOf } from "../../contract/settings/accept-entries.ts";
@@ -11,9 +10,11 @@ import { appearanceOf } from "../../web/requests/appearance.ts";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { addMultipartForms } from "../../web/requests/multipart-forms.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
+import { perform } from "../../web/requests/perform.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { shownOwner } from "../../web/ui/entries.ts";
 import type { FeatureOptions } from "../options.ts";
+import { APPEARANCE_OPERATIONS } from "./operations.ts";
 import { APPEARANCE_PATH, type AppearancePage, appearancePage, TEXTS } from "./pages.ts";
 
 const Query = Type.Object({ saved: Type.Optional(Type.String()) });
@@ -21,7 +22,7 @@ const Query = Type.Object({ saved: Type.Optional(Type.String()) });
 const FORM_BYTES = 16 * 1024 ** 2;
 
 export const appearancePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
-  const { appearance, changes, callerOf } = options;
+  const { appearance } = options;
   const show = (reply: FastifyReply, result: Pick<AppearancePage, "isSaved" | "refused">) => {
     const { request } = reply;
     const rows = appearance.rows().map((row) => ({ ...row, owner: shownOwner(row.owner, options.owner) }));
@@ -38,11 +39,8 @@ export const appearancePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = a
   const form = { ...formRoute({ ...ADMINISTRATION, isCheckedFirst: true }), bodyLimit: FORM_BYTES };
   app.post(APPEARANCE_PATH, form, async (request, reply) => {
     const typed = await typedIn(membersOf(request.body));
-    const author = authorOf(callerOf(request));
     try {
-      const changed = await appearance.change(typed, author);
-      if (changed.length > 0)
-        await changes.record(author, { action: "change-appearance", subject: changed.join(", ") });
+      await perform(options, request, APPEARANCE_OPERATIONS["appearance-set"], { fields: typed });
     } catch (error) {
       if (request.formToken === "" || !(error instanceof SettingsError)) throw error;
       const field =

@@ -1,1 +1,108 @@
-export const BACKUP_OPERATIONS = {};
+/** The operations on backups and restores. */
+import Type from "typebox";
+import type { BackupsOnDemand } from "../../buckets/backup/backups.ts";
+import { reportedMessage } from "../../buckets/backup/requests.ts";
+import { AdminBackupSchema } from "../../contract/admin-api.ts";
+import {
+  BackupRequestsSchema,
+  CountedBackupSchema,
+  RestoreReportSchema,
+  RestoreRequestSchema,
+} from "../../contract/backup-requests.ts";
+import { ControlError } from "../../operations/errors.ts";
+import { operationsWith } from "../../operations/operation.ts";
+import { NoInput, NoResult } from "../../operations/setting-operations.ts";
+import type { FeatureOptions } from "../options.ts";
+
+type Needs = Pick<FeatureOptions, "backups" | "owner" | "restores">;
+const operation = operationsWith<Needs>();
+
+const ListedBackupSchema = Type.Object({
+  ...CountedBackupSchema.properties,
+  isDefault: Type.Boolean({ description: "A restore selects it if no backup is named" }),
+  isUncontinued: Type.Boolean({ description: "It has files or withdrawals that the archive never had" }),
+});
+
+export const BACKUP_OPERATIONS = {
+  "backup-start": operation({
+    summary: "Start a backup, or queue one after the running one",
+    input: Type.Object({ supersede: BackupRequestsSchema.properties.supersede }),
+    output: Type.Integer({ description: "The backup has ended when `ended` of the backup status reaches this number" }),
+    role: "administrator",
+    localOnly: ["supersede"],
+    run: async (needs, { supersede = [] }) => backupsOf(needs).begin(supersede),
+    audit: ({ supersede = [] }, _ended, { owner }) => ({
+      action: "start-backup",
+      subject: supersede.length === 0 ? owner.archive : `${owner.archive}, superseding ${supersede.join(", ")}`,
+    }),
+    http: { route: "POST /api/v1/backups", status: 202 },
+  }),
+  "backup-status": operation({
+    summary: "The result of the last backup",
+    input: NoInput,
+    output: Type.Object({
+      ended: Type.Integer({ minimum: 0, description: "Backups that have ended since the node started" }),
+      last: AdminBackupSchema,
+    }),
+    role: "administrator",
+    run: async (needs) => backupsOf(needs).progress(),
+    audit: "read-only",
+    http: "GET /api/v1/backups/status",
+  }),
+  "backup-list": operation({
+    summary: "The backups of all archives in the bucket",
+    input: NoInput,
+    output: Type.Array(ListedBackupSchema),
+    role: "administrator",
+    // Backups of earlier versions are counted by reading their journals.
+    timeoutMs: 10 * 60_000,
+    run: async (needs, _input, { signal }) => backupsOf(needs).list(signal).catch(refuse),
+    audit: "read-only",
+    http: {
+      route: "GET /api/v1/backups",
+      list: { name: "backups", keyOf: ({ backup, archive }) => `${backup}_${archive}` },
+    },
+  }),
+  "restore-start": operation({
+    summary: "Start to add the files of a backup that the archive lacks",
+    input: Type.Object({
+      backup: RestoreRequestSchema.properties.backup,
+      archive: RestoreRequestSchema.properties.archive,
+      from: Type.Optional(Type.String({ maxLength: 4_096, description: "Folder with the settings of another bucket" })),
+      ifPresent: Type.Optional(Type.Boolean({ description: "It is no error if the archive has no backup" })),
+    }),
+    output: NoResult,
+    role: "administrator",
+    localOnly: true,
+    run: async ({ restores }, options) => {
+      try {
+        restores.begin(options);
+        return null;
+      } catch (error) {
+        return refuse(error);
+      }
+    },
+    audit: ({ backup = "the default backup", archive }) => ({
+      action: "restore-backup",
+      subject: archive === undefined ? backup : `${backup} of ${archive}`,
+    }),
+  }),
+  "restore-status": operation({
+    summary: "The progress of the last restore that `restore-start` began",
+    input: NoInput,
+    output: Type.Union([RestoreReportSchema, Type.Null()], { description: "`null`: none since the node started" }),
+    role: "administrator",
+    localOnly: true,
+    run: async ({ restores }) => restores.manual ?? null,
+    audit: "read-only",
+  }),
+};
+
+function backupsOf({ backups }: Needs): BackupsOnDemand {
+  if (backups === undefined) throw new ControlError("NO_BACKUPS", {});
+  return backups;
+}
+
+function refuse(error: unknown): never {
+  throw new ControlError("REFUSED", { message: reportedMessage(error) }, { cause: error });
+}

@@ -75,7 +75,8 @@ export function campaignStateItems({ campaigns, invitations }: CampaignList, lan
   const review = (path: string) => html`<a href="${path}">${t.list.review}</a>`;
   const own = campaigns.map((one): StateItem => {
     const named = { name: `${t.campaign} ${one.name}`, path: campaignPath(one.name), facts: factsOf(one, language) };
-    if (one.pending) return { ...named, state: t.approval.title, level: "attention", nextStep: review(named.path) };
+    if (one.pending)
+      return { ...named, state: t.approval.title, level: "attention", isWarning: true, nextStep: review(named.path) };
     const state = stateText(one, language);
     if (one.problem !== undefined) return { ...named, state, level: "attention", reason: inEnglish(one.problem) };
     const isWell = one.progress?.state === "running" || one.progress?.state === "complete";

@@ -1,15 +1,19 @@
-/** `/api/v1/collections/{collection}/copies`: the copy map, its files, verification on request, and signed reports. */
+/** `/api/v1/collections/{collection}/copies`: the routes of the copy map that do not derive from its operations. */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+import type { FastifyRequest } from "fastify";
 import Type from "typebox";
 import { languageOf } from "../../web/requests/language.ts";
+import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { csvStart } from "../../web/responses/csv.ts";
+import { HttpProblem } from "../../web/responses/problem.ts";
 import { CollectionName, Hash, ProblemReplies, textReply } from "../../web/responses/schemas.ts";
 import { sendStream } from "../../web/responses/stream-reply.ts";
 import type { FeatureOptions } from "../options.ts";
-import { fetchFile, found, OVERSIGHT, overseenSummaries, startVerification } from "./oversight.ts";
+import { COPY_OPERATIONS } from "./operations.ts";
+import { found, OVERSIGHT } from "./oversight.ts";
 import { reportFileName, signedReport } from "./report.ts";
-import { CopiesSchema, Cursor, FilesSchema, ReceiptSchema, SummarySchema } from "./schemas.ts";
+import { Cursor, FilesSchema } from "./schemas.ts";
 
 const PATH = "/api/v1/collections/:collection/copies";
 const SHARED = { security: [{ token: [] }], params: Type.Object({ collection: CollectionName }) };
@@ -47,48 +51,18 @@ type Writable<T> = { -readonly [K in keyof T]: Writable<Exclude<T[K], undefined>
 export const copyRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
   const { copies } = options;
 
-  const overview = {
-    summary: "The state of the copies of all collections",
-    description: "Lists the collections that the caller administers.",
-    security: SHARED.security,
-    response: { 200: Type.Object({ collections: Type.Array(SummarySchema) }), ...ProblemReplies },
-  };
-  app.get("/api/v1/copies", { config: OVERSIGHT, schema: overview }, (request) => ({
-    collections: [...overseenSummaries(options, request)],
-  }));
-
-  const map = {
-    ...SHARED,
-    summary: "The copy map of a collection",
-    description: "How many verified copies its files have, and who holds them. For administrators of the collection.",
-    response: { 200: CopiesSchema, ...ProblemReplies },
-  };
-  app.get(PATH, { config, schema: map }, async (request) =>
-    asReply(found(await copies.map(request.params.collection, requestSignal(request)))),
-  );
-
+  const atRisk = COPY_OPERATIONS["copies-at-risk"];
   const files = {
     ...SHARED,
-    summary: "Files at risk, and their holders",
-    description: "Files with fewer verified copies than the minimum; without a minimum, those with none.",
+    summary: atRisk.summary,
+    description: atRisk.description ?? "",
     querystring: FilesQuery,
     response: { 200: FilesSchema, ...ProblemReplies },
   };
   app.get(`${PATH}/files`, { config, schema: files }, async (request) => {
-    const name = request.params.collection;
-    const { all, limit, after } = request.query;
-    return asReply(found(await copies.files(name, { onlyAtRisk: !all, limit, after }, requestSignal(request))));
+    const input = { ...request.query, ...request.params };
+    return asReply(await perform(options, request, atRisk, input));
   });
-
-  const verification = {
-    ...SHARED,
-    summary: "Make the holders verify their copies",
-    description: "A run in progress continues. `holders[].verification` of the copy map shows the progress.",
-    response: { 202: ReceiptSchema, ...ProblemReplies },
-  };
-  app.post(`${PATH}/verification`, { config, schema: verification }, async (request, reply) =>
-    reply.code(202).send(asReply(await startVerification(options, request, request.params.collection))),
-  );
 
   app.post(`${PATH}/files/:hash/fetch`, FETCH, async (request, reply) => {
     await fetchFile(options, request, request.params);
@@ -104,8 +78,9 @@ export const copyRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app,
     response: { 200: textReply("The report", ...Object.values(REPORT_TYPES)), ...ProblemReplies },
   };
   app.get(`${PATH}/report`, { config, schema: report, exposeHeadRoute: false }, async (request, reply) => {
+    const { collection } = request.params;
     const asked = {
-      map: found(await copies.map(request.params.collection, requestSignal(request))),
+      map: found(collection, await copies.map(collection, requestSignal(request))),
       format: request.query.format,
       created: new Date().toISOString(),
       language: languageOf(request),
@@ -120,3 +95,13 @@ export const copyRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app,
     return sendStream(reply, signedReport(copies, asked, requestSignal(request)));
   });
 };
+
+/** @throws {HttpProblem} `blob-unknown` if no holder delivers the file */
+export async function fetchFile(
+  options: FeatureOptions,
+  request: FastifyRequest,
+  { collection, hash }: { readonly collection: string; readonly hash: string },
+): Promise<void> {
+  const problem = await perform(options, request, COPY_OPERATIONS["copies-fetch"], { collection, hash });
+  if (problem !== null) throw new HttpProblem("blob-unknown", `cannot fetch the file: ${problem}`);
+}

@@ -1,1 +1,148 @@
-export const COPY_OPERATIONS = {};
+/** The operations on the copy map, and those that verify or free the copies of this archive. */
+import Type from "typebox";
+import type { Verification } from "../../archive/integrity/verify-all.ts";
+import { ControlError } from "../../operations/errors.ts";
+import { operationsWith } from "../../operations/operation.ts";
+import { NoInput } from "../../operations/setting-operations.ts";
+import { CollectionName, Hash } from "../../web/responses/schemas.ts";
+import { ReportId, readReport } from "../exports/report-parts.ts";
+import type { FeatureOptions } from "../options.ts";
+import { FreedRowSchema, freedRows } from "./freed-rows.ts";
+import { found, overseenSummaries } from "./oversight.ts";
+import { CopiesSchema, Cursor, FilesSchema, ReceiptSchema, StoredFilesCheck, SummarySchema } from "./schemas.ts";
+
+const operation = operationsWith<Pick<FeatureOptions, "access" | "copies" | "free" | "freed" | "readers" | "verify">>();
+
+const Collection = Type.Object({ collection: CollectionName });
+const File = Type.Object({ collection: CollectionName, hash: Hash });
+const OF_ANY = { role: "administrator", in: "any-collection", allowsMirrors: true } as const;
+const OF_ONE = { ...OF_ANY, in: "collection" } as const;
+
+const MAX_FILES = 1_000;
+const HOUR_MS = 3_600_000;
+/** A report outlives the call that opens it. */
+const REPORT_MS = 6 * HOUR_MS;
+
+export const COPY_OPERATIONS = {
+  "copies-summaries": operation({
+    summary: "The state of the copies of all collections",
+    description: "Lists the collections that the caller administers.",
+    input: NoInput,
+    output: Type.Array(SummarySchema),
+    ...OF_ANY,
+    run: async (needs, _input, { caller }) => overseenSummaries(needs, caller),
+    audit: "read-only",
+    http: {
+      route: "GET /api/v1/copies",
+      list: { name: "collections", keyOf: ({ collection }) => collection },
+      isReleased: true,
+    },
+  }),
+  "copies-list": operation({
+    summary: "The copy maps of all collections that the caller administers",
+    input: NoInput,
+    output: Type.Array(CopiesSchema),
+    ...OF_ANY,
+    run: async (needs, _input, { caller, signal }) => {
+      const maps = overseenSummaries(needs, caller).map(({ collection }) => needs.copies.map(collection, signal));
+      return (await Promise.all(maps)).filter((map) => map !== undefined);
+    },
+    audit: "read-only",
+  }),
+  "copies-show": operation({
+    summary: "The copy map of a collection",
+    description: "How many verified copies its files have, and who holds them. For administrators of the collection.",
+    input: Collection,
+    output: CopiesSchema,
+    ...OF_ONE,
+    run: async ({ copies }, { collection }, { signal }) => found(collection, await copies.map(collection, signal)),
+    audit: "read-only",
+    http: { route: "GET /api/v1/collections/:collection/copies", isReleased: true },
+  }),
+  "copies-at-risk": operation({
+    summary: "Files at risk, and their holders",
+    description: "Files with fewer verified copies than the minimum; without a minimum, those with none.",
+    input: Type.Object({
+      collection: CollectionName,
+      all: Type.Optional(Type.Boolean({ description: "List all files, not only those at risk" })),
+      limit: Type.Optional(Type.Integer({ minimum: 1, maximum: MAX_FILES, description: "Files per page" })),
+      after: Type.Optional(Cursor),
+    }),
+    output: FilesSchema,
+    ...OF_ONE,
+    run: async ({ copies }, { collection, all = false, limit = MAX_FILES, after }, { signal }) =>
+      found(collection, await copies.files(collection, { onlyAtRisk: !all, limit, after }, signal)),
+    audit: "read-only",
+  }),
+  "copies-verify": operation({
+    summary: "Make the holders verify their copies",
+    description: "A run in progress continues. `holders[].verification` of the copy map shows the progress.",
+    input: Collection,
+    output: ReceiptSchema,
+    ...OF_ONE,
+    run: async ({ copies }, { collection }, { signal }) => found(collection, await copies.verify(collection, signal)),
+    audit: ({ collection }) => ({ action: "verify-copies", collection, subject: collection }),
+    http: { route: "POST /api/v1/collections/:collection/copies/verification", status: 202, isReleased: true },
+  }),
+  "copies-fetch": operation({
+    summary: "Fetch a file that only other holders have",
+    input: File,
+    output: Type.Union([Type.String(), Type.Null()], { description: "Why it failed; `null` if the file is here now" }),
+    role: "administrator",
+    in: "collection",
+    timeoutMs: 6 * HOUR_MS,
+    run: async ({ copies }, { collection, hash }, { signal }) => (await copies.fetch(collection, hash, signal)) ?? null,
+    audit: ({ collection, hash }, problem) =>
+      problem === null ? { action: "upload", collection, subject: hash } : undefined,
+  }),
+  "copies-report": operation({
+    summary: "Start a dated, signed report about the copies",
+    description: "`copies-report-read` returns its parts.",
+    input: Type.Object({
+      collection: CollectionName,
+      format: Type.Enum(["html", "csv"], { description: "HTML is a summary, and CSV lists every file" }),
+    }),
+    output: ReportId,
+    role: "administrator",
+    run: async ({ copies, readers }, { collection, format }, { signal }) => {
+      const map = found(collection, await copies.map(collection, signal));
+      const { signedReport } = await import("./report.ts");
+      const request = { map, format, created: new Date().toISOString(), language: "en", csvStart: "" } as const;
+      return readers.open(signedReport(copies, request, AbortSignal.timeout(REPORT_MS)));
+    },
+    audit: "read-only",
+  }),
+  "copies-report-read": readReport,
+  free: operation({
+    summary: "Delete the copy of a file that enough peers keep",
+    input: File,
+    output: FreedRowSchema.properties.holders,
+    role: "administrator",
+    localOnly: true,
+    // Peers are contacted one after another, with half a minute for each unresponsive one.
+    timeoutMs: 10 * 60_000,
+    run: async ({ free }, { collection, hash }, { signal }) => {
+      const holders = await free(collection, hash, signal);
+      if (holders === undefined) throw new ControlError("FILE_UNKNOWN", { collection, hash });
+      return holders;
+    },
+    audit: ({ collection, hash }) => ({ action: "free-copy", collection, subject: hash }),
+  }),
+  freed: operation({
+    summary: "The copies that were deleted because peers keep the files",
+    input: NoInput,
+    output: Type.Array(FreedRowSchema),
+    role: "administrator",
+    run: async ({ freed }, _input, { signal }) => freedRows(await freed(signal)),
+    audit: "read-only",
+  }),
+  verify: operation({
+    summary: "Read all stored files, and list those that are missing or damaged",
+    input: NoInput,
+    output: StoredFilesCheck,
+    role: "administrator",
+    timeoutMs: 14 * 24 * HOUR_MS,
+    run: ({ verify }, _input, { signal }): Promise<Verification & { readonly member?: "replica" }> => verify(signal),
+    audit: "read-only",
+  }),
+};

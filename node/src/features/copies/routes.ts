@@ -3,13 +3,16 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
+import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { CollectionName, Hash } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { copiesPath } from "../../web/ui/paths.ts";
 import type { FeatureOptions } from "../options.ts";
+import { fetchFile } from "./api.ts";
 import { COPY_TEXTS, worstFirst } from "./map-items.ts";
-import { fetchFile, found, OVERSIGHT, overseenSummaries, startVerification } from "./oversight.ts";
+import { COPY_OPERATIONS } from "./operations.ts";
+import { found, OVERSIGHT, overseenSummaries } from "./oversight.ts";
 import { overviewPage } from "./overview-page.ts";
 import { copiesPage } from "./pages.ts";
 import { Cursor } from "./schemas.ts";
@@ -29,7 +32,7 @@ export const copyPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (
   const { copies } = options;
 
   const showOverview = async (request: FastifyRequest, reply: FastifyReply, page: number) => {
-    const summaries = worstFirst(overseenSummaries(options, request));
+    const summaries = worstFirst(overseenSummaries(options, options.callerOf(request)));
     const shown = summaries.slice((page - 1) * COLLECTIONS_ON_PAGE, page * COLLECTIONS_ON_PAGE);
     const signal = requestSignal(request);
     const maps = await Promise.all(shown.map(({ collection }) => copies.map(collection, signal)));
@@ -43,9 +46,9 @@ export const copyPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (
     const { collection, after, skipped, page } = request.query;
     if (collection === undefined) return showOverview(request, reply, page);
     options.access.overseeable(options.callerOf(request), collection);
-    const map = found(await copies.map(collection, requestSignal(request)));
+    const map = found(collection, await copies.map(collection, requestSignal(request)));
     const query = { onlyAtRisk: true, after, limit: FILES_ON_PAGE };
-    const atRisk = found(await copies.files(collection, query, requestSignal(request)));
+    const atRisk = found(collection, await copies.files(collection, query, requestSignal(request)));
     const shown = { map, atRisk, isFirst: after === undefined, skipped, formToken: request.formToken };
     return sendPage(reply, (language) => copiesPage(shown, language));
   });
@@ -65,7 +68,7 @@ export const copyPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (
   );
   app.post("/copies", form, async (request, reply) => {
     const { collection } = request.body;
-    const { skipped } = await startVerification(options, request, collection);
+    const { skipped } = await perform(options, request, COPY_OPERATIONS["copies-verify"], { collection });
     return reply.redirect(
       `${copiesPath(collection)}${skipped.length === 0 ? "" : `&skipped=${skipped.length}`}#verification`,
       303,

@@ -128,3 +128,13 @@ export const ReceiptSchema = Type.Object({
 });
 
 export const Cursor = Type.String({ maxLength: 256, description: "`next` of the previous page" });
+
+export const StoredFilesCheck = Type.Object({
+  checked: count("Files that were checked; one that is in two collections counts twice"),
+  found: count("Files that were missing or damaged, including those that have been repaired since"),
+  damaged: list(
+    Type.Object({ hash: Hash, fault: Type.Enum(["missing", "damaged"]), reason: text("What is wrong") }),
+    "Files that are not repaired yet; at most a thousand",
+  ),
+  member: Type.Optional(Type.Literal("replica", { description: "A read replica has checked only its own files" })),
+});

@@ -1,1 +1,18 @@
-export const IDENTITY_OPERATIONS = {};
+/** The operation that logs an export of the identity key. */
+import { operationsWith } from "../../operations/operation.ts";
+import { NoInput, NoResult } from "../../operations/setting-operations.ts";
+import type { FeatureOptions } from "../options.ts";
+
+export const IDENTITY_OPERATIONS = {
+  "identity-export": operationsWith<Pick<FeatureOptions, "nodeId">>()({
+    summary: "Record an export of the identity key in the audit log",
+    description: "The command line reads the key itself, so that it never crosses the socket.",
+    input: NoInput,
+    output: NoResult,
+    role: "administrator",
+    localOnly: true,
+    whenStopped: "nothing",
+    run: async () => null,
+    audit: (_input, _result, { nodeId }) => ({ action: "export-identity", subject: nodeId() }),
+  }),
+};

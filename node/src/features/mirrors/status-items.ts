@@ -17,6 +17,7 @@ export function mirrorItems(mirrors: readonly MirrorWithFiles[], language: Langu
         ...named,
         state: t.needsConsent,
         level: "attention",
+        isWarning: true,
         reason: t.status.pending[kind],
         nextStep: html`<a href="${named.path}">${t.status.review}</a>`,
       }),

@@ -2,17 +2,16 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
-import { authorOf } from "../../archive/caller.ts";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { checkNewEntry, knownEntry, refusalOf, TypedFields } from "../../web/requests/entry-forms.ts";
-import { withoutIdleLimit } from "../../web/requests/idle-limit.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
+import { perform } from "../../web/requests/perform.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { shownOwner } from "../../web/ui/entries.ts";
 import type { FeatureOptions } from "../options.ts";
-import { DESTINATION_TYPES, valuesOf } from "./forms.ts";
+import { DESTINATION_TYPES, destinationOf, valuesOf } from "./forms.ts";
+import { NOTIFICATION_OPERATIONS } from "./operations.ts";
 import { destinationPage, type NotificationsPage, notificationsPage, TEXTS } from "./pages.ts";
-import { destinationOf } from "./submitted-destination.ts";
 
 const Action = Type.Object({ key: Type.String(), do: Type.Enum(["test", "remove"]) });
 const querystring = Type.Object({
@@ -21,7 +20,7 @@ const querystring = Type.Object({
 });
 
 export const notificationPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
-  const { settings, notifications, changes, callerOf } = options;
+  const { settings, notifications } = options;
   const sendList = (reply: FastifyReply, test?: NotificationsPage["test"]) => {
     const destinations = settings.entries("notifications").map((entry) => ({
       ...entry,
@@ -39,12 +38,10 @@ export const notificationPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> =
   );
 
   app.post("/notifications", formRoute(ADMINISTRATION, { body: Action }), async (request, reply) => {
-    const { key: name } = knownEntry(settings, "notifications", request.body.key);
-    if (request.body.do === "test")
-      return sendList(reply, { name, isSent: await withoutIdleLimit(request, () => notifications.test(name)) });
-    const author = authorOf(callerOf(request));
-    await notifications.remove(name, author);
-    await changes.record(author, { action: "remove-notification", subject: name });
+    const { key: name, do: action } = request.body;
+    if (action === "test")
+      return sendList(reply, await perform(options, request, NOTIFICATION_OPERATIONS["notification-test"], { name }));
+    await perform(options, request, NOTIFICATION_OPERATIONS["notification-remove"], { name });
     return reply.redirect("/notifications", 303);
   });
 
@@ -64,14 +61,10 @@ export const notificationPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> =
   app.post("/notification", formRoute(ADMINISTRATION, { querystring, body: TypedFields }), async (request, reply) => {
     const { body: values, query, formToken } = request;
     const isNew = "new" in values;
-    const author = authorOf(callerOf(request));
-    const refusal = await refusalOf(request, async () => {
-      const before = isNew ? undefined : knownEntry(settings, "notifications", values["name"] ?? "").value;
-      const { entry, secret } = destinationOf(query.type, values, before);
-      if (isNew) checkNewEntry(settings, "notifications", entry.name);
-      await notifications.save(entry, secret, author);
-      const subject = `${entry.name}: ${entry.email?.to.join(", ") ?? "webhook"}`;
-      await changes.record(author, { action: "save-notification", subject });
+    const refusal = await refusalOf(request, () => {
+      const destination = destinationOf(query.type, values);
+      (isNew ? checkNewEntry : knownEntry)(settings, "notifications", destination.name);
+      return perform(options, request, NOTIFICATION_OPERATIONS["notification-save"], destination);
     });
     if (refusal === undefined) return reply.redirect("/notifications", 303);
     const form = { type: query.type, isNew, values, formToken, refusal };

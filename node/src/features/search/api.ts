@@ -2,7 +2,6 @@
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyRequest } from "fastify";
-import Type from "typebox";
 import type { AccessPolicy } from "../../archive/access.ts";
 import type { FederatedHit, FederatedResponse, FederatedSearchService } from "../../archive/archive.ts";
 import { ALL_ARCHIVES, replayPath } from "../../contract/replay-path.ts";
@@ -12,7 +11,8 @@ import type { CallerOf } from "../../web/requests/authenticate.ts";
 import { PUBLIC_SEARCH } from "../../web/requests/declarations.ts";
 import { deadlineSignal } from "../../web/requests/request-signal.ts";
 import { SearchQuery, searchArchives, searchRequestOf } from "../../web/requests/search-request.ts";
-import { CollectionName, ProblemReplies } from "../../web/responses/schemas.ts";
+import { ProblemReplies } from "../../web/responses/schemas.ts";
+import { SearchReply } from "./schemas.ts";
 
 export interface SearchRoutesOptions {
   readonly federated: FederatedSearchService;
@@ -25,132 +25,6 @@ export interface SearchRoutesOptions {
   readonly deadlineMs: number;
 }
 
-const Facets = Type.Array(
-  Type.Object({
-    value: Type.String({ description: "Value to add to `q`" }),
-    count: Type.Integer({ minimum: 0, description: "Pages with this value" }),
-    isEstimate: Type.Optional(Type.Boolean({ description: "Present if `count` may be too high or too low" })),
-  }),
-);
-
-const Hit = Type.Object({
-  url: Type.String({ description: "URL of the page" }),
-  collection: CollectionName,
-  timestamp: Type.String({
-    description: "Time of the last matching capture, 14 digits; of the first with `sort=oldest`",
-  }),
-  title: Type.String({ description: "Title of the page" }),
-  snippet: Type.String({ description: "HTML: escaped text with <mark> around matches" }),
-  host: Type.String({ description: "Host of the URL" }),
-  mime: Type.String({ description: "Media type" }),
-  language: Type.Optional(Type.String({ description: "Language of the text" })),
-  score: Type.Number({ description: "Rank; higher is better" }),
-  captures: Type.Object(
-    { count: Type.Integer(), first: Type.String(), last: Type.String() },
-    { description: "All captures of this URL: their number, and the times of the first and last" },
-  ),
-  similar: Type.Optional(
-    Type.Integer({ minimum: 1, description: "Near-duplicate hits that were collapsed into this one" }),
-  ),
-  sources: Type.Array(Type.String(), { description: "Ids of the nodes that have the page" }),
-  sourceNames: Type.Array(Type.String(), { description: "Their names, in the same order" }),
-  replay: Type.Optional(
-    Type.String({
-      description:
-        "Path that replays the page, even if only another node has it. Absent if that node does not serve its " +
-        "pages to peers, as in earlier versions",
-    }),
-  ),
-});
-
-const Count = Type.Integer({ minimum: 0 });
-const Archive = Type.Object({
-  node_id: Type.String(),
-  name: Type.String({ description: "The name by which this archive shows it" }),
-  status: Type.String({
-    description:
-      "ok, partial, timeout, unreachable, breaker_open (too many recent failures), dead, refused, incompatible " +
-      "(no response, or hits that can only be ranked in its own order: they come last), not_selected, not_needed " +
-      "(its profile shows that it has no matches), covered (other archives answered for it)",
-  }),
-  took_ms: Count,
-  returned: Type.Integer({ minimum: 0, description: "Hits that it sent" }),
-  used: Type.Integer({ minimum: 0, description: "Hits in this response that it has" }),
-  documents: Type.Optional(
-    Type.Integer({ minimum: 0, description: "Documents visible to you, as it last reported; absent if it never did" }),
-  ),
-  reason: Type.Optional(Type.String({ description: "Human-readable reason why the status is not ok" })),
-});
-const Coverage = Type.Object({
-  documents: Type.Number({
-    minimum: 0,
-    maximum: 1,
-    description: "Documents of the archives that responded, as a share of those of all archives whose number is known",
-  }),
-  local: Type.Object(Archive.properties, { description: "The archive that received the request" }),
-  peers: Type.Object({ selected: Count, answered: Count, partial: Count, failed: Count }),
-  collections: Type.Optional(
-    Type.Array(
-      Type.Object({
-        node_id: Type.String({ description: "The archive that has the collection" }),
-        name: CollectionName,
-        answered_by: Type.Array(Type.String(), { description: "Ids of the nodes that searched it, or copies of it" }),
-      }),
-      { description: "Collections that were searched completely, of the archives whose inventories are known" },
-    ),
-  ),
-});
-
-const Reply = Type.Object({
-  total: Type.Integer({ minimum: 0, description: "Matching pages; one that several archives have counts once" }),
-  totalIsLowerBound: Type.Boolean({ description: "False if `total` is exact. True if there may be more pages" }),
-  totalEstimate: Type.Optional(
-    Type.Integer({
-      minimum: 0,
-      description:
-        "The likely number of pages in the archives that responded. Present if they may have the same pages, and " +
-        "did not send all their matches",
-    }),
-  ),
-  hits: Type.Array(Hit),
-  facets: Type.Object(
-    {
-      host: Facets,
-      type: Facets,
-      language: Facets,
-      year: Facets,
-      collection: Type.Optional(Facets),
-    },
-    {
-      description:
-        "The ten most frequent values of each, and up to 50 years. A page counts in every year in which a matching text was captured",
-    },
-  ),
-  snapshot: Type.Optional(
-    Type.String({
-      description: "Pass this to get further pages of the same result; absent if several archives responded",
-    }),
-  ),
-  suggestion: Type.Optional(
-    Type.String({ description: "The query with spelling corrections for words that occur in no page" }),
-  ),
-  tookMs: Type.Number({ minimum: 0 }),
-  coverage: Coverage,
-  ranking: Type.Union([Type.Literal("exact"), Type.Literal("approximate")], {
-    description: "exact: the hits and their order are the same as from a single index of all archives",
-  }),
-  peers: Type.Array(Archive),
-  withoutFullText: Type.Optional(
-    Type.Array(CollectionName, {
-      description: "Collections that were not searched, because their full text is switched off",
-    }),
-  ),
-  indexing: Type.Optional(
-    Type.Array(CollectionName, { description: "Collections of this archive with files whose text is not indexed yet" }),
-  ),
-  notice: Type.Optional(Type.String({ description: "Human-readable note on what the result lacks, and why" })),
-});
-
 export const searchRoutes: FastifyPluginAsyncTypebox<SearchRoutesOptions> = async (app, options) => {
   app.get(
     "/api/v1/search",
@@ -159,7 +33,7 @@ export const searchRoutes: FastifyPluginAsyncTypebox<SearchRoutesOptions> = asyn
       schema: {
         summary: "Search the text of archived pages",
         querystring: SearchQuery,
-        response: { 200: Reply, ...ProblemReplies },
+        response: { 200: SearchReply, ...ProblemReplies },
       },
     },
     async (request) => {

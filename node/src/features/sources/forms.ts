@@ -11,7 +11,10 @@ const SCHEDULES: TypedValues = { hourly: "0 * * * *", daily: "0 3 * * *", weekly
 /** The choices of where the files are kept, besides the default of importing them. */
 const STORAGES = { inPlace: { inPlace: true }, copy: { inPlace: true, copy: true } } as const;
 
-export function storageOf({ inPlace, copy }: SourceConfig): keyof typeof STORAGES | "" {
+export function storageOf({
+  inPlace,
+  copy,
+}: { readonly [F in "inPlace" | "copy"]?: boolean | undefined }): keyof typeof STORAGES | "" {
   if (inPlace !== true) return "";
   return copy === true ? "copy" : "inPlace";
 }

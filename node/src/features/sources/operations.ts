@@ -1,1 +1,113 @@
-export const SOURCE_OPERATIONS = {};
+/** The operations on sources. */
+import Type from "typebox";
+import type { ChangeDetails } from "../../archive/edits/audit-log.ts";
+import { NAME } from "../../contract/settings/fields.ts";
+import type { SourceConfig } from "../../contract/settings/sources.ts";
+import { type SourceView, SourceViewSchema } from "../../contract/source-view.ts";
+import { ControlError } from "../../operations/errors.ts";
+import { operationsWith } from "../../operations/operation.ts";
+import { NoInput } from "../../operations/setting-operations.ts";
+import { CollectionName } from "../../web/responses/schemas.ts";
+import type { FeatureOptions } from "../options.ts";
+import { storageOf } from "./forms.ts";
+
+type Needs = Pick<FeatureOptions, "settings" | "sources">;
+const operation = operationsWith<Needs>();
+
+const Named = Type.Object({ name: Type.String({ ...NAME, description: "Name of the source" }) });
+/** The settings model validates the rest, and names the field. */
+const Source = Type.Object({
+  ...Named.properties,
+  collection: CollectionName,
+  inPlace: Type.Optional(Type.Boolean({ description: "Serve the files from where they are, without a copy" })),
+  copy: Type.Optional(Type.Boolean({ description: "With `inPlace`: also copy them, in the background" })),
+  schedule: Type.Optional(Type.String({ description: "Cron with five fields, in UTC. Absent: every five minutes" })),
+  from: Type.Unsafe<SourceConfig["from"]>(
+    Type.Object({}, { additionalProperties: true, description: "The location, as in the configuration file" }),
+  ),
+});
+
+const STORAGE_NOTES = { "": "", inPlace: ", in place", copy: ", in place until copied" };
+const RELEASED = { params: { source: "name" }, isReleased: true } as const;
+const version = ({ settings }: Needs, { name }: { readonly name: string }): unknown =>
+  settings.get("sources", name)?.value;
+
+export const SOURCE_OPERATIONS = {
+  "source-list": operation({
+    summary: "Sources with their status",
+    input: NoInput,
+    output: Type.Array(SourceViewSchema),
+    role: "administrator",
+    run: async ({ sources }) => sources.views(),
+    audit: "read-only",
+    http: { route: "GET /api/v1/sources", list: { name: "sources", keyOf: ({ name }) => name }, isReleased: true },
+  }),
+  "source-show": operation({
+    summary: "The status of a source, with the progress of a load",
+    input: Named,
+    output: SourceViewSchema,
+    role: "administrator",
+    version,
+    run: async (needs, { name }) => viewOf(needs, name),
+    audit: "read-only",
+    http: { route: "GET /api/v1/sources/:source", ...RELEASED },
+  }),
+  "source-add": operation({
+    summary: "Create or replace a source",
+    description: "It may use only what `allowInBrowser` allows.",
+    input: Source,
+    output: SourceViewSchema,
+    role: "administrator",
+    version,
+    run: async (needs, source, { author }) => {
+      await needs.sources.accept(source, author);
+      return viewOf(needs, source.name);
+    },
+    audit: (source, saved) => ({ action: "save-source", ...describe(saved, storageOf(source)) }),
+    http: { route: "PUT /api/v1/sources/:source", ...RELEASED },
+  }),
+  "source-check": operation({
+    summary: "Start a check of all files of a source",
+    input: Named,
+    output: SourceViewSchema,
+    role: "administrator",
+    run: async (needs, { name }) => {
+      needs.sources.checkNow(name);
+      return viewOf(needs, name);
+    },
+    audit: "read-only",
+    http: { route: "POST /api/v1/sources/:source/check", ...RELEASED },
+  }),
+  "source-remove": operation({
+    summary: "Remove a source",
+    description: "Copied files stay. Files in place are not served until it is added again. Nothing is deleted.",
+    input: Named,
+    output: Type.Object({
+      ...SourceViewSchema.properties,
+      storage: Type.Enum(["", "inPlace", "copy"], { description: "Its files stayed in place, or did until copied" }),
+    }),
+    role: "administrator",
+    version,
+    run: async (needs, { name }, { author }) => {
+      const view = viewOf(needs, name);
+      const storage = storageOf(needs.settings.get("sources", name)?.value ?? {});
+      await needs.sources.remove(name, author);
+      return { ...view, storage };
+    },
+    audit: (_input, removed) => ({ action: "remove-source", ...describe(removed, removed.storage) }),
+    http: { route: "DELETE /api/v1/sources/:source", status: 204, ...RELEASED },
+  }),
+};
+
+function viewOf({ sources }: Needs, name: string): SourceView {
+  const view = sources.views().find((source) => source.name === name);
+  if (view === undefined) throw new ControlError("SOURCE_UNKNOWN", { name });
+  return view;
+}
+
+function describe(
+  { name, collection, location }: Pick<SourceView, "name" | "collection" | "location">,
+  storage: keyof typeof STORAGE_NOTES,
+): Omit<ChangeDetails, "action"> {
+  return { collection, subject: `${name}: ${location}${STORAGE_NOTES[storage]}` };
+}

@@ -2,44 +2,31 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
-import { authorOf } from "../../archive/caller.ts";
 import { allowanceOf } from "../../contract/settings/allowances.ts";
-import { locationText, type SourceConfig } from "../../contract/settings/sources.ts";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { checkNewEntry, knownEntry, refusalOf, TypedFields } from "../../web/requests/entry-forms.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
+import { perform } from "../../web/requests/perform.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { shownOwner } from "../../web/ui/entries.ts";
 import type { FeatureOptions } from "../options.ts";
-import { SOURCE_TYPES, sourceOf, storageOf, typeOf, valuesOf } from "./forms.ts";
+import { SOURCE_TYPES, sourceOf, typeOf, valuesOf } from "./forms.ts";
+import { SOURCE_OPERATIONS } from "./operations.ts";
 import { type SourceForm, sourcePage, sourcesPage, TEXTS } from "./pages.ts";
 
 const Action = Type.Object({ key: Type.String(), do: Type.Enum(["check", "remove"]) });
-const STORAGE_NOTES = { "": "", inPlace: ", in place", copy: ", in place until copied" };
 const querystring = Type.Object({
   name: Type.Optional(Type.String()),
   type: Type.Enum(SOURCE_TYPES, { default: "urls" }),
 });
 
 export const sourcePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
-  const { settings, sources, changes, callerOf } = options;
+  const { settings, sources } = options;
   const allowance = () => allowanceOf(settings.entries("allowInBrowser"));
   const collections = () => options.collectionList.own().map(({ name }) => name);
   const sendForm = (reply: FastifyReply, form: Pick<SourceForm, "type" | "isNew" | "values" | "refusal">) => {
     const page = { ...form, collections: collections(), allowance: allowance(), formToken: reply.request.formToken };
     return sendPage(reply, (language) => sourcePage(page, language));
-  };
-  const record = (author: string, action: "save-source" | "remove-source", source: SourceConfig) =>
-    changes.record(author, {
-      action,
-      collection: source.collection,
-      subject: `${source.name}: ${locationText(source)}${STORAGE_NOTES[storageOf(source)]}`,
-    });
-  const save = async (source: SourceConfig, isNew: boolean, author: string): Promise<void> => {
-    if (isNew) checkNewEntry(settings, "sources", source.name);
-    else knownEntry(settings, "sources", source.name);
-    await sources.accept(source, author);
-    await record(author, "save-source", source);
   };
 
   app.get(
@@ -57,13 +44,9 @@ export const sourcePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async
   );
 
   app.post("/sources", formRoute(ADMINISTRATION, { body: Action }), async (request, reply) => {
-    const { key, value } = knownEntry(settings, "sources", request.body.key);
-    const author = authorOf(callerOf(request));
-    if (request.body.do === "check") sources.checkNow(key);
-    else {
-      await sources.remove(key, author);
-      await record(author, "remove-source", value);
-    }
+    const { key: name, do: action } = request.body;
+    if (action === "check") await perform(options, request, SOURCE_OPERATIONS["source-check"], { name });
+    else await perform(options, request, SOURCE_OPERATIONS["source-remove"], { name });
     return reply.redirect("/sources", 303);
   });
 
@@ -78,9 +61,11 @@ export const sourcePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async
   app.post("/source", formRoute(ADMINISTRATION, { querystring, body: TypedFields }), async (request, reply) => {
     const { body: values, query } = request;
     const isNew = "new" in values;
-    const refusal = await refusalOf(request, () =>
-      save(sourceOf(query.type, values), isNew, authorOf(callerOf(request))),
-    );
+    const refusal = await refusalOf(request, () => {
+      const source = sourceOf(query.type, values);
+      (isNew ? checkNewEntry : knownEntry)(settings, "sources", source.name);
+      return perform(options, request, SOURCE_OPERATIONS["source-add"], source);
+    });
     if (refusal === undefined) return reply.redirect("/sources", 303);
     return sendForm(reply.code(400), { type: query.type, isNew, values, refusal });
   });

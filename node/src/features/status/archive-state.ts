@@ -93,6 +93,8 @@ export interface StateItem {
   readonly state: string;
   /** `waiting`: it resolves without help, or is intended. `attention`: it needs action. */
   readonly level: "good" | "waiting" | "attention";
+  /** For `attention`: nothing has failed, and no file is at risk. */
+  readonly isWarning?: boolean;
   readonly facts?: readonly Part[];
   readonly reason?: Part;
   readonly nextStep?: Part;

@@ -88,7 +88,7 @@ function addressItem({ address, claims, failure }: AdminPeers["addresses"][numbe
   }
   if (claims === undefined) return { name, state: t.states.unknown, level: "waiting" };
   const facts = peerFacts(claims, undefined, language);
-  return { name, state: t.identified, level: "attention", facts, nextStep: t.identifiedStep };
+  return { name, state: t.identified, level: "attention", isWarning: true, facts, nextStep: t.identifiedStep };
 }
 
 /** Anyone can create identities, so the number that is shown is limited. */
@@ -110,6 +110,7 @@ function applicants(
       path: peerPath(nodeID),
       state: t.pending,
       level: "attention",
+      isWarning: true,
       facts: [endpoints[0] && addressFact(endpoints[0], language), ...peerFacts(nodeID, undefined, language)],
       nextStep: t.pendingStep,
       command: commandsFor(owner).approvePeer?.(nodeID),

@@ -28,6 +28,7 @@ export function nodeItems({ status, owner }: StatePage, language: Language): rea
     level: phase === "Serving" ? "good" : "waiting",
     facts: [t.id(urlText(status.nodeID)), t.version(status.version)],
     ...problemOf(message),
+    isWarning: phase !== "Degraded",
   };
   if (objectStore === undefined) return [node];
   const { isWell } = objectStore;
@@ -119,6 +120,7 @@ export function certificateItems({ status, owner, nowMs }: StatePage, language: 
       name,
       state: remainingMs > 0 ? t.expiring : t.expired,
       level: "attention",
+      isWarning: remainingMs > 0,
       facts,
       reason: t.reason,
       nextStep: owner.kind === "kubernetes" ? t.stepInKubernetes : t.step,
@@ -132,21 +134,24 @@ export function certificateItems({ status, owner, nowMs }: StatePage, language: 
 export function taskItems(page: StatePage, language: Language): readonly StateItem[] {
   const t = STATE_TEXTS[language].tasks;
   const { undecidedRequests, failedCrawls, unusableSessions } = page;
-  const task = (name: string, state: string, path: string, step: string): StateItem => ({
-    name,
-    state,
-    level: "attention",
-    nextStep: html`<a href="${path}">${step}</a>`,
-  });
   const requests = task(t.requests, t.undecided(undecidedRequests), WITHDRAWAL_REQUESTS_PATH, t.requestsStep);
   const { card, status: key } = IDENTITY_TEXTS[language];
   const keyExport = { ...task(card.title, key.notExported, IDENTITY_PATH, key.step), reason: key.reason };
   return [
-    ...(page.identityExport?.isDue === true ? [keyExport] : []),
-    ...(undecidedRequests === 0 ? [] : [requests]),
-    ...failedCrawls.map((name) => task(t.crawl(name), t.crawlFailed, "/crawls", t.crawlStep)),
+    ...(page.identityExport?.isDue === true ? [{ ...keyExport, isWarning: true }] : []),
+    ...(undecidedRequests === 0 ? [] : [{ ...requests, isWarning: true }]),
+    ...failedCrawls.map((name) => failedCrawlItem(name, language)),
     ...unusableSessions.map((name) => task(t.session(name), t.sessionUnusable, "/crawls/sessions", t.sessionStep)),
   ];
+}
+
+export function failedCrawlItem(name: string, language: Language): StateItem {
+  const t = STATE_TEXTS[language].tasks;
+  return task(t.crawl(name), t.crawlFailed, "/crawls", t.crawlStep);
+}
+
+function task(name: string, state: string, path: string, step: string): StateItem {
+  return { name, state, level: "attention", nextStep: html`<a href="${path}">${step}</a>` };
 }
 
 /** How readers on other machines see archived pages, and what the next better mode needs. */

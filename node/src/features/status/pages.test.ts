@@ -4,6 +4,7 @@ import { bucketMessage } from "../../contract/backup-messages.ts";
 import type { MissingReason } from "../../contract/federation-reports.ts";
 import type { StatePage } from "./archive-state.ts";
 import { attentionItems, statePage } from "./pages.ts";
+import { problemsOf } from "./problems.ts";
 
 const PEER = "ab".repeat(32);
 const HEALTHY: StatePage = {
@@ -171,4 +172,17 @@ test("a policy that has copied everything is not up to date while the collection
   };
   expect(page("Enough")).toContain("Up to date");
   expect(page("Unattainable")).not.toContain("Up to date");
+});
+
+test("the list of problems adds red copy maps and single crawls to those of the page", () => {
+  expect(problemsOf(HEALTHY, [])).toEqual([]);
+  const copySummaries = [{ collection: "news", state: "TooFew", isMirror: true, files: 2, filesAtRisk: 1 }] as const;
+  const page = { ...HEALTHY, undecidedRequests: 1, failedCrawls: ["a&b"], copySummaries };
+  expect(attentionItems(page, "en")).toHaveLength(2);
+  expect(problemsOf(page, ["a&b", "single"]).map(({ severity, subject }) => `${severity} ${subject}`)).toEqual([
+    expect.stringMatching(/^error .*a&b/),
+    expect.stringMatching(/^error .*news/),
+    expect.stringMatching(/^warning /),
+    expect.stringMatching(/^warning .*single/),
+  ]);
 });

@@ -11,7 +11,7 @@ import { en } from "./texts.en.ts";
 
 export const TEXTS: Catalog<typeof en> = { en, de };
 
-export interface ListedToken {
+interface ListedToken {
   readonly id: string;
   readonly name: string;
   readonly author: string;

@@ -15,6 +15,7 @@ import { shownAddress } from "../../contract/federation-url.ts";
 import { PageWithdrawalSchema } from "../../contract/page-withdrawal.ts";
 import { CrawlConfigSchema } from "../../contract/settings/crawls.ts";
 import { Sha256Hex } from "../../contract/sha256.ts";
+import type { FreedRow } from "../../features/copies/freed-rows.ts";
 import type { OperationInput, OperationName, OperationResult } from "../../features/operations.ts";
 import { ControlError } from "../../operations/errors.ts";
 import type { PersonalToken, PersonalTokens } from "../../web/login/personal-tokens.ts";
@@ -64,7 +65,6 @@ import {
   type OtherArchiveResults,
 } from "./other-archive-commands.ts";
 import { QUALITY_COMMANDS, QUALITY_SCHEMAS, type QualityContext, type QualityResults } from "./quality-commands.ts";
-import type { FreedRow } from "./reports.ts";
 import {
   RESEARCH_COMMANDS,
   RESEARCH_SCHEMAS,

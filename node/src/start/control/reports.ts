@@ -1,9 +1,8 @@
-/** The data that `policy list --json` and `freed --json` print. Pure. */
+/** The data that `policy list --json` prints. Pure. */
 import type { DryRun, MissingReason, StoppedPeer } from "../../contract/federation-reports.ts";
 import type { PolicySetting } from "../../contract/settings/policies.ts";
 import type { Documents } from "../../federation/gossip/members.ts";
 import { pausedPeers } from "../../federation/settings/peer-rows.ts";
-import type { FreedCopy } from "../../federation/sync/wanted/calls.ts";
 
 export interface MissingFile {
   readonly hash: string;
@@ -35,22 +34,6 @@ export function stoppedPeerRow({ peer, collection }: StoppedPeer): PolicyRow {
     "the restrictions of this collection stop the peer from copying it: name the peer as a custodian, and ask it to " +
     "convert its policy with archive-node mirror add --take-over";
   return { name: "-", peer, collection, wanted: null, held: null, missing: [], problem, is_peer_policy: true };
-}
-
-/** A copy that this node deleted because peers keep the file. */
-export interface FreedRow {
-  readonly collection: string;
-  readonly hash: string;
-  /** Bytes. */
-  readonly size: number;
-  /** RFC 3339. */
-  readonly freed_at: string;
-  /** Node ids of peers that promised to keep the file. */
-  readonly holders: readonly string[];
-}
-
-export function freedRows(copies: readonly FreedCopy[]): readonly FreedRow[] {
-  return copies.map(({ atMs, ...copy }) => ({ ...copy, freed_at: new Date(atMs).toISOString() }));
 }
 
 /**

@@ -96,14 +96,14 @@ export class Logins {
   holderOf(offered: string): TokenCaller | undefined {
     if (this.#parts.isAccessToken(offered)) return { kind: "token" };
     const token = this.tokens.find(offered);
-    return token && { kind: "token", name: nameOf(token), identity: identityOf(token), grants: token.grants };
+    return token && { kind: "token", ...personOf(token) };
   }
 
   /** @param name - as entered by the user; used only with the access token, which several people may share */
   personWith(offered: string, name: string): Person | undefined {
     if (this.#parts.isAccessToken(offered)) return { name };
     const token = this.tokens.find(offered);
-    return token && { name: nameOf(token), identity: identityOf(token), grants: token.grants, tokenId: token.id };
+    return token && personOf(token);
   }
 
   /** @returns the cookie that begins a session; `undefined` while the archive accepts no access token */
@@ -228,13 +228,9 @@ export class Logins {
   }
 }
 
-/** Includes the author, so that a token's name cannot be used to impersonate another person. */
-function nameOf({ author, name }: PersonalToken): string {
-  return `${author === "" ? "token" : author} (${name})`;
-}
-
-function identityOf({ id }: PersonalToken): string {
-  return `token ${id}`;
+/** The name includes the author, so that a token's name cannot be used to impersonate another person. */
+function personOf({ id, author, name, grants }: PersonalToken): Person {
+  return { name: `${author === "" ? "token" : author} (${name})`, identity: `token ${id}`, grants, tokenId: id };
 }
 
 function loginOf(session: StoredSession): Login {

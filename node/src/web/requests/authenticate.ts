@@ -157,8 +157,8 @@ function isRequestedByIpAddress({ headers }: FastifyRequest): boolean {
 function callerOfSession(request: FastifyRequest, session: Session | undefined): Caller {
   if (session === undefined) return { kind: "anonymous", ...addressOf(request) };
   if (isCrossSiteSubresource(request)) return ANONYMOUS;
-  const { name, identity, grants, formToken } = session;
-  const caller: TokenCaller = { kind: "token", name, identity, grants, ...addressOf(request) };
+  const { name, identity, grants, tokenId, groupIds, formToken } = session;
+  const caller: TokenCaller = { kind: "token", name, identity, grants, tokenId, groupIds, ...addressOf(request) };
   if (SAFE_METHODS.has(request.method) || request.routeOptions.config?.form === "login") return caller;
   if (!isFromOwnPage(request)) throw new HttpProblem("cross-site", "another website sent this request");
   const isChecked = request.routeOptions.config?.form === "checked";

@@ -1,0 +1,34 @@
+/** JSON schemas of the archive's status in the API. */
+import Type, { type Static } from "typebox";
+import type { Accepted } from "../../operations/operation.ts";
+
+const count = (description: string) => Type.Integer({ minimum: 0, description });
+const text = (description: string) => Type.String({ description });
+
+const ProblemSchema = Type.Object({
+  severity: Type.Enum(["error", "warning"], {
+    description: "`error`: something has failed, or files are at risk. `warning`: the rest that needs attention",
+  }),
+  subject: text("What it concerns, such as a peer, a file or a crawl"),
+  message: text("Its state, and the cause if that is known"),
+  nextStep: Type.Optional(text("What to do")),
+  command: Type.Optional(text("A command that helps with that")),
+  path: Type.Optional(text("The page on which the subject is changed")),
+});
+export type Problem = Accepted<Static<typeof ProblemSchema>>;
+
+export const StatusSchema = Type.Object({
+  name: text("Name of the archive"),
+  nodeId: text("Its node id"),
+  version: text("The release that it runs"),
+  phase: Type.Enum(["Starting", "Serving", "Draining", "Degraded"], {
+    description: "`Degraded`: reads continue, and writes are rejected",
+  }),
+  collections: count("Collections, including mirrors"),
+  files: count("Their files. This and the next two numbers are up to a minute old"),
+  captures: count("Their captures"),
+  bytes: count("Size of their files"),
+  peers: Type.Object({ total: count("Known peers"), alive: count("Those that respond") }),
+  lastBackupAt: Type.Optional(text("Start of the last successful backup, RFC 3339")),
+  problems: Type.Array(ProblemSchema, { description: "Everything that needs attention, errors first" }),
+});
