@@ -88,8 +88,8 @@ export const COPY_OPERATIONS = {
     summary: "Fetch a file that only other holders have",
     input: File,
     output: Type.Union([Type.String(), Type.Null()], { description: "Why it failed; `null` if the file is here now" }),
-    role: "administrator",
-    in: "collection",
+    // For a mirror, the result says that this archive does not own it.
+    ...OF_ONE,
     timeoutMs: 6 * HOUR_MS,
     run: async ({ copies }, { collection, hash }, { signal }) => (await copies.fetch(collection, hash, signal)) ?? null,
     audit: ({ collection, hash }, problem) =>
