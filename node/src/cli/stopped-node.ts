@@ -88,14 +88,8 @@ async function stoppedNode(dataDir: string, name: OldName, opened: AsyncDisposab
     appearance: needsNode,
     progress: async () => [],
     dryRuns: () => [],
-    withdraw: async (collection, hash, signal) => {
-      const { withdrawFromStopped } = await import("./stopped-archive.ts");
-      return withdrawFromStopped(dataDir, { collection, hash }, signal);
-    },
-    withdrawPage: async (collection, page, signal) => {
-      const { withdrawPageFromStopped } = await import("./stopped-archive.ts");
-      return withdrawPageFromStopped(dataDir, collection, page, signal);
-    },
+    withdraw: needsNode,
+    withdrawPage: needsNode,
     free: async () => {
       throw new Error("only a running node can check which peers keep the file, and none runs on this folder");
     },

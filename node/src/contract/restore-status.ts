@@ -1,17 +1,19 @@
 /** How far the restore of one of this archive's collections from its mirrors has come. */
-export interface RestoreStatus {
-  readonly collection: string;
-  /**
-   * `Reading` the record, or `Blocked` by a problem: nothing is signed or copied. `Copying` the files. `Restored`, but
-   * some holders are not trusted here yet.
-   */
-  readonly state: "Reading" | "Blocked" | "Copying" | "Restored";
-  readonly problem?: string;
-  /** It is private until its latest record is restored, or an administrator reopens it. */
-  readonly isClosed?: boolean;
-  /** Those that are here. */
-  readonly files: number;
-  /** Those that the record lists. */
-  readonly totalFiles: number;
-  readonly holders: readonly { readonly nodeId: string; readonly name: string; readonly isTrusted: boolean }[];
-}
+import Type, { type Static } from "typebox";
+
+export const RestoreStatusSchema = Type.Object({
+  collection: Type.String(),
+  state: Type.Enum(["Reading", "Blocked", "Copying", "Restored"], {
+    description:
+      "`Reading` the record, or `Blocked` by a problem: nothing is signed or copied. `Copying` the files. " +
+      "`Restored`, but some holders are not trusted here yet",
+  }),
+  problem: Type.Optional(Type.String()),
+  isClosed: Type.Optional(
+    Type.Boolean({ description: "It is private until its latest record is restored, or an administrator reopens it" }),
+  ),
+  files: Type.Integer({ description: "Files that are here" }),
+  totalFiles: Type.Integer({ description: "Files that the record lists" }),
+  holders: Type.Array(Type.Object({ nodeId: Type.String(), name: Type.String(), isTrusted: Type.Boolean() })),
+});
+export type RestoreStatus = Static<typeof RestoreStatusSchema>;

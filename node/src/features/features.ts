@@ -37,7 +37,6 @@ import { exportRoutes } from "./exports/api.ts";
 import { warcRoutes } from "./files/api.ts";
 import { damagedFileRoutes } from "./files/damaged-api.ts";
 import { wasapiRoutes } from "./files/wasapi-api.ts";
-import { holderApiRoutes } from "./holders/api.ts";
 import { holderPageRoutes } from "./holders/routes.ts";
 import { identityPageRoutes } from "./identity/routes.ts";
 import { invitationApiRoutes } from "./invitations/api.ts";
@@ -143,7 +142,6 @@ const APIS: readonly Routes[] = [
   damagedFileRoutes,
   warcRoutes,
   withdrawnPageRoutes,
-  holderApiRoutes,
   partialUploadRoutes,
   checkRoutes,
   copyRoutes,
@@ -164,7 +162,7 @@ const APIS: readonly Routes[] = [
 ];
 
 export const featureRoutes: Routes = async (app, options) => {
-  addOperationRoutes(app, options, OPERATIONS);
+  addOperationRoutes<FeatureOptions>(app, options, OPERATIONS);
   for (const routes of APIS) await app.register(routes, options);
   await app.register(async (pages) => {
     addForms(pages, options.logins);

@@ -1,5 +1,6 @@
 /** Errors of operations, and of the ways to reach them. Codes appear in logs: add new ones, never rename. */
 import { type CodedErrorOf, errorKind } from "../contract/coded-error.ts";
+import type { AdmissionProblem } from "../contract/collection-holders.ts";
 
 export interface ControlErrorDetails {
   /** The folder is that of a stopped node of the operator. */
@@ -20,6 +21,8 @@ export interface ControlErrorDetails {
   readonly COLLECTION_UNKNOWN: { readonly collection: string };
   /** `problem` is a whole sentence. */
   readonly BAD_COLLECTION_CHANGE: { readonly problem: string };
+  readonly HOLDER_NOT_ADMITTED: { readonly problem: AdmissionProblem; readonly message: string };
+  readonly WITHDRAWAL_UNKNOWN: { readonly collection: string };
   readonly BAD_ADDRESS: { readonly problem: string };
   readonly TOKEN_UNKNOWN: { readonly id: string };
   readonly SOURCE_UNKNOWN: { readonly name: string };
@@ -60,6 +63,8 @@ const MESSAGES: { readonly [C in ControlErrorCode]: (details: ControlErrorDetail
     "files",
   COLLECTION_UNKNOWN: ({ collection }) => `this archive has no collection "${collection}"`,
   BAD_COLLECTION_CHANGE: ({ problem }) => `nothing was changed: ${problem}`,
+  HOLDER_NOT_ADMITTED: ({ message }) => message,
+  WITHDRAWAL_UNKNOWN: ({ collection }) => `nothing with this id is withdrawn from ${collection}`,
   BAD_ADDRESS: ({ problem }) => problem,
   TOKEN_UNKNOWN: ({ id }) => `there is no token ${id}; see archive-node token list`,
   SOURCE_UNKNOWN: ({ name }) => `there is no source "${name}": see archive-node source list`,

@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import type { Static, TObject } from "typebox";
 import Value from "typebox/value";
 import { type AccessPolicy, requireRole, requireRoleInAnyCollection } from "../archive/access.ts";
-import { authorOf, type Caller } from "../archive/caller.ts";
+import { authorOf, type Caller, hasRole } from "../archive/caller.ts";
 import type { AuditLogService } from "../archive/edits/audit-log.ts";
 import { Semaphore } from "../platform/limits/semaphore.ts";
 import { ControlError } from "./errors.ts";
@@ -11,7 +11,7 @@ import { type AnyOperation, type Operation, timeoutOf } from "./operation.ts";
 
 export interface InvokeServices {
   /** Absent for a stopped archive, whose collections are not all known. */
-  readonly access?: Pick<AccessPolicy, "requireRoleIn">;
+  readonly access?: Pick<AccessPolicy, "requireRoleIn" | "has">;
   readonly changes: Pick<AuditLogService, "record">;
 }
 
@@ -72,7 +72,7 @@ function admittedInput(
   given: unknown,
   { caller, isLocal }: Invocation,
 ): unknown {
-  const { role, in: field, allowsMirrors, localOnly = [] } = operation;
+  const { role, in: field, localOnly = [] } = operation;
   const schema: TObject = operation.input;
   if (field === undefined) requireRole(caller, role);
   else requireRoleInAnyCollection(caller, role);
@@ -81,11 +81,20 @@ function admittedInput(
   if (!Value.Check(schema, input)) throw invalidInput(schema, input);
   const local = isLocal || localOnly === true ? undefined : localOnly.find((name) => input[name] !== undefined);
   if (local !== undefined) throw new ControlError("LOCAL_ONLY", { field: local });
-  if (field === undefined || field === "any-collection") return input;
-  const collection = input[field];
-  if (typeof collection === "string") access?.requireRoleIn(caller, role, collection, allowsMirrors);
-  else requireRole(caller, role);
+  if (field !== undefined && field !== "any-collection")
+    checkCollection(operation, access, input[field], { caller, isLocal });
   return input;
+}
+
+function checkCollection(
+  { role, allowsMirrors, allowsUnknown }: AnyOperation,
+  access: InvokeServices["access"],
+  name: unknown,
+  { caller, isLocal }: Invocation,
+): void {
+  const mayBeUnknown = allowsUnknown === "new" ? hasRole(caller, "administrator") : allowsUnknown && isLocal;
+  if (typeof name !== "string") requireRole(caller, role);
+  else if (!mayBeUnknown || access?.has(name)) access?.requireRoleIn(caller, role, name, allowsMirrors);
 }
 
 export function invalidInput(schema: TObject, input: unknown): ControlError {

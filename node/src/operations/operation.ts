@@ -51,6 +51,11 @@ export interface Operation<Needs = never, Input extends TObject = TObject, Resul
   readonly in?: string;
   /** With the role `administrator` in a collection: it may be a mirror, also a dark one. The result has no content. */
   readonly allowsMirrors?: true;
+  /**
+   * With `in`: the collection need not exist. `new`: for an administrator of the whole archive, who creates it. `local`:
+   * for a local user.
+   */
+  readonly allowsUnknown?: "new" | "local";
   /** The whole operation, or these input fields, are refused over HTTP: they name local paths, or concern keys. */
   readonly localOnly?: true | readonly string[];
   readonly http?: string | HttpBinding<Result>;

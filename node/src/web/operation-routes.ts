@@ -122,10 +122,10 @@ function pathFields({ route, params = {} }: Binding): readonly (readonly [string
 
 /** Callers are refused before the body is read if the path says enough. `invoke` makes the complete check. */
 function declarationOf(
-  { role, in: field, allowsMirrors, maxInputBytes }: AnyOperation,
+  { role, in: field, allowsMirrors, allowsUnknown, maxInputBytes }: AnyOperation,
   binding: Binding,
 ): RouteDeclaration {
-  const [param] = pathFields(binding).find(([, one]) => one === field) ?? [];
+  const [param] = pathFields(binding).find(([, one]) => one === field && allowsUnknown !== "new") ?? [];
   return {
     role,
     runsOn: binding.runsOn ?? "primary",

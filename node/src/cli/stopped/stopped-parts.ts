@@ -25,7 +25,8 @@ const PARTS: Readonly<Record<StoppedPart, (folder: StoppedFolder) => Promise<obj
 
   invitations: async () => ({}),
 
-  withdrawals: async () => ({}),
+  withdrawals: async ({ dataDir, opened }) =>
+    (await import("./stopped-withdrawals.ts")).openStoppedWithdrawals(dataDir, opened),
 
   sessions: async () => ({}),
 };

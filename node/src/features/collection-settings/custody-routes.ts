@@ -1,18 +1,22 @@
 /** `POST /collection/custody`: sets who may mirror a collection, and how many copies it should have. */
+
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import { authorOf } from "../../archive/caller.ts";
-import { custodyText, withCustodyFields } from "../../contract/settings/custody-fields.ts";
+import { withCustodyFields } from "../../contract/settings/custody-fields.ts";
 import { formRoute } from "../../web/requests/page-routes.ts";
+import { perform } from "../../web/requests/perform.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
+import type { FeatureOptions } from "../options.ts";
 import { CUSTODY_PATH, custodyFieldsIn, custodyFingerprint } from "./custody-forms.ts";
-import { type CollectionSettingsOptions, savedPath, sendSettings, trustedPeers } from "./routes.ts";
+import { COLLECTION_OPERATIONS } from "./operations.ts";
+import { savedPath, sendSettings } from "./routes.ts";
+import { trustedPeers } from "./trusted-peers.ts";
 
 /** The names of the checkboxes contain node ids. */
 const Form = Type.Object({ name: CollectionName }, { additionalProperties: Type.String({ maxLength: 200 }) });
 
-export const custodyRoutes: FastifyPluginAsyncTypebox<CollectionSettingsOptions> = async (app, options) => {
-  const { access, callerOf, services, changes } = options;
+export const custodyRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+  const { access, callerOf, services } = options;
   const declared = { role: "administrator", in: "body.name", runsOn: "primary" } as const;
   app.post(CUSTODY_PATH, formRoute(declared, { body: Form }), async (request, reply) => {
     const form: Readonly<Record<string, string>> = request.body;
@@ -28,13 +32,7 @@ export const custodyRoutes: FastifyPluginAsyncTypebox<CollectionSettingsOptions>
     if (typeof custody === "string") {
       return sendSettings(reply.code(400), options, { name, typedCustody, error: { kind: `custody-${custody}` } });
     }
-    const author = authorOf(callerOf(request));
-    await services.collectionList.save(name, services.collectionList.asWritten(entry), author, custody);
-    await changes.record(author, {
-      action: "change-collection",
-      collection: name,
-      subject: `${name}: ${custodyText(custody)}`,
-    });
+    await perform(options, request, COLLECTION_OPERATIONS["collection-set"], { name, fields: typedCustody });
     return reply.redirect(savedPath(name, "settings"), 303);
   });
 };

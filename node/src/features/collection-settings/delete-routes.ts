@@ -1,27 +1,25 @@
 /** `/collection/delete`: deletes a collection of users, after a confirmation. */
+
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
-import { authorOf } from "../../archive/caller.ts";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
+import { perform } from "../../web/requests/perform.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import type { FeatureOptions } from "../options.ts";
-import { type DeletionPage, deletedPage, deletionPage } from "./delete-page.ts";
+import { deletedPage, deletionPage } from "./delete-page.ts";
+import { COLLECTION_OPERATIONS, deletionObstacle } from "./operations.ts";
 import { DELETION_PATH } from "./pages.ts";
 
 const Query = Type.Object({ name: CollectionName });
 const Form = Type.Object({ name: CollectionName, confirm: Type.String({ default: "", maxLength: 200 }) });
 
 export const collectionDeletionRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
-  const { access, callerOf, services, changes } = options;
+  const { access, callerOf, services } = options;
   const { collectionList, tags } = services;
 
-  const obstacleOf = (name: string): DeletionPage["obstacle"] => {
-    if (collectionList.isDeclared(name)) return "declared";
-    return collectionList.all().length === 1 ? "last" : undefined;
-  };
   const contentsOf = async (name: string) => {
     const { files = 0, bytes = 0, captures = 0 } = (await services.collections.totals()).get(name) ?? {};
     return { files, bytes, captures };
@@ -29,7 +27,7 @@ export const collectionDeletionRoutes: FastifyPluginAsyncTypebox<FeatureOptions>
   const send = async (reply: FastifyReply, name: string, typed?: string): Promise<FastifyReply> => {
     const { formToken } = reply.request;
     const contents = { ...(await contentsOf(name)), tagged: tags.all([name]).length };
-    const page = { name, ...contents, obstacle: obstacleOf(name), typed, formToken };
+    const page = { name, ...contents, obstacle: deletionObstacle(collectionList, name), typed, formToken };
     return sendPage(reply, (language) => deletionPage(page, language));
   };
 
@@ -43,10 +41,9 @@ export const collectionDeletionRoutes: FastifyPluginAsyncTypebox<FeatureOptions>
     const { name, confirm } = request.body;
     if (!collectionList.deleted().includes(name)) {
       access.manageable(callerOf(request), name);
-      if (obstacleOf(name) !== undefined || confirm.trim() !== name) return send(reply.code(400), name, confirm);
-      const author = authorOf(callerOf(request));
-      await services.settings.remove("collections", name, author);
-      await changes.record(author, { action: "delete-collection", collection: name, subject: name });
+      if (deletionObstacle(collectionList, name) !== undefined || confirm.trim() !== name)
+        return send(reply.code(400), name, confirm);
+      await perform(options, request, COLLECTION_OPERATIONS["collection-remove"], { name });
     }
     return reply.redirect(`${DELETION_PATH}?name=${name}`, 303);
   });

@@ -2,25 +2,25 @@
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import { authorOf } from "../../archive/caller.ts";
 import { checkImage } from "../../contract/raster-image.ts";
 import { PUBLIC } from "../../web/requests/declarations.ts";
 import { addMultipartForms } from "../../web/requests/multipart-forms.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
+import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
 import { COLLECTION_IMAGE_PATH } from "../../web/ui/paths.ts";
-import { type CollectionSettingsOptions, savedPath, sendSettings } from "./routes.ts";
+import type { FeatureOptions } from "../options.ts";
+import { COLLECTION_OPERATIONS } from "./operations.ts";
+import { savedPath, sendSettings } from "./routes.ts";
 
 const Query = Type.Object({ name: CollectionName });
 /** Well above the limit for images, so that a photo from a camera is rejected with a message in the form. */
 const FORM_BYTES = 16 * 1024 ** 2;
 
-type ImageOptions = Pick<CollectionSettingsOptions, "access" | "callerOf" | "services">;
-
 /** Also on read replicas. */
-export const collectionImageRoutes: FastifyPluginAsyncTypebox<ImageOptions> = async (app, options) => {
+export const collectionImageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
   const { access, callerOf, services } = options;
   const { images } = services.collectionList;
 
@@ -36,16 +36,12 @@ export const collectionImageRoutes: FastifyPluginAsyncTypebox<ImageOptions> = as
   });
 };
 
-export const collectionImageFormRoutes: FastifyPluginAsyncTypebox<CollectionSettingsOptions> = async (app, options) => {
-  const { callerOf, services, changes } = options;
-  const { images } = services.collectionList;
+export const collectionImageFormRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
   // The role is checked before the body is read into memory.
   const form = formRoute(
     { role: "contributor", in: "query.name", runsOn: "primary", isCheckedFirst: true },
     { querystring: Query },
   );
-  const record = (author: string, collection: string, subject: string) =>
-    changes.record(author, { action: "change-collection", collection, subject });
 
   addMultipartForms(app);
 
@@ -57,17 +53,16 @@ export const collectionImageFormRoutes: FastifyPluginAsyncTypebox<CollectionSett
     if ("problem" in checked) {
       return sendSettings(reply.code(400), options, { name, error: { kind: `image-${checked.problem}` } });
     }
-    const author = authorOf(callerOf(request));
-    await images.save(name, { type: checked.type, bytes }, author);
-    await record(author, name, `image of ${name}`);
+    await perform(options, request, COLLECTION_OPERATIONS["collection-image-save"], {
+      name,
+      image: bytes.toString("base64"),
+    });
     return reply.redirect(savedPath(name, "image"), 303);
   });
 
   app.post(`${COLLECTION_IMAGE_PATH}/remove`, form, async (request, reply) => {
     const { name } = request.query;
-    const author = authorOf(callerOf(request));
-    await images.remove(name, author);
-    await record(author, name, `image of ${name} removed`);
+    await perform(options, request, COLLECTION_OPERATIONS["collection-image-remove"], { name });
     return reply.redirect(savedPath(name, "image"), 303);
   });
 };

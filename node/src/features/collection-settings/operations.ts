@@ -1,1 +1,239 @@
-export const COLLECTION_OPERATIONS = {};
+/** The operations that create, change and delete collections. */
+import Type from "typebox";
+import type { CollectionList } from "../../archive/collections/collection-list.ts";
+import { CollectionDescriptionSchema } from "../../contract/collection-settings.ts";
+import { checkImage, IMAGE_LIMITS } from "../../contract/raster-image.ts";
+import type { CollectionConfig } from "../../contract/settings/collections.ts";
+import { CustodyFieldsSchema } from "../../contract/settings/custody-fields.ts";
+import { ControlError } from "../../operations/errors.ts";
+import { operationsWith } from "../../operations/operation.ts";
+import { entryOf, NoInput, NoResult } from "../../operations/setting-operations.ts";
+import { type CollectionNeeds, changeCollection, checkUnused, refusedChange } from "./change-collection.ts";
+import {
+  CollectionChangeSchema,
+  CollectionEntrySchema,
+  type CollectionView,
+  CollectionViewSchema,
+  DescriptionChangeSchema,
+  TypedName,
+} from "./schemas.ts";
+
+const operation = operationsWith<CollectionNeeds>();
+
+const PATH = "/api/v1/collections/:name";
+const OfCollection = Type.Object({ name: TypedName });
+const { access: Access, fullText: FullText } = CollectionChangeSchema.properties;
+const OBSTACLES = {
+  declared: "this collection can be removed only where it is declared",
+  last: "the last collection cannot be deleted",
+};
+const IMAGE_RULE = `must be a PNG, JPEG or WebP image of at most ${IMAGE_LIMITS.bytes} bytes and ${IMAGE_LIMITS.sidePixels} pixels on each side`;
+
+function viewOf(needs: CollectionNeeds, name: string): CollectionView {
+  const { collectionList } = needs;
+  const { value, owner } = entryOf(needs, { kind: "collections", noun: "collection" }, name);
+  const written = collectionList.asWritten(value);
+  const { access, embargoSeconds, exclude, visibilityRules = [], networks = [], fullText = true } = written;
+  const { custodians = [], holders = "all", copies = {} } = value;
+  return {
+    ...{ name, access, embargoSeconds, exclude, visibilityRules, networks, fullText, custodians, holders, copies },
+    description: collectionList.descriptionOf(name),
+    owner,
+    isClosed: collectionList.overrides.isClosed(name),
+  };
+}
+
+const version = (needs: CollectionNeeds, { name }: { readonly name: string }): CollectionView | undefined =>
+  needs.access.has(name) ? viewOf(needs, name) : undefined;
+
+/** The rules of a mirror name addresses that its owner hides, and a dark copy's description is shown to nobody. */
+function withoutOwnersRules(collection: CollectionConfig): CollectionConfig {
+  if (collection.mirror === undefined) return collection;
+  const { visibilityRules: _rules, description: _description, ...rest } = collection;
+  const { layers: _layers, ...mirror } = collection.mirror;
+  return { ...rest, exclude: [], mirror };
+}
+
+/** Why a collection cannot be deleted; `undefined` if it can. */
+export function deletionObstacle(collectionList: CollectionList, name: string): keyof typeof OBSTACLES | undefined {
+  if (collectionList.isDeclared(name)) return "declared";
+  return collectionList.all().length === 1 ? "last" : undefined;
+}
+
+export const COLLECTION_OPERATIONS = {
+  "collection-list": operation({
+    summary: "All collections and mirrors, with the settings that apply to them",
+    description: "Over HTTP, the exclusions and visibility rules of mirrors are left out.",
+    input: NoInput,
+    output: Type.Array(CollectionEntrySchema),
+    role: "administrator",
+    run: async ({ settings }, _input, { isLocal }) =>
+      settings.entries("collections").map((one) => (isLocal ? one : { ...one, value: withoutOwnersRules(one.value) })),
+    audit: "read-only",
+  }),
+  "collection-show": operation({
+    summary: "The settings of a collection",
+    input: OfCollection,
+    output: CollectionViewSchema,
+    role: "administrator",
+    in: "name",
+    version,
+    run: async (needs, { name }) => viewOf(needs, name),
+    audit: "read-only",
+    http: `GET ${PATH}`,
+  }),
+  "collection-save": operation({
+    summary: "Create a collection, or replace its settings",
+    description:
+      "A member that is left out keeps its value, so no restriction is lifted by omission. To lift one, send `[]`, " +
+      '`0` or `"all"`. A new collection needs `access`. Only an administrator of the whole archive creates or ' +
+      "features a collection.",
+    input: CollectionChangeSchema,
+    output: CollectionViewSchema,
+    role: "administrator",
+    in: "name",
+    allowsUnknown: "new",
+    version,
+    run: async (needs, change, call) => {
+      await changeCollection(needs, change, call);
+      return viewOf(needs, change.name);
+    },
+    audit: "by-service",
+    http: `PUT ${PATH}`,
+  }),
+  "collection-add": operation({
+    summary: "Create a collection",
+    description: "Fails if a collection with other rules has the name.",
+    input: CollectionChangeSchema,
+    output: CollectionViewSchema,
+    role: "administrator",
+    version,
+    run: async (needs, change, call) => {
+      checkUnused(needs, change);
+      await changeCollection(needs, change, call);
+      return viewOf(needs, change.name);
+    },
+    audit: "by-service",
+  }),
+  "collection-set": operation({
+    summary: "Change some settings of an existing collection",
+    input: Type.Object({
+      name: TypedName,
+      access: Access,
+      fields: Type.Optional(CustodyFieldsSchema),
+      featured: CollectionDescriptionSchema.properties.isFeatured,
+      fullText: FullText,
+    }),
+    output: CollectionViewSchema,
+    role: "administrator",
+    in: "name",
+    version,
+    run: async (needs, { name, access, fullText, fields, featured }, call) => {
+      const change = {
+        name,
+        ...(access !== undefined && { access }),
+        ...(fullText !== undefined && { fullText }),
+        ...(featured !== undefined && { description: { isFeatured: featured } }),
+      };
+      await changeCollection(needs, change, call, fields);
+      return viewOf(needs, name);
+    },
+    audit: "by-service",
+  }),
+  "collection-describe": operation({
+    summary: "Change the description of a collection",
+    description:
+      "A member that is left out keeps its value. Only an administrator changes `isSilent`, and only one of the " +
+      "whole archive `isFeatured`.",
+    input: Type.Object({ name: TypedName, ...DescriptionChangeSchema.properties }),
+    output: CollectionDescriptionSchema,
+    role: "contributor",
+    in: "name",
+    version,
+    run: async (needs, { name, title, text, language, contact, licence, isFeatured, isSilent }, call) => {
+      const given = Object.entries({ title, text, language, contact, licence, isFeatured, isSilent });
+      const description = Object.fromEntries(given.filter(([, value]) => value !== undefined));
+      await changeCollection(needs, { name, description }, call);
+      return needs.collectionList.descriptionOf(name);
+    },
+    audit: "by-service",
+    http: `PATCH ${PATH}/description`,
+  }),
+  "collection-remove": operation({
+    summary: "Delete a collection, with its files, tags and description",
+    description: "This cannot be undone, and the name cannot be used again. The last collection cannot be deleted.",
+    input: OfCollection,
+    output: Type.Boolean({ description: "`false`: it had been deleted before" }),
+    role: "administrator",
+    version,
+    run: async ({ access, collectionList, settings }, { name }, { caller, author }) => {
+      if (collectionList.deleted().includes(name)) return false;
+      const obstacle = deletionObstacle(collectionList, access.manageable(caller, name).name);
+      if (obstacle !== undefined) throw refusedChange(OBSTACLES[obstacle]);
+      await settings.remove("collections", name, author);
+      return true;
+    },
+    audit: ({ name }, isDeleted) =>
+      isDeleted ? { action: "delete-collection", collection: name, subject: name } : undefined,
+    http: { route: `DELETE ${PATH}`, status: 204 },
+  }),
+  "collection-image-save": operation({
+    summary: "Replace the image of a collection",
+    input: Type.Object({ name: TypedName, image: Type.String({ description: `In base64. It ${IMAGE_RULE}` }) }),
+    output: NoResult,
+    role: "contributor",
+    in: "name",
+    run: async ({ collectionList }, { name, image }, { author }) => {
+      const bytes = Buffer.from(image, "base64");
+      const checked = checkImage(bytes);
+      if ("problem" in checked) throw new ControlError("BAD_PARAMETERS", { field: "/image", problem: IMAGE_RULE });
+      await collectionList.images.save(name, { type: checked.type, bytes }, author);
+      return null;
+    },
+    audit: ({ name }) => ({ action: "change-collection", collection: name, subject: `image of ${name}` }),
+    http: `PUT ${PATH}/image`,
+  }),
+  "collection-image-remove": operation({
+    summary: "Remove the image of a collection",
+    input: OfCollection,
+    output: Type.Boolean({ description: "Whether it had one" }),
+    role: "contributor",
+    in: "name",
+    run: async ({ collectionList: { images } }, { name }, { author }) => {
+      if (images.hashOf(name) === undefined) return false;
+      await images.remove(name, author);
+      return true;
+    },
+    audit: ({ name }, hadOne) =>
+      hadOne ? { action: "change-collection", collection: name, subject: `image of ${name} removed` } : undefined,
+    http: { route: `DELETE ${PATH}/image`, status: 204 },
+  }),
+  "collection-copy": operation({
+    summary: "Copy the files of a collection that stay in place into the archive, or stop that",
+    input: Type.Object({ name: TypedName, copy: Type.Boolean({ description: "`false` stops copying" }) }),
+    output: Type.Array(Type.String(), { description: "The sources whose files stay in place" }),
+    role: "administrator",
+    // It changes sources without the limits that the configuration sets for the browser.
+    localOnly: true,
+    run: async ({ access, settings, changes }, { name, copy }, { caller, author }) => {
+      access.overseeable(caller, name);
+      const sources = settings
+        .entries("sources")
+        .filter(({ value }) => value.collection === name && value.inPlace === true);
+      if (sources.length === 0) throw refusedChange(`"${name}" has no source whose files stay in place`);
+      const changing = sources.filter(({ value }) => (value.copy === true) !== copy);
+      const declared = changing.find(({ owner }) => owner !== "user");
+      if (declared !== undefined) {
+        const where = declared.owner === "operator" ? "spec.ingest of the ArchiveNode" : "the configuration file";
+        throw refusedChange(`source ${declared.key} is managed in ${where}: set copy: ${copy} there`);
+      }
+      for (const { key, value } of changing) {
+        await settings.save("sources", { ...value, copy }, author);
+        const subject = `${key}: ${copy ? "in place until copied" : "in place"}`;
+        await changes.record(author, { action: "save-source", collection: name, subject });
+      }
+      return sources.map(({ key }) => key);
+    },
+    audit: "by-service",
+  }),
+};

@@ -3,64 +3,41 @@
 import { isDeepStrictEqual } from "node:util";
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
-import Type, { type Static, type TString } from "typebox";
+import Type, { type Static } from "typebox";
 import { type AccessPolicy, requireRole } from "../../archive/access.ts";
-import { authorOf, type Caller, hasRole } from "../../archive/caller.ts";
+import { type Caller, hasRole } from "../../archive/caller.ts";
 import type { CollectionList } from "../../archive/collections/collection-list.ts";
-import type { NameCheck } from "../../archive/collections/new-collection.ts";
-import type { AuditLogService } from "../../archive/edits/audit-log.ts";
-import type { PageWithdrawalService } from "../../archive/services/withdrawal-service.ts";
 import { addressProblem } from "../../contract/address-in-time.ts";
-import { type CollectionRules, rulesOf } from "../../contract/collection-rules.ts";
-import { CollectionDescriptionSchema, collectionProblem } from "../../contract/collection-settings.ts";
+import type { CollectionRules } from "../../contract/collection-rules.ts";
+import { collectionProblem } from "../../contract/collection-settings.ts";
 import type { Custody } from "../../contract/custody.ts";
 import { MAX_DATE_CHARS, parseDate } from "../../contract/date-input.ts";
-import { type IndexingSetting, indexingOf } from "../../contract/indexing.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
-import {
-  type CustodyFields,
-  type CustodyProblem,
-  custodyText,
-  withCustodyFields,
-} from "../../contract/settings/custody-fields.ts";
-import { DAY_SECONDS } from "../../contract/time-units.ts";
+import { type CustodyFields, type CustodyProblem, withCustodyFields } from "../../contract/settings/custody-fields.ts";
 import { earliestTimestamp, timestampOf } from "../../contract/timestamp.ts";
-import type { Holders } from "../../federation/mirrors/owner/holders.ts";
-import type { PeerNames } from "../../federation/names/peer-names.ts";
-import type { PeerEditor } from "../../federation/settings/peer-editor.ts";
+import type { Accepted } from "../../operations/operation.ts";
 import { needsCustody } from "../../protocol/collection-record.ts";
-import type { CallerOf } from "../../web/requests/authenticate.ts";
 import { redirectToLogin } from "../../web/requests/enforce-roles.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
+import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
+import type { FeatureOptions } from "../options.ts";
+import { OPEN } from "./change-collection.ts";
 import type { CustodySection } from "./custody-forms.ts";
 import { type CollectionSettings, fieldsOf, fingerprintOf, withChanges } from "./forms.ts";
+import { COLLECTION_OPERATIONS } from "./operations.ts";
 import {
   COLLECTION_SETTINGS_PATH,
-  type CollectionOwner,
   type CollectionSettingsPage,
   collectionSettingsPage,
   collectionSettingsPath,
   type RuleCheck,
   type SettingsError,
 } from "./pages.ts";
-
-export interface CollectionSettingsOptions {
-  readonly access: AccessPolicy;
-  readonly callerOf: CallerOf;
-  readonly services: {
-    readonly collectionList: CollectionList;
-    readonly withdrawnPages: Pick<PageWithdrawalService, "previewExcluded" | "hiddenIn">;
-    readonly nameConflictOf: NameCheck;
-  };
-  readonly changes: AuditLogService;
-  readonly collectionHolders: Pick<Holders, "report">;
-  readonly federation: { readonly peers: Pick<PeerEditor, "list">; readonly names: Pick<PeerNames, "of"> };
-  /** Who manages the configured collections. */
-  readonly owner: CollectionOwner;
-}
+import { type CollectionChange, DescriptionChangeSchema, MAX_EMBARGO_DAYS } from "./schemas.ts";
+import { trustedPeers } from "./trusted-peers.ts";
 
 const Query = Type.Object({
   name: Type.Optional(CollectionName),
@@ -69,23 +46,23 @@ const Query = Type.Object({
   url: Type.Optional(Type.String({ maxLength: 8192 })),
   date: Type.String({ default: "", maxLength: MAX_DATE_CHARS }),
 });
-const { title, text, language, contact } = CollectionDescriptionSchema.properties;
+const { title, text, language, contact, licence } = DescriptionChangeSchema.properties;
 /** Has no defaults: a field is absent if the user may not change it, or the collection is new. */
 const Form = Type.Object({
   name: Type.String({ maxLength: 200 }),
   /** Set by the form for a new collection, which must not change an existing one. */
   new: Type.Boolean({ default: false }),
   opened: Type.Optional(Type.String({ maxLength: 200 })),
-  title: optional(title),
-  text: optional(text),
-  language: optional(language),
-  contact: optional(contact),
-  licence: CollectionDescriptionSchema.properties.licence,
+  title,
+  text,
+  language,
+  contact,
+  licence,
   /** Checkboxes. */
   featured: Type.Optional(Type.String()),
   silent: Type.Optional(Type.String()),
   access: Type.Optional(Type.Union([Type.Literal("Public"), Type.Literal("Federation"), Type.Literal("Private")])),
-  embargo: Type.Optional(Type.Integer({ minimum: 0, maximum: 36_500 })),
+  embargo: Type.Optional(Type.Integer({ minimum: 0, maximum: MAX_EMBARGO_DAYS })),
   exclude: Type.Optional(Type.String({ maxLength: 200_000 })),
   rules: Type.Optional(Type.String({ maxLength: 200_000 })),
   networks: Type.Optional(Type.String({ maxLength: 10_000 })),
@@ -94,9 +71,9 @@ const Form = Type.Object({
   custodian: Type.Optional(Type.String({ maxLength: 64 })),
   do: Type.Union([Type.Literal("preview"), Type.Literal("save")], { default: "save" }),
 });
-const OPEN: CollectionRules = { access: "Public", embargoSeconds: 0, exclude: [] };
+const UNSET = { licence: "", isFeatured: false, isSilent: false };
 
-export const collectionSettingsRoutes: FastifyPluginAsyncTypebox<CollectionSettingsOptions> = async (app, options) => {
+export const collectionSettingsRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
   app.get(
     COLLECTION_SETTINGS_PATH,
     pageRoute({ role: "contributor", in: "any-collection", runsOn: "primary" }, { querystring: Query }),
@@ -126,11 +103,7 @@ export const collectionSettingsRoutes: FastifyPluginAsyncTypebox<CollectionSetti
 };
 
 /** Saves everything that the form changes, or nothing if a part is invalid. */
-async function submit(
-  reply: FastifyReply,
-  options: CollectionSettingsOptions,
-  form: Static<typeof Form>,
-): Promise<FastifyReply> {
+async function submit(reply: FastifyReply, options: FeatureOptions, form: Static<typeof Form>): Promise<FastifyReply> {
   const { access, callerOf, services } = options;
   const { collectionList, withdrawnPages } = services;
   const caller = callerOf(reply.request);
@@ -153,13 +126,14 @@ async function submit(
   const custody = form.custodian ? withCustodian(options, access.manageable(caller, name), form.custodian) : undefined;
   if (typeof custody === "string")
     return sendSettings(reply.code(400), options, { ...view, error: { kind: `custody-${custody}` } });
-  await save(options, { name, isNew, current, next, custody }, authorOf(caller));
+  const change = { name, ...changesOf(next, current), ...(custody && { custodians: custody.custodians }) };
+  await save(reply, options, change, { isNew, hasRules });
   return reply.redirect(savedPath(name, "settings"), 303);
 }
 
 async function effectsOf(
   { request }: FastifyReply,
-  options: CollectionSettingsOptions,
+  options: FeatureOptions,
   { name, rules }: Pick<CollectionSettingsPage, "name" | "rules">,
 ): Promise<CollectionSettingsPage["effects"]> {
   const { access, callerOf, collectionHolders, federation } = options;
@@ -172,9 +146,35 @@ async function effectsOf(
   };
 }
 
-function withCustodian(options: CollectionSettingsOptions, before: Custody, nodeId: string): Custody | CustodyProblem {
+async function save(
+  { request }: FastifyReply,
+  options: FeatureOptions,
+  change: Accepted<CollectionChange>,
+  { isNew, hasRules }: ReturnType<typeof authorize>,
+): Promise<void> {
+  const { "collection-add": add, "collection-save": replace, "collection-describe": describe } = COLLECTION_OPERATIONS;
+  if (isNew) await perform(options, request, add, { access: OPEN.access, ...change });
+  else if (hasRules) await perform(options, request, replace, change);
+  else await perform(options, request, describe, { name: change.name, ...change.description });
+}
+
+function withCustodian(options: FeatureOptions, before: Custody, nodeId: string): Custody | CustodyProblem {
   const custodians = [...(before.custodians ?? []), nodeId];
   return withCustodyFields(before, { custodians }, (id) => trustedPeers(options).includes(id));
+}
+
+/** Members that the user has not changed are left out, so that a change which someone else makes meanwhile stays. */
+function changesOf(next: CollectionSettings, current: CollectionSettings): Omit<CollectionChange, "name"> {
+  return {
+    ...changedIn(next.rules, { visibilityRules: [], networks: [], fullText: true, ...current.rules }),
+    description: changedIn({ ...UNSET, ...next.description }, { ...UNSET, ...current.description }),
+  };
+}
+
+function changedIn<T extends object>(next: T, current: object): Partial<T> {
+  const before = new Map(Object.entries(current));
+  const isChanged = ([name, value]: readonly [string, unknown]) => !isDeepStrictEqual(value, before.get(name));
+  return Object.fromEntries(Object.entries(next).filter(isChanged)) as Partial<T>;
 }
 
 /** Browsers do not send an empty checkbox. It counts as cleared if the form has it, and the user may change it. */
@@ -212,34 +212,6 @@ function authorize(
   return { hasRules, isNew };
 }
 
-interface Change {
-  readonly name: string;
-  readonly isNew: boolean;
-  readonly current: CollectionSettings;
-  readonly next: CollectionSettings;
-  /** `undefined`: it stays as it is. */
-  readonly custody: Custody | undefined;
-}
-
-/** The rules come first, so that a new description is not shown to readers who are about to lose access. */
-async function save(
-  { services: { collectionList }, changes }: CollectionSettingsOptions,
-  { name, isNew, current, next, custody }: Change,
-  author: string,
-): Promise<void> {
-  const stored = ({ rules }: CollectionSettings) => ({ ...rulesOf(rules), ...indexingOf(rules) });
-  if (isNew || custody !== undefined || !isDeepStrictEqual(stored(next), stored(current))) {
-    await collectionList.save(name, next.rules, author, custody);
-    const held = custody === undefined ? "" : `; ${custodyText(custody)}`;
-    const action = isNew ? "make-collection" : "change-collection";
-    await changes.record(author, { action, collection: name, subject: `${name}: ${textOf(next.rules)}${held}` });
-  }
-  if (!isDeepStrictEqual(next.description, { isSilent: false, ...current.description })) {
-    await collectionList.describe(name, next.description, author);
-    await changes.record(author, { action: "change-collection", collection: name, subject: `description of ${name}` });
-  }
-}
-
 type SettingsView = Pick<CollectionSettingsPage, "name"> &
   Partial<
     Pick<
@@ -252,7 +224,7 @@ type SettingsView = Pick<CollectionSettingsPage, "name"> &
 
 export function sendSettings(
   reply: FastifyReply,
-  options: CollectionSettingsOptions,
+  options: FeatureOptions,
   { typedCustody, ...view }: SettingsView,
 ): FastifyReply {
   const { access, callerOf, owner } = options;
@@ -286,12 +258,8 @@ export function sendSettings(
   return sendPage(reply, (language) => collectionSettingsPage(page, language));
 }
 
-export function trustedPeers({ federation }: Pick<CollectionSettingsOptions, "federation">): readonly string[] {
-  return federation.peers.list().flatMap(({ node_id, admission }) => (admission === "approved" ? node_id : []));
-}
-
 function custodySectionOf(
-  options: CollectionSettingsOptions,
+  options: FeatureOptions,
   stored: CollectionConfig,
   typed: CustodyFields | undefined,
 ): CustodySection {
@@ -311,7 +279,7 @@ export function savedPath(name: string, saved: "settings" | "image"): string {
 }
 
 function checkOf(
-  { services }: CollectionSettingsOptions,
+  { services }: FeatureOptions,
   collection: CollectionConfig,
   typed: Pick<RuleCheck, "url" | "date">,
 ): RuleCheck {
@@ -332,19 +300,4 @@ function errorOf(
 ): SettingsError | undefined {
   if (collectionList.isDeclared(name)) return { kind: "declared" };
   return collectionProblem(name, rules);
-}
-
-function optional(schema: TString) {
-  const { default: _default, ...constraints } = schema as TString & { readonly default?: string };
-  return Type.Optional(Type.String(constraints));
-}
-
-/** For the audit log. */
-function textOf(collection: CollectionRules & IndexingSetting): string {
-  const { access, embargoSeconds, exclude, visibilityRules = [], networks = [] } = collection;
-  const text = collection.fullText === false ? ", full text off" : "";
-  const rules = visibilityRules.length === 0 ? "" : `, rules: ${visibilityRules.join("; ").slice(0, 300)}`;
-  const rooms = networks.length === 0 ? "" : `, readable from ${networks.join(", ").slice(0, 300)}`;
-  const embargo = embargoSeconds === 0 ? "" : `, embargo of ${embargoSeconds / DAY_SECONDS} days`;
-  return `${access}${text}${rooms}${embargo}${exclude.length === 0 ? "" : `, without ${exclude.join(", ").slice(0, 300)}`}${rules}`;
 }

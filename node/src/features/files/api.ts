@@ -4,16 +4,14 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyRequest } from "fastify";
 import Type from "typebox";
 import { originFor, placeFor } from "../../archive/access.ts";
-import type { BlobContents, BlobInfo, BlobQueries, PackageService } from "../../archive/archive.ts";
-import { authorOf, type Caller } from "../../archive/caller.ts";
-import type { PageWithdrawalService, WithdrawalService } from "../../archive/services/withdrawal-service.ts";
+import type { BlobInfo } from "../../archive/archive.ts";
+import type { Caller } from "../../archive/caller.ts";
 import { hidesCaptures } from "../../contract/collection-rules.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import { takeSlot } from "../../web/limits/caller-slots.ts";
 import { COSTLY } from "../../web/limits/limit-untrusted.ts";
-import type { UntrustedLimits } from "../../web/limits/untrusted-slots.ts";
 import { PUBLIC } from "../../web/requests/declarations.ts";
-import { withoutIdleLimit } from "../../web/requests/idle-limit.ts";
+import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { checkWholeCollection, checkWholeFile, whileFilesAllowed } from "../../web/requests/whole-files.ts";
 import { FileReplies } from "../../web/responses/file-replies.ts";
@@ -30,17 +28,8 @@ import {
 } from "../../web/responses/schemas.ts";
 import { sendBlob } from "../../web/responses/send-blob.ts";
 import { sendHeadOnly, sendStream } from "../../web/responses/stream-reply.ts";
-import type { UploadRoutesOptions } from "../uploads/api.ts";
-import { remainsNote } from "../withdrawals/remains-note.ts";
-
-export interface WarcRoutesOptions extends Pick<UploadRoutesOptions, "access" | "callerOf" | "isDraining" | "changes"> {
-  readonly withdrawals: WithdrawalService;
-  readonly withdrawnPages: Pick<PageWithdrawalService, "of" | "withHiddenCaptures">;
-  readonly blobs: Pick<BlobQueries, "blob" | "blobs">;
-  readonly contents: Pick<BlobContents, "read">;
-  readonly packages: PackageService;
-  readonly untrusted: UntrustedLimits;
-}
+import type { FeatureOptions } from "../options.ts";
+import { FILE_OPERATIONS } from "./operations.ts";
 
 const WACZ_TYPE = "application/wacz";
 /** For each trusted peer. */
@@ -59,7 +48,7 @@ const BlobPage = Type.Object({
   next: Type.Optional(Type.String({ description: "`after` of the next page, if there is one" })),
 });
 
-export const warcRoutes: FastifyPluginAsyncTypebox<WarcRoutesOptions> = async (app, options) => {
+export const warcRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
   const { access, blobs } = options;
   await app.register(withdrawRoute, options);
   await app.register(packageRoute, options);
@@ -130,7 +119,7 @@ export const warcRoutes: FastifyPluginAsyncTypebox<WarcRoutesOptions> = async (a
   );
 };
 
-const packageRoute: FastifyPluginAsyncTypebox<WarcRoutesOptions> = async (app, options) => {
+const packageRoute: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
   const slots = { peers: new Semaphore(CONCURRENT_EXPORTS), untrusted: options.untrusted.packages };
   app.get(
     "/api/v1/collections/:name/wacz",
@@ -164,7 +153,7 @@ const packageRoute: FastifyPluginAsyncTypebox<WarcRoutesOptions> = async (app, o
 };
 
 /** A withdrawn file ends the export for everyone, a withdrawn page only for those who may not have whole files then. */
-function whileExportAllowed(request: FastifyRequest, name: string, options: WarcRoutesOptions): void {
+function whileExportAllowed(request: FastifyRequest, name: string, options: FeatureOptions): void {
   const { access, callerOf, withdrawals } = options;
   const withdrawnFiles = withdrawals.countsIn(name).files;
   const confirm = async (caller: Caller): Promise<boolean> => {
@@ -180,7 +169,7 @@ const Withdrawn = Type.Object({
   detail: Type.String({ description: "What is still to be done" }),
 });
 
-const withdrawRoute: FastifyPluginAsyncTypebox<WarcRoutesOptions> = async (app, options) => {
+const withdrawRoute: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
   app.delete(
     "/api/v1/collections/:name/warcs/:hash",
     {
@@ -206,14 +195,10 @@ const withdrawRoute: FastifyPluginAsyncTypebox<WarcRoutesOptions> = async (app, 
       const hash = request.params.hash.toLowerCase();
       const { name } = request.params;
       if (options.isDraining()) throw new HttpProblem("draining", "the node is shutting down; try again later");
-      const readable = options.access.allReadable(options.callerOf(request));
-      const stillIn = await options.withdrawals.stillHeldIn(name, hash, readable, requestSignal(request));
-      const withdrawn = await withoutIdleLimit(request, () =>
-        options.withdrawals.withdraw(name, hash, requestSignal(request)),
-      );
-      if (withdrawn === undefined) throw unknownBlob(name);
-      const change = { action: "withdraw", collection: name, subject: `${hash}${remainsNote(withdrawn)}` } as const;
-      await options.changes.record(authorOf(options.callerOf(request)), change);
+      const { stillIn, ...withdrawn } = await perform(options, request, FILE_OPERATIONS.withdraw, {
+        collection: name,
+        hash,
+      });
       if (stillIn.length > 0) reply.header("archive-still-in", stillIn.join(", "));
       if (withdrawn.remainsAt !== undefined) reply.header("archive-remains-at", withdrawn.remainsAt);
       if (withdrawn.isTextOut) return reply.code(204).send(null);
@@ -226,25 +211,22 @@ const withdrawRoute: FastifyPluginAsyncTypebox<WarcRoutesOptions> = async (app, 
 async function findBlob(
   request: FastifyRequest,
   params: { readonly name: string; readonly hash: string },
-  options: WarcRoutesOptions,
+  options: FeatureOptions,
 ): Promise<BlobInfo> {
   const { name } = options.access.readable(options.callerOf(request), params.name);
   const hash = params.hash.toLowerCase();
   const blob = await options.blobs.blob(name, hash, requestSignal(request));
   if (blob !== undefined) return blob;
   const withdrawnAt = await options.withdrawals.withdrawnAt(name, hash, requestSignal(request));
-  if (withdrawnAt === undefined) throw unknownBlob(name);
+  if (withdrawnAt === undefined)
+    throw new HttpProblem("blob-unknown", `collection "${name}" holds no file with this hash`);
   throw new HttpProblem("blob-withdrawn", `it was withdrawn from collection "${name}" at ${withdrawnAt}`);
-}
-
-function unknownBlob(collection: string): HttpProblem {
-  return new HttpProblem("blob-unknown", `collection "${collection}" holds no file with this hash`);
 }
 
 function blobReply(
   blob: BlobInfo,
   request: FastifyRequest & { readonly params: { readonly name: string } },
-  { access, callerOf }: WarcRoutesOptions,
+  { access, callerOf }: FeatureOptions,
 ) {
   const caller = callerOf(request);
   const collection = access.readable(caller, request.params.name);

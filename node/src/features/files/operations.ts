@@ -1,1 +1,62 @@
-export const FILE_OPERATIONS = {};
+/** The operation that withdraws a stored file. */
+import Type from "typebox";
+import type { BlobQueries } from "../../archive/archive.ts";
+import type { WithdrawalService } from "../../archive/services/withdrawal-service.ts";
+import { PageWithdrawalSchema } from "../../contract/page-withdrawal.ts";
+import { ControlError } from "../../operations/errors.ts";
+import { operationsWith } from "../../operations/operation.ts";
+import { CollectionName, Hash } from "../../web/responses/schemas.ts";
+import { ASK_PEERS, collectionsFor, PEERS_ASKED, type ReachNeeds, requestSender } from "../withdrawals/reach.ts";
+
+export interface FileWithdrawalNeeds extends ReachNeeds {
+  readonly blobs: Pick<BlobQueries, "blob">;
+  readonly withdrawals: Pick<WithdrawalService, "withdraw" | "stillHeldIn">;
+}
+
+export const FILE_OPERATIONS = {
+  withdraw: operationsWith<FileWithdrawalNeeds>()({
+    summary: "Withdraw a file from a collection",
+    description: "Its captures, its text and, unless another collection holds it, its bytes are deleted.",
+    input: Type.Object({
+      collection: CollectionName,
+      hash: Hash,
+      reason: Type.Optional(PageWithdrawalSchema.properties.reason),
+      askPeers: Type.Optional(Type.Boolean({ description: `${ASK_PEERS}. It needs a reason` })),
+    }),
+    output: Type.Object({
+      withdrawnAt: Type.String({ description: "When it was withdrawn" }),
+      isTextOut: Type.Boolean({ description: "If not, searches may still find its text: repeat it to wait for that" }),
+      remainsAt: Type.Optional(Type.String({ description: "The source that keeps the bytes of a file in place" })),
+      stillIn: Type.Array(Type.String(), {
+        description: "Other collections that the caller may read and that hold it",
+      }),
+    }),
+    role: "administrator",
+    in: "collection",
+    // The files of a collection that is no longer declared are still stored.
+    allowsUnknown: "local",
+    whenStopped: "withdrawals",
+    // It waits up to 20 seconds for the text to leave the search index.
+    timeoutMs: 60_000,
+    run: async (needs, { collection, hash, reason, askPeers }, call) => {
+      const { withdrawals } = needs;
+      const { author, signal } = call;
+      needs.collectionList.checkOwn(collection);
+      const peers = askPeers === true ? requestSender(needs, call) : undefined;
+      if (peers !== undefined && reason === undefined)
+        throw new ControlError("BAD_PARAMETERS", { field: "/reason", problem: "is needed to ask peers" });
+      const file = reason === undefined ? undefined : await needs.blobs.blob(collection, hash, signal);
+      const stillIn = await withdrawals.stillHeldIn(collection, hash, collectionsFor(needs, call), signal);
+      const withdrawn = await withdrawals.withdraw(collection, hash, signal);
+      if (withdrawn === undefined) throw new ControlError("FILE_UNKNOWN", { collection, hash });
+      const what = reason === undefined ? hash : `${file?.filename ?? hash}: ${reason}`;
+      const remains = withdrawn.remainsAt === undefined ? "" : ` (its bytes remain at source ${withdrawn.remainsAt})`;
+      // Recorded here, because the file is gone even if the request to peers fails.
+      const subject = `${what}${remains}${peers === undefined ? "" : PEERS_ASKED}`;
+      await needs.changes.record(author, { action: "withdraw", collection, subject });
+      if (reason !== undefined) await peers?.send({ file: hash, reason }, author);
+      return { ...withdrawn, stillIn };
+    },
+    audit: "by-service",
+  }),
+};

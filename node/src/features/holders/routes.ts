@@ -1,17 +1,20 @@
 /** `/collection/holders`: shows which rules the holders of a collection have confirmed, and admits another one. */
+
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
-import { authorOf } from "../../archive/caller.ts";
 import { NodeIdSchema } from "../../contract/documents.ts";
+import { ControlError } from "../../operations/errors.ts";
 import { needsCustody } from "../../protocol/collection-record.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
+import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { collectionSettingsPath } from "../collection-settings/pages.ts";
-import { trustedPeers } from "../collection-settings/routes.ts";
+import { trustedPeers } from "../collection-settings/trusted-peers.ts";
 import type { FeatureOptions } from "../options.ts";
+import { HOLDER_OPERATIONS } from "./operations.ts";
 import { HOLDERS_PATH, type HoldersPage, holdersPage, holdersPath } from "./pages.ts";
 
 const Query = Type.Object({ name: CollectionName, admitted: Type.Optional(Type.String({ maxLength: 64 })) });
@@ -56,9 +59,12 @@ export const holderPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async
     formRoute({ role: "administrator", in: "body.name", runsOn: "primary" }, { body: Form }),
     async (request, reply) => {
       const { name, peer } = request.body;
-      const caller = callerOf(request);
-      const problem = await collectionHolders.admit(access.manageable(caller, name), peer, authorOf(caller));
-      if (problem !== undefined) return show(reply.code(400), name, { problem });
+      try {
+        await perform(options, request, HOLDER_OPERATIONS["collection-admit"], { name, peer });
+      } catch (error) {
+        if (!(error instanceof ControlError && error.code === "HOLDER_NOT_ADMITTED")) throw error;
+        return show(reply.code(400), name, { problem: error.details.problem });
+      }
       return reply.redirect(`${holdersPath(name)}&admitted=${peer}`, 303);
     },
   );

@@ -7,7 +7,7 @@ import { pageRoute } from "../../web/requests/page-routes.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { viewerOf } from "../../web/requests/viewer.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
-import { trustedPeers } from "../collection-settings/routes.ts";
+import { trustedPeers } from "../collection-settings/trusted-peers.ts";
 import type { FeatureOptions } from "../options.ts";
 import { attentionItems } from "../status/pages.ts";
 import { readState } from "../status/routes.ts";

@@ -1,1 +1,75 @@
-export const RESTORE_OPERATIONS = {};
+/** The operations that rebuild this archive's collections from their mirrors. */
+import Type from "typebox";
+import { CodedError } from "../../contract/coded-error.ts";
+import { RestoreStatusSchema } from "../../contract/restore-status.ts";
+import { ControlError } from "../../operations/errors.ts";
+import { operationsWith } from "../../operations/operation.ts";
+import { NoInput } from "../../operations/setting-operations.ts";
+import { TypedName } from "../collection-settings/schemas.ts";
+import type { FeatureOptions } from "../options.ts";
+
+const operation = operationsWith<Pick<FeatureOptions, "access" | "recovery">>();
+
+const PATH = "/api/v1/collection-restores";
+const OfCollection = Type.Object({ name: TypedName });
+/** The kinds of errors that concern the mirror, and not this archive. */
+const REFUSALS: ReadonlySet<string> = new Set(["RecordError", "PeerError", "PeerSettingsError"]);
+
+export const RESTORE_OPERATIONS = {
+  "collection-restores": operation({
+    summary: "The collections whose restore from mirrors has not finished",
+    input: NoInput,
+    output: Type.Array(RestoreStatusSchema),
+    role: "administrator",
+    run: ({ recovery }, _input, { signal }) => recovery.status(signal),
+    audit: "read-only",
+    http: { route: `GET ${PATH}`, list: { name: "restores", keyOf: ({ collection }) => collection } },
+  }),
+  "collection-restore": operation({
+    summary: "Trust a mirror, and restore the collections that it keeps for this archive",
+    description: "It ends when their settings are back. The files follow.",
+    input: Type.Object({
+      address: Type.String({ maxLength: 2048, description: "Base URL of the mirror's archive" }),
+      nodeId: Type.Optional(Type.String({ maxLength: 200, description: "The node id that it must have" })),
+    }),
+    output: Type.Array(Type.String(), { description: "The collections that the mirrors keep" }),
+    role: "administrator",
+    // It reads the list of files of every collection.
+    timeoutMs: 30 * 60_000,
+    run: ({ recovery }, mirror, { author, signal }) =>
+      recovery.restoreFrom(mirror, author, signal).catch((error: unknown) => {
+        const isRefusal = error instanceof CodedError && REFUSALS.has(error.name);
+        throw isRefusal ? new ControlError("REFUSED", { message: error.message }) : error;
+      }),
+    audit: "by-service",
+    http: `POST ${PATH}`,
+  }),
+  "collection-end-restore": operation({
+    summary: "Stop waiting for the files of a collection that no mirror has",
+    input: OfCollection,
+    output: Type.Boolean({ description: "Whether it was waiting" }),
+    role: "administrator",
+    run: async ({ access, recovery }, { name }, { caller, signal }) => {
+      if (await recovery.end(name)) return true;
+      if ((await recovery.status(signal)).some(({ collection }) => collection === name))
+        throw new ControlError("BAD_COLLECTION_CHANGE", { problem: `no restore of "${name}" is waiting for files` });
+      access.manageable(caller, name);
+      return false;
+    },
+    audit: ({ name }, isEnded) =>
+      isEnded
+        ? { action: "change-collection", collection: name, subject: `${name}: its restore from mirrors was ended` }
+        : undefined,
+    http: { route: `DELETE ${PATH}/:name`, status: 204 },
+  }),
+  "collection-reopen": operation({
+    summary: "Apply the present settings of a closed collection, without the record that may be lost",
+    input: OfCollection,
+    output: Type.Boolean({ description: "Whether it was closed" }),
+    role: "administrator",
+    run: ({ access, recovery }, { name }, { caller, author }) =>
+      recovery.reopen(access.manageable(caller, name).name, author),
+    audit: "by-service",
+    http: { route: "POST /api/v1/collections/:name/reopen", status: 204 },
+  }),
+};

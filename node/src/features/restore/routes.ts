@@ -1,15 +1,17 @@
 /** `/restore`: rebuilds this archive's collections from their mirrors. */
+
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
-import { authorOf } from "../../archive/caller.ts";
 import { messageOf } from "../../contract/coded-error.ts";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
+import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import type { FeatureOptions } from "../options.ts";
+import { RESTORE_OPERATIONS } from "./operations.ts";
 import { END_RESTORE_PATH, REOPEN_PATH, RESTORE_PATH, type RestorePage, restorePage, TEXTS } from "./pages.ts";
 
 const Query = Type.Object({ started: Type.Optional(Type.String()) });
@@ -17,11 +19,9 @@ const Form = Type.Object({
   address: Type.String({ maxLength: 2048 }),
   nodeId: Type.String({ default: "", maxLength: 200 }),
 });
-/** A restore continues if the browser leaves. */
-const RESTORE_MS = 120_000;
 
 export const restorePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
-  const { recovery, callerOf, changes } = options;
+  const { recovery } = options;
   const show = async (reply: FastifyReply, view: Partial<RestorePage>) => {
     const { request } = reply;
     const restores = await recovery.status(requestSignal(request));
@@ -39,7 +39,7 @@ export const restorePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asyn
     const typed = request.body;
     const mirror = { address: typed.address.trim(), nodeId: typed.nodeId.trim().toLowerCase() || undefined };
     try {
-      await recovery.restoreFrom(mirror, authorOf(callerOf(request)), AbortSignal.timeout(RESTORE_MS));
+      await perform(options, request, RESTORE_OPERATIONS["collection-restore"], mirror);
     } catch (error) {
       if (!(error instanceof Error && "code" in error)) throw error;
       return show(reply.code(400), { typed, refusal: messageOf(error) });
@@ -48,17 +48,13 @@ export const restorePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asyn
   });
 
   const body = Type.Object({ name: CollectionName });
-  app.post(REOPEN_PATH, formRoute(ADMINISTRATION, { body }), async (request, reply) => {
-    await recovery.reopen(request.body.name, authorOf(callerOf(request)));
-    return reply.redirect(RESTORE_PATH, 303);
-  });
-
-  app.post(END_RESTORE_PATH, formRoute(ADMINISTRATION, { body }), async (request, reply) => {
-    const { name: collection } = request.body;
-    if (await recovery.end(collection)) {
-      const subject = `${collection}: its restore from mirrors was ended`;
-      await changes.record(authorOf(callerOf(request)), { action: "change-collection", collection, subject });
-    }
-    return reply.redirect(RESTORE_PATH, 303);
-  });
+  for (const [path, name] of [
+    [REOPEN_PATH, "collection-reopen"],
+    [END_RESTORE_PATH, "collection-end-restore"],
+  ] as const) {
+    app.post(path, formRoute(ADMINISTRATION, { body }), async (request, reply) => {
+      await perform(options, request, RESTORE_OPERATIONS[name], { name: request.body.name });
+      return reply.redirect(RESTORE_PATH, 303);
+    });
+  }
 };

@@ -1,1 +1,78 @@
-export const SITE_OPERATIONS = {};
+/** The operations that list, describe and feature the sites of a collection. */
+import Type from "typebox";
+import { isDarkCopy } from "../../archive/access.ts";
+import { SiteNoteSchema, siteEntryKey, typedHost } from "../../contract/settings/sites.ts";
+import { ControlError } from "../../operations/errors.ts";
+import { operationsWith } from "../../operations/operation.ts";
+import { TypedName } from "../collection-settings/schemas.ts";
+import type { FeatureOptions } from "../options.ts";
+import { LISTING_FIELDS, Note, SITES_PATH, SiteParams, SiteQuery, Updating } from "./schemas.ts";
+
+const operation = operationsWith<Pick<FeatureOptions, "access" | "changes" | "settings" | "siteList" | "siteNotes">>();
+
+const NOTE_PATH = `${SITES_PATH}/:host/note`;
+const TypedSite = Type.Object({
+  collection: TypedName,
+  host: Type.String({ minLength: 1, maxLength: 2048, description: "The host, or a URL of the site" }),
+});
+const SiteWithNote = Type.Object({ ...SiteParams.properties, ...Note.properties });
+const year = Type.Integer();
+
+export const SITE_OPERATIONS = {
+  "site-list": operation({
+    summary: "The sites of a collection",
+    input: Type.Object({ collection: TypedName, ...SiteQuery.properties }),
+    output: Type.Object({
+      ...LISTING_FIELDS,
+      period: Type.Optional(Type.Object({ from: year, to: year }, { description: "The first and last year" })),
+      isUpdating: Updating,
+    }),
+    role: "reader",
+    in: "any-collection",
+    run: async ({ access, settings, siteList }, { collection, ...query }, { caller, isLocal, signal }) => {
+      const entry = settings.get("collections", collection)?.value;
+      if (isLocal && entry !== undefined && isDarkCopy(entry))
+        throw new ControlError("REFUSED", { message: `"${collection}" is a dark copy, which nobody may read` });
+      return siteList.list(access.readable(caller, collection).name, query, signal);
+    },
+    audit: "read-only",
+  }),
+  "site-set": operation({
+    summary: "Change some fields of the note about a site",
+    input: Type.Object({ ...TypedSite.properties, note: SiteNoteSchema }),
+    output: Type.Boolean({ description: "Whether the list has the site" }),
+    role: "contributor",
+    in: "collection",
+    run: async ({ settings, siteList, siteNotes, changes }, { collection, host: typed, note }, { author, signal }) => {
+      const host = typedHost(typed);
+      const before = settings.get("sites", siteEntryKey(collection, host))?.value;
+      await siteNotes.save({ ...before, ...note, collection, host }, { author, changes });
+      const found = await siteList.find(collection, host, signal);
+      return found.site !== undefined || found.isUpdating;
+    },
+    audit: "by-service",
+  }),
+  "site-reset": operation({
+    summary: "Remove the note about a site",
+    input: TypedSite,
+    output: Type.Boolean({ description: "Whether there was one" }),
+    role: "contributor",
+    in: "collection",
+    allowsUnknown: "local",
+    run: ({ siteNotes, changes }, { collection, host }, { author }) =>
+      siteNotes.remove({ collection, host: typedHost(host) }, { author, changes }),
+    audit: "by-service",
+    http: { route: `DELETE ${NOTE_PATH}`, status: 204 },
+  }),
+  "site-save": operation({
+    summary: "Describe or feature a site",
+    description: "Replaces the note. The site is listed once the collection shows a page of it.",
+    input: SiteWithNote,
+    output: SiteWithNote,
+    role: "contributor",
+    in: "collection",
+    run: ({ siteNotes, changes }, note, { author }) => siteNotes.save(note, { author, changes }),
+    audit: "by-service",
+    http: `PUT ${NOTE_PATH}`,
+  }),
+};

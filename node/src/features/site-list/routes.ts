@@ -1,12 +1,13 @@
 /** `/_site`: the page of a site. `/_site/notes`: where curators describe and feature sites. */
+
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
-import { authorOf } from "../../archive/caller.ts";
 import { plainHost, type SiteSetting, siteEntryKey, typedHost } from "../../contract/settings/sites.ts";
 import { PUBLIC } from "../../web/requests/declarations.ts";
 import { refusalOf } from "../../web/requests/entry-forms.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
+import { perform } from "../../web/requests/perform.ts";
 import { deadlineSignal } from "../../web/requests/request-signal.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
@@ -14,13 +15,14 @@ import { sendRedirect } from "../../web/responses/send-redirect.ts";
 import { searchPath } from "../../web/ui/paths.ts";
 import type { FeatureOptions } from "../options.ts";
 import { noteFormPage, notesPage, SHOWN } from "./note-forms.ts";
+import { SITE_OPERATIONS } from "./operations.ts";
 import { NOTES_PATH, notesPath, SITE_PATH, sitePath } from "./paths.ts";
 import { sitePage, unknownSitePage } from "./site-page.ts";
 
 const Site = { collection: CollectionName, host: Type.String({ minLength: 1, maxLength: 2048 }) };
 const SiteQuery = Type.Object({ ...Site, q: Type.Optional(Type.String({ maxLength: 700 })) });
 const NotesQuery = Type.Object({ ...Site, host: Type.Optional(Site.host) });
-/** The settings model checks the lengths, so that the form can be shown again. */
+/** The operation checks the lengths, so that the form can be shown again. */
 const Form = Type.Object({
   ...Site,
   title: Type.String({ default: "" }),
@@ -74,14 +76,16 @@ export const siteListPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asy
   });
 
   app.post(NOTES_PATH, formRoute({ ...curating, in: "body.collection" }, { body: Form }), async (request, reply) => {
-    const caller = callerOf(request);
-    const { name: collection } = access.writable(caller, request.body.collection);
-    const { title, description, show } = request.body;
+    const { collection, show } = request.body;
+    // Browsers send line breaks as CR LF, and count them as one character.
+    const [title, description] = [request.body.title.trim(), request.body.description.replaceAll("\r\n", "\n").trim()];
     const host = typedHost(request.body.host);
     const note = { collection, host, title, description, featured: show === "featured", unlisted: show === "unlisted" };
-    const change = request.body.do === "reset" ? "remove" : "save";
-    const curator = { author: authorOf(caller), changes: options.changes };
-    const refusal = await refusalOf(request, async () => void (await services.siteNotes[change](note, curator)));
+    const refusal = await refusalOf(request, () =>
+      request.body.do === "reset"
+        ? perform(options, request, SITE_OPERATIONS["site-reset"], { collection, host })
+        : perform(options, request, SITE_OPERATIONS["site-save"], note),
+    );
     if (refusal !== undefined) return sendForm(reply.code(400), note, refusal);
     const { site } = await services.siteList.find(collection, host, deadlineSignal(request, deadlineMs));
     return reply.redirect(site === undefined ? notesPath(collection) : sitePath(collection, host), 303);

@@ -1,1 +1,79 @@
-export const TAG_OPERATIONS = {};
+/** The operations on the tags of a page or a file. */
+import Type from "typebox";
+import type { TagSubject } from "../../archive/edits/tags.ts";
+import { TAG_LIMITS } from "../../contract/tag-limits.ts";
+import { ControlError } from "../../operations/errors.ts";
+import { operationsWith } from "../../operations/operation.ts";
+import { CollectionName, Hash } from "../../web/responses/schemas.ts";
+import type { FeatureOptions } from "../options.ts";
+
+const operation = operationsWith<Pick<FeatureOptions, "tags">>();
+
+const PATH = "/api/v1/collections/:collection/tags";
+export const TaggedSchema = Type.Object({
+  collection: CollectionName,
+  url: Type.Optional(Type.String({ minLength: 1, maxLength: 8192, description: "URL of a page, in place of `file`" })),
+  file: Type.Optional(Hash),
+});
+const Tags = Type.Object({
+  tags: Type.Array(Type.String({ maxLength: TAG_LIMITS.characters }), {
+    maxItems: TAG_LIMITS.tags,
+    description: "A tag such as `author: Jane Smith` is a field with a value",
+  }),
+});
+
+interface Named {
+  readonly url?: string | undefined;
+  readonly file?: string | undefined;
+}
+
+export function subjectOf({ url, file }: Named): TagSubject | undefined {
+  if (file !== undefined) return { file };
+  return url === undefined ? undefined : { url };
+}
+
+function requiredSubject(input: Named): TagSubject {
+  const subject = subjectOf(input);
+  if (subject === undefined) throw new ControlError("BAD_PARAMETERS", { field: "/url", problem: "give it, or `file`" });
+  return subject;
+}
+
+/** With single spaces, and without empty tags and duplicates. */
+export function distinctTags(typed: readonly string[]): readonly string[] {
+  return [...new Set(typed.flatMap((tag) => tag.trim().replace(/\s+/g, " ") || []))];
+}
+
+const version = ({ tags }: Pick<FeatureOptions, "tags">, input: Named & { readonly collection: string }) =>
+  tags.of(input.collection, requiredSubject(input));
+
+export const TAG_OPERATIONS = {
+  "tag-show": operation({
+    summary: "The tags of a page or a file",
+    input: TaggedSchema,
+    output: Tags,
+    role: "contributor",
+    in: "collection",
+    version,
+    run: async (needs, input) => ({ tags: version(needs, input) }),
+    audit: "read-only",
+    http: `GET ${PATH}`,
+  }),
+  "tag-save": operation({
+    summary: "Replace the tags of a page or a file",
+    input: Type.Object({ ...TaggedSchema.properties, ...Tags.properties }),
+    output: Tags,
+    role: "contributor",
+    in: "collection",
+    version,
+    run: async (needs, input, { author }) => {
+      await needs.tags.set(input.collection, requiredSubject(input), distinctTags(input.tags), author);
+      return { tags: version(needs, input) };
+    },
+    audit: ({ collection, file, url }, { tags }) => ({
+      action: "tag",
+      collection,
+      subject: `${file ?? url}: ${tags.join(", ")}`.slice(0, 1_000),
+    }),
+    http: `PUT ${PATH}`,
+  }),
+};

@@ -1,5 +1,7 @@
 /** Tags of a page or a file. Pure. */
+
 import type { Tagged, TagSubject } from "../../archive/edits/tags.ts";
+import { TAG_LIMITS } from "../../contract/tag-limits.ts";
 import { errorNotice, formTokenField, successNotice, urlText } from "../../web/ui/elements.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Catalog, Language } from "../../web/ui/language.ts";
@@ -11,8 +13,6 @@ import { en } from "./texts.en.ts";
 export const TEXTS: Catalog<typeof en> = { en, de };
 
 export const TAGS_PATH = "/tags";
-/** Per page or file. */
-export const TAG_LIMITS = { tags: 50, characters: 100 } as const;
 
 export function tagsPath(collection: string, more?: TagSubject | { readonly tag: string }): string {
   return `${TAGS_PATH}?${new URLSearchParams({ collection, ...more }).toString()}`;

@@ -7,7 +7,8 @@ import { Tags } from "../../archive/edits/tags.ts";
 import { createLogger } from "../../platform/observability/logging.ts";
 import { createApp } from "../../web/app.ts";
 import { createHttpMetrics } from "../../web/metrics.ts";
-import { type TagPagesOptions, tagPageRoutes } from "./routes.ts";
+import type { FeatureOptions } from "../options.ts";
+import { tagPageRoutes } from "./routes.ts";
 
 const SHOWN = "http://example.org/fern";
 const HIDDEN = "http://example.org/people/ann";
@@ -38,7 +39,7 @@ test("tags name and count only pages and files that the collection shows", async
     access: new AccessPolicy([{ name: "web", access: "Public", embargoSeconds: 0, exclude: [] }]),
     callerOf: () => ANONYMOUS,
     services,
-  } as unknown as TagPagesOptions);
+  } as unknown as FeatureOptions);
   const page = (await app.inject("/tags?collection=web&tag=plants")).body;
   expect(page).toContain("plants: 1 page or file");
   expect(page).toMatch(/<h1><span>Ferns<.*aria-current="page">Tags</s);

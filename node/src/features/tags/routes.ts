@@ -2,38 +2,24 @@
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import type { ArchiveServices } from "../../archive/archive.ts";
-import { authorOf } from "../../archive/caller.ts";
-import type { AuditLogService } from "../../archive/edits/audit-log.ts";
-import type { Tagged, TagSubject, Tags } from "../../archive/edits/tags.ts";
+import type { Tagged } from "../../archive/edits/tags.ts";
+import { TAG_LIMITS } from "../../contract/tag-limits.ts";
 import { COSTLY } from "../../web/limits/limit-untrusted.ts";
-import type { CallerOf } from "../../web/requests/authenticate.ts";
 import { PUBLIC } from "../../web/requests/declarations.ts";
 import { redirectToLogin } from "../../web/requests/enforce-roles.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
+import { perform } from "../../web/requests/perform.ts";
 import { deadlineSignal } from "../../web/requests/request-signal.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
-import { CollectionName, Hash } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
-import { type HeadOptions, headOf } from "../collections/head.ts";
+import { headOf } from "../collections/head.ts";
+import type { FeatureOptions } from "../options.ts";
 import { tagsPage } from "./list-page.ts";
-import { editTagsPage, TAG_LIMITS, TAGS_PATH, type TaggedItems, tagsPath } from "./pages.ts";
+import { distinctTags, subjectOf, TAG_OPERATIONS, TaggedSchema } from "./operations.ts";
+import { editTagsPage, TAGS_PATH, type TaggedItems, tagsPath } from "./pages.ts";
 import { taggedFiles } from "./tagged-files.ts";
 
-type TagServices = Pick<ArchiveServices, "blobs" | "captureLists"> & HeadOptions["services"];
-
-export interface TagPagesOptions extends HeadOptions {
-  readonly callerOf: CallerOf;
-  readonly deadlineMs: number;
-  readonly services: { readonly tags: Tags } & TagServices;
-  readonly changes: AuditLogService;
-}
-
-const Subject = {
-  collection: CollectionName,
-  url: Type.Optional(Type.String({ minLength: 1, maxLength: 8192 })),
-  file: Type.Optional(Hash),
-};
+const Subject = TaggedSchema.properties;
 const Query = Type.Object({
   ...Subject,
   tag: Type.Optional(Type.String({ maxLength: 200 })),
@@ -41,8 +27,8 @@ const Query = Type.Object({
 });
 const Form = Type.Object({ ...Subject, tags: Type.String({ default: "", maxLength: 10_000 }) });
 
-export const tagPageRoutes: FastifyPluginAsyncTypebox<TagPagesOptions> = async (app, options) => {
-  const { access, callerOf, services, changes } = options;
+export const tagPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+  const { access, callerOf, services } = options;
   const { tags } = services;
 
   app.get(TAGS_PATH, pageRoute({ ...PUBLIC, ...COSTLY }, { querystring: Query }), async (request, reply) => {
@@ -79,32 +65,17 @@ export const tagPageRoutes: FastifyPluginAsyncTypebox<TagPagesOptions> = async (
     TAGS_PATH,
     formRoute({ role: "contributor", in: "body.collection", runsOn: "primary" }, { body: Form }),
     async (request, reply) => {
-      const caller = callerOf(request);
       const { collection } = request.body;
       const subject = subjectOf(request.body);
       if (subject === undefined) throw new HttpProblem("bad-query", "specify either url or file");
-      const written = linesOf(request.body.tags);
+      const written = distinctTags(request.body.tags.split("\n"));
       if (written.length > TAG_LIMITS.tags || written.some((tag) => tag.length > TAG_LIMITS.characters)) {
         const { formToken } = request;
         const page = { collection, subject, tags: written, outcome: "over-limit", formToken } as const;
         return sendPage(reply.code(400), (language) => editTagsPage(page, language));
       }
-      await tags.set(collection, subject, written, authorOf(caller));
-      const what = "file" in subject ? subject.file : subject.url;
-      const change = { action: "tag", collection, subject: `${what}: ${written.join(", ")}`.slice(0, 1_000) } as const;
-      await changes.record(authorOf(caller), change);
+      await perform(options, request, TAG_OPERATIONS["tag-save"], { collection, ...subject, tags: written });
       return reply.redirect(`${tagsPath(collection, subject)}&saved`, 303);
     },
   );
 };
-
-function subjectOf({ url, file }: { readonly url?: string; readonly file?: string }): TagSubject | undefined {
-  if (file !== undefined) return { file };
-  return url === undefined ? undefined : { url };
-}
-
-/** Without duplicates. */
-function linesOf(text: string): readonly string[] {
-  const tags = text.split(/\r?\n/).map((line) => line.trim().replace(/\s+/g, " "));
-  return [...new Set(tags.filter((tag) => tag !== ""))];
-}

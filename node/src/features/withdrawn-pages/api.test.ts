@@ -49,16 +49,18 @@ test("only an administrator of the whole archive asks its peers to withdraw a pa
       withHiddenCaptures: unasked,
     }),
     withdrawalRequests: { sent: { send: async (request) => asked.push(request) } },
-    changes: { record: async () => {}, latest: async () => [], all: async function* () {} },
+    changes: { record: async () => {} },
+    collectionList: { all: () => [], checkOwn: () => {} },
   });
+  const url = await app.listen({ port: 0, host: "127.0.0.1" });
   const withdraw = async (token: string, query: string) => {
-    const answer = await app.inject({
+    const response = await fetch(`${url}/api/v1/collections/web/withdrawn-pages${query}`, {
       method: "POST",
-      url: `/api/v1/collections/web/withdrawn-pages${query}`,
-      headers: { authorization: `Bearer ${token}` },
-      payload: { address: "http://example.org/people/ann", reason: "privacy" },
+      headers: { authorization: `Bearer ${token}`, "content-type": "application/json" },
+      body: JSON.stringify({ address: "http://example.org/people/ann", reason: "privacy" }),
     });
-    return answer.statusCode;
+    await response.arrayBuffer();
+    return response.status;
   };
   expect(await withdraw("token-of-collection", "?askPeers=true")).toBe(403);
   expect(withdrawnPages.of("web")).toEqual([]);

@@ -1,1 +1,144 @@
-export const WITHDRAWN_PAGE_OPERATIONS = {};
+/** The operations that withdraw pages by their URL, and restore them. */
+import Type from "typebox";
+import type { PageWithdrawalService, WithdrawnPage } from "../../archive/services/withdrawal-service.ts";
+import { type AddressInTime, addressProblem, hasInvalidDate } from "../../contract/address-in-time.ts";
+import { PageWithdrawalSchema } from "../../contract/page-withdrawal.ts";
+import { ControlError } from "../../operations/errors.ts";
+import { type Call, operationsWith } from "../../operations/operation.ts";
+import { CollectionName } from "../../web/responses/schemas.ts";
+import { ASK_PEERS, collectionsFor, PEERS_ASKED, type ReachNeeds, requestSender } from "../withdrawals/reach.ts";
+
+export interface PageWithdrawalNeeds extends ReachNeeds {
+  readonly withdrawnPages: PageWithdrawalService;
+}
+const operation = operationsWith<PageWithdrawalNeeds>();
+
+export const WITHDRAWN_PAGES_API = "/api/v1/collections/:name/withdrawn-pages";
+const params = { name: "collection" };
+const { address, from, to } = PageWithdrawalSchema.properties;
+const WithdrawnPageSchema = Type.Object({
+  id: Type.String({ description: "Derived from the address and the time range" }),
+  ...PageWithdrawalSchema.properties,
+  author: Type.String({ description: "Who withdrew it, as given at the login" }),
+  withdrawnAt: Type.String({ description: "When it was withdrawn" }),
+  problem: Type.Optional(
+    Type.String({ description: "Set if a date is impossible or ambiguous: what is hidden, and what to do" }),
+  ),
+});
+const INVALID_DATE =
+  "a date is impossible or ambiguous, so its whole year is hidden, or all times if the year is unclear: withdraw " +
+  "the page with the right dates, then restore this withdrawal";
+
+export const WITHDRAWN_PAGE_OPERATIONS = {
+  "withdrawn-page-list": operation({
+    summary: "Pages that were withdrawn from a collection, newest first",
+    input: Type.Object({ collection: CollectionName }),
+    output: Type.Array(WithdrawnPageSchema),
+    role: "administrator",
+    in: "collection",
+    run: async ({ withdrawnPages }, { collection }) => withdrawnPages.of(collection).map(viewOf),
+    audit: "read-only",
+    http: {
+      route: `GET ${WITHDRAWN_PAGES_API}`,
+      params,
+      list: { name: "pages", keyOf: ({ id }) => id },
+      isReleased: true,
+      runsOn: "any",
+    },
+  }),
+  "withdrawn-page-preview": operation({
+    summary: "What a withdrawal would hide",
+    input: Type.Object({ collection: CollectionName, address, from, to }),
+    output: Type.Object({
+      captures: Type.Integer({ minimum: 0, description: "Currently visible captures that would be hidden" }),
+      isCut: Type.Boolean({ description: "Whether there are more" }),
+      addresses: Type.Array(Type.String(), { description: "The first of their URLs" }),
+      first: Type.Optional(Type.String({ description: "Time of the oldest" })),
+      last: Type.Optional(Type.String({ description: "Time of the newest" })),
+    }),
+    role: "administrator",
+    in: "collection",
+    run: async ({ withdrawnPages }, { collection, ...page }, call) => {
+      checkAddress(page, call);
+      return withdrawnPages.preview(collection, page, call.signal);
+    },
+    audit: "read-only",
+  }),
+  "withdraw-page": operation({
+    summary: "Withdraw a page",
+    description:
+      "Its captures are hidden in lists, searches and archived pages, including future captures and those of " +
+      "peers. The stored files keep them; only token holders can download these files. Repeating the request " +
+      "updates the reason.",
+    input: Type.Object({
+      collection: CollectionName,
+      ...PageWithdrawalSchema.properties,
+      tellReaders: Type.Optional(PageWithdrawalSchema.properties.tellReaders),
+      askPeers: Type.Optional(Type.Boolean({ description: ASK_PEERS })),
+    }),
+    output: Type.Object({
+      ...WithdrawnPageSchema.properties,
+      captures: Type.Integer({ minimum: 0, description: "Captures in the collection that it hides" }),
+      isCut: Type.Boolean({ description: "Whether there are more than were counted" }),
+      stillIn: Type.Array(Type.String(), {
+        description: "Other collections that the caller may read and that still show such captures",
+      }),
+    }),
+    role: "administrator",
+    in: "collection",
+    whenStopped: "withdrawals",
+    run: async (needs, { collection, askPeers, tellReaders = true, ...withdrawal }, call) => {
+      const { withdrawnPages } = needs;
+      const { author, signal } = call;
+      needs.collectionList.checkOwn(collection);
+      const peers = askPeers === true ? requestSender(needs, call) : undefined;
+      checkAddress(withdrawal, call);
+      const page = await withdrawnPages.withdraw(collection, { ...withdrawal, tellReaders }, author);
+      // Recorded here, because the page is hidden even if one of the next steps fails.
+      const subject = `${subjectOf(page)}: ${page.reason}${peers === undefined ? "" : PEERS_ASKED}`;
+      await needs.changes.record(author, { action: "withdraw", collection, subject });
+      const period = { ...(page.from && { since: page.from }), ...(page.to && { until: page.to }) };
+      await peers?.send({ address: page.address, ...period, reason: page.reason }, author);
+      const { captures, isCut } = await withdrawnPages.covered(collection, page, signal);
+      const stillIn = await withdrawnPages.stillShownIn(collection, page, collectionsFor(needs, call), signal);
+      return { ...viewOf(page), captures, isCut, stillIn };
+    },
+    audit: "by-service",
+  }),
+  "withdrawn-page-restore": operation({
+    summary: "Restore a withdrawn page",
+    description: "Its captures are visible again.",
+    input: Type.Object({
+      collection: CollectionName,
+      id: Type.String({ pattern: "^[0-9a-f]{16}$", description: "`id` of the withdrawal" }),
+    }),
+    output: WithdrawnPageSchema,
+    role: "administrator",
+    in: "collection",
+    run: async ({ withdrawnPages }, { collection, id }, { author }) => {
+      const page = await withdrawnPages.restore(collection, id, author);
+      if (page === undefined) throw new ControlError("WITHDRAWAL_UNKNOWN", { collection });
+      return viewOf(page);
+    },
+    audit: ({ collection }, page) => ({ action: "restore", collection, subject: subjectOf(page) }),
+    http: { route: `DELETE ${WITHDRAWN_PAGES_API}/:id`, params, status: 204, isReleased: true },
+  }),
+};
+
+/** The commands of earlier releases may send an invalid date, which then hides all that it can have meant. */
+function checkAddress(page: AddressInTime, { isLocal }: Call): void {
+  const isBadDate = !isLocal && hasInvalidDate(page);
+  const problem = isBadDate ? "a date is impossible or ambiguous; write it like 20140531" : addressProblem(page);
+  if (problem !== undefined) throw new ControlError("BAD_ADDRESS", { problem });
+}
+
+/** For the audit log. */
+function subjectOf(page: AddressInTime): string {
+  const since = page.from === undefined ? "" : ` from ${page.from}`;
+  const until = page.to === undefined ? "" : ` to ${page.to}`;
+  return `${page.address}${since}${until}`;
+}
+
+function viewOf({ collection: _collection, ...page }: WithdrawnPage) {
+  return { ...page, ...(hasInvalidDate(page) && { problem: INVALID_DATE }) };
+}

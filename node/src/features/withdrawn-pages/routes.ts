@@ -2,19 +2,17 @@
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import { type AccessPolicy, requireRole } from "../../archive/access.ts";
-import { authorOf, hasRole } from "../../archive/caller.ts";
-import type { AuditLogService } from "../../archive/edits/audit-log.ts";
-import type { PageWithdrawalService } from "../../archive/services/withdrawal-service.ts";
+import { hasRole } from "../../archive/caller.ts";
 import { type AddressInTime, addressProblem } from "../../contract/address-in-time.ts";
 import { MAX_DATE_CHARS, parseBounds } from "../../contract/date-input.ts";
-import type { CallerOf } from "../../web/requests/authenticate.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
+import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
-import type { WithdrawalRequestPagesOptions } from "../withdrawal-requests/routes.ts";
-import { PEERS_ASKED, requestFor, subjectOf, withdrawnBy } from "./api.ts";
+import type { FeatureOptions } from "../options.ts";
+import { withdrawnBy } from "./api.ts";
+import { WITHDRAWN_PAGE_OPERATIONS } from "./operations.ts";
 import {
   listPath,
   type TypedAddress,
@@ -23,13 +21,6 @@ import {
   withdrawnPagesPage,
   withdrawnPagesPath,
 } from "./pages.ts";
-
-export interface WithdrawnPagesOptions extends Pick<WithdrawalRequestPagesOptions, "withdrawalRequests"> {
-  readonly access: AccessPolicy;
-  readonly callerOf: CallerOf;
-  readonly services: { readonly withdrawnPages: PageWithdrawalService };
-  readonly changes: AuditLogService;
-}
 
 const typedTime = Type.String({ default: "", maxLength: MAX_DATE_CHARS });
 const PageNumber = Type.Integer({ minimum: 1, maximum: 1_000_000, default: 1 });
@@ -54,9 +45,8 @@ const Form = Type.Object({
 });
 const Restored = Type.Object({ collection: CollectionName, page: PageNumber, id: Type.String({ maxLength: 64 }) });
 
-export const withdrawnPagesRoutes: FastifyPluginAsyncTypebox<WithdrawnPagesOptions> = async (app, options) => {
-  const { access, callerOf, services, changes, withdrawalRequests } = options;
-  const { withdrawnPages } = services;
+export const withdrawnPagesRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+  const { access, callerOf, withdrawnPages } = options;
 
   app.get(
     WITHDRAWN_PAGES_PATH,
@@ -96,18 +86,10 @@ export const withdrawnPagesRoutes: FastifyPluginAsyncTypebox<WithdrawnPagesOptio
     WITHDRAWN_PAGES_PATH,
     formRoute({ role: "administrator", in: "body.collection", runsOn: "primary" }, { body: Form }),
     async (request, reply) => {
-      const { reason, tell, ask } = request.body;
-      const caller = callerOf(request);
-      const { collection } = request.body;
-      // Peers treat the request as coming from the whole archive.
-      if (ask !== undefined) requireRole(caller, "administrator");
-      const requested = withdrawnBy(request.body);
-      const author = authorOf(caller);
-      const withdrawal = { ...requested, reason, tellReaders: tell !== undefined };
-      const { id } = await withdrawnPages.withdraw(collection, withdrawal, author);
-      const subject = `${subjectOf(requested)}: ${reason}${ask === undefined ? "" : PEERS_ASKED}`;
-      await changes.record(author, { action: "withdraw", collection, subject });
-      if (ask !== undefined) await withdrawalRequests.sent.send(requestFor({ ...requested, reason }), author);
+      const { collection, reason, tell, ask } = request.body;
+      const choices = { tellReaders: tell !== undefined, askPeers: ask !== undefined };
+      const withdrawal = { collection, ...withdrawnBy(request.body), reason, ...choices };
+      const { id } = await perform(options, request, WITHDRAWN_PAGE_OPERATIONS["withdraw-page"], withdrawal);
       return reply.redirect(`${withdrawnPagesPath(collection)}&done=${id}`, 303);
     },
   );
@@ -116,13 +98,10 @@ export const withdrawnPagesRoutes: FastifyPluginAsyncTypebox<WithdrawnPagesOptio
     `${WITHDRAWN_PAGES_PATH}/restore`,
     formRoute({ role: "administrator", in: "body.collection", runsOn: "primary" }, { body: Restored }),
     async (request, reply) => {
-      const caller = callerOf(request);
-      const { collection } = request.body;
-      const page = await withdrawnPages.restore(collection, request.body.id, authorOf(caller));
+      const { collection, id } = request.body;
       // Another user may have done it in the meantime.
-      if (page !== undefined) {
-        await changes.record(authorOf(caller), { action: "restore", collection, subject: subjectOf(page) });
-      }
+      if (withdrawnPages.of(collection).some((page) => page.id === id))
+        await perform(options, request, WITHDRAWN_PAGE_OPERATIONS["withdrawn-page-restore"], { collection, id });
       return reply.redirect(listPath(collection, request.body.page), 303);
     },
   );

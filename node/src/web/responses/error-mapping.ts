@@ -94,7 +94,8 @@ const PROBLEM_CODES: { readonly [Kind in keyof Codes]: Readonly<Record<Codes[Kin
     CRAWL_UNKNOWN: "not-found",
     DOCUMENTS_MANAGED: "operation-refused",
     ENTRY_UNKNOWN: "not-found",
-    FILE_UNKNOWN: "not-found",
+    FILE_UNKNOWN: "blob-unknown",
+    HOLDER_NOT_ADMITTED: "holder-not-admitted",
     LOCAL_ONLY: "local-only",
     NEEDS_NODE: "internal",
     NO_BACKUPS: "operation-refused",
@@ -107,6 +108,7 @@ const PROBLEM_CODES: { readonly [Kind in keyof Codes]: Readonly<Record<Codes[Kin
     SOURCE_UNKNOWN: "not-found",
     STOPPED_REPLICA: "internal",
     TOKEN_UNKNOWN: "not-found",
+    WITHDRAWAL_UNKNOWN: "withdrawal-unknown",
   },
   CoverageError: {
     LIST_EMPTY: "bad-request",

@@ -1,0 +1,36 @@
+/** Opens what the withdrawals of files and pages need of a stopped node. */
+import { revokeFreed } from "../../archive/withdrawals/freed-copies.ts";
+import type { FileWithdrawalNeeds } from "../../features/files/operations.ts";
+import type { PageWithdrawalNeeds } from "../../features/withdrawn-pages/operations.ts";
+import { WantedStore } from "../../federation/sync/wanted/store.ts";
+import { dataFiles } from "../../platform/config/data-files.ts";
+import { NEVER, openStoppedArchive } from "../stopped-archive.ts";
+
+/** The caller must hold the folder's lock. */
+export async function openStoppedWithdrawals(
+  dataDir: string,
+  opened: AsyncDisposableStack,
+): Promise<Omit<FileWithdrawalNeeds & PageWithdrawalNeeds, "changes">> {
+  const archive = opened.use(await openStoppedArchive(dataDir));
+  const { blobs, collections, collectionList, edits, withdrawals, withdrawnPages } = archive.services;
+  const known = new Map(collectionList.all().map((collection) => [collection.name, collection]));
+  // The exclusions of the collections in a configuration file are unknown here.
+  const withFiles = [...(await collections.totals()).keys()].map((name) => known.get(name) ?? { name, exclude: [] });
+  return {
+    blobs,
+    withdrawnPages,
+    collectionList: { all: () => withFiles, checkOwn: (name) => collectionList.checkOwn(name) },
+    withdrawals: {
+      stillHeldIn: withdrawals.stillHeldIn,
+      withdraw: async (collection, hash, signal) => {
+        await archive.startIndexing(NEVER);
+        const wanted = new WantedStore(dataFiles(dataDir).wanted, () => undefined);
+        opened.defer(() => wanted.close());
+        // Otherwise a freed copy could be fetched again.
+        if (wanted.exists) await wanted.call("forgetFreed", { collection, hash });
+        await revokeFreed(edits, { collection, hash });
+        return withdrawals.withdraw(collection, hash, signal);
+      },
+    },
+  };
+}

@@ -1,0 +1,183 @@
+/** Checks and stores a change of a collection's settings, and writes its entries to the audit log. */
+
+import { isDeepStrictEqual } from "node:util";
+import { requireRole } from "../../archive/access.ts";
+import type { NameConflict } from "../../archive/collections/new-collection.ts";
+import { type CollectionRules, rulesOf } from "../../contract/collection-rules.ts";
+import {
+  type CollectionDescription,
+  type CollectionProblem,
+  collectionProblem,
+} from "../../contract/collection-settings.ts";
+import { type Custody, MAX_HOLDERS } from "../../contract/custody.ts";
+import { type IndexingSetting, indexingOf } from "../../contract/indexing.ts";
+import {
+  COPY_FIELDS,
+  type CustodyFields,
+  type CustodyProblem,
+  custodyText,
+  withCustodyFields,
+} from "../../contract/settings/custody-fields.ts";
+import { DAY_SECONDS } from "../../contract/time-units.ts";
+import { ControlError } from "../../operations/errors.ts";
+import type { Call } from "../../operations/operation.ts";
+import type { FeatureOptions } from "../options.ts";
+import type { CollectionChange, DescriptionChange } from "./schemas.ts";
+import { trustedPeers } from "./trusted-peers.ts";
+
+export type CollectionNeeds = Pick<
+  FeatureOptions,
+  "access" | "changes" | "collectionList" | "federation" | "isTrusted" | "nameConflictOf" | "settings"
+>;
+type Rules = CollectionRules & IndexingSetting;
+
+export const OPEN: CollectionRules = { access: "Public", embargoSeconds: 0, exclude: [] };
+
+const PROBLEMS: Readonly<Record<CustodyProblem | NameConflict | "name-invalid" | "name-reserved", string>> = {
+  untrusted: "a custodian must be a trusted peer; see archive-node peer list",
+  "too-many": `name at most ${MAX_HOLDERS} custodians and as many holders`,
+  "not-a-number": "a number of copies is a whole number from 1 to 100",
+  decreasing: "the minimum, target and maximum number of copies must not decrease",
+  "name-invalid": "a name has lowercase letters, digits, - and _, and starts and ends with a letter or digit",
+  "name-reserved": "this name is reserved; choose another one",
+  "name-taken": "a collection with this name exists already",
+  "name-deleted": "a deleted collection had this name; choose another one",
+  "name-has-files":
+    "files of an earlier collection with this name are still stored, and may be restricted; choose another name, " +
+    "or make it Private and review them",
+};
+
+export const refusedChange = (problem: string): ControlError => new ControlError("BAD_COLLECTION_CHANGE", { problem });
+
+/**
+ * Creates the collection if it does not exist. Members that are left out stay as they are. Stores nothing if a part is
+ * invalid, or if it is already so.
+ *
+ * @param fields - the custody as typed, in place of the members of `change`
+ */
+export async function changeCollection(
+  needs: CollectionNeeds,
+  change: CollectionChange,
+  call: Call,
+  fields: CustodyFields = custodyFieldsOf(change),
+): Promise<void> {
+  const { collectionList, changes } = needs;
+  const { name } = change;
+  const entry = needs.settings.get("collections", name)?.value;
+  const written = entry && collectionList.asWritten(entry);
+  const rules = await checkedRules(needs, written, change, call.signal);
+  const custody = checkedCustody(needs, [entry, written], fields, call);
+  const description = checkedDescription(needs, name, change.description, call);
+
+  const hasNewRules = written === undefined || !isDeepStrictEqual(storedOf(rules), storedOf(written));
+  // The rules come first, so that a new description is not shown to readers who are about to lose access.
+  if (hasNewRules || custody !== undefined) {
+    await collectionList.save(name, rules, call.author, custody);
+    const parts = [...(hasNewRules ? [textOf(rules)] : []), ...(custody ? [custodyText(custody)] : [])];
+    const action = entry === undefined ? "make-collection" : "change-collection";
+    await changes.record(call.author, { action, collection: name, subject: `${name}: ${parts.join("; ")}` });
+  }
+  if (description === undefined) return;
+  await collectionList.describe(name, description, call.author);
+  await changes.record(call.author, {
+    action: "change-collection",
+    collection: name,
+    subject: `description of ${name}`,
+  });
+}
+
+/** Refuses an existing name, unless that collection has the rules that a new one would get. */
+export function checkUnused({ settings, collectionList }: CollectionNeeds, change: CollectionChange): void {
+  const entry = settings.get("collections", change.name)?.value;
+  if (entry === undefined) return;
+  const isSame = isDeepStrictEqual(storedOf(collectionList.asWritten(entry)), storedOf(rulesAfter(OPEN, change)));
+  if (!isSame || entry.mirror !== undefined) throw refusedChange(PROBLEMS["name-taken"]);
+}
+
+async function checkedRules(
+  { nameConflictOf }: CollectionNeeds,
+  before: Rules | undefined,
+  change: CollectionChange,
+  signal: AbortSignal,
+): Promise<Rules> {
+  const { name, access, exclude, visibilityRules, networks } = change;
+  const isNew = before === undefined;
+  if (isNew && access === undefined)
+    throw new ControlError("BAD_PARAMETERS", { field: "/access", problem: "is needed for a new collection" });
+  const rules = rulesAfter(before ?? OPEN, change);
+  // A name or a rule that only earlier releases accepted must not keep anyone from making the collection private.
+  const problem = isNew || (exclude ?? visibilityRules ?? networks) ? collectionProblem(name, rules) : undefined;
+  if (problem !== undefined) throw await errorOf(problem, rules);
+  const conflict = isNew ? await nameConflictOf(name, rules, signal) : undefined;
+  if (conflict !== undefined) throw refusedChange(PROBLEMS[conflict]);
+  return rules;
+}
+
+async function errorOf({ kind, value }: CollectionProblem, { exclude }: Rules): Promise<ControlError> {
+  if (kind === "name-invalid" || kind === "name-reserved") return refusedChange(PROBLEMS[kind]);
+  const { en } = await import("./texts.en.ts");
+  const isExclusion = !kind.startsWith("rule-") && exclude.some((line) => line.startsWith(value));
+  const field = kind.includes("network") ? "/networks" : isExclusion ? "/exclude" : "/visibilityRules";
+  return new ControlError("BAD_PARAMETERS", { field, problem: en.errors[kind](value) });
+}
+
+function rulesAfter(before: Rules, change: CollectionChange): Rules {
+  return { ...rulesOf({ ...before, ...change }), fullText: change.fullText ?? before.fullText ?? true };
+}
+
+function storedOf(rules: Rules): Rules {
+  return { ...rulesOf(rules), ...indexingOf(rules) };
+}
+
+/**
+ * @param before - as it applies, and as it is written
+ * @returns `undefined` if it stays as it is
+ */
+function checkedCustody(
+  needs: CollectionNeeds,
+  before: readonly (Custody | undefined)[],
+  fields: CustodyFields,
+  { isLocal }: Call,
+): Custody | undefined {
+  if (Object.keys(fields).length === 0) return undefined;
+  // The browser does not offer the peers that are trusted only through a CA.
+  const isTrusted = isLocal ? needs.isTrusted : (nodeId: string) => trustedPeers(needs).includes(nodeId);
+  const custody = withCustodyFields(before[0] ?? {}, fields, isTrusted);
+  if (typeof custody === "string") throw refusedChange(PROBLEMS[custody]);
+  return before.every((one = {}) => custodyText(one) === custodyText(custody)) ? undefined : custody;
+}
+
+function custodyFieldsOf({ custodians, holders, copies }: CollectionChange): CustodyFields {
+  const numbers = copies && Object.fromEntries(COPY_FIELDS.map((field) => [field, String(copies[field] ?? "")]));
+  return { ...(custodians && { custodians }), ...(holders && { holders }), ...numbers };
+}
+
+/** @returns `undefined` if it stays as it is */
+function checkedDescription(
+  { collectionList }: CollectionNeeds,
+  name: string,
+  change: DescriptionChange | undefined,
+  { caller }: Call,
+): CollectionDescription | undefined {
+  const before = normalised(collectionList.descriptionOf(name));
+  const after = normalised({ ...before, ...change });
+  // It decides whether readers learn what administrators have hidden.
+  if (after.isSilent !== before.isSilent) requireRole(caller, "administrator", name);
+  // The home page belongs to the whole archive.
+  if (after.isFeatured !== before.isFeatured) requireRole(caller, "administrator");
+  return isDeepStrictEqual(after, before) ? undefined : after;
+}
+
+function normalised({ licence, isFeatured, isSilent, ...texts }: CollectionDescription): CollectionDescription {
+  return { ...texts, ...(licence && { licence }), ...(isFeatured && { isFeatured }), isSilent: isSilent === true };
+}
+
+/** For the audit log. */
+function textOf(collection: Rules): string {
+  const { access, embargoSeconds, exclude, visibilityRules = [], networks = [] } = collection;
+  const text = collection.fullText === false ? ", full text off" : "";
+  const rules = visibilityRules.length === 0 ? "" : `, rules: ${visibilityRules.join("; ").slice(0, 300)}`;
+  const rooms = networks.length === 0 ? "" : `, readable from ${networks.join(", ").slice(0, 300)}`;
+  const embargo = embargoSeconds === 0 ? "" : `, embargo of ${embargoSeconds / DAY_SECONDS} days`;
+  return `${access}${text}${rooms}${embargo}${exclude.length === 0 ? "" : `, without ${exclude.join(", ").slice(0, 300)}`}${rules}`;
+}
