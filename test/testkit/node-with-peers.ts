@@ -1,5 +1,5 @@
 /** A node that starts with many scripted peers: they are added before it starts. */
-import { openStoppedFederation } from "../../node/src/cli/stopped-federation.ts";
+import { openStoppedFederation } from "../../node/src/cli/stopped/stopped-federation.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "./archive-node-process.ts";
 import { runNodeCommand } from "./node-command.ts";
 import type { ScriptedPeer } from "./scripted-peer.ts";

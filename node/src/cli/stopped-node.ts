@@ -74,11 +74,11 @@ async function stoppedNode(dataDir: string, name: OldName, opened: AsyncDisposab
     nodeId: () => nodeId,
     federation: async () => {
       if (isManaged && !READING.has(name)) throw new ControlError("DOCUMENTS_MANAGED", {});
-      const { openStoppedFederation } = await import("./stopped-federation.ts");
+      const { openStoppedFederation } = await import("./stopped/stopped-federation.ts");
       return openStoppedFederation({ dataDir, nodeId, isManaged }, opened);
     },
     invitations: { invite: needsNode, accept: needsNode },
-    issued: async () => (await import("./stopped-invitations.ts")).openStoppedInvitations(dataDir, opened),
+    issued: needsNode,
     mirrors: needsNode,
     sites: needsNode,
     sources: needsNode,

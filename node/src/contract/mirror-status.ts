@@ -83,19 +83,15 @@ export const MirrorStatusSchema = Type.Object({
 export type MirrorStatus = Static<typeof MirrorStatusSchema>;
 
 /** A collection that this archive may mirror. Its texts come from the peer. */
-export interface MirrorOffer {
-  /** The owner. It differs from the peer that was asked if that one holds a mirror itself. */
-  readonly owner: string;
-  /** The owner's name for the collection. */
-  readonly collection: string;
-  readonly title: string;
-  readonly text: string;
-  readonly files: number;
-  readonly bytes: number;
-  /** Whether the mirror would keep content that the public may not see. */
-  readonly dark: boolean;
-  /** The local name, if this archive mirrors it already. */
-  readonly mirroredAs?: string;
-  /** A local name that is free. */
-  readonly suggestedName: string;
-}
+export const MirrorOfferSchema = Type.Object({
+  owner: Type.String({ description: "Differs from the peer that was asked if that one holds a mirror itself" }),
+  collection: Type.String({ description: "The owner's name for the collection" }),
+  title: Type.String(),
+  text: Type.String(),
+  files: Count,
+  bytes: Count,
+  dark: Type.Boolean({ description: "Whether the mirror would keep content that the public may not see" }),
+  mirroredAs: Type.Optional(Type.String({ description: "The local name, if this archive mirrors it already" })),
+  suggestedName: Type.String({ description: "A local name that is free" }),
+});
+export type MirrorOffer = Readonly<Static<typeof MirrorOfferSchema>>;

@@ -40,7 +40,6 @@ import { wasapiRoutes } from "./files/wasapi-api.ts";
 import { holderApiRoutes } from "./holders/api.ts";
 import { holderPageRoutes } from "./holders/routes.ts";
 import { identityPageRoutes } from "./identity/routes.ts";
-import { invitationApiRoutes } from "./invitations/api.ts";
 import { connectedRoutes } from "./invitations/connected-routes.ts";
 import { invitationPageRoutes } from "./invitations/routes.ts";
 import { languageRoutes } from "./language/routes.ts";
@@ -151,7 +150,6 @@ const APIS: readonly Routes[] = [
   campaignApiRoutes,
   coverageRoutes,
   archiveCopyRoutes,
-  invitationApiRoutes,
   sourceApiRoutes,
   siteListRoutes,
   searchRoutes,
@@ -164,7 +162,7 @@ const APIS: readonly Routes[] = [
 ];
 
 export const featureRoutes: Routes = async (app, options) => {
-  addOperationRoutes(app, options, OPERATIONS);
+  addOperationRoutes<FeatureOptions>(app, options, OPERATIONS);
   for (const routes of APIS) await app.register(routes, options);
   await app.register(async (pages) => {
     addForms(pages, options.logins);

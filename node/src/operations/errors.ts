@@ -14,6 +14,7 @@ export interface ControlErrorDetails {
   readonly CHANGED_MEANWHILE: object;
   /** `noun` is the group of commands for this kind of entry. */
   readonly ENTRY_UNKNOWN: { readonly noun: string; readonly name: string };
+  readonly WITHDRAWAL_REQUEST_UNKNOWN: { readonly id: string };
   /** An address was given without a node id. */
   readonly NODE_ID_MISSING: { readonly address: string; readonly claims: string | undefined; readonly reason: string };
   readonly FILE_UNKNOWN: { readonly collection: string; readonly hash: string };
@@ -50,6 +51,7 @@ const MESSAGES: { readonly [C in ControlErrorCode]: (details: ControlErrorDetail
     `${field === undefined ? "this" : `"${field}"`} is possible only with --data, on a machine of the archive`,
   CHANGED_MEANWHILE: () => "it has changed since you read it; read it again, and repeat your change",
   ENTRY_UNKNOWN: ({ noun, name }) => `there is no ${noun} "${name}"; see archive-node ${noun} list`,
+  WITHDRAWAL_REQUEST_UNKNOWN: ({ id }) => `this archive has no withdrawal request ${id} of that peer`,
   NODE_ID_MISSING: ({ address, claims, reason }) =>
     claims === undefined
       ? `${reason}; find out its node id another way and repeat with --node-id ID`

@@ -5,7 +5,7 @@
  */
 import { afterEach, expect, test } from "vitest";
 import { federationUrl } from "../../../node/src/contract/federation-url.ts";
-import type { PolicyRow } from "../../../node/src/start/control/reports.ts";
+import type { PolicyRow } from "../../../node/src/features/policies/policy-rows.ts";
 import { releasedProgram } from "../../cluster/released-program.mjs";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { runCommandInProcess } from "../../testkit/node-command.ts";

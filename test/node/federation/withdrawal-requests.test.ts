@@ -53,6 +53,17 @@ test(
     expect(await decide("b", "reject", "we have a licence")).toBe(303);
     expect(await ask("a", ofPage)).toEqual({ state: "accepted" });
     expect(await ask("b", ofFile)).toEqual({ state: "rejected", note: "we have a licence" });
+    const received = "/api/v1/withdrawal-requests/received";
+    const put = (id: string, decision: string) =>
+      archive.send("PUT", `${received}/${peer.nodeId}/${id.repeat(32)}/decision`, { decision });
+    expect((await put("a", "accept")).json).toMatchObject({ isNew: false });
+    expect([(await put("b", "accept")).status, (await put("c", "accept")).status]).toEqual([409, 404]);
+    // As from a page that was opened before the decision.
+    const late = { peer: peer.nodeId, id: "b".repeat(32), decision: "accept" };
+    expect(await person.send("/relay", REQUESTS, late)).toBe(303);
+    expect((await archive.get(received)).json).toMatchObject({
+      requests: [{ state: "accepted" }, { state: "rejected" }],
+    });
     expect(await archive.cdx(address)).toEqual([]);
     expect(await archive.hashes()).toContain(second.sha256);
   },

@@ -9,7 +9,7 @@ import { readFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
-import type { PolicyRow } from "../../../node/src/start/control/reports.ts";
+import type { PolicyRow } from "../../../node/src/features/policies/policy-rows.ts";
 import { freePort } from "../../testkit/free-port.ts";
 import { runsWithoutError } from "../../testkit/no-hard-links.ts";
 import { nodeCommandJson } from "../../testkit/node-command.ts";

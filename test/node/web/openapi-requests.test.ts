@@ -68,6 +68,9 @@ async function settings(node: ArchiveNodeProcess): Promise<string> {
     // No schema can describe a checksum or a duration.
     "POST /api/v1/invitations",
     "POST /api/v1/invitations/accept",
+    // No schema can describe a schedule, or which settings exclude each other.
+    "PUT /api/v1/policies/{name}",
+    "PUT /api/v1/mirrors/{name}",
     // No schema can describe a list of sites.
     "POST /api/v1/coverage",
     // A generated id is not that of an archive.
@@ -102,6 +105,10 @@ async function settings(node: ArchiveNodeProcess): Promise<string> {
     '[[operations]]\ninclude-name = "GET /api/v1/collections/{collection}/missing"\nparameters = { "query.timestamp" = "2014-05-31" }\n',
     // The node would crawl the generated hosts. `test/node/campaigns/api.test.ts` tests it.
     '[[operations]]\ninclude-name = "POST /api/v1/campaigns"\nenabled = false\n',
+    // The node would connect to the generated hosts. `test/node/operations/federation.test.ts` tests them.
+    ...["PUT /api/v1/peers/{nodeId}", "POST /api/v1/peers/{nodeId}/check", "PUT /api/v1/other-archives/{id}"].map(
+      (name) => `[[operations]]\ninclude-name = "${name}"\nenabled = false\n`,
+    ),
     // Keeps the file that the other requests use.
     `[[operations]]\ninclude-name = "DELETE /api/v1/collections/{name}/warcs/{hash}"\nparameters = { "path.hash" = "${await store("http://example.net/")}" }\n`,
   ];

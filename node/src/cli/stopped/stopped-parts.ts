@@ -21,9 +21,12 @@ export interface StoppedFolder {
 const PARTS: Readonly<Record<StoppedPart, (folder: StoppedFolder) => Promise<object>>> = {
   nothing: async () => ({}),
 
-  federation: async () => ({}),
+  federation: async (folder) => (await import("./stopped-federation.ts")).federationPart(folder),
 
-  invitations: async () => ({}),
+  invitations: async ({ dataDir, changes, opened }) => {
+    const { openStoppedInvitations } = await import("./stopped-invitations.ts");
+    return { invitations: { issued: await openStoppedInvitations(dataDir, changes, opened) } };
+  },
 
   withdrawals: async () => ({}),
 

@@ -1,1 +1,68 @@
-export const ARCHIVE_COPY_OPERATIONS = {};
+/** The operations on copies from Memento and CDX archives. Callers see those into the collections to which they contribute. */
+import Type from "typebox";
+import type { ChangeDetails } from "../../archive/edits/audit-log.ts";
+import { ArchiveCopyError } from "../../collect/archive-copies/errors.ts";
+import { type ArchiveCopy, ArchiveCopySchema, CopyRequestSchema } from "../../contract/archive-copies.ts";
+import { type Call, operationsWith } from "../../operations/operation.ts";
+import { NoInput } from "../../operations/setting-operations.ts";
+import type { FeatureOptions } from "../options.ts";
+
+type Needs = Pick<FeatureOptions, "access" | "archiveCopies">;
+const operation = operationsWith<Needs>();
+
+export const COPYING = { role: "contributor", in: "any-collection" } as const;
+const OfCopy = Type.Object({ id: Type.String({ maxLength: 63, description: "Id of the copy" }) });
+
+export const ARCHIVE_COPY_OPERATIONS = {
+  "copy-start": operation({
+    summary: "Start to copy a page or a site from a Memento or CDX archive",
+    description: "The captures keep their dates, and record their source. A copy continues after a restart.",
+    input: CopyRequestSchema,
+    output: ArchiveCopySchema,
+    role: "contributor",
+    in: "collection",
+    run: ({ archiveCopies }, request, { author }) => archiveCopies.begin(request, author),
+    audit: (_input, copy) => changeOf("start-copy", copy),
+  }),
+  "copy-list": operation({
+    ...COPYING,
+    summary: "The copies into the caller's collections, the newest first",
+    input: NoInput,
+    output: Type.Array(ArchiveCopySchema),
+    run: async (needs, _input, call) => copiesOf(needs, call),
+    audit: "read-only",
+  }),
+  "copy-show": operation({
+    ...COPYING,
+    summary: "The progress of a copy",
+    input: OfCopy,
+    output: ArchiveCopySchema,
+    run: async (needs, { id }, call) => copyOf(needs, id, call),
+    audit: "read-only",
+    http: { route: "GET /api/v1/archive-copies/:id", isReleased: true },
+  }),
+  "copy-cancel": operation({
+    ...COPYING,
+    summary: "End a copy, and keep the captures that have arrived",
+    input: OfCopy,
+    output: ArchiveCopySchema,
+    run: async (needs, { id }, call) => needs.archiveCopies.cancel(copyOf(needs, id, call).id),
+    audit: (_input, copy) => changeOf("cancel-copy", copy),
+    http: { route: "POST /api/v1/archive-copies/:id/cancel", isReleased: true },
+  }),
+};
+
+/** A local user also sees those whose collection is gone. */
+function copiesOf({ access, archiveCopies }: Needs, { caller, isLocal }: Call): readonly ArchiveCopy[] {
+  return archiveCopies.all().filter(({ collection }) => isLocal || access.isWritable(caller, collection));
+}
+
+function copyOf(needs: Needs, id: string, call: Call): ArchiveCopy {
+  const copy = copiesOf(needs, call).find((one) => one.id === id);
+  if (copy === undefined) throw new ArchiveCopyError("COPY_UNKNOWN", { id });
+  return copy;
+}
+
+function changeOf(action: ChangeDetails["action"], { collection, url, archive_name }: ArchiveCopy): ChangeDetails {
+  return { action, collection, subject: `${url} from ${archive_name}` };
+}

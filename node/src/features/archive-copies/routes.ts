@@ -7,11 +7,13 @@ import { ArchiveCopyError } from "../../collect/archive-copies/errors.ts";
 import { COPY_LIMITS, CopyRequestSchema } from "../../contract/archive-copies.ts";
 import { parseBytes, sizeText } from "../../contract/size-input.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
+import { perform } from "../../web/requests/perform.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import type { FeatureOptions } from "../options.ts";
-import { COPYING, copiesOf } from "./caller-copies.ts";
+import { ARCHIVE_COPY_OPERATIONS, COPYING } from "./operations.ts";
 import { type CopiesPage, copiesPage, PATHS, TEXTS } from "./pages.ts";
 
+const ON_PRIMARY = { ...COPYING, runsOn: "primary" } as const;
 const { max_bytes: _bytes, ...FIELDS } = CopyRequestSchema.properties;
 const Form = Type.Object({ ...FIELDS, max_size: Type.Optional(Type.String({ maxLength: 64 })) });
 /** Fills in the form. */
@@ -19,26 +21,30 @@ const Suggested = Type.Partial(Type.Pick(Form, ["archive", "url", "collection", 
 const OfCopy = Type.Object({ key: Type.String({ maxLength: 63 }) });
 
 export const archiveCopyPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
-  const { callerOf, otherArchives } = options;
+  const { access, callerOf, otherArchives } = options;
 
-  const show = (reply: FastifyReply, typed: CopiesPage["typed"], refusal?: ArchiveCopyError) => {
+  const show = async (reply: FastifyReply, typed: CopiesPage["typed"], refusal?: ArchiveCopyError) => {
     const caller = callerOf(reply.request);
-    const { all, collections } = copiesOf(options, caller);
+    const copies = await perform(options, reply.request, ARCHIVE_COPY_OPERATIONS["copy-list"], {});
+    const collections = access.allWritable(caller).map(({ name }) => name);
     const page = {
-      ...{ copies: all(), collections, typed, refusal, formToken: reply.request.formToken },
+      ...{ copies, collections, typed, refusal, formToken: reply.request.formToken },
       archives: otherArchives.all().map(({ address }) => address),
       mayAddArchives: hasRole(caller, "administrator"),
     };
     return sendPage(reply, (language) => copiesPage(page, language));
   };
 
-  const list = pageRoute({ ...COPYING, card: { texts: TEXTS, section: "import" } }, { querystring: Suggested });
+  const list = pageRoute({ ...ON_PRIMARY, card: { texts: TEXTS, section: "import" } }, { querystring: Suggested });
   app.get(PATHS.list, list, (request, reply) => show(reply, request.query));
 
-  app.post(PATHS.list, formRoute(COPYING, { body: Form }), async (request, reply) => {
+  app.post(PATHS.list, formRoute(ON_PRIMARY, { body: Form }), async (request, reply) => {
     const { max_size = "", ...fields } = request.body;
     try {
-      await copiesOf(options, callerOf(request)).begin({ ...fields, max_bytes: bytesOf(max_size) });
+      await perform(options, request, ARCHIVE_COPY_OPERATIONS["copy-start"], {
+        ...fields,
+        max_bytes: bytesOf(max_size),
+      });
       return await reply.redirect(`${PATHS.list}#copies`, 303);
     } catch (error) {
       if (!(error instanceof ArchiveCopyError)) throw error;
@@ -46,8 +52,8 @@ export const archiveCopyPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = 
     }
   });
 
-  app.post(PATHS.cancel, formRoute(COPYING, { body: OfCopy }), async (request, reply) => {
-    await copiesOf(options, callerOf(request)).cancel(request.body.key);
+  app.post(PATHS.cancel, formRoute(ON_PRIMARY, { body: OfCopy }), async (request, reply) => {
+    await perform(options, request, ARCHIVE_COPY_OPERATIONS["copy-cancel"], { id: request.body.key });
     return reply.redirect(`${PATHS.list}#copies`, 303);
   });
 };

@@ -2,14 +2,14 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
-import { authorOf } from "../../archive/caller.ts";
 import { INVITATION_LIMITS } from "../../contract/invitation.ts";
 import { InvitationError, readInvitation } from "../../federation/invitations/errors.ts";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
-import { requestSignal } from "../../web/requests/request-signal.ts";
+import { perform } from "../../web/requests/perform.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import type { FeatureOptions } from "../options.ts";
+import { INVITATION_OPERATIONS } from "./operations.ts";
 import {
   connectedPath,
   INVITATION_TEXTS,
@@ -28,8 +28,7 @@ const Pasted = Type.Object({
 const Id = Type.Object({ id: Short });
 
 export const invitationPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
-  const { invitations, callerOf } = options;
-  const author = (reply: FastifyReply) => authorOf(callerOf(reply.request));
+  const { invitations } = options;
 
   const sendList = (reply: FastifyReply, view: Pick<InvitationsPage, "created" | "refusal" | "typed"> = {}) => {
     const { isAllowed, issued } = invitations;
@@ -68,7 +67,8 @@ export const invitationPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = a
   app.post("/invitations", formRoute(ADMINISTRATION, { body: Invite }), async ({ body }, reply) => {
     const typed = sentInvitation(body);
     try {
-      return await sendList(reply, { created: await invitations.invite(typed, author(reply)) });
+      const created = await perform(options, reply.request, INVITATION_OPERATIONS["peer-invite"], typed);
+      return await sendList(reply, { created });
     } catch (error) {
       return sendList(reply.code(400), { refusal: refusalOf(error), typed });
     }
@@ -76,7 +76,7 @@ export const invitationPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = a
 
   app.post("/invitations/revoke", formRoute(ADMINISTRATION, { body: Id }), async ({ body }, reply) => {
     try {
-      await invitations.issued.revoke(body.id, author(reply));
+      await perform(options, reply.request, INVITATION_OPERATIONS["peer-revoke"], { id: body.id });
       return await reply.redirect("/invitations", 303);
     } catch (error) {
       return sendList(reply.code(400), { refusal: refusalOf(error) });
@@ -90,7 +90,7 @@ export const invitationPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = a
   app.post("/invitations/accept", formRoute(ADMINISTRATION, { body: Pasted }), async (request, reply) => {
     const { invitation: text, name } = request.body;
     try {
-      const accepted = await invitations.accept(readInvitation(text), name, author(reply), requestSignal(request));
+      const accepted = await perform(options, request, INVITATION_OPERATIONS["peer-accept"], { text, name });
       return await reply.redirect(connectedPath(accepted.node_id), 303);
     } catch (error) {
       return sendPreview(reply.code(400), text, name, refusalOf(error));

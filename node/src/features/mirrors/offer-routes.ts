@@ -2,18 +2,18 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyRequest } from "fastify";
 import Type from "typebox";
-import { authorOf } from "../../archive/caller.ts";
 import { NodeIdSchema } from "../../contract/documents.ts";
 import { MirrorError } from "../../federation/mirrors/follow/errors.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
-import { requestSignal } from "../../web/requests/request-signal.ts";
+import { perform } from "../../web/requests/perform.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { mirrorPath } from "../../web/ui/paths.ts";
 import type { FeatureOptions } from "../options.ts";
 import { sentFields } from "./forms.ts";
 import { newMirrorPage, OFFERS_PATH, type OffersView, offersPage, type PeerOffers } from "./offers-page.ts";
+import { MIRROR_OPERATIONS } from "./operations.ts";
 import { saveTyped } from "./refusals.ts";
 
 /** Large enough for a thousand exclusions. */
@@ -25,7 +25,7 @@ const PEERS_PER_PAGE = 20;
 const OFFERS_MS = 5_000;
 
 export const mirrorOfferRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
-  const { federation, mirrors, callerOf } = options;
+  const { federation } = options;
 
   const Offset = Type.Object({ offset: Type.Optional(Type.Integer({ minimum: 0 })) });
   app.get(OFFERS_PATH, pageRoute(ADMINISTRATION, { querystring: Offset }), async (request, reply) => {
@@ -48,7 +48,7 @@ export const mirrorOfferRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asyn
     const mirror = { peer, collection, name: name.trim() };
     const fields = sentFields(request.body);
     const refusal = await saveTyped(mirror, fields, (setting) =>
-      mirrors.add(setting, authorOf(callerOf(request)), requestSignal(request)),
+      perform(options, request, MIRROR_OPERATIONS["mirror-add"], setting),
     );
     if (refusal === undefined) return reply.redirect(mirrorPath(mirror.name), 303);
     const page = { ...offersView(request, options), ...mirror, fields, refusal };

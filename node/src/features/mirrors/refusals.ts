@@ -6,7 +6,7 @@ import { refusalOf } from "../peers/refusals.ts";
 import type { MirrorRefusal } from "./forms.ts";
 
 /** @returns `undefined` if the change was made */
-export async function mirrorRefusalOf(change: () => Promise<void>): Promise<MirrorRefusal | undefined> {
+export async function mirrorRefusalOf(change: () => Promise<unknown>): Promise<MirrorRefusal | undefined> {
   try {
     return await refusalOf(change);
   } catch (error) {
@@ -19,7 +19,7 @@ export async function mirrorRefusalOf(change: () => Promise<void>): Promise<Mirr
 export async function saveTyped(
   mirror: MirrorSetting,
   fields: MirrorFields,
-  save: (setting: MirrorSetting) => Promise<void>,
+  save: (setting: MirrorSetting) => Promise<unknown>,
 ): Promise<MirrorRefusal | undefined> {
   const setting = withMirrorFields(mirror, fields);
   return "name" in setting ? mirrorRefusalOf(() => save(setting)) : { kind: "invalid", ...setting };

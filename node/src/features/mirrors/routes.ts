@@ -2,16 +2,17 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
-import { authorOf } from "../../archive/caller.ts";
 import type { ListedMirror } from "../../federation/mirrors/follow/mirrors.ts";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
+import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { collectionPath, mirrorPath } from "../../web/ui/paths.ts";
 import type { FeatureOptions } from "../options.ts";
 import { MIRROR_TEXTS, type MirrorRefusal, sentFields } from "./forms.ts";
 import { MirrorForm } from "./offer-routes.ts";
+import { MIRROR_OPERATIONS } from "./operations.ts";
 import { type MirrorPage, mirrorPage, mirrorsPage } from "./pages.ts";
 import { mirrorRefusalOf, saveTyped } from "./refusals.ts";
 
@@ -22,7 +23,6 @@ const Removal = Type.Object({ ...Named.properties, deleteFiles: Type.Optional(Ty
 
 export const mirrorRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
   const { mirrors, federation, access, callerOf } = options;
-  const author = (reply: FastifyReply) => authorOf(callerOf(reply.request));
   const list = (reply: FastifyReply) => mirrors.list(requestSignal(reply.request));
   const viewOf = async (reply: FastifyReply, shown: readonly ListedMirror[]) => {
     const copying = shown.map(async ({ status: { name } }) => [name, await options.mirrorFiles(name)] as const);
@@ -53,7 +53,7 @@ export const mirrorRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (ap
   };
 
   /** Makes a change, and then opens the page at `next`. */
-  const act = async (reply: FastifyReply, name: string, next: string, change: () => Promise<void>) => {
+  const act = async (reply: FastifyReply, name: string, next: string, change: () => Promise<unknown>) => {
     const refusal = await mirrorRefusalOf(change);
     return refusal === undefined ? reply.redirect(next, 303) : sendMirror(reply.code(400), name, { refusal });
   };
@@ -73,24 +73,30 @@ export const mirrorRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (ap
     const entry = (await list(reply)).find(({ status }) => status.name === name)?.entry;
     if (entry === undefined) return sendMirror(reply, name);
     const typed = { ...sentFields(body), takeOver: undefined };
-    const refusal = await saveTyped(entry.value, typed, (setting) => mirrors.change(setting, author(reply)));
+    const refusal = await saveTyped(entry.value, typed, (setting) =>
+      perform(options, reply.request, MIRROR_OPERATIONS["mirror-set"], setting),
+    );
     if (refusal === undefined) return reply.redirect("/mirrors", 303);
     return sendMirror(reply.code(400), name, { refusal, typed });
   });
 
-  app.post("/mirror/consent", formRoute(ADMINISTRATION, { body: Consent }), ({ body: { name, id } }, reply) =>
-    act(reply, name, mirrorPath(name), () => mirrors.consent(name, id, author(reply))),
-  );
+  for (const decision of ["consent", "decline"] as const) {
+    app.post(`/mirror/${decision}`, formRoute(ADMINISTRATION, { body: Consent }), (request, reply) => {
+      const { name, id } = request.body;
+      const decide = () => perform(options, request, MIRROR_OPERATIONS[`mirror-${decision}`], { name, id });
+      return act(reply, name, mirrorPath(name), decide);
+    });
+  }
 
-  app.post("/mirror/decline", formRoute(ADMINISTRATION, { body: Consent }), ({ body: { name, id } }, reply) =>
-    act(reply, name, mirrorPath(name), () => mirrors.decline(name, id, author(reply))),
-  );
+  app.post("/mirror/adopt", formRoute(ADMINISTRATION, { body: Adoption }), (request, reply) => {
+    const { name } = request.body;
+    const adopt = () => perform(options, request, MIRROR_OPERATIONS["mirror-adopt"], { name });
+    return act(reply, name, collectionPath(name), adopt);
+  });
 
-  app.post("/mirror/adopt", formRoute(ADMINISTRATION, { body: Adoption }), ({ body: { name } }, reply) =>
-    act(reply, name, collectionPath(name), () => mirrors.adopt(name, author(reply), requestSignal(reply.request))),
-  );
-
-  app.post("/mirror/remove", formRoute(ADMINISTRATION, { body: Removal }), ({ body: { name, deleteFiles } }, reply) =>
-    act(reply, name, "/mirrors", () => mirrors.remove(name, deleteFiles ? "delete" : "keep", author(reply))),
-  );
+  app.post("/mirror/remove", formRoute(ADMINISTRATION, { body: Removal }), (request, reply) => {
+    const { name, deleteFiles } = request.body;
+    const removal = { name, files: deleteFiles ? "delete" : "keep" } as const;
+    return act(reply, name, "/mirrors", () => perform(options, request, MIRROR_OPERATIONS["mirror-remove"], removal));
+  });
 };

@@ -2,15 +2,14 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
-import { authorOf } from "../../archive/caller.ts";
-import type { OtherArchiveSetting } from "../../contract/settings/other-archives.ts";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
-import { requestSignal } from "../../web/requests/request-signal.ts";
+import { perform } from "../../web/requests/perform.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { shownOwner } from "../../web/ui/entries.ts";
 import type { FeatureOptions } from "../options.ts";
 import { refusalOf } from "../peers/refusals.ts";
+import { OTHER_ARCHIVE_OPERATIONS as OPERATIONS } from "./operations.ts";
 import { type OtherArchivesPage, otherArchivesPage, PATHS, TEXTS } from "./pages.ts";
 
 const Text = Type.String({ maxLength: 4096 });
@@ -25,7 +24,7 @@ const Added = Type.Object({
 const Action = Type.Object({ key: Text, do: Type.Enum(["add", "check", "suspend", "resume", "remove"]) });
 
 export const otherArchivePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
-  const { federation, otherArchives, changes, callerOf } = options;
+  const { federation, otherArchives } = options;
 
   const show = (reply: FastifyReply, view: Pick<OtherArchivesPage, "typed" | "refusal" | "checked"> = {}) => {
     const rows = federation.otherArchives.list(otherArchives);
@@ -38,17 +37,8 @@ export const otherArchivePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> =
     return sendPage(reply, (language) => otherArchivesPage(page, language));
   };
 
-  const apply = async (
-    reply: FastifyReply,
-    action: "save-other-archive" | "remove-other-archive",
-    change: (author: string) => Promise<OtherArchiveSetting>,
-    typed?: OtherArchivesPage["typed"],
-  ) => {
-    const author = authorOf(callerOf(reply.request));
-    const refusal = await refusalOf(async () => {
-      const { id, url, suspend } = await change(author);
-      await changes.record(author, { action, subject: `${id} at ${url}${suspend === true ? ", suspended" : ""}` });
-    });
+  const apply = async (reply: FastifyReply, change: () => Promise<unknown>, typed?: OtherArchivesPage["typed"]) => {
+    const refusal = await refusalOf(change);
     return refusal === undefined ? reply.redirect(PATHS.list, 303) : show(reply.code(400), { typed, refusal });
   };
 
@@ -58,22 +48,28 @@ export const otherArchivePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> =
     (_request, reply) => show(reply),
   );
 
-  app.post(PATHS.list, formRoute(ADMINISTRATION, { body: Added }), ({ body }, reply) =>
-    apply(reply, "save-other-archive", (author) => federation.otherArchives.add(body, author), body),
-  );
+  app.post(PATHS.list, formRoute(ADMINISTRATION, { body: Added }), (request, reply) => {
+    const { url, ...fields } = request.body;
+    return apply(
+      reply,
+      () => perform(options, request, OPERATIONS["other-archive-add"], { url, fields }),
+      request.body,
+    );
+  });
 
   app.post(PATHS.action, formRoute(ADMINISTRATION, { body: Action }), async (request, reply) => {
-    const { key, do: action } = request.body;
-    const editor = federation.otherArchives;
-    if (action === "add") return apply(reply, "save-other-archive", (author) => editor.add({ url: key }, author));
-    if (action === "remove") return apply(reply, "remove-other-archive", (author) => editor.remove(key, author));
+    const { key: id, do: action } = request.body;
+    if (action === "add")
+      return apply(reply, () => perform(options, request, OPERATIONS["other-archive-add"], { url: id, fields: {} }));
+    if (action === "remove")
+      return apply(reply, () => perform(options, request, OPERATIONS["other-archive-remove"], { id }));
     if (action !== "check") {
-      const suspend = action === "suspend" ? "true" : "";
-      return apply(reply, "save-other-archive", (author) => editor.change(key, { suspend }, author));
+      const fields = { suspend: action === "suspend" ? "true" : "" };
+      return apply(reply, () => perform(options, request, OPERATIONS["other-archive-set"], { id, fields }));
     }
     let checked: OtherArchivesPage["checked"];
     const refusal = await refusalOf(async () => {
-      checked = await editor.check(key, otherArchives, requestSignal(request));
+      checked = await perform(options, request, OPERATIONS["other-archive-check"], { id });
     });
     return show(reply.code(refusal === undefined ? 200 : 400), { checked, refusal });
   });

@@ -47,7 +47,7 @@ export interface PeerPage extends PeerPageBase, Pick<CheckSection, "check"> {
   readonly isSaved: boolean;
 }
 
-export type PeerAction = "approve" | "block" | "unblock" | "remove";
+type PeerAction = "approve" | "block" | "unblock" | "remove";
 
 /** Anyone can create identities, so the number that is shown is limited. */
 const SHOWN_DISCOVERED = 200;

@@ -3,20 +3,21 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
-import { authorOf } from "../../archive/caller.ts";
-import type { ChangeAction } from "../../archive/edits/audit-log.ts";
 import { messageOf } from "../../contract/coded-error.ts";
-import { federationUrl, NO_ADDRESS, shownAddress, typedAddress } from "../../contract/federation-url.ts";
+import { federationUrl, NO_ADDRESS, typedAddress } from "../../contract/federation-url.ts";
 import { parseHash } from "../../contract/hash-input.ts";
+import type { PeerFields } from "../../federation/settings/peer-editor.ts";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
+import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { peerPath } from "../../web/ui/paths.ts";
 import type { FeatureOptions } from "../options.ts";
 import { readFederationState } from "../status/routes.ts";
 import { PEER_TEXTS, type Refusal } from "./forms.ts";
-import { confirmationPage, type FormState, type PeerAction, type PeerPage, peerPage, peersPage } from "./pages.ts";
+import { PEER_OPERATIONS } from "./operations.ts";
+import { confirmationPage, type FormState, type PeerPage, peerPage, peersPage } from "./pages.ts";
 import { refusalOf } from "./refusals.ts";
 
 const Text = Type.String({ maxLength: 20_000 });
@@ -34,12 +35,6 @@ const Change = Type.Object({
   index: Optional,
 });
 
-const LOGGED: Readonly<Record<PeerAction, ChangeAction>> = {
-  approve: "trust-peer",
-  block: "block-peer",
-  unblock: "unblock-peer",
-  remove: "remove-peer",
-};
 const BAD_ID: Refusal = { kind: "invalid", field: "nodeId", problem: "expected 64 characters of 0-9 and a-f" };
 const BAD_ADDRESS: Refusal = {
   kind: "invalid",
@@ -50,22 +45,8 @@ const BAD_ADDRESS: Refusal = {
 type Refused = Pick<FormState, "typed" | "refusal">;
 
 export const peerRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
-  const { federation, changes, callerOf } = options;
-
-  /** Makes a change and records it. */
-  const apply = (
-    reply: FastifyReply,
-    action: ChangeAction,
-    subject: string,
-    change: (author: string) => Promise<void>,
-  ) =>
-    refusalOf(async () => {
-      const author = authorOf(callerOf(reply.request));
-      // A peer has a name only after it is added, and until it is removed.
-      const before = federation.names.inText(subject);
-      await change(author);
-      await changes.record(author, { action, subject: before === subject ? federation.names.inText(subject) : before });
-    });
+  const change = ({ request }: FastifyReply, nodeId: string, fields: PeerFields) =>
+    refusalOf(() => perform(options, request, PEER_OPERATIONS["peer-set"], { nodeId, fields }));
   const finish = (reply: FastifyReply, refused: Refused) =>
     refused.refusal === undefined ? reply.redirect("/peers", 303) : sendPeers(reply.code(400), options, refused);
 
@@ -88,17 +69,16 @@ export const peerRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app,
     if (typedId.trim() === "" && endpoint !== NO_ADDRESS) return sendConfirmation(reply, options, endpoint, typed);
     const nodeId = parseHash(typedId);
     if (nodeId === undefined) return finish(reply, { typed, refusal: BAD_ID });
-    const add = (author: string) => federation.peers.add(nodeId, endpoint, author, name === "" ? {} : { name });
-    return finish(reply, {
-      typed,
-      refusal: await apply(reply, "trust-peer", `${nodeId} at ${shownAddress(endpoint)}`, add),
-    });
+    const peer = { nodeId, endpoint, fields: name === "" ? {} : { name } };
+    const refusal = await refusalOf(() => perform(options, reply.request, PEER_OPERATIONS["peer-add"], peer));
+    return finish(reply, { typed, refusal });
   });
 
   app.post("/peers/decide", formRoute(ADMINISTRATION, { body: Decision }), async ({ body }, reply) => {
     const nodeId = parseHash(body.nodeId);
     if (nodeId === undefined) return finish(reply, { typed: body, refusal: BAD_ID });
-    const refusal = await apply(reply, LOGGED[body.do], nodeId, (author) => federation.peers[body.do](nodeId, author));
+    const decision = PEER_OPERATIONS[`peer-${body.do}`];
+    const refusal = await refusalOf(() => perform(options, reply.request, decision, { nodeId }));
     return finish(reply, { refusal });
   });
 
@@ -106,12 +86,8 @@ export const peerRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app,
     "/peers/region",
     formRoute(ADMINISTRATION, { body: Type.Object({ region: Text }) }),
     async ({ body }, reply) => {
-      const { region } = body;
-      const change = (author: string) => federation.peers.change(options.nodeId(), { region }, author);
-      return finish(reply, {
-        typed: body,
-        refusal: await apply(reply, "change-peer", `region of this archive: ${region}`, change),
-      });
+      const refusal = await change(reply, options.nodeId(), { region: body.region });
+      return finish(reply, { typed: body, refusal });
     },
   );
 
@@ -119,8 +95,7 @@ export const peerRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app,
     "/peers/name",
     formRoute(ADMINISTRATION, { body: Type.Object({ ownName: Text }) }),
     async ({ body }, reply) => {
-      const change = (author: string) => federation.peers.change(options.nodeId(), { name: body.ownName }, author);
-      const refusal = await apply(reply, "change-peer", `name of this archive: ${body.ownName}`, change);
+      const refusal = await change(reply, options.nodeId(), { name: body.ownName });
       return finish(reply, { typed: body, refusal });
     },
   );
@@ -129,8 +104,11 @@ export const peerRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app,
     "/peer/check",
     formRoute(ADMINISTRATION, { body: Type.Object({ nodeId: Text }) }),
     async ({ body }, reply) => {
-      const isKnown = federation.peers.list().some(({ node_id }) => node_id === body.nodeId);
-      const check = isKnown ? await federation.checkPeer(body.nodeId, requestSignal(reply.request)) : undefined;
+      const { nodeId: subject } = body;
+      const isKnown = options.federation.peers.list().some(({ node_id }) => node_id === subject);
+      const check = isKnown
+        ? await perform(options, reply.request, PEER_OPERATIONS["peer-check"], { subject })
+        : undefined;
       return sendPeer(reply, options, body.nodeId, { check });
     },
   );
@@ -140,11 +118,7 @@ export const peerRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app,
     // Browsers do not send a checkbox that is not ticked.
     const unticked = address === undefined ? undefined : "false";
     const { suspend = unticked, index = unticked } = typed;
-    const fields = { name, index, address, region, weight, suspend };
-    const subject = `${nodeId} ${JSON.stringify(fields).slice(0, 500)}`;
-    const refusal = await apply(reply, "change-peer", subject, (author) =>
-      federation.peers.change(nodeId, fields, author),
-    );
+    const refusal = await change(reply, nodeId, { name, index, address, region, weight, suspend });
     if (refusal === undefined) return reply.redirect(`${peerPath(nodeId)}&saved`, 303);
     return sendPeer(reply.code(400), options, nodeId, { typed, refusal });
   });

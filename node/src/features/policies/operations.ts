@@ -1,1 +1,128 @@
-export const POLICY_OPERATIONS = {};
+/** The operations on policies. */
+import Type, { type Static } from "typebox";
+import type { ChangeDetails } from "../../archive/edits/audit-log.ts";
+import { type PolicySetting, PolicySettingSchema } from "../../contract/settings/policies.ts";
+import { POLICY_FIELDS, policyFieldsOf } from "../../contract/settings/policy-fields.ts";
+import type { FederationEditors } from "../../federation/settings/editors.ts";
+import { operationsWith } from "../../operations/operation.ts";
+import { NoInput, NoResult, OwnerSchema } from "../../operations/setting-operations.ts";
+import type { FeatureOptions } from "../options.ts";
+import { typedFields } from "../peers/schemas.ts";
+import { PolicyRowSchema, policyRows, stoppedPeerRow } from "./policy-rows.ts";
+
+/** A stopped node has no progress, and does not know the collections of its configuration file. */
+interface Needs extends Partial<Pick<FeatureOptions, "policyProgress" | "collectionList">> {
+  readonly federation: FederationEditors;
+}
+
+const operation = operationsWith<Needs>();
+const OfPolicy = Type.Object({ name: PolicySettingSchema.properties.name });
+const PolicyViewSchema = Type.Object({ policy: PolicySettingSchema, owner: OwnerSchema });
+type PolicyView = Static<typeof PolicyViewSchema>;
+
+const ANYWHERE = { role: "administrator", whenStopped: "federation" } as const;
+const OF_POLICY = {
+  ...ANYWHERE,
+  output: PolicyViewSchema,
+  version: ({ federation }: Needs, { name }: Static<typeof OfPolicy>): PolicySetting | undefined =>
+    federation.settings.policies.find(({ key }) => key === name)?.value,
+};
+
+const add = operation({
+  ...OF_POLICY,
+  summary: "Create a policy",
+  description: "Fails if a different policy has the name.",
+  input: PolicySettingSchema,
+  localOnly: ["uid"],
+  run: async ({ federation }, policy, { author }) => {
+    await federation.policies.add(policy, author);
+    return viewOf(federation, policy.name);
+  },
+  audit: saved,
+});
+
+export const POLICY_OPERATIONS = {
+  "policy-add": add,
+  // A node of an earlier release would ignore what it does not know of `policy-add`, and so execute a dry run.
+  "policy-create": add,
+  "policy-save": operation({
+    ...OF_POLICY,
+    summary: "Create or replace a policy",
+    description: "`createdMs` is ignored.",
+    input: PolicySettingSchema,
+    localOnly: ["uid"],
+    run: async ({ federation }, policy, { author }) => {
+      await federation.policies.replace(policy, author);
+      return viewOf(federation, policy.name);
+    },
+    audit: saved,
+    http: "PUT /api/v1/policies/:name",
+  }),
+  "policy-set": operation({
+    ...OF_POLICY,
+    summary: "Change some settings of a policy",
+    input: Type.Object({ ...OfPolicy.properties, fields: typedFields(POLICY_FIELDS) }),
+    run: async ({ federation }, { name, fields }, { author }) => {
+      await federation.policies.change(name, fields, author);
+      return viewOf(federation, name);
+    },
+    audit: saved,
+  }),
+  "policy-remove": operation({
+    ...OF_POLICY,
+    summary: "Remove a policy, and keep the files that it copied",
+    input: OfPolicy,
+    output: NoResult,
+    run: ({ federation }, { name }, { author }) => federation.policies.remove(name, author).then(() => null),
+    audit: ({ name }) => ({ action: "remove-policy", subject: name }),
+    http: "DELETE /api/v1/policies/:name",
+  }),
+  "policy-show": operation({
+    ...OF_POLICY,
+    summary: "The settings of a policy",
+    input: OfPolicy,
+    run: async ({ federation }, { name }) => viewOf(federation, name),
+    audit: "read-only",
+    http: "GET /api/v1/policies/:name",
+  }),
+  "policy-show-all": operation({
+    ...ANYWHERE,
+    summary: "The settings of all policies",
+    input: NoInput,
+    output: Type.Array(PolicyViewSchema),
+    run: async ({ federation }) => federation.settings.policies.map(({ value, owner }) => ({ policy: value, owner })),
+    audit: "read-only",
+    http: { route: "GET /api/v1/policies", list: { name: "policies", keyOf: ({ policy }) => policy.name } },
+  }),
+  "policy-list": operation({
+    ...ANYWHERE,
+    summary: "The progress of each policy, by peer and collection",
+    input: NoInput,
+    output: Type.Array(PolicyRowSchema),
+    run: async ({ federation: { settings, names }, policyProgress: sync, collectionList }) => {
+      const own = policyRows(
+        settings.policies.map(({ value }) => value),
+        (await sync?.list()) ?? [],
+        collectionList?.all().map(({ name }) => name),
+        settings.current(),
+        sync?.policies().dryRuns,
+      );
+      const rows = [...own, ...(sync?.stopped.all() ?? []).map(stoppedPeerRow)];
+      return rows.map((row) => (row.peer === "all" ? row : { ...row, peer_name: names.of(row.peer) }));
+    },
+    audit: "read-only",
+    http: {
+      route: "GET /api/v1/policy-progress",
+      list: { name: "progress", keyOf: ({ name, peer, collection }) => `${name}/${peer}/${collection}` },
+    },
+  }),
+};
+
+function viewOf({ policies }: FederationEditors, name: string): PolicyView {
+  const { value, owner } = policies.get(name);
+  return { policy: value, owner };
+}
+
+function saved(_input: unknown, { policy }: PolicyView): ChangeDetails {
+  return { action: "save-policy", subject: `${policy.name} ${JSON.stringify(policyFieldsOf(policy)).slice(0, 500)}` };
+}

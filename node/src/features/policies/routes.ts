@@ -2,24 +2,23 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
-import { authorOf } from "../../archive/caller.ts";
-import { policyFieldsOf } from "../../contract/settings/policy-fields.ts";
+import { policyWith } from "../../federation/settings/policy-editor.ts";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
+import { perform } from "../../web/requests/perform.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import type { FeatureOptions } from "../options.ts";
 import type { Refusal } from "../peers/forms.ts";
 import { refusalOf } from "../peers/refusals.ts";
 import { readFederationState } from "../status/routes.ts";
 import { POLICY_TEXTS, sentFields } from "./forms.ts";
+import { POLICY_OPERATIONS } from "./operations.ts";
 import { type PoliciesPage, type PolicyPage, policiesPage, policyPage } from "./pages.ts";
 
 const Name = Type.String({ maxLength: 1_000 });
 const Form = Type.Record(Type.String(), Type.String({ maxLength: 10_000 }));
 
 export const policyRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
-  const { federation, changes, callerOf } = options;
-
   app.get(
     "/policies",
     pageRoute({ ...ADMINISTRATION, card: { texts: POLICY_TEXTS, section: "partners", related: ["/policy"] } }),
@@ -36,12 +35,11 @@ export const policyRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (ap
     const isNew = body["new"] !== undefined;
     const name = (isNew ? body["name"]?.trim() : body["name"]) ?? "";
     const fields = sentFields(body);
-    const author = authorOf(callerOf(request));
-    const refusal = await refusalOf(async () => {
-      await federation.policies[isNew ? "create" : "change"](name, fields, author);
-      const saved = JSON.stringify(policyFieldsOf(federation.policies.get(name).value));
-      await changes.record(author, { action: "save-policy", subject: `${name} ${saved.slice(0, 500)}` });
-    });
+    const refusal = await refusalOf(() =>
+      isNew
+        ? perform(options, request, POLICY_OPERATIONS["policy-create"], policyWith({ name }, fields))
+        : perform(options, request, POLICY_OPERATIONS["policy-set"], { name, fields }),
+    );
     if (refusal === undefined) return reply.redirect("/policies", 303);
     return sendPolicy(reply.code(400), options, isNew ? undefined : name, { typed: { ...fields, name }, refusal });
   });
@@ -51,11 +49,7 @@ export const policyRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (ap
     formRoute(ADMINISTRATION, { body: Type.Object({ name: Name }) }),
     async (request, reply) => {
       const { name } = request.body;
-      const author = authorOf(callerOf(request));
-      const refusal = await refusalOf(async () => {
-        await federation.policies.remove(name, author);
-        await changes.record(author, { action: "remove-policy", subject: name });
-      });
+      const refusal = await refusalOf(() => perform(options, request, POLICY_OPERATIONS["policy-remove"], { name }));
       return refusal === undefined ? reply.redirect("/policies", 303) : sendPolicies(reply.code(400), options, refusal);
     },
   );

@@ -2,14 +2,14 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
-import { authorOf } from "../../archive/caller.ts";
-import { sizeText } from "../../contract/size-input.ts";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
+import { perform } from "../../web/requests/perform.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { shownOwner } from "../../web/ui/entries.ts";
 import type { FeatureOptions } from "../options.ts";
 import { refusalOf } from "../peers/refusals.ts";
+import { RELAY_OPERATIONS } from "./operations.ts";
 import { type RelayPage, relayPage, TEXTS } from "./pages.ts";
 
 const Form = Type.Object({
@@ -18,9 +18,8 @@ const Form = Type.Object({
 });
 
 export const relayPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
-  const { federation, changes, callerOf } = options;
   const show = (reply: FastifyReply, refused?: RelayPage["refused"]) => {
-    const state = federation.relay.state();
+    const state = options.federation.relay.state();
     const page = {
       state: { ...state, owner: shownOwner(state.owner, options.owner) },
       peers: options.relayedPeers(),
@@ -38,13 +37,11 @@ export const relayPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async 
 
   app.post("/relay", formRoute(ADMINISTRATION, { body: Form }), async (request, reply) => {
     const typed = { enabled: request.body.enabled !== undefined, bandwidth: request.body.bandwidth };
-    const author = authorOf(callerOf(request));
-    const refusal = await refusalOf(() => federation.relay.change(typed, author));
+    const operation = RELAY_OPERATIONS[typed.enabled ? "relay-on" : "relay-off"];
+    const refusal = await refusalOf(() => perform(options, request, operation, { bandwidth: typed.bandwidth }));
     if (refusal !== undefined) {
       return show(reply.code(400), { typed, reason: refusal.kind === "invalid" ? "badBandwidth" : "otherOwner" });
     }
-    const subject = `${sizeText(federation.relay.state().maxBytesPerSecond)}/s`;
-    await changes.record(author, { action: typed.enabled ? "enable-relay" : "disable-relay", subject });
     return reply.redirect("/relay", 303);
   });
 };

@@ -1,1 +1,101 @@
-export const WITHDRAWAL_REQUEST_OPERATIONS = {};
+/** The operations on withdrawal requests from peers, and on those that this archive has sent. */
+import Type from "typebox";
+import type { FederationEditors } from "../../federation/settings/editors.ts";
+import type { ReceivedRequests } from "../../federation/withdrawals/received-requests.ts";
+import type { SentRequests } from "../../federation/withdrawals/sent-requests.ts";
+import { ControlError } from "../../operations/errors.ts";
+import { operationsWith } from "../../operations/operation.ts";
+import { NoInput, NoResult } from "../../operations/setting-operations.ts";
+import { SignedWithdrawalRequestSchema, WithdrawalResponseSchema } from "../../protocol/withdrawal-request.ts";
+
+export interface WithdrawalRequestNeeds {
+  readonly federation: Pick<FederationEditors, "names">;
+  readonly withdrawalRequests: {
+    readonly received: Pick<ReceivedRequests, "all" | "decide">;
+    readonly sent: Pick<SentRequests, "all" | "send" | "sendAll">;
+  };
+}
+
+const operation = operationsWith<WithdrawalRequestNeeds>();
+const { request } = SignedWithdrawalRequestSchema.properties;
+
+export const WITHDRAWAL_REQUEST_OPERATIONS = {
+  "withdrawal-request-list": operation({
+    summary: "The withdrawal requests that peers have sent",
+    input: NoInput,
+    output: Type.Array(
+      Type.Object({
+        request,
+        ...WithdrawalResponseSchema.properties,
+        author: Type.String({ description: "Who decided; may be empty" }),
+      }),
+    ),
+    role: "administrator",
+    run: async ({ withdrawalRequests }) => withdrawalRequests.received.all().map(({ sig: _sig, ...shown }) => shown),
+    audit: "read-only",
+    http: {
+      route: "GET /api/v1/withdrawal-requests/received",
+      list: { name: "requests", keyOf: ({ request: { from, id } }) => `${from}/${id}` },
+    },
+  }),
+  "withdrawal-request-decide": operation({
+    summary: "Accept or reject the withdrawal request of a peer",
+    description: "Accepting withdraws the file or the page from all collections. A decision cannot be changed.",
+    input: Type.Object({
+      peer: Type.String({ maxLength: 128, description: "`from` of the request" }),
+      id: Type.String({ maxLength: 64, description: "`id` of the request" }),
+      decision: Type.Enum(["accept", "reject"]),
+      note: Type.Optional(Type.String({ maxLength: 500, description: "A comment for the peer" })),
+    }),
+    output: Type.Object({ request, isNew: Type.Boolean({ description: "False if it was already decided this way" }) }),
+    role: "administrator",
+    // Text is removed from the search index of each collection.
+    timeoutMs: 10 * 60_000,
+    run: async ({ withdrawalRequests: { received } }, { peer, id, decision, note = "" }, { author, signal }) => {
+      const isAccepted = decision === "accept";
+      const decided = await received.decide({ peer, id }, { isAccepted, note: note.trim(), author }, signal);
+      if (decided !== undefined) return { request: decided, isNew: true };
+      const before = received.all().find(({ request }) => request.from === peer && request.id === id);
+      if (before === undefined) throw new ControlError("WITHDRAWAL_REQUEST_UNKNOWN", { id });
+      if (isAccepted === (before.state === "accepted")) return { request: before.request, isNew: false };
+      throw new ControlError("REFUSED", { message: `the request was already ${before.state}` });
+    },
+    audit: ({ peer, decision }, { request: { file, address }, isNew }, { federation }) => {
+      const subject = `${file ?? address ?? ""}, asked for by ${federation.names.inText(peer)}`;
+      return isNew ? { action: decision === "accept" ? "withdraw" : "reject-withdrawal", subject } : undefined;
+    },
+    http: "PUT /api/v1/withdrawal-requests/received/:peer/:id/decision",
+  }),
+  "withdrawal-request-list-sent": operation({
+    summary: "The withdrawal requests that this archive has sent, with the responses of the peers",
+    input: NoInput,
+    output: Type.Array(
+      Type.Object({
+        request,
+        answer: Type.Optional(WithdrawalResponseSchema),
+        author: Type.String({ description: "Who asked; may be empty" }),
+        lastError: Type.Optional(Type.String({ description: "Why the last attempt failed" })),
+      }),
+    ),
+    role: "administrator",
+    run: async ({ withdrawalRequests }) => withdrawalRequests.sent.all(),
+    audit: "read-only",
+    http: {
+      route: "GET /api/v1/withdrawal-requests/sent",
+      list: { name: "requests", keyOf: ({ request }) => request.id },
+    },
+  }),
+  "withdrawal-request-refresh": operation({
+    summary: "Ask the peers now whether they have decided",
+    description: "Does not wait for their responses.",
+    input: NoInput,
+    output: NoResult,
+    role: "administrator",
+    run: async ({ withdrawalRequests }) => {
+      void withdrawalRequests.sent.sendAll();
+      return null;
+    },
+    audit: "read-only",
+    http: "POST /api/v1/withdrawal-requests/sent/refresh",
+  }),
+};

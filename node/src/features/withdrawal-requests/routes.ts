@@ -3,28 +3,16 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import type { AccessPolicy } from "../../archive/access.ts";
-import { authorOf } from "../../archive/caller.ts";
-import type { AuditLogService } from "../../archive/edits/audit-log.ts";
-import type { FederationEditors } from "../../federation/settings/editors.ts";
-import type { ReceivedRequests } from "../../federation/withdrawals/received-requests.ts";
-import type { SentRequests } from "../../federation/withdrawals/sent-requests.ts";
-import type { CallerOf } from "../../web/requests/authenticate.ts";
+import { ControlError } from "../../operations/errors.ts";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
-import { withoutIdleLimit } from "../../web/requests/idle-limit.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
-import { requestSignal } from "../../web/requests/request-signal.ts";
+import { type PerformServices, perform } from "../../web/requests/perform.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
+import { WITHDRAWAL_REQUEST_OPERATIONS, type WithdrawalRequestNeeds } from "./operations.ts";
 import { TEXTS, WITHDRAWAL_REQUESTS_PATH, withdrawalRequestsPage } from "./pages.ts";
 
-export interface WithdrawalRequestPagesOptions {
+export interface WithdrawalRequestPagesOptions extends WithdrawalRequestNeeds, PerformServices {
   readonly access: AccessPolicy;
-  readonly callerOf: CallerOf;
-  readonly changes: AuditLogService;
-  readonly federation: Pick<FederationEditors, "names">;
-  readonly withdrawalRequests: {
-    readonly received: Pick<ReceivedRequests, "all" | "decide">;
-    readonly sent: Pick<SentRequests, "all" | "send" | "sendAll">;
-  };
 }
 
 const Decision = Type.Object({
@@ -36,8 +24,11 @@ const Decision = Type.Object({
 
 export const withdrawalRequestPageRoutes: FastifyPluginAsyncTypebox<WithdrawalRequestPagesOptions> = async (
   app,
-  { access, callerOf, changes, federation, withdrawalRequests: { received, sent } },
+  options,
 ) => {
+  const { access, callerOf, federation } = options;
+  const { received, sent } = options.withdrawalRequests;
+
   app.get(
     WITHDRAWAL_REQUESTS_PATH,
     pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "collections" } }),
@@ -55,23 +46,18 @@ export const withdrawalRequestPageRoutes: FastifyPluginAsyncTypebox<WithdrawalRe
     },
   );
 
-  app.post(`${WITHDRAWAL_REQUESTS_PATH}/ask`, formRoute(ADMINISTRATION), async (_request, reply) => {
-    void sent.sendAll();
+  app.post(`${WITHDRAWAL_REQUESTS_PATH}/ask`, formRoute(ADMINISTRATION), async (request, reply) => {
+    await perform(options, request, WITHDRAWAL_REQUEST_OPERATIONS["withdrawal-request-refresh"], {});
     return reply.redirect(WITHDRAWAL_REQUESTS_PATH, 303);
   });
 
   app.post(WITHDRAWAL_REQUESTS_PATH, formRoute(ADMINISTRATION, { body: Decision }), async (request, reply) => {
-    const { peer, id, note, decision } = request.body;
-    const caller = callerOf(request);
-    const author = authorOf(caller);
-    const isAccepted = decision === "accept";
-    const decided = await withoutIdleLimit(request, () =>
-      received.decide({ peer, id }, { isAccepted, note: note.trim(), author }, requestSignal(request)),
-    );
-    // Another user may have decided in the meantime.
-    if (decided !== undefined) {
-      const subject = `${decided.file ?? decided.address ?? ""}, asked for by ${federation.names.inText(peer)}`;
-      await changes.record(author, { action: isAccepted ? "withdraw" : "reject-withdrawal", subject });
+    try {
+      await perform(options, request, WITHDRAWAL_REQUEST_OPERATIONS["withdrawal-request-decide"], request.body);
+    } catch (error) {
+      // Another user may have decided in the meantime. The page shows how.
+      if (!(error instanceof ControlError && ["REFUSED", "WITHDRAWAL_REQUEST_UNKNOWN"].includes(error.code)))
+        throw error;
     }
     return reply.redirect(WITHDRAWAL_REQUESTS_PATH, 303);
   });

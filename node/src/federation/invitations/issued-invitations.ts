@@ -1,4 +1,5 @@
 /** Lists, issues, revokes and uses the invitations of this archive. All changes can throw `StorageError`. */
+import Type, { type Static } from "typebox";
 import Value from "typebox/value";
 import type { ArchiveServices } from "../../archive/archive.ts";
 import type { AuditLogService } from "../../archive/edits/audit-log.ts";
@@ -7,7 +8,7 @@ import { PeerNameSchema } from "../../contract/documents.ts";
 import { parseDurationMs } from "../../contract/duration-input.ts";
 import {
   INVITATION_LIMITS,
-  type InvitationOffer,
+  InvitationOfferSchema,
   invitationId,
   newInvitationSecret,
 } from "../../contract/invitation.ts";
@@ -19,17 +20,19 @@ import { InvitationError } from "./errors.ts";
 import { grantOffers, offersOf } from "./offered-collections.ts";
 
 /** One line of `peer invitations --json`, and of the API. Times are RFC 3339. */
-export interface InvitationRow {
-  readonly id: string;
-  readonly state: InvitationState;
-  /** The local name for the invitee; may be empty. */
-  readonly name: string;
-  readonly author: string;
-  readonly created_at: string;
-  readonly expires_at: string;
-  readonly offers?: InvitationOffer[];
-  readonly used_by?: { readonly node_id: string; readonly name: string; readonly at: string };
-}
+export const InvitationRowSchema = Type.Object({
+  id: Type.String(),
+  state: Type.Enum(["open", "used", "expired", "revoked", "cancelled"], {
+    description: "`cancelled`: it was open during a restore or a promotion",
+  }),
+  name: Type.String({ description: "The local name for the invitee; may be empty" }),
+  author: Type.String(),
+  created_at: Type.String(),
+  expires_at: Type.String(),
+  offers: Type.Optional(Type.Array(InvitationOfferSchema)),
+  used_by: Type.Optional(Type.Object({ node_id: Type.String(), name: Type.String(), at: Type.String() })),
+});
+export type InvitationRow = Readonly<Static<typeof InvitationRowSchema>>;
 
 /** As typed. Absent or empty: the default. */
 export interface InvitationFields {

@@ -16,6 +16,7 @@ import { DocumentHolder } from "../identity/sequenced-document.ts";
 import { admission } from "../peers/trust.ts";
 import { createEditors } from "./editors.ts";
 import { FederationSettings } from "./federation-settings.ts";
+import { policyWith } from "./policy-editor.ts";
 
 const NOW = new Date();
 const [SELF = "", A = "", B = "", C = "", D = ""] = ["0", "a", "b", "c", "d"].map((digit) => digit.repeat(64));
@@ -127,9 +128,9 @@ test("entries of users apply after those of the operator, until it forbids them"
   model.declare("file", { policies: [policy("in-file")] });
   await peers.add(A, URL, "");
   await peers.change(SELF, { region: "north" }, "");
-  await policies.create("usual", {}, "");
-  await policies.create("urgent", { priority: "9", targetCopies: "7" }, "");
-  await policies.create("paused", { suspend: "true" }, "");
+  await policies.add(policyWith({ name: "usual" }, {}), "");
+  await policies.add(policyWith({ name: "urgent" }, { priority: "9", targetCopies: "7" }), "");
+  await policies.add(policyWith({ name: "paused" }, { suspend: "true" }), "");
   const pulling = () => settings.current().federation?.policies.map(({ name }) => name);
   expect(pulling()).toEqual(["declared", "urgent", "in-file", "usual"]);
   expect(settings.current().federation).toMatchObject({ region: "north", peers: [{ nodeID: A }] });
@@ -141,7 +142,7 @@ test("entries of users apply after those of the operator, until it forbids them"
   await editTrust({ userEntries: "Forbidden" });
   expect([admitted(A), pulling()]).toEqual([["pending"], ["declared", "in-file"]]);
   await expect(peers.add(B, URL, "")).rejects.toMatchObject({ code: "DOCUMENTS_MANAGED" });
-  await expect(policies.create("more", {}, "")).rejects.toMatchObject({ code: "DOCUMENTS_MANAGED" });
+  await expect(policies.add(policyWith({ name: "more" }, {}), "")).rejects.toMatchObject({ code: "DOCUMENTS_MANAGED" });
   await peers.block(B, "");
   expect(admitted(B)).toEqual(["refused"]);
 });

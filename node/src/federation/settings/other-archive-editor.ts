@@ -48,6 +48,13 @@ export class OtherArchiveEditor {
     });
   }
 
+  /** @throws {PeerSettingsError} `PEER_UNKNOWN` */
+  get(id: string, clients: Pick<OtherArchives, "get"> | undefined): OtherArchiveRow {
+    const row = this.list(clients).find(({ entry }) => entry.id === id);
+    if (row === undefined) throw new PeerSettingsError("PEER_UNKNOWN", { nodeId: id });
+    return row;
+  }
+
   /** Sends one request, unless the archive is suspended or has asked for a pause. @throws {PeerSettingsError} */
   async check(id: string, clients: Pick<OtherArchives, "get">, signal: AbortSignal): Promise<OtherArchiveRow> {
     const limit = AbortSignal.timeout(CHECK_MS);
@@ -58,8 +65,7 @@ export class OtherArchiveEditor {
       if (!limit.aborted) throw error;
       isLate = true;
     }
-    const row = this.list(clients).find(({ entry }) => entry.id === id);
-    if (row === undefined) throw new PeerSettingsError("PEER_UNKNOWN", { nodeId: id });
+    const row = this.get(id, clients);
     return isLate ? { ...row, state: "failing", problem: `no response within ${CHECK_MS / 1_000} s` } : row;
   }
 
@@ -78,13 +84,20 @@ export class OtherArchiveEditor {
     const all = this.#federation.otherArchives.map(({ value }) => value);
     const existing = all.find(isSame);
     if (existing !== undefined) return this.change(existing.id, fields, author);
-    if (all.length >= MAX_OTHER_ARCHIVES) {
-      throw badField("url", `at most ${MAX_OTHER_ARCHIVES} such archives can be added: remove one first`);
-    }
     const known = PUBLIC_ARCHIVES.find(isSame);
     const entry = { ...known, ...wanted, id: this.#freeId(known?.id ?? new URL(wanted.url).hostname) };
-    await this.#settings.save("otherArchives", entry, author);
+    await this.replace(entry, author);
     return entry;
+  }
+
+  /** Creates the entry with this id, or replaces it. @throws as `add` */
+  async replace(entry: OtherArchiveSetting, author: string): Promise<void> {
+    const { allowsUserEntries, otherArchives } = this.#federation;
+    if (!allowsUserEntries) throw new PeerSettingsError("DOCUMENTS_MANAGED", {});
+    if (otherArchives.some(({ key }) => key === entry.id)) this.#own(entry.id);
+    else if (otherArchives.length >= MAX_OTHER_ARCHIVES)
+      throw badField("url", `at most ${MAX_OTHER_ARCHIVES} such archives can be added: remove one first`);
+    await this.#settings.save("otherArchives", withFields(entry, {}), author);
   }
 
   /** @throws {PeerSettingsError} @throws {SettingsError} @throws {StorageError} */

@@ -1,29 +1,43 @@
 /** The list of peers that commands and pages show. Pure. */
+import Type, { type Static } from "typebox";
 import type { TrustDocument } from "../../contract/documents.ts";
-import type { PeerFailure, PeerRoute, PeerState, TrustLevel } from "../../contract/federation-reports.ts";
+import {
+  type PeerFailure,
+  PeerFailureSchema,
+  type PeerRoute,
+  PeerRouteSchema,
+  type PeerState,
+  PeerStateSchema,
+  type TrustLevel,
+  TrustLevelSchema,
+} from "../../contract/federation-reports.ts";
 import type { Documents } from "../gossip/members.ts";
 import { entriesOf } from "../peers/trust.ts";
 
 /** One line of `peer list --json`. */
-export interface PeerRow {
-  readonly node_id: string;
-  /** Given by an administrator, or by its entry. */
-  readonly name?: string;
-  /** The name by which it is shown: `name`, else the one that it announces. Absent from a node of an earlier release. */
-  readonly display_name?: string;
-  /** The endpoint that worked last, otherwise the first to dial; null if none is known. */
-  readonly endpoint: string | null;
-  readonly origin: "authored" | "discovered";
-  readonly admission: "approved" | "pending" | "blocked";
-  readonly state: PeerState;
-  readonly trust: TrustLevel;
-  /** As its entry lists them. Absent: all that it advertises, except `index`. */
-  readonly roles?: readonly string[];
+export const PeerRowSchema = Type.Object({
+  node_id: Type.String(),
+  name: Type.Optional(Type.String({ description: "Given by an administrator, or by its entry" })),
+  /** Absent from a node of an earlier release. */
+  display_name: Type.Optional(Type.String({ description: "`name`, else the one that it announces" })),
+  endpoint: Type.Union([Type.String(), Type.Null()], {
+    description: "The endpoint that worked last, otherwise the first to dial; null if none is known",
+  }),
+  origin: Type.Enum(["authored", "discovered"]),
+  admission: Type.Enum(["approved", "pending", "blocked"]),
+  state: PeerStateSchema,
+  trust: TrustLevelSchema,
+  roles: Type.Optional(
+    Type.Array(Type.String(), {
+      description: "As its entry lists them. Absent: all that it advertises, except `index`",
+    }),
+  ),
   /** The route in use, while the peer is alive. */
-  readonly route?: PeerRoute;
+  route: Type.Optional(PeerRouteSchema),
   /** Why communication with it fails; absent while it is alive, blocked or suspended, or its state is unknown. */
-  readonly failure?: PeerFailure;
-}
+  failure: Type.Optional(PeerFailureSchema),
+});
+export type PeerRow = Readonly<Static<typeof PeerRowSchema>>;
 
 /** What a node knows about a peer in addition to its entry. */
 export interface SeenPeer {

@@ -41,13 +41,17 @@ export class PolicyEditor {
     if (!isDeepStrictEqual(before, policy)) throw new PeerSettingsError("POLICY_EXISTS", { name });
   }
 
-  create(name: string, fields: PolicyFields, author: string): Promise<void> {
-    return this.add(withFields({ name }, fields), author);
+  /** Creates a policy, or replaces all its settings. It keeps its age, which decides among equal priorities. */
+  async replace(policy: PolicySetting, author: string): Promise<void> {
+    const { settings, federation } = this.#parts;
+    const entry = settings.get("policies", policy.name);
+    checkUserEntry(federation, "policies", entry);
+    await this.#save({ ...policy, createdMs: entry?.value.createdMs ?? Date.now() }, author);
   }
 
   /** Sets the given fields and keeps the others. */
   async change(name: string, fields: PolicyFields, author: string): Promise<void> {
-    await this.#save(withFields(this.#editable(name), fields), author);
+    await this.#save(policyWith(this.#editable(name), fields), author);
   }
 
   /** Copied files are kept. */
@@ -74,7 +78,8 @@ export class PolicyEditor {
   }
 }
 
-function withFields(policy: PolicySetting, fields: PolicyFields): PolicySetting {
+/** @throws {PeerSettingsError} `BAD_FIELD` */
+export function policyWith(policy: PolicySetting, fields: PolicyFields): PolicySetting {
   const result = withPolicyFields(policy, fields);
   if ("name" in result) return result;
   throw new PeerSettingsError("BAD_FIELD", { field: result.field, problem: `expected ${result.expected}` });

@@ -7,13 +7,13 @@ import type { DryRun, StoppedPeer } from "../../contract/federation-reports.ts";
 import type { PeerCheck } from "../../contract/peer-check.ts";
 import type { SettingOwner } from "../../contract/settings/kinds.ts";
 import { type PolicySetting, PolicySettingSchema } from "../../contract/settings/policies.ts";
+import { type PolicyRow, policyRows, stoppedPeerRow } from "../../features/policies/policy-rows.ts";
 import type { RelayedPeer } from "../../federation/reverse/relay.ts";
 import type { FederationEditors } from "../../federation/settings/editors.ts";
 import { PeerSettingsError } from "../../federation/settings/errors.ts";
 import type { PeerRow } from "../../federation/settings/peer-rows.ts";
 import type { RelayState } from "../../federation/settings/relay-editor.ts";
 import { ControlError } from "../../operations/errors.ts";
-import { type PolicyRow, policyRows, stoppedPeerRow } from "./reports.ts";
 
 export interface FederationContext {
   readonly nodeId: () => string;

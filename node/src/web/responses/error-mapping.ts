@@ -19,7 +19,9 @@ import type { MementoErrorCode } from "../../federation/captures/errors.ts";
 import type { CoverageErrorCode } from "../../federation/coverage/errors.ts";
 import type { IdentityErrorCode } from "../../federation/identity/errors.ts";
 import { InvitationError, isTemporary } from "../../federation/invitations/errors.ts";
+import type { MirrorError } from "../../federation/mirrors/follow/errors.ts";
 import type { OtherArchiveError } from "../../federation/other-archives/errors.ts";
+import { PeerSettingsError, type PeerSettingsErrorCode } from "../../federation/settings/errors.ts";
 import { ControlError, type ControlErrorCode } from "../../operations/errors.ts";
 import {
   HandshakeError,
@@ -50,7 +52,9 @@ interface Codes {
   readonly IngestError: IngestErrorCode;
   readonly KeyExportError: KeyExportError["code"];
   readonly MementoError: MementoErrorCode;
+  readonly MirrorError: MirrorError["code"];
   readonly OtherArchiveError: OtherArchiveError["code"];
+  readonly PeerSettingsError: PeerSettingsErrorCode;
   readonly ReplayError: ReplayErrorCode;
   readonly SearchError: SearchErrorCode;
   readonly SettingsError: SettingsErrorCode;
@@ -107,6 +111,7 @@ const PROBLEM_CODES: { readonly [Kind in keyof Codes]: Readonly<Record<Codes[Kin
     SOURCE_UNKNOWN: "not-found",
     STOPPED_REPLICA: "internal",
     TOKEN_UNKNOWN: "not-found",
+    WITHDRAWAL_REQUEST_UNKNOWN: "not-found",
   },
   CoverageError: {
     LIST_EMPTY: "bad-request",
@@ -161,6 +166,23 @@ const PROBLEM_CODES: { readonly [Kind in keyof Codes]: Readonly<Record<Codes[Kin
   },
   KeyExportError: { WEAK_PASSPHRASE: "bad-request", BAD_EXPORT: "bad-request" },
   MementoError: { OVERLOADED: "overloaded", HOLDER_FAILED: "overloaded", TOO_LARGE: "peer-answer-too-large" },
+  MirrorError: {
+    MIRROR_UNKNOWN: "not-found",
+    MIRROR_PEER_UNREACHABLE: "peer-unavailable",
+    MIRROR_EXISTS: "operation-refused",
+    ALREADY_MIRRORED: "operation-refused",
+    MIRROR_NAME_TAKEN: "operation-refused",
+    MIRROR_NAME_RESERVED: "operation-refused",
+    MIRROR_ADOPTED: "operation-refused",
+    MIRROR_FORBIDDEN: "operation-refused",
+    FILES_NOT_OWNERS: "operation-refused",
+    TAKE_OVER_RUNNING: "operation-refused",
+    MIRRORS_UNSUPPORTED: "operation-refused",
+    NOT_OFFERED: "operation-refused",
+    CONSENT_OUTDATED: "operation-refused",
+    OWNER_REACHABLE: "operation-refused",
+    NOT_ADOPTABLE: "operation-refused",
+  },
   OtherArchiveError: {
     UNREACHABLE: "archive-unavailable",
     BUSY: "archive-unavailable",
@@ -170,6 +192,17 @@ const PROBLEM_CODES: { readonly [Kind in keyof Codes]: Readonly<Record<Codes[Kin
     TOO_LARGE: "peer-answer-too-large",
     PREFIX_UNSUPPORTED: "feature-unsupported",
     NO_REPLAY: "feature-unsupported",
+  },
+  PeerSettingsError: {
+    BAD_FIELD: "bad-request",
+    PEER_UNKNOWN: "not-found",
+    POLICY_UNKNOWN: "not-found",
+    DOCUMENTS_MANAGED: "operation-refused",
+    OWN_NODE_ID: "operation-refused",
+    PEER_AMBIGUOUS: "operation-refused",
+    ENDPOINT_UNKNOWN: "operation-refused",
+    PEER_BLOCKED: "operation-refused",
+    POLICY_EXISTS: "operation-refused",
   },
   ReplayError: { ORIGINAL_MISSING: "capture-unknown", HELD_ELSEWHERE: "holder-unavailable" },
   SearchError: { BAD_QUERY: "bad-query", DEADLINE_EXCEEDED: "deadline-exceeded", OVERLOADED: "overloaded" },
@@ -267,6 +300,8 @@ function fromCodedError(error: CodedError): HttpProblem {
 function invalidFieldOf(error: CodedError): ProblemOptions {
   if (error instanceof ControlError && error.code === "BAD_PARAMETERS")
     return { members: { field: error.details.field } };
+  if (error instanceof PeerSettingsError && error.code === "BAD_FIELD")
+    return { members: { field: `/${error.details.field}` } };
   const field = error instanceof SettingsError && error.code === "INVALID" ? error.details.path : "";
   return field === "" ? {} : { members: { field } };
 }

@@ -397,6 +397,13 @@ export const PROBLEMS = {
     retryAfterMs: 30_000,
     intended: "always",
   },
+  "peer-unavailable": {
+    status: 503,
+    title: "The peer did not answer",
+    advice: "Retry later. `detail` says what went wrong.",
+    retryable: true,
+    intended: "always",
+  },
   "archive-unavailable": {
     status: 503,
     title: "The Memento or CDX archive did not answer",

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { firstFederationDocument, firstTrustDocument } from "../../federation/identity/first-documents.ts";
 import { peerRows } from "../../federation/settings/peer-rows.ts";
-import { type PolicyRow, policyRows } from "./reports.ts";
+import { type PolicyRow, policyRows } from "./policy-rows.ts";
 
 const NOW = new Date("2026-12-01T00:00:00Z");
 const ids = ["d", "c", "b", "a"].map((letter) => letter.repeat(64));
