@@ -39,7 +39,6 @@ import { damagedFileRoutes } from "./files/damaged-api.ts";
 import { wasapiRoutes } from "./files/wasapi-api.ts";
 import { holderPageRoutes } from "./holders/routes.ts";
 import { identityPageRoutes } from "./identity/routes.ts";
-import { invitationApiRoutes } from "./invitations/api.ts";
 import { connectedRoutes } from "./invitations/connected-routes.ts";
 import { invitationPageRoutes } from "./invitations/routes.ts";
 import { languageRoutes } from "./language/routes.ts";
@@ -148,7 +147,6 @@ const APIS: readonly Routes[] = [
   campaignApiRoutes,
   coverageRoutes,
   archiveCopyRoutes,
-  invitationApiRoutes,
   siteListRoutes,
   searchRoutes,
   exportRoutes,

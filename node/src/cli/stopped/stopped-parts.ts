@@ -25,9 +25,12 @@ const PARTS: Readonly<Record<StoppedPart, (folder: StoppedFolder) => Promise<obj
     return { nodeId: () => nodeId };
   },
 
-  federation: async () => ({}),
+  federation: async (folder) => (await import("./stopped-federation.ts")).federationPart(folder),
 
-  invitations: async () => ({}),
+  invitations: async ({ dataDir, changes, opened }) => {
+    const { openStoppedInvitations } = await import("./stopped-invitations.ts");
+    return { invitations: { issued: await openStoppedInvitations(dataDir, changes, opened) } };
+  },
 
   withdrawals: async ({ dataDir, opened }) =>
     (await import("./stopped-withdrawals.ts")).openStoppedWithdrawals(dataDir, opened),

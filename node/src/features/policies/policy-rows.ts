@@ -1,33 +1,30 @@
-/** The data that `policy list --json` prints. Pure. */
-import type { DryRun, MissingReason, StoppedPeer } from "../../contract/federation-reports.ts";
+/** The progress of policies, as `policy list --json` and the API report it. Pure. */
+import Type, { type Static } from "typebox";
+import { type DryRun, MissingReasonSchema, type StoppedPeer } from "../../contract/federation-reports.ts";
 import type { PolicySetting } from "../../contract/settings/policies.ts";
 import type { Documents } from "../../federation/gossip/members.ts";
 import { pausedPeers } from "../../federation/settings/peer-rows.ts";
 
-export interface MissingFile {
-  readonly hash: string;
-  readonly reason: MissingReason;
-}
+const FileCount = Type.Union([Type.Integer(), Type.Null()], {
+  description: "Files; null if the node is not running or has not read the peer's list yet",
+});
 
-export interface PolicyRow {
-  readonly name: string;
-  /** Node id; `all` until the node knows a peer. */
-  readonly peer: string;
-  /** Absent for `all`, and from a node of an earlier release. */
-  readonly peer_name?: string;
-  /** `*` before the node knows the peer's collections. */
-  readonly collection: string;
-  /** File counts; null if the node is not running or has not read the peer's list yet. */
-  readonly wanted: number | null;
-  readonly held: number | null;
-  readonly missing: readonly MissingFile[];
-  /** Bytes still to fetch; absent if zero or unknown. */
-  readonly missing_bytes?: number;
-  /** Explains why nothing can be copied for this row. */
-  readonly problem?: string;
-  /** The row is about a policy of the peer, which copies from this archive. Its `name` is `-`. */
-  readonly is_peer_policy?: true;
-}
+export const PolicyRowSchema = Type.Object({
+  name: Type.String(),
+  peer: Type.String({ description: "Node id; `all` until the node knows a peer" }),
+  /** Also absent from a node of an earlier release. */
+  peer_name: Type.Optional(Type.String({ description: "Absent for `all`" })),
+  collection: Type.String({ description: "`*` before the node knows the peer's collections" }),
+  wanted: FileCount,
+  held: FileCount,
+  missing: Type.Immutable(Type.Array(Type.Object({ hash: Type.String(), reason: MissingReasonSchema }))),
+  missing_bytes: Type.Optional(Type.Integer({ description: "Bytes still to fetch; absent if zero or unknown" })),
+  problem: Type.Optional(Type.String({ description: "Why nothing can be copied for this row" })),
+  is_peer_policy: Type.Optional(
+    Type.Literal(true, { description: "A policy of the peer, which copies from this archive. Its `name` is `-`" }),
+  ),
+});
+export type PolicyRow = Readonly<Static<typeof PolicyRowSchema>>;
 
 export function stoppedPeerRow({ peer, collection }: StoppedPeer): PolicyRow {
   const problem =
