@@ -1,12 +1,13 @@
 /** Reads the options of `archive-node crawl` that limit it, with units as people type them. Pure. */
+
 import { parseDurationMs } from "../contract/duration-input.ts";
 import { parseBytes } from "../contract/size-input.ts";
+import type { CrawlInput } from "../features/crawls/schemas.ts";
 import { StartError } from "../platform/config/errors.ts";
-import type { CommandParams } from "../start/control/commands.ts";
 import type { Input } from "./declarations/all-commands.ts";
 
 type Option = "depth" | "maxPages" | "maxSize" | "maxTime" | "maxHostPages" | "maxHostSize" | "delay" | "perHost";
-type Limits = Pick<CommandParams<"crawl-start">, "depth" | "limits" | "hostLimits" | "delayMs" | "perHost">;
+type Limits = Pick<CrawlInput, "depth" | "limits" | "hostLimits" | "delayMs" | "perHost">;
 
 interface Kind {
   readonly parse: (typed: string) => number | undefined;

@@ -1,4 +1,5 @@
 /** `archive-node crawl URL`: archives a page, or a site, and prints the URL of the copy. */
+
 import { resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { isStartFailure } from "../collect/browser/start-failure.ts";
@@ -8,6 +9,7 @@ import { reportLines } from "../collect/crawl/report/crawl-report.ts";
 import type { CrawlScope } from "../collect/crawl/scope/scope.ts";
 import { EXIT_CODES } from "../contract/exit-codes.ts";
 import { archivedPath } from "../contract/replay-path.ts";
+import type { CrawlInput } from "../features/crawls/schemas.ts";
 import { StartError } from "../platform/config/errors.ts";
 import {
   AS_SEEDS,
@@ -17,7 +19,6 @@ import {
   skippedText,
   type UrlList,
 } from "../platform/url-lists/url-list.ts";
-import type { CommandParams } from "../start/control/commands.ts";
 import { callRunningNode } from "../start/control/control-client.ts";
 import { type CommandIo, print } from "./command-io.ts";
 import { limitsOf } from "./crawl-limits.ts";
@@ -122,7 +123,7 @@ function sourceOf({ url, list }: Input<"crawl">): SeedSource {
   throw new StartError("BAD_USAGE", { reason: `${reason}; see archive-node help` });
 }
 
-function settingsOf(input: Input<"crawl">): Omit<CommandParams<"crawl-start">, "seed"> {
+function settingsOf(input: Input<"crawl">): Omit<CrawlInput, "seed"> {
   const { scope = "page", browser, collection, session } = input;
   return {
     scope: scopeOf(scope),
@@ -135,7 +136,7 @@ function settingsOf(input: Input<"crawl">): Omit<CommandParams<"crawl-start">, "
   };
 }
 
-function proxyOf({ proxy: url, proxyCredentials }: Input<"crawl">): Pick<CommandParams<"crawl-start">, "proxy"> {
+function proxyOf({ proxy: url, proxyCredentials }: Input<"crawl">): Pick<CrawlInput, "proxy"> {
   if (proxyCredentials === undefined) return url === undefined ? {} : { proxy: { url } };
   if (url === undefined) throw new StartError("BAD_USAGE", { reason: "--proxy-credentials needs --proxy" });
   return { proxy: { url, credentials: resolve(proxyCredentials) } };
@@ -175,7 +176,7 @@ function scopeOf(text: string): CrawlScope {
 
 async function startOnNode(
   dataDir: string,
-  request: CommandParams<"crawl-start">,
+  request: CrawlInput,
 ): Promise<{ readonly result: StartedCrawl } | undefined> {
   const response = await callRunningNode(dataDir, "crawl-start", request);
   if (response === undefined) return undefined;

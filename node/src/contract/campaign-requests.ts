@@ -20,6 +20,13 @@ export function newEntry(name: string, collection: string): CrawlConfig {
 /** Of a list of seeds as it is sent, so after any compression. */
 export const SEED_LIST_BYTES = 32 * 1024 ** 2;
 
+export const SeedChangeSchema = Type.Object({
+  added: Type.Integer({ minimum: 0 }),
+  removed: Type.Integer({ minimum: 0 }),
+  skipped: Type.Integer({ minimum: 0, description: "Entries that are not web URLs." }),
+  skippedExamples: Type.Array(Type.String()),
+});
+
 const CLOSED = { additionalProperties: false } as const;
 const { exclude, browser, interact, networks } = CrawlConfigSchema.properties;
 const { capacity, leaseSeconds } = CampaignSettingSchema.properties;

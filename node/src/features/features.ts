@@ -164,7 +164,7 @@ const APIS: readonly Routes[] = [
 ];
 
 export const featureRoutes: Routes = async (app, options) => {
-  addOperationRoutes(app, options, OPERATIONS);
+  addOperationRoutes<FeatureOptions>(app, options, OPERATIONS);
   for (const routes of APIS) await app.register(routes, options);
   await app.register(async (pages) => {
     addForms(pages, options.logins);

@@ -27,7 +27,8 @@ const PARTS: Readonly<Record<StoppedPart, (folder: StoppedFolder) => Promise<obj
 
   withdrawals: async () => ({}),
 
-  sessions: async () => ({}),
+  sessions: async ({ dataDir, isManaged }) =>
+    (await import("./stopped-sessions.ts")).openStoppedSessions(dataDir, isManaged),
 };
 
 /** The caller must hold the folder's lock. @throws {ControlError} */

@@ -1,4 +1,5 @@
 /** Logins that a user saved for crawls. */
+import Type, { type Static } from "typebox";
 import Value from "typebox/value";
 import type { SealedSecret } from "../../archive/secrets/sealed-secrets.ts";
 import type { SecretStore } from "../../archive/secrets/secret-store.ts";
@@ -8,17 +9,16 @@ import type { RenewedLogin } from "../crawl/run/crawl-calls.ts";
 import { siteOf } from "../crawl/scope/scope.ts";
 import { readSessionState, type SavedCookie, type SessionState } from "./session-state.ts";
 
-/** `refused`: a site still asked a crawl to log in. `locked`: it was encrypted with another key. */
-export type SessionCondition = "usable" | "expired" | "refused" | "locked";
-
-export interface SavedSession {
-  readonly name: string;
-  /** RFC 3339. */
-  readonly savedAt: string;
-  /** Hosts that the session applies to; empty if it is locked. */
-  readonly hosts: readonly string[];
-  readonly condition: SessionCondition;
-}
+export const SavedSessionSchema = Type.Object({
+  name: Type.String(),
+  savedAt: Type.String({ description: "RFC 3339" }),
+  hosts: Type.Array(Type.String(), { description: "Hosts that it applies to; empty if it is locked" }),
+  condition: Type.Enum(["usable", "expired", "refused", "locked"], {
+    description: "`refused`: a site still asked a crawl to log in. `locked`: it was encrypted with another key",
+  }),
+});
+export type SavedSession = Static<typeof SavedSessionSchema>;
+export type SessionCondition = SavedSession["condition"];
 
 /** Never returns cookies. */
 export interface SavedSessionService {
@@ -147,7 +147,7 @@ export class SavedSessions implements SavedSessionService {
 
 const siteOfCookie = ({ domain }: SavedCookie): string => siteOf(`http://${domain.replace(/^\./, "")}`);
 
-function hostsOf({ cookies, origins }: SessionState): readonly string[] {
+function hostsOf({ cookies, origins }: SessionState): string[] {
   const ofCookies = cookies.map(({ domain }) => domain.replace(/^\./, ""));
   const ofPages = origins.flatMap(({ origin }) => URL.parse(origin)?.hostname ?? []);
   return [...new Set([...ofCookies, ...ofPages])].sort();

@@ -1,13 +1,15 @@
 /** `/campaigns/new` creates a campaign, and `/campaigns/settings` changes one. Their forms can carry a list of seeds. */
+
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
-import type { FastifyReply } from "fastify";
+import type { FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
-import { authorOf, type Caller } from "../../archive/caller.ts";
+import type { Caller } from "../../archive/caller.ts";
 import type { SeedChange } from "../../collect/campaigns/campaign-service.ts";
 import { CommandSchema, CreationSchema, newEntry, SEED_LIST_BYTES } from "../../contract/campaign-requests.ts";
 import type { CampaignStatus } from "../../protocol/campaign-status.ts";
 import { addMultipartForms } from "../../web/requests/multipart-forms.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
+import { perform } from "../../web/requests/perform.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { shownOwner } from "../../web/ui/entries.ts";
 import { CAMPAIGN_PATHS, campaignPath } from "../../web/ui/paths.ts";
@@ -18,7 +20,8 @@ import { CRAWLING, linesOf } from "../crawls/options.ts";
 import type { FeatureOptions } from "../options.ts";
 import { INVITE_PREFIX } from "./forms.ts";
 import { newCampaignPage } from "./new-forms.ts";
-import { authorizeChange, authorizedCreation, authorizeOptions, mayChange, visibleCampaign } from "./permissions.ts";
+import { CAMPAIGN_OPERATIONS } from "./operations.ts";
+import { mayChange, visibleCampaign } from "./permissions.ts";
 import { type SettingsPage, settingsPage } from "./settings-page.ts";
 import { formOf, reasonOf } from "./shown.ts";
 import {
@@ -79,11 +82,10 @@ export const campaignFormRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asy
   });
 
   app.post(CAMPAIGN_PATHS.create, { ...formRoute(SENDING), bodyLimit }, async (request, reply) => {
-    const caller = callerOf(request);
     const fields = fieldsOf(request.body);
     try {
-      const creation = authorizedCreation(options, typedCreation(fields), caller);
-      const { name, ...result } = await campaigns.create(creation, await seedsOf(request.body), authorOf(caller));
+      const wanted = { creation: typedCreation(fields), seeds: await seedsOf(request.body) };
+      const { name, ...result } = await perform(options, request, CAMPAIGN_OPERATIONS["campaign-create"], wanted);
       if (result.skipped === 0) return await reply.redirect(campaignPath(name), 303);
       return await showSettings(reply, name, { result });
     } catch (error) {
@@ -99,7 +101,7 @@ export const campaignFormRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asy
     const { name } = request.query;
     const fields = fieldsOf(request.body);
     try {
-      const result = await change(options, name, request.body, callerOf(request));
+      const result = await change(options, request, name);
       if (result !== undefined) return await showSettings(reply, name, { result });
     } catch (error) {
       return showSettings(reply.code(400), name, { values: fields, refusal: reasonOf(error, request) });
@@ -122,27 +124,23 @@ function typedCreation(fields: TypedValues) {
 }
 
 /** @returns what happened to the seeds, if the form was about them */
-async function change(
-  options: FeatureOptions,
-  name: string,
-  body: unknown,
-  caller: Caller,
-): Promise<SeedChange | undefined> {
-  const { campaigns } = options;
-  const { service } = campaigns;
-  const fields = fieldsOf(body);
-  const { action = "" } = fields;
-  const author = authorizeChange(options, name, action, caller);
-  if (action === "add-seeds") return service.addSeeds(name, await seedsOf(body), author);
-  if (action === "remove-seeds") return service.removeSeeds(name, await seedsOf(body), author);
+async function change(options: FeatureOptions, request: FastifyRequest, name: string): Promise<SeedChange | undefined> {
+  const fields = fieldsOf(request.body);
+  const { action } = fields;
+  if (action === "add-seeds" || action === "remove-seeds") {
+    const seeds = await seedsOf(request.body);
+    return perform(options, request, CAMPAIGN_OPERATIONS[`campaign-${action}`], { name, seeds });
+  }
   if (action === "edit") {
-    const typed = typedOptions(fields, campaigns.entryOf(name));
-    authorizeOptions(typed, caller);
-    await campaigns.edit(name, typed, author);
-  } else if (action === "terms") await campaigns.setTerms(name, typedOwnTerms(fields), author);
-  else if (action === "leave") await service.leave(name, author);
-  else if (action === "delete") await service.change(name, { action }, author);
-  else await campaigns.command(name, typedCommand(fields), author);
+    const typed = typedOptions(fields, options.campaigns.entryOf(name));
+    await perform(options, request, CAMPAIGN_OPERATIONS["campaign-set"], { name, options: typed });
+  } else if (action === "terms") {
+    await perform(options, request, CAMPAIGN_OPERATIONS["campaign-set-terms"], { name, terms: typedOwnTerms(fields) });
+  } else if (action === "leave" || action === "delete") {
+    await perform(options, request, CAMPAIGN_OPERATIONS[`campaign-${action}`], { name });
+  } else {
+    await perform(options, request, CAMPAIGN_OPERATIONS["campaign-change"], { name, command: typedCommand(fields) });
+  }
   return undefined;
 }
 

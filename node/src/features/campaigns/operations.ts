@@ -1,1 +1,211 @@
-export const CAMPAIGN_OPERATIONS = {};
+/** The operations on campaigns. The service writes their entries in the audit log. */
+import Type from "typebox";
+import {
+  AcceptanceSchema,
+  CommandSchema,
+  CreationSchema,
+  OptionsSchema,
+  OwnTermsSchema,
+  SeedChangeSchema,
+  SiteQuerySchema,
+} from "../../contract/campaign-requests.ts";
+import { CampaignSiteSchema } from "../../contract/campaign-view.ts";
+import { NodeIdSchema } from "../../contract/documents.ts";
+import { COMMAND_BYTES } from "../../contract/member-api.ts";
+import { operationsWith } from "../../operations/operation.ts";
+import { NoInput, NoResult } from "../../operations/setting-operations.ts";
+import { CampaignStatusSchema, OffersSchema } from "../../protocol/campaign-status.ts";
+import { OF_CONTRIBUTORS } from "../crawls/permissions.ts";
+import type { FeatureOptions } from "../options.ts";
+import { seedsText } from "./downloads.ts";
+import { visibleCampaigns } from "./listed.ts";
+import { authorizeChange, authorizedCreation, authorizeOptions, visibleCampaign } from "./permissions.ts";
+
+const operation = operationsWith<Pick<FeatureOptions, "access" | "campaigns" | "readers">>();
+
+/** A campaign has up to a million seeds, which are sorted and stored, or fetched from its owner. */
+const SEEDS_MS = 10 * 60_000;
+/** A list outlives the operation that opens it. */
+const LIST_MS = 3_600_000;
+
+const name = Type.String({ maxLength: 63, description: "Name of the campaign in this archive" });
+const Named = Type.Object({ name });
+const Offered = { peer: NodeIdSchema, campaign: Type.String({ maxLength: 1_000, description: "Its name there" }) };
+const seeds = Type.Union([Type.Array(Type.String()), Type.Object({ file: Type.String() })], {
+  description: "URLs or hosts, or the content of a list in base64",
+});
+const ListId = Type.String({ maxLength: 64, description: "Id of the list for `campaign-seeds-read`" });
+
+const READING = { ...OF_CONTRIBUTORS, audit: "read-only" } as const;
+const CHANGING = { ...OF_CONTRIBUTORS, audit: "by-service" } as const;
+const WITH_SEEDS = { ...CHANGING, timeoutMs: SEEDS_MS, maxInputBytes: COMMAND_BYTES };
+/** Also for open lists, because `readers` holds those of other features too. */
+const ADMINISTRATOR_READING = { role: "administrator", audit: "read-only" } as const;
+/** Taking part makes this archive fetch what another one chooses. */
+const TAKING_PART = { role: "administrator", audit: "by-service" } as const;
+
+const seedsIn = (given: string[] | { file: string }) =>
+  Array.isArray(given) ? given : Buffer.from(given.file, "base64");
+
+function seedChange(method: "addSeeds" | "removeSeeds", summary: string) {
+  return operation({
+    ...WITH_SEEDS,
+    summary,
+    input: Type.Object({ name, seeds }),
+    output: SeedChangeSchema,
+    run: async (needs, { name, seeds }, { caller, author }) => {
+      authorizeChange(needs, name, "edit", caller);
+      return needs.campaigns.service[method](name, seedsIn(seeds), author);
+    },
+  });
+}
+
+export const CAMPAIGN_OPERATIONS = {
+  "campaign-list": operation({
+    ...READING,
+    summary: "The campaigns that this archive owns or takes part in",
+    input: NoInput,
+    output: Type.Array(CampaignStatusSchema),
+    run: async ({ campaigns }, _input, { caller }) => visibleCampaigns(campaigns, caller),
+    http: { route: "GET /api/v1/campaigns", list: { name: "campaigns", keyOf: (one) => one.name }, isReleased: true },
+  }),
+  "campaign-show": operation({
+    ...READING,
+    summary: "The terms, progress and participants of a campaign",
+    input: Named,
+    output: CampaignStatusSchema,
+    run: async (needs, { name }, { caller }) => visibleCampaign(needs, name, caller),
+    http: { route: "GET /api/v1/campaigns/:name", isReleased: true },
+  }),
+  "campaign-sites": operation({
+    ...READING,
+    summary: "The sites of a campaign, sorted by name",
+    input: Type.Object({ name, query: SiteQuerySchema }),
+    output: Type.Object({
+      total: Type.Integer({ minimum: 0, description: "Sites that match the filters." }),
+      sites: Type.Array(CampaignSiteSchema),
+      next: Type.Optional(Type.String({ description: "`after` for the next page." })),
+    }),
+    run: async (needs, { name, query }, { caller }) => {
+      visibleCampaign(needs, name, caller);
+      const { limit } = query;
+      const { total, sites } = await needs.campaigns.sites(name, { ...query, limit: limit + 1 });
+      const last = sites.length > limit ? sites[limit - 1] : undefined;
+      return { total, sites: sites.slice(0, limit), ...(last && { next: last.site }) };
+    },
+  }),
+  "campaign-seeds": operation({
+    ...ADMINISTRATOR_READING,
+    summary: "Open the list of a campaign's seeds",
+    input: Type.Object({ name, isPending: Type.Boolean({ description: "Only those that wait for approval" }) }),
+    output: ListId,
+    run: async ({ campaigns, readers }, { name, isPending }) => {
+      const pages = campaigns.service.seeds(name, AbortSignal.timeout(LIST_MS), isPending ? "pending" : undefined);
+      return readers.open(seedsText(pages));
+    },
+  }),
+  "campaign-offered-seeds": operation({
+    ...ADMINISTRATOR_READING,
+    summary: "Open the list of an offered campaign's seeds",
+    input: Type.Object(Offered),
+    output: ListId,
+    run: async ({ campaigns, readers }, { peer, campaign }) =>
+      readers.open(seedsText(campaigns.service.offeredSeeds({ owner: peer, campaign }, AbortSignal.timeout(LIST_MS)))),
+  }),
+  "campaign-seeds-read": operation({
+    ...ADMINISTRATOR_READING,
+    summary: "The next lines of an open list of seeds",
+    input: Type.Object({ id: ListId }),
+    output: Type.Union([Type.String(), Type.Null()], { description: "`null` after the last" }),
+    run: ({ readers }, { id }) => readers.read(id),
+  }),
+  "campaign-offers": operation({
+    ...ADMINISTRATOR_READING,
+    summary: "The campaigns to which peers invite this archive",
+    input: Type.Object({ peer: Type.Optional(NodeIdSchema) }),
+    output: OffersSchema,
+    run: ({ campaigns }, { peer }, { signal }) => campaigns.offers(signal, peer),
+    http: { route: "GET /api/v1/campaign-offers", isReleased: true },
+  }),
+  "campaign-create": operation({
+    ...WITH_SEEDS,
+    summary: "Create a campaign",
+    description:
+      "Over HTTP, `collection` defaults to the first that the caller may write to, and `networks` to `public`. Only " +
+      "administrators can invite peers and allow other networks.",
+    input: Type.Object({ creation: CreationSchema, seeds }),
+    output: Type.Object({ name, ...SeedChangeSchema.properties }),
+    run: async (needs, { creation, seeds }, { caller, author, isLocal }) =>
+      needs.campaigns.create(isLocal ? creation : authorizedCreation(needs, creation, caller), seedsIn(seeds), author),
+  }),
+  "campaign-set": operation({
+    ...CHANGING,
+    summary: "Change settings of a campaign",
+    input: Type.Object({ name, options: OptionsSchema }),
+    output: NoResult,
+    run: async (needs, { name, options }, { caller, author }) => {
+      authorizeChange(needs, name, "edit", caller);
+      authorizeOptions(options, caller);
+      await needs.campaigns.edit(name, options, author);
+      return null;
+    },
+  }),
+  "campaign-add-seeds": seedChange("addSeeds", "Add seeds to a campaign"),
+  "campaign-remove-seeds": seedChange("removeSeeds", "Remove seeds, or whole sites, from a campaign"),
+  "campaign-change": operation({
+    ...CHANGING,
+    summary: "Pause, stop, start or retry a campaign, invite peers, or assign sites",
+    input: Type.Object({ name, command: CommandSchema }),
+    output: NoResult,
+    run: async (needs, { name, command }, { caller, author }) => {
+      authorizeChange(needs, name, command.action, caller);
+      await needs.campaigns.command(name, command, author);
+      return null;
+    },
+  }),
+  "campaign-delete": operation({
+    ...CHANGING,
+    summary: "Delete a campaign of this archive",
+    input: Named,
+    output: NoResult,
+    run: async (needs, { name }, { caller, author }) => {
+      authorizeChange(needs, name, "delete", caller);
+      await needs.campaigns.service.change(name, { action: "delete" }, author);
+      return null;
+    },
+  }),
+  "campaign-accept": operation({
+    ...TAKING_PART,
+    summary: "Take part in an offered campaign",
+    input: Type.Object({ ...Offered, acceptance: AcceptanceSchema }),
+    output: name,
+    timeoutMs: SEEDS_MS,
+    run: ({ campaigns }, { peer, campaign, acceptance }, { author, signal }) =>
+      campaigns.service.accept({ ...acceptance, peer, campaign }, author, signal),
+  }),
+  "campaign-approve": operation({
+    ...TAKING_PART,
+    summary: "Approve new seeds and wider terms",
+    input: Type.Object({
+      name,
+      digest: Type.Optional(Type.String({ maxLength: 64, description: "`pending.digest` of the campaign" })),
+    }),
+    output: NoResult,
+    run: ({ campaigns }, { name, digest }, { author }) =>
+      campaigns.service.approve(name, digest, author).then(() => null),
+  }),
+  "campaign-set-terms": operation({
+    ...TAKING_PART,
+    summary: "Replace the limits of this archive in the campaign of a peer",
+    input: Type.Object({ name, terms: OwnTermsSchema }),
+    output: NoResult,
+    run: ({ campaigns }, { name, terms }, { author }) => campaigns.setTerms(name, terms, author).then(() => null),
+  }),
+  "campaign-leave": operation({
+    ...TAKING_PART,
+    summary: "Leave the campaign of a peer",
+    input: Named,
+    output: NoResult,
+    run: ({ campaigns }, { name }, { author }) => campaigns.service.leave(name, author).then(() => null),
+  }),
+};

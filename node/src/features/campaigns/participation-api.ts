@@ -1,20 +1,21 @@
 /** The HTTP API with which administrators see the invitations of peers, and take part in their campaigns. */
+
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import { authorOf } from "../../archive/caller.ts";
 import { AcceptanceSchema, OwnTermsSchema } from "../../contract/campaign-requests.ts";
 import { NodeIdSchema } from "../../contract/documents.ts";
 import { NAME } from "../../contract/settings/fields.ts";
-import { CampaignStatusSchema, OffersSchema } from "../../protocol/campaign-status.ts";
+import { CampaignStatusSchema } from "../../protocol/campaign-status.ts";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
+import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { ProblemReplies, textReply } from "../../web/responses/schemas.ts";
 import type { FeatureOptions } from "../options.ts";
 import { CAMPAIGNS_API, OF_CAMPAIGN, STATUS_REPLIES, security, withBody } from "./api-schemas.ts";
+import { CAMPAIGN_OPERATIONS } from "./operations.ts";
 import { sendSeeds } from "./shown.ts";
 
-const OFFERS = "/api/v1/campaign-offers";
-const OFFER = `${OFFERS}/:owner/:campaign`;
+const OFFER = "/api/v1/campaign-offers/:owner/:campaign";
 const config = ADMINISTRATION;
 const OF_OFFER = { security, params: Type.Object({ owner: NodeIdSchema, campaign: Type.String(NAME) }) };
 const Approval = Type.Object({
@@ -22,17 +23,7 @@ const Approval = Type.Object({
 });
 
 export const participationRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
-  const { campaigns, callerOf } = options;
-
-  const offers = {
-    security,
-    summary: "The campaigns to which peers invite this archive",
-    querystring: Type.Object({ peer: Type.Optional(NodeIdSchema) }),
-    response: { 200: OffersSchema, ...ProblemReplies },
-  };
-  app.get(OFFERS, { config, schema: offers }, (request) =>
-    campaigns.offers(requestSignal(request), request.query.peer),
-  );
+  const { campaigns } = options;
 
   const seeds = {
     ...OF_OFFER,
@@ -50,15 +41,20 @@ export const participationRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = as
     response: { 201: CampaignStatusSchema, ...ProblemReplies },
   };
   app.post(`${OFFER}/acceptance`, { ...withBody, config, schema: accept }, async (request, reply) => {
-    const acceptance = { ...request.body, peer: request.params.owner, campaign: request.params.campaign };
-    const name = await campaigns.service.accept(acceptance, authorOf(callerOf(request)), requestSignal(request));
+    const { owner: peer, campaign } = request.params;
+    const name = await perform(options, request, CAMPAIGN_OPERATIONS["campaign-accept"], {
+      peer,
+      campaign,
+      acceptance: request.body,
+    });
     return reply.code(201).send(campaigns.status(name));
   });
 
   const approve = { ...OF_CAMPAIGN, summary: "Approve new seeds and wider terms", body: Approval, ...STATUS_REPLIES };
   app.post(`${CAMPAIGNS_API}/:name/approval`, { ...withBody, config, schema: approve }, async (request) => {
-    await campaigns.service.approve(request.params.name, request.body.digest, authorOf(callerOf(request)));
-    return campaigns.status(request.params.name);
+    const { name } = request.params;
+    await perform(options, request, CAMPAIGN_OPERATIONS["campaign-approve"], { name, digest: request.body.digest });
+    return campaigns.status(name);
   });
 
   const terms = {
@@ -68,7 +64,8 @@ export const participationRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = as
     ...STATUS_REPLIES,
   };
   app.put(`${CAMPAIGNS_API}/:name/terms`, { ...withBody, config, schema: terms }, async (request) => {
-    await campaigns.setTerms(request.params.name, request.body, authorOf(callerOf(request)));
-    return campaigns.status(request.params.name);
+    const { name } = request.params;
+    await perform(options, request, CAMPAIGN_OPERATIONS["campaign-set-terms"], { name, terms: request.body });
+    return campaigns.status(name);
   });
 };

@@ -1,9 +1,9 @@
-/** Who may see and change a campaign, in pages and in the HTTP API. The rules are those of crawls. */
+/** Who may see and change a campaign. The rules are those of crawls. */
 import { requireRole } from "../../archive/access.ts";
-import { authorOf, type Caller, hasRole, type Role } from "../../archive/caller.ts";
+import { type Caller, hasRole, type Role } from "../../archive/caller.ts";
 import type { Creation, Options } from "../../contract/campaign-requests.ts";
 import type { CampaignStatus } from "../../protocol/campaign-status.ts";
-import { roleFor } from "../crawls/options.ts";
+import { requireRoleFor, roleFor } from "../crawls/permissions.ts";
 import type { FeatureOptions } from "../options.ts";
 import { governingCollection } from "./listed.ts";
 
@@ -29,17 +29,14 @@ export function mayChange(parts: Parts, status: CampaignStatus, caller: Caller):
   return role === undefined || hasRole(caller, role);
 }
 
-/** @returns the author for the audit log */
-export function authorizeChange(parts: Parts, name: string, action: string, caller: Caller): string {
+export function authorizeChange(parts: Parts, name: string, action: string, caller: Caller): void {
   const role = roleToChange(parts, visibleCampaign(parts, name, caller), action);
   if (role !== undefined) requireRole(caller, role);
-  return authorOf(caller);
 }
 
 /** For settings that an edit introduces. */
 export function authorizeOptions({ networks = "public", session }: Options, caller: Caller): void {
-  const role = roleFor({ networks, session: session ?? undefined });
-  if (role !== undefined) requireRole(caller, role);
+  requireRoleFor({ networks, session: session ?? undefined }, caller);
 }
 
 /** @returns the request with its defaults: the caller's first collection, and only public addresses */

@@ -1,12 +1,14 @@
 /** `/campaigns` lists the campaigns. `/campaign` follows and controls one of them, and has its downloads. */
+
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
-import type { FastifyReply } from "fastify";
+import type { FastifyReply, FastifyRequest } from "fastify";
 import Type, { type Static } from "typebox";
-import type { CampaignConsole } from "../../collect/campaigns/console/campaign-console.ts";
+import { invalid } from "../../collect/campaigns/errors.ts";
 import { SiteQuerySchema } from "../../contract/campaign-requests.ts";
 import { SITE_STATES } from "../../contract/campaign-view.ts";
 import { CAMPAIGN_LIMITS } from "../../contract/settings/campaign.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
+import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { CAMPAIGN_PATHS, campaignPath } from "../../web/ui/paths.ts";
@@ -19,7 +21,8 @@ import { campaignFormRoutes } from "./form-routes.ts";
 import { invitationRoutes } from "./invitation-routes.ts";
 import { campaignsPage } from "./list-page.ts";
 import { listedFor } from "./listed.ts";
-import { authorizeChange, mayChange, visibleCampaign } from "./permissions.ts";
+import { CAMPAIGN_OPERATIONS } from "./operations.ts";
+import { mayChange, visibleCampaign } from "./permissions.ts";
 import { firstSeeds, reasonOf, sendSeeds, sendSitesCsv } from "./shown.ts";
 
 const SITES_PER_PAGE = 50;
@@ -87,9 +90,8 @@ export const campaignPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asy
 
   app.post("/campaign", formRoute(CRAWLING, { querystring: Named, body: Command }), async (request, reply) => {
     const { name } = request.query;
-    const author = authorizeChange(options, name, request.body.action, callerOf(request));
     try {
-      await run(campaigns, name, request.body, author);
+      await run(options, request, name, request.body);
     } catch (error) {
       return show(reply.code(400), { name }, reasonOf(error, request));
     }
@@ -111,17 +113,27 @@ export const campaignPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asy
   await app.register(invitationRoutes, options);
 };
 
-async function run(campaigns: CampaignConsole, name: string, command: Static<typeof Command>, author: string) {
-  if (command.action === "approve") return campaigns.service.approve(name, command.digest, author);
-  const { action } = command;
-  if (action !== "browser-for-scripts") return campaigns.command(name, { action }, author);
+async function run(options: FeatureOptions, request: FastifyRequest, name: string, form: Static<typeof Command>) {
+  if (form.action === "approve")
+    return perform(options, request, CAMPAIGN_OPERATIONS["campaign-approve"], { name, digest: form.digest });
+  const command =
+    form.action === "browser-for-scripts"
+      ? { action: "use-browser" as const, sites: await sitesWithScripts(options, request, name) }
+      : { action: form.action };
+  return perform(options, request, CAMPAIGN_OPERATIONS["campaign-change"], { name, command });
+}
+
+async function sitesWithScripts(options: FeatureOptions, request: FastifyRequest, name: string): Promise<string[]> {
+  const { listedSites } = CAMPAIGN_LIMITS;
+  const batches = sitesInBatches((page) =>
+    perform(options, request, CAMPAIGN_OPERATIONS["campaign-sites"], { name, query: { hasProblems: true, ...page } }),
+  );
   const sites: string[] = [];
-  for await (const batch of sitesInBatches((page) => campaigns.sites(name, { hasProblems: true, ...page }))) {
+  for await (const batch of batches) {
     sites.push(
       ...batch.filter(({ browser, problems }) => !browser && problems["needs-scripts"]).map(({ site }) => site),
     );
-    // The service refuses that many, and says why.
-    if (sites.length > CAMPAIGN_LIMITS.listedSites) break;
+    if (sites.length > listedSites) throw invalid(`more than ${listedSites} sites need a browser: use one for all`);
   }
-  return campaigns.command(name, { action: "use-browser", sites }, author);
+  return sites;
 }

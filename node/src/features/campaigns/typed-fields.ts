@@ -21,14 +21,14 @@ export function fieldsOf(body: unknown): TypedValues {
   return Object.fromEntries(entries.filter((entry): entry is [string, string] => typeof entry[1] === "string"));
 }
 
-/** @throws {CampaignError} `CAMPAIGN_INVALID` */
-export async function seedsOf(body: unknown): Promise<Uint8Array> {
+/** @returns the list in base64 @throws {CampaignError} `CAMPAIGN_INVALID` */
+export async function seedsOf(body: unknown): Promise<{ readonly file: string }> {
   const { file } = (body ?? {}) as { readonly file?: unknown };
   const pasted = filled(fieldsOf(body)["seeds"]);
   const uploaded = file instanceof Blob && file.size > 0 ? file : undefined;
-  if (uploaded !== undefined && pasted === undefined) return new Uint8Array(await uploaded.arrayBuffer());
-  if (uploaded === undefined && pasted !== undefined) return Buffer.from(pasted);
-  throw invalid("either paste the URLs or upload a list");
+  if ((uploaded === undefined) === (pasted === undefined)) throw invalid("either paste the URLs or upload a list");
+  const bytes = uploaded === undefined ? Buffer.from(pasted ?? "") : Buffer.from(await uploaded.arrayBuffer());
+  return { file: bytes.toString("base64") };
 }
 
 /** Drops absent members. @throws {CampaignError} `CAMPAIGN_INVALID` */

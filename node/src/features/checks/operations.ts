@@ -1,1 +1,115 @@
-export const CHECK_OPERATIONS = {};
+/** The operations that check an archived page, fetch what it lacks, and review it. */
+import Type from "typebox";
+import { requireRole } from "../../archive/access.ts";
+import type { Role } from "../../archive/caller.ts";
+import type { PageResources } from "../../archive/services/missing-resources.ts";
+import type { Comparison } from "../../collect/quality/comparisons.ts";
+import type { MissingFetch } from "../../collect/quality/missing-fetches.ts";
+import { type PageRef, viewOf } from "../../collect/quality/page-ref.ts";
+import { ControlError } from "../../operations/errors.ts";
+import { type Call, operationsWith } from "../../operations/operation.ts";
+import { NoResult } from "../../operations/setting-operations.ts";
+import type { FeatureOptions } from "../options.ts";
+import { CheckResultSchema, PageSchema } from "./schemas.ts";
+
+type Needs = Pick<FeatureOptions, "access" | "comparisons" | "missingFetches" | "reviews" | "untrusted">;
+const operation = operationsWith<Needs>();
+
+export interface CheckResult {
+  readonly found: PageResources;
+  readonly comparison?: Comparison | undefined;
+  readonly fetch?: MissingFetch | undefined;
+}
+
+const NEWEST = "99991231235959";
+
+/** A local user may also check the pages of mirrors. */
+function authorize({ access }: Needs, role: Role, collection: string, { caller, isLocal }: Call): void {
+  if (!isLocal) access.requireRoleIn(caller, role, collection);
+  else if (!access.has(collection)) throw new ControlError("COLLECTION_UNKNOWN", { collection });
+}
+
+async function resourcesOf(needs: Needs, page: PageRef, { caller, isLocal, signal }: Call): Promise<PageResources> {
+  const { collection, url, timestamp } = page;
+  const address = caller.kind === "token" ? caller.address : undefined;
+  const end = isLocal ? () => {} : await needs.untrusted.lookUps.take(address ?? "", signal);
+  if (end === undefined) throw new ControlError("REFUSED", { message: "too many checks are waiting: try again later" });
+  const found = await needs.comparisons.missingResources
+    .of(viewOf(collection), { url, timestamp }, signal)
+    .finally(end);
+  if (found !== undefined) return found;
+  throw new ControlError("REFUSED", { message: `the collection ${collection} has no capture of ${url}` });
+}
+
+export const CHECK_OPERATIONS = {
+  "check-start": operation({
+    summary: "Open an archived page in a browser, to find what it lacks",
+    description: "It takes the capture nearest to `timestamp`, or the newest, and returns it for `check-status`.",
+    input: Type.Object({ ...PageSchema.properties, timestamp: Type.Optional(PageSchema.properties.timestamp) }),
+    output: PageSchema,
+    role: "contributor",
+    in: "any-collection",
+    run: async (needs, { collection, ...asked }, call): Promise<PageRef> => {
+      authorize(needs, "contributor", collection, call);
+      const nearest = { collection, url: asked.url, timestamp: asked.timestamp ?? NEWEST };
+      const { url, timestamp } = await resourcesOf(needs, nearest, call);
+      const page = { collection, url, timestamp };
+      await needs.comparisons.compare(page);
+      return page;
+    },
+    audit: "read-only",
+  }),
+  "check-status": operation({
+    summary: "The result of a page's check",
+    input: PageSchema,
+    output: Type.Union([CheckResultSchema, Type.Null()], {
+      description: "`null` while the page is being checked, or its resources are being fetched",
+    }),
+    role: "reader",
+    in: "any-collection",
+    run: async (needs, page, call): Promise<CheckResult | null> => {
+      authorize(needs, "reader", page.collection, call);
+      const { comparisons, missingFetches } = needs;
+      const fetch = missingFetches.of(page);
+      if (comparisons.isWaiting(page) || fetch?.isOver === false) return null;
+      return { found: await resourcesOf(needs, page, call), comparison: await comparisons.of(page), fetch };
+    },
+    audit: "read-only",
+  }),
+  "check-fetch": operation({
+    summary: "Start to fetch the resources that an archived page lacks",
+    input: Type.Object({
+      ...PageSchema.properties,
+      isPrivate: Type.Boolean({ description: "The site may be in a private network. Only for administrators" }),
+    }),
+    output: NoResult,
+    role: "contributor",
+    in: "collection",
+    run: async ({ missingFetches }, { collection, url, timestamp, isPrivate }, { caller }) => {
+      // Otherwise a contributor could read what is inside the archive's own network.
+      if (isPrivate) requireRole(caller, "administrator");
+      missingFetches.fetch({ collection, url, timestamp }, isPrivate ? "private" : "public");
+      return null;
+    },
+    audit: ({ collection, url }) => ({ action: "fetch-missing", collection, subject: url }),
+  }),
+  "check-review": operation({
+    summary: "Mark a capture as good or bad",
+    input: Type.Object({
+      ...PageSchema.properties,
+      verdict: Type.Optional(Type.Enum(["good", "bad"], { description: "Absent: the review is removed" })),
+      note: Type.Optional(Type.String({ maxLength: 2_000 })),
+    }),
+    output: NoResult,
+    role: "contributor",
+    in: "collection",
+    run: ({ reviews }, { verdict, note = "", ...page }, { author }) =>
+      reviews.set(page, verdict && { verdict, note: note.trim() }, author).then(() => null),
+    audit: ({ collection, url, verdict = "-" }) => ({
+      action: "review-capture",
+      collection,
+      subject: `${url}: ${verdict}`,
+    }),
+    http: "PUT /api/v1/collections/:collection/review",
+  }),
+};

@@ -5,36 +5,23 @@
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import { type AccessPolicy, requireRole } from "../../archive/access.ts";
-import { authorOf, hasRole } from "../../archive/caller.ts";
-import type { AuditLogService } from "../../archive/edits/audit-log.ts";
-import { CrawlError } from "../../collect/crawl/errors.ts";
-import type { Comparison, ComparisonService } from "../../collect/quality/comparisons.ts";
-import type { MissingFetchService } from "../../collect/quality/missing-fetches.ts";
-import type { Review, ReviewService } from "../../collect/quality/reviews.ts";
+import { hasRole } from "../../archive/caller.ts";
+import type { Comparison } from "../../collect/quality/comparisons.ts";
+import type { Review } from "../../collect/quality/reviews.ts";
 import { COSTLY } from "../../web/limits/limit-untrusted.ts";
-import type { Logins } from "../../web/login/logins.ts";
-import type { CallerOf } from "../../web/requests/authenticate.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
+import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
-import { type LookUpOptions, lookUpMissing } from "../../web/responses/look-up-missing.ts";
+import { lookUpMissing } from "../../web/responses/look-up-missing.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { checkPath } from "../../web/ui/paths.ts";
+import type { FeatureOptions } from "../options.ts";
+import { CHECK_OPERATIONS } from "./operations.ts";
 import { type CheckedPage, type ChecksPage, checkPage, checksPage, TEXTS } from "./pages.ts";
 
-export interface CheckPagesOptions extends LookUpOptions {
-  readonly logins: Logins;
-  readonly access: AccessPolicy;
-  readonly callerOf: CallerOf;
-  readonly changes: AuditLogService;
-  readonly missingFetches: MissingFetchService;
-  readonly comparisons: ComparisonService;
-  readonly reviews: ReviewService;
-  readonly peerName: (nodeId: string) => string;
-}
-
+const WRITING = { role: "contributor", in: "body.collection", runsOn: "primary" } as const;
 const MAX_LISTED = 200;
 
 const Shown = Type.Object({
@@ -59,8 +46,8 @@ const ReviewForm = Type.Object({
   note: Type.String({ maxLength: 2_000, default: "" }),
 });
 
-export const checkPageRoutes: FastifyPluginAsyncTypebox<CheckPagesOptions> = async (app, options) => {
-  const { logins, access, callerOf, changes, missingFetches, comparisons, reviews } = options;
+export const checkPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+  const { logins, access, callerOf, missingFetches, comparisons, reviews } = options;
 
   app.get(
     "/check",
@@ -127,54 +114,25 @@ export const checkPageRoutes: FastifyPluginAsyncTypebox<CheckPagesOptions> = asy
     },
   );
 
-  app.post(
-    "/check/review",
-    formRoute({ role: "contributor", in: "body.collection", runsOn: "primary" }, { body: ReviewForm }),
-    async (request, reply) => {
-      const { url, timestamp, verdict, note } = request.body;
-      const caller = callerOf(request);
-      const { collection } = request.body;
-      const review = verdict === "" ? undefined : { verdict, note: note.trim() };
-      await reviews.set({ collection, url, timestamp }, review, authorOf(caller));
-      await changes.record(authorOf(caller), {
-        action: "review-capture",
-        collection,
-        subject: `${url}: ${verdict || "-"}`,
-      });
-      return reply.redirect(checkPath(collection, timestamp, url), 303);
-    },
-  );
+  app.post("/check/review", formRoute(WRITING, { body: ReviewForm }), async (request, reply) => {
+    const { collection, url, timestamp, verdict, note } = request.body;
+    const review = { collection, url, timestamp, verdict: verdict || undefined, note };
+    await perform(options, request, CHECK_OPERATIONS["check-review"], review);
+    return reply.redirect(checkPath(collection, timestamp, url), 303);
+  });
 
-  app.post(
-    "/check/compare",
-    formRoute({ role: "contributor", in: "body.collection", runsOn: "primary" }, { body: OfPage }),
-    async (request, reply) => {
-      const { url, timestamp } = request.body;
-      const { collection } = request.body;
-      await comparisons.compare({ collection, url, timestamp });
-      return reply.redirect(checkPath(collection, timestamp, url), 303);
-    },
-  );
+  app.post("/check/compare", formRoute(WRITING, { body: OfPage }), async (request, reply) => {
+    const { collection, url, timestamp } = request.body;
+    await perform(options, request, CHECK_OPERATIONS["check-start"], { collection, url, timestamp });
+    return reply.redirect(checkPath(collection, timestamp, url), 303);
+  });
 
-  app.post(
-    "/check",
-    formRoute({ role: "contributor", in: "body.collection", runsOn: "primary" }, { body: Form }),
-    async (request, reply) => {
-      const { url, timestamp, private: isPrivate } = request.body;
-      const caller = callerOf(request);
-      const { collection } = request.body;
-      // Otherwise a contributor could read what is inside the archive's own network.
-      if (isPrivate !== undefined) requireRole(caller, "administrator");
-      try {
-        missingFetches.fetch({ collection, url, timestamp }, isPrivate === undefined ? "public" : "private");
-      } catch (error) {
-        if (!(error instanceof CrawlError)) throw error;
-        throw new HttpProblem("overloaded", error.message);
-      }
-      await changes.record(authorOf(caller), { action: "fetch-missing", collection, subject: url });
-      return reply.redirect(checkPath(collection, timestamp, url), 303);
-    },
-  );
+  app.post("/check", formRoute(WRITING, { body: Form }), async (request, reply) => {
+    const { collection, url, timestamp } = request.body;
+    const isPrivate = request.body.private !== undefined;
+    await perform(options, request, CHECK_OPERATIONS["check-fetch"], { collection, url, timestamp, isPrivate });
+    return reply.redirect(checkPath(collection, timestamp, url), 303);
+  });
 };
 
 /** Those that differ most come first, and then those that were reviewed without a comparison. */

@@ -1,21 +1,17 @@
 /** `/api/v1/coverage`: which archives hold the sites of a list. */
+
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { CHECK_SCOPES, LIST_LIMITS } from "../../contract/coverage.ts";
 import { MAX_OTHER_ARCHIVES } from "../../contract/settings/other-archives.ts";
 import { linkTo } from "../../web/links.ts";
-import { requestSignal } from "../../web/requests/request-signal.ts";
+import { perform } from "../../web/requests/perform.ts";
 import { ProblemReplies, textReply } from "../../web/responses/schemas.ts";
-import {
-  CHECKING,
-  CheckId,
-  type CoverageOptions,
-  FilterFields,
-  requireResults,
-  sendSites,
-  siteQueryOf,
-} from "./downloads.ts";
-import { CheckSchema, checkMessage, SiteSchema, siteMessage } from "./exports.ts";
+import type { FeatureOptions } from "../options.ts";
+import { CHECKING, FilterFields, requireResults, sendSites, siteQueryOf } from "./downloads.ts";
+import { checkMessage, siteMessage } from "./exports.ts";
+import { COVERAGE_OPERATIONS } from "./operations.ts";
+import { CheckId, CheckSchema, SiteSchema } from "./schemas.ts";
 
 const PATH = "/api/v1/coverage";
 const config = { ...CHECKING, isCheckedFirst: true };
@@ -47,7 +43,8 @@ const FILES = [
   { name: "sites.txt", format: "text", type: "text/plain", summary: "Sites of a coverage check as a list of seeds" },
 ] as const;
 
-export const coverageRoutes: FastifyPluginAsyncTypebox<CoverageOptions> = async (app, { coverage, callerOf }) => {
+export const coverageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+  const { coverage, callerOf } = options;
   app.removeAllContentTypeParsers();
   app.addContentTypeParser("*", { parseAs: "buffer" }, (_request, body, done) => done(null, body));
   app.post(
@@ -67,11 +64,11 @@ export const coverageRoutes: FastifyPluginAsyncTypebox<CoverageOptions> = async 
       },
     },
     async (request, reply) => {
-      const list = Buffer.isBuffer(request.body) ? request.body : Buffer.alloc(0);
+      const list = { file: Buffer.isBuffer(request.body) ? request.body.toString("base64") : "" };
       const { scope, archive: archives } = request.query;
-      const id = await coverage.start(list, { scope, archives }, callerOf(request), requestSignal(request));
+      const id = await perform(options, request, COVERAGE_OPERATIONS["coverage-start"], { list, scope, archives });
       reply.code(202).header("location", linkTo(request, `${PATH}/${id}`));
-      return checkMessage(coverage.results(id, callerOf(request)).status());
+      return checkMessage(await perform(options, request, COVERAGE_OPERATIONS["coverage-status"], { id }));
     },
   );
 
@@ -86,8 +83,10 @@ export const coverageRoutes: FastifyPluginAsyncTypebox<CoverageOptions> = async 
         response: { 200: CheckSchema, ...ProblemReplies },
       },
     },
-    async (request) =>
-      checkMessage(coverage.results(request.params.id, callerOf(request)).status(siteQueryOf(request.query).since)),
+    async (request) => {
+      const asked = { id: request.params.id, since: siteQueryOf(request.query).since };
+      return checkMessage(await perform(options, request, COVERAGE_OPERATIONS["coverage-status"], asked));
+    },
   );
 
   app.get(
@@ -102,9 +101,10 @@ export const coverageRoutes: FastifyPluginAsyncTypebox<CoverageOptions> = async 
       },
     },
     async (request) => {
-      const { query } = request;
-      const results = requireResults(coverage.results(request.params.id, callerOf(request)));
-      const { sites, matching } = results.page(siteQueryOf(query), query.offset, query.limit);
+      const { params, query } = request;
+      requireResults(coverage.results(params.id, callerOf(request)));
+      const asked = { id: params.id, ...siteQueryOf(query), offset: query.offset, limit: query.limit };
+      const { sites, matching } = await perform(options, request, COVERAGE_OPERATIONS["coverage-sites"], asked);
       return { sites: sites.map(siteMessage), matching };
     },
   );
@@ -126,7 +126,7 @@ export const coverageRoutes: FastifyPluginAsyncTypebox<CoverageOptions> = async 
   const response = { 204: Type.Null({ description: "It is deleted" }), ...ProblemReplies };
   const schema = { ...OfCheck, summary: "Stop a coverage check, and delete its results", response };
   app.delete(`${PATH}/:id`, { config, schema }, async (request, reply) => {
-    coverage.remove(request.params.id, callerOf(request));
+    await perform(options, request, COVERAGE_OPERATIONS["coverage-remove"], { id: request.params.id });
     return reply.code(204).send(null);
   });
 };

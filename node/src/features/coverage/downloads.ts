@@ -5,22 +5,15 @@ import type { Caller } from "../../archive/caller.ts";
 import { firstMoment } from "../../contract/address-in-time.ts";
 import { SITE_FILTERS } from "../../contract/coverage.ts";
 import type { CheckResults, CoverageService, SiteQuery } from "../../federation/coverage/coverage-service.ts";
-import type { CallerOf } from "../../web/requests/authenticate.ts";
 import { periodIn, typedDate } from "../../web/requests/typed-date.ts";
 import { csvStart } from "../../web/responses/csv.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
 import { sendText } from "../../web/responses/stream-reply.ts";
 import { CSV_HEADER, csvLineOf, seedLineOf } from "./exports.ts";
 
-export interface CoverageOptions {
-  readonly coverage: CoverageService;
-  readonly callerOf: CallerOf;
-}
-
 /** A check makes work for all peers, and its purpose is a crawl. */
 export const CHECKING = { role: "contributor", in: "any-collection", runsOn: "primary" } as const;
 
-export const CheckId = Type.String({ maxLength: 64 });
 export const FilterFields = {
   since: Type.Optional(typedDate("Sites with only earlier captures are `old`")),
   show: Type.Optional(

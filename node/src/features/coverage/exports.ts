@@ -1,67 +1,12 @@
 /** The results of a coverage check as JSON, as CSV and as a list of seeds, for the API, pages and the command. Pure. */
-import Type, { type Static } from "typebox";
-import { ARCHIVE_STATES, CHECK_SCOPES, SITE_STATES } from "../../contract/coverage.ts";
-import { OTHER_PROTOCOLS } from "../../contract/settings/other-archives.ts";
+
+import type { Static } from "typebox";
 import type { CheckStatus, SiteResult } from "../../federation/coverage/coverage-service.ts";
 import { skippedText } from "../../platform/url-lists/url-list.ts";
 import { csvLine } from "../../web/responses/csv.ts";
+import type { CheckSchema, SiteSchema } from "./schemas.ts";
 
-const count = (description: string) => Type.Integer({ minimum: 0, description });
-
-const ArchiveSchema = Type.Object({
-  node_id: Type.String(),
-  name: Type.String(),
-  trust: Type.Enum(["self", "trusted", "untrusted"]),
-  protocol: Type.Optional(
-    Type.Enum([...OTHER_PROTOCOLS], {
-      description: "Of an archive that does not speak ASFP; `node_id` is then its id",
-    }),
-  ),
-  state: Type.Enum([...ARCHIVE_STATES], {
-    description:
-      "`start-pages`: it cannot summarise sites and has no CDX server, so only the listed addresses were looked up",
-  }),
-  answered: count("Sites for which it has answered"),
-  held: count("Sites of which it has pages"),
-  problem: Type.Optional(Type.String({ description: "Why it failed" })),
-});
-
-export const CheckSchema = Type.Object({
-  id: Type.String(),
-  state: Type.Enum(["running", "finished", "outdated"], {
-    description: "`outdated`: access was restricted after the check began, so it has no results",
-  }),
-  started_at: Type.String({ description: "RFC 3339" }),
-  scope: Type.Enum([...CHECK_SCOPES]),
-  sites: count("Distinct sites in the list"),
-  skipped: count("Entries that are not web addresses"),
-  skipped_examples: Type.Array(Type.String(), { description: "The first 20" }),
-  archives: Type.Array(ArchiveSchema, { description: "This archive first" }),
-  other_peers: count("Known peers that are outside the scope, or are not used for searches"),
-  totals: Type.Object({
-    held: count("Sites of which an archive has a page from `since` or later"),
-    old: count("Sites with only earlier captures"),
-    missing: count("Sites of which no archive has a page"),
-    unknown: count("Sites that are not held, and for which an archive has not given a complete answer"),
-  }),
-});
 export type CheckMessage = Static<typeof CheckSchema>;
-
-export const SiteSchema = Type.Object({
-  site: Type.String(),
-  state: Type.Enum([...SITE_STATES]),
-  held_by: Type.Array(
-    Type.Object({
-      node_id: Type.String(),
-      name: Type.String(),
-      pages: count("Distinct URLs"),
-      newest: Type.String({ description: "The latest capture, `YYYYMMDDhhmmss` in UTC" }),
-      at_least: Type.Boolean({ description: "There may be more pages, and newer ones" }),
-    }),
-    { description: "The most recent first" },
-  ),
-  incomplete: count("Archives that have not given a complete answer for this site"),
-});
 
 export function checkMessage(status: CheckStatus): CheckMessage {
   const { startedAt, skippedExamples, otherPeers, archives, ...same } = status;

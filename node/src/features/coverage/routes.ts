@@ -1,4 +1,5 @@
 /** `/coverage` takes a list of sites, and `/coverage/results` shows which archives hold them. */
+
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { CHECK_SCOPES, LIST_LIMITS } from "../../contract/coverage.ts";
@@ -6,12 +7,14 @@ import { parseDate } from "../../contract/date-input.ts";
 import { CoverageError } from "../../federation/coverage/errors.ts";
 import { addMultipartForms } from "../../web/requests/multipart-forms.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
-import { requestSignal } from "../../web/requests/request-signal.ts";
+import { perform } from "../../web/requests/perform.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import type { FeatureOptions } from "../options.ts";
-import { CHECKING, CheckId, FilterFields, sendSites, siteQueryOf } from "./downloads.ts";
+import { CHECKING, FilterFields, sendSites, siteQueryOf } from "./downloads.ts";
+import { COVERAGE_OPERATIONS } from "./operations.ts";
 import { archiveField, COVERAGE_PATHS, COVERAGE_TEXTS, type ListForm, listPage, resultsPath } from "./pages.ts";
 import { resultsPage, SITES_PER_PAGE } from "./results-page.ts";
+import { CheckId } from "./schemas.ts";
 
 /** Room for the other fields, so that a list that is just too long is rejected in the form. */
 const FORM_BYTES = LIST_LIMITS.bytes + 1024 ** 2;
@@ -55,9 +58,9 @@ export const coveragePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asy
       );
     const hasFile = file instanceof Blob && file.size > 0;
     if (hasFile && sites.trim() !== "") return refuse("both");
-    const list = hasFile ? new Uint8Array(await file.arrayBuffer()) : Buffer.from(sites);
+    const list = hasFile ? { file: Buffer.from(await file.arrayBuffer()).toString("base64") } : sites;
     try {
-      const id = await coverage.start(list, { scope, archives }, callerOf(request), requestSignal(request));
+      const id = await perform(options, request, COVERAGE_OPERATIONS["coverage-start"], { list, scope, archives });
       return await reply.redirect(resultsPath("results", id), 303);
     } catch (error) {
       if (!(error instanceof CoverageError) || request.formToken === "") throw error;
@@ -87,11 +90,12 @@ export const coveragePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asy
   }
 
   app.post(COVERAGE_PATHS.stop, formRoute(CHECKING, { body: OfCheck }), async (request, reply) => {
-    await coverage.stop(request.body.id, callerOf(request));
+    await perform(options, request, COVERAGE_OPERATIONS["coverage-stop"], { id: request.body.id });
     return reply.redirect(resultsPath("results", request.body.id), 303);
   });
 
-  app.post(COVERAGE_PATHS.repeat, formRoute(CHECKING, { body: OfCheck }), async (request, reply) =>
-    reply.redirect(resultsPath("results", coverage.repeat(request.body.id, callerOf(request))), 303),
-  );
+  app.post(COVERAGE_PATHS.repeat, formRoute(CHECKING, { body: OfCheck }), async (request, reply) => {
+    const id = await perform(options, request, COVERAGE_OPERATIONS["coverage-repeat"], { id: request.body.id });
+    return reply.redirect(resultsPath("results", id), 303);
+  });
 };

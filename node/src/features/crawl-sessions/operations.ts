@@ -1,1 +1,67 @@
-export const SESSION_OPERATIONS = {};
+/** The operations on the logins that crawls use. No result contains a cookie. */
+import Type from "typebox";
+import { CrawlError } from "../../collect/crawl/errors.ts";
+import { SavedSessionSchema, type SavedSessionService } from "../../collect/sessions/saved-sessions.ts";
+import { operationsWith } from "../../operations/operation.ts";
+import { Named, NoInput, NoResult } from "../../operations/setting-operations.ts";
+import { LOGIN_ROLE } from "../crawls/permissions.ts";
+
+export interface SessionNeeds {
+  readonly crawls: { readonly sessions: SavedSessionService };
+}
+const operation = operationsWith<SessionNeeds>();
+
+const PATH = "/api/v1/crawl-sessions";
+const OF_SESSIONS = { role: LOGIN_ROLE, whenStopped: "sessions" } as const;
+
+export const SESSION_OPERATIONS = {
+  "session-list": operation({
+    ...OF_SESSIONS,
+    summary: "The saved logins for crawls",
+    input: NoInput,
+    output: Type.Array(SavedSessionSchema),
+    run: ({ crawls }) => crawls.sessions.list(),
+    audit: "read-only",
+    http: { route: `GET ${PATH}`, list: { name: "sessions", keyOf: ({ name }) => name } },
+  }),
+  "session-show": operation({
+    ...OF_SESSIONS,
+    summary: "One saved login",
+    input: Named,
+    output: SavedSessionSchema,
+    run: async ({ crawls }, { name }) => {
+      const session = (await crawls.sessions.list()).find((one) => one.name === name);
+      if (session === undefined) throw new CrawlError("SESSION_UNKNOWN", { name });
+      return session;
+    },
+    audit: "read-only",
+    http: `GET ${PATH}/:name`,
+  }),
+  "session-save": operation({
+    ...OF_SESSIONS,
+    summary: "Save or replace a login for crawls",
+    input: Type.Object({
+      ...Named.properties,
+      login: Type.Object({
+        exported: Type.String({ description: "A cookies.txt, cookies as JSON, or a Cookie header" }),
+        site: Type.Optional(Type.String({ description: "Where the cookies belong, if `exported` does not say" })),
+      }),
+    }),
+    output: NoResult,
+    run: ({ crawls }, { name, login }) => crawls.sessions.save(name, login.exported, login.site).then(() => null),
+    audit: ({ name }) => ({ action: "save-session", subject: name }),
+    http: `PUT ${PATH}/:name`,
+  }),
+  "session-remove": operation({
+    ...OF_SESSIONS,
+    summary: "Delete a saved login",
+    input: Named,
+    output: NoResult,
+    run: async ({ crawls }, { name }) => {
+      if (await crawls.sessions.remove(name)) return null;
+      throw new CrawlError("SESSION_UNKNOWN", { name });
+    },
+    audit: ({ name }) => ({ action: "remove-session", subject: name }),
+    http: `DELETE ${PATH}/:name`,
+  }),
+};

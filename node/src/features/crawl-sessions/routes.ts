@@ -2,12 +2,13 @@
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import { authorOf } from "../../archive/caller.ts";
 import { CrawlError } from "../../collect/crawl/errors.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
-import { HttpProblem } from "../../web/responses/problem.ts";
+import { perform } from "../../web/requests/perform.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
-import { type CrawlPagesOptions, LOGIN_ROLE } from "../crawls/options.ts";
+import { type CrawlPagesOptions, crawlRefusal } from "../crawls/options.ts";
+import { LOGIN_ROLE } from "../crawls/permissions.ts";
+import { SESSION_OPERATIONS } from "./operations.ts";
 import { sessionsPage } from "./pages.ts";
 
 const PATH = "/crawls/sessions";
@@ -17,8 +18,7 @@ const Wanted = Type.Union([
 ]);
 
 export const sessionPageRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = async (app, options) => {
-  const { callerOf, crawls, changes } = options;
-  const { sessions } = crawls;
+  const { sessions } = options.crawls;
 
   app.get(PATH, pageRoute({ role: LOGIN_ROLE, runsOn: "primary" }), async (request, reply) => {
     const { formToken } = request;
@@ -27,29 +27,24 @@ export const sessionPageRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = a
   });
 
   app.post(PATH, formRoute({ role: LOGIN_ROLE, runsOn: "primary" }, { body: Wanted }), async (request, reply) => {
-    const caller = callerOf(request);
-    const author = authorOf(caller);
-    const { body } = request;
+    const { body, formToken } = request;
     if ("remove" in body) {
-      await sessions.remove(body.remove);
-      await changes.record(author, { action: "remove-session", subject: body.remove });
+      await perform(options, request, SESSION_OPERATIONS["session-remove"], { name: body.remove }).catch(unlessGone);
       return reply.redirect(PATH, 303);
     }
+    const { name, login: exported, site = "" } = body;
     try {
-      await sessions.save(body.name, body.login, body.site || undefined);
+      const login = { exported, site: site || undefined };
+      await perform(options, request, SESSION_OPERATIONS["session-save"], { name, login });
     } catch (error) {
-      if (!(error instanceof CrawlError)) throw error;
-      if (request.formToken === "") throw new HttpProblem("bad-request", error.message);
-      const page = {
-        sessions: await sessions.list(),
-        formToken: request.formToken,
-        name: body.name,
-        site: body.site ?? "",
-        refusal: error.message,
-      };
+      const page = { refusal: crawlRefusal(error, request), sessions: await sessions.list(), formToken, name, site };
       return sendPage(reply.code(400), (language) => sessionsPage(page, language));
     }
-    await changes.record(author, { action: "save-session", subject: body.name });
     return reply.redirect(PATH, 303);
   });
 };
+
+/** The form may have been sent twice. */
+function unlessGone(error: unknown): void {
+  if (!(error instanceof CrawlError && error.code === "SESSION_UNKNOWN")) throw error;
+}

@@ -6,8 +6,7 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type, { type Static, type TObject } from "typebox";
-import { requireRole } from "../../archive/access.ts";
-import { authorOf, hasRole } from "../../archive/caller.ts";
+import { hasRole } from "../../archive/caller.ts";
 import type { CrawlRequest, CrawlSettings, CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import { CrawlError } from "../../collect/crawl/errors.ts";
 import { splitCredentials } from "../../contract/seed-credentials.ts";
@@ -17,25 +16,19 @@ import { originOf } from "../../web/links.ts";
 import { archivedUrl } from "../../web/requests/archived-url.ts";
 import { redirectToLogin } from "../../web/requests/enforce-roles.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
+import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { routeCondition } from "../../web/requests/route-condition.ts";
-import { HttpProblem } from "../../web/responses/problem.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import type { Language } from "../../web/ui/language.ts";
-import { type FormValues, scheduleValues, withoutCredentials } from "./forms.ts";
+import { type FormValues, scheduleValues } from "./forms.ts";
 import { type CrawlForm, newCrawlPage, type ScopePreview, savePage } from "./new-crawl-page.ts";
-import {
-  CRAWLING,
-  type CrawlPagesOptions,
-  changeableCrawl,
-  LOGIN_ROLE,
-  linesOf,
-  roleFor,
-  ScheduleFields,
-  scheduleOf,
-} from "./options.ts";
+import { CRAWL_OPERATIONS } from "./operations.ts";
+import { CRAWLING, type CrawlPagesOptions, crawlRefusal, linesOf, ScheduleFields, scheduleOf } from "./options.ts";
 import { crawlPath } from "./pages.ts";
+import { changeableCrawl, HIGHEST, LOGIN_ROLE, requireRoleFor } from "./permissions.ts";
+import type { CrawlInput } from "./schemas.ts";
 
 const SAVE_PATH = "/save/";
 const NEW_PATH = "/crawls/new";
@@ -63,9 +56,9 @@ const NewCrawl = Type.Object({
   exclude: Type.String({ default: "" }),
   /** Empty: no limit. */
   depth: Type.String({ pattern: "^\\d{0,6}$", default: "" }),
-  pages: Type.Integer({ minimum: 1, maximum: 1e9, default: DEFAULTS.pages }),
-  gigabytes: Type.Number({ minimum: 0.001, maximum: 1e6, default: DEFAULTS.gigabytes }),
-  hours: Type.Number({ minimum: 0.01, maximum: 1e5, default: DEFAULTS.hours }),
+  pages: Type.Integer({ minimum: 1, maximum: HIGHEST.pages, default: DEFAULTS.pages }),
+  gigabytes: Type.Number({ minimum: 0.001, maximum: HIGHEST.bytes / 1e9, default: DEFAULTS.gigabytes }),
+  hours: Type.Number({ minimum: 0.01, maximum: HIGHEST.seconds / 3_600, default: DEFAULTS.hours }),
   /** Empty: the proxy of the node. */
   proxy: Type.String({ maxLength: 2048, default: "" }),
   proxyUsername: Type.String({ maxLength: 256, default: "" }),
@@ -76,10 +69,12 @@ const NewCrawl = Type.Object({
   preview: Type.Optional(Type.String()),
 });
 
+/** The forms cannot list networks. */
+type FormRequest = CrawlRequest & Pick<CrawlInput, "networks">;
 type Render = (form: CrawlForm, language: Language) => string;
 
 export const newCrawlRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = async (app, options) => {
-  const { access, callerOf, crawls, changes } = options;
+  const { access, callerOf, crawls } = options;
   const renderSave =
     (request: FastifyRequest): Render =>
     (form, language) =>
@@ -112,41 +107,13 @@ export const newCrawlRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = asyn
   };
 
   /** Shows the form again with the reason. */
-  const refuse = (request: FastifyRequest, reply: FastifyReply, render: Render, error: unknown) => {
-    if (!(error instanceof CrawlError)) throw error;
-    if (request.formToken === "") throw new HttpProblem("bad-request", error.message);
-    return show(request, reply.code(400), render, request.body as FormValues, error.message);
-  };
+  const refuse = (request: FastifyRequest, reply: FastifyReply, render: Render, error: unknown) =>
+    show(request, reply.code(400), render, request.body as FormValues, crawlRefusal(error, request));
 
-  const authorize = (request: FastifyRequest, wanted: CrawlRequest): void => {
-    const role = roleFor(wanted);
-    if (role !== undefined) requireRole(callerOf(request), role);
-  };
-
-  const start = async (request: FastifyRequest, wanted: CrawlRequest): Promise<string> => {
-    const author = authorOf(callerOf(request));
-    const { collection, schedule } = wanted;
-    const id = await crawls.start(wanted, author);
-    const subject = subjectOf(wanted);
-    await changes.record(
-      author,
-      schedule === undefined
-        ? { action: "start-crawl", collection, subject }
-        : { action: "schedule-crawl", collection, subject: `${subject}: ${schedule}` },
-    );
-    return id;
-  };
-
-  const edit = async (request: FastifyRequest, { id, settings }: CrawlStatus, form: CrawlRequest): Promise<string> => {
-    const author = authorOf(callerOf(request));
-    // Crawls of the command line may reach every network, which the form cannot express.
-    const networks = form.networks === "private" && settings.networks === undefined ? undefined : form.networks;
-    if (!(await crawls.change(id, { action: "edit", request: { ...form, networks } }, author))) {
-      throw new HttpProblem("not-found", "the crawl was deleted");
-    }
-    await changes.record(author, { action: "edit-crawl", collection: form.collection, subject: subjectOf(form) });
-    return id;
-  };
+  const save = (request: FastifyRequest, wanted: FormRequest, edited?: CrawlStatus): Promise<CrawlStatus> =>
+    edited === undefined
+      ? perform(options, request, CRAWL_OPERATIONS["crawl-create"], wanted)
+      : perform(options, request, CRAWL_OPERATIONS["crawl-edit"], { ...wanted, id: edited.id });
 
   /** @param edited - absent for a new crawl */
   const submit = async (
@@ -155,14 +122,14 @@ export const newCrawlRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = asyn
     edited?: CrawlStatus,
   ) => {
     const { body } = request;
-    // Reading a long list takes time, which anonymous callers must not be able to use up.
-    authorize(request, { ...requestOf(body, []), proxy: proxyOf(body) });
+    // A preview fetches pages too, so it needs the same role as the crawl.
+    requireRoleFor({ ...requestOf(body, []), proxy: proxyOf(body) }, callerOf(request));
     const list = readUrlList(body.seeds, AS_SEEDS);
     const wanted = fullRequestOf(body, list);
     try {
       checkList(list, body.preview !== undefined || body.skip !== undefined);
       if (body.preview === undefined) {
-        const id = await (edited === undefined ? start(request, wanted) : edit(request, edited, wanted));
+        const { id } = await save(request, wanted, edited);
         return await reply.redirect(crawlPath(id), 303);
       }
       const seeds = await crawls.preview(wanted, requestSignal(request), edited?.id);
@@ -185,9 +152,9 @@ export const newCrawlRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = asyn
     const split = splitCredentials(request.body.url.trim());
     const credentials = split && { [split.origin]: split.userInfo };
     const wanted = { ...requestOf(request.body, [split?.url ?? request.body.url.trim()]), credentials };
-    authorize(request, wanted);
     try {
-      return await reply.redirect(crawlPath(await start(request, wanted), { open: "copy" }), 303);
+      const { id } = await save(request, wanted);
+      return await reply.redirect(crawlPath(id, { open: "copy" }), 303);
     } catch (error) {
       return refuse(request, reply, renderSave(request), error);
     }
@@ -206,11 +173,6 @@ export const newCrawlRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = asyn
     submit(request, reply, await changeableCrawl(options, request.query.id, "edit", callerOf(request))),
   );
 };
-
-function subjectOf({ seed, moreSeeds = [], proxy }: CrawlRequest): string {
-  const seeds = moreSeeds.length === 0 ? seed : `${seed} (+${moreSeeds.length})`;
-  return proxy === undefined ? seeds : `${seeds}, proxy ${withoutCredentials(proxy.url)}`;
-}
 
 function valuesOf(settings: CrawlSettings): FormValues {
   const { seeds, scope, collection, session, browser, networks, exclude = [], depth, limits, schedule } = settings;
@@ -246,7 +208,7 @@ function checkList({ urls, skipped, problems }: UrlList, maySkip: boolean): void
   throw new CrawlError("SETTING_INVALID", { reason });
 }
 
-function requestOf(form: Static<TObject<typeof CommonFields>>, urls: readonly string[]): CrawlRequest {
+function requestOf(form: Static<TObject<typeof CommonFields>>, urls: readonly string[]): FormRequest {
   const [seed = "", ...moreSeeds] = urls;
   return {
     seed,
@@ -267,7 +229,7 @@ function proxyOf({ proxy, proxyUsername, proxyPassword }: Static<typeof NewCrawl
   return { url: proxy, username: proxyUsername.trim(), password: proxyPassword };
 }
 
-function fullRequestOf(form: Static<typeof NewCrawl>, { urls, credentials }: UrlList): CrawlRequest {
+function fullRequestOf(form: Static<typeof NewCrawl>, { urls, credentials }: UrlList): FormRequest {
   const { exclude, depth, pages, gigabytes, hours } = form;
   return {
     ...requestOf(form, urls.map(asWritten)),

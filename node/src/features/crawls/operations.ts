@@ -1,1 +1,197 @@
-export const CRAWL_OPERATIONS = {};
+/** The operations on crawls. */
+import Type from "typebox";
+import { hasRole } from "../../archive/caller.ts";
+import type { ChangeAction, ChangeDetails } from "../../archive/edits/audit-log.ts";
+import type {
+  CrawlChange,
+  CrawlCommand,
+  CrawlRequest,
+  CrawlSettings,
+  CrawlStatus,
+  RetryCommand,
+} from "../../collect/crawl/crawl-service.ts";
+import { crawlName } from "../../contract/crawl-requests.ts";
+import { ControlError } from "../../operations/errors.ts";
+import { type Call, operationsWith } from "../../operations/operation.ts";
+import { NoInput } from "../../operations/setting-operations.ts";
+import type { FeatureOptions } from "../options.ts";
+import { authorizedRequest, changeableCrawl, OF_CONTRIBUTORS, visibleCrawl, visibleCrawls } from "./permissions.ts";
+import { CrawlId, CrawlRequestSchema, CrawlStatusSchema, Patterns, Schedule, SHOWN_SETTINGS } from "./schemas.ts";
+
+export type CrawlNeeds = Pick<FeatureOptions, "access" | "crawls" | "webUrl"> & {
+  readonly settings: Pick<FeatureOptions["settings"], "get">;
+};
+const operation = operationsWith<CrawlNeeds>();
+
+const PATH = "/api/v1/crawls";
+const OfCrawl = Type.Object({ id: CrawlId });
+const WITH_STATUS = { ...OF_CONTRIBUTORS, output: CrawlStatusSchema };
+
+/** Only for the crawls of users: a precondition is tested before the role, and must not confirm a configured name. */
+function version({ settings }: CrawlNeeds, { id }: { readonly id: string }): unknown {
+  const entry = settings.get("crawls", id);
+  return entry?.owner === "user" ? entry.value : undefined;
+}
+
+function shown(crawl: CrawlStatus, { caller, isLocal }: Call): CrawlStatus {
+  if (isLocal) return crawl;
+  const { proxy } = crawl.settings;
+  const members = SHOWN_SETTINGS.map((name) => [name, crawl.settings[name]]);
+  const username = hasRole(caller, "administrator") ? proxy?.username : undefined;
+  const settings = { ...Object.fromEntries(members), proxy: proxy && { url: proxy.url, username } } as CrawlSettings;
+  return { ...crawl, settings };
+}
+
+async function statusOf({ crawls }: CrawlNeeds, id: string, call: Call): Promise<CrawlStatus> {
+  return shown(await visibleCrawl(crawls, id, call.caller), call);
+}
+
+function start(needs: CrawlNeeds, wanted: CrawlRequest, { caller, author, isLocal }: Call): Promise<string> {
+  return needs.crawls.start(isLocal ? wanted : authorizedRequest(needs, wanted, caller), author);
+}
+
+/** @returns the status afterwards, or the last one of a crawl that is gone */
+async function change(needs: CrawlNeeds, id: string, wanted: CrawlChange, call: Call): Promise<CrawlStatus> {
+  const before = await changeableCrawl(needs, id, wanted.action, call.caller, call.isLocal);
+  const allowed =
+    wanted.action === "edit" ? { ...wanted, request: edited(needs, before, wanted.request, call) } : wanted;
+  if (!(await needs.crawls.change(id, allowed, call.author))) throw new ControlError("CRAWL_UNKNOWN", { id });
+  return shown((await needs.crawls.status(id)) ?? before, call);
+}
+
+function edited(needs: CrawlNeeds, before: CrawlStatus, wanted: CrawlRequest, call: Call): CrawlRequest {
+  const { collection = before.collection, networks = "public" } = wanted;
+  const complete = { ...wanted, collection, networks };
+  const request = call.isLocal ? complete : authorizedRequest(needs, complete, call.caller);
+  // Crawls of the command line may reach every network, which an edit cannot express.
+  const reachesAll = networks === "private" && before.settings.networks === undefined;
+  return reachesAll ? { ...request, networks: undefined } : request;
+}
+
+/** Uses the stored definition, whose URLs have no passwords. */
+function defined(action: ChangeAction, { collection, seeds, proxy }: CrawlSettings): ChangeDetails {
+  const [first = "", ...more] = seeds;
+  const urls = more.length === 0 ? first : `${first} (+${more.length})`;
+  return { action, collection, subject: proxy === undefined ? urls : `${urls}, proxy ${proxy.url}` };
+}
+
+function started(settings: CrawlSettings): ChangeDetails {
+  if (settings.schedule === undefined) return defined("start-crawl", settings);
+  const entry = defined("schedule-crawl", settings);
+  return { ...entry, subject: `${entry.subject}: ${settings.schedule}` };
+}
+
+function changed(action: ChangeAction, crawl: CrawlStatus, detail?: string): ChangeDetails {
+  const name = crawlName(crawl);
+  return { action, collection: crawl.collection, subject: detail === undefined ? name : `${name}: ${detail || "-"}` };
+}
+
+function command(action: CrawlCommand | RetryCommand, loggedAs: ChangeAction, summary: string) {
+  return operation({
+    ...WITH_STATUS,
+    summary,
+    input: OfCrawl,
+    run: (needs, { id }, call) => change(needs, id, { action }, call),
+    audit: (_input, crawl) => changed(loggedAs, crawl),
+    http: `POST ${PATH}/:id/${action}`,
+  });
+}
+
+export const CRAWL_OPERATIONS = {
+  "crawl-list": operation({
+    ...OF_CONTRIBUTORS,
+    summary: "The crawls that the caller may see, with their status",
+    input: NoInput,
+    output: Type.Array(CrawlStatusSchema),
+    run: async ({ crawls }, _input, call) => (await visibleCrawls(crawls, call.caller)).map((one) => shown(one, call)),
+    audit: "read-only",
+    http: { route: `GET ${PATH}`, list: { name: "crawls", keyOf: ({ id }: CrawlStatus) => id } },
+  }),
+  "crawl-status": operation({
+    ...OF_CONTRIBUTORS,
+    summary: "One crawl, with the figures of its current or last run",
+    input: OfCrawl,
+    output: Type.Object({
+      ...CrawlStatusSchema.properties,
+      webUrl: Type.String({ description: "Of the archive's pages. It can be internal, so only administrators get it" }),
+    }),
+    version,
+    run: async (needs, { id }, call) => ({
+      ...(await statusOf(needs, id, call)),
+      webUrl: hasRole(call.caller, "administrator") ? needs.webUrl() : "",
+    }),
+    audit: "read-only",
+    http: `GET ${PATH}/:id`,
+  }),
+  "crawl-create": operation({
+    ...WITH_STATUS,
+    summary: "Start or schedule a crawl",
+    input: CrawlRequestSchema,
+    run: async (needs, wanted, call) => statusOf(needs, await start(needs, wanted, call), call),
+    audit: (_input, { settings }) => started(settings),
+    http: { route: `POST ${PATH}`, status: 201 },
+  }),
+  "crawl-start": operation({
+    ...OF_CONTRIBUTORS,
+    summary: "Start or schedule a crawl, and return only its id",
+    input: CrawlRequestSchema,
+    output: CrawlId,
+    run: start,
+    audit: (_input, id, { settings }) => {
+      const entry = settings.get("crawls", id);
+      return entry && started(entry.value);
+    },
+  }),
+  "crawl-edit": operation({
+    ...WITH_STATUS,
+    summary: "Replace the settings of a crawl",
+    description:
+      "Absent fields get their defaults, except `collection`, `credentials`, `hostLimits`, `delayMs` and `perHost`, " +
+      "which stay. Other seeds or another scope start a new run.",
+    input: Type.Object({ id: CrawlId, ...CrawlRequestSchema.properties }),
+    version,
+    run: (needs, { id, ...request }, call) => change(needs, id, { action: "edit", request }, call),
+    audit: (_input, { settings }) => defined("edit-crawl", settings),
+    http: `PUT ${PATH}/:id`,
+  }),
+  "crawl-schedule": operation({
+    ...WITH_STATUS,
+    summary: "Set or remove the schedule of a crawl",
+    description: "Without `schedule`, it is removed.",
+    input: Type.Object({ id: CrawlId, schedule: Schedule }),
+    version,
+    run: (needs, { id, schedule }, call) => change(needs, id, { action: "schedule", schedule }, call),
+    audit: ({ schedule = "" }, crawl) => changed("schedule-crawl", crawl, schedule),
+    http: `PUT ${PATH}/:id/schedule`,
+  }),
+  "crawl-exclude": operation({
+    ...WITH_STATUS,
+    summary: "Replace the patterns of the URLs that a crawl excludes",
+    description: "They also apply to the queue of a run in progress.",
+    input: Type.Object({ id: CrawlId, patterns: Patterns }),
+    version,
+    run: (needs, { id, patterns }, call) => change(needs, id, { action: "exclude", patterns }, call),
+    audit: ({ patterns }, crawl) => changed("exclude-from-crawl", crawl, patterns.join(" ")),
+    http: `PUT ${PATH}/:id/exclusions`,
+  }),
+  "crawl-delete": operation({
+    ...WITH_STATUS,
+    summary: "Delete a crawl that has ended",
+    description: "Its captures stay in the archive. The result is its last status.",
+    input: OfCrawl,
+    version,
+    run: (needs, { id }, call) => change(needs, id, { action: "delete" }, call),
+    audit: (_input, crawl) => changed("delete-crawl", crawl),
+    http: { route: `DELETE ${PATH}/:id`, status: 204 },
+  }),
+  "crawl-pause": command("pause", "pause-crawl", "Suspend the run and the schedule of a crawl"),
+  "crawl-resume": command("resume", "resume-crawl", "Continue a paused crawl"),
+  "crawl-stop": command("stop", "stop-crawl", "End the run of a crawl, and keep what it has fetched"),
+  "crawl-repeat": command("repeat", "repeat-crawl", "Run a crawl again"),
+  "crawl-retry": command("retry", "retry-crawl", "Fetch the URLs again that failed in the last run"),
+  "crawl-retry-in-browser": command(
+    "retry-in-browser",
+    "retry-crawl-in-browser",
+    "Fetch those pages of the last run again that need a browser",
+  ),
+};

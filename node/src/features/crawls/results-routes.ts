@@ -9,7 +9,8 @@ import { csvStart } from "../../web/responses/csv.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { sendText } from "../../web/responses/stream-reply.ts";
-import { CRAWLING, type CrawlPagesOptions, visibleCrawl } from "./options.ts";
+import { CRAWLING, type CrawlPagesOptions } from "./options.ts";
+import { visibleCrawl } from "./permissions.ts";
 import { runsCsv, seedsCsv } from "./results-csv.ts";
 import { runsPage, seedsPage } from "./results-page.ts";
 

@@ -47,9 +47,11 @@ async function setUp() {
   await app.register(crawlPageRoutes, {
     ...guards,
     crawls,
+    settings,
+    webUrl: () => "",
     campaigns: { all: () => [], invitations: async () => undefined },
     owner: { kind: "kubernetes", archive: "library" },
-    changes: { record: async () => {}, latest: async () => [], all: async function* () {} },
+    changes: { record: async () => {} },
   });
   const post = (url: string, payload: object) => app.inject({ method: "POST", url, payload });
   return { app, crawls, person, post, [Symbol.asyncDispose]: () => stack.disposeAsync() };

@@ -3,35 +3,23 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type, { type Static } from "typebox";
-import { authorOf, hasRole } from "../../archive/caller.ts";
-import type { ChangeAction } from "../../archive/edits/audit-log.ts";
-import type { CrawlChange, CrawlService } from "../../collect/crawl/crawl-service.ts";
-import { CrawlError } from "../../collect/crawl/errors.ts";
-import { crawlName } from "../../contract/crawl-requests.ts";
+import { hasRole } from "../../archive/caller.ts";
+import type { CrawlService } from "../../collect/crawl/crawl-service.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
+import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { crawlReportCsv } from "../../web/responses/crawl-report-csv.ts";
 import { csvStart } from "../../web/responses/csv.ts";
-import { HttpProblem } from "../../web/responses/problem.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { sendText } from "../../web/responses/stream-reply.ts";
 import { campaignsSection } from "../campaigns/list-page.ts";
 import { listedFor } from "../campaigns/listed.ts";
 import { type CrawlPage, crawlPage, type ShownList } from "./crawl-page.ts";
 import { newCrawlRoutes } from "./new-crawl-routes.ts";
-import {
-  CRAWLING,
-  type CrawlPagesOptions,
-  changeableCrawl,
-  governingCollection,
-  LOGIN_ROLE,
-  linesOf,
-  roleFor,
-  ScheduleFields,
-  scheduleOf,
-  visibleCrawl,
-} from "./options.ts";
+import { CRAWL_OPERATIONS } from "./operations.ts";
+import { CRAWLING, type CrawlPagesOptions, crawlRefusal, linesOf, ScheduleFields, scheduleOf } from "./options.ts";
 import { CRAWL_TEXTS, crawlPath, crawlsPage } from "./pages.ts";
+import { LOGIN_ROLE, roleFor, visibleCrawl, visibleCrawls } from "./permissions.ts";
 import { asCsvDownload, crawlResultRoutes } from "./results-routes.ts";
 
 export type { CrawlPagesOptions };
@@ -40,19 +28,6 @@ export type { CrawlPagesOptions };
 const SHOWN = { overview: 8, page: 100 } as const;
 const LISTS = ["fetched", "problems", "queued", "excluded"] as const;
 const OVERVIEW = ["fetched", "problems", "queued"] as const;
-
-const LOGGED_AS: Readonly<Record<CrawlChange["action"], ChangeAction>> = {
-  pause: "pause-crawl",
-  resume: "resume-crawl",
-  stop: "stop-crawl",
-  repeat: "repeat-crawl",
-  retry: "retry-crawl",
-  "retry-in-browser": "retry-crawl-in-browser",
-  schedule: "schedule-crawl",
-  exclude: "exclude-from-crawl",
-  edit: "edit-crawl",
-  delete: "delete-crawl",
-};
 
 const OfCrawl = Type.Object({
   id: Type.String({ maxLength: 63 }),
@@ -78,7 +53,7 @@ const Change = Type.Object({
 });
 
 export const crawlPageRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = async (app, options) => {
-  const { callerOf, crawls, changes, owner } = options;
+  const { callerOf, crawls, owner } = options;
   await app.register(newCrawlRoutes, options);
   await app.register(crawlResultRoutes, options);
 
@@ -87,9 +62,7 @@ export const crawlPageRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = asy
     pageRoute({ ...CRAWLING, card: { texts: CRAWL_TEXTS, section: "crawl", related: ["/crawl", "/save"] } }),
     async (request, reply) => {
       const caller = callerOf(request);
-      const visible = (await crawls.all()).filter((crawl) =>
-        hasRole(caller, "contributor", governingCollection(crawl)),
-      );
+      const visible = await visibleCrawls(crawls, caller);
       const listed = await listedFor(options.campaigns, caller, "ofOtherPages");
       const running = listed.campaigns.filter(({ progress }) => progress?.state === "running").length;
       return sendPage(reply, (language) => {
@@ -138,25 +111,22 @@ export const crawlPageRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = asy
     },
   );
 
+  const change = (request: FastifyRequest, id: string, { action, exclude = "", ...when }: Static<typeof Change>) => {
+    if (action === "exclude")
+      return perform(options, request, CRAWL_OPERATIONS["crawl-exclude"], { id, patterns: linesOf(exclude) });
+    if (action === "schedule")
+      return perform(options, request, CRAWL_OPERATIONS["crawl-schedule"], { id, schedule: scheduleOf(when) });
+    return perform(options, request, CRAWL_OPERATIONS[`crawl-${action}`], { id });
+  };
+
   app.post("/crawl", formRoute(CRAWLING, { querystring: OfCrawl, body: Change }), async (request, reply) => {
-    const caller = callerOf(request);
-    const { action } = request.body;
-    const crawl = await changeableCrawl(options, request.query.id, action, caller);
-    const { collection, id } = crawl;
-    const change = changeOf(request.body);
+    const { query, body } = request;
     try {
-      await crawls.change(id, change, authorOf(caller));
+      await change(request, query.id, body);
     } catch (error) {
-      if (!(error instanceof CrawlError)) throw error;
-      if (request.formToken === "") throw new HttpProblem("bad-request", error.message);
-      return show(request, reply.code(400), { refusal: error.message, entered: request.body });
+      return show(request, reply.code(400), { refusal: crawlRefusal(error, request), entered: body });
     }
-    await changes.record(authorOf(caller), {
-      action: LOGGED_AS[action],
-      collection,
-      subject: subjectOf(crawlName(crawl), change),
-    });
-    return reply.redirect(action === "delete" ? "/crawls" : crawlPath(id), 303);
+    return reply.redirect(body.action === "delete" ? "/crawls" : crawlPath(query.id), 303);
   });
 };
 
@@ -172,14 +142,4 @@ async function listsOf(
     return [{ ...found, list, urls: found.urls.slice(0, most), hasMore: found.urls.length > most }];
   });
   return (await Promise.all(lists)).flat();
-}
-
-function changeOf({ action, exclude = "", ...schedule }: Static<typeof Change>): CrawlChange {
-  if (action === "exclude") return { action, patterns: linesOf(exclude) };
-  return action === "schedule" ? { action, schedule: scheduleOf(schedule) } : { action };
-}
-
-function subjectOf(seed: string, change: CrawlChange): string {
-  if (change.action === "exclude") return `${seed}: ${change.patterns.join(" ") || "-"}`;
-  return change.action === "schedule" ? `${seed}: ${change.schedule ?? "-"}` : seed;
 }

@@ -13,6 +13,7 @@ import type { StorageErrorCode } from "../../archive/storage/errors.ts";
 import type { WarcErrorCode } from "../../archive/warc/errors.ts";
 import type { ArchiveCopyError } from "../../collect/archive-copies/errors.ts";
 import type { CampaignError } from "../../collect/campaigns/errors.ts";
+import type { CrawlErrorCode } from "../../collect/crawl/errors.ts";
 import { CodedError } from "../../contract/coded-error.ts";
 import type { KeyExportError } from "../../contract/key-export.ts";
 import type { MementoErrorCode } from "../../federation/captures/errors.ts";
@@ -43,6 +44,7 @@ interface Codes {
   readonly CdxError: CdxErrorCode;
   readonly ControlError: ControlErrorCode;
   readonly CoverageError: CoverageErrorCode;
+  readonly CrawlError: CrawlErrorCode;
   readonly EditError: EditErrorCode;
   readonly FullTextError: FullTextErrorCode;
   readonly HandshakeError: HandshakeErrorCode;
@@ -116,6 +118,22 @@ const PROBLEM_CODES: { readonly [Kind in keyof Codes]: Readonly<Record<Codes[Kin
     CHECKS_BUSY: "overloaded",
     ARCHIVE_UNKNOWN: "bad-request",
     PEER_FAILED: "internal",
+  },
+  CrawlError: {
+    BROWSER_FAILED: "operation-refused",
+    BROWSER_MISSING: "operation-refused",
+    CHANGE_REFUSED: "operation-refused",
+    COLLECTION_UNKNOWN: "collection-unknown",
+    FETCHES_BUSY: "overloaded",
+    PREVIEWS_BUSY: "overloaded",
+    ROBOTS_TRUNCATED: "operation-refused",
+    SEED_UNUSABLE: "bad-request",
+    SESSION_MISNAMED: "bad-request",
+    SESSION_UNKNOWN: "not-found",
+    SESSION_UNREADABLE: "bad-request",
+    SESSION_UNUSABLE: "operation-refused",
+    SETTING_INVALID: "bad-request",
+    SITE_BUSY: "operation-refused",
   },
   EditError: { TOO_LARGE: "payload-too-large" },
   SettingsError: { INVALID: "bad-request", OTHER_OWNER: "bad-request" },
