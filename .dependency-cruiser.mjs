@@ -54,6 +54,12 @@ export default {
       { path: "^(crds|kube-runtime|operator|test|node/src/(?!contract))" },
     ),
     forbid(
+      "client-alone",
+      "the client imports only the contract, and nothing of Node.js",
+      { path: "^node/src/client/", pathNot: TESTS },
+      { pathNot: "^node/src/(client|contract)/" },
+    ),
+    forbid(
       "operator-sees-contract-only",
       "the operator knows the node by its contract",
       { path: "^operator/" },

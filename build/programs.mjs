@@ -22,9 +22,9 @@ const PROGRAMS = {
     parts: {
       // `warc check` stays within its memory limit only without the code of other commands.
       arguments: /src\/cli\/command-line\.ts$/,
-      warc: /src\/cli\/warc-\w+\.ts$/,
-      commands: /src\/cli\/(?:free|session|token|withdraw)\.ts$/,
-      archive: /src\/cli\/(?:backup|crawl|identity|stopped-node)\.ts$/,
+      warc: /src\/cli\/commands\/warc\.ts$/,
+      commands: /src\/cli\/commands\/(?:files|serve|session|token)\.ts$/,
+      archive: /src\/cli\/(?:commands\/(?:backup|crawl|identity)|stopped-node)\.ts$/,
       serve: /src\/cli\/serve\.ts$/,
     },
     onDemand: [

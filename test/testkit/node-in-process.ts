@@ -2,7 +2,7 @@
  * A whole node in the test's process: the serve loop of `archive-node serve`, with its threads and listeners. Such nodes
  * share the environment, the `outgoing` settings and the metrics of the process, and cannot respond while the test blocks.
  */
-import type { Invocation } from "../../node/src/cli/program.ts";
+import type { ServeOptions } from "../../node/src/platform/config/config.ts";
 import { nodeProgram } from "./node-program.ts";
 import { prepareNode, type TestNode, type TestNodeOptions } from "./test-node.ts";
 import { checkDeclared } from "./undeclared-files.ts";
@@ -19,7 +19,7 @@ export async function startTestNode(options: TestNodeOptions = {}, memberName?: 
   };
   const serve = async (): Promise<number> => {
     try {
-      const { input } = parseArguments(args) as Invocation<"serve">;
+      const input = parseArguments(args).input as ServeOptions;
       await serveUntilStopped(input, { stop: stopping.signal, ready: ready.resolve, log: { write }, memberName });
       // Tests put files of their own into the folders that they provide.
       if (temporary !== undefined) await checkDeclared(temporary.path);

@@ -2,32 +2,32 @@
 import { resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { isLockedByOtherProcess } from "../archive/storage/data-lock.ts";
-import { StartError } from "../platform/config/errors.ts";
-import type { CommandName, CommandParams, CommandResults } from "../start/control/commands.ts";
+import { commandVariables } from "../platform/config/env.ts";
+import { badUsage } from "../platform/config/errors.ts";
 import { callRunningNode } from "../start/control/control-client.ts";
+import type { Name, Params, Result } from "../start/control/operation-types.ts";
 
 /** How long to wait for a node that is starting or stopping: it has the lock, but no socket. */
 const BUSY_MS = 20_000;
 const BUSY_PAUSE_MS = 250;
 
-/** @throws {StartError} `BAD_USAGE` */
-export function dataFolderOf(data: string | undefined): string {
-  if (data === undefined) throw new StartError("BAD_USAGE", { reason: "--data DIR is missing" });
-  return resolve(data);
+/** For commands that cannot use a server. @throws {StartError} `BAD_USAGE` */
+export function dataFolderOf(option: string | undefined): string {
+  const { data, server } = commandVariables();
+  const folder = option ?? data;
+  if (folder !== undefined) return resolve(folder);
+  const note = server === undefined ? "" : ": this command works on the data folder, and cannot use ARCHIVE_SERVER";
+  throw badUsage(`--data DIR is missing${note}`);
 }
 
 /** @throws {ControlError} @throws {IdentityError} @throws {StartError} `DATA_UNUSABLE` */
-export function commandOn<C extends CommandName>(
-  dataDir: string,
-  name: C,
-  params: CommandParams<C>,
-): Promise<CommandResults[C]> {
+export function commandOn<C extends Name>(dataDir: string, name: C, params: Params<C>): Promise<Result<C>> {
   return onNodeOrLocally(
     () => callRunningNode(dataDir, name, params),
     async () => {
       // Loaded lazily, because loading it takes several times as long as a request to a running node.
       const { runOnStoppedNode } = await import("./stopped-node.ts");
-      return runOnStoppedNode(dataDir, name, params);
+      return runOnStoppedNode(dataDir, name as never, params as never);
     },
   );
 }

@@ -2,6 +2,7 @@
 
 import type { ArchiveReport } from "../archive/captures/archive-report.ts";
 import { StorageError } from "../archive/storage/errors.ts";
+import { ArchiveError } from "../client/errors.ts";
 import { EXIT_CODES } from "../contract/exit-codes.ts";
 import { KeyExportError } from "../contract/key-export.ts";
 import { IdentityError } from "../federation/identity/errors.ts";
@@ -21,6 +22,7 @@ const DATA_ERRORS: ReadonlySet<unknown> = new Set(["ENOSPC", "EROFS", "EACCES", 
 export function exitCodeOf(error: unknown): number {
   if (error instanceof StorageError)
     return error.code === "INDEX_DAMAGED" ? EXIT_CODES.indexDamaged : EXIT_CODES.dataUnusable;
+  if (error instanceof ArchiveError) return error.code === "bad-options" ? EXIT_CODES.usage : EXIT_CODES.damaged;
   if (error instanceof ThreadError) return EXIT_CODES.dataUnusable;
   if (error instanceof StartError) return BY_START_ERROR[error.code];
   if (error instanceof IdentityError || error instanceof KeyExportError) return EXIT_CODES.usage;
@@ -35,6 +37,13 @@ export function messageOf(error: unknown): string {
   if (isExpected) return (error as Error).message;
   if (error instanceof Error && "code" in error && typeof error.code === "string") return error.message;
   return error instanceof Error ? (error.stack ?? error.message) : String(error);
+}
+
+/** The error as `--json` prints it. */
+export function errorDocument(error: unknown): object {
+  const coded = error instanceof ControlError && error.code === "REFUSED" ? (error.cause ?? error) : error;
+  const { code, field } = (coded ?? {}) as { readonly code?: unknown; readonly field?: unknown };
+  return { error: { code: typeof code === "string" ? code : "FAILED", message: messageOf(error), field } };
 }
 
 /** For `warc check` and `warc index`. An empty file may be a truncated archive, so it counts as damaged. Any other file without records is not an archive.

@@ -6,7 +6,7 @@ import { promisify } from "node:util";
 import { expect, test } from "vitest";
 import { node24Path, ROOT } from "../../../test/run/dependencies.mjs";
 import { tempDir } from "../../../test/testkit/temp-dir.ts";
-import { helpText } from "./program.ts";
+import { OVERVIEW } from "./overview.ts";
 
 const PROGRAM = fileURLToPath(new URL("../../bin/archive-node", import.meta.url));
 const runProgram = promisify(execFile);
@@ -19,17 +19,17 @@ async function help(env: Readonly<Record<string, string>>): Promise<string> {
 
 test("the program keeps a compile cache in its user's folder", async () => {
   await using home = await tempDir("home");
-  expect(await help({ HOME: home.path })).toBe(helpText([]));
+  expect(await help({ HOME: home.path })).toBe(OVERVIEW);
   expect(await readdir(join(home.path, ".cache/archive-operator/compiled"))).not.toEqual([]);
-  expect(await help({ HOME: home.path })).toBe(helpText([]));
+  expect(await help({ HOME: home.path })).toBe(OVERVIEW);
 });
 
 test("the program starts where no compile cache can be written", async () => {
   await using folder = await tempDir("home");
   const file = join(folder.path, "file");
   await writeFile(file, "");
-  expect(await help({ HOME: file })).toBe(helpText([]));
-  expect(await help({ HOME: "/proc/1" })).toBe(helpText([]));
+  expect(await help({ HOME: file })).toBe(OVERVIEW);
+  expect(await help({ HOME: "/proc/1" })).toBe(OVERVIEW);
 });
 
 /** Runs a copy of the launcher, whose program prints "own". @param installed - a script in place of the Node from npm */

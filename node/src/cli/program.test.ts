@@ -1,6 +1,8 @@
 import { expect, test } from "vitest";
-import { COMMANDS } from "./declarations/all-commands.ts";
-import { helpText, parseArguments } from "./program.ts";
+import { COMMANDS, parseArguments } from "./all-commands.ts";
+import { loadCommands } from "./groups.ts";
+import { OVERVIEW } from "./overview.ts";
+import { helpText } from "./program.ts";
 
 const parse = (line: string) => parseArguments(line.split(" "));
 
@@ -11,6 +13,10 @@ test.for([
   ["identity --data D", "identity", { data: "D" }],
   ["identity recover KEY --data D", "identity recover", { data: "D", keyfile: "KEY" }],
   ["crawl --list - --dry-run", "crawl", { list: "-", dryRun: true, browser: false }],
+  ["crawl list --server S", "crawl list", { server: "S" }],
+  ["crawl example.org --data D", "crawl", { url: "example.org", data: "D" }],
+  ["collection set c --featured Yes --full-text off", "collection set", { featured: "true", fullText: "false" }],
+  ["mirror set m --suspend on --divided=", "mirror set", { suspend: "true", divided: "" }],
   ["session add s - --data=-d", "session add", { name: "s", file: "-", data: "-d" }],
   ["warc check a --json -- -b", "warc check", { file: ["a", "-b"], json: true }],
 ] as const)("%s", ([line, name, input]) => {
@@ -19,9 +25,9 @@ test.for([
 
 test.for([
   ["peer add --data D", "URL is missing"],
-  ["peer list", "--data DIR is missing"],
-  ["identity", "--data DIR is missing"],
-  ["identity --data D rotate", "--data DIR is missing"],
+  ["identity --data D rotate", 'write --data after "identity rotate"'],
+  ["identity rotate --server S", "identity rotate works on the files of this machine"],
+  ["peer set P --suspend maybe", "--suspend: expected on or off"],
   ["identity rotat --data D", "too many arguments"],
   ["withdraw-page a --data D", "--reason TEXT is missing"],
   ["peer add a b --data D", "too many arguments"],
@@ -40,10 +46,26 @@ test.for([
   expect(() => parse(line)).toThrow(expect.objectContaining({ code: "BAD_USAGE", message }));
 });
 
+test("each command is found in the group of its first word, without loading the others", async () => {
+  for (const name of Object.keys(COMMANDS)) {
+    const group = Object.keys(await loadCommands(name.split(" ")[0]));
+    expect(group).toContain(name);
+    expect(group.length).toBeLessThan(Object.keys(COMMANDS).length);
+  }
+});
+
+test("the first screen of the help names only commands that exist", () => {
+  const names = [...OVERVIEW.matchAll(/^ {2}([a-z-]+(?: [a-z]+)?)/gm)].map(([, name]) => name);
+  expect(names).toHaveLength(12);
+  expect(Object.keys(COMMANDS)).toEqual(expect.arrayContaining(names));
+});
+
 test("the help shows all commands, those of a group, or the options of one", () => {
-  for (const name of Object.keys(COMMANDS)) expect(helpText([])).toContain(`\n  ${name}  `);
-  expect(helpText(["peer", "--help"])).toContain("peer approve");
-  expect(helpText(["peer", "--help"])).not.toContain("policy add");
-  expect(helpText(["help", "token", "revoke"])).toContain("usage: archive-node token revoke ID --data DIR\n");
-  expect(helpText(["serve", "--data", "D", "--help"])).toMatch(/--trust Public\|Private +Who may peer/);
+  for (const name of Object.keys(COMMANDS)) expect(helpText(COMMANDS, [])).toContain(`\n  ${name}  `);
+  expect(helpText(COMMANDS, ["peer", "--help"])).toContain("peer approve");
+  expect(helpText(COMMANDS, ["peer", "--help"])).not.toContain("policy add");
+  expect(helpText(COMMANDS, ["help", "token", "revoke"])).toContain(
+    "usage: archive-node token revoke ID (--data DIR | --server URL) [--json]\n",
+  );
+  expect(helpText(COMMANDS, ["serve", "--data", "D", "--help"])).toMatch(/--trust Public\|Private +Who may peer/);
 });

@@ -1,18 +1,18 @@
 /** Configures `commander` from the declarations of the commands, to parse arguments and to write the help. */
 import { Command, CommanderError, type HelpConfiguration, InvalidArgumentError, Option } from "commander";
-import { StartError } from "../platform/config/errors.ts";
-import { COMMANDS, type Input, type Name } from "./declarations/all-commands.ts";
-import { type Declaration, type DeclaredOption, optionsOf, summaryOf, synopsisOf } from "./declarations/declaration.ts";
+import { parseBoolean } from "../contract/boolean-input.ts";
+import { badUsage, StartError } from "../platform/config/errors.ts";
+import { type Commands, type DeclaredOption, optionsOf, summaryOf, synopsisOf, TARGET_OPTIONS } from "./declaration.ts";
 
-export interface Invocation<N extends Name = Name> {
-  readonly name: N;
-  readonly input: Input<N>;
+export interface Invocation {
+  readonly name: string;
+  readonly input: object;
 }
 
 const FOOTER = `
 archive-node COMMAND --help shows the options of a command.
-The commands crawl, session, peer, policy, relay, withdraw and withdraw-page work whether a node is running on the data folder or not,
-except peer check, peer invite and peer accept.
+With --data, the commands crawl, session, peer, policy, relay, withdraw and withdraw-page work whether a node
+is running or not, except crawl list, peer check, peer invite and peer accept.
 A running read replica forwards commands to the primary, except verify.
 `;
 
@@ -27,8 +27,8 @@ const HELP: HelpConfiguration = {
 };
 
 /** @throws {StartError} `BAD_USAGE` */
-export function parseArguments(args: readonly string[]): Invocation {
-  const program = createProgram(args);
+export function parse(commands: Commands, args: readonly string[]): Invocation {
+  const program = createProgram(commands, args);
   try {
     program.parse(args, { from: "user" });
   } catch (error) {
@@ -36,21 +36,28 @@ export function parseArguments(args: readonly string[]): Invocation {
     throw usageError(commandNamedBy(program, args), error);
   }
   const command = commandNamedBy(program, args);
+  // Otherwise `identity --data DIR rotate` would change the folder in `ARCHIVE_DATA`.
+  const isLost = (key: string) =>
+    command.parent?.getOptionValueSource(key) === "cli" && command.getOptionValue(key) === undefined;
+  const lost = command.options.find((option) => isLost(option.attributeName()));
+  if (lost !== undefined) throw badUsage(`write ${lost.long} after "${nameOf(command)}"`);
   const operands = command.registeredArguments.map((one, at): [string, unknown] => [
     one.name().toLowerCase(),
     command.processedArgs[at],
   ]);
-  return { name: nameOf(command), input: { ...command.opts(), ...Object.fromEntries(operands) } } as Invocation;
+  return { name: nameOf(command), input: { ...command.opts(), ...Object.fromEntries(operands) } };
 }
 
 /** The `--help` text for these arguments: one command, the commands of a group such as `peer`, or all commands. */
-export function helpText(args: readonly string[]): string {
+export function helpText(commands: Commands, args: readonly string[]): string {
   const words = args.filter((arg) => !arg.startsWith("-") && arg !== "help");
-  const command = commandNamedBy(createProgram(args), words);
+  const command = commandNamedBy(createProgram(commands, args), words);
+  if (command.parent === null && words.length > 0)
+    throw badUsage(`unknown command "${words[0]}"; see archive-node help --all`);
   return `${command.helpInformation().replaceAll("`", "")}${isRunnable(command) ? "" : FOOTER}`;
 }
 
-function createProgram(args: readonly string[]): Command {
+function createProgram(commands: Commands, args: readonly string[]): Command {
   const program = new Command("archive-node")
     .description("A web archive in one program.")
     .usage("COMMAND [OPTIONS]")
@@ -60,10 +67,7 @@ function createProgram(args: readonly string[]): Command {
     .configureHelp(HELP)
     .configureOutput({ writeErr: () => undefined })
     .exitOverride();
-  const all = Object.entries<Declaration>(COMMANDS);
-  // Configuring all commands would add several milliseconds to each start.
-  const named = all.filter(([name]) => name.split(" ")[0] === args[0]);
-  for (const [name, declaration] of named.length > 0 ? named : all) {
+  for (const [name, declaration] of Object.entries(commands)) {
     let command = program;
     for (const word of name.split(" "))
       command = childOf(command, word) ?? command.command(word).usage(program.usage());
@@ -72,17 +76,15 @@ function createProgram(args: readonly string[]): Command {
   return program;
 }
 
-function configure(command: Command, declaration: Declaration, args: readonly string[]): void {
+function configure(command: Command, declaration: Commands[string], args: readonly string[]): void {
   command.description(declaration.description).summary(summaryOf(declaration)).usage(synopsisOf(declaration));
   for (const operand of declaration.operands ?? [])
     command.argument(operand.startsWith("[") ? operand : `<${operand}>`);
   for (const option of optionsOf(declaration)) command.addOption(createOption(option, args));
+  for (const option of declaration.hasTarget ? optionsOf({ options: TARGET_OPTIONS }) : [])
+    command.addOption(createOption(option, args).helpGroup("Archive:"));
   // Without an action, a command that is also a group, such as `identity`, would require a subcommand.
   command.action(() => undefined);
-  // `commander` requires the options of a group for its subcommands too, which have their own.
-  command.hook("preSubcommand", (group) => {
-    for (const option of group.options) option.makeOptionMandatory(false);
-  });
 }
 
 function createOption({ term, help, isRequired, isRepeatable }: DeclaredOption, args: readonly string[]): Option {
@@ -94,8 +96,15 @@ function createOption({ term, help, isRequired, isRepeatable }: DeclaredOption, 
     if (/^-./.test(value) && !args.includes(`${option.long}=${value}`)) {
       throw new InvalidArgumentError(`If this is the value, write ${option.long}=${value}`);
     }
+    if (term.endsWith(" BOOLEAN")) return booleanText(term.replace(/ .*/, ""), value);
     return isRepeatable ? [...(previous as readonly string[]), value] : value;
   });
+}
+
+function booleanText(option: string, typed: string): string {
+  const value = typed.trim() === "" ? "" : parseBoolean(typed);
+  if (value === undefined) throw badUsage(`${option}: expected on or off, true or false, or yes or no`);
+  return String(value);
 }
 
 function usageError(command: Command, error: CommanderError): StartError {
@@ -105,6 +114,8 @@ function usageError(command: Command, error: CommanderError): StartError {
     "commander.missingMandatoryOptionValue": `${quoted} is missing`,
     "commander.help": `unknown command "${nameOf(command)}"`,
   };
+  if (isRunnable(command) && error.message.startsWith("error: unknown option '--server"))
+    return badUsage(`${nameOf(command)} works on the files of this machine, and cannot use --server`);
   const reason = reasons[error.code] ?? error.message.replace(/^error: /, "").replaceAll("\n", " ");
   const usage = `\nusage: archive-node ${nameOf(command)} ${command.usage()}`;
   const advice = isRunnable(command) ? usage : "; see archive-node help";
@@ -126,7 +137,7 @@ function runnableBelow(parent: Command): Command[] {
 }
 
 function isRunnable(command: Command): boolean {
-  return Object.hasOwn(COMMANDS, nameOf(command));
+  return command.summary() !== "";
 }
 
 /** Without the name of the program. */

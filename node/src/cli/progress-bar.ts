@@ -1,5 +1,5 @@
 /** A one-line progress bar for terminals; silent elsewhere. */
-import type { CommandOutput } from "./command-io.ts";
+import { type CommandOutput, redrawLine } from "./command-io.ts";
 
 const WIDTH = 30;
 
@@ -12,17 +12,16 @@ export interface ProgressBar {
 
 export function progressBar(output: CommandOutput, label: string, totalBytes: number): ProgressBar {
   let shown = -1;
-  const draw = (text: string): void => void output.write(`\r\u001b[K${text}`, () => undefined);
   return {
     update(bytes) {
       const percent = totalBytes === 0 ? 100 : Math.floor((Math.min(bytes, totalBytes) / totalBytes) * 100);
-      if (output.isTTY !== true || percent === shown) return;
+      if (percent === shown) return;
       shown = percent;
       const filled = Math.round((percent / 100) * WIDTH);
-      draw(`[${"#".repeat(filled)}${"-".repeat(WIDTH - filled)}] ${percent} % ${label}`);
+      redrawLine(output, `[${"#".repeat(filled)}${"-".repeat(WIDTH - filled)}] ${percent} % ${label}`);
     },
     clear() {
-      if (output.isTTY === true && shown !== -1) draw("");
+      if (shown !== -1) redrawLine(output, "");
     },
   };
 }

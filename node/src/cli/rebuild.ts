@@ -21,12 +21,14 @@ import { createLogger } from "../platform/observability/logging.ts";
 import { createRegistry } from "../platform/observability/registry.ts";
 import { useOutgoingConfig } from "../platform/outgoing/outgoing-settings.ts";
 import { type Adoption, openArchive } from "../start/archive/open-archive.ts";
-import type { Input } from "./declarations/all-commands.ts";
+import type { Io } from "./command-io.ts";
+
+type RebuildOptions = Readonly<Record<"data" | "config" | "adopt", string | undefined>>;
 
 const SUFFIXES = ["", "-wal", "-shm"];
 const FORMER = ".old";
 
-export async function rebuild(options: Input<"rebuild">): Promise<number> {
+export async function rebuild(options: RebuildOptions, { show }: Io): Promise<number> {
   const loaded = await loadConfig({
     data: options.data,
     config: options.config,
@@ -42,8 +44,14 @@ export async function rebuild(options: Input<"rebuild">): Promise<number> {
   const { catalog, journal } = dataFiles(config.dataDir);
   const indexes = filesKeptAs(config.dataDir, "index");
   for (const file of indexes) await setAside(file);
-  const { left, missing } = await fill(loaded, { catalog: `${catalog}${FORMER}`, journal }, options.adopt);
+  const { left, missing, adopted, files, captures } = await fill(
+    loaded,
+    { catalog: `${catalog}${FORMER}`, journal },
+    options.adopt,
+  );
   for (const file of indexes) await removeFormer(file);
+  const summary = `rebuilt: ${files} files, ${captures} captures; ${adopted} files were not in the journal`;
+  await show({ files, captures, adopted, left, missing }, summary);
   const problems: string[] = [];
   if (left > 0) {
     problems.push(
@@ -62,6 +70,8 @@ export async function rebuild(options: Input<"rebuild">): Promise<number> {
 
 interface Filled extends Adoption {
   readonly missing: readonly string[];
+  readonly files: number;
+  readonly captures: number;
 }
 
 async function fill(
@@ -86,9 +96,7 @@ async function fill(
     const adoption = await archive.adopt({ entriesOf: (hash) => catalog.entriesOf(hash), fallback }, never);
     await archive.searchable(never);
     const { blobs, captures } = await archive.count(never);
-    const { adopted } = adoption;
-    process.stdout.write(`rebuilt: ${blobs} files, ${captures} captures; ${adopted} files were not in the journal\n`);
-    return { ...adoption, missing: [...archive.missing] };
+    return { ...adoption, files: blobs, captures, missing: [...archive.missing] };
   } finally {
     await archive.stop(never);
   }

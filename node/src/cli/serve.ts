@@ -4,12 +4,13 @@
  */
 
 import { flushCompileCache } from "node:module";
+import { resolve } from "node:path";
 import { exitDespiteHangingFolders, hangingFoldersNote } from "../archive/locations/folders/folder-access.ts";
 import { lockDataFolder } from "../archive/storage/data-lock.ts";
 import { EXIT_CODES } from "../contract/exit-codes.ts";
 import { REPLAY_ADVICE } from "../contract/replay-mode.ts";
 import { certificateFile } from "../federation/identity/local-identity.ts";
-import { type LoadedConfig, loadConfig } from "../platform/config/config.ts";
+import { type LoadedConfig, loadConfig, type ServeOptions } from "../platform/config/config.ts";
 import { memberName } from "../platform/config/env.ts";
 import { missingFilesProblem } from "../platform/config/missing-files.ts";
 import { keepReserve } from "../platform/files/space-reserve.ts";
@@ -19,13 +20,13 @@ import { Supervisor } from "../platform/lifecycle/supervisor.ts";
 import { aborted } from "../platform/lifecycle/unless-aborted.ts";
 import { createLogger, type Logger } from "../platform/observability/logging.ts";
 import { proxiesInUse, proxyProblem, useOutgoingConfig } from "../platform/outgoing/outgoing-settings.ts";
+import { ControlServer } from "../start/control/control-server.ts";
 import { LiveConfig } from "../start/live-config.ts";
 import { createNode } from "../start/node.ts";
 import { configuredHosts } from "../start/replay-hosts.ts";
 import { assumeRole, type Role, roleChanged } from "../start/role.ts";
 import { displayAddress, type Node } from "../start/running-node.ts";
 import { KeptPorts } from "../web/kept-ports.ts";
-import type { Input } from "./declarations/all-commands.ts";
 
 /** Together these are less than the 60 s after which Kubernetes kills a pod that is stopping. */
 const DRAIN_MS = 40_000;
@@ -42,7 +43,7 @@ export interface Host {
   readonly log?: { readonly write: (line: string) => void };
 }
 
-export async function serve(options: Input<"serve">): Promise<number> {
+export async function serve(options: ServeOptions): Promise<number> {
   releaseMemoryWhenIdle();
   tuneEngineForFiles();
   const ready = (announcement: string): void => {
@@ -56,7 +57,7 @@ export async function serve(options: Input<"serve">): Promise<number> {
   return EXIT_CODES.ok;
 }
 
-export async function serveUntilStopped(options: Input<"serve">, host: Host): Promise<void> {
+export async function serveUntilStopped(options: ServeOptions, host: Host): Promise<void> {
   const { stop, log } = host;
   const loaded = await loadConfig(options);
   const logger = createLogger(loaded.config.logLevel, loaded.config.name, log);
@@ -127,6 +128,10 @@ function announce(loaded: LoadedConfig, node: Node, logger: Logger, ready: Host[
   const { nodeId } = node.identity.keys();
   const web = node.webAt();
   const caFile = certificateFile(loaded.config.files.keys);
+  const url = `https://${displayAddress(node.boundTo())}`;
+  const { tokenFile } = node.identity;
+  const control = node.components.find((component) => component instanceof ControlServer);
+  control?.publish({ url, caFile: resolve(caFile), tokenFile: resolve(tokenFile) });
   // Pods print no login link, because their output goes to logs that more people can read. Their access token is in a
   // Secret.
   if (loaded.embedded && web !== undefined) {
@@ -138,7 +143,7 @@ function announce(loaded: LoadedConfig, node: Node, logger: Logger, ready: Host[
   // Without a public address, readers are usually on this machine, where each site has its own host.
   if (loaded.embedded && loaded.config.publicUrl !== undefined) lines.push(`${REPLAY_ADVICE[replayMode]}\n`);
   lines.push(
-    `archive-node ready url=https://${displayAddress(node.boundTo())} node=${nodeId} cacert=${caFile} token=${node.identity.tokenFile}${web === undefined ? "" : ` web=http://${displayAddress(web)}`}\n`,
+    `archive-node ready url=${url} node=${nodeId} cacert=${caFile} token=${tokenFile}${web === undefined ? "" : ` web=http://${displayAddress(web)}`}\n`,
   );
   ready(lines.join(""));
   logger.info({ nodeId, listen: node.boundTo(), replayMode }, "node started");

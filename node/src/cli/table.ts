@@ -1,9 +1,13 @@
 /** Formats rows as a text table with aligned columns. Pure. */
+import { harmless } from "./printable.ts";
 
 /** @returns the header line and the rows, each ending in a newline */
 export function tableOf<T>(rows: readonly T[], columns: Readonly<Record<string, (row: T) => string>>): string {
   const titles = Object.keys(columns);
-  const lines = [titles, ...rows.map((row) => Object.values(columns).map((cell) => cell(row)))];
+  const lines = [
+    titles,
+    ...rows.map((row) => Object.values(columns).map((cell) => harmless(cell(row)).replaceAll(/\r?\n|\t/g, " "))),
+  ];
   const widths = titles.map((_title, at) => lines.reduce((most, cells) => Math.max(most, cells[at]?.length ?? 0), 0));
   return lines
     .map(

@@ -10,8 +10,7 @@ import { openFileSource } from "../archive/warc/byte-source.ts";
 import { describeFileType } from "../archive/warc/foreign-file.ts";
 import type { DamagedRange } from "../archive/warc/record.ts";
 import { messageOf } from "../contract/coded-error.ts";
-import { type CommandIo, print } from "./command-io.ts";
-import type { Input } from "./declarations/all-commands.ts";
+import { type CommandIo, jsonLine, print } from "./command-io.ts";
 import { exitCodeOfReport } from "./exit-code.ts";
 import { progressBar } from "./progress-bar.ts";
 
@@ -19,7 +18,10 @@ const CLEAN = 0;
 const DAMAGED = 1;
 const UNREADABLE = 2;
 
-export async function runWarcCheck({ file: files, json }: Input<"warc check">, io: CommandIo): Promise<number> {
+export async function runWarcCheck(
+  { file: files, json }: { readonly file: readonly string[]; readonly json: boolean },
+  io: CommandIo,
+): Promise<number> {
   let worst = CLEAN;
   for (const file of files) worst = Math.max(worst, await checkFile(file, json, io));
   return worst;
@@ -33,12 +35,12 @@ function hasWarnings({ digests, remarks }: ArchiveReport): boolean {
 async function checkFile(file: string, json: boolean, io: CommandIo): Promise<number> {
   try {
     const { report, advice } = await reportOf(file, io);
-    await print(io.stdout, json ? `${jsonLine(file, report, advice)}\n` : textOf(file, report, advice));
+    await print(io.stdout, json ? jsonLine(resultOf(file, report, advice)) : textOf(file, report, advice));
     return Math.max(exitCodeOfReport(report), hasWarnings(report) ? DAMAGED : CLEAN);
   } catch (error) {
     io.signal.throwIfAborted();
     const reason = messageOf(error);
-    if (json) await print(io.stdout, `${JSON.stringify({ file, error: reason })}\n`);
+    if (json) await print(io.stdout, jsonLine({ file, error: reason }));
     await print(io.stderr, `${file}: ${reason}\n`);
     return UNREADABLE;
   }
@@ -61,10 +63,10 @@ async function reportOf(file: string, io: CommandIo): Promise<CheckedFile> {
   }
 }
 
-function jsonLine(file: string, report: ArchiveReport, advice: string | undefined): string {
+function resultOf(file: string, report: ArchiveReport, advice: string | undefined): object {
   const { records, types, damaged, digests, remarks, bytes } = report;
   const shown = { file, format: formatName(report), records, types, damaged, digests, remarks, bytes };
-  return JSON.stringify(advice === undefined ? shown : { ...shown, advice });
+  return { ...shown, advice };
 }
 
 /** `warc`, `warc.gz`, `arc.zst`, …: detected from the content, not the file name. */

@@ -12,15 +12,17 @@ import type { CaptureRow } from "../archive/warc/record.ts";
 import { messageOf } from "../contract/coded-error.ts";
 import { cdxjLine } from "../replay/cdx/cdxj.ts";
 import { LineSorter } from "../replay/cdx/sorted-lines.ts";
-import { type CommandIo, print } from "./command-io.ts";
-import type { Input } from "./declarations/all-commands.ts";
+import { type CommandIo, print, printData } from "./command-io.ts";
 import { exitCodeOfReport } from "./exit-code.ts";
 import { progressBar } from "./progress-bar.ts";
 
 /** Characters written at a time. */
 const BATCH_CHARS = 1 << 16;
 
-export async function runWarcIndex({ file: files }: Input<"warc index">, io: CommandIo): Promise<number> {
+export async function runWarcIndex(
+  { file: files }: { readonly file: readonly string[] },
+  io: CommandIo,
+): Promise<number> {
   await using sorter = new LineSorter();
   let worst = 0;
   for (const file of files) worst = Math.max(worst, await indexFile(file, sorter, io));
@@ -59,8 +61,8 @@ async function printLines(lines: AsyncIterable<string>, io: CommandIo): Promise<
     io.signal.throwIfAborted();
     batch += `${line}\n`;
     if (batch.length < BATCH_CHARS) continue;
-    await print(io.stdout, batch);
+    await printData(io.stdout, batch);
     batch = "";
   }
-  if (batch !== "") await print(io.stdout, batch);
+  if (batch !== "") await printData(io.stdout, batch);
 }

@@ -49,7 +49,7 @@ test("commands add the role to the default ones, keep it through other changes, 
   expect(await rolesAfter(node, "set", PEER, "--index", "")).toBeUndefined();
 
   for (const [args, said] of [
-    [["set", PEER, "--index", "yes"], "true or false"],
+    [["set", PEER, "--index", "maybe"], "true or false"],
     [["set", "self", "--index", "true"], "this node itself"],
     [["add", ADDRESS, "--protocol", "cdx", "--index", "true"], "--index is not for"],
   ] as const) {

@@ -130,3 +130,19 @@ export function azureIdentity(): AzureIdentity | undefined {
   if (clientId === undefined || tenantId === undefined || tokenFile === undefined) return undefined;
   return { clientId, tenantId, tokenFile, authority };
 }
+
+/**
+ * The defaults of the command line; an empty variable counts as unset. None ends like those that Kubernetes sets for
+ * a Service, such as `ARCHIVE_SERVER_PORT`.
+ */
+export function commandVariables() {
+  const read = (name: string): string | undefined => process.env[name] || undefined;
+  return {
+    data: read("ARCHIVE_DATA"),
+    server: read("ARCHIVE_SERVER"),
+    token: read("ARCHIVE_TOKEN"),
+    tokenFile: read("ARCHIVE_TOKEN_FILE"),
+    allowHttp: read("ARCHIVE_ALLOW_HTTP"),
+    cache: read("ARCHIVE_CACHE"),
+  };
+}

@@ -2,7 +2,9 @@
  * Parses a hand-written configuration file: JSON, also with comments and trailing commas, or YAML, in any common
  * encoding. Enum values are case-insensitive. Generated files are plain JSON and take the fast path.
  */
+
 import type { TSchema } from "typebox";
+import { parseBoolean } from "../../contract/boolean-input.ts";
 import { decodeSavedText } from "../../contract/saved-text.ts";
 
 /** Matches strings, which are kept, and JavaScript comments. */
@@ -58,7 +60,7 @@ function coerced(shape: Shape, value: unknown): unknown {
 function scalar(type: string | undefined, value: unknown): unknown {
   if (type === "string") return typeof value === "number" ? String(value) : value;
   if (typeof value !== "string") return value;
-  if (type === "boolean") return parseBoolean(value);
+  if (type === "boolean") return parseBoolean(value) ?? value;
   return type === "integer" && /^\s*\d+\s*$/.test(value) ? Number(value) : value;
 }
 
@@ -90,10 +92,4 @@ function members(properties: Readonly<Record<string, Shape>>, value: unknown): u
   });
   const absent = Object.entries(properties).filter(([name, shape]) => shape.default !== undefined && !(name in value));
   return Object.fromEntries([...given, ...absent.map(([name, shape]) => [name, shape.default])]);
-}
-
-function parseBoolean(value: string): boolean | string {
-  const text = value.trim().toLowerCase();
-  if (["true", "yes", "on"].includes(text)) return true;
-  return ["false", "no", "off"].includes(text) ? false : value;
 }

@@ -1,56 +1,51 @@
 /** Sends commands to a running node through the socket in its data folder. */
 
-import { request } from "node:http";
+import { once } from "node:events";
+import { type IncomingMessage, request } from "node:http";
+import { json } from "node:stream/consumers";
 import { messageOf } from "../../contract/coded-error.ts";
 import { ControlError } from "../../operations/errors.ts";
-import { responseTimeoutMs } from "./command-time.ts";
-import type { CommandName, CommandParams, CommandResults } from "./commands.ts";
-import { withSocketPath } from "./socket-path.ts";
+import type { Name, Params, Result } from "./operation-types.ts";
+import { API_ACCESS_PATH, type ApiAccess, withSocketPath } from "./socket-path.ts";
 
 /** Errors that mean that no node is running: there is no socket, or a killed process left one. */
 const NOT_RUNNING: ReadonlySet<unknown> = new Set(["ENOENT", "ECONNREFUSED", "ENOTDIR", "ENOTSOCK"]);
+/** A node sends `102 Processing` every few seconds while it runs a command. */
+const SILENCE_MS = 30_000;
 
-interface ControlResponse {
-  readonly status: number;
-  readonly text: string;
-}
+type Response<T> = Promise<{ readonly result: T } | undefined>;
 
 /**
  * @returns the command's result, or `undefined` when no node runs on the folder
- * @throws {ControlError} `REFUSED`, `NOT_ANSWERING`
+ * @throws {ControlError} `NOT_ANSWERING`; `REFUSED`, whose cause has the node's own `code`
  */
-export async function callRunningNode<C extends CommandName>(
-  dataDir: string,
-  name: C,
-  params: CommandParams<C>,
-): Promise<{ readonly result: CommandResults[C] } | undefined> {
+export function callRunningNode<N extends Name>(dataDir: string, name: N, params: Params<N>): Response<Result<N>> {
+  return ask(dataDir, `/${name}`, params);
+}
+
+/** How to reach the HTTP API of the running node. Returns and throws like `callRunningNode`. */
+export function apiAccessOf(dataDir: string): Response<ApiAccess> {
+  return ask(dataDir, API_ACCESS_PATH, {});
+}
+
+async function ask<T>(dataDir: string, path: string, params: unknown): Response<T> {
   try {
-    const { status, text } = await withSocketPath(dataDir, (path) => post(path, name, JSON.stringify(params)));
-    const body: unknown = JSON.parse(text);
-    if (status === 200) return body as { readonly result: CommandResults[C] };
-    throw new ControlError("REFUSED", { message: (body as { readonly message: string }).message });
+    const { status, body } = await withSocketPath(dataDir, (socket) => post(socket, path, JSON.stringify(params)));
+    if (status === 200) return body as { readonly result: T };
+    const { code, message } = body as { readonly code: string; readonly message: string };
+    throw new ControlError("REFUSED", { message }, { cause: { code } });
   } catch (error) {
     if (error instanceof ControlError) throw error;
     if (NOT_RUNNING.has((error as NodeJS.ErrnoException).code)) return undefined;
-    const reason = messageOf(error);
-    throw new ControlError("NOT_ANSWERING", { path: dataDir, reason }, { cause: error });
+    throw new ControlError("NOT_ANSWERING", { path: dataDir, reason: messageOf(error) }, { cause: error });
   }
 }
 
-function post(socketPath: string, name: CommandName, body: string): Promise<ControlResponse> {
-  return new Promise((resolve, reject) => {
-    const call = request(
-      { socketPath, path: `/${name}`, method: "POST", signal: AbortSignal.timeout(responseTimeoutMs(name)) },
-      (response) => {
-        const chunks: Buffer[] = [];
-        response.on("data", (chunk: Buffer) => chunks.push(chunk));
-        response.on("error", reject);
-        response.on("end", () =>
-          resolve({ status: response.statusCode ?? 0, text: Buffer.concat(chunks).toString("utf8") }),
-        );
-      },
-    );
-    call.on("error", reject);
-    call.end(body);
-  });
+async function post(socketPath: string, path: string, body: string) {
+  const call = request({ socketPath, path, method: "POST", timeout: SILENCE_MS });
+  call.on("timeout", () => call.destroy(new Error(`it was silent for ${SILENCE_MS / 1_000} seconds`)));
+  // A later error also ends the response, and is reported by it.
+  call.on("error", () => undefined).end(body);
+  const [response] = (await once(call, "response")) as [IncomingMessage];
+  return { status: response.statusCode, body: await json(response) };
 }

@@ -8,12 +8,14 @@ import { COMMAND_BYTES, type CommandResponse } from "../../contract/member-api.t
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { type CommandHandler, refusalOf } from "./command-handler.ts";
-import { socketFile, withSocketPath } from "./socket-path.ts";
+import { API_ACCESS_PATH, type ApiAccess, socketFile, withSocketPath } from "./socket-path.ts";
 
 const SOCKET_MODE = 0o600;
 const OWNER_ONLY_UMASK = 0o177;
 /** Time limit for receiving a command. */
 const REQUEST_MS = 20_000;
+/** Clients give up after 30 seconds of silence. */
+const PROCESSING_MS = 5_000;
 
 export class ControlServer implements Component {
   readonly name = "control socket";
@@ -21,6 +23,7 @@ export class ControlServer implements Component {
   readonly #handler: CommandHandler;
   readonly #logger: Logger;
   readonly #server: Server;
+  #apiAccess: ApiAccess | undefined;
 
   constructor(dataDir: string, handler: CommandHandler, logger: Logger) {
     this.#dataDir = dataDir;
@@ -53,6 +56,11 @@ export class ControlServer implements Component {
     await rm(socketFile(this.#dataDir), { force: true });
   }
 
+  /** Called when the listeners are open, and their ports are known. */
+  publish(apiAccess: ApiAccess): void {
+    this.#apiAccess = apiAccess;
+  }
+
   /** The umask must be in effect while the socket file is created, which `listen` does before it returns. */
   #listen(path: string): Promise<void> {
     return new Promise((resolve, reject) => {
@@ -72,14 +80,20 @@ export class ControlServer implements Component {
   async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const left = new AbortController();
     response.once("close", () => left.abort(new DOMException("interrupted", "AbortError")));
+    const processing = setInterval(() => response.writeProcessing(), PROCESSING_MS).unref();
     const { status, body } = await this.#run(request, left.signal).catch((error: unknown) =>
       refusalOf(error, this.#logger),
     );
+    clearInterval(processing);
     response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
   }
 
   async #run(request: IncomingMessage, left: AbortSignal): Promise<CommandResponse> {
     if (request.method !== "POST") return { status: 404, body: { code: "COMMAND_UNKNOWN", message: "use POST" } };
+    if (request.url === API_ACCESS_PATH) {
+      if (this.#apiAccess !== undefined) return { status: 200, body: { result: this.#apiAccess } };
+      return { status: 409, body: { code: "STARTING", message: "the node is still starting; try again" } };
+    }
     return this.#handler(request.url?.slice(1) ?? "", JSON.parse(await bodyOf(request)), left);
   }
 }

@@ -29,3 +29,13 @@ export async function withSocketPath<T>(dataDir: string, use: (path: string) => 
     await rm(folder, { recursive: true, force: true });
   }
 }
+
+/** The one path of the socket that is not a command. Its result is an {@link ApiAccess}. */
+export const API_ACCESS_PATH = "/api-access";
+
+/** How a command on this machine reaches the node's HTTP API, which receives uploads. */
+export interface ApiAccess {
+  readonly url: string;
+  readonly caFile: string;
+  readonly tokenFile: string;
+}

@@ -1,0 +1,81 @@
+/** Declares commands that call the operations of an archive, in a data folder or on a server. */
+import { resolve } from "node:path";
+import type { Client } from "../client/client.ts";
+import { commandVariables } from "../platform/config/env.ts";
+import { badUsage } from "../platform/config/errors.ts";
+import { callRunningNode } from "../start/control/control-client.ts";
+import type { Call, Name, Operations, Params, Result } from "../start/control/operation-types.ts";
+import type { Io } from "./command-io.ts";
+import { commandOn } from "./data-folder.ts";
+import {
+  type Command,
+  type Declared,
+  type Input,
+  JSON_OUTPUT,
+  type NoOptions,
+  type Options,
+  type TARGET_OPTIONS,
+} from "./declaration.ts";
+import type { Server } from "./server-client.ts";
+
+export type Target = { readonly dataDir: string } | Server;
+
+export interface ArchiveIo extends Io {
+  /** Runs an operation. In a folder without a running node, it opens the archive itself. */
+  readonly call: Call;
+  /** The same, but `undefined` in a folder without a running node. */
+  readonly callIfRunning: <N extends Name>(
+    name: N,
+    input: Params<N>,
+  ) => Promise<{ readonly result: Result<N> } | undefined>;
+  /** @throws {StartError} `BAD_USAGE` if the user has named no archive */
+  readonly target: () => Target;
+}
+
+type TargetInput = Input<{ options: typeof TARGET_OPTIONS }>;
+
+/** Adds `--json` and the options that name the archive. They are not in the input of `run`. */
+export function archiveCommand<const Operands extends readonly string[] = [], const Own extends Options = NoOptions>(
+  declared: Declared<Operands, Own, ArchiveIo>,
+): Command {
+  return {
+    ...declared,
+    options: { ...declared.options, ...JSON_OUTPUT },
+    hasTarget: true,
+    run: (all: TargetInput & { readonly json: boolean }, io) => {
+      const { data, server, tokenFile, caFile, allowHttp, json: _json, ...input } = all;
+      const target = () => targetOf({ data, server, tokenFile, caFile, allowHttp });
+      return declared.run(input as never, { ...io, ...callsTo(target), target });
+    },
+  };
+}
+
+/** An option replaces both variables. */
+function targetOf({ data, server, ...access }: TargetInput): Target {
+  const isExplicit = (data ?? server) !== undefined;
+  const named = isExplicit ? { data, server } : commandVariables();
+  if (named.server === undefined) {
+    if (named.data !== undefined) return { dataDir: resolve(named.data) };
+    throw badUsage("--data DIR is missing; or give --server URL, or set ARCHIVE_DATA or ARCHIVE_SERVER");
+  }
+  if (named.data === undefined) return { url: named.server, ...access };
+  const both = isExplicit ? "" : "ARCHIVE_DATA and ARCHIVE_SERVER are both set: ";
+  throw badUsage(`${both}give either --data or --server`);
+}
+
+function callsTo(target: () => Target): Pick<ArchiveIo, "call" | "callIfRunning"> {
+  let client: Promise<Client<Operations>> | undefined;
+  const call: Call = async (name, input) => {
+    const named = target();
+    if ("dataDir" in named) return commandOn(named.dataDir, name, input);
+    client ??= import("./server-client.ts").then(({ clientFor }) => clientFor(named));
+    return (await client).call(name, input);
+  };
+  return {
+    call,
+    callIfRunning: async (name, input) => {
+      const named = target();
+      return "dataDir" in named ? callRunningNode(named.dataDir, name, input) : { result: await call(name, input) };
+    },
+  };
+}

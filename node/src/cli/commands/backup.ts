@@ -1,0 +1,128 @@
+/** `archive-node backup`, `backups` and `restore`. The running node does the work. */
+
+import { resolve } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import type { AdminBackup } from "../../contract/admin-api.ts";
+import { uncontinuedMessage } from "../../contract/backup-messages.ts";
+import { BACKUP_NAME_PATTERN, type RestoreReport } from "../../contract/backup-requests.ts";
+import { EXIT_CODES } from "../../contract/exit-codes.ts";
+import { parseHash } from "../../contract/hash-input.ts";
+import { badUsage } from "../../platform/config/errors.ts";
+import { type ArchiveIo, archiveCommand } from "../archive-command.ts";
+import { print, warn } from "../command-io.ts";
+import type { Commands } from "../declaration.ts";
+import { tableOf } from "../table.ts";
+
+const POLL_MS = 500;
+
+export const COMMANDS: Commands = {
+  backup: archiveCommand({
+    description:
+      "Starts a backup and waits for it to finish. The running node writes it to the configured destination. " +
+      "Ctrl-C does not cancel it.",
+    options: {
+      "--supersede NAME...": "Supersedes this backup although the archive lacks some of its files. Repeatable.",
+    },
+    isInterruptible: true,
+    run: async ({ supersede }, io) => {
+      for (const name of supersede) checkBackupName("--supersede", name);
+      const last = await runBackup(supersede, io);
+      const { result, begun, message, uncontinued, leftAtSources } = last;
+      const problems = [message, uncontinuedMessage(uncontinued)].filter((problem) => problem !== undefined);
+      for (const problem of problems) warn(`archive-node: ${problem}`);
+      const left = leftAtSources === undefined ? "" : `not included: ${leftText(leftAtSources)}`;
+      await io.show(last, result === "Succeeded" ? `backed up at ${begun}\n${left}` : "");
+      return result === "Succeeded" && problems.length === 0 ? EXIT_CODES.ok : EXIT_CODES.damaged;
+    },
+  }),
+  backups: archiveCommand({
+    description: "Lists the backups in the bucket of the running node with their numbers of files, newest first.",
+    isInterruptible: true,
+    run: async (_input, { callIfRunning, show }) => {
+      const rows = requireRunning(await callIfRunning("backup-list", {}));
+      const table = tableOf(rows, {
+        BACKUP: (row) => row.backup,
+        ARCHIVE: (row) => row.archive,
+        FILES: (row) => String(row.files),
+        NOTE: (row) =>
+          [
+            row.isDefault && "default",
+            row.isUncontinued && "not continued",
+            row.leftAtSources && `without ${leftText(row.leftAtSources)}`,
+          ]
+            .filter(Boolean)
+            .join(", "),
+      });
+      return show(rows, table);
+    },
+  }),
+  restore: archiveCommand({
+    description:
+      "Restores missing files from a backup into the running archive, except withdrawn files. Ctrl-C does not " +
+      "cancel it.",
+    options: {
+      "--backup NAME": "Backup to restore. Default: the one that `backups` marks, usually the newest.",
+      "--if-present": "Succeeds if the bucket can be read and has no backup of this archive.",
+      "--archive NODE-ID": "Archive that made the backup. Default: this one, or the only one in the bucket.",
+      "--from DIR": "Folder with the settings of a bucket. Default: `backup.destination`.",
+    },
+    isInterruptible: true,
+    run: async ({ from, ifPresent, ...selection }, io) => {
+      if (selection.backup !== undefined) checkBackupName("--backup", selection.backup);
+      const archive = parseHash(selection.archive ?? "");
+      if (selection.archive !== undefined && archive === undefined) {
+        throw badUsage("--archive: expected a node id; archive-node backups lists them");
+      }
+      const source = from === undefined ? {} : { from: resolve(from) };
+      const named = selection.backup === undefined ? {} : { backup: selection.backup };
+      const options = { ...named, ...(archive && { archive }), ...source, ifPresent };
+      requireRunning(await io.callIfRunning("restore-start", options));
+      const report = await waitForRestore(io);
+      const { state, backup: name, added, withdrawn, failed, message, leftAtSources } = report;
+      if (message !== undefined) warn(`archive-node: ${message}`);
+      const counts = `${added} files added, ${withdrawn} withdrawn, ${failed} failed`;
+      const summary = name === undefined ? "this archive has no backup" : `restored ${name}: ${counts}`;
+      const left =
+        leftAtSources === undefined
+          ? ""
+          : `not in the backup: ${leftText(leftAtSources)}; they return when it has been read`;
+      await io.show(report, state === "Failed" ? "" : `${summary}\n${left}`);
+      return state === "Succeeded" ? EXIT_CODES.ok : EXIT_CODES.damaged;
+    },
+  }),
+};
+
+/** Starts a backup and waits for it to finish. */
+async function runBackup(supersede: readonly string[], { callIfRunning, signal }: ArchiveIo): Promise<AdminBackup> {
+  const begun = requireRunning(await callIfRunning("backup-start", { supersede: [...supersede] }));
+  for (;;) {
+    const { ended, last } = requireRunning(await callIfRunning("backup-status", {}));
+    if (ended >= begun) return last;
+    await delay(POLL_MS, undefined, { signal });
+  }
+}
+
+const leftText = (files: number): string => `${files} files that stay in place at a source`;
+
+function checkBackupName(option: string, name: string): void {
+  if (new RegExp(BACKUP_NAME_PATTERN).test(name)) return;
+  const reason = `${option}: expected a name such as 2026-12-20T02:30:00Z; archive-node backups lists them`;
+  throw badUsage(reason);
+}
+
+/** Waits until the restore has ended, and prints its progress in steps of a tenth. */
+async function waitForRestore({ callIfRunning, stdout, json, signal }: ArchiveIo): Promise<RestoreReport> {
+  for (let printed = 0; ; await delay(POLL_MS, undefined, { signal })) {
+    const report = requireRunning(await callIfRunning("restore-status", {}));
+    if (report === null) throw badUsage("the node restarted; run the command again");
+    if (report.state !== "Running") return report;
+    const tenths = Math.floor((10 * report.added) / Math.max(1, report.missing));
+    if (tenths > printed && !json) await print(stdout, `${report.added} of ${report.missing} files added\n`);
+    printed = tenths;
+  }
+}
+
+function requireRunning<T>(response: { readonly result: T } | undefined): T {
+  if (response !== undefined) return response.result;
+  throw badUsage("backups and restores need a running node, and none runs on this folder");
+}

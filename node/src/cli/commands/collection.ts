@@ -1,0 +1,214 @@
+/** `archive-node collection`: creates collections, sets who may keep them, and restores them from their mirrors. */
+
+import type { CollectionHolder } from "../../contract/collection-holders.ts";
+import { EXIT_CODES } from "../../contract/exit-codes.ts";
+import { parseHash } from "../../contract/hash-input.ts";
+import type { IndexingSetting } from "../../contract/indexing.ts";
+import type { RestoreStatus } from "../../contract/restore-status.ts";
+import { COPY_FIELDS, type CustodyFields } from "../../contract/settings/custody-fields.ts";
+import { ControlError } from "../../operations/errors.ts";
+import { badUsage } from "../../platform/config/errors.ts";
+import type { Call } from "../../start/control/operation-types.ts";
+import { archiveCommand } from "../archive-command.ts";
+import { warn } from "../command-io.ts";
+import type { Commands } from "../declaration.ts";
+import { accessLevelOf, given, givenFields } from "../option-values.ts";
+import { tableOf } from "../table.ts";
+import { peerNames, peerOperand } from "./peer-operands.ts";
+
+const RESTORE_COLUMNS: Readonly<Record<string, (status: RestoreStatus) => string>> = {
+  COLLECTION: ({ collection }) => collection,
+  STATE: ({ state }) => state,
+  FILES: ({ files, totalFiles }) => `${files}/${totalFiles}`,
+  HOLDERS: ({ holders }) =>
+    holders.map(({ name, nodeId, isTrusted }) => (isTrusted ? name : `${nodeId} (not trusted)`)).join(", ") || "-",
+  PROBLEM: ({ problem = "" }) => problem,
+};
+
+const HOLDER_COLUMNS: Readonly<Record<string, (holder: CollectionHolder) => string>> = {
+  HOLDER: ({ name }) => name,
+  ROLE: ({ role }) => role,
+  RULES: ({ state }) => state,
+  "CONFIRMED VERSION": ({ confirmedVersion }) => (confirmedVersion ? new Date(confirmedVersion).toISOString() : "-"),
+  "CONSENT PENDING": ({ pending }) => pending.join(", ") || "-",
+  DECLINED: ({ declined }) => declined.join(", ") || "-",
+};
+
+const FULL_TEXT = {
+  "--full-text BOOLEAN": "`off`: the text of its pages is not indexed or searched. Default: `on`.",
+} as const;
+
+export const COMMANDS: Commands = {
+  "collection list": archiveCommand({
+    description: "Lists collections with their access level, custodians and numbers of copies. Needs a running node.",
+    run: async (_input, { call, show, say, json }) => {
+      const entries = await call("collection-list", {});
+      if (json) return show(entries.map(({ value, owner }) => ({ ...value, managedBy: owner })));
+      const nameOf = await peerNames(call);
+      const listed = (ids: readonly string[]) => ids.map(nameOf).join(", ") || "none";
+      const rows = entries.map(({ value, owner }) => ({ ...value, ...value.mirror, managedBy: owner }));
+      const table = tableOf(rows, {
+        COLLECTION: ({ name }) => name,
+        ACCESS: ({ access }) => access,
+        "MANAGED BY": ({ managedBy }) => managedBy,
+        "MIN/TARGET/MAX": ({ copies }) => COPY_FIELDS.map((field) => copies?.[field] ?? "-").join("/"),
+        CUSTODIANS: ({ custodians = [] }) => listed(custodians),
+        HOLDERS: ({ holders }) => (holders === undefined ? "all" : listed(holders)),
+        "FULL TEXT": ({ fullText }) => (fullText === false ? "off" : "on"),
+      });
+      return say(table);
+    },
+  }),
+  "collection add": archiveCommand({
+    description: "Creates a collection. Needs a running node.",
+    operands: ["NAME"],
+    options: {
+      "--access LEVEL": "Who may read it: `Public`, `Federation` or `Private`. Default: `Public`.",
+      ...FULL_TEXT,
+    },
+    run: async ({ name, access: typed = "Public", fullText }, { call, say }) => {
+      const access = accessLevelOf(typed);
+      await call("collection-add", { name, access, ...indexingIn(fullText) });
+      return say(`collection ${name} created (${access})`);
+    },
+  }),
+  "collection set": archiveCommand({
+    description:
+      "Sets who may read and mirror a collection, how many copies it should have, and whether its text is searched. Options that are not given stay, and an empty value restores the default. Needs a running node.",
+    operands: ["NAME"],
+    options: {
+      "--access LEVEL": "Who may read it: `Public`, `Federation` or `Private`.",
+      "--custodian PEER...":
+        "A trusted peer that may copy every file, even of a restricted collection. Its administrators can read the files. Replaces the list.",
+      "--holder PEER...":
+        "Only these peers and the custodians may mirror it; `none`: only custodians. Default: all that may download its files.",
+      "--min-copies N": "Fewer verified copies of a file are reported as too few.",
+      "--target-copies N": "Desired number of copies, including that of this archive.",
+      "--max-copies N": "Mirrors that divide the files delete surplus copies.",
+      "--featured BOOLEAN": "`on`: the home page shows it first, and larger. Default: `off`.",
+      ...FULL_TEXT,
+    },
+    run: async (
+      { name, custodian, holder, fullText, featured, access: typedAccess, ...copies },
+      { call, target, say },
+    ) => {
+      const access = typedAccess === undefined ? undefined : accessLevelOf(typedAccess);
+      const idsOf = async (typed: readonly string[]): Promise<string[]> => {
+        const ids: string[] = [];
+        for (const peer of typed) if (peer !== "" && peer !== "none") ids.push((await peerOperand(call, peer)).nodeId);
+        return ids;
+      };
+      const isForAll = holder.every((peer) => peer === "" || peer === "all");
+      const fields: CustodyFields = {
+        ...givenFields(copies),
+        ...(custodian.length > 0 && { custodians: await idsOf(custodian) }),
+        ...(holder.length > 0 && { holders: isForAll ? "all" : await idsOf(holder) }),
+      };
+      await call("collection-set", {
+        name,
+        fields,
+        ...given({ access }),
+        ...indexingIn(fullText),
+        ...(featured !== undefined && { featured: featured === "true" }),
+      });
+      if (access !== undefined && "dataDir" in target()) await checkAccess(call, name, access);
+      if ((fields.custodians ?? []).length > 0) {
+        warn(`The administrators of its custodians can read every file of ${name}, even hidden ones.`);
+      }
+      return say(`collection ${name} changed`);
+    },
+  }),
+  "collection holders": archiveCommand({
+    description:
+      "Lists which rules each holder has confirmed, and the files that only custodians can copy. Needs a running node.",
+    operands: ["NAME"],
+    run: async ({ name }, { call, show, say, json }) => {
+      const report = await call("collection-holders", { name });
+      if (json) return show(report);
+      await say(report.holders.length === 0 ? "no holder is known" : tableOf(report.holders, HOLDER_COLUMNS));
+      const { files, isCut, examples } = report.needCustodian;
+      if (files === 0 && !isCut) return EXIT_CODES.ok;
+      await say(`\nfiles that only custodians can copy: ${isCut ? "at least " : ""}${files}`);
+      await say(tableOf(examples, { HASH: ({ hash }) => hash, FILE: ({ filename = "-" }) => filename }));
+      return say(`to name custodians, run archive-node collection set ${name} --custodian PEER`);
+    },
+  }),
+  "collection admit": archiveCommand({
+    description:
+      "Lets a trusted peer mirror a restricted collection, without the files that have hidden captures. The peer learns the excluded addresses. Needs a running node.",
+    operands: ["NAME", "PEER"],
+    run: async ({ name, peer }, { call, say }) => {
+      await call("collection-admit", { name, peer: (await peerOperand(call, peer)).nodeId });
+      return say(`${peer} may mirror ${name}, and learns its excluded and withdrawn addresses`);
+    },
+  }),
+  "collection copy": archiveCommand({
+    description:
+      "Copies the files of a collection that stay in place at its sources into the archive's own storage, in the background. They are served meanwhile. `source show` has the progress. Needs a running node.",
+    operands: ["NAME"],
+    options: { "--stop": "Leave the remaining files, and new ones, in place. Copies that exist are kept." },
+    run: async ({ name, stop }, { call, say }) => {
+      const sources = (await call("collection-copy", { name, copy: !stop })).join(", ");
+      if (stop) return say(`the remaining files of ${name} stay in place at ${sources}`);
+      return say(
+        `copying the files of ${name} from ${sources}; keep them until archive-node source show NAME --wait has succeeded`,
+      );
+    },
+  }),
+  "collection restore": archiveCommand({
+    description:
+      "Rebuilds this archive's collections from their mirrors. `URL` is the address of one of them, which becomes a trusted peer. Import the identity key first. Needs a running node.",
+    operands: ["URL"],
+    options: { "--node-id ID": "The node id that the mirror must have." },
+    run: async ({ url, nodeId: typed }, { call, show }) => {
+      const nodeId = typed === undefined ? undefined : parseHash(typed);
+      if (typed !== undefined && nodeId === undefined) {
+        throw badUsage("--node-id: expected 64 characters of 0-9 and a-f");
+      }
+      const names = await call("collection-restore", { address: url, ...(nodeId && { nodeId }) });
+      const rows = await call("collection-restores", {});
+      const running = `${tableOf(rows, RESTORE_COLUMNS)}to follow the files, run archive-node collection restores`;
+      await show(
+        { found: names, restores: rows },
+        `found ${names.join(", ") || "no collections"}\n${rows.length > 0 ? running : ""}`,
+      );
+      return names.length === 0 || rows.some(({ state }) => state === "Blocked") ? EXIT_CODES.damaged : EXIT_CODES.ok;
+    },
+  }),
+  "collection restores": archiveCommand({
+    description: "Lists the collections whose restore from mirrors has not finished.",
+    run: async (_input, { call, show }) => {
+      const rows = await call("collection-restores", {});
+      return show(rows, rows.length === 0 ? "no restore is running" : tableOf(rows, RESTORE_COLUMNS));
+    },
+  }),
+  "collection reopen": archiveCommand({
+    description:
+      "Applies the present settings of a collection that is closed because its latest rules are lost. Check them first.",
+    operands: ["NAME"],
+    run: async ({ name }, { call, say }) => {
+      await call("collection-reopen", { name });
+      return say(`the settings of ${name} apply again`);
+    },
+  }),
+  "collection end-restore": archiveCommand({
+    description: "Stops waiting for the files and holders of a collection that have not come back.",
+    operands: ["NAME"],
+    run: async ({ name }, { call, say }) => {
+      await call("collection-end-restore", { name });
+      return say(`the restore of ${name} is ended`);
+    },
+  }),
+};
+
+/** On its socket, a running node of an earlier release ignores the option without an error. */
+async function checkAccess(call: Call, name: string, access: string): Promise<void> {
+  const entries = await call("collection-list", {});
+  if (entries.some(({ value }) => value.name === name && value.access === access)) return;
+  const message = "the running node ignored --access: upgrade it, and repeat the command";
+  throw new ControlError("REFUSED", { message });
+}
+
+function indexingIn(typed: string | undefined): IndexingSetting {
+  return typed === undefined ? {} : { fullText: typed !== "false" };
+}

@@ -1,0 +1,99 @@
+/** Formats the copy map for a terminal. Pure. */
+import {
+  COPY_STATES,
+  type CopyHolder,
+  type CopyIndex,
+  type CopyLevel,
+  type FileCopies,
+} from "../../contract/copy-map.ts";
+import type { CollectionCopies } from "../../features/copies/service.ts";
+import { FORMATS } from "../../web/ui/formats.ts";
+import { printable } from "../printable.ts";
+import { tableOf } from "../table.ts";
+
+const { size } = FORMATS.en;
+
+const known = (value: number | string | undefined): string => String(value ?? "-");
+const minute = (time: string | undefined): string => known(time && `${time.slice(0, 16)}Z`);
+
+export const holderName = ({ name, nodeId, isSelf }: CopyHolder | CopyIndex): string =>
+  `${isSelf ? "this archive" : printable(name)} [${nodeId.slice(0, 8)}]`;
+
+export function overviewText(maps: readonly CollectionCopies[]): string {
+  const held = ({ name, isSelf, state, verified }: CopyHolder) =>
+    `${isSelf ? "this archive" : printable(name)} (${state === "current" ? verified.files : state})`;
+  return tableOf(maps, {
+    COLLECTION: ({ summary }) => `${summary.collection}${summary.isMirror ? " (mirror)" : ""}`,
+    STATE: ({ summary }) => summary.state,
+    FILES: ({ summary }) => known(summary.files),
+    SIZE: ({ summary: { bytes } }) => (bytes === undefined ? "-" : size(bytes)),
+    COPIES: ({ summary }) => known(summary.fewestCopies),
+    MINIMUM: ({ summary }) => known(summary.minCopies),
+    "AT RISK": ({ summary }) => known(summary.filesAtRisk),
+    "HOLDERS (VERIFIED FILES)": ({ holders }) => holders.map(held).join(", "),
+  });
+}
+
+export function mapText({ summary, verified, holders, indexes, transfers }: CollectionCopies): string {
+  const { collection, state, minCopies, filesAtRisk } = summary;
+  const heading = `${collection}: ${COPY_STATES[state]}\nminimum: ${known(minCopies)}, files at risk: ${known(filesAtRisk)}\n`;
+  const levels = tableOf<CopyLevel>(verified, {
+    "VERIFIED COPIES": ({ copies }) => String(copies),
+    FILES: ({ files }) => String(files),
+    SIZE: ({ bytes }) => size(bytes),
+  });
+  const running = tableOf(transfers, {
+    TRANSFER: ({ kind, name }) => `${kind} ${printable(name)}`,
+    FILES: ({ filesDone, filesLeft }) => `${filesDone} of ${filesDone + filesLeft}`,
+    SIZE: ({ bytesDone, bytesLeft }) => `${size(bytesDone)} of ${size(bytesDone + bytesLeft)}`,
+    RATE: ({ bytesPerSecond }) => `${size(bytesPerSecond)}/s`,
+    "TIME LEFT": ({ remainingSeconds }) =>
+      remainingSeconds === undefined ? "-" : `about ${Math.ceil(remainingSeconds / 60)} min`,
+  });
+  const parts = [
+    heading,
+    verified.length > 0 && levels,
+    holderTable(holders),
+    indexes !== undefined && indexTable(indexes),
+    transfers.length > 0 && running,
+  ];
+  return parts.filter((part) => part !== false).join("\n");
+}
+
+function holderTable(holders: readonly CopyHolder[]): string {
+  return tableOf(holders, {
+    HOLDER: holderName,
+    STATE: ({ state }) => state,
+    CLAIMED: ({ claimed }) => String(claimed.files),
+    VERIFIED: ({ verified }) => String(verified.files),
+    DAMAGED: ({ damaged }) => String(damaged.files),
+    "LAST VERIFIED": ({ lastVerifiedAt }) => minute(lastVerifiedAt),
+    "AUDITS PASSED": ({ audits }) => known(audits?.confirmed.files),
+    FAILED: ({ audits }) => known(audits?.failedFiles),
+  });
+}
+
+function indexTable(indexes: readonly CopyIndex[]): string {
+  return tableOf(indexes, {
+    "INDEX ONLY, NO COPY": holderName,
+    REACHABLE: ({ isReachable }) => (isReachable ? "yes" : "no"),
+    INDEXED: ({ files }) => known(files),
+    MISSING: ({ missingFiles }) => known(missingFiles),
+  });
+}
+
+export function verificationText(holders: readonly CopyHolder[]): string {
+  return tableOf(holders, {
+    HOLDER: holderName,
+    VERIFICATION: ({ state, verification }) => (state === "unreachable" ? state : known(verification?.state)),
+    CHECKED: ({ verification: run }) => known(run && `${run.checked.files} of ${run.total.files}`),
+    "MISSING OR DAMAGED": ({ verification }) => known(verification?.damagedFiles),
+  });
+}
+
+export const AT_RISK_HEADING = `${"HASH".padEnd(64)}  COPIES  SIZE        NAME\n`;
+
+/** Columns have fixed widths, because the list is printed page by page. */
+export function atRiskLine({ hash, verifiedBy, filename = "-", ...file }: FileCopies): string {
+  return `${hash}  ${String(verifiedBy.length).padEnd(6)}  ${size(file.size).padEnd(10)}  ${printable(filename)}\n`;
+}

@@ -1,0 +1,236 @@
+/** `archive-node crawl URL`: archives a page, or a site, and prints the URL of the copy. */
+
+import { resolve } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { isStartFailure } from "../../collect/browser/start-failure.ts";
+import type { CrawlStatus } from "../../collect/crawl/crawl-service.ts";
+import { CrawlError } from "../../collect/crawl/errors.ts";
+import { reportLines } from "../../collect/crawl/report/crawl-report.ts";
+import { EXIT_CODES } from "../../contract/exit-codes.ts";
+import { archivedPath } from "../../contract/replay-path.ts";
+import { badUsage, StartError } from "../../platform/config/errors.ts";
+import {
+  AS_SEEDS,
+  asWritten,
+  readUrlFields,
+  readUrlFile,
+  skippedText,
+  type UrlList,
+} from "../../platform/url-lists/url-list.ts";
+import type { Params } from "../../start/control/operation-types.ts";
+import { type ArchiveIo, archiveCommand } from "../archive-command.ts";
+import { type CommandIo, redrawLine, warn } from "../command-io.ts";
+import { onNodeOrLocally } from "../data-folder.ts";
+import type { Commands, Input } from "../declaration.ts";
+import { readInput } from "../input-file.ts";
+import { given } from "../option-values.ts";
+import type { StartedCrawl } from "../stopped-crawls.ts";
+import { tableOf } from "../table.ts";
+import { limitsOf, scopeOf } from "./crawl-limits.ts";
+
+const POLL_MS = 250;
+
+type SeedSource = { readonly file: string } | { readonly url: string };
+
+const CRAWL = {
+  description:
+    "Archives a page with its resources, and prints the URL of the archived copy. Uses the running node if " +
+    "there is one. Ctrl-C stops the crawl and keeps what was fetched.",
+  operands: ["[URL]"],
+  options: {
+    "--list FILE":
+      "Archive the URLs in this file, up to 1,000: text, CSV or a bookmark export. `-` reads standard input.",
+    "--dry-run": "Print the URLs that are understood and what is skipped, and fetch nothing. Needs no archive.",
+    "--browser": "Open pages in Chromium, for sites that are rendered by scripts.",
+    "--skip-controls": "With `--browser`: do not try the search, menus, tabs and other controls of pages.",
+    "--scope SCOPE":
+      "Links to follow: `page` for none, `prefix` for those below the folder of the URL, `host`, or `domain`. " +
+      "Default: `page`.",
+    "--depth N": "Follow at most this many links from a URL. Default: no limit.",
+    "--max-pages N": "End after this many pages, such as `500` or `20k`. Default: 10,000.",
+    "--max-size SIZE": "End after receiving this much, such as `500MB` or `2GiB`. Default: `10GiB`.",
+    "--max-time TIME": "End after this long, such as `90s` or `1h30m`. Default: `24h`.",
+    "--max-host-pages N": "Fetch at most this many pages from each host. Default: no limit.",
+    "--max-host-size SIZE": "Receive at most this much from each host. Default: no limit.",
+    "--delay TIME": "Delay between two requests to a host, such as `500ms`. Default: `1s`, and none for a single page.",
+    "--per-host N": "Concurrent requests per host, up to 16. Default: 1, and 6 for a single page.",
+    "--collection NAME": "Collection in which to store the files. Default: the node's first collection.",
+    "--session NAME": "Saved session to use; see `archive-node session`.",
+    "--proxy URL": "Proxy for this crawl instead of the node's, such as `http://proxy.example.org:3128`.",
+    "--proxy-credentials DIR": "Folder with the files `username` and `password` for `--proxy`.",
+  },
+  isInterruptible: true,
+} as const;
+
+export const COMMANDS: Commands = {
+  crawl: archiveCommand({
+    ...CRAWL,
+    run: async (input, io) => {
+      const source = sourceOf(input);
+      const settings = settingsOf(input);
+      const { urls, credentials } = await seedsOf(source);
+      const [first, ...moreSeeds] = urls.map(asWritten);
+      if (first === undefined) throw badUsage("the list has no http or https URL");
+      if (input.dryRun) return io.show([first, ...moreSeeds], [first, ...moreSeeds].join("\n"));
+      const named = io.target();
+      const folder = "dataDir" in named ? named.dataDir : "";
+      const request = {
+        seed: first,
+        ...(moreSeeds.length === 0 ? {} : { moreSeeds }),
+        ...(credentials && { credentials }),
+        ...settings,
+      };
+      await using started = await onNodeOrLocally(
+        () => startOnNode(io, request),
+        async () => (await import("../stopped-crawls.ts")).startLocally(folder, request),
+      );
+      const status = await followCrawl(started, io);
+      const { collection, seed, timestamp } = status;
+      printReport(status);
+      // The address that a node knows for itself may not work on another machine.
+      const webUrl = "url" in named ? named.url.replace(/\/+$/, "") : started.webUrl();
+      const url = timestamp && `${webUrl ?? ""}${archivedPath(collection, timestamp, seed)}`;
+      await io.show({ ...status, url }, url);
+      if (url && webUrl === undefined) warn(`to read it: archive-node serve --data ${folder}`);
+      return exitCodeOf(status, moreSeeds.length > 0, io.signal.aborted);
+    },
+  }),
+  "crawl list": archiveCommand({
+    description: "Lists the crawls with their state. Needs a running node.",
+    run: async (_input, { call, show }) => {
+      const crawls = await call("crawl-list", {});
+      const table = tableOf(crawls, {
+        ID: ({ id }) => id,
+        STATE: ({ state, isPaused }) => (isPaused ? "paused" : state),
+        PAGES: ({ pages }) => String(pages),
+        BYTES: ({ bytes }) => String(bytes),
+        COLLECTION: ({ collection }) => collection,
+        SEED: ({ seed }) => seed,
+        PROBLEM: ({ trouble = "" }) => trouble,
+      });
+      return show(crawls, table);
+    },
+  }),
+};
+
+function exitCodeOf(status: CrawlStatus, hasMoreSeeds: boolean, isInterrupted: boolean): number {
+  if (status.timestamp === undefined && !(hasMoreSeeds && status.pages > 0)) return EXIT_CODES.damaged;
+  if (isInterrupted) return EXIT_CODES.interrupted;
+  return status.timestamp !== undefined && status.state === "unreachable"
+    ? EXIT_CODES.damaged
+    : browserExitCode(status);
+}
+
+/** Single pages that hang or crash do not fail a crawl that has captured others. */
+function browserExitCode({ report, trouble = "" }: CrawlStatus): number {
+  const hasShownNothing = report?.captured === 0 && report.problems.some(({ kind }) => kind === "not-shown");
+  return isStartFailure(trouble) || hasShownNothing ? EXIT_CODES.damaged : EXIT_CODES.ok;
+}
+
+function printReport(status: CrawlStatus): void {
+  warn(summaryOf(status));
+  for (const { text, example, detail } of status.report === undefined ? [] : reportLines(status.report))
+    warn(
+      `  ${text}${example === undefined ? "" : `, such as ${example}`}${detail === undefined ? "" : ` (${detail})`}`,
+    );
+}
+
+/** Says how a list was read. */
+async function seedsOf(source: SeedSource): Promise<UrlList> {
+  const list = "file" in source ? await listIn(source.file) : readUrlFields([source.url], AS_SEEDS);
+  const { urls, skipped } = list;
+  if ("url" in source && urls.length === 0) throw new CrawlError("SEED_UNUSABLE", { seed: skipped[0]?.text ?? "" });
+  if ("file" in source || urls.length + skipped.length > 1) warn(listSummary(list));
+  return list;
+}
+
+async function listIn(file: string): Promise<UrlList> {
+  const bytes = await readInput(file);
+  try {
+    return readUrlFile(bytes, undefined, AS_SEEDS);
+  } catch (error) {
+    throw new StartError("BAD_USAGE", { reason: `${file} cannot be decompressed` }, { cause: error });
+  }
+}
+
+function listSummary({ urls, skipped, problems }: UrlList): string {
+  const counts = `${urls.length} ${urls.length === 1 ? "URL" : "URLs"} understood, ${problems} skipped`;
+  const listed = skipped.filter(({ reason }) => reason !== "header").map((entry) => `  ${skippedText(entry)}`);
+  const header = listed.length < skipped.length ? ", not counting the header" : "";
+  const more = problems > listed.length ? [`  and ${problems - listed.length} more`] : [];
+  return `${[counts + header, ...listed, ...more].join("\n")}\n`;
+}
+
+function sourceOf({ url, list }: Input<typeof CRAWL>): SeedSource {
+  if (list === undefined && url !== undefined) return { url };
+  if (list !== undefined && url === undefined) return { file: list };
+  const reason = url === undefined ? "URL is missing" : `unexpected argument "${url}"`;
+  throw badUsage(`${reason}; see archive-node help`);
+}
+
+function settingsOf(input: Input<typeof CRAWL>): Omit<Params<"crawl-start">, "seed"> {
+  const { scope = "page", browser, collection, session } = input;
+  return {
+    scope: scopeOf(scope),
+    browser,
+    ...(input.skipControls && { interact: false }),
+    ...given({ collection, session }),
+    ...limitsOf(input),
+    ...proxyOf(input),
+  };
+}
+
+function proxyOf({ proxy: url, proxyCredentials }: Input<typeof CRAWL>): Pick<Params<"crawl-start">, "proxy"> {
+  if (proxyCredentials === undefined) return url === undefined ? {} : { proxy: { url } };
+  if (url === undefined) throw badUsage("--proxy-credentials needs --proxy");
+  return { proxy: { url, credentials: resolve(proxyCredentials) } };
+}
+
+/** Shows the progress until the crawl ends. Ctrl-C ends the crawl, and what it fetched is kept. */
+async function followCrawl(started: StartedCrawl, { stderr, signal }: CommandIo): Promise<CrawlStatus> {
+  let status = await started.status();
+  while (!status.isOver) {
+    redrawLine(stderr, summaryOf(status));
+    const isInterrupted = signal.aborted;
+    if (isInterrupted) await started.stop();
+    await delay(POLL_MS, undefined, isInterrupted ? {} : { signal }).catch(() => undefined);
+    status = await started.status();
+  }
+  redrawLine(stderr, "");
+  return status;
+}
+
+function summaryOf({ state, pages, bytes, excluded, failed, trouble }: CrawlStatus): string {
+  return [
+    `${state}: ${pages} ${pages === 1 ? "page" : "pages"}, ${(bytes / 1024 ** 2).toFixed(1)} MiB`,
+    ...(excluded === 0 ? [] : [`${excluded} excluded by robots.txt or settings`]),
+    ...(failed === 0 ? [] : [`${failed} failed`]),
+    ...(trouble === undefined ? [] : [trouble]),
+  ].join(", ");
+}
+
+async function startOnNode(
+  { callIfRunning }: ArchiveIo,
+  request: Params<"crawl-start">,
+): Promise<{ readonly result: StartedCrawl } | undefined> {
+  const response = await callIfRunning("crawl-start", request);
+  if (response === undefined) return undefined;
+  const id = response.result;
+  let webUrl: string | undefined;
+  const gone = () => badUsage("the node has stopped; it resumes the crawl at its next start");
+  return {
+    result: {
+      status: async () => {
+        const status = await callIfRunning("crawl-status", { id });
+        if (status === undefined) throw gone();
+        webUrl = status.result.webUrl;
+        return status.result;
+      },
+      stop: async () => {
+        await callIfRunning("crawl-stop", { id });
+      },
+      webUrl: () => webUrl,
+      [Symbol.asyncDispose]: async () => {},
+    },
+  };
+}

@@ -1,0 +1,152 @@
+/** The commands that withdraw stored files and pages, free local copies, and verify the stored files. */
+
+import { type Bounds, dateProblemText, parseBounds, writtenDate } from "../../contract/date-input.ts";
+import { EXIT_CODES } from "../../contract/exit-codes.ts";
+import { parseHash } from "../../contract/hash-input.ts";
+import { badUsage } from "../../platform/config/errors.ts";
+import type { Result } from "../../start/control/operation-types.ts";
+import { archiveCommand } from "../archive-command.ts";
+import { warn } from "../command-io.ts";
+import type { Commands } from "../declaration.ts";
+import { tableOf } from "../table.ts";
+import { printPeerNames } from "./peer-operands.ts";
+
+const COLLECTION = /^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$/;
+const DEFAULT_COLLECTION = "default";
+
+const COLUMNS: Readonly<Record<string, (row: Result<"freed">[number]) => string>> = {
+  HASH: (row) => row.hash,
+  COLLECTION: (row) => row.collection,
+  BYTES: (row) => String(row.size),
+  SINCE: (row) => row.freed_at,
+  HOLDERS: (row) => row.holders.join(" "),
+};
+
+const IN_COLLECTION = { "--collection NAME": "Its collection. Default: `default`." } as const;
+
+export const COMMANDS: Commands = {
+  withdraw: archiveCommand({
+    description:
+      "Permanently removes a file from a collection, with its captures and its text. The bytes are deleted when " +
+      "no other collection has the file. Sync from peers does not restore it; an upload does only with " +
+      "`?again=true`.",
+    operands: ["HASH"],
+    options: IN_COLLECTION,
+    run: async (file, { call, show }) => {
+      const { hash, collection } = fileOf(file.hash, file.collection);
+      const result = await call("withdraw", { collection, hash });
+      const { isTextOut, stillIn, remainsAt } = result;
+      const note =
+        remainsAt && `its bytes remain at source ${remainsAt}: if they must be erased, delete the file there`;
+      await show({ ...result, collection, hash }, `${hash} withdrawn from collection ${collection}\n${note ?? ""}`);
+      warnOfOthers("still holds this file", stillIn);
+      if (isTextOut) return EXIT_CODES.ok;
+      warn(
+        "archive-node: searches may find its text until the indexer has removed it: repeat the command to wait for " +
+          "that",
+      );
+      return EXIT_CODES.damaged;
+    },
+  }),
+  "withdraw-page": archiveCommand({
+    description:
+      "Hides the captures of a URL, including future ones. A trailing `*` makes the URL a prefix. The stored " +
+      "files keep the captures, and only token holders can download them.",
+    operands: ["ADDRESS"],
+    options: {
+      ...IN_COLLECTION,
+      "--reason TEXT": { required: "Internal note for the archive's staff." },
+      "--from TIME": "Only captures since this year, month or day, such as `2014-05-31` or `31 May 2014`.",
+      "--to TIME": "Only captures up to this time.",
+      "--silent": "Do not tell readers who open the page that it was withdrawn.",
+    },
+    run: async (input, { call, show }) => {
+      const { address, reason, silent, from, to } = input;
+      const collection = collectionOf(input.collection);
+      const period = parseBounds({ from, to });
+      if ("cause" in period) throw badUsage(`--${period.bound}: ${dateProblemText(period)}`);
+      const page = { collection, address, reason, tellReaders: !silent, ...period };
+      const hidden = await call("withdraw-page", page);
+      const done = `${address} withdrawn from collection ${collection}`;
+      if (hidden === null) return show({ collection, address }, done);
+      const captures = `${hidden.isCut ? "at least " : ""}${hidden.captures} capture${hidden.captures === 1 ? "" : "s"}`;
+      await show({ ...hidden, collection, address }, `${done}\n${captures} hidden${periodText(period)}`);
+      if (hidden.captures === 0) {
+        warn("archive-node: the collection has no such capture: check the address and the period");
+      }
+      warnOfOthers("still shows captures of this address", hidden.stillIn);
+      return EXIT_CODES.ok;
+    },
+  }),
+  free: archiveCommand({
+    description:
+      "Deletes this node's copy of a file after enough trusted peers have proven that they have it and promised " +
+      "to keep it. Needs a running node. A policy copies the file back only if it requires a number of copies " +
+      "and too few are left.",
+    operands: ["HASH"],
+    options: IN_COLLECTION,
+    run: async ({ hash, collection }, { call, show, json }) => {
+      const file = fileOf(hash, collection);
+      const holders = await call("free", file);
+      const line = `${file.hash} freed from collection ${file.collection}; kept by ${holders.join(", ")}`;
+      await show({ ...file, holders }, line);
+      if (!json) await printPeerNames(call, new Set(holders));
+      return EXIT_CODES.ok;
+    },
+  }),
+  freed: archiveCommand({
+    description: "Lists the copies that `free` deleted, and the peers that keep the files. Needs a running node.",
+    run: async (_input, { call, show, json }) => {
+      const rows = await call("freed", {});
+      await show(rows, tableOf(rows, COLUMNS));
+      if (!json) await printPeerNames(call, new Set(rows.flatMap(({ holders }) => holders)));
+      return EXIT_CODES.ok;
+    },
+  }),
+  verify: archiveCommand({
+    description:
+      "Reads all stored files, and lists those that are missing or damaged. The node repairs them from its " +
+      "peers. Needs a running node. Exits with 1 if some are not repaired yet. " +
+      "In an archive with read replicas, it checks only the pod in which it runs.",
+    run: async (_input, { call, show }) => {
+      const result = await call("verify", {});
+      const { checked, found, damaged } = result;
+      const summary = `${checked} files checked, ${found} found missing or damaged\n`;
+      const table =
+        damaged.length === 0
+          ? ""
+          : `not repaired yet:\n${tableOf(damaged, { HASH: (row) => row.hash, FAULT: (row) => row.fault })}`;
+      await show(result, `${summary}${table}`);
+      if (result.member === "replica") {
+        warn("archive-node: only the files of this read replica were checked, not those of other pods");
+      }
+      return damaged.length === 0 ? EXIT_CODES.ok : EXIT_CODES.damaged;
+    },
+  }),
+};
+
+function warnOfOthers(fact: string, collections: readonly string[] = []): void {
+  for (const name of collections) {
+    warn(`archive-node: collection ${name} ${fact}: repeat the command with --collection ${name}`);
+  }
+}
+
+function periodText({ from, to }: Bounds): string {
+  const ends = [from && `from ${writtenDate(from)}`, to && `to ${writtenDate(to)}`].filter((end) => end !== undefined);
+  return ends.length === 0 ? "" : `, ${ends.join(" ")} (UTC)`;
+}
+
+/** Validates the arguments that identify a stored file. @throws {StartError} `BAD_USAGE` */
+function fileOf(typed: string, collection?: string): { readonly collection: string; readonly hash: string } {
+  const hash = parseHash(typed);
+  if (hash === undefined) {
+    const reason = `"${typed}" is not a file hash: expected 64 characters of 0-9 and a-f, as shown by uploads and file lists`;
+    throw badUsage(reason);
+  }
+  return { collection: collectionOf(collection), hash };
+}
+
+function collectionOf(name = DEFAULT_COLLECTION): string {
+  if (COLLECTION.test(name) && name.length <= 63) return name;
+  throw badUsage(`--collection: "${name}" is not a valid collection name`);
+}

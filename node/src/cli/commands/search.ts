@@ -1,0 +1,84 @@
+/** `archive-node search`: prints the hits of a search in a running node. */
+
+import type { FederatedResponse } from "../../archive/archive.ts";
+import { EXIT_CODES } from "../../contract/exit-codes.ts";
+import { SORT_ORDERS } from "../../contract/search-results.ts";
+import { SEARCH_LIMITS } from "../../protocol/search-messages.ts";
+import { archiveCommand } from "../archive-command.ts";
+import { warn } from "../command-io.ts";
+import type { Commands } from "../declaration.ts";
+import { given, numberOf, oneOf } from "../option-values.ts";
+import { printable } from "../printable.ts";
+import { tableOf } from "../table.ts";
+
+export const COMMANDS: Commands = {
+  search: archiveCommand({
+    description:
+      "Searches the text of the pages in a running archive and its peers. `QUERY` is written as in the browser, for example `'fern year:2015'`.",
+    operands: ["QUERY"],
+    options: {
+      "--sort ORDER": "`relevance` (default), `newest` or `oldest`.",
+      "--collection NAME...": "Search only this collection.",
+      "--from DATE": "Only captures from this time on.",
+      "--to DATE": "Only captures up to this time, inclusive.",
+      "--limit N": "Number of hits, at most 100. Default: 20.",
+      "--offset N": "Hits to skip. The thousandth hit is the last.",
+      "--local": "Do not ask peers.",
+    },
+    isInterruptible: true,
+    run: async (input, { call, show }) => {
+      const { query: q, from, to, collection } = input;
+      const sort = oneOf("--sort", SORT_ORDERS, input.sort ?? "relevance");
+      const response = await call("search", {
+        q,
+        sort,
+        limit: numberOf("--limit", input.limit ?? "20", 1, SEARCH_LIMITS.size),
+        offset: numberOf("--offset", input.offset ?? "0", 0, SEARCH_LIMITS.depth - 1),
+        scope: input.local ? "local" : "federation",
+        collapse: "none",
+        ...given({ from, to }),
+        ...(collection.length > 0 && { collection: [...collection] }),
+      });
+      await show(messageOf(response), hitTable(response));
+      warn(notesOf(response).map(printable).join("\n"));
+      return EXIT_CODES.ok;
+    },
+  }),
+};
+
+/** With the names of the HTTP API. */
+function messageOf({
+  total,
+  totalIsLowerBound,
+  totalEstimate,
+  hits,
+  facets,
+  ranking,
+  peers,
+  notice,
+}: FederatedResponse) {
+  const listed = hits.map(({ url, collection, timestamp, title, snippet, mime, language, captures, sources }) => {
+    const { count, first, last } = captures;
+    return { url, collection, timestamp, title, snippet, mime, language, captures: { count, first, last }, sources };
+  });
+  return { total, totalIsLowerBound, totalEstimate, hits: listed, facets, ranking, peers, notice };
+}
+
+function hitTable({ hits }: FederatedResponse): string {
+  return tableOf(hits, {
+    CAPTURED: ({ timestamp }) => timestamp,
+    COLLECTION: ({ collection }) => collection,
+    URL: ({ url }) => printable(url),
+    TITLE: ({ title }) => printable(title) || "-",
+  });
+}
+
+function notesOf({ total, totalIsLowerBound, facets, peers, notice }: FederatedResponse): readonly string[] {
+  const years = facets.year.map(({ value, count, isEstimate }) => `${value}: ${isEstimate ? "about " : ""}${count}`);
+  const missing = peers.filter(({ status }) => !["ok", "not_needed", "covered"].includes(status));
+  return [
+    `pages: ${totalIsLowerBound ? "at least " : ""}${total}${years.length === 0 ? "" : ` (${years.sort().join(", ")})`}`,
+    ...missing.map(({ node_id, reason }) => `peer ${node_id}: ${reason}`),
+    ...(notice === undefined ? [] : [notice]),
+  ];
+}

@@ -1,0 +1,70 @@
+/** `archive-node site`: the sites of a collection. */
+
+import { SITE_ORDERS } from "../../contract/site-orders.ts";
+import { archiveCommand } from "../archive-command.ts";
+import type { Commands } from "../declaration.ts";
+import { given, oneOf } from "../option-values.ts";
+import { printable } from "../printable.ts";
+import { tableOf } from "../table.ts";
+
+const COLLECTION = { "--collection NAME": "Default: `default`." } as const;
+
+export const COMMANDS: Commands = {
+  "site list": archiveCommand({
+    description: "Lists the sites that a collection shows. Needs a running node.",
+    options: {
+      ...COLLECTION,
+      "--sort ORDER": "`featured` (default), `title`, `captures`, `newest` or `oldest`.",
+      "--filter WORDS": "Only sites with these words in their host, title or description.",
+      "--limit N": "At most this many, up to 1,000. Default: 100.",
+      "--offset N": "Skip this many.",
+    },
+    run: async (input, { call, show }) => {
+      const { collection = "default", filter = "" } = input;
+      const sort = oneOf("--sort", SITE_ORDERS, input.sort ?? "featured");
+      const page = { offset: Number(input.offset ?? 0), limit: Number(input.limit ?? 100) };
+      const listing = await call("site-list", { collection, sort, q: filter, ...page });
+      const day = (time: string): string => time.replace(/^(\d{4})(\d\d)(\d\d).*/, "$1-$2-$3");
+      const table = tableOf(listing.sites, {
+        HOST: ({ host }) => printable(host),
+        CAPTURES: ({ captures }) => String(captures),
+        FIRST: ({ first }) => day(first),
+        LAST: ({ last }) => day(last),
+        FEATURED: ({ featured }) => (featured ? "yes" : "no"),
+        TITLE: ({ title }) => printable(title),
+      });
+      const note = listing.isUpdating ? "; the list is being updated" : "";
+      return show(listing, `${table}${listing.sites.length} of ${listing.total} sites${note}`);
+    },
+  }),
+  "site set": archiveCommand({
+    description: "Describes or features a site. What is not given stays as it is. Needs a running node.",
+    operands: ["HOST"],
+    options: {
+      ...COLLECTION,
+      "--title TEXT": "Replaces the title of its front page. An empty text removes it.",
+      "--description TEXT": "Shown on its card and its page.",
+      "--show HOW": "`featured` lists it first, `unlisted` not at all, `listed` like any other site.",
+    },
+    run: async (input, { call, say }) => {
+      const { collection = "default", host, title, description } = input;
+      const how =
+        input.show === undefined ? undefined : oneOf("--show", ["featured", "listed", "unlisted"], input.show);
+      const note = {
+        ...given({ title, description }),
+        ...(how && { featured: how === "featured", unlisted: how === "unlisted" }),
+      };
+      const isListed = await call("site-set", { collection, host, note });
+      return say(`${printable(host)} saved${isListed ? "" : `; it is not among the listed sites of ${collection}`}`);
+    },
+  }),
+  "site reset": archiveCommand({
+    description: "Removes what was set for a site. Needs a running node.",
+    operands: ["HOST"],
+    options: COLLECTION,
+    run: async ({ collection = "default", host }, { call, say }) => {
+      const wasSet = await call("site-reset", { collection, host });
+      return say(wasSet ? `${printable(host)} reset` : `nothing was set for ${printable(host)}`);
+    },
+  }),
+};

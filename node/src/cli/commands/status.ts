@@ -1,0 +1,60 @@
+/** `archive-node status` and `audit`: what needs attention, and who has changed what. */
+import { EXIT_CODES } from "../../contract/exit-codes.ts";
+import type { Result } from "../../start/control/operation-types.ts";
+import { FORMATS } from "../../web/ui/formats.ts";
+import { archiveCommand } from "../archive-command.ts";
+import { warn } from "../command-io.ts";
+import type { Commands } from "../declaration.ts";
+import { given, numberOf } from "../option-values.ts";
+import { printable } from "../printable.ts";
+import { tableOf } from "../table.ts";
+
+export const COMMANDS: Commands = {
+  status: archiveCommand({
+    description:
+      "Prints the problems of the archive, then its size and peers. Needs a running node. Exits with 1 if a problem is an error.",
+    run: async (_input, { call, show }) => {
+      const status = await call("status", {});
+      await show(status, linesOf(status).map(printable).join("\n"));
+      return status.problems.some(({ severity }) => severity === "error") ? EXIT_CODES.damaged : EXIT_CODES.ok;
+    },
+  }),
+  audit: archiveCommand({
+    description: "Lists the changes in the audit log, newest first. Needs a running node.",
+    options: {
+      "--limit N": "At most this many, up to 1,000.",
+      "--after POSITION": "Continue an earlier list, which printed this position.",
+    },
+    run: async ({ limit: typed, after }, { call, show, json }) => {
+      const limit = typed === undefined ? undefined : numberOf("--limit", typed, 1, 1_000);
+      const page = await call("audit-list", given({ limit, after }));
+      const table = tableOf(page.changes, {
+        TIME: ({ at }) => at,
+        AUTHOR: ({ author }) => author || "-",
+        ACTION: ({ action }) => action,
+        COLLECTION: ({ collection = "-" }) => collection,
+        SUBJECT: ({ subject }) => subject,
+      });
+      await show(page, table);
+      if (page.next !== undefined && !json) warn(`for more, add --after=${printable(page.next)}`);
+      return EXIT_CODES.ok;
+    },
+  }),
+};
+
+function linesOf({ name, nodeId, phase, collections, files, bytes, peers, problems }: Result<"status">): string[] {
+  const ofSeverity = (wanted: string) =>
+    problems.flatMap(({ severity, subject, message }) =>
+      severity === wanted ? `${severity}: ${subject}: ${message}` : [],
+    );
+  return [
+    ...(problems.length === 0 ? ["no problems"] : [...ofSeverity("error"), ...ofSeverity("warning")]),
+    "",
+    `name:         ${name}`,
+    `node id:      ${nodeId}`,
+    `phase:        ${phase}`,
+    `collections:  ${collections}`,
+    `files:        ${files} (${FORMATS.en.size(bytes)})`,
+    `peers:        ${peers.alive} of ${peers.total} alive`,
+  ];
+}

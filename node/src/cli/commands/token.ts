@@ -1,0 +1,61 @@
+/** `archive-node token create|list|revoke`: access tokens for programs and people, with a role. */
+
+import { ROLES } from "../../archive/caller.ts";
+import { EXIT_CODES } from "../../contract/exit-codes.ts";
+import type { PersonalToken } from "../../web/login/personal-tokens.ts";
+import { archiveCommand } from "../archive-command.ts";
+import { warn } from "../command-io.ts";
+import type { Commands } from "../declaration.ts";
+import { given, numberOf, oneOf } from "../option-values.ts";
+import { tableOf } from "../table.ts";
+
+const DEFAULT_DAYS = "90";
+
+const COLUMNS: Readonly<Record<string, (token: PersonalToken) => string>> = {
+  ID: ({ id }) => id,
+  NAME: ({ name }) => name,
+  ROLE: ({ grants }) =>
+    [
+      ...(grants.archive === undefined ? [] : [grants.archive]),
+      ...Object.entries(grants.collections ?? {}).map(([collection, role]) => `${role} in ${collection}`),
+    ].join(", "),
+  EXPIRES: ({ expiresAt }) => expiresAt.slice(0, 10),
+};
+
+export const COMMANDS: Commands = {
+  "token create": archiveCommand({
+    description: "Creates an access token for a program or a person, and prints it once. Needs a running node.",
+    operands: ["NAME"],
+    options: {
+      "--role ROLE": { required: "`reader`, `contributor` or `administrator`." },
+      "--collection NAME": "Limit the token to this collection. Default: the whole archive.",
+      "--days N": "Days until it expires. Default: 90.",
+    },
+    run: async ({ name, role, collection, days = DEFAULT_DAYS }, { call, show }) => {
+      const token = await call("token-create", {
+        name,
+        role: oneOf("--role", ROLES, role),
+        days: numberOf("--days", days, 1, 3650),
+        ...given({ collection }),
+      });
+      await show({ token }, token);
+      warn("archive-node: save the token now, it will not be shown again");
+      return EXIT_CODES.ok;
+    },
+  }),
+  "token list": archiveCommand({
+    description: "Lists access tokens, without the secrets. Needs a running node.",
+    run: async (_input, { call, show }) => {
+      const tokens = await call("token-list", {});
+      return show(tokens, tableOf(tokens, COLUMNS));
+    },
+  }),
+  "token revoke": archiveCommand({
+    description: "Revokes an access token and ends the logins that used it. Needs a running node.",
+    operands: ["ID"],
+    run: async ({ id }, { call, say }) => {
+      await call("token-revoke", { id });
+      return say(`token ${id} revoked`);
+    },
+  }),
+};

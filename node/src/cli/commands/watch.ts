@@ -1,0 +1,72 @@
+/** `archive-node watch add|list|check|remove`: notifications about a page or a search. */
+
+import { EXIT_CODES } from "../../contract/exit-codes.ts";
+import { badUsage } from "../../platform/config/errors.ts";
+import type { Result } from "../../start/control/operation-types.ts";
+import { archiveCommand } from "../archive-command.ts";
+import { warn } from "../command-io.ts";
+import type { Commands } from "../declaration.ts";
+import { given } from "../option-values.ts";
+import { printable } from "../printable.ts";
+import { tableOf } from "../table.ts";
+
+const COLUMNS: Readonly<Record<string, (watch: Result<"watch-show">) => string>> = {
+  NAME: ({ name }) => name,
+  "PAGE OR SEARCH": ({ url, query = "" }) => printable(url ?? query),
+  OWNER: ({ owner }) => owner,
+  "LAST SENT": ({ sentMs }) => (sentMs === undefined ? "-" : `${new Date(sentMs).toISOString().slice(0, 19)}Z`),
+  STATE: ({ problems, isWaiting }) => printable(problems.join("; ")) || (isWaiting ? "waiting to send" : "watching"),
+};
+
+export const COMMANDS: Commands = {
+  "watch add": archiveCommand({
+    description:
+      "Sends notifications when the text of a page changes, or a new page matches a search. It needs a running node.",
+    operands: ["NAME"],
+    options: {
+      "--url URL": "The page.",
+      "--query TEXT": "The search.",
+      "--collection NAME...": "A collection to watch. Default: all.",
+      "--destination NAME...": "A destination to notify. Default: all.",
+      "--pause-minutes NUMBER": "Minimum time between two notifications. Default: 60.",
+    },
+    run: async ({ name, url, query, collection, destination, pauseMinutes }, { call, say }) => {
+      if ((url === undefined) === (query === undefined)) throw badUsage("give either --url or --query");
+      if (pauseMinutes !== undefined && !/^\d{1,9}$/.test(pauseMinutes))
+        throw badUsage("--pause-minutes takes a number");
+      const { problems } = await call("watch-add", {
+        name,
+        ...given({ url, query }),
+        ...(collection.length > 0 && { collections: [...collection] }),
+        ...(destination.length > 0 && { destinations: [...destination] }),
+        ...(pauseMinutes !== undefined && { pauseMinutes: Number(pauseMinutes) }),
+      });
+      await say(`watch ${name} added`);
+      for (const problem of problems) warn(printable(problem));
+      return EXIT_CODES.ok;
+    },
+  }),
+  "watch list": archiveCommand({
+    description: "Lists the watches, with their last notification and their problems.",
+    run: async (_input, { call, show }) => {
+      const watches = await call("watch-list", {});
+      return show(watches, tableOf(watches, COLUMNS));
+    },
+  }),
+  "watch check": archiveCommand({
+    description: "Checks a watch now, and sends what its pause allows.",
+    operands: ["NAME"],
+    run: async ({ name }, { call, show }) => {
+      const watch = await call("watch-check", { name });
+      return show(watch, tableOf([watch], COLUMNS));
+    },
+  }),
+  "watch remove": archiveCommand({
+    description: "Removes a watch.",
+    operands: ["NAME"],
+    run: async ({ name }, { call, say }) => {
+      await call("watch-remove", { name });
+      return say(`watch ${name} removed`);
+    },
+  }),
+};

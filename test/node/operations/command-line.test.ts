@@ -1,0 +1,230 @@
+/** The command line with an archive on a server or in a folder: targets, errors, uploads, help and completion. */
+import { execFileSync } from "node:child_process";
+import { randomBytes } from "node:crypto";
+import { once } from "node:events";
+import { readdir, writeFile } from "node:fs/promises";
+import { createServer, type IncomingMessage, type RequestListener, request, type ServerResponse } from "node:http";
+import type { AddressInfo } from "node:net";
+import { join } from "node:path";
+import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { createClient } from "../../../node/src/client/client.ts";
+import { runCommandInProcess as run } from "../../testkit/node-command.ts";
+import { startTestNode } from "../../testkit/node-in-process.ts";
+import { tempDir } from "../../testkit/temp-dir.ts";
+import type { TestNode } from "../../testkit/test-node.ts";
+import { gzipEach, pageRecord, warcinfo } from "../../testkit/warc-builder.ts";
+
+const MIB = 1024 ** 2;
+let node: TestNode;
+let folder: Awaited<ReturnType<typeof tempDir>>;
+let server: readonly string[];
+
+beforeAll(async () => {
+  [node, folder] = await Promise.all([startTestNode({ web: true }), tempDir("commands")]);
+  server = ["--server", node.webUrl ?? ""];
+});
+afterAll(async () => {
+  await node[Symbol.asyncDispose]();
+  await folder.remove();
+});
+beforeEach(() => void vi.stubEnv("ARCHIVE_TOKEN", node.token).stubEnv("ARCHIVE_CACHE", folder.path));
+afterEach(() => void vi.unstubAllEnvs());
+
+const containing = (text: string): unknown => expect.stringContaining(text);
+
+async function fileWith(name: string, contents: string | Uint8Array): Promise<string> {
+  await writeFile(join(folder.path, name), contents);
+  return join(folder.path, name);
+}
+
+const warcOf = (bytes: number) =>
+  gzipEach([warcinfo(), pageRecord("http://example.org/", `<!--${randomBytes(bytes).toString("base64")}-->`)]);
+
+/** @returns the address of a server that lasts for the test */
+async function listen(listener: RequestListener): Promise<string> {
+  const listening = createServer(listener).listen(0, "127.0.0.1");
+  onTestFinished(() => listening.close().closeAllConnections());
+  await once(listening, "listening");
+  return `http://127.0.0.1:${(listening.address() as AddressInfo).port}`;
+}
+
+/** A proxy that serves the archive below a path. @param intercept - returns true if it has dealt with the request */
+async function proxy(intercept: (incoming: IncomingMessage, response: ServerResponse) => boolean): Promise<string> {
+  const origin = await listen((incoming, response) => {
+    if (intercept(incoming, response)) return;
+    const { method, headers, url = "" } = incoming;
+    const forwarded = request(`${node.webUrl}${url.slice("/prefix".length)}`, { method, headers }, (answer) =>
+      answer.pipe(response.writeHead(answer.statusCode ?? 0, answer.headers)),
+    );
+    incoming.pipe(forwarded.on("error", () => response.destroy()));
+  });
+  return `${origin}/prefix/`;
+}
+
+test("a command has the same effect and output with --server as with --data", async () => {
+  expect(await run("watch", "add", "ferns", "--query", "ferns", ...server)).toMatchObject({
+    exitCode: 0,
+    stdout: "watch ferns added\n",
+  });
+  const local = await run("watch", "list", "--data", node.dataDir);
+  expect(local.stdout).toContain("ferns");
+  expect(await run("watch", "list", "--server", await proxy(() => false))).toEqual(local);
+  expect((await run("watch", "remove", "ferns", "--json", ...server)).stdout).toBe(
+    '{"message":"watch ferns removed"}\n',
+  );
+});
+
+test("the archive's own certificate is trusted only with --ca-file, under any name", async () => {
+  const list = ["watch", "list", "--server", node.url.replace("localhost", "127.0.0.1")];
+  expect(await run(...list)).toMatchObject({ exitCode: 1, stderr: containing("--ca-file") });
+  expect(await run(...list, "--ca-file", node.caFile)).toMatchObject({ exitCode: 0 });
+  expect(await run(...list, "--ca-file", await fileWith("not.pem", "text"))).toMatchObject({ exitCode: 2 });
+  vi.stubEnv("ARCHIVE_CA_FILE", node.caFile);
+  expect(await run("watch", "list", "--server", node.url)).toMatchObject({ exitCode: 0 });
+});
+
+test("the token comes from the option, else from a variable", async () => {
+  const file = await fileWith("token", `${node.token}\n`);
+  vi.stubEnv("ARCHIVE_TOKEN", "wrong");
+  expect(await run("watch", "list", ...server)).toMatchObject({ exitCode: 1, stdout: "" });
+  expect(await run("watch", "list", ...server, "--token-file", file)).toMatchObject({ exitCode: 0 });
+  vi.stubEnv("ARCHIVE_TOKEN", "");
+  expect(await run("watch", "list", ...server)).toMatchObject({ exitCode: 2, stderr: containing("ARCHIVE_TOKEN") });
+  vi.stubEnv("ARCHIVE_TOKEN_FILE", file);
+  expect(await run("watch", "list", ...server)).toMatchObject({ exitCode: 0 });
+});
+
+test("variables name the archive unless an option does", async () => {
+  const missing = { exitCode: 2, stderr: containing("--data DIR is missing") };
+  expect(await run("peer", "list")).toMatchObject(missing);
+  expect(await run("identity")).toMatchObject(missing);
+  vi.stubEnv("ARCHIVE_SERVER", node.webUrl);
+  expect(await run("watch", "list")).toMatchObject({ exitCode: 0 });
+  for (const name of ["identity", "serve", "rebuild"])
+    expect(await run(name)).toMatchObject({ exitCode: 2, stderr: containing("cannot use ARCHIVE_SERVER") });
+  vi.stubEnv("ARCHIVE_DATA", node.dataDir);
+  expect(await run("identity")).toMatchObject({ stdout: `${node.nodeId}\n` });
+  expect(await run("watch", "list")).toMatchObject({ exitCode: 2, stderr: containing("both set") });
+  expect(await run("crawl", "--dry-run", "example.org")).toMatchObject({ exitCode: 0 });
+  expect(await run("watch", "list", ...server)).toMatchObject({ exitCode: 0 });
+  vi.stubEnv("ARCHIVE_TOKEN", "");
+  expect(await run("watch", "list", "--data", node.dataDir)).toMatchObject({ exitCode: 0 });
+});
+
+test("with --json, an error is JSON on standard error", async () => {
+  for (const [args, exitCode, code] of [
+    [["none", "--data", node.dataDir], 1, "ENTRY_UNKNOWN"],
+    [["none", ...server], 1, "not-found"],
+    [server, 2, "BAD_USAGE"],
+  ] as const) {
+    const result = await run("watch", "remove", "--json", ...args);
+    expect(result).toMatchObject({ exitCode, stdout: "" });
+    expect(JSON.parse(result.stderr)).toEqual({ error: { code, message: expect.any(String) as string } });
+  }
+});
+
+test("no control character of a server is printed, and no redirect is followed", async () => {
+  const text = "a\u001b[2J\u009b\u0007\rb";
+  const responses = [
+    [200, { result: [{ name: text, query: text, owner: text, problems: [] }] }],
+    [400, { code: text, detail: text }],
+    [307, {}],
+  ] as const;
+  for (const [status, body] of responses) {
+    let requests = 0;
+    const url = await listen((_request, response) => {
+      requests += 1;
+      response.writeHead(status, { location: "/other" }).end(JSON.stringify(body));
+    });
+    for (const json of [[], ["--json"]]) {
+      const { exitCode, stdout, stderr } = await run("watch", "list", "--server", url, ...json);
+      expect(exitCode).toBe(status === 200 ? 0 : 1);
+      expect((stdout + stderr).replaceAll("\n", "")).toMatch(/^\P{Cc}+$/u);
+    }
+    expect(requests).toBe(2);
+  }
+});
+
+test("status prints errors first, and exits with 1 for them", async () => {
+  const problems = ["warning", "error"].map((severity) => ({ severity, subject: "backup", message: "is late" }));
+  const facts = { name: "a", nodeId: "b", phase: "Serving", collections: 1, files: 2, bytes: 3 };
+  const result = { ...facts, peers: { total: 2, alive: 1 }, problems };
+  const url = await listen((_request, response) => response.end(JSON.stringify({ result })));
+  const { exitCode, stdout } = await run("status", "--server", url);
+  expect(stdout).toMatch(/^error: backup: is late\nwarning: .*1 of 2 alive\n$/s);
+  expect(exitCode).toBe(1);
+});
+
+test("upload with --data stores each file that it can, and fails for damaged and rejected ones", async () => {
+  const good = await fileWith("gööd.warc.gz", warcOf(10));
+  expect(await run("upload", good, "--data", node.dataDir)).toMatchObject({
+    exitCode: 0,
+    stdout: containing("1 captures"),
+  });
+  const cut = await fileWith("cut.warc.gz", Buffer.concat([warcOf(10), warcOf(1_000).subarray(0, -200)]));
+  expect(await run("upload", cut, ...server)).toMatchObject({ exitCode: 1, stderr: containing("is damaged") });
+  const { exitCode, stdout } = await run("upload", await fileWith("text", "hello"), good, "--json", ...server);
+  expect(exitCode).toBe(1);
+  expect(
+    stdout
+      .trim()
+      .split("\n")
+      .map((line) => JSON.parse(line) as unknown),
+  ).toMatchObject([{ error: { code: expect.any(String) as string } }, { file: good, captures: 1 }]);
+  expect(await run("upload", good, "--collection", "none", ...server)).toMatchObject({ exitCode: 1 });
+  expect(await run("upload", folder.path, ...server)).toMatchObject({ exitCode: 2 });
+});
+
+test("upload resumes after a broken connection, and when it is run again", async () => {
+  const file = await fileWith("large.warc.gz", warcOf(3 * MIB));
+  const offsets: number[] = [];
+  const url = await proxy(({ method, headers, socket }, response) => {
+    if (method !== "PATCH") return false;
+    const count = offsets.push(Number(headers["upload-offset"]));
+    if (count === 2) socket.destroy();
+    if (count === 4) response.writeHead(500).end();
+    return count === 2 || count === 4;
+  });
+  expect(await run("upload", file, "--server", url)).toMatchObject({ exitCode: 1 });
+  expect(await run("upload", file, "--server", url)).toMatchObject({ exitCode: 0, stderr: "" });
+  expect(offsets.slice(0, 5)).toEqual([0, MIB, MIB, 1.5 * MIB, 1.5 * MIB]);
+  expect(await readdir(join(folder.path, "uploads"))).toEqual([]);
+});
+
+test("the client uploads a File with the standard fetch, in parts that a proxy accepts", async () => {
+  const url = await proxy((incoming, response) => {
+    const isTooLarge = Number(incoming.headers["content-length"]) > MIB / 2;
+    if (isTooLarge) incoming.resume().on("end", () => response.writeHead(413).end());
+    return isTooLarge;
+  });
+  const client = createClient({ server: url, token: node.token });
+  const file = new File([new Uint8Array(warcOf(MIB))], "a.warc.gz");
+  const onProgress = vi.fn();
+  expect(await client.upload("default", file, { uploadId: "expired", onProgress })).toMatchObject({ captures: 1 });
+  expect(onProgress).toHaveBeenLastCalledWith(file.size, file.size);
+  await expect(client.call("watch-save", { name: "x", query: 1 })).rejects.toMatchObject({
+    status: 400,
+    field: "/query",
+  });
+});
+
+test("the help starts short, and an unknown topic is an error", async () => {
+  expect((await run("help")).stdout).not.toContain("campaign");
+  expect((await run("help", "--all")).stdout).toContain("campaign add-seeds");
+  expect((await run("upload", "--help")).stdout).toContain("--token-file");
+  expect(await run("help", "nonsense")).toMatchObject({ exitCode: 2 });
+  expect((await run("--version")).stdout).toMatch(/^archive-node \d+\.\d+\.\d+/);
+});
+
+test.each([
+  ["upl", "upload"],
+  ["peer inv", "invite invitations"],
+  ["crawl --dr", "--dry-run"],
+  ["collection set a --acc", "--access"],
+  ["upload a", ""],
+])("bash completes %s", async (typed, expected) => {
+  const { stdout } = await run("completion", "bash");
+  const words = `COMP_WORDS=(archive-node ${typed}); COMP_CWORD=${typed.split(" ").length}`;
+  const input = `${stdout}${words}; _archive_node; echo "\${COMPREPLY[*]}"`;
+  expect(execFileSync("bash", { input, encoding: "utf8" }).trim()).toBe(expected);
+});
