@@ -11,6 +11,7 @@ const CRDS = "@archivestream/crds";
 /** `external` lists the dependencies that are not bundled. */
 const LIBRARIES = {
   contract: { entry: "node/src/contract/index.ts", out: "node/dist/contract", format: "esm", external: [/^typebox/] },
+  client: { entry: "node/src/client/index.ts", out: "node/dist/client", format: "esm", external: [] },
   pulumi: { entry: "pulumi/src/index.ts", out: "pulumi/dist", format: "cjs", external: [/^@pulumi\//] },
 };
 

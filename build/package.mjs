@@ -18,9 +18,10 @@ const BUILDS = {
     const dist = join(ROOT, "node/dist");
     const { files } = JSON.parse(readFileSync(join(dist, LIST), "utf8"));
     for (const name of readdirSync(dist)) {
-      if (![...files, LIST, "contract"].includes(name)) rmSync(join(dist, name), { recursive: true });
+      if (![...files, LIST, "contract", "client"].includes(name)) rmSync(join(dist, name), { recursive: true });
     }
     await buildLibrary("contract");
+    await buildLibrary("client");
   },
   pulumi: () => buildLibrary("pulumi"),
 };

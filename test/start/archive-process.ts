@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { open, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import type { CommandName, CommandParams, CommandResults } from "../../node/src/start/control/commands.ts";
+import type { OperationName, OperationInput, OperationResult } from "../../node/src/features/operations.ts";
 import { callRunningNode } from "../../node/src/start/control/control-client.ts";
 import { END_WITH_PARENT, startChild } from "../run/children.mjs";
 import { PlainError } from "../run/steps.mjs";
@@ -61,11 +61,11 @@ export async function startArchive(plan: ArchivePlan, folder: string, attempt = 
 }
 
 /** Uses the socket of the command line. */
-export async function command<C extends CommandName>(
+export async function command<C extends OperationName>(
   archive: Archive,
   name: C,
-  params: CommandParams<C>,
-): Promise<CommandResults[C]> {
+  params: OperationInput<C>,
+): Promise<OperationResult<C>> {
   const response = await callRunningNode(archive.dataDir, name, params);
   if (response === undefined) throw new PlainError(`${archive.title} is not running.`);
   return response.result;

@@ -9,7 +9,7 @@ import type {
 import type { CampaignSetting } from "../../node/src/contract/settings/campaign.ts";
 import type { CrawlConfig } from "../../node/src/contract/settings/crawls.ts";
 import type { Participation } from "../../node/src/contract/settings/participations.ts";
-import type { CommandParams } from "../../node/src/start/control/commands.ts";
+import type { OperationInput } from "../../node/src/features/operations.ts";
 import type { MirrorArchive } from "./mirror-archives.ts";
 import { type SiteHandler, startWebsite, type Website } from "./website.ts";
 
@@ -56,7 +56,7 @@ export function holdPage({ pages }: CampaignWebsite, path: string): () => void {
   return released.resolve;
 }
 
-type SiteQuery = CommandParams<"campaign-sites">["query"];
+type SiteQuery = OperationInput<"campaign-sites">["query"];
 type Declared = Partial<Omit<CrawlConfig, "campaign">> & { readonly campaign?: CampaignSetting };
 
 /** It has the same name at every archive. Start the archives with `MirrorArchive.startAll`. */

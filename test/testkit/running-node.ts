@@ -1,15 +1,15 @@
 /** Sends commands to a running node through its control socket. A process for each would take a third of a second of CPU time. */
 import { federationUrl } from "../../node/src/contract/federation-url.ts";
 import type { PeerRow } from "../../node/src/federation/settings/peer-rows.ts";
-import type { CommandName, CommandParams, CommandResults } from "../../node/src/start/control/commands.ts";
+import type { OperationName, OperationInput, OperationResult } from "../../node/src/features/operations.ts";
 import { callRunningNode } from "../../node/src/start/control/control-client.ts";
 
 /** @throws {Error} no node runs on the folder, or the command fails */
-export async function sendNodeCommand<C extends CommandName>(
+export async function sendNodeCommand<C extends OperationName>(
   dataDir: string,
   name: C,
-  params: CommandParams<C>,
-): Promise<CommandResults[C]> {
+  params: OperationInput<C>,
+): Promise<OperationResult<C>> {
   const answer = await callRunningNode(dataDir, name, params);
   if (answer === undefined) throw new Error(`no node runs on ${dataDir}`);
   return answer.result;

@@ -2,7 +2,7 @@
 import { readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import type { PolicyRow } from "../../node/src/features/policies/policy-rows.ts";
-import type { CommandName, CommandParams, CommandResults } from "../../node/src/start/control/commands.ts";
+import type { OperationName, OperationInput, OperationResult } from "../../node/src/features/operations.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "./archive-node-process.ts";
 import { freePort } from "./free-port.ts";
 import { runCommandInProcess } from "./node-command.ts";
@@ -92,7 +92,7 @@ export class SyncNode {
   }
 
   /** Runs the command through the control socket, without starting a process. */
-  ask<C extends CommandName>(name: C, params: CommandParams<C>): Promise<CommandResults[C]> {
+  ask<C extends OperationName>(name: C, params: OperationInput<C>): Promise<OperationResult<C>> {
     return sendNodeCommand(this.dataDir, name, params);
   }
 

@@ -31,7 +31,6 @@ import { createSources } from "../collect/sources/sources.ts";
 import type { IndexProgress } from "../contract/copy-map.ts";
 import { endsOf } from "../contract/moves.ts";
 import { createCopyReporting } from "../features/copies/create-copy-reporting.ts";
-import { freedRows } from "../features/copies/freed-rows.ts";
 import { Notifications } from "../features/notifications/notifications.ts";
 import { Watcher } from "../features/watches/watcher.ts";
 import { createCoordination } from "../federation/coordination/create-coordination.ts";
@@ -55,7 +54,6 @@ import { createSyncMetrics } from "../federation/sync/metrics.ts";
 import type { CopyEvidence } from "../federation/sync/replication/copy-evidence.ts";
 import { importFormerPromises } from "../federation/sync/replication/former-promises.ts";
 import { createSync } from "../federation/sync/sync.ts";
-import { ControlError } from "../operations/errors.ts";
 import { ReportReaders } from "../operations/report-readers.ts";
 import { dataFiles } from "../platform/config/data-files.ts";
 import { FileWatcher } from "../platform/config/file-watcher.ts";
@@ -634,70 +632,7 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
   const peerListeners = await createPeerListeners(peerParts, routes, recognised);
   const { federation, mtls } = peerListeners;
   bound = peerListeners;
-  const research = {
-    ...{ services, access: admitted.access, mementos: search.mementos, logger },
-    readers: new ReportReaders(),
-    stopped: state.draining,
-  };
-  const handleCommand: CommandHandler = createCommandHandler(
-    featureOptions(routes),
-    {
-      nodeId,
-      federation: async () => editors,
-      invitations,
-      ownCollections: () => publishing.ownCollections,
-      issued: async () => invitations.issued,
-      mirrors: () => mirrors.service,
-      sites: () => ({ ...services, changes }),
-      sources: () => sources.service,
-      research: () => research,
-      mirrorFiles,
-      progress: sync.list,
-      stoppedPeers: () => sync.stopped.all(),
-      relayedPeers,
-      dryRuns: () => sync.policies().dryRuns ?? [],
-      collections: () => services.collectionList.all().map(({ name }) => name),
-      backups: buckets.backupsOnDemand,
-      restores: buckets.restores,
-      copies,
-      coverage: coverage.checks,
-      otherArchives,
-      archiveCopies,
-      quality: { comparisons, missingFetches },
-      search: { federated: routes.federated, access: routes.access },
-      free: (...call) => sync.keeping.free(...call),
-      verify: (signal) => verifyAll(services.stored, signal),
-      freed: async (signal) => freedRows(await sync.keeping.freed(signal)),
-      withdraw: async (collection, hash, signal) => {
-        services.collectionList.checkOwn(collection);
-        const stillIn = await services.withdrawals.stillHeldIn(collection, hash, services.collectionList.all(), signal);
-        const withdrawn = await copies.withdraw(collection, hash, signal);
-        return withdrawn && { ...withdrawn, stillIn };
-      },
-      withdrawPage: async (collection, page, signal) => {
-        if (!routes.access.has(collection)) throw new ControlError("COLLECTION_UNKNOWN", { collection });
-        services.collectionList.checkOwn(collection);
-        await services.withdrawnPages.withdraw(collection, page, "");
-        const stillIn = await services.withdrawnPages.stillShownIn(
-          collection,
-          page,
-          services.collectionList.all(),
-          signal,
-        );
-        return { ...(await services.withdrawnPages.covered(collection, page, signal)), stillIn };
-      },
-      identify,
-      checkPeer,
-      crawls: crawls.service,
-      campaigns: { console: campaignConsole, lists: new ReportReaders() },
-      tokens: logins.tokens,
-      appearance: () => services.appearance,
-      withNames: peers.names.inText,
-      record: (subject) => changes.record("", { action: "command", subject }),
-      webUrl: () => featureOptions(routes).webUrl(),
-    },
-    logger,
-  );
+  const handleCommand: CommandHandler = createCommandHandler(featureOptions(routes), logger);
 
   // Files that may be replaced while the node runs.
   const watched = identity.watch({

@@ -21,7 +21,7 @@ import { useOutgoingConfig } from "../../../node/src/platform/outgoing/outgoing-
 import { SiteClient } from "../../../node/src/platform/outgoing/sites/site-client.ts";
 import { WebClient } from "../../../node/src/platform/outgoing/web-client.ts";
 import { stoppedConfig } from "../../../node/src/start/archive/last-run.ts";
-import type { CommandParams } from "../../../node/src/start/control/commands.ts";
+import type { OperationInput } from "../../../node/src/features/operations.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { hasBrowser } from "../../testkit/browser.ts";
 import { testAuthority } from "../../testkit/certificate-authority.ts";
@@ -264,7 +264,7 @@ describe.skipIf(!hasTinyproxy())("behind tinyproxy", () => {
       node = stack.use(await startArchiveNode({ env, args, web: true }));
     });
 
-    async function crawl(request: CommandParams<"crawl-start">) {
+    async function crawl(request: OperationInput<"crawl-start">) {
       const id = await sendNodeCommand(node.dataDir, "crawl-start", request);
       const status = () => sendNodeCommand(node.dataDir, "crawl-status", { id });
       await waitUntil("the end of the crawl", async () => (await status()).isOver, SOON);

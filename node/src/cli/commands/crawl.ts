@@ -24,7 +24,7 @@ import { onNodeOrLocally } from "../data-folder.ts";
 import type { Commands, Input } from "../declaration.ts";
 import { readInput } from "../input-file.ts";
 import { given } from "../option-values.ts";
-import type { StartedCrawl } from "../stopped-crawls.ts";
+import type { StartedCrawl } from "../stopped/stopped-crawls.ts";
 import { tableOf } from "../table.ts";
 import { limitsOf, scopeOf } from "./crawl-limits.ts";
 
@@ -82,7 +82,7 @@ export const COMMANDS: Commands = {
       };
       await using started = await onNodeOrLocally(
         () => startOnNode(io, request),
-        async () => (await import("../stopped-crawls.ts")).startLocally(folder, request),
+        async () => (await import("../stopped/stopped-crawls.ts")).startLocally(folder, request),
       );
       const status = await followCrawl(started, io);
       const { collection, seed, timestamp } = status;

@@ -18,7 +18,7 @@ import { ControlError } from "../../operations/errors.ts";
 import { embeddedConfig } from "../../platform/config/config.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { createLogger } from "../../platform/observability/logging.ts";
-import { openStoppedArchive } from "../stopped-archive.ts";
+import { openStoppedArchive } from "./stopped-archive.ts";
 
 interface StoppedFolder {
   readonly dataDir: string;

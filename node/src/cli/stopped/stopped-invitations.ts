@@ -1,7 +1,7 @@
 /** Opens the invitations of a stopped node, so that they can be listed and revoked. */
 import type { AuditLogService } from "../../archive/edits/audit-log.ts";
 import { IssuedInvitations } from "../../federation/invitations/issued-invitations.ts";
-import { openStoppedArchive } from "../stopped-archive.ts";
+import { openStoppedArchive } from "./stopped-archive.ts";
 
 /** The caller must hold the folder's lock. */
 export async function openStoppedInvitations(

@@ -4,7 +4,7 @@ import type { FileWithdrawalNeeds } from "../../features/files/operations.ts";
 import type { PageWithdrawalNeeds } from "../../features/withdrawn-pages/operations.ts";
 import { WantedStore } from "../../federation/sync/wanted/store.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
-import { NEVER, openStoppedArchive } from "../stopped-archive.ts";
+import { NEVER, openStoppedArchive } from "./stopped-archive.ts";
 
 /** The caller must hold the folder's lock. */
 export async function openStoppedWithdrawals(

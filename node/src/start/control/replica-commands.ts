@@ -12,8 +12,9 @@ import type { NodeIdentity } from "../../federation/identity/node-identity.ts";
 import { ControlError } from "../../operations/errors.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import type { MemberConnection } from "../../platform/outgoing/member-connection.ts";
-import { type CommandHandler, isCommand } from "./command-handler.ts";
-import { forwardingTimeoutMs } from "./command-time.ts";
+import { operationNamed } from "../../features/operations.ts";
+import { timeoutOf } from "../../operations/operation.ts";
+import type { CommandHandler } from "./command-handler.ts";
 import { memberCredentials } from "./member-proof.ts";
 
 export interface ReplicaCommandParts {
@@ -22,6 +23,9 @@ export interface ReplicaCommandParts {
   readonly state: Pick<NodeState, "phase">;
   readonly verify: (signal: AbortSignal) => Promise<Verification>;
 }
+
+/** Extra time for the primary to report its own timeout. */
+const REFUSAL_MS = 5_000;
 
 /** The handler throws {@link ControlError}. */
 export function createReplicaHandler(parts: ReplicaCommandParts): CommandHandler {
@@ -46,7 +50,7 @@ async function forward(parts: ReplicaCommandParts, name: string, params: unknown
 async function send({ connection, identity }: ReplicaCommandParts, name: string, params: unknown) {
   const headers = { ...(await memberCredentials(identity)()), "content-type": "application/json" };
   const body = Readable.from([Buffer.from(JSON.stringify({ name, params }))]);
-  const signal = AbortSignal.timeout(forwardingTimeoutMs(isCommand(name) ? name : undefined));
+  const signal = AbortSignal.timeout(timeoutOf(operationNamed(name)) + REFUSAL_MS);
   const response = await connection.request({ method: "POST", path: MEMBER_PATHS.commands, headers, body }, signal);
   return { status: response.status, body: await json(response.body) };
 }

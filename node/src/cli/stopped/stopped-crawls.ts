@@ -1,17 +1,17 @@
 /** Crawls in a folder on which no node runs: opens the archive for as long as the crawl takes. */
 
-import { lockDataFolder } from "../archive/storage/data-lock.ts";
-import { BrowserLimit } from "../collect/browser/browser-limit.ts";
-import type { CrawlRequest, CrawlStatus } from "../collect/crawl/crawl-service.ts";
-import { createCrawls } from "../collect/crawl/crawls.ts";
-import { createCrawlMetrics } from "../collect/crawl/lifecycle/metrics.ts";
-import { ControlError } from "../operations/errors.ts";
-import { NodeState } from "../platform/lifecycle/node-state.ts";
-import { createLogger } from "../platform/observability/logging.ts";
-import { createRegistry } from "../platform/observability/registry.ts";
-import { lastRun, stoppedConfig } from "../start/archive/last-run.ts";
-import { openArchive } from "../start/archive/open-archive.ts";
-import { openStoppedSecrets } from "../start/secrets.ts";
+import { lockDataFolder } from "../../archive/storage/data-lock.ts";
+import { BrowserLimit } from "../../collect/browser/browser-limit.ts";
+import type { CrawlRequest, CrawlStatus } from "../../collect/crawl/crawl-service.ts";
+import { createCrawls } from "../../collect/crawl/crawls.ts";
+import { createCrawlMetrics } from "../../collect/crawl/lifecycle/metrics.ts";
+import { ControlError } from "../../operations/errors.ts";
+import { NodeState } from "../../platform/lifecycle/node-state.ts";
+import { createLogger } from "../../platform/observability/logging.ts";
+import { createRegistry } from "../../platform/observability/registry.ts";
+import { lastRun, stoppedConfig } from "../../start/archive/last-run.ts";
+import { openArchive } from "../../start/archive/open-archive.ts";
+import { openStoppedSecrets } from "../../start/secrets.ts";
 
 /** A started crawl, on a running node or in this process. */
 export interface StartedCrawl extends AsyncDisposable {
