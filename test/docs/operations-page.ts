@@ -17,34 +17,39 @@ interface JsonSchema {
   readonly required?: readonly string[];
 }
 
-const ALL: readonly (readonly [string, AnyOperation])[] = Object.entries<AnyOperation>(OPERATIONS).toSorted(([a], [b]) =>
-  a < b ? -1 : 1,
+const ALL: readonly (readonly [string, AnyOperation])[] = Object.entries<AnyOperation>(OPERATIONS).toSorted(
+  ([a], [b]) => (a < b ? -1 : 1),
 );
 
 export function operationsPage(): string {
   const rows = ALL.map(([name, operation]) => {
     const { route = "", params = {} } = bindingOf(operation) ?? {};
     const fields = Object.keys(remoteInputOf(operation).properties ?? {});
+    const inPath = [...route.matchAll(/:(\w+)/g)].map(([, param = ""]) => params[param] ?? param);
     return [
       code(name),
       sentence(operation.summary),
       roleOf(operation),
       route && code(route.replaceAll(/:(\w+)/g, "{$1}")),
-      fields.filter((field) => !route.includes(`:${field}`) || Object.hasOwn(params, field)).map(code).join(", "),
+      fields
+        .filter((field) => !inPath.includes(field))
+        .map(code)
+        .join(", "),
     ];
   });
   return page(
     "# Operations",
     GENERATED,
     `Each management task is an operation. The [client](../guides/api.md) calls it by its name. The [HTTP API](http-api.md) describes
-its REST route. "Local" means that it works only with \`--data\`, on a machine of the archive.`,
+its REST route. "Local" means that it works only with \`--data\`, on a machine of the archive. With a role "in a
+collection", the operation itself checks which crawls, campaigns or tokens the caller may see and change.`,
     table(["name", "task", "role", "REST route", "other input"], rows),
   );
 }
 
 function roleOf({ role, in: field, localOnly }: AnyOperation): string {
   if (localOnly === true) return "local";
-  const where = field === undefined ? "" : " in the collection";
+  const where = field === undefined ? "" : ` in ${field === "any-collection" ? "a" : "the"} collection`;
   return `${role}${where}${localOnly === undefined ? "" : `; local: ${localOnly.map(code).join(", ")}`}`;
 }
 

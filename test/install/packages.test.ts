@@ -20,7 +20,7 @@ import { waitUntil } from "../testkit/wait-until.ts";
 import { gzipEach, pageRecord, warcinfo } from "../testkit/warc-builder.ts";
 
 const ROOT = resolve(import.meta.dirname, "../..");
-const LIBRARIES = ["node/dist/contract", "pulumi/dist"];
+const LIBRARIES = ["node/dist/contract", "node/dist/client", "pulumi/dist"];
 /** Generating the type declarations of the libraries is slow, so they are kept between runs. */
 const KEPT_BUILDS = join(CACHE, "library-builds");
 const SEARCHABLE_MS = 60_000;
@@ -144,7 +144,7 @@ async function compiles(folder: TempDir, source: string, options: readonly strin
   expect(printed).toBe("");
 }
 
-test("the package of the node serves an archive, and exports its contract with types", {
+test("the package of the node serves an archive, and exports its contract and client with types", {
   timeout: PACK_MS,
 }, async () => {
   await using folder = await tempDir("node-package");
@@ -158,6 +158,14 @@ test("the package of the node serves an archive, and exports its contract with t
   await writeFile(join(folder.path, "codes.mjs"), `${contract}console.log(EXIT_CODES.ok);`);
   expect(await run(folder.path, process.execPath, "codes.mjs")).toBe("0\n");
   await compiles(folder, `${contract}export const ok: 0 = EXIT_CODES.ok;`, ["--module", "nodenext"]);
+  const client = `import { createClient } from "@archivestream/node/client";
+const { call } = createClient({ server: "https://archive.invalid", token: "secret" });\n`;
+  await writeFile(join(folder.path, "client.mjs"), `${client}console.log(typeof call);`);
+  expect(await run(folder.path, process.execPath, "client.mjs")).toBe("function\n");
+  const typed = `export const files: Promise<number> = call("status", {}).then((status) => status.files);
+// @ts-expect-error: no such access
+void call("collection-add", { name: "news", access: "Open" });`;
+  await compiles(folder, client + typed, ["--module", "nodenext"]);
 });
 
 test("the package of the Pulumi components works in JavaScript and TypeScript", { timeout: PACK_MS }, async () => {

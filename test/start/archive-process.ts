@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { open, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import type { OperationName, OperationInput, OperationResult } from "../../node/src/features/operations.ts";
+import type { OperationInput, OperationName, OperationResult } from "../../node/src/features/operations.ts";
 import { callRunningNode } from "../../node/src/start/control/control-client.ts";
 import { END_WITH_PARENT, startChild } from "../run/children.mjs";
 import { PlainError } from "../run/steps.mjs";

@@ -1,7 +1,7 @@
 /** Sends commands to a running node through its control socket. A process for each would take a third of a second of CPU time. */
 import { federationUrl } from "../../node/src/contract/federation-url.ts";
+import type { OperationInput, OperationName, OperationResult } from "../../node/src/features/operations.ts";
 import type { PeerRow } from "../../node/src/federation/settings/peer-rows.ts";
-import type { OperationName, OperationInput, OperationResult } from "../../node/src/features/operations.ts";
 import { callRunningNode } from "../../node/src/start/control/control-client.ts";
 
 /** @throws {Error} no node runs on the folder, or the command fails */

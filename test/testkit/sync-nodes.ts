@@ -1,8 +1,8 @@
 /** Real nodes that sync files with each other. Each keeps its folder and port across restarts. */
 import { readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
+import type { OperationInput, OperationName, OperationResult } from "../../node/src/features/operations.ts";
 import type { PolicyRow } from "../../node/src/features/policies/policy-rows.ts";
-import type { OperationName, OperationInput, OperationResult } from "../../node/src/features/operations.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "./archive-node-process.ts";
 import { freePort } from "./free-port.ts";
 import { runCommandInProcess } from "./node-command.ts";

@@ -65,11 +65,11 @@ function targetOf({ data, server, ...access }: TargetInput): Target {
 
 function callsTo(target: () => Target): Pick<ArchiveIo, "call" | "callIfRunning"> {
   let client: Promise<Client<Operations>> | undefined;
-  const call: Call = async (name, input) => {
+  const call: Call = async <N extends Name>(name: N, input: Params<N>): Promise<Result<N>> => {
     const named = target();
     if ("dataDir" in named) return commandOn(named.dataDir, name, input);
     client ??= import("./server-client.ts").then(({ clientFor }) => clientFor(named));
-    return (await client).call(name, input);
+    return (await client).call(name, input) as Promise<Result<N>>;
   };
   return {
     call,

@@ -13,7 +13,6 @@ export interface ControlErrorDetails {
   /** Without `field`, the whole operation is. */
   readonly LOCAL_ONLY: { readonly field: string | undefined };
   readonly CHANGED_MEANWHILE: object;
-  /** `noun` is the group of commands for this kind of entry. */
   readonly ENTRY_UNKNOWN: { readonly noun: string; readonly name: string };
   readonly WITHDRAWAL_REQUEST_UNKNOWN: { readonly id: string };
   /** An address was given without a node id. */
@@ -42,6 +41,9 @@ export interface ControlErrorDetails {
 }
 export type ControlErrorCode = keyof ControlErrorDetails;
 
+/** The kinds of entry that a command lists. */
+const LISTED: ReadonlySet<string> = new Set(["collection", "watch"]);
+
 const MESSAGES: { readonly [C in ControlErrorCode]: (details: ControlErrorDetails[C]) => string } = {
   DOCUMENTS_MANAGED: () =>
     "peers and policies of this node are managed externally (in Kubernetes by FederationPeer and SyncPolicy " +
@@ -53,7 +55,8 @@ const MESSAGES: { readonly [C in ControlErrorCode]: (details: ControlErrorDetail
   LOCAL_ONLY: ({ field }) =>
     `${field === undefined ? "this" : `"${field}"`} is possible only with --data, on a machine of the archive`,
   CHANGED_MEANWHILE: () => "it has changed since you read it; read it again, and repeat your change",
-  ENTRY_UNKNOWN: ({ noun, name }) => `there is no ${noun} "${name}"; see archive-node ${noun} list`,
+  ENTRY_UNKNOWN: ({ noun, name }) =>
+    `there is no ${noun} "${name}"${LISTED.has(noun) ? `; see archive-node ${noun} list` : ""}`,
   WITHDRAWAL_REQUEST_UNKNOWN: ({ id }) => `this archive has no withdrawal request ${id} of that peer`,
   NODE_ID_MISSING: ({ address, claims, reason }) =>
     claims === undefined

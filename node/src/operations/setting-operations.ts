@@ -23,7 +23,7 @@ interface SettingNeeds {
 
 interface SettingResource<Needs, K extends SettingKind, Input extends TObject, Output extends TSchema, View> {
   readonly kind: K;
-  /** In the singular, as in the command `archive-node watch list`. */
+  /** In the singular, for summaries and errors. */
   readonly noun: string;
   /** Of the list, such as `/api/v1/watches`. Its last part is the member of the response that has the entries. */
   readonly path: `/api/v1/${string}`;

@@ -30,7 +30,8 @@ const ALL = Object.entries<AnyOperation>(OPERATIONS).toSorted(
 let node: TestNode;
 beforeAll(async () => {
   node = await startTestNode({ web: true });
-  for (const name of [TARGET, OTHER]) await sendNodeCommand(node.dataDir, "collection-add", { name, access: "Private" });
+  for (const name of [TARGET, OTHER])
+    await sendNodeCommand(node.dataDir, "collection-add", { name, access: "Private" });
   for (const user of USERS) {
     const { role, collection } = user;
     if (role === undefined) continue;
@@ -44,7 +45,8 @@ afterAll(() => node[Symbol.asyncDispose]());
 function sampleOf(schema: TSchema): unknown {
   const { type, anyOf, required = [], properties, items, minItems = 0 } = schema as Record<string, never>;
   if (anyOf !== undefined) return sampleOf(anyOf[0]);
-  if (type === "object") return Object.fromEntries(required.map((name: string) => [name, sampleOf(properties?.[name] ?? {})]));
+  if (type === "object")
+    return Object.fromEntries(required.map((name: string) => [name, sampleOf(properties?.[name] ?? {})]));
   if (type === "array") return Array.from({ length: minItems }, () => sampleOf(items ?? {}));
   return (type === "string" && TEXTS.find((text) => Value.Check(schema, text))) || Value.Create(schema);
 }
@@ -55,10 +57,21 @@ function inputOf({ input, in: field }: AnyOperation): Record<string, unknown> {
 }
 
 async function send({ token }: User, method: string, path: string, body?: object) {
-  const headers = { ...(token && { authorization: `Bearer ${token}` }), ...(body && { "content-type": "application/json" }) };
-  const response = await fetch(`${node.webUrl}${path}`, { method, headers, ...(body && { body: JSON.stringify(body) }) });
+  const headers = {
+    ...(token && { authorization: `Bearer ${token}` }),
+    ...(body && { "content-type": "application/json" }),
+  };
+  const response = await fetch(`${node.webUrl}${path}`, {
+    method,
+    headers,
+    ...(body && { body: JSON.stringify(body) }),
+  });
   const text = await response.text();
-  return { status: response.status, ...((text === "" ? {} : JSON.parse(text)) as { code?: string; result?: unknown }), text };
+  return {
+    status: response.status,
+    ...((text === "" ? {} : JSON.parse(text)) as { code?: string; result?: unknown }),
+    text,
+  };
 }
 
 function byRoute(user: User, operation: AnyOperation) {
@@ -91,7 +104,9 @@ test.each(ALL)("%s refuses everybody without its role, and changes nothing for t
     if (operation.http !== undefined) responses.push(await byRoute(user, operation));
     // A private collection is unknown to those who may not read it.
     for (const { code, text } of responses)
-      expect(code, `${user.role} of ${user.collection}: ${text}`).toMatch(/^(auth-required|role-too-low|local-only|collection-unknown)$/);
+      expect(code, `${user.role} of ${user.collection}: ${text}`).toMatch(
+        /^(auth-required|role-too-low|local-only|collection-unknown)$/,
+      );
   }
   expect(await auditLog()).toEqual(before);
 });
@@ -99,18 +114,24 @@ test.each(ALL)("%s refuses everybody without its role, and changes nothing for t
 test.each(ALL.filter(([, { localOnly }]) => localOnly !== true))(
   "%s admits an administrator, and responds as it declares",
   async (name, operation) => {
-    const { status, result, text } = await send({ token: node.token }, "POST", `/api/v1/operations/${name}`, inputOf(operation));
+    const { status, result, text } = await send(
+      { token: node.token },
+      "POST",
+      `/api/v1/operations/${name}`,
+      inputOf(operation),
+    );
     expect([401, 500], text).not.toContain(status);
     expect(text).not.toMatch(/"code":"(role-too-low|local-only)"/);
     expect(status === 200 ? Value.Errors(operation.output, result) : []).toEqual([]);
   },
 );
 
-test.each(ALL.flatMap(([name, operation]) => (Array.isArray(operation.localOnly) ? operation.localOnly.map((field: string) => ({ name, field, operation })) : [])))(
-  "$name refuses $field over HTTP",
-  async ({ name, field, operation }) => {
-    const input = { ...inputOf(operation), [field]: sampleOf((operation.input as TObject).properties[field] ?? {}) };
-    const { code, text } = await send({ token: node.token }, "POST", `/api/v1/operations/${name}`, input);
-    expect(code, text).toBe("local-only");
-  },
-);
+test.each(
+  ALL.flatMap(([name, operation]) =>
+    Array.isArray(operation.localOnly) ? operation.localOnly.map((field: string) => ({ name, field, operation })) : [],
+  ),
+)("$name refuses $field over HTTP", async ({ name, field, operation }) => {
+  const input = { ...inputOf(operation), [field]: sampleOf((operation.input as TObject).properties[field] ?? {}) };
+  const { code, text } = await send({ token: node.token }, "POST", `/api/v1/operations/${name}`, input);
+  expect(code, text).toBe("local-only");
+});

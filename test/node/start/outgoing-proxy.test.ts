@@ -14,6 +14,7 @@ import { gunzipSync } from "node:zlib";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import type { OutgoingConfig } from "../../../node/src/contract/outgoing-proxy.ts";
 import { channelsOf } from "../../../node/src/features/notifications/channels.ts";
+import type { OperationInput } from "../../../node/src/features/operations.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { PeerError } from "../../../node/src/platform/outgoing/errors.ts";
 import { sendMail } from "../../../node/src/platform/outgoing/mail-client.ts";
@@ -21,7 +22,6 @@ import { useOutgoingConfig } from "../../../node/src/platform/outgoing/outgoing-
 import { SiteClient } from "../../../node/src/platform/outgoing/sites/site-client.ts";
 import { WebClient } from "../../../node/src/platform/outgoing/web-client.ts";
 import { stoppedConfig } from "../../../node/src/start/archive/last-run.ts";
-import type { OperationInput } from "../../../node/src/features/operations.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { hasBrowser } from "../../testkit/browser.ts";
 import { testAuthority } from "../../testkit/certificate-authority.ts";

@@ -8,6 +8,8 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
+import { OPERATIONS } from "../../../node/src/features/operations.ts";
+import { type AnyOperation, bindingOf } from "../../../node/src/operations/operation.ts";
 import { CACHE } from "../../cluster/cache-folder.mjs";
 import { PYTHON_PINS, pythonEnv } from "../../interop/python-env.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
@@ -25,6 +27,18 @@ const USUAL_REJECTIONS = ["400", "401", "403", "404", "405", "406", "409", "415"
 /** An invalid request can also be too large, which is noticed first. */
 const REJECTIONS = [...USUAL_REJECTIONS, "413", "414", "431"];
 const SEED = process.env["ARCHIVE_TEST_SEED"] ?? "20261124";
+/**
+ * With generated input, these would make the node contact other hosts, or remove what the other requests need.
+ * `test/node/operations` and `test/node/campaigns/api.test.ts` test them.
+ */
+const DISABLED = [
+  "POST /api/v1/campaigns",
+  "POST /api/v1/operations/{name}",
+  ...Object.values<AnyOperation>(OPERATIONS).flatMap((operation) => {
+    const { route = "GET", isReleased } = bindingOf(operation) ?? {};
+    return route.startsWith("GET") || isReleased === true ? [] : route.replaceAll(/:(\w+)/g, "{$1}");
+  }),
+];
 
 /**
  * Real path values, so that not every response is a 404. No schema can describe a valid WARC body or a valid query, so
@@ -68,9 +82,6 @@ async function settings(node: ArchiveNodeProcess): Promise<string> {
     // No schema can describe a checksum or a duration.
     "POST /api/v1/invitations",
     "POST /api/v1/invitations/accept",
-    // No schema can describe a schedule, or which settings exclude each other.
-    "PUT /api/v1/policies/{name}",
-    "PUT /api/v1/mirrors/{name}",
     // No schema can describe a list of sites.
     "POST /api/v1/coverage",
     // A generated id is not that of an archive.
@@ -103,12 +114,7 @@ async function settings(node: ArchiveNodeProcess): Promise<string> {
     // No schema can describe a valid date. The other operations with dates get generated ones: see `refusing`.
     '[[operations]]\ninclude-name = "GET /api/v1/collections/{collection}/check"\nparameters = { "query.timestamp" = "2014-05-31" }\n',
     '[[operations]]\ninclude-name = "GET /api/v1/collections/{collection}/missing"\nparameters = { "query.timestamp" = "2014-05-31" }\n',
-    // The node would crawl the generated hosts. `test/node/campaigns/api.test.ts` tests it.
-    '[[operations]]\ninclude-name = "POST /api/v1/campaigns"\nenabled = false\n',
-    // The node would connect to the generated hosts. `test/node/operations/federation.test.ts` tests them.
-    ...["PUT /api/v1/peers/{nodeId}", "POST /api/v1/peers/{nodeId}/check", "PUT /api/v1/other-archives/{id}"].map(
-      (name) => `[[operations]]\ninclude-name = "${name}"\nenabled = false\n`,
-    ),
+    ...DISABLED.map((name) => `[[operations]]\ninclude-name = "${name}"\nenabled = false\n`),
     // Keeps the file that the other requests use.
     `[[operations]]\ninclude-name = "DELETE /api/v1/collections/{name}/warcs/{hash}"\nparameters = { "path.hash" = "${await store("http://example.net/")}" }\n`,
   ];
@@ -151,8 +157,7 @@ test(
     }));
     expect(run.stdout, `${run.stdout}\n${run.stderr}\n${node.log().slice(-4_000)}`).not.toContain("FAILED");
     const operations = Object.values(paths).flatMap((methods) => Object.keys(methods));
-    // All but the one that is disabled.
-    expect(run.stdout).toContain(`Tested: ${operations.length - 1}`);
+    expect(run.stdout).toContain(`Tested: ${operations.length - DISABLED.length}`);
   },
   RUN_MS + 20_000,
 );

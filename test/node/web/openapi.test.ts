@@ -1,5 +1,7 @@
 /** The OpenAPI document is complete. `openapi-requests.test.ts` checks that the node behaves as it says. */
 import { beforeAll, expect, test } from "vitest";
+import { OPERATIONS } from "../../../node/src/features/operations.ts";
+import { type AnyOperation, bindingOf } from "../../../node/src/operations/operation.ts";
 import { PROBLEMS } from "../../../node/src/web/responses/problem.ts";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { nodeClient } from "../../testkit/node-client.ts";
@@ -23,15 +25,20 @@ test("documents every path, with problem responses for errors", () => {
     paths: Record<string, Record<string, Operation>>;
   };
   expect(document.openapi).toBe("3.1.0");
-  expect(Object.keys(document.paths).sort()).toEqual([
+  const derived = Object.values<AnyOperation>(OPERATIONS).flatMap((operation) => bindingOf(operation)?.route ?? []);
+  const documented = Object.entries(document.paths).flatMap(([path, methods]) =>
+    Object.keys(methods).map((method) => `${method.toUpperCase()} ${path.replaceAll(/\{(\w+)\}/g, ":$1")}`),
+  );
+  expect(documented).toEqual(expect.arrayContaining(derived));
+  const ofOperations = new Set(derived.map((route) => route.replace(/^\S+ /, "").replaceAll(/:(\w+)/g, "{$1}")));
+  expect(
+    Object.keys(document.paths)
+      .filter((path) => !ofOperations.has(path))
+      .sort(),
+  ).toEqual([
     "/api/v1/archive-copies",
-    "/api/v1/archive-copies/{id}",
-    "/api/v1/archive-copies/{id}/cancel",
-    "/api/v1/campaign-offers",
     "/api/v1/campaign-offers/{owner}/{campaign}/acceptance",
     "/api/v1/campaign-offers/{owner}/{campaign}/seeds",
-    "/api/v1/campaigns",
-    "/api/v1/campaigns/{name}",
     "/api/v1/campaigns/{name}/approval",
     "/api/v1/campaigns/{name}/commands",
     "/api/v1/campaigns/{name}/seeds",
@@ -43,29 +50,21 @@ test("documents every path, with problem responses for errors", () => {
     "/api/v1/collections/{collection}/check",
     "/api/v1/collections/{collection}/checks",
     "/api/v1/collections/{collection}/compare",
-    "/api/v1/collections/{collection}/copies",
     "/api/v1/collections/{collection}/copies/files",
     "/api/v1/collections/{collection}/copies/files/{hash}/fetch",
     "/api/v1/collections/{collection}/copies/report",
-    "/api/v1/collections/{collection}/copies/verification",
     "/api/v1/collections/{collection}/missing",
     "/api/v1/collections/{collection}/sites",
     "/api/v1/collections/{collection}/sites/{host}",
-    "/api/v1/collections/{collection}/sites/{host}/note",
     "/api/v1/collections/{collection}/text-changes",
     "/api/v1/collections/{name}/export",
-    "/api/v1/collections/{name}/holders",
-    "/api/v1/collections/{name}/holders/{nodeId}",
     "/api/v1/collections/{name}/uploads",
     "/api/v1/collections/{name}/uploads/{id}",
     "/api/v1/collections/{name}/wacz",
     "/api/v1/collections/{name}/warcs",
     "/api/v1/collections/{name}/warcs/{hash}",
     "/api/v1/collections/{name}/warcs/{hash}/content",
-    "/api/v1/collections/{name}/withdrawn-pages",
     "/api/v1/collections/{name}/withdrawn-pages/preview",
-    "/api/v1/collections/{name}/withdrawn-pages/{id}",
-    "/api/v1/copies",
     "/api/v1/coverage",
     "/api/v1/coverage/{id}",
     "/api/v1/coverage/{id}/sites",
@@ -120,38 +119,10 @@ test("documents every path, with problem responses for errors", () => {
     "/api/v1/federation/sync/stopped",
     "/api/v1/federation/tunnel",
     "/api/v1/federation/withdrawals",
-    "/api/v1/invitations",
-    "/api/v1/invitations/accept",
-    "/api/v1/invitations/{id}",
-    "/api/v1/mirrors",
-    "/api/v1/mirrors/{name}",
-    "/api/v1/mirrors/{name}/adoption",
-    "/api/v1/mirrors/{name}/consent",
-    "/api/v1/mirrors/{name}/decline",
-    "/api/v1/other-archives",
-    "/api/v1/other-archives/{id}",
-    "/api/v1/other-archives/{id}/check",
-    "/api/v1/peers",
-    "/api/v1/peers/self",
-    "/api/v1/peers/{nodeId}",
-    "/api/v1/peers/{nodeId}/approval",
-    "/api/v1/peers/{nodeId}/block",
-    "/api/v1/peers/{nodeId}/check",
-    "/api/v1/peers/{nodeId}/offers",
-    "/api/v1/policies",
-    "/api/v1/policies/{name}",
-    "/api/v1/policy-progress",
-    "/api/v1/relay",
+    "/api/v1/operations/{name}",
     "/api/v1/search",
     "/api/v1/search/export",
-    "/api/v1/sources",
-    "/api/v1/sources/{source}",
-    "/api/v1/sources/{source}/check",
     "/api/v1/url-lists",
-    "/api/v1/withdrawal-requests/received",
-    "/api/v1/withdrawal-requests/received/{peer}/{id}/decision",
-    "/api/v1/withdrawal-requests/sent",
-    "/api/v1/withdrawal-requests/sent/refresh",
     "/cdx/search/cdx",
     "/cdx/search/xd",
     "/timegate/{*}",

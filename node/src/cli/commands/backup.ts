@@ -94,7 +94,7 @@ export const COMMANDS: Commands = {
 
 /** Starts a backup and waits for it to finish. */
 async function runBackup(supersede: readonly string[], { callIfRunning, signal }: ArchiveIo): Promise<AdminBackup> {
-  const begun = requireRunning(await callIfRunning("backup-start", { supersede: [...supersede] }));
+  const begun = requireRunning(await callIfRunning("backup-start", supersede.length === 0 ? {} : { supersede }));
   for (;;) {
     const { ended, last } = requireRunning(await callIfRunning("backup-status", {}));
     if (ended >= begun) return last;

@@ -2,12 +2,12 @@
 
 import { parseDurationMs } from "../../contract/duration-input.ts";
 import { parseBytes } from "../../contract/size-input.ts";
+import type { CrawlInput } from "../../features/crawls/schemas.ts";
 import { badUsage } from "../../platform/config/errors.ts";
-import type { Params } from "../../start/control/operation-types.ts";
 
 type Option = "depth" | "maxPages" | "maxSize" | "maxTime" | "maxHostPages" | "maxHostSize" | "delay" | "perHost";
 export type TypedLimits = Partial<Record<Option, string | undefined>>;
-type Limits = Pick<Params<"crawl-start">, "depth" | "limits" | "hostLimits" | "delayMs" | "perHost">;
+type Limits = Pick<CrawlInput, "depth" | "limits" | "hostLimits" | "delayMs" | "perHost">;
 
 interface Kind {
   readonly parse: (typed: string) => number | undefined;

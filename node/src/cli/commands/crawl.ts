@@ -8,6 +8,7 @@ import { CrawlError } from "../../collect/crawl/errors.ts";
 import { reportLines } from "../../collect/crawl/report/crawl-report.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { archivedPath } from "../../contract/replay-path.ts";
+import type { CrawlInput } from "../../features/crawls/schemas.ts";
 import { badUsage, StartError } from "../../platform/config/errors.ts";
 import {
   AS_SEEDS,
@@ -17,7 +18,6 @@ import {
   skippedText,
   type UrlList,
 } from "../../platform/url-lists/url-list.ts";
-import type { Params } from "../../start/control/operation-types.ts";
 import { type ArchiveIo, archiveCommand } from "../archive-command.ts";
 import { type CommandIo, redrawLine, warn } from "../command-io.ts";
 import { onNodeOrLocally } from "../data-folder.ts";
@@ -168,7 +168,7 @@ function sourceOf({ url, list }: Input<typeof CRAWL>): SeedSource {
   throw badUsage(`${reason}; see archive-node help`);
 }
 
-function settingsOf(input: Input<typeof CRAWL>): Omit<Params<"crawl-start">, "seed"> {
+function settingsOf(input: Input<typeof CRAWL>): Omit<CrawlInput, "seed"> {
   const { scope = "page", browser, collection, session } = input;
   return {
     scope: scopeOf(scope),
@@ -180,7 +180,7 @@ function settingsOf(input: Input<typeof CRAWL>): Omit<Params<"crawl-start">, "se
   };
 }
 
-function proxyOf({ proxy: url, proxyCredentials }: Input<typeof CRAWL>): Pick<Params<"crawl-start">, "proxy"> {
+function proxyOf({ proxy: url, proxyCredentials }: Input<typeof CRAWL>): Pick<CrawlInput, "proxy"> {
   if (proxyCredentials === undefined) return url === undefined ? {} : { proxy: { url } };
   if (url === undefined) throw badUsage("--proxy-credentials needs --proxy");
   return { proxy: { url, credentials: resolve(proxyCredentials) } };
@@ -211,7 +211,7 @@ function summaryOf({ state, pages, bytes, excluded, failed, trouble }: CrawlStat
 
 async function startOnNode(
   { callIfRunning }: ArchiveIo,
-  request: Params<"crawl-start">,
+  request: CrawlInput,
 ): Promise<{ readonly result: StartedCrawl } | undefined> {
   const response = await callIfRunning("crawl-start", request);
   if (response === undefined) return undefined;

@@ -29,5 +29,8 @@ export function refusalOf(error: unknown, logger: Logger): CommandResponse {
   const message = messageOf(error);
   const { code } = error as { readonly code?: unknown };
   if (typeof code !== "string") logger.error({ err: error }, "a command failed");
-  return { status: code === "BAD_PARAMETERS" ? 400 : 409, body: { code: typeof code === "string" ? code : "FAILED", message } };
+  return {
+    status: code === "BAD_PARAMETERS" ? 400 : 409,
+    body: { code: typeof code === "string" ? code : "FAILED", message },
+  };
 }

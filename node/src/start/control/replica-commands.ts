@@ -8,12 +8,12 @@ import { json } from "node:stream/consumers";
 import type { Verification } from "../../archive/integrity/verify-all.ts";
 import { messageOf } from "../../contract/coded-error.ts";
 import { type CommandResponse, MEMBER_PATHS } from "../../contract/member-api.ts";
+import { operationNamed } from "../../features/operations.ts";
 import type { NodeIdentity } from "../../federation/identity/node-identity.ts";
 import { ControlError } from "../../operations/errors.ts";
+import { timeoutOf } from "../../operations/operation.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import type { MemberConnection } from "../../platform/outgoing/member-connection.ts";
-import { operationNamed } from "../../features/operations.ts";
-import { timeoutOf } from "../../operations/operation.ts";
 import type { CommandHandler } from "./command-handler.ts";
 import { memberCredentials } from "./member-proof.ts";
 
