@@ -131,6 +131,9 @@ test("a Memento archive is saved, copied from and removed", async () => {
   const copy = { archive: "old", url: "http://example.org/", collection: "default" };
   const reader = await sendNodeCommand(here.dataDir, "token-create", { name: "reader", role: "reader", days: 1 });
   expect((await call("POST", "operations/copy-start", copy, { authorization: `Bearer ${reader}` })).status).toBe(403);
+  const lost = { ...copy, collection: "nowhere" };
+  expect((await call("POST", "archive-copies", lost)).json).toMatchObject({ code: "collection-unknown" });
+  await expect(sendNodeCommand(here.dataDir, "copy-start", lost)).rejects.toThrow("does not exist");
   const { status, json } = await call("POST", "archive-copies", copy);
   expect(status).toBe(202);
   expect((await call("POST", `archive-copies/${String(json["id"])}/cancel`)).json).toMatchObject(copy);

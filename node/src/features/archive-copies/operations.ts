@@ -15,13 +15,16 @@ const OfCopy = Type.Object({ id: Type.String({ maxLength: 63, description: "Id o
 
 export const ARCHIVE_COPY_OPERATIONS = {
   "copy-start": operation({
+    ...COPYING,
     summary: "Start to copy a page or a site from a Memento or CDX archive",
     description: "The captures keep their dates, and record their source. A copy continues after a restart.",
     input: CopyRequestSchema,
     output: ArchiveCopySchema,
-    role: "contributor",
-    in: "collection",
-    run: ({ archiveCopies }, request, { author }) => archiveCopies.begin(request, author),
+    run: async ({ access, archiveCopies }, request, { caller, author, isLocal }) => {
+      // A local user has every role, and the service tells it why a collection cannot receive the copy.
+      if (!isLocal) access.writable(caller, request.collection);
+      return archiveCopies.begin(request, author);
+    },
     audit: (_input, copy) => changeOf("start-copy", copy),
   }),
   "copy-list": operation({
