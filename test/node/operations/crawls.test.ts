@@ -3,7 +3,10 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { invokeOnStopped } from "../../../node/src/cli/stopped/stopped-parts.ts";
 import type { CrawlStatus } from "../../../node/src/collect/crawl/crawl-service.ts";
+import { SESSION_OPERATIONS } from "../../../node/src/features/crawl-sessions/operations.ts";
+import { type LoggedIn, logIn } from "../../testkit/logged-in.ts";
 import { startTestNode } from "../../testkit/node-in-process.ts";
 import { sendNodeCommand } from "../../testkit/running-node.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
@@ -17,15 +20,18 @@ const schedule = "0 0 29 2 *";
 const cleanUp = new AsyncDisposableStack();
 let node: TestNode;
 let site: Website;
+let user: LoggedIn;
 let asAdministrator: ReturnType<typeof client>;
 let asContributor: ReturnType<typeof client>;
 beforeAll(async () => {
   site = cleanUp.use(await startWebsite({ "/": '<a href="/more">more</a>', "/more": "<p>more</p>" }));
   const declared = { name: "declared", collection: "books", seeds: [site.url], schedule, headers: { Key: "hunter2" } };
   const file = join(cleanUp.use(await tempDir("crawl-operations")).path, "config.json");
-  await writeFile(file, JSON.stringify({ collections: [{ name: "default" }, { name: "books" }], crawls: [declared] }));
+  const collections = ["default", "books"].map((name) => ({ name, access: "Public" }));
+  await writeFile(file, JSON.stringify({ collections, crawls: [declared] }));
   node = cleanUp.use(await startTestNode({ web: true, args: ["--config", file] }));
   const grant = { name: "ada", role: "contributor", collection: "books", days: 1 } as const;
+  user = await logIn(node);
   asAdministrator = client(node.token);
   asContributor = client(await sendNodeCommand(node.dataDir, "token-create", grant));
 });
@@ -44,7 +50,7 @@ function client(token: string) {
   };
 }
 
-const auditLog = async () => (await asAdministrator("GET /changes.csv")).text;
+const auditLog = async () => (await user.get("/changes.csv")).text;
 
 test("a crawl is started, followed, repeated and deleted", async () => {
   const created = await asAdministrator("POST crawls", { seed: `${site.url}/`, networks: "private" });
@@ -86,7 +92,7 @@ test("a contributor gets a public crawl in their own collection, and changes it"
   expect((await asContributor(`PUT ${one}/schedule`, { schedule: "soon" })).status).toBe(400);
   expect((await asContributor(`POST ${one}/pause`)).body.isPaused).toBe(true);
   expect((await asContributor("GET crawls")).body).toMatchObject({ crawls: [{ id }] });
-  expect(await auditLog()).toContain(`"ada","exclude-from-crawl","books","${site.url}/: a$"`);
+  expect(await auditLog()).toContain(`"token (ada)","exclude-from-crawl","books","${site.url}/: a$"`);
 });
 
 test("a token can start no crawl that the form would refuse", async () => {
@@ -114,7 +120,9 @@ test("neither results nor the audit log have the secrets of a crawl", async () =
   expect(created.body.settings.proxy).toEqual({ url: site.url, username: "ada" });
   const { text } = await asAdministrator("GET crawls");
   expect(text).toContain('"declared"');
-  expect(text + (await auditLog())).not.toMatch(/hunter2|Secret/);
+  const log = await auditLog();
+  expect(log).toContain(`, proxy ${site.url}: ${schedule}`);
+  expect(text + log).not.toMatch(/hunter2|Secret/);
   expect((await asAdministrator("DELETE crawls/declared")).text).toContain("change it there");
 });
 
@@ -129,6 +137,15 @@ test("a login is saved, listed and deleted, but not with a role in one collectio
   expect((await asAdministrator("DELETE crawl-sessions/club")).status).toBe(204);
   expect((await asAdministrator("DELETE crawl-sessions/club")).status).toBe(404);
   expect(await auditLog()).toMatch(/"save-session","","club".*"remove-session","","club"/s);
+});
+
+test("a login can be saved before the first start of a node", async () => {
+  await using folder = await tempDir("stopped-sessions");
+  await using opened = new AsyncDisposableStack();
+  const input = { name: "club", login: { exported: "Cookie: member=hunter2", site: site.url } };
+  await invokeOnStopped(SESSION_OPERATIONS["session-save"], folder.path, input, opened);
+  const saved = await invokeOnStopped(SESSION_OPERATIONS["session-list"], folder.path, {}, opened);
+  expect(saved).toMatchObject([{ name: "club", condition: "usable" }]);
 });
 
 test("operations of campaigns and checks apply the roles of their pages", async () => {
@@ -149,5 +166,5 @@ test("operations of campaigns and checks apply the roles of their pages", async 
     expect((await asContributor(`POST operations/${name}`, input)).status, name).toBe(403);
   const review = { url: site.url, timestamp: page.timestamp, verdict: "bad" };
   expect((await asContributor("PUT collections/books/review", review)).status).toBe(204);
-  expect(await auditLog()).toContain(`"ada","review-capture","books","${site.url}: bad"`);
+  expect(await auditLog()).toContain(`"token (ada)","review-capture","books","${site.url}: bad"`);
 });

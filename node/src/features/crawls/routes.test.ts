@@ -34,7 +34,11 @@ async function setUp() {
   await crawls.work();
   const person = { name: "ada", grants: grantsOf("contributor", undefined) };
   const app = stack.use(fastify());
-  app.addHook("onRequest", async (request, reply) => trackClient(request, reply));
+  app.addHook("onRequest", async (request, reply) => {
+    // The socket of an injected request has no idle limit that an operation could suspend.
+    request.socket.setTimeout = () => request.socket;
+    trackClient(request, reply);
+  });
   const guards = {
     logins: { sessionOf: () => ({ ...person, formToken: "1" }) },
     callerOf: () => ({ kind: "token" as const, ...person }),
