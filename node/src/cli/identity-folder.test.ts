@@ -7,7 +7,7 @@ import { readNodeKeys } from "../federation/identity/key-files.ts";
 import { OwnRecord } from "../federation/peers/own-record.ts";
 import { dataFiles } from "../platform/config/data-files.ts";
 import { protectIdentityIn, recoverIdentityIn, rotateIdentityIn } from "./identity-folder.ts";
-import { localFilesOf, nodeIdIn } from "./stopped-node.ts";
+import { localFilesOf, nodeIdIn } from "./stopped/stopped-identity.ts";
 
 /** What a node that runs on the folder announces to its peers. */
 async function tells(dataDir: string): Promise<void> {

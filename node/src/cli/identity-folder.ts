@@ -19,7 +19,7 @@ import { readRevocations, writeRevocations } from "../federation/peers/revocatio
 import { dataFiles } from "../platform/config/data-files.ts";
 import { StartError } from "../platform/config/errors.ts";
 import { writeDurably } from "../platform/files/durable-file.ts";
-import { ensureNodeId, localFilesOf } from "./stopped-node.ts";
+import { ensureNodeId, localFilesOf } from "./stopped/stopped-identity.ts";
 
 /** Moves the node to a new identity. @throws {StartError} `DATA_UNUSABLE` */
 export async function rotateIdentityIn(dataDir: string): Promise<Moved> {

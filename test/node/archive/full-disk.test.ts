@@ -8,7 +8,7 @@ import { existsSync } from "node:fs";
 import { mkdir, readFile, rm, stat, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { nodeIdIn } from "../../../node/src/cli/stopped-node.ts";
+import { nodeIdIn } from "../../../node/src/cli/stopped/stopped-identity.ts";
 import { blobPath, dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { logIn } from "../../testkit/logged-in.ts";

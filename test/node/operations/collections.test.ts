@@ -30,7 +30,7 @@ async function as(role: "contributor" | "administrator", collection: string): Pr
 
 /** How often the audit log has a subject. */
 async function logged(subject: string): Promise<number> {
-  return (await (await logIn(node)).get("/changes")).text.split(subject).length - 1;
+  return (await (await logIn(node)).get("/changes.csv")).text.split(subject).length - 1;
 }
 
 test("PUT creates a collection, can be repeated, and lifts no restriction by omission", async () => {
@@ -65,7 +65,7 @@ test("DELETE can be repeated, and the name cannot be used again", async () => {
 test.each([
   ["search", { access: "Public" }, { status: 409, detail: expect.stringContaining("reserved") as string }],
   ["new", { access: "Private", custodians: ["a".repeat(64)] }, { status: 409, code: "operation-refused" }],
-  ["new", { access: "Private", copies: { maxCopies: 1 } }, { status: 409, code: "operation-refused" }],
+  ["new", { access: "Private", copies: { minCopies: 3, maxCopies: 1 } }, { status: 409, code: "operation-refused" }],
   ["new", {}, { status: 400, field: "/access" }],
   ["new", { access: "Public", exclude: ["two words"] }, { status: 400, field: "/exclude" }],
   ["new", { access: "Public", visibilityRules: ["hide *"] }, { status: 400, field: "/visibilityRules" }],

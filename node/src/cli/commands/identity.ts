@@ -12,7 +12,7 @@ import { type Commands, command, DATA, JSON_OUTPUT } from "../declaration.ts";
 import { protectIdentityIn, recoverIdentityIn, revokeIdentityIn, rotateIdentityIn } from "../identity-folder.ts";
 import { readInputText } from "../input-file.ts";
 import { readPassphrase } from "../passphrase.ts";
-import { ensureNodeId, localFilesOf, nodeIdIn } from "../stopped-node.ts";
+import { ensureNodeId, localFilesOf, nodeIdIn } from "../stopped/stopped-identity.ts";
 
 const PASSPHRASE = {
   "--passphrase-file FILE":
@@ -23,9 +23,7 @@ export const COMMANDS: Commands = {
   identity: command({
     description: "Prints the node id. Creates the identity if there is none yet.",
     options: { ...DATA, ...JSON_OUTPUT },
-    run: async ({ data }, io) => {
-      return report(io, await nodeIdIn(dataFolderOf(data)));
-    },
+    run: async ({ data }, io) => report(io, await nodeIdIn(dataFolderOf(data))),
   }),
   "identity export": command({
     description:

@@ -7,8 +7,6 @@ import {
 } from "../../contract/documents.ts";
 import { readSavedPeers, removeSavedPeer, toSeenPeer } from "../../federation/gossip/peer-file.ts";
 import { firstFederationDocument, firstTrustDocument } from "../../federation/identity/first-documents.ts";
-import { ensureLocalIdentity, localNodeId } from "../../federation/identity/local-identity.ts";
-import { tokenFileOf } from "../../federation/identity/node-identity.ts";
 import { DocumentHolder } from "../../federation/identity/sequenced-document.ts";
 import { PeerNames } from "../../federation/names/peer-names.ts";
 import { PeerTable } from "../../federation/peers/peer-table.ts";
@@ -18,6 +16,7 @@ import { ControlError } from "../../operations/errors.ts";
 import { embeddedConfig } from "../../platform/config/config.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { createLogger } from "../../platform/observability/logging.ts";
+import { ensureNodeId } from "./stopped-identity.ts";
 import { openStoppedArchive } from "./stopped-archive.ts";
 
 interface StoppedFolder {
@@ -32,20 +31,12 @@ export async function federationPart(
 ): Promise<object> {
   const { dataDir, isManaged, isReading, opened } = folder;
   if (isManaged && !isReading) throw new ControlError("DOCUMENTS_MANAGED", {});
-  const nodeId = isManaged ? "" : await ownNodeId(dataDir);
+  const nodeId = isManaged ? "" : await ensureNodeId(dataDir);
   const editors = await openStoppedFederation({ dataDir, nodeId, isManaged }, opened);
   const identify = async (): Promise<never> => {
     throw new Error("only a running node can identify the peer at this address, and none runs on this folder");
   };
   return { nodeId: () => nodeId, federation: { ...editors, identify } };
-}
-
-/** Creates the identity if needed, so that peers can be added before the first start. */
-async function ownNodeId(dataDir: string): Promise<string> {
-  const config = embeddedConfig(dataDir);
-  const { keys } = config.files;
-  await ensureLocalIdentity({ keys, accessTokenFile: tokenFileOf({ config, embedded: true }) }, new Date());
-  return (await localNodeId(keys)) ?? "";
 }
 
 /** The caller must hold the folder's lock. The entries of a configuration file are not known here. */
