@@ -283,6 +283,8 @@ export type Operations = {
   /** The sites of a collection. */
   "site-list": { input: { collection: string; q?: string; year?: number; sort?: "featured" | "title" | "captures" | "newest" | "oldest"; offset?: number; limit?: number }; result: { sites: ReadonlyArray<{ host: string; title: string; description: string; featured: boolean; front: { url: string; timestamp: string }; first: string; last: string; pages: number; captures: number }>; total: number; period?: { from: number; to: number }; isUpdating: boolean } };
   /** Remove the note about a site. */
+  "site-remove": { input: { collection: string; host: string }; result: boolean };
+  /** Remove the note about the site of a host or a URL. */
   "site-reset": { input: { collection: string; host: string }; result: boolean };
   /** Describe or feature a site. */
   "site-save": { input: { collection: string; host: string; title?: string; description?: string; featured?: boolean; unlisted?: boolean }; result: { collection: string; host: string; title?: string; description?: string; featured?: boolean; unlisted?: boolean } };

@@ -1,6 +1,5 @@
 /** Collections, their tags and their withdrawals as resources of the API. */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { logIn } from "../../testkit/logged-in.ts";
 import { startTestNode } from "../../testkit/node-in-process.ts";
 import { sendNodeCommand } from "../../testkit/running-node.ts";
 import type { TestNode } from "../../testkit/test-node.ts";
@@ -30,7 +29,8 @@ async function as(role: "contributor" | "administrator", collection: string): Pr
 
 /** How often the audit log has a subject. */
 async function logged(subject: string): Promise<number> {
-  return (await (await logIn(node)).get("/changes.csv")).text.split(subject).length - 1;
+  const { changes } = await sendNodeCommand(node.dataDir, "audit-list", { limit: 1_000 });
+  return changes.filter((change) => change.subject.includes(subject)).length;
 }
 
 test("PUT creates a collection, can be repeated, and lifts no restriction by omission", async () => {

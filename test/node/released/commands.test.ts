@@ -1,8 +1,9 @@
 /** The command line accepts what releases accepted, and prints what they printed. */
 import { expect, test } from "vitest";
+import { loadCommands } from "../../../node/src/cli/groups.ts";
+import { parse as parseWith } from "../../../node/src/cli/program.ts";
 import { runCommandInProcess } from "../../testkit/node-command.ts";
 import { startTestNode } from "../../testkit/node-in-process.ts";
-import { nodeProgram } from "../../testkit/node-program.ts";
 import { isRepeatable, linesOf } from "./command-lines.ts";
 import { type Output, withoutAdditions } from "./command-output.ts";
 import { readRecords } from "./records.ts";
@@ -12,8 +13,7 @@ import { playScenario } from "./scenario.ts";
 const CHANGED: Readonly<Record<string, Partial<Output>>> = {};
 
 test.each(readRecords("commands"))("accepts every command, operand and option of $commit", async ({ entries }) => {
-  const { parseArguments } = await nodeProgram();
-  const parse = (args: readonly string[]): Promise<unknown> => Promise.resolve(args).then(parseArguments);
+  const parse = async (args: readonly string[]): Promise<unknown> => parseWith(await loadCommands(args[0]), args);
   const refused: string[] = [];
   for (const synopsis of entries) {
     for (const args of linesOf(synopsis))

@@ -11,7 +11,10 @@ import { startTestNode } from "../../testkit/node-in-process.ts";
 import { readRecords } from "./records.ts";
 
 /** Deliberate differences, as the test reports them. Give the reason for each. */
-const CHANGED: readonly string[] = [];
+const CHANGED: readonly string[] = [
+  // The release validated this parameter, and then ignored it.
+  "coverage-remove since: CHECK_UNKNOWN there is no such check; results are kept for an hour after their last use: check the list again",
+];
 
 /** No recorded schema accepts it. */
 const INVALID = [[null]];

@@ -55,6 +55,8 @@ const CRAWL = {
     "--per-host N": "Concurrent requests per host, up to 16. Default: 1, and 6 for a single page.",
     "--collection NAME": "Collection in which to store the files. Default: the node's first collection.",
     "--session NAME": "Saved session to use; see `archive-node session`.",
+    "--private-networks":
+      "With `--server`: also fetch from private networks, as `--data` always does. For administrators.",
     "--proxy URL": "Proxy for this crawl instead of the node's, such as `http://proxy.example.org:3128`.",
     "--proxy-credentials DIR": "Folder with the files `username` and `password` for `--proxy`.",
   },
@@ -77,6 +79,7 @@ export const COMMANDS: Commands = {
         seed: first,
         ...(moreSeeds.length === 0 ? {} : { moreSeeds }),
         ...(credentials && { credentials }),
+        ...(input.privateNetworks && "url" in named && { networks: "private" as const }),
         ...settings,
       };
       await using started = await onNodeOrLocally(

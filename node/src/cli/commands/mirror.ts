@@ -142,13 +142,13 @@ export const COMMANDS: Commands = {
   "mirror consent": archiveCommand({
     description: "Accepts a change of the owner. `ID` is from `mirror show`.",
     operands: ["NAME", "ID"],
-    run: changing("mirror-consent", ({ name, id }) => `the change of ${name} is accepted`),
+    run: changing("mirror-consent", ({ name }) => `the change of ${name} is accepted`),
   }),
   "mirror decline": archiveCommand({
     description:
       "Declines a change of the owner, such as a deletion, and tells the owner. You can still consent later.",
     operands: ["NAME", "ID"],
-    run: changing("mirror-decline", ({ name, id }) => `the change of ${name} is declined`),
+    run: changing("mirror-decline", ({ name }) => `the change of ${name} is declined`),
   }),
   "mirror adopt": archiveCommand({
     description: "Makes a mirror whose owner is lost a collection of this archive, with its rules and description.",

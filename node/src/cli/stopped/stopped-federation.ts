@@ -16,8 +16,8 @@ import { ControlError } from "../../operations/errors.ts";
 import { embeddedConfig } from "../../platform/config/config.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { createLogger } from "../../platform/observability/logging.ts";
-import { ensureNodeId } from "./stopped-identity.ts";
 import { openStoppedArchive } from "./stopped-archive.ts";
+import { ensureNodeId } from "./stopped-identity.ts";
 
 interface StoppedFolder {
   readonly dataDir: string;
