@@ -1,7 +1,10 @@
 /** `docs/reference/command-line.md`, from the declarations of the commands. Pure. */
-import { COMMANDS } from "../../node/src/cli/all-commands.ts";
+
 import { type Command, optionsOf, summaryOf, synopsisOf, TARGET_OPTIONS } from "../../node/src/cli/declaration.ts";
+import { loadCommands } from "../../node/src/cli/groups.ts";
 import { code, GENERATED, page, table } from "./markdown.ts";
+
+const COMMANDS = await loadCommands();
 
 export function commandLinePage(): string {
   const commands = Object.entries(COMMANDS);

@@ -17,6 +17,7 @@ import {
   type TARGET_OPTIONS,
 } from "./declaration.ts";
 import type { Server } from "./server-client.ts";
+import { type Columns, tableOf } from "./table.ts";
 
 export type Target = { readonly dataDir: string } | Server;
 
@@ -47,6 +48,32 @@ export function archiveCommand<const Operands extends readonly string[] = [], co
       const target = () => targetOf({ data, server, tokenFile, caFile, allowHttp });
       return declared.run(input as never, { ...io, ...callsTo(target), target });
     },
+  };
+}
+
+type Run<N extends Name> = (input: Params<N>, io: ArchiveIo) => Promise<number>;
+
+/** The `run` of a command whose operands and options are the input of an operation. It prints the result. */
+export function showing<N extends Name>(name: N, textOf: (result: Result<N>) => string): Run<N> {
+  return async (input, { call, show }) => {
+    const result = await call(name, input);
+    return show(result, textOf(result));
+  };
+}
+
+/** The same for a list, which it prints as a table. */
+export function listing<N extends Name>(
+  name: N,
+  columns: Columns<Result<N> extends readonly (infer Row)[] ? Row : never>,
+): Run<N> {
+  return showing(name, (rows) => tableOf(rows as readonly never[], columns));
+}
+
+/** The same for a change, which it confirms. */
+export function changing<N extends Name>(name: N, messageOf: (input: Params<N>) => string): Run<N> {
+  return async (input, { call, say }) => {
+    await call(name, input);
+    return say(messageOf(input));
   };
 }
 

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { COMMANDS, parseArguments } from "./all-commands.ts";
 import { loadCommands } from "./groups.ts";
 import { OVERVIEW } from "./overview.ts";
-import { helpText } from "./program.ts";
+import { helpText, parse as parseArguments } from "./program.ts";
 
-const parse = (line: string) => parseArguments(line.split(" "));
+const COMMANDS = await loadCommands();
+const parse = (line: string) => parseArguments(COMMANDS, line.split(" "));
 
 test.for([
   ["peer add --data D URL --node-id=ID", "peer add", { data: "D", url: "URL", nodeId: "ID" }],
@@ -25,7 +25,7 @@ test.for([
 
 test.for([
   ["peer add --data D", "URL is missing"],
-  ["identity --data D rotate", 'write --data after "identity rotate"'],
+  ["identity --data D rotate", 'write the options after "identity rotate"'],
   ["identity rotate --server S", "identity rotate works on the files of this machine"],
   ["peer set P --suspend maybe", "--suspend: expected on or off"],
   ["identity rotat --data D", "too many arguments"],
@@ -61,7 +61,8 @@ test("the first screen of the help names only commands that exist", () => {
 });
 
 test("the help shows all commands, those of a group, or the options of one", () => {
-  for (const name of Object.keys(COMMANDS)) expect(helpText(COMMANDS, [])).toContain(`\n  ${name}  `);
+  const all = helpText(COMMANDS, []);
+  for (const name of Object.keys(COMMANDS)) expect(all).toContain(`\n  ${name}  `);
   expect(helpText(COMMANDS, ["peer", "--help"])).toContain("peer approve");
   expect(helpText(COMMANDS, ["peer", "--help"])).not.toContain("policy add");
   expect(helpText(COMMANDS, ["help", "token", "revoke"])).toContain(

@@ -36,11 +36,6 @@ export function parse(commands: Commands, args: readonly string[]): Invocation {
     throw usageError(commandNamedBy(program, args), error);
   }
   const command = commandNamedBy(program, args);
-  // Otherwise `identity --data DIR rotate` would change the folder in `ARCHIVE_DATA`.
-  const isLost = (key: string) =>
-    command.parent?.getOptionValueSource(key) === "cli" && command.getOptionValue(key) === undefined;
-  const lost = command.options.find((option) => isLost(option.attributeName()));
-  if (lost !== undefined) throw badUsage(`write ${lost.long} after "${nameOf(command)}"`);
   const operands = command.registeredArguments.map((one, at): [string, unknown] => [
     one.name().toLowerCase(),
     command.processedArgs[at],
@@ -84,7 +79,11 @@ function configure(command: Command, declaration: Commands[string], args: readon
   for (const option of declaration.hasTarget ? optionsOf({ options: TARGET_OPTIONS }) : [])
     command.addOption(createOption(option, args).helpGroup("Archive:"));
   // Without an action, a command that is also a group, such as `identity`, would require a subcommand.
-  command.action(() => undefined);
+  command.action(() => {
+    // As in `identity --data DIR rotate`, where the subcommand would not get the option.
+    const name = nameOf(command);
+    if (!name.split(" ").every((word, at) => args[at] === word)) throw badUsage(`write the options after "${name}"`);
+  });
 }
 
 function createOption({ term, help, isRequired, isRepeatable }: DeclaredOption, args: readonly string[]): Option {

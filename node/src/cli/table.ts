@@ -1,8 +1,11 @@
 /** Formats rows as a text table with aligned columns. Pure. */
 import { harmless } from "./printable.ts";
 
+/** The text of a cell, by the title of its column. */
+export type Columns<Row> = Readonly<Record<string, (row: Row) => string>>;
+
 /** @returns the header line and the rows, each ending in a newline */
-export function tableOf<T>(rows: readonly T[], columns: Readonly<Record<string, (row: T) => string>>): string {
+export function tableOf<T>(rows: readonly T[], columns: Columns<T>): string {
   const titles = Object.keys(columns);
   const lines = [
     titles,

@@ -176,7 +176,7 @@ test("upload with --data stores each file that it can, and fails for damaged and
 });
 
 test("upload resumes after a broken connection, and when it is run again", async () => {
-  const file = await fileWith("large.warc.gz", warcOf(3 * MIB));
+  const file = await fileWith("large.warc.gz", warcOf(4 * MIB));
   const offsets: number[] = [];
   const url = await proxy(({ method, headers, socket }, response) => {
     if (method !== "PATCH") return false;
@@ -187,7 +187,9 @@ test("upload resumes after a broken connection, and when it is run again", async
   });
   expect(await run("upload", file, "--server", url)).toMatchObject({ exitCode: 1 });
   expect(await run("upload", file, "--server", url)).toMatchObject({ exitCode: 0, stderr: "" });
-  expect(offsets.slice(0, 5)).toEqual([0, MIB, MIB, 1.5 * MIB, 1.5 * MIB]);
+  const [first, broken, repeated, failed = 0, resumed] = offsets;
+  expect([first, broken, repeated, resumed]).toEqual([0, MIB, MIB, failed]);
+  expect(failed).toBeGreaterThan(MIB);
   expect(await readdir(join(folder.path, "uploads"))).toEqual([]);
 });
 

@@ -6,17 +6,10 @@ import type { AppearanceRow } from "../../archive/settings/appearance-fields.ts"
 import { messageOf } from "../../contract/coded-error.ts";
 import { LOGO_BYTES } from "../../contract/settings/appearance.ts";
 import { badUsage } from "../../platform/config/errors.ts";
-import { archiveCommand } from "../archive-command.ts";
+import { archiveCommand, listing } from "../archive-command.ts";
 import type { Commands } from "../declaration.ts";
-import { tableOf } from "../table.ts";
 
 const SHOWN_CHARS = 80;
-
-const COLUMNS: Readonly<Record<string, (row: AppearanceRow) => string>> = {
-  FIELD: ({ field }) => field,
-  OWNER: ({ owner }) => owner,
-  VALUE: shownValue,
-};
 
 export const COMMANDS: Commands = {
   "appearance set": archiveCommand({
@@ -49,10 +42,11 @@ export const COMMANDS: Commands = {
   }),
   "appearance show": archiveCommand({
     description: "Prints the name, logo, colour and links of the archive, and their owners. Needs a running node.",
-    run: async (_input, { call, show }) => {
-      const rows = await call("appearance-show", {});
-      return show(rows, tableOf(rows, COLUMNS));
-    },
+    run: listing("appearance-show", {
+      FIELD: ({ field }) => field,
+      OWNER: ({ owner }) => owner,
+      VALUE: shownValue,
+    }),
   }),
 };
 

@@ -5,13 +5,12 @@ import { type ArchiveCopy, COPY_LIMITS, type CopyRequest, isCopyActive } from ".
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { parseBytes, sizeText } from "../../contract/size-input.ts";
 import { badUsage } from "../../platform/config/errors.ts";
-import { archiveCommand } from "../archive-command.ts";
+import { archiveCommand, listing, showing } from "../archive-command.ts";
 import { warn } from "../command-io.ts";
 import type { Commands, Input } from "../declaration.ts";
 import { numberOf } from "../option-values.ts";
 import { printable } from "../printable.ts";
 import { progressBar } from "../progress-bar.ts";
-import { tableOf } from "../table.ts";
 import { otherArchiveId } from "./other-archives.ts";
 import { allPeers } from "./peer-operands.ts";
 
@@ -42,9 +41,7 @@ export const COMMANDS: Commands = {
       const request = requestOf(input);
       const archive = otherArchiveId(input.archive, await allPeers(call));
       let copy = await call("copy-start", { archive, ...request });
-      if (input.detach) {
-        return show(copy, copy.id);
-      }
+      if (input.detach) return show(copy, copy.id);
       warn(`copy ${copy.id} started; archive-node copy cancel ${copy.id} ends it`);
       const bar = progressBar(stderr, "of the addresses known so far", 1);
       try {
@@ -64,36 +61,26 @@ export const COMMANDS: Commands = {
   }),
   "copy list": archiveCommand({
     description: "Lists the copies from other archives, newest first.",
-    run: async (_input, { call, show }) => {
-      const copies = await call("copy-list", {});
-      const table = tableOf(copies, {
-        ID: ({ id }) => id,
-        STATE: ({ state }) => state,
-        STORED: ({ stored }) => String(stored),
-        LEFT: ({ left }) => String(left),
-        ARCHIVE: ({ archive }) => archive,
-        COLLECTION: ({ collection }) => collection,
-        SCOPE: ({ scope }) => scope,
-        URL: ({ url }) => url,
-      });
-      return show(copies, table);
-    },
+    run: listing("copy-list", {
+      ID: ({ id }) => id,
+      STATE: ({ state }) => state,
+      STORED: ({ stored }) => String(stored),
+      LEFT: ({ left }) => String(left),
+      ARCHIVE: ({ archive }) => archive,
+      COLLECTION: ({ collection }) => collection,
+      SCOPE: ({ scope }) => scope,
+      URL: ({ url }) => url,
+    }),
   }),
   "copy show": archiveCommand({
     description: "Prints the progress of a copy, and the addresses that it could not copy.",
     operands: ["ID"],
-    run: async ({ id }, { call, show }) => {
-      const copy = await call("copy-show", { id });
-      return show(copy, reportOf(copy));
-    },
+    run: showing("copy-show", reportOf),
   }),
   "copy cancel": archiveCommand({
     description: "Ends a copy. The captures that have arrived are kept.",
     operands: ["ID"],
-    run: async ({ id }, { call, show }) => {
-      const copy = await call("copy-cancel", { id });
-      return show(copy, reportOf(copy));
-    },
+    run: showing("copy-cancel", reportOf),
   }),
 };
 

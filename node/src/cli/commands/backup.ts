@@ -106,8 +106,7 @@ const leftText = (files: number): string => `${files} files that stay in place a
 
 function checkBackupName(option: string, name: string): void {
   if (new RegExp(BACKUP_NAME_PATTERN).test(name)) return;
-  const reason = `${option}: expected a name such as 2026-12-20T02:30:00Z; archive-node backups lists them`;
-  throw badUsage(reason);
+  throw badUsage(`${option}: expected a name such as 2026-12-20T02:30:00Z; archive-node backups lists them`);
 }
 
 /** Waits until the restore has ended, and prints its progress in steps of a tenth. */

@@ -10,7 +10,7 @@ import { type ListSites, sitesCsv, sitesInBatches } from "../../features/campaig
 import { badUsage } from "../../platform/config/errors.ts";
 import type { CampaignStatus } from "../../protocol/campaign-status.ts";
 import type { Call, Params, Result } from "../../start/control/operation-types.ts";
-import { type ArchiveIo, archiveCommand } from "../archive-command.ts";
+import { type ArchiveIo, archiveCommand, changing, showing } from "../archive-command.ts";
 import { print, printData, warn } from "../command-io.ts";
 import type { Command, Commands, Input } from "../declaration.ts";
 import { readInput } from "../input-file.ts";
@@ -98,19 +98,13 @@ export const COMMANDS: Commands = {
   "campaign list": archiveCommand({
     description: "Lists the campaigns that this archive owns or takes part in.",
     isInterruptible: true,
-    run: async (_input, { call, show }) => {
-      const all = await call("campaign-list", {});
-      return show(all, campaignsTable(all));
-    },
+    run: showing("campaign-list", campaignsTable),
   }),
   "campaign show": archiveCommand({
     description: "Prints the progress, participants and terms of a campaign, and what waits for approval.",
     operands: ["NAME"],
     isInterruptible: true,
-    run: async ({ name }, { call, show }) => {
-      const status = await call("campaign-show", { name });
-      return show(status, campaignText(status));
-    },
+    run: showing("campaign-show", campaignText),
   }),
   "campaign sites": archiveCommand({
     ...CAMPAIGN_SITES,
@@ -243,10 +237,7 @@ export const COMMANDS: Commands = {
   "campaign delete": archiveCommand({
     description: "Deletes a campaign that this archive owns. Captures stay in the archive.",
     operands: ["NAME"],
-    run: async ({ name }, { call, say }) => {
-      await call("campaign-delete", { name });
-      return say(`campaign ${name} deleted; its captures are kept`);
-    },
+    run: changing("campaign-delete", ({ name }) => `campaign ${name} deleted; its captures are kept`),
   }),
   "campaign offers": archiveCommand({
     description: "Lists the invitations of all trusted peers, or of one, with their estimated size.",
@@ -312,10 +303,7 @@ export const COMMANDS: Commands = {
   "campaign leave": archiveCommand({
     description: "Leaves the campaign of a peer. Unfinished sites go to the others, and files stay.",
     operands: ["NAME"],
-    run: async ({ name }, { call, say }) => {
-      await call("campaign-leave", { name });
-      return say(`this archive has left ${name}; its files are kept`);
-    },
+    run: changing("campaign-leave", ({ name }) => `this archive has left ${name}; its files are kept`),
   }),
 };
 

@@ -1,6 +1,5 @@
 /** `archive-node collection`: creates collections, sets who may keep them, and restores them from their mirrors. */
 
-import type { CollectionHolder } from "../../contract/collection-holders.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { parseHash } from "../../contract/hash-input.ts";
 import type { IndexingSetting } from "../../contract/indexing.ts";
@@ -9,29 +8,20 @@ import { COPY_FIELDS, type CustodyFields } from "../../contract/settings/custody
 import { ControlError } from "../../operations/errors.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import type { Call } from "../../start/control/operation-types.ts";
-import { archiveCommand } from "../archive-command.ts";
+import { archiveCommand, changing, showing } from "../archive-command.ts";
 import { warn } from "../command-io.ts";
 import type { Commands } from "../declaration.ts";
 import { accessLevelOf, given, givenFields } from "../option-values.ts";
-import { tableOf } from "../table.ts";
+import { type Columns, tableOf } from "../table.ts";
 import { peerNames, peerOperand } from "./peer-operands.ts";
 
-const RESTORE_COLUMNS: Readonly<Record<string, (status: RestoreStatus) => string>> = {
+const RESTORE_COLUMNS: Columns<RestoreStatus> = {
   COLLECTION: ({ collection }) => collection,
   STATE: ({ state }) => state,
   FILES: ({ files, totalFiles }) => `${files}/${totalFiles}`,
   HOLDERS: ({ holders }) =>
     holders.map(({ name, nodeId, isTrusted }) => (isTrusted ? name : `${nodeId} (not trusted)`)).join(", ") || "-",
   PROBLEM: ({ problem = "" }) => problem,
-};
-
-const HOLDER_COLUMNS: Readonly<Record<string, (holder: CollectionHolder) => string>> = {
-  HOLDER: ({ name }) => name,
-  ROLE: ({ role }) => role,
-  RULES: ({ state }) => state,
-  "CONFIRMED VERSION": ({ confirmedVersion }) => (confirmedVersion ? new Date(confirmedVersion).toISOString() : "-"),
-  "CONSENT PENDING": ({ pending }) => pending.join(", ") || "-",
-  DECLINED: ({ declined }) => declined.join(", ") || "-",
 };
 
 const FULL_TEXT = {
@@ -125,7 +115,19 @@ export const COMMANDS: Commands = {
     run: async ({ name }, { call, show, say, json }) => {
       const report = await call("collection-holders", { name });
       if (json) return show(report);
-      await say(report.holders.length === 0 ? "no holder is known" : tableOf(report.holders, HOLDER_COLUMNS));
+      await say(
+        report.holders.length === 0
+          ? "no holder is known"
+          : tableOf(report.holders, {
+              HOLDER: ({ name }) => name,
+              ROLE: ({ role }) => role,
+              RULES: ({ state }) => state,
+              "CONFIRMED VERSION": ({ confirmedVersion }) =>
+                confirmedVersion ? new Date(confirmedVersion).toISOString() : "-",
+              "CONSENT PENDING": ({ pending }) => pending.join(", ") || "-",
+              DECLINED: ({ declined }) => declined.join(", ") || "-",
+            }),
+      );
       const { files, isCut, examples } = report.needCustodian;
       if (files === 0 && !isCut) return EXIT_CODES.ok;
       await say(`\nfiles that only custodians can copy: ${isCut ? "at least " : ""}${files}`);
@@ -177,27 +179,20 @@ export const COMMANDS: Commands = {
   }),
   "collection restores": archiveCommand({
     description: "Lists the collections whose restore from mirrors has not finished.",
-    run: async (_input, { call, show }) => {
-      const rows = await call("collection-restores", {});
-      return show(rows, rows.length === 0 ? "no restore is running" : tableOf(rows, RESTORE_COLUMNS));
-    },
+    run: showing("collection-restores", (rows) =>
+      rows.length === 0 ? "no restore is running" : tableOf(rows, RESTORE_COLUMNS),
+    ),
   }),
   "collection reopen": archiveCommand({
     description:
       "Applies the present settings of a collection that is closed because its latest rules are lost. Check them first.",
     operands: ["NAME"],
-    run: async ({ name }, { call, say }) => {
-      await call("collection-reopen", { name });
-      return say(`the settings of ${name} apply again`);
-    },
+    run: changing("collection-reopen", ({ name }) => `the settings of ${name} apply again`),
   }),
   "collection end-restore": archiveCommand({
     description: "Stops waiting for the files and holders of a collection that have not come back.",
     operands: ["NAME"],
-    run: async ({ name }, { call, say }) => {
-      await call("collection-end-restore", { name });
-      return say(`the restore of ${name} is ended`);
-    },
+    run: changing("collection-end-restore", ({ name }) => `the restore of ${name} is ended`),
   }),
 };
 

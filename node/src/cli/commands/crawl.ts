@@ -18,14 +18,13 @@ import {
   type UrlList,
 } from "../../platform/url-lists/url-list.ts";
 import type { Params } from "../../start/control/operation-types.ts";
-import { type ArchiveIo, archiveCommand } from "../archive-command.ts";
+import { type ArchiveIo, archiveCommand, listing } from "../archive-command.ts";
 import { type CommandIo, redrawLine, warn } from "../command-io.ts";
 import { onNodeOrLocally } from "../data-folder.ts";
 import type { Commands, Input } from "../declaration.ts";
 import { readInput } from "../input-file.ts";
 import { given } from "../option-values.ts";
 import type { StartedCrawl } from "../stopped-crawls.ts";
-import { tableOf } from "../table.ts";
 import { limitsOf, scopeOf } from "./crawl-limits.ts";
 
 const POLL_MS = 250;
@@ -97,19 +96,15 @@ export const COMMANDS: Commands = {
   }),
   "crawl list": archiveCommand({
     description: "Lists the crawls with their state. Needs a running node.",
-    run: async (_input, { call, show }) => {
-      const crawls = await call("crawl-list", {});
-      const table = tableOf(crawls, {
-        ID: ({ id }) => id,
-        STATE: ({ state, isPaused }) => (isPaused ? "paused" : state),
-        PAGES: ({ pages }) => String(pages),
-        BYTES: ({ bytes }) => String(bytes),
-        COLLECTION: ({ collection }) => collection,
-        SEED: ({ seed }) => seed,
-        PROBLEM: ({ trouble = "" }) => trouble,
-      });
-      return show(crawls, table);
-    },
+    run: listing("crawl-list", {
+      ID: ({ id }) => id,
+      STATE: ({ state, isPaused }) => (isPaused ? "paused" : state),
+      PAGES: ({ pages }) => String(pages),
+      BYTES: ({ bytes }) => String(bytes),
+      COLLECTION: ({ collection }) => collection,
+      SEED: ({ seed }) => seed,
+      PROBLEM: ({ trouble = "" }) => trouble,
+    }),
   }),
 };
 

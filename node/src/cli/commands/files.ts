@@ -4,7 +4,6 @@ import { type Bounds, dateProblemText, parseBounds, writtenDate } from "../../co
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { parseHash } from "../../contract/hash-input.ts";
 import { badUsage } from "../../platform/config/errors.ts";
-import type { Result } from "../../start/control/operation-types.ts";
 import { archiveCommand } from "../archive-command.ts";
 import { warn } from "../command-io.ts";
 import type { Commands } from "../declaration.ts";
@@ -13,14 +12,6 @@ import { printPeerNames } from "./peer-operands.ts";
 
 const COLLECTION = /^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$/;
 const DEFAULT_COLLECTION = "default";
-
-const COLUMNS: Readonly<Record<string, (row: Result<"freed">[number]) => string>> = {
-  HASH: (row) => row.hash,
-  COLLECTION: (row) => row.collection,
-  BYTES: (row) => String(row.size),
-  SINCE: (row) => row.freed_at,
-  HOLDERS: (row) => row.holders.join(" "),
-};
 
 const IN_COLLECTION = { "--collection NAME": "Its collection. Default: `default`." } as const;
 
@@ -98,7 +89,16 @@ export const COMMANDS: Commands = {
     description: "Lists the copies that `free` deleted, and the peers that keep the files. Needs a running node.",
     run: async (_input, { call, show, json }) => {
       const rows = await call("freed", {});
-      await show(rows, tableOf(rows, COLUMNS));
+      await show(
+        rows,
+        tableOf(rows, {
+          HASH: (row) => row.hash,
+          COLLECTION: (row) => row.collection,
+          BYTES: (row) => String(row.size),
+          SINCE: (row) => row.freed_at,
+          HOLDERS: (row) => row.holders.join(" "),
+        }),
+      );
       if (!json) await printPeerNames(call, new Set(rows.flatMap(({ holders }) => holders)));
       return EXIT_CODES.ok;
     },
@@ -140,8 +140,9 @@ function periodText({ from, to }: Bounds): string {
 function fileOf(typed: string, collection?: string): { readonly collection: string; readonly hash: string } {
   const hash = parseHash(typed);
   if (hash === undefined) {
-    const reason = `"${typed}" is not a file hash: expected 64 characters of 0-9 and a-f, as shown by uploads and file lists`;
-    throw badUsage(reason);
+    throw badUsage(
+      `"${typed}" is not a file hash: expected 64 characters of 0-9 and a-f, as shown by uploads and file lists`,
+    );
   }
   return { collection: collectionOf(collection), hash };
 }

@@ -23,9 +23,7 @@ export const COMMANDS: Commands = {
   identity: command({
     description: "Prints the node id. Creates the identity if there is none yet.",
     options: { ...DATA, ...JSON_OUTPUT },
-    run: async ({ data }, io) => {
-      return report(io, await nodeIdIn(dataFolderOf(data)));
-    },
+    run: async ({ data }, io) => report(io, await nodeIdIn(dataFolderOf(data))),
   }),
   "identity export": command({
     description:

@@ -7,21 +7,10 @@ import { formatInvitation, type Invitation, invitationId, parseInvitation } from
 import { shortId } from "../../contract/peer-name.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import { readInvitation } from "../../federation/invitations/errors.ts";
-import type { InvitationRow } from "../../federation/invitations/issued-invitations.ts";
-import { type ArchiveIo, archiveCommand } from "../archive-command.ts";
+import { type ArchiveIo, archiveCommand, listing } from "../archive-command.ts";
 import { print, warn } from "../command-io.ts";
 import type { Commands } from "../declaration.ts";
 import { readInputText } from "../input-file.ts";
-import { tableOf } from "../table.ts";
-
-const COLUMNS: Readonly<Record<string, (row: InvitationRow) => string>> = {
-  ID: (row) => row.id,
-  STATE: (row) => row.state,
-  CREATED: (row) => row.created_at,
-  EXPIRES: (row) => row.expires_at,
-  NAME: (row) => row.used_by?.name ?? (row.name || "-"),
-  "USED BY": (row) => row.used_by?.node_id ?? "-",
-};
 
 const REACH = {
   none: "This archive has no address, so the invitation works only through a peer that relays for both archives.\n",
@@ -92,10 +81,14 @@ export const INVITATION_COMMANDS: Commands = {
   }),
   "peer invitations": archiveCommand({
     description: "Lists the invitations of this archive, and who has used them.",
-    run: async (_input, { call, show }) => {
-      const rows = await call("peer-invitations", {});
-      return show(rows, tableOf(rows, COLUMNS));
-    },
+    run: listing("peer-invitations", {
+      ID: (row) => row.id,
+      STATE: (row) => row.state,
+      CREATED: (row) => row.created_at,
+      EXPIRES: (row) => row.expires_at,
+      NAME: (row) => row.used_by?.name ?? (row.name || "-"),
+      "USED BY": (row) => row.used_by?.node_id ?? "-",
+    }),
   }),
   "peer revoke": archiveCommand({
     description:

@@ -1,12 +1,12 @@
 /** `archive-node mirror`: the collections of peers that this archive keeps. */
 
-import type { MirrorOffer, MirrorStatus } from "../../contract/mirror-status.ts";
+import type { MirrorStatus } from "../../contract/mirror-status.ts";
 import { shortId } from "../../contract/peer-name.ts";
 import { type MirrorFields, mirrorFieldsOf, withMirrorFields } from "../../contract/settings/mirror-fields.ts";
 import type { MirrorSetting } from "../../contract/settings/mirrors.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import type { Result } from "../../start/control/operation-types.ts";
-import { archiveCommand } from "../archive-command.ts";
+import { archiveCommand, changing } from "../archive-command.ts";
 import { warn } from "../command-io.ts";
 import { type Commands, optionOf } from "../declaration.ts";
 import { givenFields } from "../option-values.ts";
@@ -15,16 +15,6 @@ import { tableOf } from "../table.ts";
 import { peerNames, peerOperand } from "./peer-operands.ts";
 
 const DARK_NOTE = "This is a dark copy: it has content that readers here do not see.\n";
-
-const OFFER_COLUMNS: Readonly<Record<string, (offer: MirrorOffer) => string>> = {
-  COLLECTION: (offer) => offer.collection,
-  OWNER: (offer) => shortId(offer.owner),
-  FILES: (offer) => String(offer.files),
-  BYTES: (offer) => String(offer.bytes),
-  DARK: (offer) => (offer.dark ? "yes" : "no"),
-  "MIRRORED AS": (offer) => offer.mirroredAs ?? "-",
-  TITLE: (offer) => printable(offer.title) || "-",
-};
 
 const SETTINGS = {
   "--site HOST...": "Copy only files with captures of this site or its subdomains.",
@@ -45,7 +35,18 @@ export const COMMANDS: Commands = {
     run: async ({ peer }, { call, show }) => {
       const { nodeId } = await peerOperand(call, peer);
       const offers = await call("mirror-offers", { peer: nodeId });
-      return show(offers, tableOf(offers, OFFER_COLUMNS));
+      return show(
+        offers,
+        tableOf(offers, {
+          COLLECTION: (offer) => offer.collection,
+          OWNER: (offer) => shortId(offer.owner),
+          FILES: (offer) => String(offer.files),
+          BYTES: (offer) => String(offer.bytes),
+          DARK: (offer) => (offer.dark ? "yes" : "no"),
+          "MIRRORED AS": (offer) => offer.mirroredAs ?? "-",
+          TITLE: (offer) => printable(offer.title) || "-",
+        }),
+      );
     },
   }),
   "mirror add": archiveCommand({
@@ -141,19 +142,13 @@ export const COMMANDS: Commands = {
   "mirror consent": archiveCommand({
     description: "Accepts a change of the owner. `ID` is from `mirror show`.",
     operands: ["NAME", "ID"],
-    run: async ({ name, id }, { call, say }) => {
-      await call("mirror-consent", { name, id });
-      return say(`the change of ${name} is accepted`);
-    },
+    run: changing("mirror-consent", ({ name }) => `the change of ${name} is accepted`),
   }),
   "mirror decline": archiveCommand({
     description:
       "Declines a change of the owner, such as a deletion, and tells the owner. You can still consent later.",
     operands: ["NAME", "ID"],
-    run: async ({ name, id }, { call, say }) => {
-      await call("mirror-decline", { name, id });
-      return say(`the change of ${name} is declined`);
-    },
+    run: changing("mirror-decline", ({ name }) => `the change of ${name} is declined`),
   }),
   "mirror adopt": archiveCommand({
     description: "Makes a mirror whose owner is lost a collection of this archive, with its rules and description.",

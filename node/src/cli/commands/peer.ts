@@ -13,7 +13,7 @@ import { type ArchiveIo, archiveCommand } from "../archive-command.ts";
 import { warn } from "../command-io.ts";
 import { type Commands, command, JSON_OUTPUT } from "../declaration.ts";
 import { given, givenFields } from "../option-values.ts";
-import { tableOf } from "../table.ts";
+import { type Columns, tableOf } from "../table.ts";
 import { INVITATION_COMMANDS } from "./invitation.ts";
 import {
   addOtherArchive,
@@ -27,7 +27,7 @@ import {
 import { PEER_CHECK_COMMANDS } from "./peer-check.ts";
 import { allPeers, peerOperand } from "./peer-operands.ts";
 
-const COLUMNS: Readonly<Record<string, (row: PeerRow | OtherArchivePeer) => string>> = {
+const COLUMNS: Columns<PeerRow | OtherArchivePeer> = {
   "NODE ID": (row) => row.node_id,
   ENDPOINT: (row) => shownAddress(row.endpoint ?? "-"),
   ORIGIN: (row) => row.origin,
@@ -77,9 +77,7 @@ export const COMMANDS: Commands = {
       const { nodeId: typedId, protocol: _protocol, replayUrl, requestsPerMinute, ...options } = rest;
       refuseOptions({ replayUrl, requestsPerMinute }, "needs --protocol memento or cdx");
       const endpoint = typedAddress(url);
-      if (endpoint === undefined) {
-        throw badUsage("URL: expected an address such as https://archive.example.org:8443");
-      }
+      if (endpoint === undefined) throw badUsage("URL: expected an address such as https://archive.example.org:8443");
       const nodeId = typedId === undefined ? undefined : nodeIdOf(typedId);
       await io.call("peer-add", {
         endpoint,
@@ -176,8 +174,7 @@ async function changePeer(io: ArchiveIo, name: keyof typeof CHANGES, peer: strin
 
 async function changeOtherArchive({ call, say }: ArchiveIo, name: keyof typeof CHANGES, id: string): Promise<number> {
   if (name !== "peer-remove") {
-    const reason = `${id} is never trusted and cannot call this archive: use peer set --suspend, or peer remove`;
-    throw badUsage(reason);
+    throw badUsage(`${id} is never trusted and cannot call this archive: use peer set --suspend, or peer remove`);
   }
   await call("other-archive-remove", { id });
   return say(`peer ${id} removed`);

@@ -6,19 +6,19 @@ import type { PolicySetting } from "../../contract/settings/policies.ts";
 import { type PolicyFields, policyFieldsOf, withPolicyFields } from "../../contract/settings/policy-fields.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import type { Call } from "../../start/control/operation-types.ts";
-import { archiveCommand } from "../archive-command.ts";
+import { archiveCommand, changing } from "../archive-command.ts";
 import type { CommandIo } from "../command-io.ts";
 import { type Commands, optionOf } from "../declaration.ts";
 import { givenFields } from "../option-values.ts";
 import { printable } from "../printable.ts";
-import { tableOf } from "../table.ts";
+import { type Columns, tableOf } from "../table.ts";
 import { peerIdsOf } from "./peer-operands.ts";
 import { type PolicyRow, PolicyWatch } from "./policy-watch.ts";
 
 const WATCH_MS = 1_000;
 const DEFAULT_COLUMNS = 80;
 
-const COLUMNS: Readonly<Record<string, (row: PolicyRow) => string>> = {
+const COLUMNS: Columns<PolicyRow> = {
   POLICY: (row) => row.name,
   PEER: (row) => row.peer,
   COLLECTION: (row) => row.collection,
@@ -107,10 +107,7 @@ export const COMMANDS: Commands = {
   "policy remove": archiveCommand({
     description: "Removes a policy. Copied files are kept.",
     operands: ["NAME"],
-    run: async ({ name }, { call, say }) => {
-      await call("policy-remove", { name });
-      return say(`policy ${name} removed`);
-    },
+    run: changing("policy-remove", ({ name }) => `policy ${name} removed`),
   }),
 };
 

@@ -1,17 +1,9 @@
 /** `archive-node relay on|off|status`: connections that this node relays between its peers. */
 
 import { sizeText } from "../../contract/size-input.ts";
-import type { RelayedPeer } from "../../federation/reverse/relay.ts";
-import { archiveCommand } from "../archive-command.ts";
+import { archiveCommand, changing } from "../archive-command.ts";
 import type { Commands } from "../declaration.ts";
 import { tableOf } from "../table.ts";
-
-const COLUMNS: Readonly<Record<string, (peer: RelayedPeer) => string>> = {
-  NAME: ({ name }) => name,
-  "NODE ID": ({ nodeId }) => nodeId,
-  CONNECTIONS: ({ connections }) => String(connections),
-  "BYTES SENT": ({ sentBytes }) => String(sentBytes),
-};
 
 export const COMMANDS: Commands = {
   "relay on": archiveCommand({
@@ -26,10 +18,7 @@ export const COMMANDS: Commands = {
   }),
   "relay off": archiveCommand({
     description: "Stops relaying, and closes the relayed connections.",
-    run: async (_input, { call, say }) => {
-      await call("relay-off", {});
-      return say("relay switched off");
-    },
+    run: changing("relay-off", () => "relay switched off"),
   }),
   "relay status": archiveCommand({
     description: "Prints whether this archive relays, and for which peers.",
@@ -38,7 +27,14 @@ export const COMMANDS: Commands = {
       const { enabled, maxBytesPerSecond, owner, peers } = status;
       const setting = `relay: ${enabled ? "on" : "off"}\nbandwidth: ${sizeText(maxBytesPerSecond)} per second\nowner: ${owner}\n`;
       const use =
-        peers === null ? "no node is running; a configuration file may override this\n" : tableOf(peers, COLUMNS);
+        peers === null
+          ? "no node is running; a configuration file may override this\n"
+          : tableOf(peers, {
+              NAME: ({ name }) => name,
+              "NODE ID": ({ nodeId }) => nodeId,
+              CONNECTIONS: ({ connections }) => String(connections),
+              "BYTES SENT": ({ sentBytes }) => String(sentBytes),
+            });
       return show(status, `${setting}${peers?.length === 0 ? "" : `\n${use}`}`);
     },
   }),

@@ -2,12 +2,11 @@
 
 import type { SavedSession } from "../../collect/sessions/saved-sessions.ts";
 import { badUsage } from "../../platform/config/errors.ts";
-import { type ArchiveIo, archiveCommand } from "../archive-command.ts";
+import { type ArchiveIo, archiveCommand, changing, listing } from "../archive-command.ts";
 import { warn } from "../command-io.ts";
 import type { Commands } from "../declaration.ts";
 import { readInputText } from "../input-file.ts";
 import { given } from "../option-values.ts";
-import { tableOf } from "../table.ts";
 
 const CONDITIONS: Readonly<Record<SavedSession["condition"], string>> = {
   usable: "usable",
@@ -15,13 +14,6 @@ const CONDITIONS: Readonly<Record<SavedSession["condition"], string>> = {
   refused: "expired: the site asked for another login",
   locked: "locked: encrypted with another key",
 };
-const COLUMNS: Readonly<Record<string, (row: SavedSession) => string>> = {
-  NAME: ({ name }) => name,
-  SAVED: ({ savedAt }) => savedAt,
-  STATE: ({ condition }) => CONDITIONS[condition],
-  HOSTS: ({ hosts }) => hosts.join(" "),
-};
-
 export const COMMANDS: Commands = {
   "session login": archiveCommand({
     description:
@@ -46,24 +38,21 @@ export const COMMANDS: Commands = {
       "a `Cookie` header, or a request copied as cURL. `-` reads it from standard input.",
     operands: ["NAME", "FILE"],
     options: { "--site URL": "Site to which the cookies of a `Cookie` header belong." },
-    run: async ({ name, file, site }, io) => {
-      return saveSession(io, name, await readInputText(file), site);
-    },
+    run: async ({ name, file, site }, io) => saveSession(io, name, await readInputText(file), site),
   }),
   "session list": archiveCommand({
     description: "Lists saved sessions, and which of them have expired. Never prints cookies.",
-    run: async (_input, { call, show }) => {
-      const rows = await call("session-list", {});
-      return show(rows, tableOf(rows, COLUMNS));
-    },
+    run: listing("session-list", {
+      NAME: ({ name }) => name,
+      SAVED: ({ savedAt }) => savedAt,
+      STATE: ({ condition }) => CONDITIONS[condition],
+      HOSTS: ({ hosts }) => hosts.join(" "),
+    }),
   }),
   "session remove": archiveCommand({
     description: "Deletes a saved session.",
     operands: ["NAME"],
-    run: async ({ name }, { call, say }) => {
-      await call("session-remove", { name });
-      return say(`session ${name} removed`);
-    },
+    run: changing("session-remove", ({ name }) => `session ${name} removed`),
   }),
 };
 

@@ -7,11 +7,10 @@ import type { InPlaceStatus } from "../../contract/in-place-status.ts";
 import type { SourceConfig } from "../../contract/settings/sources.ts";
 import type { SourceView } from "../../contract/source-view.ts";
 import { badUsage } from "../../platform/config/errors.ts";
-import { type ArchiveIo, archiveCommand } from "../archive-command.ts";
+import { type ArchiveIo, archiveCommand, listing } from "../archive-command.ts";
 import { warn } from "../command-io.ts";
 import type { Commands, Input } from "../declaration.ts";
 import { printable } from "../printable.ts";
-import { tableOf } from "../table.ts";
 
 const POLL_MS = 250;
 const PROGRESS_MS = 5_000;
@@ -57,21 +56,15 @@ export const COMMANDS: Commands = {
   }),
   "source list": archiveCommand({
     description: "Lists sources with their state. Needs a running node.",
-    run: async (_input, { call, show }) => {
-      const sources = await call("source-list", {});
-      return show(
-        sources,
-        tableOf(sources, {
-          SOURCE: (source) => source.name,
-          COLLECTION: (source) => source.collection,
-          STATE: (source) => source.state,
-          "IN PLACE": (source) => (source.inPlace === undefined ? "no" : "yes"),
-          FILES: (source) => String(source.importedFiles ?? "-"),
-          PENDING: (source) => String(source.inPlace?.pendingFiles ?? "-"),
-          LOCATION: (source) => printable(source.location),
-        }),
-      );
-    },
+    run: listing("source-list", {
+      SOURCE: (source) => source.name,
+      COLLECTION: (source) => source.collection,
+      STATE: (source) => source.state,
+      "IN PLACE": (source) => (source.inPlace === undefined ? "no" : "yes"),
+      FILES: (source) => String(source.importedFiles ?? "-"),
+      PENDING: (source) => String(source.inPlace?.pendingFiles ?? "-"),
+      LOCATION: (source) => printable(source.location),
+    }),
   }),
   "source show": archiveCommand({
     description: "Prints the status of a source, with the progress and the remaining time of a load.",

@@ -2,25 +2,12 @@
 
 import { ROLES } from "../../archive/caller.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
-import type { PersonalToken } from "../../web/login/personal-tokens.ts";
-import { archiveCommand } from "../archive-command.ts";
+import { archiveCommand, changing, listing } from "../archive-command.ts";
 import { warn } from "../command-io.ts";
 import type { Commands } from "../declaration.ts";
 import { given, numberOf, oneOf } from "../option-values.ts";
-import { tableOf } from "../table.ts";
 
 const DEFAULT_DAYS = "90";
-
-const COLUMNS: Readonly<Record<string, (token: PersonalToken) => string>> = {
-  ID: ({ id }) => id,
-  NAME: ({ name }) => name,
-  ROLE: ({ grants }) =>
-    [
-      ...(grants.archive === undefined ? [] : [grants.archive]),
-      ...Object.entries(grants.collections ?? {}).map(([collection, role]) => `${role} in ${collection}`),
-    ].join(", "),
-  EXPIRES: ({ expiresAt }) => expiresAt.slice(0, 10),
-};
 
 export const COMMANDS: Commands = {
   "token create": archiveCommand({
@@ -45,17 +32,20 @@ export const COMMANDS: Commands = {
   }),
   "token list": archiveCommand({
     description: "Lists access tokens, without the secrets. Needs a running node.",
-    run: async (_input, { call, show }) => {
-      const tokens = await call("token-list", {});
-      return show(tokens, tableOf(tokens, COLUMNS));
-    },
+    run: listing("token-list", {
+      ID: ({ id }) => id,
+      NAME: ({ name }) => name,
+      ROLE: ({ grants }) =>
+        [
+          ...(grants.archive === undefined ? [] : [grants.archive]),
+          ...Object.entries(grants.collections ?? {}).map(([collection, role]) => `${role} in ${collection}`),
+        ].join(", "),
+      EXPIRES: ({ expiresAt }) => expiresAt.slice(0, 10),
+    }),
   }),
   "token revoke": archiveCommand({
     description: "Revokes an access token and ends the logins that used it. Needs a running node.",
     operands: ["ID"],
-    run: async ({ id }, { call, say }) => {
-      await call("token-revoke", { id });
-      return say(`token ${id} revoked`);
-    },
+    run: changing("token-revoke", ({ id }) => `token ${id} revoked`),
   }),
 };

@@ -3,14 +3,14 @@
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import type { Result } from "../../start/control/operation-types.ts";
-import { archiveCommand } from "../archive-command.ts";
+import { archiveCommand, changing, listing, showing } from "../archive-command.ts";
 import { warn } from "../command-io.ts";
 import type { Commands } from "../declaration.ts";
 import { given } from "../option-values.ts";
 import { printable } from "../printable.ts";
-import { tableOf } from "../table.ts";
+import { type Columns, tableOf } from "../table.ts";
 
-const COLUMNS: Readonly<Record<string, (watch: Result<"watch-show">) => string>> = {
+const COLUMNS: Columns<Result<"watch-show">> = {
   NAME: ({ name }) => name,
   "PAGE OR SEARCH": ({ url, query = "" }) => printable(url ?? query),
   OWNER: ({ owner }) => owner,
@@ -48,25 +48,16 @@ export const COMMANDS: Commands = {
   }),
   "watch list": archiveCommand({
     description: "Lists the watches, with their last notification and their problems.",
-    run: async (_input, { call, show }) => {
-      const watches = await call("watch-list", {});
-      return show(watches, tableOf(watches, COLUMNS));
-    },
+    run: listing("watch-list", COLUMNS),
   }),
   "watch check": archiveCommand({
     description: "Checks a watch now, and sends what its pause allows.",
     operands: ["NAME"],
-    run: async ({ name }, { call, show }) => {
-      const watch = await call("watch-check", { name });
-      return show(watch, tableOf([watch], COLUMNS));
-    },
+    run: showing("watch-check", (watch) => tableOf([watch], COLUMNS)),
   }),
   "watch remove": archiveCommand({
     description: "Removes a watch.",
     operands: ["NAME"],
-    run: async ({ name }, { call, say }) => {
-      await call("watch-remove", { name });
-      return say(`watch ${name} removed`);
-    },
+    run: changing("watch-remove", ({ name }) => `watch ${name} removed`),
   }),
 };
