@@ -155,6 +155,14 @@ test("status prints errors first, and exits with 1 for them", async () => {
   expect(exitCode).toBe(1);
 });
 
+test("watch check fails only if the check did", async () => {
+  await run("watch", "add", "moss", "--query", "moss", ...server);
+  expect(await run("watch", "check", "moss", ...server)).toMatchObject({ exitCode: 0, stdout: containing("nobody") });
+  const result = { name: "moss", owner: "user", checkedMs: 1, problems: ["the text cannot be read"] };
+  const url = await listen((_request, response) => response.end(JSON.stringify({ result })));
+  expect(await run("watch", "check", "moss", "--server", url)).toMatchObject({ exitCode: 1 });
+});
+
 test("upload with --data stores each file that it can, and fails for damaged and rejected ones", async () => {
   const good = await fileWith("gööd.warc.gz", warcOf(10));
   expect(await run("upload", good, "--data", node.dataDir)).toMatchObject({

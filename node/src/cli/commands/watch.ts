@@ -3,7 +3,7 @@
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import type { Result } from "../../start/control/operation-types.ts";
-import { archiveCommand, changing, listing, showing } from "../archive-command.ts";
+import { archiveCommand, changing, listing } from "../archive-command.ts";
 import { warn } from "../command-io.ts";
 import type { Commands } from "../declaration.ts";
 import { given } from "../option-values.ts";
@@ -51,9 +51,15 @@ export const COMMANDS: Commands = {
     run: listing("watch-list", COLUMNS),
   }),
   "watch check": archiveCommand({
-    description: "Checks a watch now, and sends what its pause allows.",
+    description: "Checks a watch now, and sends what its pause allows. Exits with 1 if the check fails.",
     operands: ["NAME"],
-    run: showing("watch-check", (watch) => tableOf([watch], COLUMNS)),
+    run: async ({ name }, { call, show }) => {
+      const before = await call("watch-show", { name });
+      const watch = await call("watch-check", { name });
+      await show(watch, tableOf([watch], COLUMNS));
+      // A problem may also be about a destination. Only a check that succeeds changes the time.
+      return watch.problems.length > 0 && watch.checkedMs === before.checkedMs ? EXIT_CODES.damaged : EXIT_CODES.ok;
+    },
   }),
   "watch remove": archiveCommand({
     description: "Removes a watch.",
