@@ -155,6 +155,14 @@ test("status prints errors first, and exits with 1 for them", async () => {
   expect(exitCode).toBe(1);
 });
 
+test("watch check fails only if the check did", async () => {
+  await run("watch", "add", "moss", "--query", "moss", ...server);
+  expect(await run("watch", "check", "moss", ...server)).toMatchObject({ exitCode: 0, stdout: containing("nobody") });
+  const result = { name: "moss", owner: "user", checkedMs: 1, problems: ["the text cannot be read"] };
+  const url = await listen((_request, response) => response.end(JSON.stringify({ result })));
+  expect(await run("watch", "check", "moss", "--server", url)).toMatchObject({ exitCode: 1 });
+});
+
 test("upload with --data stores each file that it can, and fails for damaged and rejected ones", async () => {
   const good = await fileWith("gööd.warc.gz", warcOf(10));
   expect(await run("upload", good, "--data", node.dataDir)).toMatchObject({
@@ -176,7 +184,7 @@ test("upload with --data stores each file that it can, and fails for damaged and
 });
 
 test("upload resumes after a broken connection, and when it is run again", async () => {
-  const file = await fileWith("large.warc.gz", warcOf(3 * MIB));
+  const file = await fileWith("large.warc.gz", warcOf(4 * MIB));
   const offsets: number[] = [];
   const url = await proxy(({ method, headers, socket }, response) => {
     if (method !== "PATCH") return false;
@@ -187,10 +195,9 @@ test("upload resumes after a broken connection, and when it is run again", async
   });
   expect(await run("upload", file, "--server", url)).toMatchObject({ exitCode: 1 });
   expect(await run("upload", file, "--server", url)).toMatchObject({ exitCode: 0, stderr: "" });
-  // The size of the third part depends on the speed of the first.
-  const reached = offsets[3] ?? 0;
-  expect(reached).toBeGreaterThan(MIB);
-  expect(offsets.slice(0, 5)).toEqual([0, MIB, MIB, reached, reached]);
+  const [first, broken, repeated, failed = 0, resumed] = offsets;
+  expect([first, broken, repeated, resumed]).toEqual([0, MIB, MIB, failed]);
+  expect(failed).toBeGreaterThan(MIB);
   expect(await readdir(join(folder.path, "uploads"))).toEqual([]);
 });
 
