@@ -1,13 +1,15 @@
 /** Collections, their tags and their withdrawals as resources of the API. */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { logIn } from "../../testkit/logged-in.ts";
+import { type LoggedIn, logIn } from "../../testkit/logged-in.ts";
 import { startTestNode } from "../../testkit/node-in-process.ts";
 import { sendNodeCommand } from "../../testkit/running-node.ts";
 import type { TestNode } from "../../testkit/test-node.ts";
 
 let node: TestNode;
+let person: LoggedIn;
 beforeAll(async () => {
   node = await startTestNode({ web: true });
+  person = await logIn(node);
 });
 afterAll(() => node[Symbol.asyncDispose]());
 
@@ -30,7 +32,7 @@ async function as(role: "contributor" | "administrator", collection: string): Pr
 
 /** How often the audit log has a subject. */
 async function logged(subject: string): Promise<number> {
-  return (await (await logIn(node)).get("/changes")).text.split(subject).length - 1;
+  return (await person.get("/changes.csv")).text.split(subject).length - 1;
 }
 
 test("PUT creates a collection, can be repeated, and lifts no restriction by omission", async () => {
@@ -65,7 +67,7 @@ test("DELETE can be repeated, and the name cannot be used again", async () => {
 test.each([
   ["search", { access: "Public" }, { status: 409, detail: expect.stringContaining("reserved") as string }],
   ["new", { access: "Private", custodians: ["a".repeat(64)] }, { status: 409, code: "operation-refused" }],
-  ["new", { access: "Private", copies: { maxCopies: 1 } }, { status: 409, code: "operation-refused" }],
+  ["new", { access: "Private", copies: { minCopies: 3, maxCopies: 1 } }, { status: 409, code: "operation-refused" }],
   ["new", {}, { status: 400, field: "/access" }],
   ["new", { access: "Public", exclude: ["two words"] }, { status: 400, field: "/exclude" }],
   ["new", { access: "Public", visibilityRules: ["hide *"] }, { status: 400, field: "/visibilityRules" }],

@@ -24,7 +24,7 @@ export const HOLDER_OPERATIONS = {
     run: ({ access, collectionHolders }, { name }, { caller, signal }) =>
       collectionHolders.report(access.manageable(caller, name), signal),
     audit: "read-only",
-    http: { route: `GET ${PATH}`, isReleased: true },
+    http: `GET ${PATH}`,
   }),
   "collection-admit": operation({
     summary: "Let a trusted peer mirror a restricted collection, without the files that have hidden captures",
@@ -41,6 +41,6 @@ export const HOLDER_OPERATIONS = {
       return collectionHolders.report(collection, signal);
     },
     audit: "by-service",
-    http: { route: `PUT ${PATH}/:nodeId`, params: { nodeId: "peer" }, isReleased: true },
+    http: { route: `PUT ${PATH}/:nodeId`, params: { nodeId: "peer" } },
   }),
 };

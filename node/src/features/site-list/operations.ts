@@ -18,6 +18,18 @@ const TypedSite = Type.Object({
 const SiteWithNote = Type.Object({ ...SiteParams.properties, ...Note.properties });
 const year = Type.Integer();
 
+const reset = operation({
+  summary: "Remove the note about the site of a host or a URL",
+  input: TypedSite,
+  output: Type.Boolean({ description: "Whether there was one" }),
+  role: "contributor",
+  in: "collection",
+  allowsUnknown: "local",
+  run: ({ siteNotes, changes }, { collection, host }, { author }) =>
+    siteNotes.remove({ collection, host: typedHost(host) }, { author, changes }),
+  audit: "by-service",
+});
+
 export const SITE_OPERATIONS = {
   "site-list": operation({
     summary: "The sites of a collection",
@@ -52,18 +64,7 @@ export const SITE_OPERATIONS = {
     },
     audit: "by-service",
   }),
-  "site-reset": operation({
-    summary: "Remove the note about a site",
-    input: TypedSite,
-    output: Type.Boolean({ description: "Whether there was one" }),
-    role: "contributor",
-    in: "collection",
-    allowsUnknown: "local",
-    run: ({ siteNotes, changes }, { collection, host }, { author }) =>
-      siteNotes.remove({ collection, host: typedHost(host) }, { author, changes }),
-    audit: "by-service",
-    http: { route: `DELETE ${NOTE_PATH}`, status: 204 },
-  }),
+  "site-reset": reset,
   "site-save": operation({
     summary: "Describe or feature a site",
     description: "Replaces the note. The site is listed once the collection shows a page of it.",
@@ -73,6 +74,16 @@ export const SITE_OPERATIONS = {
     in: "collection",
     run: ({ siteNotes, changes }, note, { author }) => siteNotes.save(note, { author, changes }),
     audit: "by-service",
-    http: `PUT ${NOTE_PATH}`,
+    http: { route: `PUT ${NOTE_PATH}`, isReleased: true },
+  }),
+  "site-remove": operation({
+    summary: "Remove the note about a site",
+    input: SiteParams,
+    output: Type.Boolean({ description: "Whether there was one" }),
+    role: "contributor",
+    in: "collection",
+    run: reset.run,
+    audit: "by-service",
+    http: { route: `DELETE ${NOTE_PATH}`, status: 204, isReleased: true },
   }),
 };
