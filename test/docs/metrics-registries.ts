@@ -13,6 +13,7 @@ import { createOffloadMetrics } from "../../node/src/buckets/offload/metrics.ts"
 import { createCampaignMetrics } from "../../node/src/collect/campaigns/work/metrics.ts";
 import { createCrawlMetrics } from "../../node/src/collect/crawl/lifecycle/metrics.ts";
 import { createSourceMetrics } from "../../node/src/collect/sources/metrics.ts";
+import { createCopyMetrics } from "../../node/src/features/copies/metrics.ts";
 import { createThumbnailMetrics } from "../../node/src/features/thumbnails/metrics.ts";
 import { createCoordinationMetrics } from "../../node/src/federation/coordination/metrics.ts";
 import { countDiscoveries, createGossipMetrics } from "../../node/src/federation/gossip/metrics.ts";
@@ -23,7 +24,6 @@ import { createSyncMetrics } from "../../node/src/federation/sync/metrics.ts";
 import { createFullTextMetrics } from "../../node/src/search/index/metrics.ts";
 import { createSearchMetrics } from "../../node/src/search/metrics.ts";
 import { createOpenSearchMetrics } from "../../node/src/search/opensearch/metrics.ts";
-import { createCopyMetrics } from "../../node/src/features/copies/metrics.ts";
 import { createHttpMetrics } from "../../node/src/web/metrics.ts";
 import { createTunnelMetrics } from "../../node/src/web/tunnels/metrics.ts";
 import { createObjectMetrics } from "../../operator/src/observability/object-metrics.ts";

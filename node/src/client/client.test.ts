@@ -41,7 +41,9 @@ test.each<Partial<ClientOptions>>([
   { token: "" },
 ])("%j is refused without quoting a secret", (options) => {
   const message: unknown = expect.not.stringContaining(TOKEN);
-  expect(() => clientWith(Response.error, options)).toThrow(expect.objectContaining({ code: "bad-options", message }));
+  expect(() => clientWith(() => Response.error(), options)).toThrow(
+    expect.objectContaining({ code: "bad-options", message }),
+  );
 });
 
 test.each<Partial<ClientOptions>>([{ server: "http://[::1]:8480" }, { server: "http://a.invalid", allowHttp: true }])(

@@ -16,13 +16,13 @@ export interface CallOptions {
 
 export interface Client<Operations extends OperationTypes> {
   /** @throws {ArchiveError} */
-  call<Name extends keyof Operations & string>(
+  readonly call: <Name extends keyof Operations & string>(
     name: Name,
     input: Operations[Name]["input"],
     options?: CallOptions,
-  ): Promise<Operations[Name]["result"]>;
+  ) => Promise<Operations[Name]["result"]>;
   /** Stores a WARC, ARC or WACZ file, and resumes after a broken connection. @throws {ArchiveError} */
-  upload(collection: string, file: UploadSource, options?: UploadOptions): Promise<UploadResult>;
+  readonly upload: (collection: string, file: UploadSource, options?: UploadOptions) => Promise<UploadResult>;
 }
 
 /** @throws {ArchiveError} `bad-options` */

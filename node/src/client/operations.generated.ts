@@ -6,7 +6,7 @@ export type Operations = {
   "appearance-show": { input: Record<string, never>; result: ReadonlyArray<{ field: "name" | "germanName" | "introduction" | "germanIntroduction" | "logo" | "accentColor" | "websiteUrl" | "contactUrl" | "imprintUrl" | "privacyUrl" | "accessibilityUrl" | "termsUrl" | "searchEngines" | "renderThumbnails" | "cacheLifetime"; value: string; owner: "operator" | "file" | "peer" | "user" }> };
   /** Who changed what, newest first. */
   "audit-list": { input: { limit?: number; after?: string }; result: { changes: ReadonlyArray<{ at: string; author: string; action: string; collection?: string; subject: string }>; next?: string } };
-  /** The backups of all archives in the bucket. */
+  /** The backups of this archive. */
   "backup-list": { input: Record<string, never>; result: ReadonlyArray<{ backup: string; archive: string; files: number; leftAtSources?: number; isDefault: boolean; isUncontinued: boolean }> };
   /** Start a backup, or queue one after the running one. */
   "backup-start": { input: Record<string, never>; result: number };
@@ -316,8 +316,6 @@ export type Operations = {
   "token-revoke": { input: { id: string }; result: { id: string; name: string; grants: { archive?: "reader" | "contributor" | "administrator"; collections?: Record<string, "reader" | "contributor" | "administrator"> }; author: string; createdAt: string; expiresAt: string; isSuspended?: boolean } };
   /** One personal token, without its secret. */
   "token-show": { input: { id: string }; result: { id: string; name: string; grants: { archive?: "reader" | "contributor" | "administrator"; collections?: Record<string, "reader" | "contributor" | "administrator"> }; author: string; createdAt: string; expiresAt: string; isSuspended?: boolean } };
-  /** Read all stored files, and list those that are missing or damaged. */
-  "verify": { input: Record<string, never>; result: { checked: number; found: number; damaged: ReadonlyArray<{ hash: string; fault: "missing" | "damaged"; reason: string }>; member?: "replica" } };
   /** Create a watch, and check it for the first time. */
   "watch-add": { input: { name: string; url?: string; query?: string; collections?: ReadonlyArray<string>; destinations?: ReadonlyArray<string>; pauseMinutes?: number }; result: { name: string; url?: string; query?: string; collections?: ReadonlyArray<string>; destinations?: ReadonlyArray<string>; pauseMinutes?: number; owner: "operator" | "file" | "peer" | "user"; checkedMs?: number; sentMs?: number; isWaiting: boolean; problems: ReadonlyArray<string> } };
   /** Check a watch now, and send what its pause allows. */

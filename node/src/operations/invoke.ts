@@ -7,7 +7,7 @@ import { authorOf, type Caller, hasRole } from "../archive/caller.ts";
 import type { AuditLogService } from "../archive/edits/audit-log.ts";
 import { Semaphore } from "../platform/limits/semaphore.ts";
 import { ControlError } from "./errors.ts";
-import { type AnyOperation, type Operation, timeoutOf } from "./operation.ts";
+import { type AnyOperation, type Call, type Operation, timeoutOf } from "./operation.ts";
 
 export interface InvokeServices {
   /** Absent for a stopped archive, whose collections are not all known. */
@@ -18,6 +18,7 @@ export interface InvokeServices {
 export interface Invocation {
   readonly caller: Caller;
   readonly isLocal: boolean;
+  readonly webUrl?: Call["webUrl"];
   /** Aborts when the caller has gone. */
   readonly left?: AbortSignal;
   /** The operation runs only if this accepts the present `ETag`, which is `undefined` if the resource does not exist. */
@@ -35,7 +36,7 @@ export async function invoke<Needs, Input extends TObject, Result>(
   operation: Operation<Needs, Input, Result>,
   services: NoInfer<Needs> & InvokeServices,
   given: unknown,
-  { caller, isLocal, left, precondition }: Invocation,
+  { caller, isLocal, webUrl, left, precondition }: Invocation,
 ): Promise<Result> {
   const input = admittedInput(operation, services, given, { caller, isLocal }) as Static<Input> & never;
   const { audit, version } = operation;
@@ -46,7 +47,7 @@ export async function invoke<Needs, Input extends TObject, Result>(
   using _turn = isReading || version === undefined ? undefined : await turnOf(version).acquire("", signal);
   if (precondition?.(etagOf(operation, services, input)) === false) throw new ControlError("CHANGED_MEANWHILE", {});
   const author = authorOf(caller);
-  const result = await operation.run(services, input, { caller, author, isLocal, signal });
+  const result = await operation.run(services, input, { caller, author, isLocal, webUrl, signal });
   const change = typeof audit === "function" ? audit(input, result, services) : undefined;
   if (change !== undefined) await services.changes.record(author, change);
   return result;
@@ -73,7 +74,7 @@ function admittedInput(
   { caller, isLocal }: Invocation,
 ): unknown {
   const { role, in: field, localOnly = [] } = operation;
-  const schema: TObject = operation.input;
+  const schema = operation.input as TObject;
   if (field === undefined) requireRole(caller, role);
   else requireRoleInAnyCollection(caller, role);
   if (localOnly === true && !isLocal) throw new ControlError("LOCAL_ONLY", { field: undefined });

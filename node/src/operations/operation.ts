@@ -13,6 +13,8 @@ export interface Call {
   readonly author: string;
   /** The caller has a shell on a machine of the archive, and so may name its files and folders. */
   readonly isLocal: boolean;
+  /** The address of the archive's pages for this caller; absent for a local one. */
+  readonly webUrl?: string | undefined;
   /** Aborts at the time limit. For an operation that changes nothing, it also aborts when the caller leaves. */
   readonly signal: AbortSignal;
 }

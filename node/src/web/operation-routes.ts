@@ -7,7 +7,7 @@ import type {
   FastifySchemaCompiler,
   HTTPMethods,
 } from "fastify";
-import Type, { type TObject, type TProperties, type TSchema } from "typebox";
+import Type, { type TObject, type TSchema } from "typebox";
 import Value from "typebox/value";
 import { requireRoleInAnyCollection } from "../archive/access.ts";
 import { COMMAND_BYTES } from "../contract/member-api.ts";
@@ -15,6 +15,8 @@ import { OPERATIONS_PATH } from "../contract/operation-calls.ts";
 import { ControlError } from "../operations/errors.ts";
 import { etagOf, invalidInput } from "../operations/invoke.ts";
 import { type AnyOperation, bindingOf, type HttpBinding } from "../operations/operation.ts";
+import { NoInput } from "../operations/setting-operations.ts";
+import { unknownField } from "../operations/unknown-fields.ts";
 import { HTTP_LIMITS } from "./app.ts";
 import type { RouteDeclaration } from "./requests/declarations.ts";
 import { type PerformServices, perform } from "./requests/perform.ts";
@@ -100,7 +102,7 @@ export function addOperationRoutes<Needs>(
     },
     handler: async (request, reply) => {
       const operation = named(request);
-      refuseUnknown(request.body, operation.input.properties);
+      refuseUnknown(request.body, operation.input as TObject);
       return { result: await run(operation, request.body, reply) };
     },
   });
@@ -136,7 +138,7 @@ function declarationOf(
 }
 
 function requestSchema(operation: AnyOperation, binding: Binding): FastifySchema {
-  const { properties }: TObject = operation.input;
+  const { properties } = operation.input as TObject;
   const inPath = pathFields(binding);
   const local = operation.localOnly === true ? [] : (operation.localOnly ?? []);
   const isElsewhere = (field: string) => local.includes(field) || inPath.some(([, one]) => one === field);
@@ -165,22 +167,21 @@ function inputOf(operation: AnyOperation, binding: Binding, request: FastifyRequ
   if (typeof given !== "object" || Array.isArray(given))
     throw new ControlError("BAD_PARAMETERS", { field: "/", problem: "must be an object" });
   if (binding.isReleased !== true) {
-    refuseUnknown(given, operation.input.properties);
-    if (hasBody) refuseUnknown(query, {});
+    refuseUnknown(given, operation.input as TObject);
+    if (hasBody) refuseUnknown(query, NoInput);
   }
   const params = request.params as Fields;
   return { ...given, ...Object.fromEntries(pathFields(binding).map(([param, field]) => [field, params[param]])) };
 }
 
-/** A misspelt restriction must not be ignored, nor an option that only a later release has. */
-function refuseUnknown(given: unknown, known: TProperties): void {
-  const field = Object.keys(given ?? {}).find((name) => !Object.hasOwn(known, name));
-  if (field !== undefined)
-    throw new ControlError("BAD_PARAMETERS", { field: `/${field.slice(0, 100)}`, problem: "is unknown" });
+function refuseUnknown(given: unknown, schema: TObject): void {
+  const field = unknownField(schema, given);
+  if (field !== undefined) throw new ControlError("BAD_PARAMETERS", { field, problem: "is unknown" });
 }
 
 function pageOf(result: unknown, { list, isReleased }: Binding, limit: number | undefined, after: string | undefined) {
-  const { name, keyOf } = list as NonNullable<Binding["list"]>;
+  const name = list?.name ?? "";
+  const keyOf = (item: unknown): string => list?.keyOf(item) ?? "";
   const all = result as readonly unknown[];
   if (isReleased === true && limit === undefined && after === undefined) return { [name]: all };
   const rest = all

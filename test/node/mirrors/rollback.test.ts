@@ -78,7 +78,7 @@ test("a lost record of a former key is applied only on request, and the status s
   await holder.untilShown("town", hidden, false);
   await holder.stop();
   await restore();
-  await owner.restart(async () => void (await owner.place.command("identity", "rotate")));
+  await owner.restart(() => owner.place.command("identity", "rotate"));
   await holder.start();
   await owner.until("the advice", async () =>
     JSON.stringify(await owner.place.ask("collection-restores", {})).includes("collection restore ADDRESS"),

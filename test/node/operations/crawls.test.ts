@@ -83,7 +83,7 @@ test("a contributor gets a public crawl in their own collection, and changes it"
   const { result: id } = (await asContributor<{ result: string }>("POST operations/crawl-start", wanted)).body;
   const one = `crawls/${id}`;
   const settings = { collection: "books", networks: "public", delayMs: 2_000 };
-  expect((await asContributor(`GET ${one}`)).body).toMatchObject({ settings, webUrl: "" });
+  expect((await asContributor(`GET ${one}`)).body).toMatchObject({ settings, webUrl: node.webUrl });
   expect((await asContributor(`PUT ${one}`, { seed: wanted.seed, schedule, depth: 2 })).body).toMatchObject({
     settings: { ...settings, depth: 2 },
   });
@@ -103,7 +103,7 @@ test("a token can start no crawl that the form would refuse", async () => {
     expect(body, JSON.stringify(more)).toMatchObject({ code: "role-too-low" });
   }
   const folder = { proxy: { ...proxy, credentials: node.dataDir } };
-  for (const more of [folder, { delayMs: 0 }, { perHost: 2 }, { limits: { pages: 2e9 } }]) {
+  for (const more of [folder, { delayMs: 0 }, { delayMs: 1e12 }, { perHost: 2 }, { limits: { pages: 2e9 } }]) {
     const { body } = await asAdministrator("POST crawls", { ...start, ...more });
     expect(body, JSON.stringify(more)).toMatchObject({ code: "local-only" });
   }
@@ -132,7 +132,12 @@ test("a login is saved, listed and deleted, but not with a role in one collectio
   expect((await asAdministrator("PUT crawl-sessions/Club!", body)).status).toBe(400);
   expect((await asAdministrator("PUT crawl-sessions/club", body)).status).toBe(204);
   const { body: session } = await asAdministrator("GET crawl-sessions/club");
-  expect(session).toEqual({ name: "club", savedAt: expect.any(String), hosts: ["127.0.0.1"], condition: "usable" });
+  expect(session).toEqual({
+    name: "club",
+    savedAt: expect.any(String) as string,
+    hosts: ["127.0.0.1"],
+    condition: "usable",
+  });
   expect((await asAdministrator("GET crawl-sessions")).body).toEqual({ sessions: [session] });
   expect((await asAdministrator("DELETE crawl-sessions/club")).status).toBe(204);
   expect((await asAdministrator("DELETE crawl-sessions/club")).status).toBe(404);

@@ -1,7 +1,7 @@
 /** What all resources of the API have in common, shown with watches. */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { sendNodeCommand } from "../../testkit/running-node.ts";
 import { startTestNode } from "../../testkit/node-in-process.ts";
+import { sendNodeCommand } from "../../testkit/running-node.ts";
 import type { TestNode } from "../../testkit/test-node.ts";
 
 let node: TestNode;
@@ -49,6 +49,10 @@ test.each([
   ["PUT", "watches/x", { query: "x", pauseMinutes: null }, "/pauseMinutes"],
   ["PUT", "watches/x", { query: "x", colections: ["a"] }, "/colections"],
   ["PUT", "watches/x", { url: "ftp://example.org/" }, "/url"],
+  ["PUT", "mirrors/x", { peer: "a".repeat(64), collection: "x", rules: { acces: "Private" } }, "/rules/acces"],
+  ["POST", "crawls", { seed: "http://127.0.0.1:1/", limits: { page: 5 } }, "/limits/page"],
+  ["POST", "operations/collection-set", { name: "default", fields: { holder: [] } }, "/fields/holder"],
+  ["POST", "operations/campaign-approve", { name: "x" }, "/digest"],
   ["POST", "operations/watch-save", { query: "x" }, "/name"],
   ["POST", "operations/watch-save", { name: "x", query: "x", dryRun: true }, "/dryRun"],
 ])("%s %s with %j names the invalid field", async (method, path, body, field) => {

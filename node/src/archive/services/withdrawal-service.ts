@@ -1,13 +1,12 @@
 /** The interfaces for withdrawing stored files and pages. They are a part of `archive.ts`. */
 import type { AddressInTime } from "../../contract/address-in-time.ts";
 import type { CollectionRules } from "../../contract/collection-rules.ts";
-import type { PageWithdrawal } from "../../contract/page-withdrawal.ts";
 import type { HiddenPreview } from "../withdrawals/hidden-preview.ts";
 import type { OtherCollections } from "../withdrawals/other-collections.ts";
 import type { WithdrawalCounts } from "../withdrawals/withdrawal-counts.ts";
 import type { WithdrawnPage, WithdrawnPages } from "../withdrawals/withdrawn-pages.ts";
 
-export type { AddressInTime, HiddenPreview, PageWithdrawal, WithdrawnPage };
+export type { AddressInTime, HiddenPreview, WithdrawnPage };
 
 export interface PageWithdrawalService
   extends Pick<WithdrawnPages, "of" | "hiddenIn" | "withdraw" | "restore" | "hidden" | "digest" | "noticeFor"> {

@@ -277,7 +277,9 @@ export const COMMANDS: Commands = {
   "campaign approve": archiveCommand({
     description: "Approves the new seeds and wider terms of a peer's campaign.",
     operands: ["NAME"],
-    options: { "--digest DIGEST": "From `campaign show`. Fails if there are further changes." },
+    options: {
+      "--digest DIGEST": "From `campaign show`. Fails if there are further changes. Required with `--server`.",
+    },
     run: async ({ name, digest }, { call, say }) => {
       await call("campaign-approve", { name, ...given({ digest }) });
       return say(`the changes of ${name} are approved`);

@@ -14,7 +14,7 @@ import { operationsWith } from "../../operations/operation.ts";
 import { NoInput, NoResult } from "../../operations/setting-operations.ts";
 import type { FeatureOptions } from "../options.ts";
 
-type Needs = Pick<FeatureOptions, "backups" | "owner" | "restores">;
+type Needs = Pick<FeatureOptions, "backups" | "nodeId" | "owner" | "restores">;
 const operation = operationsWith<Needs>();
 
 const ListedBackupSchema = Type.Object({
@@ -50,13 +50,17 @@ export const BACKUP_OPERATIONS = {
     http: "GET /api/v1/backups/status",
   }),
   "backup-list": operation({
-    summary: "The backups of all archives in the bucket",
+    summary: "The backups of this archive",
+    description: "A local command also gets those of its former keys, and of other archives in the bucket.",
     input: NoInput,
     output: Type.Array(ListedBackupSchema),
     role: "administrator",
     // Backups of earlier versions are counted by reading their journals.
     timeoutMs: 10 * 60_000,
-    run: async (needs, _input, { signal }) => backupsOf(needs).list(signal).catch(refuse),
+    run: async (needs, _input, { isLocal, signal }) => {
+      const all = await backupsOf(needs).list(signal).catch(refuse);
+      return all.filter(({ archive, isDefault }) => isLocal || isDefault || archive === needs.nodeId());
+    },
     audit: "read-only",
     http: {
       route: "GET /api/v1/backups",

@@ -12,6 +12,7 @@ import {
 import { CampaignSiteSchema } from "../../contract/campaign-view.ts";
 import { NodeIdSchema } from "../../contract/documents.ts";
 import { COMMAND_BYTES } from "../../contract/member-api.ts";
+import { ControlError } from "../../operations/errors.ts";
 import { operationsWith } from "../../operations/operation.ts";
 import { NoInput, NoResult } from "../../operations/setting-operations.ts";
 import { CampaignStatusSchema, OffersSchema } from "../../protocol/campaign-status.ts";
@@ -191,8 +192,13 @@ export const CAMPAIGN_OPERATIONS = {
       digest: Type.Optional(Type.String({ maxLength: 64, description: "`pending.digest` of the campaign" })),
     }),
     output: NoResult,
-    run: ({ campaigns }, { name, digest }, { author }) =>
-      campaigns.service.approve(name, digest, author).then(() => null),
+    run: async ({ campaigns }, { name, digest }, { author, isLocal }) => {
+      // The form approves only the changes that it has shown.
+      if (digest === undefined && !isLocal)
+        throw new ControlError("BAD_PARAMETERS", { field: "/digest", problem: "is missing" });
+      await campaigns.service.approve(name, digest, author);
+      return null;
+    },
   }),
   "campaign-set-terms": operation({
     ...TAKING_PART,

@@ -40,36 +40,36 @@ export const CITATION_OPERATIONS = {
       time: Type.Optional(Type.String({ maxLength: 1_024, description: "The nearest capture is cited. Absent: now" })),
     }),
     ...CITING,
-    run: async (needs, { url, collection = ALL_ARCHIVES, time }, { caller, signal }) => {
+    run: async (needs, { url, collection = ALL_ARCHIVES, time }, { caller, signal, webUrl }) => {
       const view = needs.access.view(caller, collection);
       const wanted = periodIn("time", time)?.from ?? NEWEST;
       const nearest = await needs.services.captureLists.best(view, url, wanted, signal);
       if (nearest === undefined) throw refused("this archive shows no capture of that URL");
       const { findShown } = await import("./resolve.ts");
-      return citationOf(needs, await findShown({ ...needs, signal }, view, nearest));
+      return citationOf(needs, webUrl ?? needs.webUrl(), await findShown({ ...needs, signal }, view, nearest));
     },
   }),
   "cite-verify": operation({
     summary: "Check that this archive or a peer has the capture of a permanent link",
     input: Type.Object({ link: text("A permanent link of any archive. It is never requested") }),
     ...CITING,
-    run: async (needs, { link }, { caller, signal }) => {
+    run: async (needs, { link }, { caller, signal, webUrl }) => {
       const cited = citationIn(link);
       if (cited === undefined) throw refused((await import("./texts.en.ts")).en.invalid);
       const { resolveCitation } = await import("./resolve.ts");
       const all = needs.access.view(caller, ALL_ARCHIVES);
-      return citationOf(needs, await resolveCitation({ ...needs, signal }, all, cited));
+      return citationOf(needs, webUrl ?? needs.webUrl(), await resolveCitation({ ...needs, signal }, all, cited));
     },
   }),
 };
 
-async function citationOf({ services, webUrl }: Needs, found: Resolution) {
+async function citationOf({ services }: Needs, webUrl: string, found: Resolution) {
   if (found.kind !== "found") throw refused((await import("./texts.en.ts")).en.problems[found.kind].text);
   const { plainReferences, referencesOf } = await import("./references.ts");
   const { shownAppearance } = await import("../../web/ui/appearance.ts");
   const { url, timestamp, digest, heldBy, isRestricted } = found.copy;
   const fields = services.settings.list("appearance");
   const { name, isNamed } = shownAppearance(fields.reduce((all, one) => Object.assign(all, one), {}));
-  const cited = { ...found.copy, archive: isNamed ? name.en : undefined, link: webUrl() + citationPath(found.copy) };
+  const cited = { ...found.copy, archive: isNamed ? name.en : undefined, link: webUrl + citationPath(found.copy) };
   return { url, timestamp, digest, heldBy, isRestricted, ...plainReferences(referencesOf(cited, "en")) };
 }

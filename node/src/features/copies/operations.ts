@@ -141,6 +141,7 @@ export const COPY_OPERATIONS = {
     input: NoInput,
     output: StoredFilesCheck,
     role: "administrator",
+    localOnly: true,
     timeoutMs: 14 * 24 * HOUR_MS,
     run: ({ verify }, _input, { signal }): Promise<Verification & { readonly member?: "replica" }> => verify(signal),
     audit: "read-only",

@@ -113,12 +113,12 @@ export const CRAWL_OPERATIONS = {
     input: OfCrawl,
     output: Type.Object({
       ...CrawlStatusSchema.properties,
-      webUrl: Type.String({ description: "Of the archive's pages. It can be internal, so only administrators get it" }),
+      webUrl: Type.String({ description: "Of the archive's pages" }),
     }),
     version,
     run: async (needs, { id }, call) => ({
       ...(await statusOf(needs, id, call)),
-      webUrl: hasRole(call.caller, "administrator") ? needs.webUrl() : "",
+      webUrl: call.webUrl ?? needs.webUrl(),
     }),
     audit: "read-only",
     http: `GET ${PATH}/:id`,

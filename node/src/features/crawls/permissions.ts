@@ -51,11 +51,15 @@ export function authorizedRequest({ access }: Parts, wanted: CrawlRequest, calle
   return request;
 }
 
+const MAX_DELAY_MS = 60_000;
+
 /** What the forms do not allow: a folder of the machine, more load on a site, or higher limits. */
 function localOnlyIn({ proxy, delayMs, perHost, depth, limits }: CrawlRequest): string | undefined {
   const polite = DEFAULT_POLITENESS;
   if (proxy?.credentials !== undefined) return "proxy.credentials";
   if (delayMs !== undefined && delayMs < polite.delayMs) return `delayMs below ${polite.delayMs}`;
+  // All crawls of a host wait for the longest delay.
+  if (delayMs !== undefined && delayMs > MAX_DELAY_MS) return `delayMs above ${MAX_DELAY_MS}`;
   if (perHost !== undefined && perHost > polite.perHost) return `perHost above ${polite.perHost}`;
   const given: Readonly<Record<string, number | undefined>> = { ...limits, depth };
   return Object.entries(HIGHEST)

@@ -5,13 +5,14 @@ import { type IncomingMessage, request } from "node:http";
 import { json } from "node:stream/consumers";
 import { messageOf } from "../../contract/coded-error.ts";
 import { ControlError } from "../../operations/errors.ts";
+import { timeoutOf } from "../../operations/operation.ts";
 import type { Name, Params, Result } from "./operation-types.ts";
 import { API_ACCESS_PATH, type ApiAccess, withSocketPath } from "./socket-path.ts";
 
 /** Errors that mean that no node is running: there is no socket, or a killed process left one. */
 const NOT_RUNNING: ReadonlySet<unknown> = new Set(["ENOENT", "ECONNREFUSED", "ENOTDIR", "ENOTSOCK"]);
-/** A node sends `102 Processing` every few seconds while it runs a command. */
-const SILENCE_MS = 30_000;
+/** Extra time for the node to report its own timeout. */
+const REFUSAL_MS = 10_000;
 
 type Response<T> = Promise<{ readonly result: T } | undefined>;
 
@@ -42,8 +43,18 @@ async function ask<T>(dataDir: string, path: string, params: unknown): Response<
 }
 
 async function post(socketPath: string, path: string, body: string) {
-  const call = request({ socketPath, path, method: "POST", timeout: SILENCE_MS });
-  call.on("timeout", () => call.destroy(new Error(`it was silent for ${SILENCE_MS / 1_000} seconds`)));
+  const call = request({ socketPath, path, method: "POST", timeout: REFUSAL_MS });
+  // Most commands end sooner, and so never load the operations.
+  call.once("timeout", () => {
+    import("../../features/operations.ts").then(
+      ({ operationNamed }) => {
+        const limitMs = timeoutOf(operationNamed(path.slice(1)));
+        const giveUp = () => call.destroy(new Error(`it was silent for ${(REFUSAL_MS + limitMs) / 1_000} seconds`));
+        if (!call.destroyed) call.socket?.setTimeout(limitMs, giveUp);
+      },
+      (error: Error) => call.destroy(error),
+    );
+  });
   // A later error also ends the response, and is reported by it.
   call.on("error", () => undefined).end(body);
   const [response] = (await once(call, "response")) as [IncomingMessage];

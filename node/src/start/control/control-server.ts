@@ -14,8 +14,6 @@ const SOCKET_MODE = 0o600;
 const OWNER_ONLY_UMASK = 0o177;
 /** Time limit for receiving a command. */
 const REQUEST_MS = 20_000;
-/** Clients give up after 30 seconds of silence. */
-const PROCESSING_MS = 5_000;
 
 export class ControlServer implements Component {
   readonly name = "control socket";
@@ -80,11 +78,9 @@ export class ControlServer implements Component {
   async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const left = new AbortController();
     response.once("close", () => left.abort(new DOMException("interrupted", "AbortError")));
-    const processing = setInterval(() => response.writeProcessing(), PROCESSING_MS).unref();
     const { status, body } = await this.#run(request, left.signal).catch((error: unknown) =>
       refusalOf(error, this.#logger),
     );
-    clearInterval(processing);
     response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
   }
 

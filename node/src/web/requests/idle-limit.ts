@@ -11,6 +11,8 @@ import { type Caller, isKnown } from "../../archive/caller.ts";
  */
 export async function withoutIdleLimit<T>({ raw: { socket } }: FastifyRequest, work: () => Promise<T>): Promise<T> {
   const limitMs = socket.timeout ?? 0;
+  // Also true of an injected request, which has no connection.
+  if (limitMs === 0) return work();
   socket.setTimeout(0);
   try {
     return await work();

@@ -3,6 +3,7 @@ import type { FastifyRequest } from "fastify";
 import type { Static, TObject } from "typebox";
 import { type Invocation, type InvokeServices, invoke } from "../../operations/invoke.ts";
 import type { Accepted, Operation } from "../../operations/operation.ts";
+import { originOf } from "../links.ts";
 import type { CallerOf } from "./authenticate.ts";
 import { withoutIdleLimit } from "./idle-limit.ts";
 import { requestSignal } from "./request-signal.ts";
@@ -20,6 +21,7 @@ export function perform<Needs, Input extends TObject, Result>(
   const invocation = {
     caller: services.callerOf(request),
     isLocal: false,
+    webUrl: originOf(request),
     left: requestSignal(request),
     precondition: preconditionOf(request),
   };
