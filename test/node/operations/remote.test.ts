@@ -85,7 +85,7 @@ test("by commands", async () => {
   expect(await run("crawl", "list")).toContain(site.url);
   expect(JSON.parse(await run("status", "--json"))).toMatchObject({ nodeId: primary.nodeId });
   const { changes } = JSON.parse(await run("audit", "--json")) as { changes: { author: string; action: string }[] };
-  expect(changes.flatMap(({ author, action }) => (author === name ? action : []))).toEqual(
+  expect(changes.flatMap(({ author, action }) => (author === `token (${name})` ? action : []))).toEqual(
     expect.arrayContaining(ACTIONS),
   );
 });
@@ -104,7 +104,7 @@ test("by the client", async () => {
 
   await expectResults(name, urls, partner.page);
   const { changes } = await call("audit-list", {});
-  expect(changes.flatMap(({ author, action }) => (author === name ? action : []))).toEqual(
+  expect(changes.flatMap(({ author, action }) => (author === `token (${name})` ? action : []))).toEqual(
     expect.arrayContaining(ACTIONS),
   );
 });

@@ -35,8 +35,6 @@ async function setUp() {
   const person = { name: "ada", grants: grantsOf("contributor", undefined) };
   const app = stack.use(fastify());
   app.addHook("onRequest", async (request, reply) => {
-    // The socket of an injected request has no idle limit that an operation could suspend.
-    request.socket.setTimeout = () => request.socket;
     trackClient(request, reply);
   });
   const guards = {
