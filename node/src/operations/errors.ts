@@ -54,7 +54,7 @@ const MESSAGES: { readonly [C in ControlErrorCode]: (details: ControlErrorDetail
   BAD_PARAMETERS: ({ field, problem }) => `${field}: ${problem}`,
   LOCAL_ONLY: ({ field }) =>
     `${field === undefined ? "this" : `"${field}"`} is possible only with --data, on a machine of the archive`,
-  CHANGED_MEANWHILE: () => "it has changed since you read it; read it again, and repeat your change",
+  CHANGED_MEANWHILE: () => "it was created, changed or removed meanwhile; read it, and repeat your change",
   ENTRY_UNKNOWN: ({ noun, name }) =>
     `there is no ${noun} "${name}"${LISTED.has(noun) ? `; see archive-node ${noun} list` : ""}`,
   WITHDRAWAL_REQUEST_UNKNOWN: ({ id }) => `this archive has no withdrawal request ${id} of that peer`,

@@ -1,6 +1,6 @@
 /** Runs an operation for a form, a route or a command: checks the role and the input, and writes the audit log. */
 import { createHash } from "node:crypto";
-import type { Static, TObject } from "typebox";
+import type { TObject } from "typebox";
 import Value from "typebox/value";
 import { type AccessPolicy, requireRole, requireRoleInAnyCollection } from "../archive/access.ts";
 import { authorOf, type Caller, hasRole } from "../archive/caller.ts";
@@ -38,7 +38,7 @@ export async function invoke<Needs, Input extends TObject, Result>(
   given: unknown,
   { caller, isLocal, webUrl, left, precondition }: Invocation,
 ): Promise<Result> {
-  const input = admittedInput(operation, services, given, { caller, isLocal }) as Static<Input> & never;
+  const input = admittedInput(operation, services, given, { caller, isLocal }) as never;
   const { audit, version } = operation;
   const isReading = audit === "read-only";
   const timeout = AbortSignal.timeout(timeoutOf(operation));
@@ -99,13 +99,21 @@ function checkCollection(
 }
 
 export function invalidInput(schema: TObject, input: unknown): ControlError {
-  const [first] = Value.Errors(schema, input);
-  const [missing] = first?.keyword === "required" ? first.params.requiredProperties : [];
+  const errors = [...Value.Errors(schema, input)];
+  const [first] = errors;
   const path = first?.instancePath ?? "";
-  if (missing !== undefined)
-    return new ControlError("BAD_PARAMETERS", { field: `${path}/${missing}`, problem: "is missing" });
+  const invalid = (field: string, problem: string) => new ControlError("BAD_PARAMETERS", { field, problem });
+  if (first?.keyword === "required") return invalid(`${path}/${first.params.requiredProperties[0]}`, "is missing");
   // The validator would quote the regular expression, which does not tell people what to change.
-  const problem =
-    first?.keyword === "pattern" ? "is not in the format that the API reference describes" : first?.message;
-  return new ControlError("BAD_PARAMETERS", { field: path || "/", problem: problem ?? "is wrong" });
+  if (first?.keyword === "pattern") return invalid(path, "is not in the format that the API reference describes");
+  const allowed = errors.flatMap((error): readonly unknown[] => {
+    if (error.instancePath !== path) return [];
+    if (error.keyword === "const") return [error.params.allowedValue];
+    return error.keyword === "enum" ? error.params.allowedValues : [];
+  });
+  const isChoice = first?.keyword === "const" || first?.keyword === "enum";
+  const problem = isChoice
+    ? `must be one of ${allowed.map((value) => JSON.stringify(value)).join(", ")}`
+    : first?.message;
+  return invalid(path || "/", problem ?? "is wrong");
 }

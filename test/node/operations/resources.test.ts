@@ -60,6 +60,11 @@ test.each([
   expect((await call("GET", "watches/x")).status).toBe(404);
 });
 
+test("an invalid choice is refused with the valid ones", async () => {
+  const { json } = await call("PUT", "collections/x", { access: "private" });
+  expect(json["detail"]).toBe('/access: must be one of "Public", "Federation", "Private"');
+});
+
 test("an operation runs by its name, and only with a token", async () => {
   const watch = { name: "named", query: "ferns" };
   expect(await call("POST", "operations/watch-add", watch)).toMatchObject({ status: 200, json: { result: watch } });
