@@ -43,9 +43,18 @@ const validatorCompiler: FastifySchemaCompiler<unknown> =
   (data: unknown) => {
     const schema = declared as TObject;
     if (httpPart === "body") return { value: data };
-    const value = Value.Convert(schema, Value.Default(schema, { ...(data as Fields) }));
+    const typed = Object.entries(data as Fields).map(([name, text]) => [name, fromText(text, schema.properties[name])]);
+    const value = Value.Default(schema, Object.fromEntries(typed));
     return httpPart === "params" || Value.Check(schema, value) ? { value } : { error: invalidInput(schema, value) };
   };
+
+/** `Value.Convert` would also read `true` and `1.5` as the integer 1. */
+function fromText(text: unknown, schema: TSchema | undefined): unknown {
+  if (Type.IsArray(schema)) return [text].flat().map((item) => fromText(item, schema.items));
+  if (typeof text !== "string") return text;
+  if (Type.IsBoolean(schema) && /^(true|false)$/.test(text)) return text === "true";
+  return (Type.IsInteger(schema) || Type.IsNumber(schema)) && /^-?\d+(\.\d+)?$/.test(text) ? Number(text) : text;
+}
 
 export function addOperationRoutes<Needs>(
   app: FastifyInstance,

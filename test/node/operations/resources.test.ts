@@ -45,6 +45,8 @@ test("a list has pages, which skip nothing when an entry is removed in between",
 });
 
 test.each([
+  ["GET", "watches?limit=true", undefined, "/limit"],
+  ["GET", "watches?limit=1.5", undefined, "/limit"],
   ["PUT", "watches/x", { query: "x", pauseMinutes: -1 }, "/pauseMinutes"],
   ["PUT", "watches/x", { query: "x", pauseMinutes: null }, "/pauseMinutes"],
   ["PUT", "watches/x", { query: "x", colections: ["a"] }, "/colections"],

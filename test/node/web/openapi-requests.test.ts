@@ -82,6 +82,8 @@ async function settings(node: ArchiveNodeProcess): Promise<string> {
     // No schema can describe a checksum or a duration.
     "POST /api/v1/invitations",
     "POST /api/v1/invitations/accept",
+    // It needs one of two parameters.
+    "GET /api/v1/collections/{collection}/tags",
     // No schema can describe a list of sites.
     "POST /api/v1/coverage",
     // A generated id is not that of an archive.
