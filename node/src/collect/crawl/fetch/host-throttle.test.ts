@@ -19,6 +19,21 @@ test("requests to a host obey its delay and concurrency limit", () => {
   expect(turns.mayStart("a", POLITE)).toBe(true);
 });
 
+test("a very long delay holds up other crawls of the host for a minute at most", () => {
+  let nowMs = 0;
+  const turns = new HostThrottle(() => nowMs);
+  const slow = { delayMs: 86_400_000, perHost: 1 };
+  const mayStart = () => [turns.mayStart("a", POLITE), turns.mayStart("a", slow)];
+  turns.start("a", slow);
+  turns.failed("a", 0, slow.delayMs);
+  nowMs = 59_000;
+  expect(mayStart()).toEqual([false, false]);
+  nowMs = 60_000;
+  expect(mayStart()).toEqual([true, false]);
+  nowMs = slow.delayMs;
+  expect(mayStart()).toEqual([true, true]);
+});
+
 test("a failing host gets an increasing backoff of at least its Retry-After, and is finally given up", () => {
   let nowMs = 0;
   const turns = new HostThrottle(() => nowMs);

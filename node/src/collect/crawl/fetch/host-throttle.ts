@@ -6,6 +6,8 @@ import { backoffMs } from "../../../platform/scheduling/backoff.ts";
 /** A host is given up after this many consecutive failures. */
 const MAX_FAILURES = 10;
 const BACKOFF = { firstMs: 2_000, maxMs: 10 * 60_000 };
+/** A longer delay holds up only the crawl that has it, since the owner of a campaign can choose any. */
+const MAX_SHARED_DELAY_MS = 60_000;
 
 export interface Politeness {
   readonly delayMs: number;
@@ -15,6 +17,8 @@ export interface Politeness {
 interface HostState {
   running: number;
   nextMs: number;
+  /** When a turn last began or ended. */
+  usedMs: number;
   failures: number;
   pausedUntilMs?: number;
 }
@@ -27,15 +31,17 @@ export class HostThrottle {
     this.#nowMs = nowMs;
   }
 
-  mayStart(host: string, { perHost }: Politeness): boolean {
+  mayStart(host: string, { delayMs, perHost }: Politeness): boolean {
     const state = this.#hosts.get(host);
-    return state === undefined || (state.running < perHost && state.nextMs <= this.#nowMs());
+    if (state === undefined) return true;
+    const ownNextMs = delayMs > MAX_SHARED_DELAY_MS ? state.usedMs + delayMs : 0;
+    return state.running < perHost && Math.max(state.nextMs, ownNextMs) <= this.#nowMs();
   }
 
   start(host: string, { delayMs }: Politeness): void {
     const state = this.#of(host);
     state.running += 1;
-    state.nextMs = this.#nowMs() + delayMs;
+    this.#delay(state, delayMs);
   }
 
   succeeded(host: string, delayMs: number): void {
@@ -47,7 +53,7 @@ export class HostThrottle {
   postponed(host: string, delayMs: number): void {
     const state = this.#of(host);
     state.running -= 1;
-    state.nextMs = Math.max(state.nextMs, this.#nowMs() + delayMs);
+    this.#delay(state, delayMs);
   }
 
   /** The host has asked for a pause in a response that had no turn, such as one to a script of a page. */
@@ -62,25 +68,28 @@ export class HostThrottle {
     const state = this.#of(host);
     state.running -= 1;
     state.nextMs = Math.max(this.#nowMs(), state.pausedUntilMs ?? 0);
+    state.usedMs = Number.NEGATIVE_INFINITY;
   }
 
-  /**
-   * @param minDelayMs - minimum delay before the next request, milliseconds
-   * @returns whether the host is given up
-   */
-  failed(host: string, minDelayMs = 0): boolean {
+  /** @returns whether the host is given up */
+  failed(host: string, retryAfterMs = 0, delayMs = 0): boolean {
+    this.postponed(host, delayMs);
     const state = this.#of(host);
-    state.running -= 1;
     state.failures += 1;
     const pause = backoffMs(BACKOFF, state.failures);
-    state.nextMs = Math.max(state.nextMs, this.#nowMs() + Math.max(minDelayMs, pause));
+    state.nextMs = Math.max(state.nextMs, this.#nowMs() + Math.max(retryAfterMs, pause));
     return state.failures >= MAX_FAILURES;
+  }
+
+  #delay(state: HostState, delayMs: number): void {
+    state.usedMs = this.#nowMs();
+    state.nextMs = Math.max(state.nextMs, state.usedMs + Math.min(delayMs, MAX_SHARED_DELAY_MS));
   }
 
   #of(host: string): HostState {
     const before = this.#hosts.get(host);
     if (before !== undefined) return before;
-    const state: HostState = { running: 0, nextMs: 0, failures: 0 };
+    const state: HostState = { running: 0, nextMs: 0, usedMs: Number.NEGATIVE_INFINITY, failures: 0 };
     this.#hosts.set(host, state);
     return state;
   }

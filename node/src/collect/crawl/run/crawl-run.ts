@@ -299,7 +299,7 @@ export class CrawlRun {
       return;
     }
     const { detail, isRefused, retryAfterMs } = failureOf(error);
-    const isGivenUp = turns.failed(host, Math.max(pauseMs, retryAfterMs)) || isRefused;
+    const isGivenUp = turns.failed(host, retryAfterMs, pauseMs) || isRefused;
     const problem: Problem = { kind: "unreachable", detail };
     if (isGivenUp) frontier.giveUp(host, "failed", problem);
     if (isGivenUp || isLastAttempt(target)) {
