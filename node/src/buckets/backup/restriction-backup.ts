@@ -14,7 +14,7 @@ import { keyOf } from "../../archive/catalog/superseded-lines.ts";
 import { quarantineOf } from "../../archive/collections/mirror-states.ts";
 import { editStateOf } from "../../archive/edits/edit-states.ts";
 import { mayRestrict } from "../../archive/edits/merge-edits.ts";
-import { isDeletedCollection } from "../../contract/collection-rules.ts";
+import { CLOSED_RULES, isDeletedCollection } from "../../contract/collection-rules.ts";
 import { readBackups, readCurrent } from "./backup-reader.ts";
 import { restrictionsKey, type StoredBackup } from "./bucket-layout.ts";
 import { knownFacts } from "./continuity.ts";
@@ -79,7 +79,10 @@ export class RestrictionBackup {
     );
     const key = restrictionsKey(backup.archive, backup.at);
     // Read each time, because a former primary may have added lines.
-    const text = (await readCurrent(bucket, key, signal)) + due.map(textOf).join("");
+    const stored = await readCurrent(bucket, key, signal);
+    // After a restart, `#compare` does not recognise a deletion that was stored as a closure.
+    const isRepeated = (line: ParsedLine) => line.edit?.value === CLOSED_RULES && stored.includes(textOf(line));
+    const text = stored + due.flatMap((line) => (isRepeated(line) ? [] : textOf(line))).join("");
     await bucket.write(key, inParts(Readable.from([Buffer.from(text)]), PART_BYTES), signal);
     this.#unsent = [...waiting];
   }
