@@ -71,7 +71,7 @@ export interface PrimaryServices {
   readonly recovery: Pick<Recovery, "restoreFrom" | "status" | "end" | "reopen">;
   readonly collectionHolders: Pick<Holders, "report" | "admit">;
   readonly relayedPeers: () => readonly RelayedPeer[];
-  readonly restores: Pick<Restores, "begin" | "manual">;
+  readonly restores: Pick<Restores, "begin" | "cancel" | "manual">;
   readonly reviews: ReviewService;
   readonly sources: SourceService;
   readonly staffWatches: Watches;

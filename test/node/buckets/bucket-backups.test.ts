@@ -4,13 +4,14 @@
  * @module-tag system
  */
 import { randomBytes } from "node:crypto";
-import { readFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { runNodeCommand } from "../../testkit/node-command.ts";
+import { runCommandInProcess, runNodeCommand } from "../../testkit/node-command.ts";
 import { type ConfiguredNode, configuredNode } from "../../testkit/node-config.ts";
 import { startTestNode } from "../../testkit/node-in-process.ts";
 import { s3Bucket } from "../../testkit/s3-bucket.ts";
+import { s3Proxy } from "../../testkit/s3-proxy.ts";
 import { S3_PROGRAM } from "../../testkit/s3-service.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
@@ -92,3 +93,30 @@ test.skipIf(S3_PROGRAM === undefined)(
     await waitUntil("it to be named no more", async () => !(await isTold()), SOON);
   },
 );
+
+test.skipIf(S3_PROGRAM === undefined)("a backup and a restore that hang can be cancelled and repeated", async () => {
+  await using s3 = await s3Bucket();
+  await using proxy = await s3Proxy(s3.endpoint);
+  await writeFile(join(s3.secrets.all, "endpoint"), proxy.endpoint);
+  await using folder = await tempDir("cancelled-backup");
+  await using configured = await configuredNode({ dataDir: folder.path, backup: { destination: s3.secrets.all } });
+  await using node = await running(folder.path, configured);
+  const run = (...args: string[]) => runCommandInProcess(...args, "--data", folder.path);
+  await waitUntil("the first backup", async () => (await configured.status()).backup?.result === "Succeeded", SOON);
+  const file = sampleFile({ name: "late", pages: 1 });
+  await node.archive.upload(file.bytes);
+
+  for (const task of ["backup", "restore"]) {
+    proxy.fault = (request) => (task === "restore" || request.includes(file.sha256) ? "hang" : undefined);
+    await run("call", `${task}-start`);
+    await waitUntil("a request to hang", () => proxy.held.length > 0, SOON);
+    const status = async () => (await run("call", `${task}-status`)).stdout;
+    expect(await status()).toMatch(/running/i);
+    expect((await run(task, "cancel")).stdout).toBe(`${task} cancelled\n`);
+    await waitUntil("its end", async () => (await status()).includes(`the ${task} was cancelled`), SOON);
+    expect(await run(task, "cancel")).toMatchObject({ exitCode: 0, stdout: `no ${task} is running\n` });
+    proxy.release();
+    expect(await run(task)).toMatchObject({ exitCode: 0 });
+  }
+  expect(await s3.get(`files/${node.nodeId}/${file.sha256}`)).toEqual(file.bytes);
+});

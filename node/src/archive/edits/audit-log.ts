@@ -75,6 +75,8 @@ export type ChangeAction =
   | "verify-copies"
   | "free-copy"
   | "start-backup"
+  | "cancel-backup"
+  | "cancel-restore"
   | "restore-backup"
   | "save-session"
   | "remove-session"

@@ -70,8 +70,14 @@ export interface BackupsOnDemand {
    * @returns the number of ended backups once it has ended
    */
   readonly begin: (supersede: readonly string[]) => number;
-  /** The number of backups that have ended since the node started, and the result of the last. */
-  readonly progress: () => { readonly ended: number; readonly last: AdminBackup };
+  /** Ends the running backup, which counts as failed but is not retried. @returns false if none runs */
+  readonly cancel: () => Promise<boolean>;
+  /** The number of backups that have ended since the node started, the result of the last, and the running one. */
+  readonly progress: () => {
+    readonly ended: number;
+    readonly last: AdminBackup;
+    readonly running: { readonly begun: string; readonly sentBytes: number } | undefined;
+  };
   /** The backups of all archives in the bucket, newest first. */
   readonly list: (signal: AbortSignal) => Promise<readonly ListedBackup[]>;
 }
@@ -105,6 +111,12 @@ export function createBackups(parts: BackupsParts): Backups {
   const nothing = async () => undefined;
   const absent = { status: () => undefined, onDemand: undefined, checkAgain: () => undefined };
   return { name: "backups", ...absent, idle: nothing, start: nothing, stop: nothing };
+}
+
+interface Run {
+  readonly progress: { readonly begun: string; sentBytes: number };
+  readonly cancel: AbortController;
+  readonly outcome: Promise<Outcome>;
 }
 
 class ScheduledBackups implements Backups {
@@ -142,7 +154,7 @@ class ScheduledBackups implements Backups {
   #backups: Scheduler | undefined;
   #last: AdminBackup = {};
   #ended = 0;
-  #running: Promise<unknown> | undefined;
+  #running: Run | undefined;
   /** Aborted when a backup starts. */
   #checking: AbortController | undefined;
   /** From the command line, for the next backup. */
@@ -157,7 +169,7 @@ class ScheduledBackups implements Backups {
   }
 
   readonly status = (): AdminBackup => ({ ...this.#last, ...this.#bucket.report });
-  readonly idle = async (): Promise<void> => void (await this.#running);
+  readonly idle = async (): Promise<void> => void (await this.#running?.outcome);
   readonly checkAgain = (): void => this.#bucket.expire();
 
   readonly onDemand: BackupsOnDemand = {
@@ -166,7 +178,11 @@ class ScheduledBackups implements Backups {
       this.#backups?.runNow();
       return this.#ended + (this.#running === undefined ? 1 : 2);
     },
-    progress: () => ({ ended: this.#ended, last: this.status() }),
+    cancel: async () => {
+      this.#running?.cancel.abort(new DOMException("the backup was cancelled", "AbortError"));
+      return (await this.#running?.outcome)?.result === "Failed";
+    },
+    progress: () => ({ ended: this.#ended, last: this.status(), running: this.#running?.progress }),
     list: async (signal) => (await import("./inspect-bucket.ts")).listBackups(this.#inspected, signal),
   };
 
@@ -287,15 +303,20 @@ class ScheduledBackups implements Backups {
     }
     const supersede = [...this.#supersede, ...(requests.current()?.supersede ?? [])];
     this.#supersede = [];
-    const sent = (bytes: number) => this.#metrics.sent(bytes);
+    const progress = { begun, sentBytes: 0 };
+    const sent = (bytes: number): void => {
+      progress.sentBytes += bytes;
+      this.#metrics.sent(bytes);
+    };
     const onFindings = (findings: BucketFindings) => this.#bucket.record(findings);
     const onComplete = (): void => {
       this.#restrictions = undefined;
       this.#restrictionUpdates.runNow();
     };
-    const attempted = this.#attempt({ ...this.#inspected, at: begun, supersede, sent, onFindings, onComplete }, signal);
-    this.#running = attempted;
-    const outcome = await attempted;
+    const cancel = new AbortController();
+    const run = { ...this.#inspected, at: begun, supersede, sent, onFindings, onComplete };
+    this.#running = { progress, cancel, outcome: this.#attempt(run, AbortSignal.any([signal, cancel.signal])) };
+    const outcome = await this.#running.outcome;
     this.#running = undefined;
     if (signal.aborted) return undefined;
     this.#last = reportAfter(this.#last, { begun, request }, outcome);
@@ -308,7 +329,7 @@ class ScheduledBackups implements Backups {
       logger.warn({ err: error }, "could not save the result of the backup; it is lost at the next start"),
     );
     this.#checks.runNow();
-    return outcome.result === "Failed" ? RETRY_MS : undefined;
+    return outcome.result === "Failed" && !cancel.signal.aborted ? RETRY_MS : undefined;
   }
 }
 
@@ -366,7 +387,7 @@ async function attempt(
     return { ...made, message };
   } catch (error) {
     if (!signal.aborted) logger.error({ err: error }, "the backup failed; will retry within an hour");
-    return { result: "Failed", message: reportedMessage(error) };
+    return { result: "Failed", message: reportedMessage(signal.aborted ? signal.reason : error) };
   }
 }
 

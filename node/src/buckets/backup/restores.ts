@@ -52,6 +52,7 @@ export class Restores implements Component {
   #manual: RestoreReport | undefined;
   #atStart: RestoredBackup | undefined;
   #queued: (RestoreOptions & RestoreRequest) | undefined;
+  #cancel = new AbortController();
 
   constructor(parts: RestoresParts) {
     this.#parts = parts;
@@ -83,7 +84,14 @@ export class Restores implements Component {
     const request = randomUUID();
     this.#queued = { ...options, request };
     this.#manual = { request, state: "Running", ...NOTHING_YET };
+    this.#cancel = new AbortController();
     this.#wake.abort();
+  }
+
+  /** Ends the restore that `begin` started. The files that it has added stay. @returns false if none runs */
+  cancel(): boolean {
+    this.#cancel.abort(new DOMException("the restore was cancelled", "AbortError"));
+    return this.#manual?.state === "Running";
   }
 
   async start(): Promise<void> {
@@ -109,7 +117,8 @@ export class Restores implements Component {
       this.#queued = undefined;
       const due = this.#dueRequest();
       if (queued !== undefined) {
-        this.#manual = await this.#run(queued, (report) => (this.#manual = report), signal);
+        const cancellable = AbortSignal.any([signal, this.#cancel.signal]);
+        this.#manual = await this.#run(queued, (report) => (this.#manual = report), cancellable);
       } else if (due === undefined) {
         await background.pause(RETRY_MS, { signal: AbortSignal.any([signal, this.#wake.signal]) }).catch(() => {});
       } else {
@@ -174,7 +183,12 @@ export class Restores implements Component {
       return { request, state: result.failed === 0 ? "Succeeded" : "Incomplete", ...result };
     } catch (error) {
       if (!signal.aborted) logger.error({ err: error }, "the restore failed");
-      return { request, state: "Failed", ...progress, message: reportedMessage(error) };
+      return {
+        request,
+        state: "Failed",
+        ...progress,
+        message: reportedMessage(signal.aborted ? signal.reason : error),
+      };
     }
   }
 }

@@ -8,8 +8,9 @@ import { BACKUP_NAME_PATTERN, type RestoreReport } from "../../contract/backup-r
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { parseHash } from "../../contract/hash-input.ts";
 import { badUsage } from "../../platform/config/errors.ts";
-import { type ArchiveIo, archiveCommand } from "../archive-command.ts";
-import { print, warn } from "../command-io.ts";
+import { FORMATS } from "../../web/ui/formats.ts";
+import { type ArchiveIo, archiveCommand, showing } from "../archive-command.ts";
+import { print, redrawLine, warn } from "../command-io.ts";
 import type { Commands } from "../declaration.ts";
 import { tableOf } from "../table.ts";
 
@@ -34,6 +35,10 @@ export const COMMANDS: Commands = {
       await io.show(last, result === "Succeeded" ? `backed up at ${begun}\n${left}` : "");
       return result === "Succeeded" && problems.length === 0 ? EXIT_CODES.ok : EXIT_CODES.damaged;
     },
+  }),
+  "backup cancel": archiveCommand({
+    description: "Cancels the running backup. Earlier backups stay.",
+    run: showing("backup-cancel", ({ wasRunning }) => (wasRunning ? "backup cancelled" : "no backup is running")),
   }),
   backups: archiveCommand({
     description: "Lists the backups in the bucket of the running node with their numbers of files, newest first.",
@@ -90,13 +95,21 @@ export const COMMANDS: Commands = {
       return state === "Succeeded" ? EXIT_CODES.ok : EXIT_CODES.damaged;
     },
   }),
+  "restore cancel": archiveCommand({
+    description: "Cancels the restore that `restore` started. The files that it has added stay.",
+    run: showing("restore-cancel", ({ wasRunning }) => (wasRunning ? "restore cancelled" : "no restore is running")),
+  }),
 };
 
 /** Starts a backup and waits for it to finish. */
-async function runBackup(supersede: readonly string[], { callIfRunning, signal }: ArchiveIo): Promise<AdminBackup> {
+async function runBackup(
+  supersede: readonly string[],
+  { callIfRunning, stderr, signal }: ArchiveIo,
+): Promise<AdminBackup> {
   const begun = requireRunning(await callIfRunning("backup-start", supersede.length === 0 ? {} : { supersede }));
   for (;;) {
-    const { ended, last } = requireRunning(await callIfRunning("backup-status", {}));
+    const { ended, last, running } = requireRunning(await callIfRunning("backup-status", {}));
+    redrawLine(stderr, running === undefined || ended >= begun ? "" : `${FORMATS.en.size(running.sentBytes)} sent`);
     if (ended >= begun) return last;
     await delay(POLL_MS, undefined, { signal });
   }

@@ -59,6 +59,8 @@ export const de: typeof en = {
     "verify-copies": "Prüfung der Kopien gestartet",
     "free-copy": "Kopie freigegeben",
     "start-backup": "Sicherung gestartet",
+    "cancel-backup": "Sicherung abgebrochen",
+    "cancel-restore": "Wiederherstellung aus einer Sicherung abgebrochen",
     "restore-backup": "Wiederherstellung aus einer Sicherung gestartet",
     "save-session": "Website-Anmeldung gespeichert",
     "remove-session": "Website-Anmeldung gelöscht",

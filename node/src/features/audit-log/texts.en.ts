@@ -57,6 +57,8 @@ export const en = {
     "verify-copies": "Verification of copies started",
     "free-copy": "Copy freed",
     "start-backup": "Backup started",
+    "cancel-backup": "Backup cancelled",
+    "cancel-restore": "Restore from a backup cancelled",
     "restore-backup": "Restore from a backup started",
     "save-session": "Site login saved",
     "remove-session": "Site login deleted",

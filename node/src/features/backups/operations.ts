@@ -23,6 +23,8 @@ const ListedBackupSchema = Type.Object({
   isUncontinued: Type.Boolean({ description: "It has files or withdrawals that the archive never had" }),
 });
 
+const Cancelled = Type.Object({ wasRunning: Type.Boolean({ description: "False if there was nothing to cancel" }) });
+
 export const BACKUP_OPERATIONS = {
   "backup-start": operation({
     summary: "Start a backup, or queue one after the running one",
@@ -37,12 +39,24 @@ export const BACKUP_OPERATIONS = {
     }),
     http: { route: "POST /api/v1/backups", status: 202 },
   }),
+  "backup-cancel": operation({
+    summary: "Cancel the running backup",
+    description: "It counts as failed. Earlier backups stay, and the next one reuses the files that it has sent.",
+    input: NoInput,
+    output: Cancelled,
+    role: "administrator",
+    run: async (needs) => ({ wasRunning: await backupsOf(needs).cancel() }),
+    audit: (_input, { wasRunning }, { owner }) =>
+      wasRunning ? { action: "cancel-backup", subject: owner.archive } : undefined,
+    http: "POST /api/v1/backups/cancel",
+  }),
   "backup-status": operation({
-    summary: "The result of the last backup",
+    summary: "The result of the last backup, and the progress of the running one",
     input: NoInput,
     output: Type.Object({
       ended: Type.Integer({ minimum: 0, description: "Backups that have ended since the node started" }),
       last: AdminBackupSchema,
+      running: Type.Optional(Type.Object({ begun: Type.String(), sentBytes: Type.Integer({ minimum: 0 }) })),
     }),
     role: "administrator",
     run: async (needs) => backupsOf(needs).progress(),
@@ -90,6 +104,17 @@ export const BACKUP_OPERATIONS = {
       action: "restore-backup",
       subject: archive === undefined ? backup : `${backup} of ${archive}`,
     }),
+  }),
+  "restore-cancel": operation({
+    summary: "Cancel the restore that `restore-start` began",
+    description: "The files that it has added stay.",
+    input: NoInput,
+    output: Cancelled,
+    role: "administrator",
+    localOnly: true,
+    run: async ({ restores }) => ({ wasRunning: restores.cancel() }),
+    audit: (_input, { wasRunning }, { owner }) =>
+      wasRunning ? { action: "cancel-restore", subject: owner.archive } : undefined,
   }),
   "restore-status": operation({
     summary: "The progress of the last restore that `restore-start` began",
