@@ -13,7 +13,8 @@ export interface ControlErrorDetails {
   /** Without `field`, the whole operation is. */
   readonly LOCAL_ONLY: { readonly field: string | undefined };
   readonly CHANGED_MEANWHILE: object;
-  readonly ENTRY_UNKNOWN: { readonly noun: string; readonly name: string };
+  /** `listedBy` is the command that lists the entries. */
+  readonly ENTRY_UNKNOWN: { readonly noun: string; readonly name: string; readonly listedBy?: string | undefined };
   readonly WITHDRAWAL_REQUEST_UNKNOWN: { readonly id: string };
   /** An address was given without a node id. */
   readonly NODE_ID_MISSING: { readonly address: string; readonly claims: string | undefined; readonly reason: string };
@@ -41,9 +42,6 @@ export interface ControlErrorDetails {
 }
 export type ControlErrorCode = keyof ControlErrorDetails;
 
-/** The kinds of entry that a command lists. */
-const LISTED: ReadonlySet<string> = new Set(["collection", "watch"]);
-
 const MESSAGES: { readonly [C in ControlErrorCode]: (details: ControlErrorDetails[C]) => string } = {
   DOCUMENTS_MANAGED: () =>
     "peers and policies of this node are managed externally (in Kubernetes by FederationPeer and SyncPolicy " +
@@ -55,8 +53,8 @@ const MESSAGES: { readonly [C in ControlErrorCode]: (details: ControlErrorDetail
   LOCAL_ONLY: ({ field }) =>
     `${field === undefined ? "this" : `"${field}"`} is possible only with --data, on a machine of the archive`,
   CHANGED_MEANWHILE: () => "it was created, changed or removed meanwhile; read it, and repeat your change",
-  ENTRY_UNKNOWN: ({ noun, name }) =>
-    `there is no ${noun} "${name}"${LISTED.has(noun) ? `; see archive-node ${noun} list` : ""}`,
+  ENTRY_UNKNOWN: ({ noun, name, listedBy }) =>
+    `there is no ${noun} "${name}"${listedBy === undefined ? "" : `; see archive-node ${listedBy}`}`,
   WITHDRAWAL_REQUEST_UNKNOWN: ({ id }) => `this archive has no withdrawal request ${id} of that peer`,
   NODE_ID_MISSING: ({ address, claims, reason }) =>
     claims === undefined

@@ -5,7 +5,7 @@ import Value from "typebox/value";
 import { type AccessPolicy, requireRole, requireRoleInAnyCollection } from "../archive/access.ts";
 import { authorOf, type Caller, hasRole } from "../archive/caller.ts";
 import type { AuditLogService } from "../archive/edits/audit-log.ts";
-import { Semaphore } from "../platform/limits/semaphore.ts";
+import { type Permit, Semaphore } from "../platform/limits/semaphore.ts";
 import { ControlError } from "./errors.ts";
 import { type AnyOperation, type Call, type Operation, timeoutOf } from "./operation.ts";
 
@@ -28,7 +28,7 @@ export interface Invocation {
 /** Whoever can use the socket or the data folder can read the access token. */
 export const LOCAL_USER: Invocation = { caller: { kind: "token" }, isLocal: true };
 
-/** By `version` function: the changes of one kind of resource take turns, so that none comes between a check and its change. */
+/** By `version` function, and then by name: the changes of a resource take turns, so that none comes between a check and its change. */
 const turns = new WeakMap<object, Semaphore>();
 
 /** @throws {AccessError} {ControlError} and what the operation throws */
@@ -44,7 +44,7 @@ export async function invoke<Needs, Input extends TObject, Result>(
   const timeout = AbortSignal.timeout(timeoutOf(operation));
   // A change is completed even if its caller has gone.
   const signal = isReading && left !== undefined ? AbortSignal.any([left, timeout]) : timeout;
-  using _turn = isReading || version === undefined ? undefined : await turnOf(version).acquire("", signal);
+  using _turn = isReading || version === undefined ? undefined : await turnOf(version, input, signal);
   if (precondition?.(etagOf(operation, services, input)) === false) throw new ControlError("CHANGED_MEANWHILE", {});
   const author = authorOf(caller);
   const result = await operation.run(services, input, { caller, author, isLocal, webUrl, signal });
@@ -61,10 +61,10 @@ export function etagOf<Needs>({ version }: AnyOperation<Needs>, services: Needs,
     : `"${createHash("sha256").update(JSON.stringify(value)).digest("base64url")}"`;
 }
 
-function turnOf(version: object): Semaphore {
+function turnOf(version: object, { name = "" }: { readonly name?: string }, signal: AbortSignal): Promise<Permit> {
   const turn = turns.get(version) ?? new Semaphore();
   turns.set(version, turn);
-  return turn;
+  return turn.acquire(name, signal);
 }
 
 function admittedInput(

@@ -29,7 +29,7 @@ export interface HttpBinding<Result> {
   /** For an array: the response has one page of it in this member, in the order of the keys. */
   readonly list?: {
     readonly name: string;
-    keyOf(item: Result extends readonly (infer Item)[] ? Item : never): string;
+    keyOf(this: void, item: Result extends readonly (infer Item)[] ? Item : never): string;
   };
   /** Released routes ignore unknown input fields, and return whole lists unless the client asks for a page. */
   readonly isReleased?: true;

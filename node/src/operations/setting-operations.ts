@@ -21,10 +21,16 @@ interface SettingNeeds {
   readonly settings: Pick<Settings, "entries" | "get" | "remove">;
 }
 
-interface SettingResource<Needs, K extends SettingKind, Input extends TObject, Output extends TSchema, View> {
+interface NamedKind<K extends SettingKind> {
   readonly kind: K;
   /** In the singular, for summaries and errors. */
   readonly noun: string;
+  /** The command that lists the entries. */
+  readonly listedBy?: string;
+}
+
+interface SettingResource<Needs, K extends SettingKind, Input extends TObject, Output extends TSchema, View>
+  extends NamedKind<K> {
   /** Of the list, such as `/api/v1/watches`. Its last part is the member of the response that has the entries. */
   readonly path: `/api/v1/${string}`;
   readonly input: Input;
@@ -42,11 +48,11 @@ interface SettingResource<Needs, K extends SettingKind, Input extends TObject, O
 /** @throws {ControlError} `ENTRY_UNKNOWN` */
 export function entryOf<K extends SettingKind>(
   { settings }: SettingNeeds,
-  { kind, noun }: { readonly kind: K; readonly noun: string },
+  { kind, noun, listedBy }: NamedKind<K>,
   name: string,
 ): Entry<SettingValue<K>> {
   const entry = settings.get(kind, name);
-  if (entry === undefined) throw new ControlError("ENTRY_UNKNOWN", { noun, name });
+  if (entry === undefined) throw new ControlError("ENTRY_UNKNOWN", { noun, name, listedBy });
   return entry;
 }
 

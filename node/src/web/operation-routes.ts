@@ -20,18 +20,13 @@ import { unknownField } from "../operations/unknown-fields.ts";
 import { HTTP_LIMITS } from "./app.ts";
 import type { RouteDeclaration } from "./requests/declarations.ts";
 import { type PerformServices, perform } from "./requests/perform.ts";
+import { NEXT, PAGING, pageOf } from "./responses/paging.ts";
 import { HttpProblem } from "./responses/problem.ts";
 import { ProblemReplies } from "./responses/schemas.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 type Binding = HttpBinding<readonly unknown[]>;
 
-const PAGE_ITEMS = 1_000;
-const PAGING = {
-  limit: Type.Optional(Type.Integer({ minimum: 1, maximum: PAGE_ITEMS, description: "Entries per page" })),
-  after: Type.Optional(Type.String({ maxLength: 2_048, description: "`next` of the previous page" })),
-};
-const NEXT = Type.Optional(Type.String({ description: "`after` for the next page; absent on the last" }));
 const security = [{ token: [] }];
 
 /** Schemas of results only describe them, and `invoke` validates bodies. */
@@ -86,7 +81,14 @@ export function addOperationRoutes<Needs>(
         const query = binding.list === undefined ? (request.query as Fields) : rest;
         const result = await run(operation, inputOf(operation, binding, request, query), reply);
         if (status === 204) return reply.code(status).send();
-        return reply.code(status).send(binding.list === undefined ? result : pageOf(result, binding, limit, after));
+        if (binding.list === undefined) return reply.code(status).send(result);
+        const { items, ...next } = pageOf(
+          result as unknown[],
+          binding.list.keyOf,
+          { limit, after },
+          binding.isReleased,
+        );
+        return reply.code(status).send({ [binding.list.name]: items, ...next });
       },
     });
   }
@@ -186,16 +188,4 @@ function inputOf(operation: AnyOperation, binding: Binding, request: FastifyRequ
 function refuseUnknown(given: unknown, schema: TObject): void {
   const field = unknownField(schema, given);
   if (field !== undefined) throw new ControlError("BAD_PARAMETERS", { field, problem: "is unknown" });
-}
-
-function pageOf(result: unknown, { list, isReleased }: Binding, limit: number | undefined, after: string | undefined) {
-  const name = list?.name ?? "";
-  const keyOf = (item: unknown): string => list?.keyOf(item) ?? "";
-  const all = result as readonly unknown[];
-  if (isReleased === true && limit === undefined && after === undefined) return { [name]: all };
-  const rest = all
-    .filter((item) => after === undefined || keyOf(item) > after)
-    .toSorted((one, other) => (keyOf(one) < keyOf(other) ? -1 : 1));
-  const page = rest.slice(0, limit ?? PAGE_ITEMS);
-  return { [name]: page, ...(page.length < rest.length && { next: keyOf(page.at(-1)) }) };
 }

@@ -44,7 +44,19 @@ test("a list has pages, which skip nothing when an entry is removed in between",
   });
 });
 
+test("collections are listed whole, or in pages", async () => {
+  await call("PUT", "collections/atlas", { access: "Private" });
+  const [atlas, first] = [
+    { name: "atlas", access: "Private" },
+    { name: "default", access: "Public" },
+  ];
+  expect((await call("GET", "collections")).json).toEqual({ collections: [first, atlas] });
+  expect((await call("GET", "collections?limit=1")).json).toEqual({ collections: [atlas], next: "atlas" });
+  expect((await call("GET", "collections?after=atlas")).json).toEqual({ collections: [first] });
+});
+
 test.each([
+  ["GET", "audit-log?after=zzz", undefined, "/after"],
   ["GET", "watches?limit=true", undefined, "/limit"],
   ["GET", "watches?limit=1.5", undefined, "/limit"],
   ["PUT", "watches/x", { query: "x", pauseMinutes: -1 }, "/pauseMinutes"],

@@ -20,7 +20,9 @@ export const AUDIT_LOG_OPERATIONS = {
       limit: Type.Optional(
         Type.Integer({ minimum: 1, maximum: 1_000, default: DEFAULT_LIMIT, description: "Changes per page" }),
       ),
-      after: Type.Optional(Type.String({ minLength: 1, maxLength: 128, description: "`next` of the previous page" })),
+      after: Type.Optional(
+        Type.String({ maxLength: 128, pattern: "^\\d{4}-\\S+_[0-9a-f]+$", description: "`next` of the previous page" }),
+      ),
     }),
     output: Type.Object({
       changes: Type.Array(ChangeSchema),

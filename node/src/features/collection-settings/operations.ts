@@ -31,7 +31,11 @@ const IMAGE_RULE = `must be a PNG, JPEG or WebP image of at most ${IMAGE_LIMITS.
 
 function viewOf(needs: CollectionNeeds, name: string): CollectionView {
   const { collectionList } = needs;
-  const { value, owner } = entryOf(needs, { kind: "collections", noun: "collection" }, name);
+  const { value, owner } = entryOf(
+    needs,
+    { kind: "collections", noun: "collection", listedBy: "collection list" },
+    name,
+  );
   const written = collectionList.asWritten(value);
   const { access, embargoSeconds, exclude, visibilityRules = [], networks = [], fullText = true } = written;
   const { custodians = [], holders = "all", copies = {} } = value;

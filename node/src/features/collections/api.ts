@@ -5,6 +5,7 @@ import Type from "typebox";
 import type { AccessPolicy } from "../../archive/access.ts";
 import type { CallerOf } from "../../web/requests/authenticate.ts";
 import { PUBLIC } from "../../web/requests/declarations.ts";
+import { NEXT, PAGING, pageOf } from "../../web/responses/paging.ts";
 import { CollectionName, ProblemReplies } from "../../web/responses/schemas.ts";
 
 export interface CollectionRoutesOptions {
@@ -22,6 +23,7 @@ const Reply = Type.Object({
     }),
     { description: "The collections" },
   ),
+  next: NEXT,
 });
 
 export const collectionRoutes: FastifyPluginAsyncTypebox<CollectionRoutesOptions> = async (app, options) => {
@@ -29,10 +31,16 @@ export const collectionRoutes: FastifyPluginAsyncTypebox<CollectionRoutesOptions
     "/api/v1/collections",
     {
       config: PUBLIC,
-      schema: { summary: "Collections the caller may read", response: { 200: Reply, ...ProblemReplies } },
+      schema: {
+        summary: "Collections the caller may read",
+        querystring: Type.Object(PAGING),
+        response: { 200: Reply, ...ProblemReplies },
+      },
     },
-    (request) => ({
-      collections: options.access.allReadable(options.callerOf(request)).map(({ name, access }) => ({ name, access })),
-    }),
+    (request) => {
+      const all = options.access.allReadable(options.callerOf(request)).map(({ name, access }) => ({ name, access }));
+      const { items, ...next } = pageOf(all, ({ name }) => name, request.query, true);
+      return { collections: [...items], ...next };
+    },
   );
 };

@@ -132,8 +132,7 @@ export const MIRROR_OPERATIONS = {
     output: NoResult,
     timeoutMs: ALL_FILES_MS,
     run: ({ mirrors }, { name, files = "keep" }, { author }) => mirrors.remove(name, files, author).then(noResult),
-    // A function of its own, so that changes of other mirrors do not wait for a long deletion.
-    version: (needs, mirror) => version(needs, mirror),
+    version,
     http: "DELETE /api/v1/mirrors/:name",
   }),
   "mirror-consent": operation({

@@ -22,6 +22,7 @@ const WatchViewSchema = Type.Object({
 const { list, show, save, remove } = settingOperationsWith<Needs>()({
   kind: "watches",
   noun: "watch",
+  listedBy: "watch list",
   path: "/api/v1/watches",
   input: WatchSchema,
   output: WatchViewSchema,

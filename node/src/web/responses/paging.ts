@@ -1,0 +1,24 @@
+/** Divides a list of the API into pages, in the order of its keys. Pure. */
+import Type from "typebox";
+
+const PAGE_ITEMS = 1_000;
+export const PAGING = {
+  limit: Type.Optional(Type.Integer({ minimum: 1, maximum: PAGE_ITEMS, description: "Entries per page" })),
+  after: Type.Optional(Type.String({ maxLength: 2_048, description: "`next` of the previous page" })),
+};
+export const NEXT = Type.Optional(Type.String({ description: "`after` for the next page; absent on the last" }));
+
+/** @param isWholeByDefault - for released routes: without `limit` and `after`, the list is returned as it is */
+export function pageOf<Item>(
+  all: readonly Item[],
+  keyOf: (item: Item) => string,
+  { limit, after }: { readonly limit?: number | undefined; readonly after?: string | undefined },
+  isWholeByDefault = false,
+): { readonly items: readonly Item[]; readonly next?: string } {
+  if (isWholeByDefault && limit === undefined && after === undefined) return { items: all };
+  const rest = all
+    .filter((item) => after === undefined || keyOf(item) > after)
+    .toSorted((one, other) => (keyOf(one) < keyOf(other) ? -1 : 1));
+  const items = rest.slice(0, limit ?? PAGE_ITEMS);
+  return { items, ...(items.length < rest.length && { next: keyOf(items.at(-1) as Item) }) };
+}
