@@ -30,7 +30,7 @@ export async function runCommandLine(args: readonly string[]): Promise<number> {
     const run = (signal: AbortSignal) => command.run(input as never, processIo(json, signal));
     return await (command.isInterruptible ? interruptibly(run) : run(new AbortController().signal));
   } catch (error) {
-    warn(json ? jsonLine(errorDocument(error)) : `archive-node: ${messageOf(error)}`);
+    warn(json ? jsonLine(await errorDocument(error)) : `archive-node: ${messageOf(error)}`);
     return exitCodeOf(error);
   }
 }

@@ -5,6 +5,7 @@ import { StorageError } from "../archive/storage/errors.ts";
 import { ArchiveError } from "../client/errors.ts";
 import { EXIT_CODES } from "../contract/exit-codes.ts";
 import { KeyExportError } from "../contract/key-export.ts";
+import type { RefusalFacts } from "../contract/member-api.ts";
 import { IdentityError } from "../federation/identity/errors.ts";
 import { ControlError } from "../operations/errors.ts";
 import { StartError, type StartErrorCode } from "../platform/config/errors.ts";
@@ -39,11 +40,15 @@ export function messageOf(error: unknown): string {
   return error instanceof Error ? (error.stack ?? error.message) : String(error);
 }
 
-/** The error as `--json` prints it. */
-export function errorDocument(error: unknown): object {
-  const coded = error instanceof ControlError && error.code === "REFUSED" ? (error.cause ?? error) : error;
-  const { code, field } = (coded ?? {}) as { readonly code?: unknown; readonly field?: unknown };
-  return { error: { code: typeof code === "string" ? code : "FAILED", message: messageOf(error), field } };
+/** The error as `--json` prints it. A refusal has the code of the HTTP API, however the archive was reached. */
+export async function errorDocument(error: unknown): Promise<object> {
+  const { code, field } = error instanceof ArchiveError ? error : await factsOf(error);
+  return { error: { code, message: messageOf(error), field } };
+}
+
+async function factsOf(error: unknown): Promise<RefusalFacts> {
+  const reported = error instanceof ControlError && (error.cause as { readonly problem?: RefusalFacts })?.problem;
+  return reported || (await import("../web/responses/error-mapping.ts")).refusalFacts(error);
 }
 
 /** For `warc check` and `warc index`. An empty file may be a truncated archive, so it counts as damaged. Any other file without records is not an archive.

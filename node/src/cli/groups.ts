@@ -30,6 +30,8 @@ const GROUPS: Readonly<Record<string, () => Promise<{ readonly COMMANDS: Command
   export: () => import("./commands/export.ts"),
   token: () => import("./commands/token.ts"),
   "withdraw withdraw-page free freed verify": () => import("./commands/files.ts"),
+  "withdrawn request": () => import("./commands/withdrawals.ts"),
+  call: () => import("./commands/call.ts"),
   warc: () => import("./commands/warc.ts"),
   completion: async () => ({ COMMANDS: (await import("./commands/completion.ts")).completionOf(loadCommands) }),
 };

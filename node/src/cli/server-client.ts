@@ -1,7 +1,7 @@
 /** Creates the client for `--server`: finds the token, and decides which certificates are trusted. */
 import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
-import { type IncomingMessage, request as requestHttp } from "node:http";
+import { type IncomingMessage, type ProxyEnv, request as requestHttp } from "node:http";
 import { Agent, request as requestHttps } from "node:https";
 import { text } from "node:stream/consumers";
 import { type ConnectionOptions, checkServerIdentity } from "node:tls";
@@ -9,7 +9,7 @@ import { type Client, createClient } from "../client/client.ts";
 import type { Fetch } from "../client/connection.ts";
 import { parseBoolean } from "../contract/boolean-input.ts";
 import { messageOf } from "../contract/coded-error.ts";
-import { commandVariables } from "../platform/config/env.ts";
+import { commandVariables, outgoingVariables } from "../platform/config/env.ts";
 import { badUsage } from "../platform/config/errors.ts";
 import { trustedAuthorities } from "../platform/outgoing/authorities.ts";
 import type { Operations } from "../start/control/operation-types.ts";
@@ -33,8 +33,14 @@ export async function clientFor({ url, tokenFile, caFile, allowHttp }: Server): 
     server: url,
     token: (await tokenOf(tokenFile)).trim(),
     allowHttp: allowHttp === true || parseBoolean(commandVariables().allowHttp ?? ""),
-    fetch: fetchWith(new Agent({ keepAlive: true, ...(await trustIn(caFile)) })),
+    fetch: fetchWith(new Agent({ keepAlive: true, proxyEnv: proxyVariables(), ...(await trustIn(caFile)) })),
   });
+}
+
+/** A proxy would take a loopback address for its own. */
+function proxyVariables(): ProxyEnv {
+  const { httpsProxy, noProxy } = outgoingVariables();
+  return { HTTPS_PROXY: httpsProxy, NO_PROXY: noProxy === "*" ? noProxy : `${noProxy},localhost,127.0.0.1,[::1]` };
 }
 
 async function tokenOf(option: string | undefined): Promise<string> {

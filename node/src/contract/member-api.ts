@@ -49,7 +49,15 @@ export const COMMAND_BYTES = 44 * 1024 ** 2;
 export interface CommandResponse {
   readonly status: number;
   /** The result with status 200, otherwise the error. */
-  readonly body: { readonly result: unknown } | { readonly code: string; readonly message: string };
+  readonly body:
+    | { readonly result: unknown }
+    | { readonly code: string; readonly message: string; readonly problem?: RefusalFacts };
+}
+
+/** What the HTTP API would say about an error. */
+export interface RefusalFacts {
+  readonly code: string;
+  readonly field?: unknown;
 }
 
 /** A secret that is derived from the key that all members share. */

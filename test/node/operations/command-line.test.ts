@@ -4,7 +4,7 @@ import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { readdir, writeFile } from "node:fs/promises";
 import { createServer, type IncomingMessage, type RequestListener, request, type ServerResponse } from "node:http";
-import type { AddressInfo } from "node:net";
+import { type AddressInfo, connect } from "node:net";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { createClient } from "../../../node/src/client/client.ts";
@@ -83,6 +83,65 @@ test("the archive's own certificate is trusted only with --ca-file, under any na
   expect(await run("watch", "list", "--server", node.url)).toMatchObject({ exitCode: 0 });
 });
 
+test("HTTPS goes through HTTPS_PROXY, except to loopback", async () => {
+  const asked: (string | undefined)[] = [];
+  const tunnels = createServer().on("connect", ({ url }, socket) => {
+    asked.push(url);
+    const onward = connect(Number(new URL(node.url).port), "127.0.0.1").on("error", () => socket.destroy());
+    onTestFinished(() => void onward.destroy());
+    socket.on("error", () => onward.destroy()).write("HTTP/1.1 200 OK\r\n\r\n");
+    socket.pipe(onward).pipe(socket);
+  });
+  onTestFinished(() => void tunnels.close());
+  await once(tunnels.listen(0, "127.0.0.1"), "listening");
+  vi.stubEnv("https_proxy", `http://127.0.0.1:${(tunnels.address() as AddressInfo).port}`).stubEnv(
+    "no_proxy",
+    "a.test",
+  );
+  for (const url of ["https://archive.test", node.url])
+    expect(await run("watch", "list", "--server", url, "--ca-file", node.caFile)).toMatchObject({ exitCode: 0 });
+  expect(asked).toEqual(["archive.test:443"]);
+});
+
+test("call runs any operation, and refuses a misspelt field in the same way everywhere", async () => {
+  for (const target of [server, ["--data", node.dataDir]]) {
+    const saved = await run("call", "watch-save", '{"name": "moss", "query": "moss"}', ...target);
+    expect(JSON.parse(saved.stdout)).toMatchObject({ name: "moss", query: "moss" });
+    const invalid = await run("call", "watch-save", '{"name": "moss", "query": 5}', "--json", ...target);
+    expect(JSON.parse(invalid.stderr)).toMatchObject({ error: { code: "bad-request", field: "/query" } });
+    for (const args of [["watch-remove", '{"name": "moss", "dry": true}'], ["watch-remove", "moss"], ["watch-delete"]])
+      expect(await run("call", ...args, ...target)).toMatchObject({ exitCode: 2, stdout: "" });
+    const file = await fileWith("moss.json", '{"name": "moss"}');
+    expect(await run("call", "watch-remove", "--input", file, ...target)).toMatchObject({ exitCode: 0 });
+  }
+});
+
+test("a withdrawn page is listed and restored", async () => {
+  const page = { collection: "default", address: "http://example.org/private", reason: "asked" };
+  const { id } = JSON.parse((await run("call", "withdraw-page", JSON.stringify(page), ...server)).stdout) as {
+    id: string;
+  };
+  expect((await run("withdrawn", "list", "default", ...server)).stdout).toContain(`${id}  ${page.address}`);
+  expect(await run("withdrawn", "restore", "default", id, ...server)).toMatchObject({ exitCode: 0 });
+  expect((await run("withdrawn", "list", "default", "--json", ...server)).stdout).toBe("[]\n");
+  expect(await run("request", "accept", "a".repeat(64), "none", ...server)).toMatchObject({ exitCode: 1 });
+});
+
+test("a crawl is paused, resumed, stopped and deleted", async () => {
+  const seed = await listen(() => undefined);
+  const local = ["--data", node.dataDir];
+  const id = JSON.parse((await run("call", "crawl-start", JSON.stringify({ seed }), ...local)).stdout) as string;
+  const after = async (verb: string) =>
+    JSON.parse((await run("crawl", verb, id, "--json", ...server)).stdout) as object;
+  expect(await after("pause")).toMatchObject({ isPaused: true });
+  expect((await run("crawl", "show", id, ...server)).stdout).toContain("paused");
+  expect(await after("resume")).not.toMatchObject({ isPaused: true });
+  await after("stop");
+  await expect.poll(() => after("show"), { timeout: 30_000 }).toMatchObject({ isOver: true });
+  expect(await after("delete")).toEqual({ message: `crawl ${id} deleted` });
+  expect(await run("crawl", "show", id, ...server)).toMatchObject({ exitCode: 1 });
+});
+
 test("the token comes from the option, else from a variable", async () => {
   const file = await fileWith("token", `${node.token}\n`);
   vi.stubEnv("ARCHIVE_TOKEN", "wrong");
@@ -113,9 +172,9 @@ test("variables name the archive unless an option does", async () => {
 
 test("with --json, an error is JSON on standard error", async () => {
   for (const [args, exitCode, code] of [
-    [["none", "--data", node.dataDir], 1, "ENTRY_UNKNOWN"],
+    [["none", "--data", node.dataDir], 1, "not-found"],
     [["none", ...server], 1, "not-found"],
-    [server, 2, "BAD_USAGE"],
+    [server, 2, "bad-usage"],
   ] as const) {
     const result = await run("watch", "remove", "--json", ...args);
     expect(result).toMatchObject({ exitCode, stdout: "" });

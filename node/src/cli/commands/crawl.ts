@@ -18,10 +18,10 @@ import {
   skippedText,
   type UrlList,
 } from "../../platform/url-lists/url-list.ts";
-import { type ArchiveIo, archiveCommand, listing } from "../archive-command.ts";
+import { type ArchiveIo, archiveCommand, changing, listing, showing } from "../archive-command.ts";
 import { type CommandIo, redrawLine, warn } from "../command-io.ts";
 import { onNodeOrLocally } from "../data-folder.ts";
-import type { Commands, Input } from "../declaration.ts";
+import type { Command, Commands, Input } from "../declaration.ts";
 import { readInput } from "../input-file.ts";
 import { given } from "../option-values.ts";
 import type { StartedCrawl } from "../stopped/stopped-crawls.ts";
@@ -109,7 +109,26 @@ export const COMMANDS: Commands = {
       PROBLEM: ({ trouble = "" }) => trouble,
     }),
   }),
+  "crawl show": onCrawl("crawl-status", "Prints the progress of a crawl."),
+  "crawl pause": onCrawl("crawl-pause", "Suspends the run and the schedule of a crawl."),
+  "crawl resume": onCrawl("crawl-resume", "Continues a paused crawl."),
+  "crawl stop": onCrawl("crawl-stop", "Ends the run of a crawl, and keeps what it has fetched."),
+  "crawl repeat": onCrawl("crawl-repeat", "Runs a crawl again."),
+  "crawl retry": onCrawl("crawl-retry", "Fetches the URLs again that failed in the last run."),
+  "crawl delete": archiveCommand({
+    description: "Deletes a crawl that has ended. Its captures stay.",
+    operands: ["ID"],
+    run: changing("crawl-delete", ({ id }) => `crawl ${id} deleted`),
+  }),
 };
+
+function onCrawl(
+  name: `crawl-${"status" | "pause" | "resume" | "stop" | "repeat" | "retry"}`,
+  description: string,
+): Command {
+  const run = showing(name, (status) => `${status.isPaused ? "paused, " : ""}${summaryOf(status)}`);
+  return archiveCommand({ description, operands: ["ID"], run });
+}
 
 function exitCodeOf(status: CrawlStatus, hasMoreSeeds: boolean, isInterrupted: boolean): number {
   if (status.timestamp === undefined && !(hasMoreSeeds && status.pages > 0)) return EXIT_CODES.damaged;
@@ -187,11 +206,11 @@ function proxyOf({ proxy: url, proxyCredentials }: Input<typeof CRAWL>): Pick<Cr
 /** Shows the progress until the crawl ends. Ctrl-C ends the crawl, and what it fetched is kept. */
 async function followCrawl(started: StartedCrawl, { stderr, signal }: CommandIo): Promise<CrawlStatus> {
   let status = await started.status();
-  while (!status.isOver) {
+  for (let stopped: Promise<void> | undefined; !status.isOver; ) {
     redrawLine(stderr, summaryOf(status));
-    const isInterrupted = signal.aborted;
-    if (isInterrupted) await started.stop();
-    await delay(POLL_MS, undefined, isInterrupted ? {} : { signal }).catch(() => undefined);
+    if (signal.aborted) stopped ??= started.stop();
+    await stopped;
+    await delay(POLL_MS, undefined, stopped === undefined ? { signal } : {}).catch(() => undefined);
     status = await started.status();
   }
   redrawLine(stderr, "");

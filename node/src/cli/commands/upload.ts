@@ -72,7 +72,7 @@ async function uploadAndReport(file: string, destination: Destination, io: Archi
     return warnings.length === 0;
   } catch (error) {
     if (io.signal.aborted || (error instanceof ArchiveError && FATAL_STATUSES.has(error.status))) throw error;
-    if (io.json) await io.show({ file, ...errorDocument(error) });
+    if (io.json) await io.show({ file, ...(await errorDocument(error)) });
     else warn(`archive-node: ${file} was not stored: ${messageOf(error)}`);
     return false;
   }

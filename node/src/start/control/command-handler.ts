@@ -6,6 +6,7 @@ import { operationNamed } from "../../features/operations.ts";
 import type { FeatureOptions } from "../../features/options.ts";
 import { invoke, LOCAL_USER } from "../../operations/invoke.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
+import { refusalFacts } from "../../web/responses/error-mapping.ts";
 
 /** @param left - aborts when the caller has gone */
 export type CommandHandler = (name: string, params: unknown, left: AbortSignal) => Promise<CommandResponse>;
@@ -31,6 +32,6 @@ export function refusalOf(error: unknown, logger: Logger): CommandResponse {
   if (typeof code !== "string") logger.error({ err: error }, "a command failed");
   return {
     status: code === "BAD_PARAMETERS" ? 400 : 409,
-    body: { code: typeof code === "string" ? code : "FAILED", message },
+    body: { code: typeof code === "string" ? code : "FAILED", message, problem: refusalFacts(error) },
   };
 }

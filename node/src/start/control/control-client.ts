@@ -18,7 +18,7 @@ type Response<T> = Promise<{ readonly result: T } | undefined>;
 
 /**
  * @returns the command's result, or `undefined` when no node runs on the folder
- * @throws {ControlError} `NOT_ANSWERING`; `REFUSED`, whose cause has the node's own `code`
+ * @throws {ControlError} `NOT_ANSWERING`; `REFUSED`, whose cause has the node's own `code` and `problem`
  */
 export function callRunningNode<N extends Name>(dataDir: string, name: N, params: Params<N>): Response<Result<N>> {
   return ask(dataDir, `/${name}`, params);
@@ -33,8 +33,8 @@ async function ask<T>(dataDir: string, path: string, params: unknown): Response<
   try {
     const { status, body } = await withSocketPath(dataDir, (socket) => post(socket, path, JSON.stringify(params)));
     if (status === 200) return body as { readonly result: T };
-    const { code, message } = body as { readonly code: string; readonly message: string };
-    throw new ControlError("REFUSED", { message }, { cause: { code } });
+    const { message, ...cause } = body as { readonly message: string };
+    throw new ControlError("REFUSED", { message }, { cause });
   } catch (error) {
     if (error instanceof ControlError) throw error;
     if (NOT_RUNNING.has((error as NodeJS.ErrnoException).code)) return undefined;

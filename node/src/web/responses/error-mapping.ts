@@ -16,6 +16,7 @@ import type { CampaignError } from "../../collect/campaigns/errors.ts";
 import type { CrawlErrorCode } from "../../collect/crawl/errors.ts";
 import { CodedError } from "../../contract/coded-error.ts";
 import type { KeyExportError } from "../../contract/key-export.ts";
+import type { RefusalFacts } from "../../contract/member-api.ts";
 import type { MementoErrorCode } from "../../federation/captures/errors.ts";
 import type { CoverageErrorCode } from "../../federation/coverage/errors.ts";
 import type { IdentityErrorCode } from "../../federation/identity/errors.ts";
@@ -292,6 +293,13 @@ export function toProblem(error: unknown): HttpProblem {
   const code = "code" in error ? FRAMEWORK[String(error.code)] : undefined;
   if (code !== undefined) return new HttpProblem(code, withoutPatterns(error.message), { cause: error });
   return isClientFault(error) ? new HttpProblem("bad-request", error.message) : internal(error);
+}
+
+/** For commands. An error without a problem code keeps its own, in the same spelling. */
+export function refusalFacts(error: unknown): RefusalFacts {
+  const { code, members } = toProblem(error);
+  if (code !== "internal") return { code, field: members["field"] };
+  return { code: error instanceof CodedError ? error.code.toLowerCase().replaceAll("_", "-") : "failed" };
 }
 
 /** The validator quotes the regular expression of a schema, which does not tell people what to change. */

@@ -1,0 +1,47 @@
+/** `archive-node withdrawn` and `request`: the pages that are withdrawn, and the withdrawals that peers ask for. */
+import { archiveCommand, changing, listing } from "../archive-command.ts";
+import type { Command, Commands } from "../declaration.ts";
+import { given } from "../option-values.ts";
+
+export const COMMANDS: Commands = {
+  "withdrawn list": archiveCommand({
+    description: "Lists the pages that are withdrawn from a collection.",
+    operands: ["COLLECTION"],
+    run: listing("withdrawn-page-list", {
+      ID: ({ id }) => id,
+      ADDRESS: ({ address }) => address,
+      FROM: ({ from = "-" }) => from,
+      TO: ({ to = "-" }) => to,
+      REASON: ({ reason }) => reason,
+    }),
+  }),
+  "withdrawn restore": archiveCommand({
+    description: "Shows a withdrawn page again.",
+    operands: ["COLLECTION", "ID"],
+    run: changing("withdrawn-page-restore", ({ id }) => `withdrawal ${id} lifted`),
+  }),
+  "request list": archiveCommand({
+    description: "Lists the withdrawal requests that peers have sent.",
+    run: listing("withdrawal-request-list", {
+      PEER: ({ request }) => request.from,
+      ID: ({ request }) => request.id,
+      STATE: ({ state }) => state,
+      "FILE OR PAGE": ({ request }) => request.file ?? request.address ?? "",
+      REASON: ({ request }) => request.reason,
+    }),
+  }),
+  "request accept": deciding("accept", "Withdraws from all collections what a peer has asked for."),
+  "request reject": deciding("reject", "Rejects the withdrawal request of a peer."),
+};
+
+function deciding(decision: "accept" | "reject", description: string): Command {
+  return archiveCommand({
+    description: `${description} The decision cannot be changed.`,
+    operands: ["PEER", "ID"],
+    options: { "--note TEXT": "A comment for the peer." },
+    run: async ({ peer, id, note }, { call, say }) => {
+      await call("withdrawal-request-decide", { peer, id, decision, ...given({ note }) });
+      return say(`request ${id} ${decision}ed`);
+    },
+  });
+}
