@@ -4,7 +4,6 @@
  */
 import { createHash, createPrivateKey, createPublicKey, type KeyObject } from "node:crypto";
 import { Readable } from "node:stream";
-import { BatchLog } from "../../node/src/collect/campaigns/reports/batch-log.ts";
 import { canonicalJson } from "../../node/src/contract/canonical-json.ts";
 import { recoveryKeyHash, signDelegation } from "../../node/src/contract/delegation.ts";
 import { DOMAINS, type Domain } from "../../node/src/contract/domains.ts";
@@ -12,6 +11,7 @@ import { nodeIdOf, spkiOf } from "../../node/src/contract/node-id.ts";
 import { signRecovery } from "../../node/src/contract/recovery.ts";
 import { signValue } from "../../node/src/contract/signature.ts";
 import { signSuccession } from "../../node/src/contract/succession.ts";
+import { BatchLog } from "../../node/src/features/campaigns/reports/batch-log.ts";
 import { AUDIT_DOMAIN, auditDigest } from "../../node/src/protocol/audit.ts";
 import { keyed, signBatch } from "../../node/src/protocol/campaign-report-signatures.ts";
 import {

@@ -10,10 +10,10 @@ import { createPeerReadMetrics, createReplicaMetrics } from "../../node/src/arch
 import { createVolumeMetrics } from "../../node/src/archive/storage/metrics.ts";
 import { createBackupMetrics } from "../../node/src/buckets/backup/metrics.ts";
 import { createOffloadMetrics } from "../../node/src/buckets/offload/metrics.ts";
-import { createCampaignMetrics } from "../../node/src/collect/campaigns/work/metrics.ts";
 import { createCrawlMetrics } from "../../node/src/collect/crawl/lifecycle/metrics.ts";
-import { createSourceMetrics } from "../../node/src/collect/sources/metrics.ts";
+import { createCampaignMetrics } from "../../node/src/features/campaigns/work/metrics.ts";
 import { createCopyMetrics } from "../../node/src/features/copies/metrics.ts";
+import { createSourceMetrics } from "../../node/src/features/sources/metrics.ts";
 import { createThumbnailMetrics } from "../../node/src/features/thumbnails/metrics.ts";
 import { createCoordinationMetrics } from "../../node/src/federation/coordination/metrics.ts";
 import { countDiscoveries, createGossipMetrics } from "../../node/src/federation/gossip/metrics.ts";

@@ -1,10 +1,10 @@
 /** Declares commands that call the operations of an archive, in a data folder or on a server. */
 import { resolve } from "node:path";
 import type { Client } from "../client/client.ts";
+import type { Call, OperationInput, OperationName, OperationResult, Operations } from "../features/operations.ts";
 import { commandVariables } from "../platform/config/env.ts";
 import { badUsage } from "../platform/config/errors.ts";
 import { callRunningNode } from "../start/control/control-client.ts";
-import type { Call, Name, Operations, Params, Result } from "../start/control/operation-types.ts";
 import type { Io } from "./command-io.ts";
 import { commandOn } from "./data-folder.ts";
 import {
@@ -25,10 +25,10 @@ export interface ArchiveIo extends Io {
   /** Runs an operation. In a folder without a running node, it opens the archive itself. */
   readonly call: Call;
   /** The same, but `undefined` in a folder without a running node. */
-  readonly callIfRunning: <N extends Name>(
+  readonly callIfRunning: <N extends OperationName>(
     name: N,
-    input: Params<N>,
-  ) => Promise<{ readonly result: Result<N> } | undefined>;
+    input: OperationInput<N>,
+  ) => Promise<{ readonly result: OperationResult<N> } | undefined>;
   /** @throws {StartError} `BAD_USAGE` if the user has named no archive */
   readonly target: () => Target;
 }
@@ -51,10 +51,10 @@ export function archiveCommand<const Operands extends readonly string[] = [], co
   };
 }
 
-type Run<N extends Name> = (input: Params<N>, io: ArchiveIo) => Promise<number>;
+type Run<N extends OperationName> = (input: OperationInput<N>, io: ArchiveIo) => Promise<number>;
 
 /** The `run` of a command whose operands and options are the input of an operation. It prints the result. */
-export function showing<N extends Name>(name: N, textOf: (result: Result<N>) => string): Run<N> {
+export function showing<N extends OperationName>(name: N, textOf: (result: OperationResult<N>) => string): Run<N> {
   return async (input, { call, show }) => {
     const result = await call(name, input);
     return show(result, textOf(result));
@@ -62,15 +62,15 @@ export function showing<N extends Name>(name: N, textOf: (result: Result<N>) => 
 }
 
 /** The same for a list, which it prints as a table. */
-export function listing<N extends Name>(
+export function listing<N extends OperationName>(
   name: N,
-  columns: Columns<Result<N> extends readonly (infer Row)[] ? Row : never>,
+  columns: Columns<OperationResult<N> extends readonly (infer Row)[] ? Row : never>,
 ): Run<N> {
   return showing(name, (rows) => tableOf(rows as readonly never[], columns));
 }
 
 /** The same for a change, which it confirms. */
-export function changing<N extends Name>(name: N, messageOf: (input: Params<N>) => string): Run<N> {
+export function changing<N extends OperationName>(name: N, messageOf: (input: OperationInput<N>) => string): Run<N> {
   return async (input, { call, say }) => {
     await call(name, input);
     return say(messageOf(input));
@@ -92,11 +92,14 @@ function targetOf({ data, server, ...access }: TargetInput): Target {
 
 function callsTo(target: () => Target): Pick<ArchiveIo, "call" | "callIfRunning"> {
   let client: Promise<Client<Operations>> | undefined;
-  const call: Call = async <N extends Name>(name: N, input: Params<N>): Promise<Result<N>> => {
+  const call: Call = async <N extends OperationName>(
+    name: N,
+    input: OperationInput<N>,
+  ): Promise<OperationResult<N>> => {
     const named = target();
     if ("dataDir" in named) return commandOn(named.dataDir, name, input);
     client ??= import("./server-client.ts").then(({ clientFor }) => clientFor(named));
-    return (await client).call(name, input) as Promise<Result<N>>;
+    return (await client).call(name, input) as Promise<OperationResult<N>>;
   };
   return {
     call,

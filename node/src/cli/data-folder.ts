@@ -2,10 +2,10 @@
 import { resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { isLockedByOtherProcess } from "../archive/storage/data-lock.ts";
+import type { OperationInput, OperationName, OperationResult } from "../features/operations.ts";
 import { commandVariables } from "../platform/config/env.ts";
 import { badUsage } from "../platform/config/errors.ts";
 import { callRunningNode } from "../start/control/control-client.ts";
-import type { Name, Params, Result } from "../start/control/operation-types.ts";
 
 /** How long to wait for a node that is starting or stopping: it has the lock, but no socket. */
 const BUSY_MS = 20_000;
@@ -21,12 +21,16 @@ export function dataFolderOf(option: string | undefined): string {
 }
 
 /** @throws {ControlError} @throws {IdentityError} @throws {StartError} `DATA_UNUSABLE` */
-export function commandOn<C extends Name>(dataDir: string, name: C, params: Params<C>): Promise<Result<C>> {
+export function commandOn<C extends OperationName>(
+  dataDir: string,
+  name: C,
+  params: OperationInput<C>,
+): Promise<OperationResult<C>> {
   return onNodeOrLocally(
     () => callRunningNode(dataDir, name, params),
     async () => {
       // Loaded lazily, because loading it takes several times as long as a request to a running node.
-      const { runOnStoppedNode } = await import("./stopped-node.ts");
+      const { runOnStoppedNode } = await import("./stopped/stopped-node.ts");
       return runOnStoppedNode(dataDir, name as never, params as never);
     },
   );

@@ -9,10 +9,10 @@ import { type Client, createClient } from "../client/client.ts";
 import type { Fetch } from "../client/connection.ts";
 import { parseBoolean } from "../contract/boolean-input.ts";
 import { messageOf } from "../contract/coded-error.ts";
+import type { Operations } from "../features/operations.ts";
 import { commandVariables } from "../platform/config/env.ts";
 import { badUsage } from "../platform/config/errors.ts";
 import { trustedAuthorities } from "../platform/outgoing/authorities.ts";
-import type { Operations } from "../start/control/operation-types.ts";
 import { readInputText } from "./input-file.ts";
 
 export interface Server {

@@ -13,6 +13,11 @@ export class CodedError extends Error {
     this.code = code;
     this.details = details;
   }
+
+  /** The code of the HTTP API's response, if the kind of error declares one. */
+  get httpProblem(): string | undefined {
+    return undefined;
+  }
 }
 
 /** The message of anything that was thrown. */
@@ -52,14 +57,22 @@ export function codedErrorOf({ name, code, details, message }: PlainError): Code
   return Kind === undefined ? Object.assign(new CodedError(code, details, message), { name }) : new Kind(code, details);
 }
 
-/** @param messages - for each code, builds the message from the details */
+/**
+ * @param messages - for each code, builds the message from the details
+ * @param httpProblems - for each code, the code of the HTTP API's response
+ */
 export function errorKind<D>(
   name: string,
   messages: { readonly [C in keyof D]: (details: D[C]) => string },
+  httpProblems?: { readonly [C in keyof D]: string },
 ): ErrorKind<D> {
   const kind = class extends CodedError {
     constructor(code: keyof D & string, details: D[keyof D & string] & object, options?: ErrorOptions) {
       super(code, details, messages[code](details), options);
+    }
+
+    override get httpProblem(): string | undefined {
+      return httpProblems?.[this.code as keyof D];
     }
   };
   // Loggers read the name of the class, stack traces that of the prototype.

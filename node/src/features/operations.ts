@@ -76,6 +76,10 @@ export const OPERATIONS = {
 export type OperationName = keyof typeof OPERATIONS;
 export type OperationInput<N extends OperationName> = InputOf<(typeof OPERATIONS)[N]>;
 export type OperationResult<N extends OperationName> = ResultOf<(typeof OPERATIONS)[N]>;
+export type Operations = {
+  readonly [N in OperationName]: { readonly input: OperationInput<N>; readonly result: OperationResult<N> };
+};
+export type Call = <N extends OperationName>(name: N, input: OperationInput<N>) => Promise<OperationResult<N>>;
 
 export function operationNamed(name: string): AnyOperation<FeatureOptions> | undefined {
   return Object.hasOwn(OPERATIONS, name) ? OPERATIONS[name as OperationName] : undefined;

@@ -10,7 +10,8 @@ import { closureFor, noticeWithoutSession } from "../federation/mirrors/owner/cl
 import { Confirmations } from "../federation/mirrors/owner/confirmations.ts";
 import { signedExcerpt } from "../federation/mirrors/owner/excerpts.ts";
 import { Holders } from "../federation/mirrors/owner/holders.ts";
-import { Publisher, type PublisherParts } from "../federation/mirrors/owner/publisher.ts";
+import { ownerPeers } from "../federation/mirrors/owner/owner-peers.ts";
+import { Publisher } from "../federation/mirrors/owner/publisher.ts";
 import { contributorsOf } from "../federation/mirrors/owner/record-content.ts";
 import { RecordCalls } from "../federation/mirrors/records/record-calls.ts";
 import { RecordServer } from "../federation/mirrors/records/record-server.ts";
@@ -108,29 +109,4 @@ export function createPublishing(parts: PublishingParts) {
   const { settings, collectionList, nameConflictOf } = services;
   const ownCollections = { settings, collectionList, nameConflictOf, recovery, holders, isTrusted, changes };
   return { ownCollections, returning, routes, recovery, rollback, holders, components: [publisher, recovery] };
-}
-
-export function ownerPeers(
-  { services, identity, peers }: Pick<PublishingParts, "services" | "identity" | "peers">,
-  isTrusted: (nodeId: string) => boolean,
-): PublisherParts["peers"] {
-  // After a start, a peer that a CA vouches for is not known to be trusted until it has shown its certificate again.
-  const mayBeVouched = (id: string) => {
-    const { require = "Key" } = identity.trust.current ?? {};
-    const isUnseen = peers.trust.admits(id).kind !== "refused" && !peers.links.isConnected(id);
-    return (require === "CA" || require === "KeyOrCA") && isUnseen;
-  };
-  return {
-    current: (id) => peers.successions.current(id),
-    isTrusted: (id) => isTrusted(id) || mayBeVouched(id),
-    isBlocked: (id) => {
-      const admission = peers.trust.admits(id);
-      return admission.kind === "refused" && admission.reason === "revoked";
-    },
-    addressesOf: (id) => {
-      const { endpoint, tunnel_endpoint: tunnel } = peers.table.get(id)?.signed?.record ?? {};
-      const configured = services.settings.get("peers", id)?.value.endpoints ?? [];
-      return configured.length > 0 ? configured : [endpoint ?? [], tunnel ?? []].flat();
-    },
-  };
 }

@@ -6,13 +6,13 @@
 
 import { hash as digestOf } from "node:crypto";
 import { afterEach, expect, onTestFinished, test } from "vitest";
-import type { HeldCampaign } from "../../../node/src/collect/campaigns/definitions/interfaces.ts";
-import { createContributions } from "../../../node/src/collect/campaigns/files/create-contributions.ts";
-import type { CampaignFile } from "../../../node/src/collect/campaigns/progress/campaign-files.ts";
-import { RunLedger } from "../../../node/src/collect/campaigns/progress/run-ledger.ts";
-import { HeldFiles } from "../../../node/src/collect/campaigns/work/held-files.ts";
-import type { WorkParts } from "../../../node/src/collect/campaigns/work/parts.ts";
 import { siteOf } from "../../../node/src/collect/crawl/scope/scope.ts";
+import type { HeldCampaign } from "../../../node/src/features/campaigns/definitions/interfaces.ts";
+import { createContributions } from "../../../node/src/features/campaigns/files/create-contributions.ts";
+import type { CampaignFile } from "../../../node/src/features/campaigns/progress/campaign-files.ts";
+import { RunLedger } from "../../../node/src/features/campaigns/progress/run-ledger.ts";
+import { HeldFiles } from "../../../node/src/features/campaigns/work/held-files.ts";
+import type { WorkParts } from "../../../node/src/features/campaigns/work/parts.ts";
 import type { LogEntry } from "../../../node/src/protocol/campaign-reports.ts";
 import { storeFile } from "../../testkit/archive-in-process.ts";
 import { DEADLINE_MS, eventually, holder, puller, stopArchives } from "../../testkit/pulling-archive.ts";

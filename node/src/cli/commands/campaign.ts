@@ -7,9 +7,9 @@ import { type CampaignCommand, SEED_LIST_BYTES } from "../../contract/campaign-r
 import { type CampaignSite, SITE_STATES } from "../../contract/campaign-view.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { type ListSites, sitesCsv, sitesInBatches } from "../../features/campaigns/downloads.ts";
+import type { Call, OperationInput, OperationResult } from "../../features/operations.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import type { CampaignStatus } from "../../protocol/campaign-status.ts";
-import type { Call, Params, Result } from "../../start/control/operation-types.ts";
 import { type ArchiveIo, archiveCommand, changing, showing } from "../archive-command.ts";
 import { print, printData, warn } from "../command-io.ts";
 import type { Command, Commands, Input } from "../declaration.ts";
@@ -348,7 +348,7 @@ async function seedsOf({
 }: {
   readonly url: readonly string[];
   readonly seeds: string | undefined;
-}): Promise<Params<"campaign-add-seeds">["seeds"]> {
+}): Promise<OperationInput<"campaign-add-seeds">["seeds"]> {
   if (url.length > 0 === (seeds !== undefined)) throw badUsage("give either URLs or --seeds FILE");
   if (seeds === undefined) return [...url];
   const bytes = await readInput(seeds);
@@ -366,7 +366,7 @@ async function nodeIdsOf(call: Call, typed: readonly string[]): Promise<string[]
 
 const seedCount = (count: number): string => `${count} ${count === 1 ? "seed" : "seeds"}`;
 
-function warnOfSkipped({ skipped, skippedExamples }: Result<"campaign-add-seeds">, isInResult: boolean): void {
+function warnOfSkipped({ skipped, skippedExamples }: OperationResult<"campaign-add-seeds">, isInResult: boolean): void {
   if (skipped > 0 && !isInResult)
     warn([`${skipped} skipped, such as:`, ...skippedExamples.map(printable)].join("\n  "));
 }

@@ -2,16 +2,16 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { MissingResource } from "../../archive/services/missing-resources.ts";
-import type { FetchedResource } from "../../collect/quality/missing-fetches.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
+import type { FetchedResource } from "../../features/checks/missing-fetches.ts";
+import type { OperationResult } from "../../features/operations.ts";
 import { ControlError } from "../../operations/errors.ts";
 import { badUsage } from "../../platform/config/errors.ts";
-import type { Result } from "../../start/control/operation-types.ts";
 import { archiveCommand } from "../archive-command.ts";
 import type { Commands } from "../declaration.ts";
 import { printable } from "../printable.ts";
 
-type CheckResult = NonNullable<Result<"check-status">>;
+type CheckResult = NonNullable<OperationResult<"check-status">>;
 
 const POLL_MS = 300;
 

@@ -2,10 +2,10 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { CheckScope, SiteFilter } from "../../contract/coverage.ts";
-import type { CheckedArchive, CheckStatus, SiteResult } from "../../federation/coverage/coverage-service.ts";
-import type { ListedSite, SiteList } from "../../federation/coverage/site-list.ts";
+import type { CheckedArchive, CheckStatus, SiteResult } from "../../features/coverage/coverage-service.ts";
+import type { ListedSite, SiteList } from "../../features/coverage/site-list.ts";
+import type { Call } from "../../features/operations.ts";
 import { ControlError } from "../../operations/errors.ts";
-import type { Call } from "../../start/control/operation-types.ts";
 import type { CommandIo } from "../command-io.ts";
 import { progressBar } from "../progress-bar.ts";
 

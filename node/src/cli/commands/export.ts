@@ -2,9 +2,9 @@
 
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import type { Shortfall } from "../../features/exports/json-lines.ts";
+import type { OperationInput } from "../../features/operations.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { dateOrderOf } from "../../protocol/search-messages.ts";
-import type { Params } from "../../start/control/operation-types.ts";
 import { archiveCommand } from "../archive-command.ts";
 import { printData, warn } from "../command-io.ts";
 import type { Commands, Input } from "../declaration.ts";
@@ -49,7 +49,7 @@ export const COMMANDS: Commands = {
   }),
 };
 
-function paramsOf({ collection, query, from, to, ...input }: Input<typeof EXPORT>): Params<"export-start"> {
+function paramsOf({ collection, query, from, to, ...input }: Input<typeof EXPORT>): OperationInput<"export-start"> {
   const rows = oneOf("--rows", ROWS, input.rows ?? "captures");
   if (query === undefined && (collection.length > 1 || (from ?? to ?? input.sort) !== undefined))
     throw badUsage("--from, --to, --sort and several collections need --query");
@@ -57,7 +57,7 @@ function paramsOf({ collection, query, from, to, ...input }: Input<typeof EXPORT
   return { rows, collections: [...collection], ...search, ...orderOf(input.sort) };
 }
 
-function orderOf(typed: string | undefined): Pick<Params<"export-start">, "sort"> {
+function orderOf(typed: string | undefined): Pick<OperationInput<"export-start">, "sort"> {
   if (typed === undefined) return {};
   const sort = dateOrderOf(typed);
   if (sort === undefined) throw badUsage("--sort is newest or oldest");

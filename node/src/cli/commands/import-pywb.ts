@@ -5,15 +5,15 @@
 
 import { chmod, chown, readdir, readFile, realpath, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { ArchiveNodeDocument, type Claim } from "../../collect/pywb/archive-node-document.ts";
-import { ConfigDocument } from "../../collect/pywb/entries.ts";
-import { codeOf, Installation } from "../../collect/pywb/installation.ts";
-import { isValidName } from "../../collect/pywb/names.ts";
-import { type Plan, type PlanOptions, planImport } from "../../collect/pywb/plan.ts";
 import { isRestricted } from "../../contract/collection-rules.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { parseHash } from "../../contract/hash-input.ts";
 import { decodeSavedText, isUnicode } from "../../contract/saved-text.ts";
+import { ArchiveNodeDocument, type Claim } from "../../features/pywb-import/archive-node-document.ts";
+import { ConfigDocument } from "../../features/pywb-import/entries.ts";
+import { codeOf, Installation } from "../../features/pywb-import/installation.ts";
+import { isValidName } from "../../features/pywb-import/names.ts";
+import { type Plan, type PlanOptions, planImport } from "../../features/pywb-import/plan.ts";
 import { StartError } from "../../platform/config/errors.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import { callRunningNode } from "../../start/control/control-client.ts";

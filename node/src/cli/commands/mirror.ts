@@ -4,8 +4,8 @@ import type { MirrorStatus } from "../../contract/mirror-status.ts";
 import { shortId } from "../../contract/peer-name.ts";
 import { type MirrorFields, mirrorFieldsOf, withMirrorFields } from "../../contract/settings/mirror-fields.ts";
 import type { MirrorSetting } from "../../contract/settings/mirrors.ts";
+import type { OperationResult } from "../../features/operations.ts";
 import { badUsage } from "../../platform/config/errors.ts";
-import type { Result } from "../../start/control/operation-types.ts";
 import { archiveCommand, changing } from "../archive-command.ts";
 import { warn } from "../command-io.ts";
 import { type Commands, optionOf } from "../declaration.ts";
@@ -183,7 +183,7 @@ function copyingText({
   reason,
   missingFiles,
   filesElsewhere,
-}: NonNullable<Result<"mirror-show">["copying"]>): string {
+}: NonNullable<OperationResult<"mirror-show">["copying"]>): string {
   const cause = reason === undefined ? "" : ` (${reason})`;
   return `${state}${cause}; ${missingFiles} files missing, ${filesElsewhere} kept by other holders`;
 }

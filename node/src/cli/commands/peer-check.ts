@@ -3,10 +3,10 @@
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { federationUrl } from "../../contract/federation-url.ts";
 import { CHECK_SIDES, CHECK_STEPS, type PeerCheck, type StepResult } from "../../contract/peer-check.ts";
+import type { OperationInput } from "../../features/operations.ts";
 import { findPeer } from "../../federation/names/find-peer.ts";
 import type { PeerRow } from "../../federation/settings/peer-rows.ts";
 import { badUsage } from "../../platform/config/errors.ts";
-import type { Params } from "../../start/control/operation-types.ts";
 import { archiveCommand } from "../archive-command.ts";
 import type { Commands } from "../declaration.ts";
 import { checkOtherArchives, otherCheckLine } from "./other-archives.ts";
@@ -46,7 +46,7 @@ export const PEER_CHECK_COMMANDS: Commands = {
   }),
 };
 
-function subjectsOf(typed: string | undefined, rows: readonly PeerRow[]): readonly Params<"peer-check">[] {
+function subjectsOf(typed: string | undefined, rows: readonly PeerRow[]): readonly OperationInput<"peer-check">[] {
   if (typed === undefined) {
     const peers = rows.filter(({ origin, admission }) => origin === "authored" && admission === "approved");
     return peers.map(({ node_id }) => ({ subject: node_id }));

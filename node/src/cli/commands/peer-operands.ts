@@ -2,10 +2,10 @@
 
 import { parseHash } from "../../contract/hash-input.ts";
 import { shortId } from "../../contract/peer-name.ts";
+import type { Call, OperationResult } from "../../features/operations.ts";
 import { findPeer } from "../../federation/names/find-peer.ts";
 import { ControlError } from "../../operations/errors.ts";
 import { badUsage } from "../../platform/config/errors.ts";
-import type { Call, Result } from "../../start/control/operation-types.ts";
 import { warn } from "../command-io.ts";
 
 export interface PeerOperand {
@@ -14,7 +14,7 @@ export interface PeerOperand {
   readonly suffix: string;
 }
 
-export type AllPeers = Result<"peer-list-all">;
+export type AllPeers = OperationResult<"peer-list-all">;
 
 /** Nodes, and archives that speak Memento or CDX. A running node of an earlier release has none of these. */
 export async function allPeers(call: Call): Promise<AllPeers> {

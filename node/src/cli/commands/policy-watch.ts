@@ -2,9 +2,9 @@
  * Renders `archive-node policy list --watch`: for each peer and collection, a progress bar since the command started,
  * the rate and the remaining time. Pure.
  */
-import type { Result } from "../../start/control/operation-types.ts";
+import type { OperationResult } from "../../features/operations.ts";
 
-export type PolicyRow = Result<"policy-list">[number];
+export type PolicyRow = OperationResult<"policy-list">[number];
 
 const BAR_CHARS = 20;
 /** The rate is averaged over this period. */

@@ -1,6 +1,6 @@
 /** `archive-node status` and `audit`: what needs attention, and who has changed what. */
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
-import type { Result } from "../../start/control/operation-types.ts";
+import type { OperationResult } from "../../features/operations.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { archiveCommand } from "../archive-command.ts";
 import { warn } from "../command-io.ts";
@@ -42,7 +42,16 @@ export const COMMANDS: Commands = {
   }),
 };
 
-function linesOf({ name, nodeId, phase, collections, files, bytes, peers, problems }: Result<"status">): string[] {
+function linesOf({
+  name,
+  nodeId,
+  phase,
+  collections,
+  files,
+  bytes,
+  peers,
+  problems,
+}: OperationResult<"status">): string[] {
   const ofSeverity = (wanted: string) =>
     problems.flatMap(({ severity, subject, message }) =>
       severity === wanted ? `${severity}: ${subject}: ${message}` : [],

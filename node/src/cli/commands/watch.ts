@@ -1,8 +1,8 @@
 /** `archive-node watch add|list|check|remove`: notifications about a page or a search. */
 
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
+import type { OperationResult } from "../../features/operations.ts";
 import { badUsage } from "../../platform/config/errors.ts";
-import type { Result } from "../../start/control/operation-types.ts";
 import { archiveCommand, changing, listing } from "../archive-command.ts";
 import { warn } from "../command-io.ts";
 import type { Commands } from "../declaration.ts";
@@ -10,7 +10,7 @@ import { given } from "../option-values.ts";
 import { printable } from "../printable.ts";
 import { type Columns, tableOf } from "../table.ts";
 
-const COLUMNS: Columns<Result<"watch-show">> = {
+const COLUMNS: Columns<OperationResult<"watch-show">> = {
   NAME: ({ name }) => name,
   "PAGE OR SEARCH": ({ url, query = "" }) => printable(url ?? query),
   OWNER: ({ owner }) => owner,

@@ -1,11 +1,11 @@
 /** The operations on copies from Memento and CDX archives. Callers see those into the collections to which they contribute. */
 import Type from "typebox";
 import type { ChangeDetails } from "../../archive/edits/audit-log.ts";
-import { ArchiveCopyError } from "../../collect/archive-copies/errors.ts";
 import { type ArchiveCopy, ArchiveCopySchema, CopyRequestSchema } from "../../contract/archive-copies.ts";
 import { type Call, operationsWith } from "../../operations/operation.ts";
 import { NoInput } from "../../operations/setting-operations.ts";
 import type { FeatureOptions } from "../options.ts";
+import { ArchiveCopyError } from "./errors.ts";
 
 type Needs = Pick<FeatureOptions, "access" | "archiveCopies">;
 const operation = operationsWith<Needs>();

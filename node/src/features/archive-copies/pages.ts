@@ -1,5 +1,5 @@
 /** The form that starts a copy from another archive, and the progress of the copies. Pure. */
-import type { ArchiveCopyError } from "../../collect/archive-copies/errors.ts";
+
 import { type ArchiveCopy, COPY_LIMITS, isCopyActive } from "../../contract/archive-copies.ts";
 import { writtenDate } from "../../contract/date-input.ts";
 import { sizeText } from "../../contract/size-input.ts";
@@ -13,6 +13,7 @@ import { calendarPath, collectionPath } from "../../web/ui/paths.ts";
 import { type FormValues, inputField, selectField } from "../crawls/forms.ts";
 import { refusalNotice } from "../peers/forms.ts";
 import { live } from "../peers/pages.ts";
+import type { ArchiveCopyError } from "./errors.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
 

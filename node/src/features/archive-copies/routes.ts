@@ -3,13 +3,13 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import { hasRole } from "../../archive/caller.ts";
-import { ArchiveCopyError } from "../../collect/archive-copies/errors.ts";
 import { COPY_LIMITS, CopyRequestSchema } from "../../contract/archive-copies.ts";
 import { parseBytes, sizeText } from "../../contract/size-input.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
 import { perform } from "../../web/requests/perform.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import type { FeatureOptions } from "../options.ts";
+import { ArchiveCopyError } from "./errors.ts";
 import { ARCHIVE_COPY_OPERATIONS, COPYING } from "./operations.ts";
 import { type CopiesPage, copiesPage, PATHS, TEXTS } from "./pages.ts";
 

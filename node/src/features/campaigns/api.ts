@@ -2,7 +2,6 @@
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import type { SeedChange } from "../../collect/campaigns/campaign-service.ts";
 import {
   CommandSchema,
   CreationSchema,
@@ -18,6 +17,7 @@ import { ProblemReplies, textReply } from "../../web/responses/schemas.ts";
 import { CRAWLING } from "../crawls/options.ts";
 import type { FeatureOptions } from "../options.ts";
 import { CAMPAIGNS_API, OF_CAMPAIGN, STATUS_REPLIES, security, withBody } from "./api-schemas.ts";
+import type { SeedChange } from "./campaign-service.ts";
 import { CAMPAIGN_OPERATIONS } from "./operations.ts";
 import { participationRoutes } from "./participation-api.ts";
 import { visibleCampaign } from "./permissions.ts";

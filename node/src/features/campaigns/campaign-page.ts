@@ -1,5 +1,5 @@
 /** One campaign, the same at every participant: its progress, participants, sites and runs. Pure. */
-import type { ListedSeed } from "../../collect/campaigns/campaign-service.ts";
+
 import { nameIn, withOwnName } from "../../contract/campaign-names.ts";
 import type { CampaignParticipant, CampaignProgress } from "../../contract/campaign-view.ts";
 import type { CampaignTerms } from "../../protocol/campaign.ts";
@@ -26,6 +26,7 @@ import {
   termText,
   timeOf,
 } from "./campaign-items.ts";
+import type { ListedSeed } from "./campaign-service.ts";
 import { type SitesPart, sitesSection } from "./site-items.ts";
 
 export interface CampaignPage extends SitesPart {

@@ -3,7 +3,6 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type, { type Static } from "typebox";
-import { CampaignError } from "../../collect/campaigns/errors.ts";
 import { AcceptanceSchema } from "../../contract/campaign-requests.ts";
 import { NodeIdSchema } from "../../contract/documents.ts";
 import { NAME } from "../../contract/settings/fields.ts";
@@ -17,6 +16,7 @@ import { campaignPath } from "../../web/ui/paths.ts";
 import { filled } from "../../web/ui/typed-values.ts";
 import type { FormValues } from "../crawls/forms.ts";
 import type { FeatureOptions } from "../options.ts";
+import { CampaignError } from "./errors.ts";
 import { invitationPage } from "./new-forms.ts";
 import { CAMPAIGN_OPERATIONS } from "./operations.ts";
 import { firstSeeds, formOf, reasonOf, sendSeeds } from "./shown.ts";

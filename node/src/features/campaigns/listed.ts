@@ -1,7 +1,7 @@
 /** The campaigns and invitations that a user sees in a list. */
 import { type Caller, hasRole } from "../../archive/caller.ts";
-import type { CampaignConsole } from "../../collect/campaigns/console/campaign-console.ts";
 import type { CampaignStatus, Offers } from "../../protocol/campaign-status.ts";
+import type { CampaignConsole } from "./console/campaign-console.ts";
 
 export interface CampaignList {
   readonly campaigns: readonly CampaignStatus[];

@@ -1,5 +1,5 @@
 /** The forms with which an archive creates a campaign, or joins that of a peer. Pure. */
-import type { ListedSeed } from "../../collect/campaigns/campaign-service.ts";
+
 import { nameIn, withOwnName } from "../../contract/campaign-names.ts";
 import { CAMPAIGN_LIMITS } from "../../contract/settings/campaign.ts";
 import type { Offer, Offers } from "../../protocol/campaign-status.ts";
@@ -13,6 +13,7 @@ import { CAMPAIGN_PATHS } from "../../web/ui/paths.ts";
 import { checkboxField, inputField, refusalNotice, selectField } from "../crawls/forms.ts";
 import { CRAWL_TEXTS } from "../crawls/pages.ts";
 import { CAMPAIGN_TEXTS, factRows, invitationPath, termRows } from "./campaign-items.ts";
+import type { ListedSeed } from "./campaign-service.ts";
 import { type CampaignForm, INVITE_PREFIX, MULTIPART, optionFields, ownTermFields, seedFields } from "./forms.ts";
 
 export function newCampaignPage(form: CampaignForm, collections: readonly string[], language: Language): string {

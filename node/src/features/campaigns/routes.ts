@@ -3,7 +3,6 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type, { type Static } from "typebox";
-import { invalid } from "../../collect/campaigns/errors.ts";
 import { SiteQuerySchema } from "../../contract/campaign-requests.ts";
 import { SITE_STATES } from "../../contract/campaign-view.ts";
 import { CAMPAIGN_LIMITS } from "../../contract/settings/campaign.ts";
@@ -17,6 +16,7 @@ import type { FeatureOptions } from "../options.ts";
 import { CAMPAIGN_TEXTS } from "./campaign-items.ts";
 import { campaignPage } from "./campaign-page.ts";
 import { sitesInBatches } from "./downloads.ts";
+import { invalid } from "./errors.ts";
 import { campaignFormRoutes } from "./form-routes.ts";
 import { invitationRoutes } from "./invitation-routes.ts";
 import { campaignsPage } from "./list-page.ts";

@@ -1,5 +1,5 @@
 /** The forms that change a campaign: all of it at its owner, and the own terms at a participant. Pure. */
-import type { SeedChange } from "../../collect/campaigns/campaign-service.ts";
+
 import { nameIn, withOwnName } from "../../contract/campaign-names.ts";
 import type { CampaignStatus } from "../../protocol/campaign-status.ts";
 import { errorNotice, formTokenField, minorButtonClass, successNotice } from "../../web/ui/elements.ts";
@@ -10,6 +10,7 @@ import { pageOf, unsavedInputGuard } from "../../web/ui/layout.ts";
 import { campaignPath } from "../../web/ui/paths.ts";
 import { checkboxField, linesField, refusalNotice, selectField } from "../crawls/forms.ts";
 import { CAMPAIGN_TEXTS, partPath } from "./campaign-items.ts";
+import type { SeedChange } from "./campaign-service.ts";
 import { type CampaignForm, MULTIPART, optionFields, ownTermFields, seedFields } from "./forms.ts";
 
 export interface SettingsPage extends CampaignForm {

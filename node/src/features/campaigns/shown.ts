@@ -1,16 +1,16 @@
 /** Gathers what several routes about campaigns show. */
 import type { FastifyReply, FastifyRequest } from "fastify";
 import { hasRole } from "../../archive/caller.ts";
-import type { ListedSeed } from "../../collect/campaigns/campaign-service.ts";
-import type { CampaignConsole } from "../../collect/campaigns/console/campaign-console.ts";
-import { CampaignError } from "../../collect/campaigns/errors.ts";
 import type { CampaignSiteQuery } from "../../contract/campaign-view.ts";
 import type { CampaignStatus } from "../../protocol/campaign-status.ts";
 import { csvStart } from "../../web/responses/csv.ts";
 import { sendText } from "../../web/responses/stream-reply.ts";
 import { asCsvDownload } from "../crawls/results-routes.ts";
 import type { FeatureOptions } from "../options.ts";
+import type { ListedSeed } from "./campaign-service.ts";
+import type { CampaignConsole } from "./console/campaign-console.ts";
 import { seedsText, sitesCsv } from "./downloads.ts";
+import { CampaignError } from "./errors.ts";
 import type { CampaignForm } from "./forms.ts";
 
 const SHOWN_SEEDS = 20;

@@ -1,7 +1,6 @@
 /** Converts between the fields of the forms about campaigns and what the service takes. */
 import type { Static, TSchema } from "typebox";
 import Value from "typebox/value";
-import { invalid } from "../../collect/campaigns/errors.ts";
 import {
   isLimit,
   type Options,
@@ -14,6 +13,7 @@ import type { CrawlConfig } from "../../contract/settings/crawls.ts";
 import { filled, type TypedValues, withoutUndefined } from "../../web/ui/typed-values.ts";
 import { type FormValues, SCHEDULES, scheduleValues } from "../crawls/forms.ts";
 import { linesOf } from "../crawls/options.ts";
+import { invalid } from "./errors.ts";
 
 /** The text fields of a form, which may also have files. */
 export function fieldsOf(body: unknown): TypedValues {

@@ -1,11 +1,11 @@
 /** `GET /api/v1/collections/{collection}/checks`: the check results of crawled pages, as JSON. */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import type { ComparisonService } from "../../collect/quality/comparisons.ts";
-import type { ReviewService } from "../../collect/quality/reviews.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { CollectionName, ProblemReplies } from "../../web/responses/schemas.ts";
+import type { ComparisonService } from "./comparisons.ts";
 import { ReplayModeSchema } from "./missing-api.ts";
+import type { ReviewService } from "./reviews.ts";
 
 export interface CheckRoutesOptions {
   readonly comparisons: ComparisonService;

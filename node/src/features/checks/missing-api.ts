@@ -8,7 +8,6 @@ import type { FastifyRequest } from "fastify";
 import Type, { type Static } from "typebox";
 import type { AccessPolicy } from "../../archive/access.ts";
 import type { PageResources } from "../../archive/services/missing-resources.ts";
-import type { ComparisonService } from "../../collect/quality/comparisons.ts";
 import { REPLAY_MODES } from "../../contract/replay-mode.ts";
 import { COSTLY } from "../../web/limits/limit-untrusted.ts";
 import { withScheme } from "../../web/requests/archived-url.ts";
@@ -18,6 +17,7 @@ import { periodIn, typedDate } from "../../web/requests/typed-date.ts";
 import { type LookUpOptions, lookUpMissing } from "../../web/responses/look-up-missing.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
 import { CollectionName, ProblemReplies } from "../../web/responses/schemas.ts";
+import type { ComparisonService } from "./comparisons.ts";
 
 export interface MissingResourcesOptions extends LookUpOptions {
   readonly access: AccessPolicy;

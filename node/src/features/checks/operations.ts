@@ -3,13 +3,13 @@ import Type from "typebox";
 import { requireRole } from "../../archive/access.ts";
 import type { Role } from "../../archive/caller.ts";
 import type { PageResources } from "../../archive/services/missing-resources.ts";
-import type { Comparison } from "../../collect/quality/comparisons.ts";
-import type { MissingFetch } from "../../collect/quality/missing-fetches.ts";
-import { type PageRef, viewOf } from "../../collect/quality/page-ref.ts";
 import { ControlError } from "../../operations/errors.ts";
 import { type Call, operationsWith } from "../../operations/operation.ts";
 import { NoResult } from "../../operations/setting-operations.ts";
 import type { FeatureOptions } from "../options.ts";
+import type { Comparison } from "./comparisons.ts";
+import type { MissingFetch } from "./missing-fetches.ts";
+import { type PageRef, viewOf } from "./page-ref.ts";
 import { CheckResultSchema, PageSchema } from "./schemas.ts";
 
 type Needs = Pick<FeatureOptions, "access" | "comparisons" | "missingFetches" | "reviews" | "untrusted">;

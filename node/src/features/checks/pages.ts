@@ -3,10 +3,6 @@
  * fetching them. Pure.
  */
 import type { PageResources } from "../../archive/services/missing-resources.ts";
-import type { Comparison } from "../../collect/quality/comparisons.ts";
-import type { FetchOutcome, MissingFetch } from "../../collect/quality/missing-fetches.ts";
-import type { PageRef } from "../../collect/quality/page-ref.ts";
-import type { Review } from "../../collect/quality/reviews.ts";
 import { formTokenField } from "../../web/ui/elements.ts";
 import { clockOf, FORMATS } from "../../web/ui/formats.ts";
 import { Html, html } from "../../web/ui/html.ts";
@@ -15,6 +11,10 @@ import { LIVE_SCRIPT, pageOf, unsavedInputGuard } from "../../web/ui/layout.ts";
 import { checkPath, checksPath, collectionPath, pagePath } from "../../web/ui/paths.ts";
 import { checkboxField, selectField } from "../crawls/forms.ts";
 import { CRAWL_TEXTS } from "../crawls/pages.ts";
+import type { Comparison } from "./comparisons.ts";
+import type { FetchOutcome, MissingFetch } from "./missing-fetches.ts";
+import type { PageRef } from "./page-ref.ts";
+import type { Review } from "./reviews.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
 

@@ -6,8 +6,6 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { hasRole } from "../../archive/caller.ts";
-import type { Comparison } from "../../collect/quality/comparisons.ts";
-import type { Review } from "../../collect/quality/reviews.ts";
 import { COSTLY } from "../../web/limits/limit-untrusted.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
 import { perform } from "../../web/requests/perform.ts";
@@ -18,8 +16,10 @@ import { CollectionName } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { checkPath } from "../../web/ui/paths.ts";
 import type { FeatureOptions } from "../options.ts";
+import type { Comparison } from "./comparisons.ts";
 import { CHECK_OPERATIONS } from "./operations.ts";
 import { type CheckedPage, type ChecksPage, checkPage, checksPage, TEXTS } from "./pages.ts";
+import type { Review } from "./reviews.ts";
 
 const WRITING = { role: "contributor", in: "body.collection", runsOn: "primary" } as const;
 const MAX_LISTED = 200;

@@ -4,11 +4,11 @@ import Type, { type Static, type TObject } from "typebox";
 import type { Caller } from "../../archive/caller.ts";
 import { firstMoment } from "../../contract/address-in-time.ts";
 import { SITE_FILTERS } from "../../contract/coverage.ts";
-import type { CheckResults, CoverageService, SiteQuery } from "../../federation/coverage/coverage-service.ts";
 import { periodIn, typedDate } from "../../web/requests/typed-date.ts";
 import { csvStart } from "../../web/responses/csv.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
 import { sendText } from "../../web/responses/stream-reply.ts";
+import type { CheckResults, CoverageService, SiteQuery } from "./coverage-service.ts";
 import { CSV_HEADER, csvLineOf, seedLineOf } from "./exports.ts";
 
 /** A check makes work for all peers, and its purpose is a crawl. */

@@ -1,9 +1,9 @@
 /** The results of a coverage check as JSON, as CSV and as a list of seeds, for the API, pages and the command. Pure. */
 
 import type { Static } from "typebox";
-import type { CheckStatus, SiteResult } from "../../federation/coverage/coverage-service.ts";
 import { skippedText } from "../../platform/url-lists/url-list.ts";
 import { csvLine } from "../../web/responses/csv.ts";
+import type { CheckStatus, SiteResult } from "./coverage-service.ts";
 import type { CheckSchema, SiteSchema } from "./schemas.ts";
 
 export type CheckMessage = Static<typeof CheckSchema>;

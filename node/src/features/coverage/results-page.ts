@@ -4,13 +4,6 @@ import { SITE_FILTERS, SITE_STATES, type SiteFilter, START_PAGES } from "../../c
 import { type DateProblem, dateProblemText } from "../../contract/date-input.ts";
 import { ALL_ARCHIVES } from "../../contract/replay-path.ts";
 import { withScheme } from "../../contract/with-scheme.ts";
-import type {
-  CheckedArchive,
-  CheckStatus,
-  Holding,
-  SitePage,
-  SiteResult,
-} from "../../federation/coverage/coverage-service.ts";
 import { errorNotice, formTokenField } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { Html, html } from "../../web/ui/html.ts";
@@ -19,6 +12,7 @@ import { LIVE_SCRIPT, pageOf } from "../../web/ui/layout.ts";
 import { CAMPAIGN_PATHS, calendarPath } from "../../web/ui/paths.ts";
 import { meter, note, stackedTable } from "../copies/map-items.ts";
 import { CRAWL_TEXTS } from "../crawls/pages.ts";
+import type { CheckedArchive, CheckStatus, Holding, SitePage, SiteResult } from "./coverage-service.ts";
 import type { Filter } from "./downloads.ts";
 import { COVERAGE_PATHS, COVERAGE_TEXTS, resultsPath } from "./pages.ts";
 

@@ -16,7 +16,6 @@ import type { CdxService } from "../../archive/services/cdx-service.ts";
 import type { PageService } from "../../archive/services/page-service.ts";
 import type { RawCapture, SharedCaptureService } from "../../archive/services/raw-capture-service.ts";
 import type { View } from "../../archive/services/view.ts";
-import type { Lookup } from "../../collect/quality/failed-requests.ts";
 import { fieldOf } from "../../contract/header-field.ts";
 import { CAPTURE_PUBLIC_HEADER, CAPTURE_REPLAY_HEADER, CAPTURE_USE_HEADER } from "../../contract/member-api.ts";
 import { archivedPath, PEER_ARCHIVES, type Purpose } from "../../contract/replay-path.ts";
@@ -44,6 +43,7 @@ import { requireStillShown, sendCaptureBody, whileCaptureAllowed } from "../../w
 import { needsRefreshPage, sendRedirect } from "../../web/responses/send-redirect.ts";
 import { wholeCapture } from "../../web/responses/whole-capture.ts";
 import { pagePath } from "../../web/ui/paths.ts";
+import type { Lookup } from "../checks/failed-requests.ts";
 import { redirectToNearest } from "../memento/api.ts";
 import { memoryDatabaseRoutes } from "./memory-database.ts";
 

@@ -1,6 +1,5 @@
 /** The list of sources, and the form for one. Pure. */
 import type { Entry } from "../../archive/settings/settings.ts";
-import type { SourceStatus } from "../../collect/sources/source-service.ts";
 import type { Allowance } from "../../contract/settings/allowances.ts";
 import { locationText, type SourceConfig } from "../../contract/settings/sources.ts";
 import { formTokenField, urlText } from "../../web/ui/elements.ts";
@@ -22,6 +21,7 @@ import type { TypedValues } from "../../web/ui/typed-values.ts";
 import { inputField, linesField, selectField } from "../crawls/forms.ts";
 import { SOURCE_TYPES, type SourceType, typeOf } from "./forms.ts";
 import { inPlaceAdvice, inPlaceFacts, inPlaceState } from "./in-place-items.ts";
+import type { SourceStatus } from "./source-service.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
 

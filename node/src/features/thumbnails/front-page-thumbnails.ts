@@ -2,11 +2,11 @@
 import { isDarkCopy } from "../../archive/access.ts";
 import type { ArchiveServices } from "../../archive/archive.ts";
 import type { BrowserLimit } from "../../collect/browser/browser-limit.ts";
-import type { PageRef } from "../../collect/quality/page-ref.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { background } from "../../platform/scheduling/background.ts";
+import type { PageRef } from "../checks/page-ref.ts";
 import type { Thumbnails, ThumbnailsParts } from "./thumbnails.ts";
 
 export interface FrontPageParts extends Pick<ThumbnailsParts, "mayRender"> {

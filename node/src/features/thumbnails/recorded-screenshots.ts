@@ -2,8 +2,8 @@
 import type { ArchiveServices, ListedCapture } from "../../archive/archive.ts";
 import { surt } from "../../archive/captures/surt.ts";
 import { ruleSetOf } from "../../archive/catalog/rule-set.ts";
-import { MAX_SCREENSHOT_DELAY_SECONDS, viewOf } from "../../collect/quality/page-ref.ts";
 import { epochSecondsOf } from "../../contract/timestamp.ts";
+import { MAX_SCREENSHOT_DELAY_SECONDS, viewOf } from "../checks/page-ref.ts";
 import type { Restrictions } from "./restriction-stamp.ts";
 
 export type ScreenshotServices = Pick<ArchiveServices, "captures" | "captureLists" | "withdrawals" | "withdrawnPages">;

@@ -1,12 +1,12 @@
 /** Renders thumbnails one at a time, with a browser that runs only while pages wait for it. */
 import { mkdir, rm } from "node:fs/promises";
 import type { BrowserLimit, BrowserPermit } from "../../collect/browser/browser-limit.ts";
-import type { OpenReplay } from "../../collect/quality/comparisons.ts";
-import { pageKey } from "../../collect/quality/page-ref.ts";
 import { repeatAfterPause } from "../../platform/lifecycle/pauses.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { background } from "../../platform/scheduling/background.ts";
 import { WorkerCalls } from "../../platform/threads/worker-calls.ts";
+import type { OpenReplay } from "../checks/comparisons.ts";
+import { pageKey } from "../checks/page-ref.ts";
 import type { RenderCalls, RenderData } from "./calls.ts";
 import type { ThumbnailKey } from "./thumbnail-store.ts";
 

@@ -1,11 +1,11 @@
 /** The thread that renders thumbnails of archived pages. It and its browser run at the lowest priority. */
 import { workerData } from "node:worker_threads";
-import { replayProxy } from "../../collect/quality/replay-proxy.ts";
-import { ReplayBrowser } from "../../collect/quality/replayed-page.ts";
 import { useTemporaryFolder } from "../../platform/config/env.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { lowerThreadPriority } from "../../platform/threads/low-priority.ts";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
+import { replayProxy } from "../checks/replay-proxy.ts";
+import { ReplayBrowser } from "../checks/replayed-page.ts";
 import type { RenderCalls, RenderData } from "./calls.ts";
 import { thumbnailOf } from "./scale-image.ts";
 

@@ -5,8 +5,8 @@
 import { createHash } from "node:crypto";
 import { mkdir, open, readdir, rm, stat, statfs } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import type { PageRef } from "../../collect/quality/page-ref.ts";
 import { writeDurably } from "../../platform/files/durable-file.ts";
+import type { PageRef } from "../checks/page-ref.ts";
 import type { ThumbnailSource } from "./metrics.ts";
 
 export interface ThumbnailKey extends PageRef {

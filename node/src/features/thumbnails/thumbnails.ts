@@ -4,7 +4,6 @@
  */
 import type { Registry } from "prom-client";
 import type { ListedCapture } from "../../archive/archive.ts";
-import { type PageRef, pageKey, viewOf } from "../../collect/quality/page-ref.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import { DAY_MS } from "../../contract/time-units.ts";
 import { epochSecondsOf } from "../../contract/timestamp.ts";
@@ -12,6 +11,7 @@ import { dataFiles } from "../../platform/config/data-files.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { unlessAborted, untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { background, type Timer } from "../../platform/scheduling/background.ts";
+import { type PageRef, pageKey, viewOf } from "../checks/page-ref.ts";
 import { createThumbnailMetrics, type ThumbnailMetrics } from "./metrics.ts";
 import { readScreenshot, type ScreenshotServices, screenshotOf } from "./recorded-screenshots.ts";
 import { type RenderParts, RenderQueue } from "./render-queue.ts";

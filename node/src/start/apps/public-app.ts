@@ -9,14 +9,17 @@ import { FEDERATION_PATH } from "../../contract/federation-url.ts";
 import { shortId } from "../../contract/peer-name.ts";
 import { pathPrefixOf } from "../../contract/public-url.ts";
 import { logoRoutes } from "../../features/appearance/logo-routes.ts";
+import {
+  type CampaignDefinitionRoutesOptions,
+  campaignDefinitionRoutes,
+} from "../../features/campaigns/definitions/peer-api.ts";
+import { type CampaignReportRoutesOptions, campaignReportRoutes } from "../../features/campaigns/reports/peer-api.ts";
 import { collectionRoutes } from "../../features/collections/api.ts";
+import { type SiteSummaryRoutesOptions, siteSummaryRoutes } from "../../features/coverage/peer-api.ts";
 import { featureRoutes } from "../../features/features.ts";
-import { type CampaignReportRoutesOptions, campaignReportRoutes } from "../../features/federation/campaign-reports.ts";
-import { type CampaignDefinitionRoutesOptions, campaignDefinitionRoutes } from "../../features/federation/campaigns.ts";
 import { captureListRoutes } from "../../features/federation/captures.ts";
 import { type CopiesRoutesOptions, copiesRoutes } from "../../features/federation/copies.ts";
 import { type CopyListRoutesOptions, copyListRoutes } from "../../features/federation/copy-lists.ts";
-import { type SiteSummaryRoutesOptions, siteSummaryRoutes } from "../../features/federation/coverage.ts";
 import { type CrawlRoutesOptions, crawlRoutes } from "../../features/federation/crawls.ts";
 import { type HandshakeResponder, handshakeRoutes } from "../../features/federation/handshake.ts";
 import { type InventoryRoutesOptions, inventoryRoutes } from "../../features/federation/inventory.ts";

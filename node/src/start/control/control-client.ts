@@ -4,9 +4,9 @@ import { once } from "node:events";
 import { type IncomingMessage, request } from "node:http";
 import { json } from "node:stream/consumers";
 import { messageOf } from "../../contract/coded-error.ts";
+import type { OperationInput, OperationName, OperationResult } from "../../features/operations.ts";
 import { ControlError } from "../../operations/errors.ts";
 import { timeoutOf } from "../../operations/operation.ts";
-import type { Name, Params, Result } from "./operation-types.ts";
 import { API_ACCESS_PATH, type ApiAccess, withSocketPath } from "./socket-path.ts";
 
 /** Errors that mean that no node is running: there is no socket, or a killed process left one. */
@@ -20,7 +20,11 @@ type Response<T> = Promise<{ readonly result: T } | undefined>;
  * @returns the command's result, or `undefined` when no node runs on the folder
  * @throws {ControlError} `NOT_ANSWERING`; `REFUSED`, whose cause has the node's own `code`
  */
-export function callRunningNode<N extends Name>(dataDir: string, name: N, params: Params<N>): Response<Result<N>> {
+export function callRunningNode<N extends OperationName>(
+  dataDir: string,
+  name: N,
+  params: OperationInput<N>,
+): Response<OperationResult<N>> {
   return ask(dataDir, `/${name}`, params);
 }
 

@@ -1,6 +1,5 @@
 /** Describes the operator's crawls and campaigns for the admin port. */
 import type { SettingProblem, SettingsView } from "../../archive/settings/settings.ts";
-import type { ListedCampaign } from "../../collect/campaigns/campaign-service.ts";
 import type { CrawlService, CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import { obstacleText } from "../../collect/crawl/lifecycle/obstacle-text.ts";
 import type { CampaignProgress, CampaignViews, ParticipantState } from "../../contract/campaign-view.ts";
@@ -12,6 +11,7 @@ import {
   CRAWLS_REPORT_LIMITS as LIMITS,
 } from "../../contract/crawls-report.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
+import type { ListedCampaign } from "../../features/campaigns/campaign-service.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 
 interface Parts {

@@ -11,13 +11,10 @@ import {
 import type { IngestErrorCode } from "../../archive/ingest/errors.ts";
 import type { StorageErrorCode } from "../../archive/storage/errors.ts";
 import type { WarcErrorCode } from "../../archive/warc/errors.ts";
-import type { ArchiveCopyError } from "../../collect/archive-copies/errors.ts";
-import type { CampaignError } from "../../collect/campaigns/errors.ts";
 import type { CrawlErrorCode } from "../../collect/crawl/errors.ts";
 import { CodedError } from "../../contract/coded-error.ts";
 import type { KeyExportError } from "../../contract/key-export.ts";
 import type { MementoErrorCode } from "../../federation/captures/errors.ts";
-import type { CoverageErrorCode } from "../../federation/coverage/errors.ts";
 import type { IdentityErrorCode } from "../../federation/identity/errors.ts";
 import { InvitationError, isTemporary } from "../../federation/invitations/errors.ts";
 import type { MirrorError } from "../../federation/mirrors/follow/errors.ts";
@@ -38,14 +35,11 @@ import type { FullTextErrorCode } from "../../search/index/errors.ts";
 import { HttpProblem, type ProblemCode, type ProblemOptions } from "./problem.ts";
 import { COLLECTION_NAME_PATTERN } from "./schemas.ts";
 
-/** The codes of each kind of error that can end a request. */
+/** The codes of each kind of error of the core that can end a request. A feature gives its mapping to `errorKind`. */
 interface Codes {
   readonly AccessError: AccessErrorCode;
-  readonly ArchiveCopyError: ArchiveCopyError["code"];
-  readonly CampaignError: CampaignError["code"];
   readonly CdxError: CdxErrorCode;
   readonly ControlError: ControlErrorCode;
-  readonly CoverageError: CoverageErrorCode;
   readonly CrawlError: CrawlErrorCode;
   readonly EditError: EditErrorCode;
   readonly FullTextError: FullTextErrorCode;
@@ -75,21 +69,6 @@ const PROBLEM_CODES: { readonly [Kind in keyof Codes]: Readonly<Record<Codes[Kin
     COLLECTION_UNKNOWN: "collection-unknown",
     COLLECTION_READ_ONLY: "collection-read-only",
   },
-  ArchiveCopyError: {
-    COPY_INVALID: "bad-request",
-    COPY_UNKNOWN: "not-found",
-    COPIES_BUSY: "overloaded",
-    COPY_FAILED: "internal",
-  },
-  CampaignError: {
-    CAMPAIGN_UNKNOWN: "not-found",
-    CAMPAIGN_NOT_OFFERED: "not-found",
-    CAMPAIGN_INVALID: "bad-request",
-    CAMPAIGN_EXISTS: "campaign-conflict",
-    CAMPAIGN_REFUSED: "campaign-conflict",
-    CAMPAIGN_CHANGED: "campaign-conflict",
-    CAMPAIGN_UNAVAILABLE: "inviter-unavailable",
-  },
   CdxError: { COLLECTION_UNKNOWN: "collection-unknown", BAD_QUERY: "bad-query" },
   ControlError: {
     BAD_ADDRESS: "bad-request",
@@ -116,15 +95,6 @@ const PROBLEM_CODES: { readonly [Kind in keyof Codes]: Readonly<Record<Codes[Kin
     TOKEN_UNKNOWN: "not-found",
     WITHDRAWAL_UNKNOWN: "withdrawal-unknown",
     WITHDRAWAL_REQUEST_UNKNOWN: "not-found",
-  },
-  CoverageError: {
-    LIST_EMPTY: "bad-request",
-    LIST_TOO_LONG: "payload-too-large",
-    LIST_DAMAGED: "bad-request",
-    CHECK_UNKNOWN: "not-found",
-    CHECKS_BUSY: "overloaded",
-    ARCHIVE_UNKNOWN: "bad-request",
-    PEER_FAILED: "internal",
   },
   CrawlError: {
     BROWSER_FAILED: "operation-refused",
@@ -304,7 +274,7 @@ function withoutPatterns(message: string): string {
 }
 
 function fromCodedError(error: CodedError): HttpProblem {
-  const code = BY_KIND[error.name]?.[error.code] ?? "internal";
+  const code = BY_KIND[error.name]?.[error.code] ?? (error.httpProblem as ProblemCode | undefined) ?? "internal";
   if (code === "internal") return internal(error);
   return new HttpProblem(code, error.message, {
     cause: error,

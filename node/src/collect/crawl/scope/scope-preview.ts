@@ -3,9 +3,9 @@
 import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
 import { urlMatcher } from "../../../platform/config/url-patterns.ts";
 import { unlessAborted } from "../../../platform/lifecycle/unless-aborted.ts";
-import { LiveSites } from "../../quality/live-sites.ts";
 import { mayRequest } from "../../safety/request-rule.ts";
 import { type CrawlRoute, ownProxyOf } from "../fetch/crawl-proxy.ts";
+import { LiveSites } from "../fetch/live-sites.ts";
 import { hasSecrets } from "../fetch/request-headers.ts";
 import { seedListOf } from "../frontier/seed-list.ts";
 import { causeOf, type Target } from "../frontier/targets.ts";

@@ -1,0 +1,64 @@
+/** What the other parts of a node read of campaigns: their current definitions, their seeds, and what is approved. */
+
+import type { CrawlSettings } from "../../../collect/crawl/crawl-service.ts";
+import type { CampaignSetting } from "../../../contract/settings/campaign.ts";
+import type { SettingOwner } from "../../../contract/settings/kinds.ts";
+import type { Participation } from "../../../contract/settings/participations.ts";
+import type { CampaignDefinition, CampaignRef } from "../../../protocol/campaign.ts";
+
+export interface CampaignSite {
+  /** Number of its seeds. */
+  readonly seeds: number;
+  /** The version in which it last got a seed. A result of an earlier version lacks that seed. */
+  readonly since: number;
+}
+
+export interface CampaignSeed {
+  /** As in `seeds` of a crawl: it has no scheme if it was given without one. */
+  readonly url: string;
+  /** The version in which it was added. */
+  readonly since: number;
+}
+
+export type CampaignRole =
+  | { readonly role: "owner"; readonly crawl: CrawlSettings & { readonly campaign: CampaignSetting } }
+  | { readonly role: "participant"; readonly participation: Participation };
+
+/** A campaign whose definition and seeds are stored here. Immutable: every change makes a new object. */
+export type HeldCampaign = CampaignRole & {
+  /** Of its entry in `crawls` or `participations`. Unique among both. */
+  readonly name: string;
+  /** Who can change that entry. */
+  readonly entryOwner: SettingOwner;
+  /** With the owner's present node id. */
+  readonly ref: CampaignRef;
+  /** The local collection. */
+  readonly collection: string;
+  /** Verified. */
+  readonly definition: CampaignDefinition;
+  /** Present node ids of the owner and of the invited archives, without those that are blocked here. */
+  readonly members: readonly string[];
+  /** All sites, in the same order everywhere. The same object until the seeds change. */
+  readonly sites: ReadonlyMap<string, CampaignSite>;
+  /**
+   * The last version that this archive has approved, for `isApproved`; 0: none. `Number.MAX_SAFE_INTEGER` at the owner,
+   * and where changes are accepted in advance.
+   */
+  readonly approved: number;
+  /** Why this archive must fetch nothing for it. `unsupported`: the definition has something unknown or invalid. */
+  readonly ended?: "deleted" | "uninvited" | "owner-untrusted" | "unsupported";
+};
+
+/** In the journal, so they survive a restore and a failover. Only on the primary. */
+export interface CampaignDefinitions {
+  /** The same array until one of them changes. Empty until the component has started. */
+  readonly all: () => readonly HeldCampaign[];
+  /** By local name. */
+  readonly get: (name: string) => HeldCampaign | undefined;
+  /** For routes. @returns `undefined` if there is no such campaign, or the caller is not one of its `members` */
+  readonly admitting: (ref: CampaignRef, caller: string) => HeldCampaign | undefined;
+  /** Called synchronously after any campaign has changed, appeared or gone. @returns unsubscribes */
+  readonly onChange: (listener: () => void) => () => void;
+  /** The current seeds of a site that this archive has approved: the only ones that it may fetch. */
+  readonly seedsOf: (name: string, site: string, signal: AbortSignal) => Promise<readonly CampaignSeed[]>;
+}

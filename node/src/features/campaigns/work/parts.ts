@@ -1,0 +1,25 @@
+/** What the work on campaigns needs from the rest of the node. */
+
+import type { BrowserLimit } from "../../../collect/browser/browser-limit.ts";
+import type { Logger } from "../../../platform/observability/logging.ts";
+import type { CampaignDefinitions } from "../definitions/interfaces.ts";
+import type { Contributions } from "../files/contributions.ts";
+import type { MergedCampaigns } from "../progress/merged-campaigns.ts";
+import type { CampaignReports } from "../progress/reports.ts";
+
+export interface WorkParts {
+  readonly definitions: Pick<CampaignDefinitions, "all" | "get" | "seedsOf">;
+  readonly reports: CampaignReports;
+  readonly merged: Pick<MergedCampaigns, "get" | "outdate" | "onChange">;
+  readonly contributions: Contributions;
+  readonly browsers: Pick<BrowserLimit, "canGetBrowser" | "onChange">;
+  /** Resolves when the archive next gains or loses a file. */
+  readonly nextFileChange: () => Promise<void>;
+  readonly nodeId: () => string;
+  readonly nowMs: () => number;
+  /** 0 to 1. */
+  readonly random: () => number;
+  /** Gets what needs an administrator, and `undefined` when nothing does. */
+  readonly note: (problem: string | undefined) => void;
+  readonly logger: Pick<Logger, "info" | "warn" | "error">;
+}

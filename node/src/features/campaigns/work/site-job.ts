@@ -1,0 +1,97 @@
+/** A site that this archive has claimed: its order for the crawler, and the payloads that earlier runs stored of it. */
+
+import type { HeldPayload, SiteOrder, SiteProgress } from "../../../collect/crawl/sites/site-source.ts";
+import type { Claim } from "../../../protocol/campaign-reports.ts";
+import type { HeldCampaign } from "../definitions/interfaces.ts";
+import type { SiteDemand } from "../progress/site-verdict.ts";
+import type { WorkParts } from "./parts.ts";
+
+export interface VersionedOrder {
+  readonly order: SiteOrder;
+  /** Of the definition whose seeds and requests it covers. */
+  readonly version: number;
+}
+
+export class SiteJob {
+  /** The other members know of the claim, and none has an earlier one. */
+  isSettled = false;
+  readonly #postponements: number;
+  #claim: Claim;
+  #isStoring = false;
+  #order: VersionedOrder | undefined;
+  #orderedFor: HeldCampaign | undefined;
+  #payloads: readonly HeldPayload[] | undefined;
+  #fetching: AbortController | undefined;
+
+  /** @param postponements - how often it has failed for lack of a network */
+  constructor(claim: Claim, postponements = 0) {
+    this.#claim = claim;
+    this.#postponements = postponements;
+  }
+
+  get claim(): Claim {
+    return this.#claim;
+  }
+
+  get needsCapacity(): boolean {
+    return !this.#isStoring;
+  }
+
+  /** `undefined` until it can be crawled. */
+  get order(): VersionedOrder | undefined {
+    return this.#payloads === undefined ? undefined : this.#order;
+  }
+
+  get payloads(): readonly HeldPayload[] {
+    return this.#payloads ?? [];
+  }
+
+  /** Follows the definition. A seed that this archive has not approved is left out, and reopens the site later. */
+  async prepare(
+    { definitions }: WorkParts,
+    held: HeldCampaign,
+    demand: SiteDemand,
+    signal: AbortSignal,
+  ): Promise<void> {
+    if (this.#orderedFor === held) return;
+    const { site } = this.#claim;
+    const seeds = (await definitions.seedsOf(held.name, site, signal)).map(({ url }) => url);
+    const since = held.sites.get(site)?.since ?? 0;
+    const version = since > held.approved ? held.approved : held.definition.version;
+    const asked = Math.max(demand.retrySince, demand.browserSince);
+    const attempt = this.#postponements === 0 ? asked : `${asked} ${this.#postponements}`;
+    const order = { site, seeds, browser: demand.browser, attempt };
+    this.#order = seeds.length === 0 ? undefined : { order, version };
+    this.#orderedFor = held;
+  }
+
+  /** None of its seeds is approved any more. */
+  get isEmpty(): boolean {
+    return this.#orderedFor !== undefined && this.#order === undefined;
+  }
+
+  /** Only the first call has an effect. @param fetch - rejects only if its signal aborts */
+  fetchPayloads(fetch: (signal: AbortSignal) => Promise<readonly HeldPayload[]>, fetched: () => void): void {
+    if (this.#fetching !== undefined) return;
+    this.#fetching = new AbortController();
+    const keep = (payloads: readonly HeldPayload[]) => {
+      this.#payloads = payloads;
+      fetched();
+    };
+    fetch(this.#fetching.signal).then(keep, () => undefined);
+  }
+
+  /** @returns whether anything has changed */
+  note({ state, pages, bytes }: SiteProgress): boolean {
+    const [before, wasStoring] = [this.#claim, this.#isStoring];
+    this.#claim = { ...before, pages, bytes };
+    this.#isStoring = state !== "crawling";
+    // The crawler has saved them.
+    this.#payloads &&= [];
+    return wasStoring !== this.#isStoring || before.pages !== pages || before.bytes !== bytes;
+  }
+
+  end(): void {
+    this.#fetching?.abort();
+  }
+}
