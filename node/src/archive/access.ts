@@ -14,6 +14,7 @@ import { ALL_ARCHIVES, isViewOfArchives, PEER_ARCHIVES, WAYBACK } from "../contr
 import type { CollectionConfig } from "../contract/settings/collections.ts";
 import { type AddressTest, inNetworks } from "../platform/config/networks.ts";
 import { type Caller, type ClientAddress, hasRole, hasRoleInAnyCollection, type Role } from "./caller.ts";
+import { quarantineOf } from "./collections/mirror-states.ts";
 import { AccessError } from "./errors.ts";
 import type { Audience, View } from "./services/view.ts";
 
@@ -94,7 +95,15 @@ export class AccessPolicy {
   /** Whether the caller may list and copy the files: it may download them, or it is a custodian or an enforcer. */
   isCopyable(caller: Caller, name: string): boolean {
     const collection = this.#collections.get(name);
-    return collection !== undefined && mayCopy(caller, collection, this.#presentId);
+    if (collection === undefined) return this.quarantinesOf(caller).includes(name);
+    return mayCopy(caller, collection, this.#presentId);
+  }
+
+  /** Where mirrors keep the files that this caller has withdrawn as their owner. It may take them back. */
+  quarantinesOf(caller: Caller): readonly string[] {
+    if (!isTrustedIn(caller, undefined, this.#presentId)) return [];
+    const isOwned = ({ mirror }: CollectionConfig) => isAmong(caller, mirror && [mirror.owner], this.#presentId);
+    return this.#list().flatMap((one) => (hasFiles(one) && isOwned(one) ? quarantineOf(one.name) : []));
   }
 
   /** Whether the caller may hold a copy of the collection, even if it gets no files from this archive. */
@@ -106,10 +115,8 @@ export class AccessPolicy {
   /** Whether the caller may also have the files that contain hidden captures. */
   isUnrestricted(caller: Caller, name: string): boolean {
     const collection = this.#collections.get(name);
-    return (
-      collection !== undefined &&
-      (isContributor(caller, collection) || isCustodian(caller, collection, this.#presentId))
-    );
+    if (collection === undefined) return this.quarantinesOf(caller).includes(name);
+    return isContributor(caller, collection) || isCustodian(caller, collection, this.#presentId);
   }
 
   /** Whether the caller may follow the collection with a mirror. */

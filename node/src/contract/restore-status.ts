@@ -17,3 +17,27 @@ export const RestoreStatusSchema = Type.Object({
   holders: Type.Array(Type.Object({ nodeId: Type.String(), name: Type.String(), isTrusted: Type.Boolean() })),
 });
 export type RestoreStatus = Static<typeof RestoreStatusSchema>;
+
+/** What was deleted from one of this archive's collections, and may still be at its mirrors. */
+export const RecoverableSchema = Type.Object({
+  collection: Type.String(),
+  isDeleted: Type.Boolean({ description: "The whole collection is deleted" }),
+  missingFiles: Type.Integer({ description: "Files that its record lists, and that are neither here nor withdrawn" }),
+  holders: Type.Array(
+    Type.Object({
+      nodeId: Type.String(),
+      name: Type.String(),
+      files: Type.Integer({ description: "As the holder reports it, without withdrawn files" }),
+    }),
+    { description: "The trusted holders that have responded" },
+  ),
+  files: Type.Array(
+    Type.Object({
+      hash: Type.String(),
+      filename: Type.Optional(Type.String()),
+      withdrawnAt: Type.Optional(Type.String()),
+    }),
+    { description: "Up to 100 withdrawn files, the latest first. Holders may have erased them" },
+  ),
+});
+export type Recoverable = Static<typeof RecoverableSchema>;

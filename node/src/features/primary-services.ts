@@ -68,7 +68,10 @@ export interface PrimaryServices {
   readonly partialUploads: PartialUploadService;
   readonly policyProgress: Pick<Sync, "list" | "policies" | "stopped">;
   readonly readers: ReportReaders;
-  readonly recovery: Pick<Recovery, "restoreFrom" | "status" | "end" | "reopen">;
+  readonly recovery: Pick<
+    Recovery,
+    "restoreFrom" | "status" | "end" | "reopen" | "recover" | "recoverable" | "prepareDeletion"
+  >;
   readonly collectionHolders: Pick<Holders, "report" | "admit">;
   readonly relayedPeers: () => readonly RelayedPeer[];
   readonly restores: Pick<Restores, "begin" | "cancel" | "manual">;

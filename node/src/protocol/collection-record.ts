@@ -66,7 +66,7 @@ export const RecordDescriptionSchema = Type.Object({
   licence: Type.String({ maxLength: 300 }),
 });
 
-const CollectionRecordSchema = Type.Object({
+const PresentRecordSchema = Type.Object({
   ...STATEMENT,
   /** Random, and the same in all versions. A former holder proves with it that it knew the collection. */
   id: Type.String({ pattern: "^[0-9a-f]{32}$" }),
@@ -110,6 +110,26 @@ const CollectionRecordSchema = Type.Object({
   /** See `excerptOf`. */
   excerpt: Type.Optional(Type.Boolean()),
 });
+
+/** The members that a deletion replaces or leaves out. */
+const FORMER = [
+  "silent",
+  "image",
+  "sites",
+  "rules",
+  "critical",
+  "networks",
+  "holders",
+  "enforcers",
+  "copies",
+  "mirrors",
+] as const;
+
+const CollectionRecordSchema = Type.Object({
+  ...PresentRecordSchema.properties,
+  /** With `deleted`: what applied before, so that the owner can undo the deletion. It grants nothing. */
+  former: Type.Optional(Type.Pick(PresentRecordSchema, [...FORMER])),
+});
 export type CollectionRecord = Static<typeof CollectionRecordSchema>;
 
 /** Tells a former holder that it must close its copy, and nothing else of the record with the same version. */
@@ -120,6 +140,8 @@ export const SignedNoticeSchema = Type.Object({
     admitted: Type.Array(Sha256Hex, { maxItems: 3 * MAX_HOLDERS }),
     /** The tags of the only archives that it concerns. See `signClosure`. */
     only: Type.Optional(Type.Array(Sha256Hex, { maxItems: MAX_HOLDERS })),
+    /** As in the record. */
+    deleted: Type.Optional(Type.Boolean()),
   }),
   sig: Signature,
 });
@@ -202,6 +224,17 @@ export function knownHolders({ custodians, mirrors, enforcers = [] }: Collection
   return [...new Set([...custodians, ...mirrors.map(({ node_id }) => node_id), ...enforcers])];
 }
 
+/** The value of `former` for the deletion that follows a record. */
+export function formerOf(record: CollectionRecord): CollectionRecord["former"] {
+  if (record.deleted === true) return record.former;
+  const members = FORMER.flatMap((name) => (record[name] === undefined ? [] : [[name, record[name]]]));
+  return Object.fromEntries(members) as CollectionRecord["former"];
+}
+
+/** Any other record, and a deletion that an earlier release signed, stay as they are. */
+export const beforeDeletion = (record: CollectionRecord): CollectionRecord =>
+  record.deleted === true ? { ...record, ...record.former } : record;
+
 export const rulesVersionOf = (record: CollectionRecord): number => record.rules_version ?? record.version;
 
 /**
@@ -249,7 +282,7 @@ export function signClosure(record: CollectionRecord, only: readonly string[], s
 }
 
 function signNotice(
-  { owner, collection, version, delegation }: CollectionRecord,
+  { owner, collection, version, delegation, deleted }: CollectionRecord,
   { admitted, only }: { readonly admitted: readonly string[]; readonly only?: readonly string[] },
   serviceKey: KeyObject,
 ): SignedNotice {
@@ -261,6 +294,7 @@ function signNotice(
     delegation,
     admitted: tagsOf(admitted),
     ...(only && { only: tagsOf(only) }),
+    ...(deleted === true && { deleted }),
   };
   return { notice, sig: signValue(DOMAINS.collectionNotice, notice, serviceKey) };
 }

@@ -34,7 +34,7 @@ export interface PublishingParts
   readonly store: RecordStore;
   readonly identity: NodeIdentity;
   readonly peers: Peering;
-  readonly sync: Pick<Sync, "keeping">;
+  readonly sync: Pick<Sync, "keeping" | "mirrors" | "fetchReported">;
   readonly changes: AuditLogService;
   readonly state: NodeState;
   readonly logger: Logger;
@@ -46,7 +46,7 @@ export function createPublishing(parts: PublishingParts) {
   const current = (id: string) => peers.successions.current(id);
   const isTrusted = (id: string) => peers.trust.isNamed(id);
   const failed = (error: unknown) => logger.warn({ err: error }, "cannot check which restored files are back");
-  const returning = new ReturningFiles({ services, store, nodeId, isTrusted, changes, failed });
+  const returning = new ReturningFiles({ ...parts, nodeId, isTrusted, nameOf: peers.names.of, failed });
   const confirmations = new Confirmations(services.edits, current);
   const ofOwner = ownerPeers(parts, (id) => isTrusted(id) || returning.isAwaited(id));
   const hasFeature = (id: string, name: string) => peers.table.get(id)?.signed?.record.features.includes(name) === true;
@@ -68,6 +68,7 @@ export function createPublishing(parts: PublishingParts) {
     resetBackoff: (id) => peers.links.resetBackoff(id),
     publisher,
     returning,
+    current,
     canEnforce,
     isTrusted,
     calls: new RecordCalls(peers.links, store),

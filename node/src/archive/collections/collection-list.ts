@@ -14,6 +14,7 @@ import { type IndexingSetting, indexingOf } from "../../contract/indexing.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
+import { Semaphore } from "../../platform/limits/semaphore.ts";
 import { surt } from "../captures/surt.ts";
 import { type Explanation, explainVisibility } from "../catalog/access.ts";
 import { ruleSetOf } from "../catalog/rule-set.ts";
@@ -34,6 +35,8 @@ export type Restriction = { readonly kind: "excluded" } | { readonly kind: "emba
 export class CollectionList {
   readonly images: CollectionImages;
   readonly overrides: CollectionOverrides;
+  /** By name. Held while a part of a deleted collection is erased, and while its deletion is undone. */
+  readonly erasing = new Semaphore();
   readonly #settings: Settings;
   readonly #edits: Pick<EditService, "write">;
   readonly #descriptions: CachedEdits;

@@ -35,6 +35,10 @@ export class CollectionUpkeep implements Component {
   }
 
   async start(): Promise<void> {
+    const { settings } = this.#parts.services;
+    settings.onChange("collections", () => {
+      for (const name of this.#cleared) if (!settings.reserved("collections").has(name)) this.#cleared.delete(name);
+    });
     this.#running = this.#run(this.#lifetime.signal);
   }
 
@@ -74,9 +78,17 @@ export class CollectionUpkeep implements Component {
   }
 
   async #empty(name: string, signal: AbortSignal): Promise<void> {
-    for (let files = await this.#filesOf(name, signal); files.length > 0; files = await this.#filesOf(name, signal)) {
+    const { collectionList } = this.#parts.services;
+    for (;;) {
+      using _held = await collectionList.erasing.acquire(name, signal);
+      if (!collectionList.deleted().includes(name)) return;
+      const files = await this.#filesOf(name, signal);
+      if (files.length === 0) return await this.#clear(name, signal);
       for (const hash of files) await this.#withdraw(name, hash, signal);
     }
+  }
+
+  async #clear(name: string, signal: AbortSignal): Promise<void> {
     if (this.#cleared.has(name)) return;
     await this.#withdrawFreed(name, signal);
     const { tags, collectionList, settings } = this.#parts.services;

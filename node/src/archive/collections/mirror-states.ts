@@ -46,6 +46,8 @@ const MirrorStateSchema = Type.Object({
   isIndexOnly: Type.Optional(Type.Boolean()),
   /** Closes the collection while many withdrawals are applied. */
   isHiding: Type.Optional(Type.Boolean()),
+  /** The record that is applied is that of a deletion. */
+  isDeleted: Type.Optional(Type.Boolean()),
   /** The rules of the local collection, until the files that the owner lacks have left it. */
   takingOver: Type.Optional(CollectionRulesSchema),
   ownFilesIn: Type.Optional(Type.String()),
@@ -61,7 +63,7 @@ const UNREADABLE: MirrorState = { owner: "0".repeat(64), collection: "", rules: 
 
 /**
  * Holds the files that the owner has withdrawn, until the holder consents to their deletion. No collection can have
- * this name, so nothing shows or serves them.
+ * this name, so nothing shows them. Only the owner can download one, by its hash.
  */
 export const quarantineOf = (mirror: string): string => `withdrawn.${mirror}`;
 

@@ -108,6 +108,7 @@ export interface IngestService {
   link(file: PlacedFile, request: IngestRequest): Promise<IngestReceipt>;
   /** See `ingestSmallFiles`. @throws {StorageError} as `ingest` */
   ingestSmallFiles(files: readonly SmallFile[], request: SmallFilesRequest): Promise<ReadonlyMap<string, SmallOutcome>>;
+  readonly withdrawnNamesIn: WithdrawnNames["namesIn"];
   /** See `IntakeService`. */
   addStored(file: { readonly hash: string; readonly from: string; readonly to: string }): Promise<boolean>;
   /**
@@ -180,6 +181,7 @@ export function createIngestService(deps: IngestDeps): IngestService {
         return receipt;
       }),
     ingestSmallFiles: (files, request) => ingestSmallFiles(deps, locks, files, request),
+    withdrawnNamesIn: (collection) => withdrawnNames.namesIn(collection),
     addStored: async ({ hash, from, to }) => {
       using _held = await locks.acquire(hash);
       const stored = await deps.index.read("blob", { collection: from, hash });

@@ -27,12 +27,26 @@ export class WithdrawnNames {
 
   /** With the later files of that name: a file is also withdrawn when a longer one replaces it. */
   async of(file: NamedFile): Promise<readonly Content[]> {
+    await this.#read();
+    return Array.from(this.#sizes.get(keyOf(file)) ?? [], ([hash, size]) => ({ hash, size }));
+  }
+
+  /** The names by hash. */
+  async namesIn(collection: string): Promise<ReadonlyMap<string, string>> {
+    await this.#read();
+    const prefix = `${collection}/`;
+    const named = [...this.#sizes].filter(([key]) => key.startsWith(prefix));
+    return new Map(
+      named.flatMap(([key, sizes]) => Array.from(sizes.keys(), (hash) => [hash, key.slice(prefix.length)] as const)),
+    );
+  }
+
+  #read(): Promise<void> {
     this.#reading ??= this.#readJournal().catch((error: unknown) => {
       this.#reading = undefined;
       throw error;
     });
-    await this.#reading;
-    return Array.from(this.#sizes.get(keyOf(file)) ?? [], ([hash, size]) => ({ hash, size }));
+    return this.#reading;
   }
 
   async #readJournal(): Promise<void> {

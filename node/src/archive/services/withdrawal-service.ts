@@ -59,6 +59,8 @@ export interface WithdrawalService {
     signal: AbortSignal,
     options?: WithdrawOptions,
   ): Promise<WithdrawnBlob | undefined>;
+  /** The names that the withdrawn files of a collection had, by hash. */
+  namesIn(collection: string): Promise<ReadonlyMap<string, string>>;
   readonly countsIn: WithdrawalCounts["of"];
   readonly stillHeldIn: OtherCollections["holding"];
   /** Position in the commit order up to which the text of withdrawn files is removed from the search index. */

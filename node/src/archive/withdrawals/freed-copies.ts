@@ -3,7 +3,7 @@
  * value is `true` for a freed copy, and `false` once the file was withdrawn for good.
  */
 import type { JournalState } from "../catalog/journal-state.ts";
-import type { Edit, EditService } from "../edits/edits.ts";
+import type { Edit, EditService, NewEdit } from "../edits/edits.ts";
 import { FREED_COPY } from "./freed-copy-edit.ts";
 
 type Edits = Pick<EditService, "get" | "write">;
@@ -35,7 +35,7 @@ export async function isFreed(edits: Edits, file: FileName): Promise<boolean | u
 
 /** Comes before the withdrawal that frees the copy. @throws {StorageError} */
 export function recordFreed(edits: Edits, file: FileName): Promise<void> {
-  return write(edits, file, true);
+  return edits.write(freedEdit(file));
 }
 
 /**
@@ -45,9 +45,9 @@ export function recordFreed(edits: Edits, file: FileName): Promise<void> {
  * @throws {StorageError}
  */
 export async function revokeFreed(edits: Edits, file: FileName): Promise<void> {
-  if ((await isFreed(edits, file)) === true) await write(edits, file, false);
+  if ((await isFreed(edits, file)) === true) await edits.write(freedEdit(file, false));
 }
 
-function write(edits: Edits, file: FileName, value: boolean): Promise<void> {
-  return edits.write({ kind: FREED_COPY, key: freedKey(file), value, collection: file.collection, author: "" });
+export function freedEdit(file: FileName, value = true): NewEdit {
+  return { kind: FREED_COPY, key: freedKey(file), value, collection: file.collection, author: "" };
 }

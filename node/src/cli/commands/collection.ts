@@ -1,9 +1,10 @@
 /** `archive-node collection`: creates collections, sets who may keep them, and restores them from their mirrors. */
 
+import { setTimeout as delay } from "node:timers/promises";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { parseHash } from "../../contract/hash-input.ts";
 import type { IndexingSetting } from "../../contract/indexing.ts";
-import type { RestoreStatus } from "../../contract/restore-status.ts";
+import type { Recoverable, RestoreStatus } from "../../contract/restore-status.ts";
 import { COPY_FIELDS, type CustodyFields } from "../../contract/settings/custody-fields.ts";
 import type { Call } from "../../features/operations.ts";
 import { ControlError } from "../../operations/errors.ts";
@@ -23,6 +24,8 @@ const RESTORE_COLUMNS: Columns<RestoreStatus> = {
     holders.map(({ name, nodeId, isTrusted }) => (isTrusted ? name : `${nodeId} (not trusted)`)).join(", ") || "-",
   PROBLEM: ({ problem = "" }) => problem,
 };
+
+const POLL_MS = 500;
 
 const FULL_TEXT = {
   "--full-text BOOLEAN": "`off`: the text of its pages is not indexed or searched. Default: `on`.",
@@ -170,11 +173,33 @@ export const COMMANDS: Commands = {
       const names = await call("collection-restore", { address: url, ...(nodeId && { nodeId }) });
       const rows = await call("collection-restores", {});
       const running = `${tableOf(rows, RESTORE_COLUMNS)}to follow the files, run archive-node collection restores`;
+      warn("Withdrawn files stay withdrawn. To get one back, see archive-node collection recoverable.");
       await show(
         { found: names, restores: rows },
         `found ${names.join(", ") || "no collections"}\n${rows.length > 0 ? running : ""}`,
       );
-      return names.length === 0 || rows.some(({ state }) => state === "Blocked") ? EXIT_CODES.damaged : EXIT_CODES.ok;
+      return names.length === 0 || rows.some(({ problem }) => problem !== undefined)
+        ? EXIT_CODES.damaged
+        : EXIT_CODES.ok;
+    },
+  }),
+  "collection recoverable": archiveCommand({
+    description: "Lists the deleted collections and withdrawn files that mirrors may still keep. Needs a running node.",
+    run: showing("collection-recoverable", recoverableText),
+  }),
+  "collection recover": archiveCommand({
+    description:
+      "Gets a deleted collection back from its mirrors, with its last rules, and waits for its files. What was withdrawn before stays withdrawn. Needs a running node.",
+    operands: ["NAME"],
+    options: { "--file HASH...": "Get these withdrawn files of an existing collection back instead." },
+    run: async ({ name, file }, { call, show }) => {
+      const files = file.map((typed) => parseHash(typed) ?? "");
+      if (files.includes("")) throw badUsage("--file: expected 64 characters of 0-9 and a-f");
+      const { withdrawnFiles } = await call("collection-recover", { name, ...(files.length > 0 && { files }) });
+      await untilRecovered(call, name, files);
+      const rest = withdrawnFiles === 0 ? "" : `; files that stay withdrawn: ${withdrawnFiles}`;
+      const back = files.length > 0 ? `the files are back in ${name}` : `collection ${name} is back`;
+      return show({ collection: name, withdrawnFiles }, `${back}${rest}`);
     },
   }),
   "collection restores": archiveCommand({
@@ -195,6 +220,37 @@ export const COMMANDS: Commands = {
     run: changing("collection-end-restore", ({ name }) => `the restore of ${name} is ended`),
   }),
 };
+
+function recoverableText(found: readonly Recoverable[]): string {
+  const rows = found.flatMap(({ collection, isDeleted, holders, files }) => {
+    const names = holders.map(({ name }) => name).join(", ") || "none responds";
+    const deleted = isDeleted ? [{ hash: "the whole collection", filename: "-", withdrawnAt: "-" }] : files;
+    return deleted.map((one) => ({ ...one, collection, names }));
+  });
+  if (rows.length === 0) return "nothing was deleted that a mirror may keep";
+  return tableOf(rows, {
+    COLLECTION: ({ collection }) => collection,
+    DELETED: ({ hash }) => hash,
+    FILE: ({ filename = "-" }) => filename,
+    WITHDRAWN: ({ withdrawnAt = "-" }) => withdrawnAt,
+    HOLDERS: ({ names }) => names,
+  });
+}
+
+/** @throws {ControlError} if files do not come back. The node then goes on trying */
+async function untilRecovered(call: Call, name: string, files: readonly string[]): Promise<void> {
+  const failure = (problem: string) =>
+    new ControlError("REFUSED", { message: `the recovery is incomplete: ${problem}` });
+  for (; ; await delay(POLL_MS)) {
+    const status = (await call("collection-restores", {})).find(({ collection }) => collection === name);
+    if (status?.problem !== undefined) throw failure(status.problem);
+    if (status === undefined || status.state === "Restored") break;
+  }
+  const left = (await call("collection-recoverable", {})).find(({ collection }) => collection === name);
+  const isMissing =
+    files.length > 0 ? left?.files.some(({ hash }) => files.includes(hash)) : (left?.missingFiles ?? 0) > 0;
+  if (left?.isDeleted === true || isMissing === true) throw failure("it was ended before all files were back");
+}
 
 /** On its socket, a running node of an earlier release ignores the option without an error. */
 async function checkAccess(call: Call, name: string, access: string): Promise<void> {

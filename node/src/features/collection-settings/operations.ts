@@ -8,6 +8,7 @@ import { CustodyFieldsSchema } from "../../contract/settings/custody-fields.ts";
 import { ControlError } from "../../operations/errors.ts";
 import { operationsWith } from "../../operations/operation.ts";
 import { entryOf, NoInput, NoResult } from "../../operations/setting-operations.ts";
+import type { FeatureOptions } from "../options.ts";
 import { type CollectionNeeds, changeCollection, checkUnused, refusedChange } from "./change-collection.ts";
 import {
   CollectionChangeSchema,
@@ -18,7 +19,7 @@ import {
   TypedName,
 } from "./schemas.ts";
 
-const operation = operationsWith<CollectionNeeds>();
+const operation = operationsWith<CollectionNeeds & Pick<FeatureOptions, "recovery">>();
 
 const PATH = "/api/v1/collections/:name";
 const OfCollection = Type.Object({ name: TypedName });
@@ -165,15 +166,17 @@ export const COLLECTION_OPERATIONS = {
   }),
   "collection-remove": operation({
     summary: "Delete a collection, with its files, tags and description",
-    description: "This cannot be undone, and the name cannot be used again. The last collection cannot be deleted.",
+    description:
+      "Only its mirrors can give it back, and the name cannot be used again. The last collection cannot be deleted.",
     input: OfCollection,
     output: Type.Boolean({ description: "`false`: it had been deleted before" }),
     role: "administrator",
     version,
-    run: async ({ access, collectionList, settings }, { name }, { caller, author }) => {
+    run: async ({ access, collectionList, settings, recovery }, { name }, { caller, author }) => {
       if (collectionList.deleted().includes(name)) return false;
       const obstacle = deletionObstacle(collectionList, access.manageable(caller, name).name);
       if (obstacle !== undefined) throw refusedChange(OBSTACLES[obstacle]);
+      await recovery.prepareDeletion(name);
       await settings.remove("collections", name, author);
       return true;
     },

@@ -116,7 +116,7 @@ export const de: typeof en = {
     name: "Der Name: Keine Sammlung kann ihn wieder tragen, und Links auf die Sammlung funktionieren nicht mehr.",
     effects: "Was außerdem geschieht",
     consequences: [
-      "Das lässt sich nicht rückgängig machen. Auch das Einspielen einer Sicherung bringt die Sammlung nicht zurück.",
+      "Nur ihre Spiegel können sie zurückgeben, bis sie dort gelöscht wird. Das Einspielen einer Sicherung bringt sie nicht zurück.",
       "Crawls, Quellen und Richtlinien, die sie befüllen, halten an und melden einen Fehler.",
       "Partnerarchive behalten ihre Kopien. Dieses Archiv zeigt sie nicht mehr und kopiert sie nicht zurück.",
       "Sicherungen enthalten die Dateien, bis sie ablaufen.",

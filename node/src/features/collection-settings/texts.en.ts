@@ -114,7 +114,7 @@ export const en = {
     name: "The name: no collection can have it again, and links to the collection stop working.",
     effects: "What else happens",
     consequences: [
-      "This cannot be undone. Restoring a backup does not bring the collection back.",
+      "Only its mirrors can give it back, until their holders erase it. Restoring a backup does not bring it back.",
       "Crawls, sources and policies that fill it stop and report an error.",
       "Peers keep their copies. This archive no longer shows them, and does not copy them back.",
       "Backups keep the files until the backups expire.",

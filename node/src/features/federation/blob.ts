@@ -53,7 +53,9 @@ export const blobRoute: FastifyPluginAsyncTypebox<SyncRoutesOptions> = async (ap
     async (request, reply) => {
       const caller = options.callerOf(request);
       liftIdleLimit(reply, caller);
-      const held = await downloadableBlob(request, request.params.hash, caller, options);
+      const held =
+        (await downloadableBlob(request, request.params.hash, caller, options)) ??
+        (await quarantinedBlob(request, request.params.hash, caller, options));
       const part = held === undefined ? readablePart(request, request.params.hash, options) : undefined;
       if (part !== undefined && request.method !== "HEAD") {
         takeSlot(request, reply, caller, slots);
@@ -153,6 +155,18 @@ async function downloadableBlob(
     if (!restricted.has(hash)) return held;
   }
   return undefined;
+}
+
+/** Only for downloads: such a copy waits for its deletion, so it passes no audit and is promised to nobody. */
+async function quarantinedBlob(
+  request: FastifyRequest,
+  hash: string,
+  caller: Caller,
+  { access, holdings }: BlobAccess,
+): Promise<HeldFile | undefined> {
+  const names = access.quarantinesOf(caller);
+  const holders = names.length === 0 ? [] : await holdings.holders(hash, requestSignal(request));
+  return holders.find(({ collection, blob }) => names.includes(collection) && blob.fault === undefined);
 }
 
 /** For requests whose response reveals nothing of the file's content. */

@@ -35,7 +35,7 @@ function detailsOf(change: PendingConsent, { peerName }: ConsentView, language: 
   const t = MIRROR_TEXTS[language].consent;
   switch (change.kind) {
     case "deletions":
-      return html`<p>${t.deletions(change.files, change.bytes)}</p>${listOf(change.examples)}`;
+      return html`<p>${t.deletions(change.files, change.bytes)}</p>${listOf(change.examples)}<p><strong>${MIRROR_TEXTS[language].lastCopy}</strong></p>`;
     case "fewerCopies": {
       const [from, to] = [change.from, change.to].map((one) =>
         t.copies(one.minCopies, one.targetCopies, one.maxCopies),

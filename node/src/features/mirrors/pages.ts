@@ -147,6 +147,10 @@ function adoptSection(page: MirrorPage, language: Language): Html | undefined {
 function removeSection(page: MirrorPage, language: Language): Html | undefined {
   const t = MIRROR_TEXTS[language].remove;
   if ((page.entry?.owner ?? "user") !== "user") return undefined;
-  return html`<section><h2>${t.heading}</h2>${formStart("/mirror/remove", page)}<p class="hint">${t.hint}</p>
+  const { state, indexOnly, pending, declined = [] } = page.status;
+  const mayBeLast = state !== "Following" || [...pending, ...declined].some(({ kind }) => kind === "deletions");
+  const warning =
+    mayBeLast && !indexOnly ? html`<p><strong>${MIRROR_TEXTS[language].lastCopy}</strong></p>` : undefined;
+  return html`<section><h2>${t.heading}</h2>${formStart("/mirror/remove", page)}<p class="hint">${t.hint}</p>${warning}
 ${checkbox("deleteFiles", t.deleteFiles, false)}<button class="minor danger">${t.submit}</button></form></section>`;
 }

@@ -138,6 +138,8 @@ export const de: typeof en = {
     deleteFiles: "Dateien löschen. Das lässt sich nicht rückgängig machen",
     submit: "Spiegel entfernen",
   },
+  lastCopy:
+    "Diese Kopie ist womöglich die letzte. Hat der Eigentümer versehentlich gelöscht, kann er die Dateien unter „Aus Spiegeln wiederherstellen“ zurückholen, solange Sie sie behalten. Fragen Sie nach, bevor Sie sie löschen.",
   errors: {
     MIRROR_UNKNOWN: "Diesen Spiegel gibt es nicht.",
     MIRROR_EXISTS: "Ein anderer Spiegel hat diesen Namen. Wählen Sie einen anderen.",

@@ -136,6 +136,8 @@ export const en = {
     deleteFiles: "Delete its files. This cannot be undone",
     submit: "Remove mirror",
   },
+  lastCopy:
+    "This copy may be the last one. If the owner has deleted it by mistake, its administrator can get it back under “Restore from mirrors”, as long as you keep the files. Ask before you erase them.",
   errors: {
     MIRROR_UNKNOWN: "This mirror does not exist.",
     MIRROR_EXISTS: "A different mirror has this name. Choose another.",

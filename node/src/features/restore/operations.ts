@@ -1,7 +1,8 @@
-/** The operations that rebuild this archive's collections from their mirrors. */
+/** The operations that rebuild this archive's collections from their mirrors, and undo deletions. */
 import Type from "typebox";
 import { CodedError } from "../../contract/coded-error.ts";
-import { RestoreStatusSchema } from "../../contract/restore-status.ts";
+import { RecoverableSchema, RestoreStatusSchema } from "../../contract/restore-status.ts";
+import { Sha256Hex } from "../../contract/sha256.ts";
 import { ControlError } from "../../operations/errors.ts";
 import { operationsWith } from "../../operations/operation.ts";
 import { NoInput } from "../../operations/setting-operations.ts";
@@ -15,6 +16,11 @@ const OfCollection = Type.Object({ name: TypedName });
 /** The kinds of errors that concern the mirror, and not this archive. */
 const REFUSALS: ReadonlySet<string> = new Set(["RecordError", "PeerError", "PeerSettingsError"]);
 
+function refuse(error: unknown): never {
+  const isRefusal = error instanceof CodedError && REFUSALS.has(error.name);
+  throw isRefusal ? new ControlError("REFUSED", { message: error.message }) : error;
+}
+
 export const RESTORE_OPERATIONS = {
   "collection-restores": operation({
     summary: "The collections whose restore from mirrors has not finished",
@@ -27,7 +33,8 @@ export const RESTORE_OPERATIONS = {
   }),
   "collection-restore": operation({
     summary: "Trust a mirror, and restore the collections that it keeps for this archive",
-    description: "It ends when their settings are back. The files follow.",
+    description:
+      "It ends when their settings are back. The files follow. What was deleted stays deleted, and a collection that cannot be restored makes it fail after the others have begun.",
     input: Type.Object({
       address: Type.String({ maxLength: 2048, description: "Base URL of the mirror's archive" }),
       nodeId: Type.Optional(Type.String({ maxLength: 200, description: "The node id that it must have" })),
@@ -36,13 +43,42 @@ export const RESTORE_OPERATIONS = {
     role: "administrator",
     // It reads the list of files of every collection.
     timeoutMs: 30 * 60_000,
-    run: ({ recovery }, mirror, { author, signal }) =>
-      recovery.restoreFrom(mirror, author, signal).catch((error: unknown) => {
-        const isRefusal = error instanceof CodedError && REFUSALS.has(error.name);
-        throw isRefusal ? new ControlError("REFUSED", { message: error.message }) : error;
-      }),
+    run: ({ recovery }, mirror, { author, signal }) => recovery.restoreFrom(mirror, author, signal).catch(refuse),
     audit: "by-service",
     http: `POST ${PATH}`,
+  }),
+  "collection-recoverable": operation({
+    summary: "The deleted collections and withdrawn files that mirrors may still keep",
+    input: NoInput,
+    output: Type.Array(RecoverableSchema),
+    role: "administrator",
+    run: ({ recovery }, _input, { signal }) => recovery.recoverable(signal),
+    audit: "read-only",
+    http: { route: "GET /api/v1/recoverable", list: { name: "collections", keyOf: ({ collection }) => collection } },
+  }),
+  "collection-recover": operation({
+    summary: "Get a deleted collection, or withdrawn files, back from the mirrors",
+    description: `It ends when the settings are back. \`GET ${PATH}\` lists the collection until its files are, too.`,
+    input: Type.Object({
+      ...OfCollection.properties,
+      files: Type.Optional(
+        Type.Array(Sha256Hex, {
+          minItems: 1,
+          maxItems: 1_000,
+          description: "Default: the collection, which is deleted",
+        }),
+      ),
+    }),
+    output: Type.Object({
+      withdrawnFiles: Type.Integer({ description: "Files of the collection that stay withdrawn" }),
+    }),
+    role: "administrator",
+    timeoutMs: 30 * 60_000,
+    run: async ({ recovery }, wanted, { author, signal }) => ({
+      withdrawnFiles: await recovery.recover(wanted, author, signal).catch(refuse),
+    }),
+    audit: "by-service",
+    http: { route: "POST /api/v1/collections/:name/recovery", status: 202 },
   }),
   "collection-end-restore": operation({
     summary: "Stop waiting for the files of a collection that no mirror has",

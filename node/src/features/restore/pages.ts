@@ -1,7 +1,7 @@
-/** The form that restores collections from a mirror, and how far each has come. Pure. */
+/** The forms that restore collections and deleted files from mirrors, and how far each has come. Pure. */
 
-import type { RestoreStatus } from "../../contract/restore-status.ts";
-import { errorNotice, formTokenField, successNotice, urlText } from "../../web/ui/elements.ts";
+import type { Recoverable, RestoreStatus } from "../../contract/restore-status.ts";
+import { errorNotice, formTokenField, successNotice, table, urlText } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Catalog, Language } from "../../web/ui/language.ts";
@@ -14,11 +14,13 @@ import { en } from "./texts.en.ts";
 export const TEXTS: Catalog<typeof en> = { en, de };
 export const RESTORE_PATH = "/restore";
 export const END_RESTORE_PATH = `${RESTORE_PATH}/end`;
+export const RECOVER_PATH = `${RESTORE_PATH}/recover`;
 export const REOPEN_PATH = `${RESTORE_PATH}/reopen`;
 
 export interface RestorePage {
   readonly nodeId: string;
   readonly restores: readonly RestoreStatus[];
+  readonly recoverable: readonly Recoverable[];
   readonly formToken: string;
   readonly isStarted?: boolean;
   readonly typed?: { readonly address: string; readonly nodeId: string };
@@ -30,9 +32,13 @@ export function restorePage(page: RestorePage, language: Language): string {
   const t = TEXTS[language];
   const { restores, refusal, typed = {} } = page;
   const isDone = page.isStarted === true && restores.length === 0;
+  const deleted = page.recoverable.filter(({ isDeleted, files }) => isDeleted || files.length > 0);
+  const sections = deleted.map((one) => deletedSection(one, page.formToken, language));
   const main = html`<h1>${t.card.title}</h1>${errorNotice(refusal && t.refused(english(refusal)))}${isDone ? successNotice(t.done) : undefined}
 ${restores.map((status) => section(status, page.formToken, language))}
-${restores.length === 0 ? undefined : html`<p><a href="${RESTORE_PATH}?started">${t.refresh}</a></p><h2>${t.another}</h2>`}
+${restores.length === 0 ? undefined : html`<p><a href="${RESTORE_PATH}?started">${t.refresh}</a></p>`}
+${sections.length === 0 ? undefined : html`<h2>${t.deleted.heading}</h2><p>${t.deleted.introduction}</p>${sections}`}
+${restores.length + sections.length === 0 ? undefined : html`<h2>${restores.length === 0 ? t.rebuild : t.another}</h2>`}
 <p>${t.introduction}</p><p class="facts">${t.nodeId(urlText(page.nodeId))}</p>
 <form class="fields" method="post" action="${RESTORE_PATH}">${formTokenField(page.formToken)}
 ${inputField({ name: "address", label: t.address, hint: t.addressHint, attributes: html`required inputmode="url" maxlength="2048"` }, typed)}
@@ -54,6 +60,22 @@ function section(status: RestoreStatus, formToken: string, language: Language): 
 <form method="post" action="${REOPEN_PATH}">${formTokenField(formToken)}<input type="hidden" name="name" value="${collection}"><button class="minor danger">${t.reopen}</button></form>`;
   return html`<section><h2>${collection}: ${t.states[state]}</h2>${errorNotice(problem && english(problem))}
 ${state === "Copying" || state === "Restored" ? details : undefined}${status.isClosed === true ? reopening : undefined}</section>`;
+}
+
+function deletedSection(found: Recoverable, formToken: string, language: Language): Html {
+  const t = TEXTS[language].deleted;
+  const { list, dateTime } = FORMATS[language];
+  const { collection, isDeleted, holders, files } = found;
+  const form = (button: Html) =>
+    html`<form method="post" action="${RECOVER_PATH}">${formTokenField(formToken)}<input type="hidden" name="name" value="${collection}">${button}</form>`;
+  const rows = files.map(({ hash, filename = hash, withdrawnAt }) => {
+    const button = html`<button class="minor" name="file" value="${hash}" aria-label="${t.recoverFile}: ${filename}">${t.recoverFile}</button>`;
+    return html`<tr><th scope="row">${urlText(filename)}</th><td>${withdrawnAt && dateTime(withdrawnAt)}</td><td>${button}</td></tr>`;
+  });
+  const names = holders.map(({ name, files: count }) => (isDeleted ? t.holder(name, count) : name));
+  return html`<section><h3>${isDeleted ? t.collection(collection) : t.files(collection)}</h3>
+<p>${names.length === 0 ? t.noHolder : t.holders(list(names))}</p>
+${form(isDeleted ? html`<p class="hint">${t.hint}</p><button>${t.recover}</button>` : table(t.files(collection), t.columns, rows))}</section>`;
 }
 
 const english = (text: string): Html => html`<span lang="en">${text}</span>`;

@@ -1,4 +1,4 @@
-/** `/restore`: rebuilds this archive's collections from their mirrors. */
+/** `/restore`: rebuilds this archive's collections from their mirrors, and undoes deletions. */
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
@@ -8,24 +8,34 @@ import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
 import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
-import { CollectionName } from "../../web/responses/schemas.ts";
+import { CollectionName, Hash } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import type { FeatureOptions } from "../options.ts";
 import { RESTORE_OPERATIONS } from "./operations.ts";
-import { END_RESTORE_PATH, REOPEN_PATH, RESTORE_PATH, type RestorePage, restorePage, TEXTS } from "./pages.ts";
+import {
+  END_RESTORE_PATH,
+  RECOVER_PATH,
+  REOPEN_PATH,
+  RESTORE_PATH,
+  type RestorePage,
+  restorePage,
+  TEXTS,
+} from "./pages.ts";
 
 const Query = Type.Object({ started: Type.Optional(Type.String()) });
 const Form = Type.Object({
   address: Type.String({ maxLength: 2048 }),
   nodeId: Type.String({ default: "", maxLength: 200 }),
 });
+const RecoverForm = Type.Object({ name: CollectionName, file: Type.Optional(Hash) });
 
 export const restorePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
   const { recovery } = options;
   const show = async (reply: FastifyReply, view: Partial<RestorePage>) => {
     const { request } = reply;
     const restores = await recovery.status(requestSignal(request));
-    const page = { nodeId: options.nodeId(), restores, formToken: request.formToken, ...view };
+    const recoverable = await recovery.recoverable(requestSignal(request));
+    const page = { nodeId: options.nodeId(), restores, recoverable, formToken: request.formToken, ...view };
     return sendPage(reply, (language) => restorePage(page, language));
   };
 
@@ -35,16 +45,26 @@ export const restorePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asyn
     (request, reply) => show(reply, { isStarted: request.query.started !== undefined }),
   );
 
-  app.post(RESTORE_PATH, formRoute(ADMINISTRATION, { body: Form }), async (request, reply) => {
-    const typed = request.body;
-    const mirror = { address: typed.address.trim(), nodeId: typed.nodeId.trim().toLowerCase() || undefined };
+  const begin = async (reply: FastifyReply, starting: Promise<unknown>, view: Partial<RestorePage> = {}) => {
     try {
-      await perform(options, request, RESTORE_OPERATIONS["collection-restore"], mirror);
+      await starting;
     } catch (error) {
       if (!(error instanceof Error && "code" in error)) throw error;
-      return show(reply.code(400), { typed, refusal: messageOf(error) });
+      return show(reply.code(400), { ...view, refusal: messageOf(error) });
     }
     return reply.redirect(`${RESTORE_PATH}?started`, 303);
+  };
+
+  app.post(RESTORE_PATH, formRoute(ADMINISTRATION, { body: Form }), (request, reply) => {
+    const typed = request.body;
+    const mirror = { address: typed.address.trim(), nodeId: typed.nodeId.trim().toLowerCase() || undefined };
+    return begin(reply, perform(options, request, RESTORE_OPERATIONS["collection-restore"], mirror), { typed });
+  });
+
+  app.post(RECOVER_PATH, formRoute(ADMINISTRATION, { body: RecoverForm }), (request, reply) => {
+    const { name, file } = request.body;
+    const wanted = { name, ...(file !== undefined && { files: [file] }) };
+    return begin(reply, perform(options, request, RESTORE_OPERATIONS["collection-recover"], wanted));
   });
 
   const body = Type.Object({ name: CollectionName });

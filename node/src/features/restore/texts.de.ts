@@ -4,7 +4,7 @@ import type { en } from "./texts.en.ts";
 export const de: typeof en = {
   card: {
     title: "Aus Spiegeln wiederherstellen",
-    text: "Ein verlorenes Archiv aus den Archiven aufbauen, die es spiegeln.",
+    text: "Gelöschte Sammlungen und Dateien zurückholen oder ein verlorenes Archiv neu aufbauen.",
   },
   introduction: html`Stellt die Sammlungen dieses Archivs mit Regeln, Beschreibungen, Schlagwörtern und Rücknahmen wieder her und kopiert danach die Dateien zurück. Spiegel erkennen das Archiv an seinem <a href="/identity">Identitätsschlüssel</a>; importieren Sie ihn zuerst.`,
   nodeId: (id) => html`Knoten-ID dieses Archivs: ${id}`,
@@ -13,7 +13,7 @@ export const de: typeof en = {
   mirrorId: "Seine Knoten-ID (optional)",
   mirrorIdHint: "Antwortet unter der Adresse ein anderes Archiv, wird nichts wiederhergestellt.",
   submit: "Sammlungen wiederherstellen",
-  refused: (reason) => html`Es wurde nichts wiederhergestellt: ${reason}`,
+  refused: (reason) => html`Die Wiederherstellung ist nicht gelungen: ${reason}`,
   done: "Die Sammlungen sind wiederhergestellt, und keine Datei fehlt.",
   states: {
     Reading: "Einstellungen werden gelesen",
@@ -30,4 +30,19 @@ export const de: typeof en = {
   reopen: "Mit den jetzigen Einstellungen öffnen",
   refresh: "Aktualisieren",
   another: "Aus einem weiteren Spiegel wiederherstellen",
+  rebuild: "Ein verlorenes Archiv neu aufbauen",
+  deleted: {
+    heading: "Versehentlich gelöscht?",
+    introduction:
+      "Spiegel behalten Gelöschtes, bis sie dem Löschen zustimmen. Holen Sie nur zurück, was wieder gezeigt werden darf.",
+    collection: (name) => `Gelöschte Sammlung ${name}`,
+    files: (name) => `Zurückgezogene Dateien von ${name}`,
+    holder: (name, files) => `${name} (Dateien: ${files})`,
+    holders: (names) => `Spiegel, die antworten: ${names}.`,
+    noHolder: "Zurzeit antwortet kein Spiegel.",
+    hint: "Sie kommt mit ihren letzten Regeln zurück. Zuvor zurückgezogene Dateien und Seiten bleiben zurückgezogen. Jeder Spiegel öffnet wieder, sobald sein Archiv zustimmt.",
+    recover: "Sammlung zurückholen",
+    recoverFile: "Zurückholen",
+    columns: ["Datei", "Zurückgezogen", "Aktion"],
+  },
 };

@@ -1,7 +1,7 @@
 import { type Html, html } from "../../web/ui/html.ts";
 
 export const en = {
-  card: { title: "Restore from mirrors", text: "Rebuild a lost archive from the archives that mirror it." },
+  card: { title: "Restore from mirrors", text: "Get deleted collections and files back, or rebuild a lost archive." },
   introduction: html`Restores this archive's collections with their rules, descriptions, tags and withdrawals, and then copies the files back. Mirrors recognise the archive by its <a href="/identity">identity key</a>, so import that first.`,
   nodeId: (id: Html) => html`Node ID of this archive: ${id}`,
   address: "Address of one mirror",
@@ -9,7 +9,7 @@ export const en = {
   mirrorId: "Its node ID (optional)",
   mirrorIdHint: "Nothing is restored if another archive responds at the address.",
   submit: "Restore collections",
-  refused: (reason: Html) => html`Nothing was restored: ${reason}`,
+  refused: (reason: Html) => html`The restore has not succeeded: ${reason}`,
   done: "The collections are restored, and no file is missing.",
   states: {
     Reading: "reading its settings",
@@ -26,4 +26,18 @@ export const en = {
   reopen: "Reopen with the present settings",
   refresh: "Refresh",
   another: "Restore from another mirror",
+  rebuild: "Rebuild a lost archive",
+  deleted: {
+    heading: "Deleted by mistake?",
+    introduction: "Holders keep what you delete until they agree to erase it. Recover only what may be shown again.",
+    collection: (name: string) => `Deleted collection ${name}`,
+    files: (name: string) => `Withdrawn files of ${name}`,
+    holder: (name: string, files: number) => `${name} (files: ${files})`,
+    holders: (names: string) => `Holders that respond: ${names}.`,
+    noHolder: "No holder responds at the moment.",
+    hint: "It comes back with its last rules. Files and pages that were withdrawn before stay withdrawn. Each mirror opens again when its holder agrees.",
+    recover: "Recover collection",
+    recoverFile: "Recover",
+    columns: ["File", "Withdrawn", "Action"],
+  },
 };

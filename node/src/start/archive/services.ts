@@ -184,6 +184,7 @@ function withdrawalService(engines: Engines, others: OtherCollections): Withdraw
         const { sequence, withdrawnAt } = withdrawn;
         return { withdrawnAt, isTextOut: await isTextOut(fullText, sequence, signal), ...(remainsAt && { remainsAt }) };
       }),
+    namesIn: (collection) => ingest.withdrawnNamesIn(collection),
     countsIn: engines.withdrawalCounts.of,
     stillHeldIn: others.holding,
     textRemovedUpTo: () => fullText.textRemovedUpTo(),

@@ -3,6 +3,7 @@ import { isPeerError } from "../../../platform/outgoing/errors.ts";
 import { RecordError } from "../records/errors.ts";
 import type { StoredRecord } from "../records/interfaces.ts";
 import { MirrorError } from "./errors.ts";
+import { isDeletedByOwner } from "./mirror-condition.ts";
 
 /** `distrusted`: this archive has blocked or removed the owner, and so has not asked it. */
 export type OwnerContact = "responds" | "not-offered" | "refuses" | "silent" | "distrusted";
@@ -27,7 +28,7 @@ export function contactAfter(error: unknown): OwnerContact {
 
 /** An owner that responds has given the collection up only if it has deleted it, or no longer offers a public one. */
 export function adoptionRefusal(name: string, { contact, stored, isRestricted }: AdoptionFacts): Error | undefined {
-  if (contact === "distrusted" || stored?.record.deleted === true) return undefined;
+  if (contact === "distrusted" || isDeletedByOwner(stored)) return undefined;
   if (contact === "responds") return new MirrorError("OWNER_REACHABLE", { name });
   const refusal = (cause: string): Error => new MirrorError("NOT_ADOPTABLE", { name, reason: `${cause}; ${REMEDY}` });
   if (contact === "refuses" || (contact === "not-offered" && isRestricted)) {

@@ -64,6 +64,7 @@ export async function applyRecord(
   if (isOutdated(record, before, parts.presentId)) return false;
   const hasWithdrawals = await applyChanges(parts, name, before, record, signal);
   const hasDropped = await endDroppedWithdrawals(parts, name, before, record, signal);
+  if (before.isDeleted === true && record.deleted !== true) await endDeletion(parts, name, refOf(before), signal);
   await moveOwnFiles(parts, name, signal);
   if (before.version !== record.version) await describe(parts, name, refOf(before), record, signal);
   await updateState(services, name, {
@@ -71,6 +72,7 @@ export async function applyRecord(
     version: record.version,
     feedHead: record.feed?.head,
     signer: record.owner === before.owner ? undefined : record.owner,
+    isDeleted: record.deleted || undefined,
     isHiding: undefined,
     takingOver: undefined,
   });
@@ -105,6 +107,20 @@ async function endDroppedWithdrawals(
   const signedAmong = (hashes: readonly string[]) => records.signedFiles(ref, hashes, signal);
   await withdrawals.endOthers(name, pages, signedAmong, () => records.listedFiles(ref, undefined, signal), signal);
   return true;
+}
+
+/** The files that the holder erased with the collection are copied again, once it consents to the opening. */
+async function endDeletion(
+  { records, withdrawals }: ApplyParts,
+  name: string,
+  ref: CollectionRef,
+  signal: AbortSignal,
+): Promise<void> {
+  for await (const listed of records.listedFiles(ref, undefined, signal)) {
+    for (const file of await records.signedFiles(ref, listed, signal)) {
+      await withdrawals.applyFile(name, { type: "file-withdrawal", file, withdrawn: false }, signal);
+    }
+  }
 }
 
 async function applyChanges(

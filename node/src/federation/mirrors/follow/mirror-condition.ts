@@ -23,15 +23,26 @@ export interface MirrorFacts {
 
 type Condition = Pick<MirrorStatus, "state" | "message">;
 
+/** Custodians get the record of a deletion, and other holders its notice. */
+export function isDeletedByOwner(stored: StoredRecord | undefined): boolean {
+  return (stored?.revokedBy?.notice ?? stored?.record)?.deleted === true;
+}
+
 export function conditionOf(facts: MirrorFacts): Condition {
   const { hasEntry, conflict, failure, stored, peer } = facts;
   if (!hasEntry) return { state: "Removed", message: "its files are kept; mirror it again, adopt it, or delete them" };
   if (conflict !== undefined) return { state: "Conflict", message: conflict };
   if (failure !== undefined) return { state: "Waiting", message: `cannot apply the owner's record: ${failure}` };
+  if (isDeletedByOwner(stored)) {
+    const remedy = `if that was a mistake, its administrator can run archive-node collection recover ${facts.collection}`;
+    return {
+      state: "Closed",
+      message: `${peer} has deleted the collection, so this copy may be the last one; ${remedy}`,
+    };
+  }
   if (stored?.isRevoked === true) {
     return { state: "Refused", message: `${peer} no longer lets this archive hold it; its files are kept and hidden` };
   }
-  if (stored?.record.deleted === true) return { state: "Closed", message: `${peer} has deleted the collection` };
   if (stored !== undefined && recordRules(stored.record) === undefined) {
     return { state: "Closed", message: `${peer} uses a rule that this version does not know; upgrade this archive` };
   }

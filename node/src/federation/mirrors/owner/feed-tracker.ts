@@ -74,15 +74,14 @@ export class FeedTracker {
   }
 
   async #fileEntries(feed: FeedState, held: readonly string[], gone: readonly string[]): Promise<FeedEntry[]> {
-    const unpublished = gone.filter((file) => !feed.isWithdrawn(file));
-    const freed =
-      unpublished.length === 0 ? new Set<string>() : await this.#parts.leftToPeers(this.#collection, unpublished);
+    const freed = gone.length === 0 ? new Set<string>() : await this.#parts.leftToPeers(this.#collection, gone);
     for (const file of freed) this.#freed.add(file);
-    const added = [...held, ...freed].filter((file) => !feed.isListed(file));
+    // A withdrawn file counts as freed once an administrator has asked to get it back from the mirrors.
+    const present = [...held, ...freed];
     return [
-      ...fileLists(added),
-      ...held.flatMap((file) => (feed.isWithdrawn(file) ? withdrawal(file, false) : [])),
-      ...unpublished.flatMap((file) => (freed.has(file) ? [] : withdrawal(file, true))),
+      ...fileLists(present.filter((file) => !feed.isListed(file))),
+      ...present.flatMap((file) => (feed.isWithdrawn(file) ? withdrawal(file, false) : [])),
+      ...gone.flatMap((file) => (freed.has(file) || feed.isWithdrawn(file) ? [] : withdrawal(file, true))),
     ];
   }
 

@@ -15,6 +15,7 @@ import { type Permit, Semaphore } from "../../../platform/limits/semaphore.ts";
 import { background } from "../../../platform/scheduling/background.ts";
 import { blocksOf, type FeedBlock, type FeedEntry, mergedEntries } from "../../../protocol/collection-feed.ts";
 import {
+  beforeDeletion,
   type CollectionRecord,
   type KnownMirror,
   needsCustody,
@@ -190,8 +191,9 @@ export class Publisher implements Component {
     const { mirror } = options;
     const { services, store, peers } = this.#parts;
     const { settings, collectionList } = services;
-    const before = store.own(name);
-    if (settings.reserved("collections").has(name)) return before && deletedContent(before);
+    const last = store.own(name);
+    if (settings.reserved("collections").has(name)) return last && deletedContent(last);
+    const before = last && beforeDeletion(last);
     const entry = settings.get("collections", name)?.value;
     if (entry === undefined || entry.mirror !== undefined) return undefined;
     if (collectionList.overrides.isClosed(name)) return undefined;

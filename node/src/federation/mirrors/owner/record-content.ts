@@ -8,6 +8,7 @@ import { copyCountsOf, type PolicySetting } from "../../../contract/settings/pol
 import type { SiteSetting } from "../../../contract/settings/sites.ts";
 import {
   type CollectionRecord,
+  formerOf,
   type KnownMirror,
   needsCustody,
   RECORD_SITES,
@@ -138,7 +139,10 @@ function policyCopies(name: string, policies: readonly PolicySetting[]): ReturnT
 }
 
 /** The mirrors close, and keep their files: deleting them is up to their administrators. */
-export function deletedContent({ description, custodians, mirrors }: CollectionRecord): RecordContent {
+export function deletedContent(before: CollectionRecord): RecordContent {
+  const { description, custodians, mirrors } = before;
+  const former = formerOf(before);
   const kept = mirrors.filter(({ node_id }) => custodians.includes(node_id));
-  return { description, silent: true, rules: wireRules(CLOSED_RULES), custodians, mirrors: kept, deleted: true };
+  const closed = { silent: true, rules: wireRules(CLOSED_RULES), deleted: true };
+  return { description, custodians, mirrors: kept, ...closed, ...(former && { former }) };
 }

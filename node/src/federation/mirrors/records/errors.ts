@@ -6,6 +6,8 @@ export interface RecordErrorDetails {
   readonly RECORD_UNAVAILABLE: { readonly status: number };
   readonly RECORD_NOT_READY: { readonly collection: string };
   readonly RESTORE_REFUSED: { readonly reason: string };
+  readonly RESTORE_INCOMPLETE: { readonly restored: readonly string[]; readonly problems: readonly string[] };
+  readonly RECOVERY_REFUSED: { readonly collection: string; readonly reason: string };
 }
 
 export const RecordError = errorKind<RecordErrorDetails>("RecordError", {
@@ -14,4 +16,7 @@ export const RecordError = errorKind<RecordErrorDetails>("RecordError", {
   RECORD_NOT_READY: ({ collection }) =>
     `a mirror has a record of "${collection}" that this archive has not restored yet: try again later`,
   RESTORE_REFUSED: ({ reason }) => `cannot restore from this mirror: ${reason}`,
+  RESTORE_INCOMPLETE: ({ restored, problems }) =>
+    `${restored.length === 0 ? "nothing was restored" : `only ${restored.join(", ")} can be restored`}: ${problems.join("; ")}`,
+  RECOVERY_REFUSED: ({ collection, reason }) => `nothing of "${collection}" was recovered: ${reason}`,
 });

@@ -63,11 +63,16 @@ export class FeedState {
     return this.changes().some((change) => "withdrawn" in change && change.withdrawn);
   }
 
+  /** The files that are listed and withdrawn. */
+  withdrawnFiles(): readonly string[] {
+    return this.changes().flatMap((change) =>
+      change.type === "file-withdrawal" && change.withdrawn && this.isListed(change.file) ? change.file : [],
+    );
+  }
+
   /** The files that are listed and not withdrawn. */
   countFiles(): number {
-    const isGone = (change: CollectionChange) =>
-      change.type === "file-withdrawal" && change.withdrawn && this.isListed(change.file);
-    return this.#files.size - this.changes().filter(isGone).length;
+    return this.#files.size - this.withdrawnFiles().length;
   }
 
   /** @param since - only those after this block, if it is part of the chain */

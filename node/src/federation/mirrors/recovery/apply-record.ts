@@ -61,6 +61,19 @@ export async function applyRecord(
     const entry = editOf("collections", collection, restoredEntry(record, rules, stored), "");
     await edits.write({ ...entry, editedAt: stored && stored.editedAt > editedAt ? stored.editedAt : editedAt });
   }
+  await applyContent(parts, record, changes, editedAt, signal);
+}
+
+/** The description, tags and withdrawals. @param editedAt - what was changed here after this time stays */
+export async function applyContent(
+  parts: ApplyParts,
+  record: CollectionRecord,
+  changes: readonly CollectionChange[],
+  editedAt: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const { edits } = parts.services;
+  const { collection } = record;
   const description = { kind: DESCRIPTION, key: collection, value: recordDescription(record), collection, author: "" };
   const returned = changes.flatMap((change) => {
     const edit = editOfChange(collection, change);

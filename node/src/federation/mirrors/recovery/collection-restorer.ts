@@ -1,6 +1,7 @@
 /** Restores one collection of this archive from the newest record that its mirrors have. */
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
+import { editOf } from "../../../archive/settings/user-entries.ts";
 import { areAsStrict, type CollectionRules } from "../../../contract/collection-rules.ts";
 import { typedAddress } from "../../../contract/federation-url.ts";
 import { checkImage } from "../../../contract/raster-image.ts";
@@ -11,16 +12,19 @@ import {
   type SignedCollectionRecord,
 } from "../../../protocol/collection-record.ts";
 import type { PeerEditor } from "../../settings/peer-editor.ts";
-import { isKnownVersion, restoredEdit, versionEdit } from "../owner/known-versions.ts";
+import { WITHOUT_WAITING } from "../follow/stored-files.ts";
+import { isKnownVersion, restoredEdit } from "../owner/known-versions.ts";
 import type { Publisher } from "../owner/publisher.ts";
 import { RecordError } from "../records/errors.ts";
+import type { FeedState } from "../records/feed-state.ts";
 import type { RecordCalls } from "../records/record-calls.ts";
 import { ownRef, type RecordStore } from "../records/record-store.ts";
+import { absentFiles } from "./absent-files.ts";
 import { type ApplyParts, applyRecord } from "./apply-record.ts";
 import { type Returning, returningEdit } from "./returning-files.ts";
 
 export interface RestorerParts extends ApplyParts {
-  readonly services: ApplyParts["services"] & Pick<ArchiveServices, "peerMarks">;
+  readonly services: ApplyParts["services"] & Pick<ArchiveServices, "peerMarks" | "holdings">;
   readonly store: RecordStore;
   readonly calls: RecordCalls;
   readonly publisher: Pick<Publisher, "publish" | "suspend">;
@@ -39,12 +43,14 @@ export interface RestoreRequest {
   readonly author?: string | undefined;
 }
 
-interface Found {
+export interface Found {
   readonly peer: string;
   readonly local: string;
   readonly signed: SignedCollectionRecord;
   /** The newest version of which the peer knows, even if it no longer got that record. */
   readonly noticed: number;
+  /** Whether that version deletes the collection. */
+  readonly isDeleted: boolean;
 }
 
 /** How long the other mirrors have to respond. A later record that one of them has is restored when it calls. */
@@ -72,31 +78,50 @@ export class CollectionRestorer {
 
   /** @throws {RecordError} {@link PeerError} {@link StorageError} */
   async restore(request: RestoreRequest, signal: AbortSignal): Promise<void> {
-    const { store, publisher, services } = this.#parts;
     const { collection, peer, author } = request;
-    const first = await this.#fetch(peer, request, signal);
+    const first = await this.fetch(peer, request, signal);
     if (first === undefined) throw refused("it has no record of this collection that this archive has signed");
-    const isKnown = await isKnownVersion(services.edits, collection, first.signed.record.version);
-    if (isKnown && author === undefined) {
+    const isKnown = await isKnownVersion(this.#parts.services.edits, collection, first.signed.record.version);
+    let wasDeleted = false;
+    if (this.#isDeleted(collection) || (isKnown && author === undefined)) {
       await this.#awaitRecord(collection, first.noticed);
-      return void this.#found.delete(collection);
-    }
+      this.#found.delete(collection);
+    } else wasDeleted = await this.#restoreNewest(first, request, signal);
+    if (author === undefined) return;
+    const recover = `archive-node collection recover ${collection}`;
+    if (this.#isDeleted(collection)) throw refused(`it was deleted, and comes back only if you name it: ${recover}`);
+    if (wasDeleted) throw refused(`it was deleted, and a collection here has its name; use ${recover} --file HASH`);
+  }
+
+  #isDeleted(collection: string): boolean {
+    return this.#parts.services.settings.reserved("collections").has(collection);
+  }
+
+  /** @returns whether the newest version deletes the collection */
+  async #restoreNewest(first: Found, request: RestoreRequest, signal: AbortSignal): Promise<boolean> {
+    const { store, publisher, services } = this.#parts;
+    const { collection, author } = request;
     this.#found.add(collection);
-    if (!isKnown) await this.#awaitRecord(collection, first.signed.record.version);
+    await this.#awaitRecord(collection, first.signed.record.version);
     // An archive that still has a record also still knows whom it trusts, unless an administrator says otherwise.
     const before = store.own(collection);
     const mayTrust = author !== undefined || before === undefined;
+    let deletedIn: number | undefined;
     {
       using _held = await publisher.suspend(collection);
       const found = await this.#askMirrors(first, request, mayTrust, signal);
-      await this.#awaitRecord(collection, Math.max(...found.map(({ noticed }) => noticed)));
-      await this.#apply(found, request, signal);
-      await services.collectionList.overrides.settle(collection, found[0].signed.record.version);
+      const { noticed, isDeleted } = found.reduce((one, other) => (other.noticed > one.noticed ? other : one));
+      // A holder may not have heard yet that a deletion was undone.
+      if (isDeleted && !(await isKnownVersion(services.edits, collection, noticed))) deletedIn = noticed;
+      await this.#awaitRecord(collection, noticed);
+      const restored = this.#isDeleted(collection) ? 0 : await this.#apply(found, deletedIn, request, signal);
+      await services.collectionList.overrides.settle(collection, restored);
     }
     this.#found.delete(collection);
     // A needless version would replace a later record at a mirror that has not responded yet.
     const isBehind = (store.own(collection)?.version ?? 0) < (before?.version ?? 0);
     await publisher.publish(collection, { isForced: isBehind });
+    return deletedIn !== undefined;
   }
 
   /**
@@ -130,7 +155,8 @@ export class CollectionRestorer {
       await collectionList.overrides.awaitRecord(collection, version);
   }
 
-  async #fetch(peer: string, { collection, author }: RestoreRequest, signal: AbortSignal): Promise<Found | undefined> {
+  /** @returns `undefined` if the peer has no record that this archive has signed */
+  async fetch(peer: string, { collection, author }: RestoreRequest, signal: AbortSignal): Promise<Found | undefined> {
     const { calls, ownIds, store } = this.#parts;
     const [owner = "", ...former] = ownIds();
     const { signed, local, notice } = (await calls.record(peer, { owner, collection }, signal)) ?? {};
@@ -138,7 +164,8 @@ export class CollectionRestorer {
     const signers = author !== undefined || store.own(collection) === undefined ? [owner, ...former] : [owner];
     if (signed === undefined || local === undefined || !signers.includes(signed.record.owner)) return undefined;
     const noticed = notice !== undefined && signers.includes(notice.notice.owner) ? notice.notice.version : 0;
-    return { peer, local, signed, noticed: Math.max(noticed, signed.record.version) };
+    const latest = notice !== undefined && noticed > signed.record.version ? notice.notice : signed.record;
+    return { peer, local, signed, noticed: latest.version, isDeleted: latest.deleted === true };
   }
 
   /** Follows the lists of mirrors as long as they lead to later records. @returns the newest first */
@@ -161,7 +188,7 @@ export class CollectionRestorer {
         if (mayTrust && (await this.#trust(mirror, request.author ?? ""))) added.push(mirror.node_id);
       }
       const waiting = AbortSignal.any([signal, AbortSignal.timeout(ASK_MS)]);
-      const asking = mirrors.map(({ node_id }) => this.#fetch(node_id, request, waiting).catch(() => undefined));
+      const asking = mirrors.map(({ node_id }) => this.fetch(node_id, request, waiting).catch(() => undefined));
       found.push(...(await Promise.all(asking)).flatMap((one) => one ?? []));
       found.sort((one, other) => other.signed.record.version - one.signed.record.version);
     }
@@ -185,32 +212,54 @@ export class CollectionRestorer {
     return true;
   }
 
-  async #apply(found: readonly [Found, ...Found[]], request: RestoreRequest, signal: AbortSignal): Promise<void> {
+  /**
+   * @param deletedIn - the version that has deleted the collection. None of its files is copied then
+   * @returns the version up to which nothing is lost any more
+   */
+  async #apply(
+    found: readonly [Found, ...Found[]],
+    deletedIn: number | undefined,
+    request: RestoreRequest,
+    signal: AbortSignal,
+  ): Promise<number> {
     const { store, calls, services, changes } = this.#parts;
     const [{ peer, signed }] = found;
     const { record } = signed;
     const { collection, version } = record;
     const ref = ownRef(collection);
-    const returning = returningEdit(collection, this.#returning(found));
-    if (services.settings.reserved("collections").has(collection)) {
-      await services.edits.write(versionEdit(collection, version));
-      return;
+    const returning = returningEdit(collection, deletedIn === undefined ? this.#returning(found) : null);
+    if (await isKnownVersion(services.edits, collection, version)) {
+      // Only the files are wanted.
+      await services.edits.write(returning);
+      return version;
     }
-    // Only the files are wanted.
-    if (await isKnownVersion(services.edits, collection, version)) return services.edits.write(returning);
     const rules = this.#rulesOf(record);
     await calls.fetchBlocks(peer, ref, record, signal);
-    if (record.deleted === true && services.settings.get("collections", collection) === undefined) {
-      await services.settings.remove("collections", collection, "");
-      return store.save(ref, { signed }, signal, restoredEdit(collection, version));
+    if (deletedIn !== undefined && services.settings.get("collections", collection) === undefined) {
+      const edits = [editOf("collections", collection, null, ""), restoredEdit(collection, deletedIn)];
+      // An earlier record may lack the last restrictions, so it must not pass for the state at the deletion.
+      await (record.deleted === true ? store.save(ref, { signed }, signal, ...edits) : services.edits.write(...edits));
+      return deletedIn;
     }
     const image = record.image === undefined ? undefined : await calls.image(peer, record, signal);
     const feed = await store.readFeed(ref, record, signal);
     await applyRecord(this.#parts, { record, rules }, feed.changes(), signal);
-    await this.#restoreImage(collection, image);
+    if (deletedIn !== undefined) await this.#withdrawAbsent(collection, feed, signal);
+    await this.restoreImage(collection, image);
     await store.save(ref, { signed }, signal, restoredEdit(collection, version), returning);
     const subject = `${collection} from its mirrors, as of ${new Date(version).toISOString()}`;
     await changes.record(request.author ?? "", { action: "restore", collection, subject });
+    return version;
+  }
+
+  /** The collection here is an older state or a namesake. Its next record must not offer the deleted files again. */
+  async #withdrawAbsent(collection: string, feed: FeedState, signal: AbortSignal): Promise<void> {
+    const { services, withdraw } = this.#parts;
+    for await (const files of absentFiles(this.#parts, collection, feed, signal)) {
+      const gone = await services.holdings.withdrawnOf(collection, files, signal);
+      for (const file of files.filter((one) => !gone.has(one)))
+        await withdraw(collection, file, WITHOUT_WAITING, { evenIfUnknown: true, unlessHeld: true });
+    }
   }
 
   #rulesOf(record: CollectionRecord): CollectionRules {
@@ -244,7 +293,7 @@ export class CollectionRestorer {
   }
 
   /** An image that users have set since the last record stays. */
-  async #restoreImage(collection: string, bytes: Buffer | undefined): Promise<void> {
+  async restoreImage(collection: string, bytes: Buffer | undefined): Promise<void> {
     const { images } = this.#parts.services.collectionList;
     const own = images.hashOf(collection);
     if (own !== undefined && own !== this.#parts.store.own(collection)?.image) return;

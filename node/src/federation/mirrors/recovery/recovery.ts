@@ -4,11 +4,10 @@
  */
 
 import { setTimeout as delay } from "node:timers/promises";
-import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { PeerCaller } from "../../../archive/caller.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
 import { typedAddress } from "../../../contract/federation-url.ts";
-import type { RestoreStatus } from "../../../contract/restore-status.ts";
+import type { Recoverable, RestoreStatus } from "../../../contract/restore-status.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import { background } from "../../../platform/scheduling/background.ts";
@@ -19,22 +18,17 @@ import { isKnownVersion, versionEdit } from "../owner/known-versions.ts";
 import type { PublishOptions } from "../owner/publisher.ts";
 import { RecordError } from "../records/errors.ts";
 import { ownRef } from "../records/record-store.ts";
-import { CollectionRestorer, type RestoreRequest, type RestorerParts, refused } from "./collection-restorer.ts";
-import type { ReturningFiles } from "./returning-files.ts";
+import { CollectionRestorer, type RestoreRequest, refused } from "./collection-restorer.ts";
+import { DeletedContent, type DeletedContentParts } from "./deleted-content.ts";
 import type { RollbackCheck } from "./rollback-check.ts";
 
-export interface RecoveryParts extends RestorerParts {
-  readonly services: RestorerParts["services"] & Pick<ArchiveServices, "collections">;
-  readonly returning: ReturningFiles;
+export interface RecoveryParts extends DeletedContentParts {
   readonly rollback: RollbackCheck;
-  /** The trusted peers that are connected and support mirrors. */
-  readonly connected: () => readonly string[];
   readonly resetBackoff: (nodeId: string) => void;
   /** The node id of whoever responds at an address. */
   readonly identify: (endpoint: string, signal: AbortSignal) => Promise<string>;
   /** Whether a peer announces the feature `mirror-rules`. */
   readonly canEnforce: (nodeId: string) => boolean;
-  readonly nameOf: (nodeId: string) => string;
   readonly logger: Logger;
 }
 
@@ -59,6 +53,7 @@ export class Recovery implements Component {
   readonly name = "restore from mirrors";
   readonly #parts: RecoveryParts;
   readonly #restorer: CollectionRestorer;
+  readonly #deleted: DeletedContent;
   readonly #lifetime = new AbortController();
   readonly #startedMs = Date.now();
   /** Nothing is signed for these collections. */
@@ -79,6 +74,7 @@ export class Recovery implements Component {
   constructor(parts: RecoveryParts) {
     this.#parts = parts;
     this.#restorer = new CollectionRestorer(parts);
+    this.#deleted = new DeletedContent(parts, this.#restorer);
   }
 
   async start(): Promise<void> {
@@ -104,7 +100,8 @@ export class Recovery implements Component {
     );
     const [closed] = this.#closed();
     const [suspicious] = this.#suspicious;
-    if (suspicious === undefined) return failed ?? (closed && `collection "${closed}": ${this.#whyClosed(closed)}`);
+    const why = closed && `collection "${closed}": ${this.#whyClosed(closed)}`;
+    if (suspicious === undefined) return failed ?? why ?? this.#parts.returning.problem();
     return (
       `a mirror has reported a record of "${suspicious}" that this node did not sign; ` +
       "stop any second node with this identity, or else run archive-node identity recover"
@@ -190,19 +187,47 @@ export class Recovery implements Component {
     return this.#restoreAll(peer, author, signal);
   };
 
+  /** A deletion ends the publishing, so what has changed until then must be signed first. Never rejects. */
+  readonly prepareDeletion = async (collection: string): Promise<void> => {
+    if (this.#parts.store.own(collection) !== undefined) await this.refresh(collection).catch(() => false);
+  };
+
+  /** What was deleted here, and may still be at the mirrors. */
+  readonly recoverable = (signal: AbortSignal): Promise<readonly Recoverable[]> => this.#deleted.list(signal);
+
+  /**
+   * Undoes the deletion of a collection, or of some of its files. Resolves when its settings are back. The files follow.
+   *
+   * @returns the number of its files that stay withdrawn
+   * @throws {RecordError} {@link PeerError} {@link StorageError}
+   */
+  readonly recover = async (
+    { name, files = [] }: { readonly name: string; readonly files?: readonly string[] | undefined },
+    author: string,
+    signal: AbortSignal,
+  ): Promise<number> => {
+    await this.#started.promise;
+    await this.#deleted.recover(name, files, author, signal);
+    await this.refresh(name);
+    const feed = await this.#parts.store.feed(ownRef(name), signal);
+    return feed.withdrawnFiles().length;
+  };
+
   /** The collections whose restore has not finished. */
   readonly status = async (signal: AbortSignal): Promise<readonly RestoreStatus[]> => {
     const { returning, store, services, isTrusted, nameOf } = this.#parts;
     const totals = await services.collections.totals();
     const copying = new Map(returning.all().map((one) => [one.collection, one]));
     const statusOf = async (collection: string): Promise<RestoreStatus> => {
-      const { sources = [], awaited = [], isCopying = false } = copying.get(collection) ?? {};
+      const { sources = [], awaited = [], isCopying = false, files = [] } = copying.get(collection) ?? {};
+      const stalled = returning.problemOf(collection);
       const problem = this.#problemOf(collection);
       const ids = new Set([...sources.map(({ peer }) => peer), ...awaited]);
-      const state = this.#pending.has(collection) ? "Reading" : isCopying ? "Copying" : "Restored";
+      const state = this.#pending.has(collection) ? "Reading" : isCopying || files.length > 0 ? "Copying" : "Restored";
       return {
         collection,
         state: problem === undefined ? state : "Blocked",
+        ...(stalled !== undefined && { problem: stalled }),
         ...problem,
         files: totals.get(collection)?.files ?? 0,
         totalFiles: (await store.feed(ownRef(collection), signal)).countFiles(),
@@ -218,7 +243,7 @@ export class Recovery implements Component {
   readonly end = (collection: string): Promise<boolean> => this.#parts.returning.end(collection);
 
   #isAhead({ nodeId, isTrusted }: PeerCaller, { collection, after }: RecordQuery): boolean {
-    if (after === undefined) return false;
+    if (after === undefined || this.#isDeleted(collection)) return false;
     if (isTrusted) return Date.now() < (this.#heldBackUntilMs.get(`${collection} ${nodeId}`) ?? 0);
     // Nothing is restored from a peer that is not trusted, but neither is it sent an older state.
     return after > (this.#parts.store.own(collection)?.version ?? 0);
@@ -237,8 +262,13 @@ export class Recovery implements Component {
     return problem === undefined ? undefined : { problem };
   }
 
+  /** Nothing is stricter than a deletion, so no lost version delays it. */
   #isClosed(collection: string): boolean {
-    return this.#parts.services.collectionList.overrides.isClosed(collection);
+    return this.#parts.services.collectionList.overrides.isClosed(collection) && !this.#isDeleted(collection);
+  }
+
+  #isDeleted(collection: string): boolean {
+    return this.#parts.services.settings.reserved("collections").has(collection);
   }
 
   #whyClosed(collection: string): string {
@@ -314,6 +344,7 @@ export class Recovery implements Component {
   async #restoreAll(first: string, author: string, signal: AbortSignal): Promise<readonly string[]> {
     const { store, isTrusted } = this.#parts;
     const [asked, restored] = [new Set<string>(), new Set<string>()];
+    const failed = new Map<string, string>();
     for (let peers = [first]; peers.length > 0; ) {
       for (const peer of peers) asked.add(peer);
       const waiting = peers[0] === first ? signal : AbortSignal.any([signal, AbortSignal.timeout(SURVEY_MS)]);
@@ -322,16 +353,23 @@ export class Recovery implements Component {
       const requests = (await Promise.all(peers.map(requestsOf))).flat().filter(({ collection }) => {
         return !restored.has(collection) && restored.add(collection);
       });
-      await Promise.all(requests.map((request) => this.#restoreNow(request)));
+      await Promise.all(requests.map((request) => this.#restoreNow(request, failed)));
       const mirrors = [...restored].flatMap((name) => store.own(name)?.mirrors ?? []).map(({ node_id }) => node_id);
       peers = [...new Set(mirrors)].filter((peer) => !asked.has(peer) && isTrusted(peer));
     }
-    return [...restored].sort();
+    const names = [...restored].filter((name) => !failed.has(name)).sort();
+    if (failed.size === 0) return names;
+    const problems = Array.from(failed, ([name, problem]) => `collection "${name}": ${problem}`);
+    throw new RecordError("RESTORE_INCOMPLETE", { restored: names, problems });
   }
 
-  async #restoreNow(request: RestoreRequest): Promise<void> {
+  /** @param failed - gets the problem, unless the restore is tried again and so has it in its status */
+  async #restoreNow(request: RestoreRequest, failed: Map<string, string>): Promise<void> {
     while (this.#pending.get(request.collection)?.running) await this.#pending.get(request.collection)?.running;
-    await this.#attempt({ request });
+    const pending: Pending = { request };
+    await this.#attempt(pending);
+    if (pending.problem !== undefined && this.#pending.get(request.collection) !== pending)
+      failed.set(request.collection, pending.problem);
   }
 
   async #ownOffers(peer: string, signal: AbortSignal): Promise<readonly CollectionOffer[]> {
@@ -356,6 +394,7 @@ export class Recovery implements Component {
     const { services, store } = this.#parts;
     const own = store.own(collection);
     const key = `${collection} ${peer}`;
+    if (this.#isNoted(collection, version)) return;
     if (own?.version === version || (await isKnownVersion(services.edits, collection, version))) {
       this.#confirmed.add(key);
       this.#heldBackUntilMs.delete(key);
@@ -368,6 +407,12 @@ export class Recovery implements Component {
       if (exists && !this.#heldBackUntilMs.has(key)) this.#heldBackUntilMs.set(key, Date.now() + FETCH_RECORD_MS);
       if (!this.#pending.has(collection)) void this.#attempt({ request: { collection, peer } });
     }
+  }
+
+  /** A lost version of a deleted collection is only noted. It is applied if the deletion is undone. */
+  #isNoted(collection: string, version: number): boolean {
+    const { overrides } = this.#parts.services.collectionList;
+    return this.#isDeleted(collection) && version <= (overrides.awaitedVersion(collection) ?? 0);
   }
 
   /** A version that this archive has lost was signed before the start, and some mirror has had it since. */

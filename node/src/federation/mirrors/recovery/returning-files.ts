@@ -2,14 +2,19 @@
 import Type, { type Static } from "typebox";
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
-import type { CachedEdits, NewEdit } from "../../../archive/edits/edits.ts";
+import type { CachedEdits, Edit, NewEdit } from "../../../archive/edits/edits.ts";
+import { messageOf } from "../../../contract/coded-error.ts";
+import { MISSING_REASONS } from "../../../contract/federation-reports.ts";
 import { lazyValidator } from "../../../platform/lazy-validator.ts";
 import { background } from "../../../platform/scheduling/background.ts";
 import { Wakeup } from "../../../platform/scheduling/wakeup.ts";
-import { filesIn } from "../../../protocol/collection-feed.ts";
+import type { FetchOutcome } from "../../sync/download/reported-files.ts";
 import type { MirrorSource } from "../../sync/mirrors/mirror-source.ts";
+import type { Sync } from "../../sync/sync.ts";
+import { WITHOUT_WAITING } from "../follow/stored-files.ts";
 import type { FeedState } from "../records/feed-state.ts";
 import { ownRef, type RecordStore } from "../records/record-store.ts";
+import { absentFiles } from "./absent-files.ts";
 
 const KIND = "collection-restore";
 const StoredSchema = Type.Object({
@@ -17,13 +22,35 @@ const StoredSchema = Type.Object({
   /** Holders and custodians of the restored record that nobody has trusted here yet. */
   awaited: Type.Array(Type.String()),
   isCopying: Type.Boolean(),
+  /** Its deletion was undone, so it also waits for the files that count as freed. */
+  isUndeleted: Type.Optional(Type.Boolean()),
+  /** Withdrawn files that an administrator has named, and that are not back yet. */
+  files: Type.Optional(Type.Array(Type.String())),
 });
 export type Returning = Static<typeof StoredSchema>;
 const isStored = lazyValidator(StoredSchema);
 const CHECK_MS = 1_000;
+/** Without a new file for this long, a restore reports a problem. It still goes on. */
+const STALLED_MS = 10_000;
+/** The same while the list of a holder has not been read yet. */
+const PENDING_MS = 60_000;
+
+/** Since the stored value last changed. Times are those of `performance.now`. */
+interface Progress {
+  /** The number of blocks of a feed whose files are all back. */
+  complete?: { readonly feed: FeedState; readonly blocks: number };
+  /** The number of files here, and since when. -1 before the first check. */
+  held: number;
+  sinceMs: number;
+  nextFetchMs: number;
+  copyProblem?: string | undefined;
+  fetchProblem?: string | undefined;
+}
 
 export interface ReturningParts {
-  readonly services: Pick<ArchiveServices, "edits" | "holdings" | "settings" | "peerMarks">;
+  readonly services: Pick<ArchiveServices, "edits" | "holdings" | "settings" | "peerMarks" | "collections">;
+  readonly sync: Pick<Sync, "keeping" | "mirrors" | "fetchReported">;
+  readonly nameOf: (nodeId: string) => string;
   readonly store: RecordStore;
   readonly nodeId: () => string;
   readonly isTrusted: (nodeId: string) => boolean;
@@ -42,8 +69,7 @@ export const returningEdit = (collection: string, value: Returning | null): NewE
 export class ReturningFiles implements MirrorSource {
   readonly #parts: ReturningParts;
   readonly #cached: CachedEdits;
-  /** The number of blocks of a feed whose files are all back. */
-  readonly #completeBlocks = new WeakMap<FeedState, number>();
+  readonly #progress = new WeakMap<Edit, Progress>();
 
   /** @param parts - of an archive that has not started */
   constructor(parts: ReturningParts) {
@@ -56,6 +82,21 @@ export class ReturningFiles implements MirrorSource {
     return this.#cached
       .all()
       .flatMap(({ key, value }) => (isStored(value) && exists(key) ? { ...value, collection: key } : []));
+  }
+
+  /** Why files of a collection do not come back. */
+  problemOf(collection: string): string | undefined {
+    const stored = this.#cached.get(collection);
+    const { copyProblem, fetchProblem } = (stored && this.#progress.get(stored)) ?? {};
+    const remedy = `wait, or give them up with archive-node collection end-restore ${collection}`;
+    return (copyProblem ?? fetchProblem) && `${copyProblem ?? fetchProblem}; ${remedy}`;
+  }
+
+  /** The first such problem of a recovery after a deletion. */
+  problem(): string | undefined {
+    const recoveries = this.all().filter(({ isUndeleted, files = [] }) => isUndeleted === true || files.length > 0);
+    const name = recoveries.find(({ collection }) => this.problemOf(collection) !== undefined)?.collection;
+    return name && `collection "${name}": ${this.problemOf(name)}`;
   }
 
   /** Such a peer stays in the records. Otherwise a rebuild would close the copies of all holders that it has not met. */
@@ -84,8 +125,12 @@ export class ReturningFiles implements MirrorSource {
 
   /** Gives up the files that are still missing, and the holders that are not trusted. @returns whether there were any */
   async end(collection: string): Promise<boolean> {
-    if (this.#cached.get(collection) === undefined) return false;
-    await this.#parts.services.edits.write(returningEdit(collection, null));
+    const { services, sync } = this.#parts;
+    const stored = this.#cached.get(collection)?.value;
+    if (stored === undefined) return false;
+    for (const file of (isStored(stored) && stored.files) || [])
+      await sync.keeping.withdraw(collection, file, WITHOUT_WAITING, { unlessHeld: true });
+    await services.edits.write(returningEdit(collection, null));
     return true;
   }
 
@@ -93,47 +138,107 @@ export class ReturningFiles implements MirrorSource {
   async run(signal: AbortSignal): Promise<void> {
     const changed = new Wakeup();
     this.#cached.onChange(changed.wake);
+    this.#parts.services.settings.onChange("collections", changed.wake);
     while (!signal.aborted) {
       for (const { collection } of this.all()) {
         await this.#check(collection, signal).catch((error: unknown) => signal.aborted || this.#parts.failed(error));
       }
-      if (this.#cached.all().length === 0) await changed.wait(signal);
+      if (this.all().length === 0) await changed.wait(signal);
       await background.pause(CHECK_MS, { signal }).catch(() => undefined);
     }
   }
 
   async #check(collection: string, signal: AbortSignal): Promise<void> {
-    const { services, isTrusted, changes } = this.#parts;
+    const { services, isTrusted } = this.#parts;
     const stored = this.#cached.get(collection);
     if (!isStored(stored?.value)) return;
     const before = stored.value;
-    const isCopying = before.isCopying && !(await this.#isComplete(collection, signal));
+    const progress = this.#progress.get(stored) ?? { held: -1, sinceMs: 0, nextFetchMs: 0 };
+    this.#progress.set(stored, progress);
+    const files = await this.#fetchNamed(collection, before, progress, signal);
+    const isCopying = before.isCopying && !(await this.#isComplete(collection, before, progress, signal));
     const awaited = before.awaited.filter((id) => !isTrusted(id) && !services.peerMarks.isBlocked(id));
-    const isSame = isCopying === before.isCopying && awaited.length === before.awaited.length;
-    if (isSame || this.#cached.get(collection) !== stored) return;
-    const isOver = !isCopying && awaited.length === 0;
-    await services.edits.write(returningEdit(collection, isOver ? null : { ...before, awaited, isCopying }));
-    if (isCopying === before.isCopying) return;
-    await changes.record("", {
-      action: "change-collection",
-      collection,
-      subject: `all files of ${collection} are back`,
-    });
+    const hasProgress = isCopying !== before.isCopying || files.length !== (before.files?.length ?? 0);
+    if ((!hasProgress && awaited.length === before.awaited.length) || this.#cached.get(collection) !== stored) return;
+    const areBack = !isCopying && files.length === 0;
+    const after = areBack && awaited.length === 0 ? null : { ...before, awaited, isCopying, files };
+    await services.edits.write(returningEdit(collection, after));
+    if (hasProgress && areBack) await this.#recordEnd(collection, before);
   }
 
-  async #isComplete(collection: string, signal: AbortSignal): Promise<boolean> {
-    const { store, services } = this.#parts;
+  async #recordEnd(collection: string, { isCopying }: Returning): Promise<void> {
+    const subject = `${isCopying ? "all" : "the recovered"} files of ${collection} are back`;
+    await this.#parts.changes.record("", { action: "change-collection", collection, subject });
+  }
+
+  /** Holders list no withdrawn file, so each is asked for it. @returns the files that are still wanted */
+  async #fetchNamed(
+    collection: string,
+    { files = [], sources }: Returning,
+    progress: Progress,
+    signal: AbortSignal,
+  ): Promise<string[]> {
+    if (performance.now() < progress.nextFetchMs) return files;
+    const { sync, nameOf } = this.#parts;
+    const mayStore = () => this.all().some((one) => one.collection === collection);
+    const request = { collection, size: Number.POSITIVE_INFINITY, isRecovered: true, mayStore };
+    const problems = new Map<string, string | undefined>();
+    for (const hash of files) {
+      const reasons: string[] = [];
+      let kind: FetchOutcome["kind"] = "failed";
+      for (const { peer } of sources) {
+        const outcome = await sync.fetchReported({ ...request, peer, hash }, signal);
+        ({ kind } = outcome);
+        if (outcome.kind !== "failed") break;
+        reasons.push(`${nameOf(peer)}: ${messageOf(outcome.error)}`);
+      }
+      if (kind === "failed") problems.set(hash, `no holder has sent the file ${hash} (${reasons.join("; ")})`);
+      if (kind === "later") problems.set(hash, undefined);
+    }
+    const [first] = [...problems.values()].filter((problem) => problem !== undefined);
+    const advice = "a holder of an earlier release sends it only after its administrator has accepted the opening";
+    progress.fetchProblem = first && `files that are not back: ${problems.size}; ${first}; ${advice}`;
+    progress.nextFetchMs = performance.now() + STALLED_MS;
+    return [...problems.keys()];
+  }
+
+  async #isComplete(
+    collection: string,
+    { isUndeleted }: Returning,
+    progress: Progress,
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    const { store, services, sync } = this.#parts;
     const feed = await store.feed(ownRef(collection), signal);
-    for (const hash of feed.chain.slice(this.#completeBlocks.get(feed) ?? 0)) {
-      const block = await store.block(ownRef(collection), hash, signal);
-      if (block === undefined) return false;
-      const files = filesIn(block);
-      const held = await services.holdings.heldOf(collection, files, signal);
-      const absent = files.filter((file) => !held.has(file) && !feed.isWithdrawn(file));
+    let block = progress.complete?.feed === feed ? progress.complete.blocks : 0;
+    for await (const absent of absentFiles(this.#parts, collection, feed, signal, block)) {
       const gone = await services.holdings.withdrawnOf(collection, absent, signal);
-      if (absent.some((file) => !gone.has(file))) return false;
-      this.#completeBlocks.set(feed, (feed.positionOf(hash) ?? 0) + 1);
+      const wanted = isUndeleted === true ? await sync.keeping.freedAmong(collection, [...gone]) : undefined;
+      const missing = absent.find((file) => !gone.has(file) || wanted?.has(file));
+      if (missing !== undefined) {
+        await this.#noteMissing(collection, missing, progress);
+        return false;
+      }
+      block += 1;
+      progress.complete = { feed, blocks: block };
     }
     return true;
+  }
+
+  async #noteMissing(collection: string, example: string, progress: Progress): Promise<void> {
+    const { services, sync, nameOf } = this.#parts;
+    // After an earlier restore, the holders' lists have been read to their end.
+    if (progress.held < 0) sync.mirrors.compare(collection);
+    const held = (await services.collections.totals()).get(collection)?.files ?? 0;
+    const { sources = [] } = (await sync.mirrors.filesOf(collection)) ?? {};
+    const isAny = (wanted: string) => sources.some(({ state }) => state === wanted);
+    if (held !== progress.held || isAny("Syncing")) Object.assign(progress, { held, sinceMs: performance.now() });
+    const isStalled = performance.now() - progress.sinceMs > (isAny("Pending") ? PENDING_MS : STALLED_MS);
+    const reasons = sources.map(({ peer, state, reason }) => {
+      const why = state === "Synced" ? "it has no further file" : MISSING_REASONS[reason ?? "holder-offline"];
+      return `${nameOf(peer)}: ${why}`;
+    });
+    const problem = `some files are not back, such as ${example} (${reasons.join("; ") || "no holder is trusted"})`;
+    progress.copyProblem = isStalled ? problem : undefined;
   }
 }

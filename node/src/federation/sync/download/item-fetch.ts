@@ -47,6 +47,8 @@ export interface ItemRequest extends Pick<PlannedTarget, "peer" | "collection" |
   /** Sent with every request for the file, to whichever peer. */
   readonly headers?: Readonly<Record<string, string>>;
   readonly maxBytes: number;
+  /** An administrator wants this withdrawn file back. As with an upload, other collections do not matter. */
+  readonly isRecovered?: boolean | undefined;
   /** Checked before a file is stored, because the collection may have changed during the transfer. */
   readonly mayStore: () => boolean;
   /** Rate limit shared by all transfers of the policy. */
@@ -116,13 +118,13 @@ export class ItemFetch {
       await removeParts(transfer.folder, hash);
       return isHeld ? { kind: "held", isCopy: false } : { kind: "unwanted" };
     }
-    await this.#refuseExposed(collection, hash, signal);
+    await this.#refuseExposed(request, signal);
     phase("transferring");
     const file = await this.#download(request, signal);
     phase("verifying");
     const { onlySound = false, sameName } = policy;
     // Checked as late as possible, because the file may be withdrawn permanently during the transfer.
-    await this.#refuseExposed(collection, hash, signal);
+    await this.#refuseExposed(request, signal);
     const again = await isRestorable();
     if (!request.mayStore()) return { kind: "later" };
     const options = {
@@ -141,9 +143,9 @@ export class ItemFetch {
   }
 
   /** @throws {SyncError} `RESTRICTED_HERE` */
-  async #refuseExposed(collection: string, hash: string, signal: AbortSignal): Promise<void> {
+  async #refuseExposed({ collection, item: { hash }, isRecovered }: ItemRequest, signal: AbortSignal): Promise<void> {
     const { exposed, transfer } = this.#deps;
-    if (!(await exposed(collection, [hash], signal)).has(hash)) return;
+    if (isRecovered === true || !(await exposed(collection, [hash], signal)).has(hash)) return;
     await removeParts(transfer.folder, hash);
     throw new SyncError("RESTRICTED_HERE", { collection });
   }

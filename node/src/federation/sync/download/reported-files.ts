@@ -14,6 +14,8 @@ export interface ReportedFileRequest {
   readonly size: number;
   /** The id of the campaign. Absent: an administrator has asked for the file, so damaged records are accepted. */
   readonly campaign?: string;
+  /** See `ItemRequest`. */
+  readonly isRecovered?: boolean;
   /** Checked before the file is stored. */
   readonly mayStore: () => boolean;
 }
@@ -38,7 +40,7 @@ export interface ReportedFilesParts {
 /** Whoever reported the file may be hostile, so it is stored only if all its records match their digests. */
 export async function fetchReportedFile(
   { items, folder, maxBytes, throttle, mayAsk }: ReportedFilesParts,
-  { peer, collection, hash, size, campaign, mayStore }: ReportedFileRequest,
+  { peer, collection, hash, size, campaign, isRecovered, mayStore }: ReportedFileRequest,
   signal: AbortSignal,
 ): Promise<FetchOutcome> {
   if (!mayAsk(peer)) {
@@ -57,6 +59,7 @@ export async function fetchReportedFile(
       ? ({ kind: "peer", peer, via: "repair" } as const)
       : ({ kind: "peer", peer, via: "campaign", campaign } as const),
     maxBytes: Math.min(size, maxBytes),
+    isRecovered,
     mayStore,
     throttle,
     progress: () => undefined,

@@ -5,15 +5,15 @@ import type { WantedStore } from "../wanted/store.ts";
 
 /** @throws {StorageError} */
 export type Restorable = (
-  target: Pick<PlannedTarget, "policy" | "mirror" | "collection">,
+  target: Pick<PlannedTarget, "policy" | "mirror" | "collection"> & { readonly isRecovered?: boolean | undefined },
   hashes: readonly string[],
 ) => Promise<ReadonlySet<string>>;
 
 /** A withdrawn file is never copied again. A freed copy is restored by a mirror or a replication policy that needs it. */
 export function createRestorable(store: Pick<WantedStore, "call">, leftToPeers: LeftToPeers): Restorable {
-  return async ({ policy, mirror, collection }, hashes) => {
+  return async ({ policy, mirror, collection, isRecovered }, hashes) => {
     if (hashes.length === 0) return new Set();
-    if (mirror !== undefined) return leftToPeers(collection, hashes);
+    if (mirror !== undefined || isRecovered === true) return leftToPeers(collection, hashes);
     if (policy.replication === undefined) return new Set();
     return new Set((await store.call("freedOf", { collection, hashes })).map(({ hash }) => hash));
   };

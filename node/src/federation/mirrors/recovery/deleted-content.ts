@@ -1,0 +1,272 @@
+/**
+ * Undoes a deletion that an administrator names, with the copies at the mirrors. The withdrawals of the files become
+ * those of freed copies, which belong to the collection and may be copied back. `ReturningFiles` then gets them.
+ */
+import type { ArchiveServices } from "../../../archive/archive.ts";
+import { editOf } from "../../../archive/settings/user-entries.ts";
+import { freedEdit, freedKey } from "../../../archive/withdrawals/freed-copies.ts";
+import { FREED_COPY } from "../../../archive/withdrawals/freed-copy-edit.ts";
+import { type CollectionRules, rulesOf, stricterRules } from "../../../contract/collection-rules.ts";
+import { narrowerCustody } from "../../../contract/custody.ts";
+import type { Recoverable } from "../../../contract/restore-status.ts";
+import { COLLECTIONS, type CollectionConfig } from "../../../contract/settings/collections.ts";
+import type { CollectionOffer } from "../../../protocol/collection-messages.ts";
+import {
+  beforeDeletion,
+  type CollectionRecord,
+  knownHolders,
+  recordCustody,
+  recordRules,
+} from "../../../protocol/collection-record.ts";
+import { isKnownVersion, restoredEdit } from "../owner/known-versions.ts";
+import { RecordError } from "../records/errors.ts";
+import type { FeedState } from "../records/feed-state.ts";
+import { ownRef } from "../records/record-store.ts";
+import { absentFiles } from "./absent-files.ts";
+import { applyContent } from "./apply-record.ts";
+import type { CollectionRestorer, Found, RestorerParts } from "./collection-restorer.ts";
+import { type Returning, type ReturningFiles, returningEdit } from "./returning-files.ts";
+
+export interface DeletedContentParts extends RestorerParts {
+  readonly services: RestorerParts["services"] & Pick<ArchiveServices, "collections" | "withdrawals">;
+  readonly returning: ReturningFiles;
+  /** The peers that are connected and support mirrors. */
+  readonly connected: () => readonly string[];
+  readonly nameOf: (nodeId: string) => string;
+  /** Follows changes of identity. */
+  readonly current: (nodeId: string) => string;
+}
+
+type Offer = CollectionOffer & { readonly peer: string };
+
+/** How long holders have to respond, for a list and for a recovery. */
+const ASK_MS = { list: 3_000, recover: 15_000 } as const;
+const MAX_LISTED = 100;
+/** They are one line of the journal. */
+const MAX_NAMED = 2_000;
+const PRIVATE: CollectionRules = { access: "Private", embargoSeconds: 0, exclude: [] };
+
+const refusal = (collection: string, reason: string) => new RecordError("RECOVERY_REFUSED", { collection, reason });
+
+export class DeletedContent {
+  readonly #parts: DeletedContentParts;
+  readonly #restorer: Pick<CollectionRestorer, "fetch" | "restoreImage">;
+
+  constructor(parts: DeletedContentParts, restorer: Pick<CollectionRestorer, "fetch" | "restoreImage">) {
+    this.#parts = parts;
+    this.#restorer = restorer;
+  }
+
+  async list(signal: AbortSignal): Promise<readonly Recoverable[]> {
+    const { services, store, nameOf } = this.#parts;
+    const deleted = services.collectionList.deleted();
+    const totals = await services.collections.totals();
+    const found: Omit<Recoverable, "holders">[] = [];
+    for (const collection of [...deleted, ...services.collectionList.own().map(({ name }) => name)].sort()) {
+      const feed = await store.feed(ownRef(collection), signal);
+      const isDeleted = deleted.includes(collection);
+      const files = isDeleted ? [] : await this.#withdrawnIn(collection, feed, signal);
+      const missingFiles = Math.max(0, feed.countFiles() - (totals.get(collection)?.files ?? 0));
+      if (isDeleted || files.length + missingFiles > 0) found.push({ collection, isDeleted, missingFiles, files });
+    }
+    const offers = found.length === 0 ? [] : await this.#offers([], ASK_MS.list, signal);
+    return found.flatMap((one) => {
+      const holders = offers
+        .filter(({ collection }) => collection === one.collection)
+        .map(({ peer, files }) => ({ nodeId: peer, name: nameOf(peer), files }));
+      return holders.length > 0 || store.own(one.collection) !== undefined ? { ...one, holders } : [];
+    });
+  }
+
+  /** @param files - none: the whole collection @throws {RecordError} {@link PeerError} {@link StorageError} */
+  async recover(collection: string, files: readonly string[], author: string, signal: AbortSignal): Promise<void> {
+    const { services, returning } = this.#parts;
+    const isDeleted = this.#isDeleted(collection);
+    if (isDeleted && files.length === 0) return this.#recoverCollection(collection, author, signal);
+    if (isDeleted) throw refusal(collection, "the collection is deleted; recover it first, and then these files");
+    if (!services.collectionList.own().some(({ name }) => name === collection))
+      throw refusal(collection, "this archive has no such collection; after a loss, first restore it from a mirror");
+    if (files.length > 0) return this.#recoverFiles(collection, files, author, signal);
+    if (returning.all().some((one) => one.collection === collection && one.isUndeleted)) return;
+    throw refusal(collection, "a collection with this name exists; name the files that you want back");
+  }
+
+  #isDeleted(collection: string): boolean {
+    return this.#parts.services.settings.reserved("collections").has(collection);
+  }
+
+  async #withdrawnIn(collection: string, feed: FeedState, signal: AbortSignal): Promise<Recoverable["files"]> {
+    const { withdrawals } = this.#parts.services;
+    const hashes = feed.withdrawnFiles().slice(-MAX_LISTED).reverse();
+    const names = hashes.length === 0 ? undefined : await withdrawals.namesIn(collection);
+    const describe = async (hash: string) => {
+      const [filename, withdrawnAt] = [names?.get(hash), await withdrawals.withdrawnAt(collection, hash, signal)];
+      return { hash, ...(filename && { filename }), ...(withdrawnAt && { withdrawnAt }) };
+    };
+    const files = await Promise.all(hashes.map(describe));
+    return files.sort((one, other) => (other.withdrawnAt ?? "").localeCompare(one.withdrawnAt ?? ""));
+  }
+
+  /** What the connected peers and these ones keep of this archive's collections, as far as they are trusted. */
+  async #offers(peers: readonly string[], waitMs: number, signal: AbortSignal): Promise<readonly Offer[]> {
+    const { calls, connected, isTrusted, ownIds } = this.#parts;
+    const waiting = AbortSignal.any([signal, AbortSignal.timeout(waitMs)]);
+    const ask = async (peer: string) => {
+      const offers = (await calls.offers(peer, waiting).catch(() => undefined)) ?? [];
+      return offers.flatMap((offer) => (ownIds().includes(offer.owner) ? { ...offer, peer } : []));
+    };
+    return (await Promise.all([...new Set([...peers, ...connected()])].filter(isTrusted).map(ask))).flat();
+  }
+
+  /** @returns the holders that respond, and as sources also the other mirrors, which may return later */
+  async #holders(collection: string, signal: AbortSignal) {
+    const { store, current } = this.#parts;
+    const own = store.own(collection);
+    const last = own && beforeDeletion(own);
+    const all = await this.#offers(last ? knownHolders(last).map(current) : [], ASK_MS.recover, signal);
+    const offers = all.filter((offer) => offer.collection === collection);
+    if (offers.length === 0)
+      throw refusal(collection, "no trusted peer that responds keeps a mirror of it; connect a holder, and try again");
+    const named = new Map([
+      ...(last?.mirrors ?? []).map((mirror) => [current(mirror.node_id), mirror.collection] as const),
+      ...offers.map(({ peer, local }) => [peer, local] as const),
+    ]);
+    const sources: Returning["sources"] = Array.from(named, ([peer, local]) => ({ peer, collection: local }));
+    return { offers, sources };
+  }
+
+  async #recoverFiles(collection: string, hashes: readonly string[], author: string, signal: AbortSignal) {
+    const { services, store, publisher, returning, changes } = this.#parts;
+    const held = await services.holdings.heldOf(collection, hashes, signal);
+    const wanted = [...new Set(hashes)].filter((hash) => !held.has(hash));
+    if (wanted.length === 0) return;
+    const feed = await store.feed(ownRef(collection), signal);
+    const unknown = wanted.find((hash) => !feed.isListed(hash));
+    if (unknown !== undefined) throw refusal(collection, `no mirror has ever been offered the file ${unknown}`);
+    const { sources } = await this.#holders(collection, signal);
+    // Afterwards the publisher compares all files again, and ends these withdrawals at the holders.
+    using _publishing = await publisher.suspend(collection);
+    using _erasing = await services.collectionList.erasing.acquire(collection, signal);
+    if (this.#isDeleted(collection)) throw refusal(collection, "the collection has been deleted meanwhile");
+    const running = returning.all().find((one) => one.collection === collection);
+    const { awaited = [], isCopying = false, isUndeleted = false, files: before = [] } = running ?? {};
+    const files = [...new Set([...before, ...wanted])];
+    if (files.length > MAX_NAMED) throw refusal(collection, "too many files are still awaited; try again later");
+    const gone = await services.holdings.withdrawnOf(collection, wanted, signal);
+    const others = running?.sources.filter(({ peer }) => !sources.some((one) => one.peer === peer)) ?? [];
+    await services.edits.write(
+      ...Array.from(gone, (hash) => freedEdit({ collection, hash })),
+      returningEdit(collection, { sources: [...sources, ...others], awaited, isCopying, isUndeleted, files }),
+    );
+    for (const hash of wanted) {
+      const subject = `the withdrawn file ${hash} of ${collection} from its mirrors`;
+      await changes.record(author, { action: "restore", collection, subject });
+    }
+  }
+
+  /** The collection stays deleted until the last write, so an interruption leaves nothing half open. */
+  async #recoverCollection(collection: string, author: string, signal: AbortSignal): Promise<void> {
+    const { services, store, calls, publisher, changes } = this.#parts;
+    const ref = ownRef(collection);
+    this.#checkName(collection);
+    const { offers, sources } = await this.#holders(collection, signal);
+    const waiting = AbortSignal.any([signal, AbortSignal.timeout(ASK_MS.recover)]);
+    const fetch = ({ peer }: Offer) =>
+      this.#restorer.fetch(peer, { collection, peer, author }, waiting).catch(() => []);
+    const found = (await Promise.all(offers.map(fetch))).flatMap((one) => one ?? []);
+    using _publishing = await publisher.suspend(collection);
+    using _erasing = await services.collectionList.erasing.acquire(collection, signal);
+    if (!this.#isDeleted(collection)) return;
+    const own = store.get(ref)?.signed;
+    const lost = await this.#lostAmong(found, own?.record);
+    const signed = lost[0]?.signed ?? own;
+    if (signed === undefined) throw refusal(collection, "no holder has a record that this archive has signed");
+    const record = beforeDeletion(signed.record);
+    if (lost[0] !== undefined) await calls.fetchBlocks(lost[0].peer, ref, record, signal);
+    const feed = await store.readFeed(ref, record, signal);
+    const hasFiles =
+      offers.some(({ files }) => files > 0) || (await services.collections.totals()).get(collection)?.files;
+    if (feed.countFiles() > 0 && !hasFiles) throw refusal(collection, "the holders that respond have erased its files");
+    const entry = entryOf(collection, own?.record, lost, found);
+    await applyContent(this.#parts, record, feed.changes(), new Date().toISOString(), signal);
+    await this.#restorer.restoreImage(collection, await this.#imageOf(record, found, waiting));
+    await this.#freeDeletedFiles(collection, feed, signal);
+    const isKnown = await isKnownVersion(services.edits, collection, record.version);
+    await store.save(
+      ref,
+      { signed },
+      signal,
+      ...(isKnown ? [] : [restoredEdit(collection, record.version)]),
+      editOf("collections", collection, entry, author),
+      returningEdit(collection, { sources, awaited: [], isCopying: true, isUndeleted: true }),
+    );
+    await services.collectionList.overrides.settle(collection, record.version);
+    const subject = `the deleted collection ${collection} from its mirrors, with access ${entry.access}`;
+    await changes.record(author, { action: "restore", collection, subject });
+  }
+
+  /** These entries have no effect while the name is reserved. Afterwards they would replace the collection's rules. */
+  #checkName(collection: string): void {
+    const { settings } = this.#parts.services;
+    const isDeclared = (["file", "operator"] as const).some((owner) =>
+      settings.of(owner, "collections")?.has(collection),
+    );
+    if (isDeclared || settings.get("mirrors", collection) !== undefined)
+      throw refusal(collection, "a declared collection or a mirror has its name now; remove that entry first");
+  }
+
+  /** The records that this archive has lost, the newest first. A former key may have been stolen. */
+  async #lostAmong(found: readonly Found[], own: CollectionRecord | undefined): Promise<readonly Found[]> {
+    const { services, ownIds } = this.#parts;
+    const lost: Found[] = [];
+    for (const one of found) {
+      const { owner, collection, version } = one.signed.record;
+      if (own === undefined || (owner === ownIds()[0] && !(await isKnownVersion(services.edits, collection, version))))
+        lost.push(one);
+    }
+    return lost.sort((one, other) => other.signed.record.version - one.signed.record.version);
+  }
+
+  /** The deletion has removed it here and at the custodians. */
+  async #imageOf(record: CollectionRecord, found: readonly Found[], signal: AbortSignal): Promise<Buffer | undefined> {
+    const holder = found.find(({ signed }) => record.image !== undefined && signed.record.image === record.image);
+    return holder && this.#parts.calls.image(holder.peer, record, signal).catch(() => undefined);
+  }
+
+  /** The feed may lack the last withdrawals before the deletion, so their times count too. */
+  async #freeDeletedFiles(collection: string, feed: FeedState, signal: AbortSignal): Promise<void> {
+    const { edits, holdings, withdrawals } = this.#parts.services;
+    const seconds = (time: string | undefined) => Math.floor(Date.parse(time ?? "") / 1_000);
+    const deletedAt = seconds((await edits.get(COLLECTIONS.editKind, collection, signal))?.editedAt);
+    const wasDeletedWith = async (hash: string): Promise<boolean> =>
+      seconds(await withdrawals.withdrawnAt(collection, hash, signal)) >= deletedAt ||
+      // A copy that was freed earlier keeps the time of that withdrawal.
+      seconds((await edits.get(FREED_COPY, freedKey({ collection, hash }), signal))?.editedAt) >= deletedAt;
+    for await (const absent of absentFiles(this.#parts, collection, feed, signal)) {
+      const freed = [];
+      for (const hash of await holdings.withdrawnOf(collection, absent, signal))
+        if (await wasDeletedWith(hash)) freed.push(freedEdit({ collection, hash }));
+      if (freed.length > 0) await edits.write(...freed);
+    }
+  }
+}
+
+/** The strictest of the last rules. It is private unless they are known to be those at the deletion. Pure. */
+function entryOf(
+  name: string,
+  own: CollectionRecord | undefined,
+  lost: readonly Found[],
+  found: readonly Found[],
+): CollectionConfig {
+  const isExact = own !== undefined && lost.length === 0 && (own.deleted !== true || own.former !== undefined);
+  const all = [...(own ? [own] : []), ...(isExact ? [] : found.map(({ signed }) => signed.record))];
+  // The deletion of an earlier release has only rules that show nothing, even to staff.
+  const records = all.filter(({ deleted, former }) => deleted !== true || former !== undefined).map(beforeDeletion);
+  const rules = records.map((record): CollectionRules => {
+    const signed = recordRules(record);
+    if (signed === undefined) throw refusal(name, "its record has a rule that is unknown here; upgrade the node");
+    return rulesOf({ ...signed, networks: record.networks ?? [] });
+  });
+  const custody = (records.length > 0 ? records : all).map(recordCustody).reduce(narrowerCustody);
+  return { name, ...[...rules, ...(isExact ? [] : [PRIVATE])].reduce(stricterRules), ...custody };
+}

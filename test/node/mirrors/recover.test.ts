@@ -1,0 +1,219 @@
+/**
+ * An owner gets back from its mirrors what it deleted by mistake, and nothing else.
+ *
+ * @module-tag system
+ */
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { releasedProgram } from "../../cluster/released-program.mjs";
+import { killable, MirrorArchive } from "../../testkit/mirror-archives.ts";
+import { runCommandInProcess } from "../../testkit/node-command.ts";
+import { type SampleFile, sampleFile } from "../../testkit/uploads.ts";
+
+const cleanUp = new AsyncDisposableStack();
+let owner: MirrorArchive;
+let holder: MirrorArchive;
+let custodian: MirrorArchive;
+
+const sample = (name: string) => sampleFile({ name, pages: 3 });
+const untilStored = (at: MirrorArchive, file: SampleFile, isStored = true) =>
+  at.until(`${file.word} to be ${isStored ? "stored" : "deleted"}`, async () => (await at.stores(file)) === isStored);
+const collection = (at: MirrorArchive, ...args: readonly string[]) =>
+  runCommandInProcess("collection", ...args, "--data", at.place.dataDir);
+const pageText = async (at: MirrorArchive, path: string) => (await (await at.user()).get(path)).text;
+const entryOf = async (at: MirrorArchive, name: string) =>
+  (await at.place.ask("collection-list", {})).find(({ key }) => key === name)?.value;
+const withdraw = (at: MirrorArchive, name: string, { sha256 }: SampleFile) =>
+  at.api.send("DELETE", `/api/v1/collections/${name}/warcs/${sha256}`);
+
+async function mirrored(from: MirrorArchive, to: MirrorArchive, name: string, ...files: readonly SampleFile[]) {
+  await from.place.ask("collection-add", { name, access: "Public" });
+  await from.upload(name, ...files);
+  await to.addMirror(name, from);
+  for (const file of files) await to.untilShown(name, file.urls[0]);
+}
+
+async function remove(at: MirrorArchive, name: string, ...files: readonly SampleFile[]): Promise<void> {
+  await at.place.ask("collection-remove", { name });
+  for (const file of files) await untilStored(at, file, false);
+}
+
+async function recover(at: MirrorArchive, ...args: readonly string[]): Promise<string> {
+  const { exitCode, stdout, stderr } = await collection(at, "recover", ...args);
+  expect(exitCode, stderr).toBe(0);
+  return stdout;
+}
+
+async function refusal(at: MirrorArchive, ...args: readonly string[]): Promise<string> {
+  const { exitCode, stdout, stderr } = await collection(at, ...args);
+  expect(exitCode, stdout).not.toBe(0);
+  return stderr;
+}
+
+beforeAll(async () => {
+  ({ owner, holder, custodian } = await MirrorArchive.startAll(cleanUp, "owner", "holder", "custodian"));
+});
+afterAll(() => cleanUp.disposeAsync());
+
+test("a deleted collection comes back when it is named, without what was withdrawn, also a second time", async () => {
+  const [kept, illegal] = [sample("kept"), sample("illegal")];
+  await mirrored(owner, holder, "news", kept, illegal);
+  await owner.saveCollection("news", { title: "Town news", exclude: kept.urls[1] ?? "" });
+  const tags = { collection: "news", url: kept.urls[0] ?? "", tags: "election" };
+  expect(await (await owner.user()).send("/collection", "/tags", tags)).toBe(303);
+  await owner.api.send("POST", "/api/v1/collections/news/withdrawn-pages", { address: kept.urls[2], reason: "asked" });
+  await withdraw(owner, "news", illegal);
+  await remove(owner, "news", kept);
+  await holder.untilMirror("news", { state: "Closed", message: expect.stringContaining("collection recover news") });
+  expect(await pageText(holder, "/mirror?name=news")).toContain("may be the last one");
+
+  expect(await refusal(owner, "restore", holder.node.url)).toMatch(/nothing was restored.*collection recover news/);
+  expect(await entryOf(owner, "news")).toBeUndefined();
+  expect((await collection(owner, "recoverable")).stdout).toMatch(/news +the whole collection/);
+  expect(await recover(owner, "news")).toContain("stay withdrawn: 1");
+  const shown = (at: MirrorArchive) => Promise.all([...kept.urls, illegal.urls[0]].map((url) => at.shows("news", url)));
+  expect(await shown(owner)).toEqual([true, false, false, false]);
+  expect(await entryOf(owner, "news")).toMatchObject({ access: "Public" });
+  expect(await pageText(owner, "/news/")).toContain("Town news");
+  expect(await pageText(owner, "/tags?collection=news")).toContain("election");
+  const opening = await holder.untilPending("news", { kind: "opening" });
+  expect(await holder.shows("news", kept.urls[0])).toBe(false);
+  await holder.consent("news", opening);
+  expect(await shown(holder)).toEqual([true, false, false, false]);
+  expect(await refusal(owner, "recover", "news")).toContain("name the files");
+
+  await remove(owner, "news", kept);
+  await holder.untilMirror("news", { state: "Closed" });
+  expect(await pageText(owner, "/restore")).toContain("Deleted collection news");
+  expect(await (await owner.user()).send("/restore", "/restore/recover", { name: "news" })).toBe(303);
+  await owner.untilShown("news", kept.urls[0]);
+  expect(await owner.stores(illegal)).toBe(false);
+});
+
+test("a withdrawn file comes back without the holder's help, unless that has erased it", async () => {
+  const [mistaken, erased] = [sample("mistaken"), sample("erased")];
+  await mirrored(owner, holder, "files", mistaken, erased);
+  await withdraw(owner, "files", erased);
+  await holder.consent("files", await holder.untilPending("files", { kind: "deletions" }));
+  await withdraw(owner, "files", mistaken);
+  await holder.untilPending("files", { kind: "deletions" });
+  expect(await pageText(holder, "/mirror?name=files")).toContain("may be the last one");
+  expect(await pageText(owner, "/restore")).toContain("mistaken.warc.gz");
+
+  const recovery = await owner.api.send("POST", "/api/v1/collections/files/recovery", { files: [mistaken.sha256] });
+  expect(recovery.status).toBe(202);
+  await owner.untilShown("files", mistaken.urls[0]);
+  await holder.consent("files", await holder.untilPending("files", { kind: "opening" }));
+  expect(await holder.shows("files", mistaken.urls[0])).toBe(true);
+
+  expect(await refusal(owner, "recover", "files", "--file", "0".repeat(64))).toContain("has ever been offered");
+  expect(await refusal(owner, "recover", "files", "--file", erased.sha256)).toContain("no holder has sent");
+  await holder.untilPending("files", { kind: "opening" });
+  await owner.place.command("collection", "end-restore", "files");
+  await holder.untilMirror("files", { pending: [] });
+  expect((await collection(owner, "recoverable")).stdout).toContain(erased.sha256);
+});
+
+test("a private collection comes back private, after a change of keys and across a restart", async () => {
+  const file = sample("secret");
+  await owner.place.ask("collection-add", { name: "secret", access: "Private" });
+  await owner.saveCollection("secret", { access: "Private", exclude: file.urls[1] ?? "", custodian: custodian.id });
+  await owner.upload("secret", file);
+  await custodian.addMirror("secret", owner);
+  await untilStored(custodian, file);
+  const before = await entryOf(owner, "secret");
+  await remove(owner, "secret", file);
+  await custodian.untilPending("secret", { kind: "deletions" });
+  await owner.restart(() => owner.place.command("identity", "rotate"));
+
+  await owner.until("the recovery to begin", () => owner.place.ask("collection-recover", { name: "secret" }));
+  await owner.restart();
+  expect(await entryOf(owner, "secret")).toEqual(before);
+  await owner.untilShown("secret", file.urls[0]);
+  expect(await owner.shows("secret", file.urls[1])).toBe(false);
+  await custodian.untilMirror("secret", { state: "Following", pending: [] });
+});
+
+test("a recovery says what it cannot bring back, and a holder that had erased its copy gets it again", async () => {
+  const [first, late] = [sample("first"), sample("late")];
+  await mirrored(owner, holder, "parts", first);
+  await owner.saveCollection("parts", { custodian: custodian.id });
+  await custodian.addMirror("parts", owner, { consent: { deletions: true } });
+  await untilStored(custodian, first);
+  await holder.stop();
+  await owner.upload("parts", late);
+  await remove(owner, "parts", first, late);
+  await untilStored(custodian, first, false);
+  expect(await refusal(owner, "recover", "parts")).toContain("have erased its files");
+
+  await holder.start();
+  await holder.untilMirror("parts", { state: "Closed" });
+  await owner.configure({
+    collections: [
+      { name: "default", access: "Public" },
+      { name: "parts", access: "Public" },
+    ],
+  });
+  await owner.restart();
+  expect(await refusal(owner, "recover", "parts")).toContain("has its name now");
+  await owner.configure({ collections: [{ name: "default", access: "Public" }] });
+  await owner.restart();
+
+  expect(await refusal(owner, "recover", "parts")).toContain(`not back, such as ${late.sha256}`);
+  expect(await owner.shows("parts", first.urls[0])).toBe(true);
+  await custodian.consent("parts", await custodian.untilPending("parts", { kind: "opening" }));
+  await custodian.untilShown("parts", first.urls[0]);
+});
+
+test("a rebuilt archive keeps its deletions, also where a new collection has the name", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { lost, keeper } = await MirrorArchive.startAll(stack, "lost", "keeper");
+  const [gone, reused] = [sample("gone"), sample("reused")];
+  const rollBack = await lost.snapshot();
+  await mirrored(lost, keeper, "gone", gone);
+  await mirrored(lost, keeper, "reused", reused);
+  for (const name of ["gone", "reused"]) {
+    await remove(lost, name);
+    await keeper.untilMirror(name, { state: "Closed" });
+  }
+  await keeper.stop();
+  await rollBack();
+  await lost.place.ask("collection-add", { name: "reused", access: "Public" });
+  await keeper.start();
+  await lost.until(
+    "the deletions to be known",
+    async () => (await lost.place.ask("collection-recoverable", {})).length === 2,
+  );
+  expect(await refusal(lost, "restore", keeper.node.url)).toContain("collection recover gone");
+  expect([await entryOf(lost, "gone"), await lost.stores(gone), await lost.stores(reused)]).toEqual([
+    undefined,
+    false,
+    false,
+  ]);
+
+  await recover(lost, "gone");
+  expect(await entryOf(lost, "gone"), "its last rules are unknown").toMatchObject({ access: "Private" });
+  expect(await lost.shows("gone", gone.urls[0])).toBe(true);
+  await lost.place.command("collection", "reopen", "reused");
+  await keeper.untilPending("reused", { kind: "deletions", files: 1 });
+  await recover(lost, "reused", "--file", reused.sha256);
+  expect(await lost.shows("reused", reused.urls[0])).toBe(true);
+});
+
+test("a holder of a release gives a collection back, and a file after its consent", { timeout: 600_000 }, async () => {
+  await using stack = new AsyncDisposableStack();
+  const program = await releasedProgram("9619e632");
+  const { current, released } = await MirrorArchive.startAll(stack, "current", killable("released", program));
+  const file = sample("old");
+  await mirrored(current, released, "old", file);
+  await remove(current, "old", file);
+  await released.untilShown("old", file.urls[0], false);
+  await recover(current, "old");
+  await released.consent("old", await released.untilPending("old", { kind: "opening" }));
+  await released.untilShown("old", file.urls[0]);
+
+  await withdraw(current, "old", file);
+  await released.untilPending("old", { kind: "deletions" });
+  expect(await refusal(current, "recover", "old", "--file", file.sha256)).toContain("accepted the opening");
+  await released.consent("old", await released.untilPending("old", { kind: "opening" }));
+  await current.untilShown("old", file.urls[0]);
+});
