@@ -86,10 +86,12 @@ async function run(loaded: Role, live: LiveConfig, logger: Logger, { stop, ready
     : createNode(loaded, logger));
   const { settings } = node;
   const file = live.follow(settings);
-  node.state.noteOnDemand(() => live.problem);
-  node.state.noteOnDemand(proxyProblem);
-  node.state.noteOnDemand(hangingFoldersNote);
-  node.state.noteOnDemand(() => missingFilesProblem(loaded.config, settings.list("notifications")));
+  node.state.check("configuration-not-applied", () => live.problem);
+  node.state.check("configuration-not-applied", proxyProblem);
+  node.state.check("folder-unresponsive", hangingFoldersNote);
+  node.state.check("configuration-not-applied", () =>
+    missingFilesProblem(loaded.config, settings.list("notifications")),
+  );
   const supervisor = new Supervisor([...node.components, file.watcher], {
     started: (component) => logger.debug({ component }, "component started"),
     stopFailed: (component, error) => logger.error({ component, err: error }, "component did not stop cleanly"),

@@ -30,7 +30,7 @@ export interface GossipOptions {
   readonly registry: Registry;
   readonly identity: Pick<NodeIdentity, "keys">;
   readonly settings: Pick<FederationSettings, "current">;
-  readonly state: Pick<NodeState, "note">;
+  readonly state: Pick<NodeState, "reporter">;
   readonly peers: Pick<Peering, "own" | "names" | "trust" | "table" | "links" | "successions" | "revocations" | "bans">;
 }
 
@@ -70,7 +70,7 @@ export function createGossip({
     checkRecord: checkPeerRecord,
     nowMs: Date.now,
     logger,
-    note: state.note(),
+    note: state.reporter("identity-duplicated"),
   });
   const gossip = new Gossip({
     table,
@@ -124,7 +124,7 @@ export function createGossip({
     await file.flush();
   };
   const answering = () => gossip.living(PROBE.feature);
-  const said = { logger, note: state.note() };
+  const said = { logger, note: state.reporter("address-unreachable") };
   const address = new OwnAddress({ links, ownNodeId, peers: answering, random: Math.random, ...said });
   return { components: [gossip, address], memory, gossip, reports, forget, directory, currentDirectory };
 }

@@ -8,7 +8,7 @@ import type { NodeState } from "../platform/lifecycle/node-state.ts";
 
 interface Parts {
   readonly loaded: LoadedConfig;
-  readonly state: Pick<NodeState, "noteOnDemand">;
+  readonly state: Pick<NodeState, "check">;
   readonly nodeId: () => string;
   readonly collectionList: Pick<CollectionList, "own">;
   readonly records: Pick<CollectionRecords, "own">;
@@ -27,6 +27,6 @@ export function createWatchedExports({ loaded, state, nodeId, collectionList, re
     nodeId,
     ownsMirroredCollections: () => ownsMirroredCollections(collectionList, records),
   });
-  state.noteOnDemand(() => (exports.state().isDue ? EXPORT_WARNING : undefined));
+  state.check("identity-not-exported", () => (exports.state().isDue ? EXPORT_WARNING : undefined));
   return exports;
 }

@@ -59,7 +59,7 @@ export function createPublishing(parts: PublishingParts) {
     leftToPeers: sync.keeping.freedAmong,
     peers: ofOwner,
     confirmations,
-    report: state.note(),
+    report: state.reporter("record-not-published"),
   });
   const rollback = new RollbackCheck({ ...parts, dataDir: parts.config.dataDir, peers: ofOwner });
   const recovery = new Recovery({
@@ -79,7 +79,7 @@ export function createPublishing(parts: PublishingParts) {
         .all()
         .flatMap(({ nodeId: id }) => (peers.links.isConnected(id) && hasFeature(id, MIRRORS_FEATURE) ? id : [])),
   });
-  state.noteOnDemand(recovery.problem);
+  state.check("recovery-blocked", recovery.problem);
   const access = new AccessPolicy(services.collectionList.all, undefined, current);
   const server = new RecordServer({
     services,

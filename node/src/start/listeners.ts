@@ -77,7 +77,7 @@ export async function readerListeners(
   const { config, embedded } = loaded;
   const { replay, web } = config.listen;
   const sites = configuredHosts(config);
-  for (const problem of sites.problems) shared.state.note()(problem);
+  shared.state.check("configuration-not-applied", () => sites.problems);
   const options = { ...shared, forwardedBy: forwardersOf(config).web };
   const listeners: PublicListener[] = [];
   if (replay !== undefined) {

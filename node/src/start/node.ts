@@ -716,7 +716,11 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
         blobs: archive.blobs,
         logger,
       }),
-      new CollectionUpkeep({ services, withdraw: sync.keeping.withdraw, report: state.note() }),
+      new CollectionUpkeep({
+        services,
+        withdraw: sync.keeping.withdraw,
+        report: state.reporter("collection-change-failed"),
+      }),
       withdrawalRequests.sent,
       comparisons,
       ...thumbnails.components,

@@ -125,7 +125,7 @@ export async function createReplica(loaded: Role, primaryUrl: string, logger: Lo
       const place = await services.journal.place(signal);
       return (await following.primary.page(place, false, signal))?.lines.length === 0;
     },
-    report: state.note(),
+    report: state.reporter("replica-incomplete"),
     logger,
   });
   createReplicaMetrics(registry, { files: () => follower.behind ?? 0, seconds: () => follower.secondsBehind });

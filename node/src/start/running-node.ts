@@ -29,7 +29,7 @@ export interface Node {
 
 /** Returns a function that reports each change of the access token. @returns takes the reason why no token is accepted */
 export function tokenReporter(state: NodeState, logger: Logger): (problem: string | undefined) => void {
-  const note = state.note();
+  const note = state.reporter("token-unusable");
   return (trouble) => {
     note(trouble);
     if (trouble === undefined) logger.info("access token reloaded; the previous one is no longer accepted");

@@ -52,8 +52,8 @@ export function createSecretUpkeep({ secrets, services, state, logger }: UpkeepP
     announceSecrets(secrets, services.edits).catch((err: unknown) =>
       logger.warn({ err }, "could not tell read replicas of changed secrets; the next change or start does"),
     );
-  state.noteOnDemand(locked);
-  state.noteOnDemand(() => secrets.damage);
+  state.check("secrets-unreadable", locked);
+  state.check("secrets-unreadable", () => secrets.damage);
   return {
     name: "secrets",
     keysChanged: reseal,

@@ -24,7 +24,7 @@ interface HistoryParts {
   readonly undeclared: () => Promise<readonly string[]>;
   readonly hasFiles: (collection: string) => Promise<boolean>;
   readonly nextFile: () => Promise<unknown>;
-  readonly state: Pick<NodeState, "note" | "noteOnDemand">;
+  readonly state: Pick<NodeState, "reporter" | "check">;
   readonly logger: Logger;
 }
 
@@ -51,11 +51,11 @@ export class CollectionHistory implements Component {
     this.#parts = parts;
     this.#pins = new CollectionPins(settings, edits, changed);
     this.#rules = new EarlierRules(settings, edits, changed);
-    this.#report = state.note();
+    this.#report = state.reporter("collection-change-failed");
   }
 
   async start(): Promise<void> {
-    this.#parts.state.noteOnDemand(() => this.#notes().join("; ") || undefined);
+    this.#parts.state.check("collection-rules", () => this.#notes());
     await this.#trySaving();
     this.#running = this.#run(this.#lifetime.signal);
   }

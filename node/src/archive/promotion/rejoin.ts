@@ -9,7 +9,7 @@ import { messageOf } from "../../contract/coded-error.ts";
 import type { PrimaryAssignment } from "../../contract/primary-assignment.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
-import type { NodeState } from "../../platform/lifecycle/node-state.ts";
+import type { NodeState, Report } from "../../platform/lifecycle/node-state.ts";
 import { aborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { background } from "../../platform/scheduling/background.ts";
@@ -60,7 +60,7 @@ async function markComplete({ dataDir, services }: RejoinParts, signal: AbortSig
 
 async function rejoin(parts: RejoinParts, signal: AbortSignal): Promise<void> {
   const { assignment, state, logger } = parts;
-  const note = state.note();
+  const note = state.reporter("replica-not-following");
   if (assignment.state !== "Active") {
     note("this replica missed a promotion, and waits until the new primary is active");
     await aborted(signal);
@@ -80,7 +80,7 @@ async function rejoin(parts: RejoinParts, signal: AbortSignal): Promise<void> {
   }
 }
 
-async function reconcile(parts: RejoinParts, note: ReturnType<NodeState["note"]>, signal: AbortSignal): Promise<void> {
+async function reconcile(parts: RejoinParts, note: Report, signal: AbortSignal): Promise<void> {
   const { dataDir, assignment, services, primary, logger } = parts;
   const { journal } = dataFiles(dataDir);
   const { bytes } = await services.journal.place(signal);

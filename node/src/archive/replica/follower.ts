@@ -5,7 +5,7 @@
 
 import { messageOf } from "../../contract/coded-error.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
-import type { NodeState } from "../../platform/lifecycle/node-state.ts";
+import type { NodeState, Report } from "../../platform/lifecycle/node-state.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { background } from "../../platform/scheduling/background.ts";
@@ -51,7 +51,7 @@ const OTHER_JOURNAL =
 export class Follower implements Component {
   readonly name = "copy of the primary";
   readonly #parts: FollowerParts;
-  readonly #note: ReturnType<NodeState["note"]>;
+  readonly #note: Report;
   readonly #lifetime = new AbortController();
   readonly #ready = Promise.withResolvers<void>();
   #following: Promise<unknown> = Promise.resolve();
@@ -67,15 +67,15 @@ export class Follower implements Component {
   readonly #attempts = new Map<string, number>();
   /** When a missing file may be retried. */
   readonly #postponed = new Map<string, { readonly untilMs: number; readonly failures: number }>();
-  readonly #noteMissing: ReturnType<NodeState["note"]>;
+  readonly #noteMissing: Report;
   #problem: string | undefined;
   /** Whether the last request for lines is unanswered, so that reading ahead would find nothing. */
   #isAsking = false;
 
   constructor(parts: FollowerParts) {
     this.#parts = parts;
-    this.#note = parts.state.note();
-    this.#noteMissing = parts.state.note();
+    this.#note = parts.state.reporter("replica-not-following");
+    this.#noteMissing = parts.state.reporter("replica-incomplete");
     this.#currentMs = parts.monotonicMs();
   }
 

@@ -2,7 +2,7 @@
  * Files in a primary's journal that no read replica could supply. They are recorded, retried at each start, and listed
  * in the status until they arrive.
  */
-import type { NodeState } from "../../platform/lifecycle/node-state.ts";
+import type { NodeState, Report } from "../../platform/lifecycle/node-state.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { background } from "../../platform/scheduling/background.ts";
@@ -25,12 +25,12 @@ const CHECK_INTERVAL_MS = 30_000;
 
 export class MissingFiles {
   readonly #parts: MissingFilesParts;
-  readonly #note: ReturnType<NodeState["note"]>;
+  readonly #note: Report;
   readonly #writing = new Semaphore();
 
   constructor(parts: MissingFilesParts) {
     this.#parts = parts;
-    this.#note = parts.state.note();
+    this.#note = parts.state.reporter("files-lost");
   }
 
   load(): Promise<void> {

@@ -34,7 +34,7 @@ export class PendingRestrictions {
 
   constructor(parts: Parts) {
     this.#parts = parts;
-    this.#report = parts.state.outdated();
+    this.#report = parts.state.reporter("replica-outdated");
   }
 
   /** The replica stays closed if it restarts while the primary is down. */

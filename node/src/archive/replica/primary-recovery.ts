@@ -6,7 +6,7 @@
 import { rm } from "node:fs/promises";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
-import type { NodeState } from "../../platform/lifecycle/node-state.ts";
+import type { NodeState, Report } from "../../platform/lifecycle/node-state.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { background } from "../../platform/scheduling/background.ts";
 import type { JournalPage, JournalPosition, JournalService } from "../archive.ts";
@@ -63,7 +63,7 @@ interface Goal {
 export class PrimaryRecovery implements Component {
   readonly name = "files of the read replicas";
   readonly #parts: PrimaryRecoveryParts;
-  readonly #note: ReturnType<NodeState["note"]>;
+  readonly #note: Report;
   readonly #attempts = new Map<string, number>();
   #left: number | undefined;
   /** Set if a replica was found to have more, in this run or before the last restart. */
@@ -77,7 +77,7 @@ export class PrimaryRecovery implements Component {
 
   constructor(parts: PrimaryRecoveryParts) {
     this.#parts = parts;
-    this.#note = parts.state.note();
+    this.#note = parts.state.reporter("primary-recovering");
   }
 
   /** Approximate number of files left to recover; `undefined` if none was lost. */

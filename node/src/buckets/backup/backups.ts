@@ -112,7 +112,6 @@ class ScheduledBackups implements Backups {
   readonly #parts: BackupsParts;
   readonly #configured: BackupConfig;
   readonly #metrics: BackupMetrics;
-  readonly #note: Report;
   readonly #bucket = new BucketState(() => this.#publish());
   /** A backup and a check of the bucket do not run together. */
   readonly #lock = new Semaphore();
@@ -138,6 +137,8 @@ class ScheduledBackups implements Backups {
     },
   });
   readonly #noteRestrictions: Report;
+  readonly #noteUnusable: Report;
+  readonly #noteUncontinued: Report;
   #restrictions: RestrictionBackup | undefined;
   #backups: Scheduler | undefined;
   #last: AdminBackup = {};
@@ -152,8 +153,9 @@ class ScheduledBackups implements Backups {
     this.#parts = parts;
     this.#configured = place;
     this.#metrics = parts.metrics();
-    this.#note = parts.state.note();
-    this.#noteRestrictions = parts.state.note();
+    this.#noteUnusable = parts.state.reporter("backup-bucket-unusable");
+    this.#noteUncontinued = parts.state.reporter("backup-uncontinued");
+    this.#noteRestrictions = parts.state.reporter("backup-lacks-restrictions");
   }
 
   readonly status = (): AdminBackup => ({ ...this.#last, ...this.#bucket.report });
@@ -172,7 +174,7 @@ class ScheduledBackups implements Backups {
 
   async start(): Promise<void> {
     const { state, requests, policy } = this.#parts;
-    state.noteOnDemand(() => {
+    state.check("configuration-not-applied", () => {
       const problem = scheduleProblem(this.#place.schedule);
       return problem && `backup: ${problem}; until then a backup is made once a day`;
     });
@@ -234,9 +236,10 @@ class ScheduledBackups implements Backups {
   }
 
   #publish(): void {
-    const { result, message, lastSuccess } = this.status();
+    const { result, message, lastSuccess, problem } = this.status();
     const finding = bucketMessage(this.status());
-    this.#note(finding);
+    this.#noteUnusable(problem === undefined ? undefined : finding);
+    this.#noteUncontinued(problem === undefined ? finding : undefined);
     this.#metrics.ended(
       result === "Succeeded" && message === undefined && finding === undefined,
       lastSuccess === undefined ? undefined : Date.parse(lastSuccess),

@@ -60,7 +60,7 @@ export function createMissingFileCheck(parts: MissingFilesParts): Component {
 /** Removes files from the list as they arrive, until none is left. */
 async function follow(parts: MissingFilesParts, lacking: Set<string>, signal: AbortSignal): Promise<void> {
   const { dataDir } = parts.config;
-  const note = parts.state.note();
+  const note = parts.state.reporter("files-lost");
   let remembered = lacking.size;
   const remember = async (): Promise<void> => {
     remembered = lacking.size;

@@ -49,7 +49,7 @@ export function createCrawls(parts: CrawlsParts): Crawls {
   const { config, settings, logger, browsers, sites: source, keepsUnknown = false } = parts;
   const { reserveBytes } = config.limits;
   const files = dataFiles(config.dataDir);
-  const note = parts.state.note();
+  const note = parts.state.reporter("crawl-cannot-run");
   const nowMs = () => Date.now();
   const changed = (): void => {
     poller.changed();
@@ -82,7 +82,7 @@ export function createCrawls(parts: CrawlsParts): Crawls {
     schedule: {},
     run: async (signal) => {
       const againInMs = await poller.poll(signal);
-      note(crawls.problems.join("; ") || undefined);
+      note(crawls.problems);
       return againInMs;
     },
     onError: (error) => {

@@ -18,7 +18,7 @@ export interface NotificationParts extends ChannelParts {
   readonly settings: Pick<Settings, "entries" | "of" | "onChange" | "save" | "remove">;
   readonly secrets: SavedSecrets;
   readonly watched: () => Promise<Watched>;
-  readonly state: Pick<NodeState, "noteOnDemand">;
+  readonly state: Pick<NodeState, "check">;
   readonly logger: Logger;
 }
 
@@ -75,7 +75,7 @@ export class Notifications implements Component, NotificationService {
         return undefined;
       },
     });
-    parts.state.noteOnDemand(() => this.#note());
+    parts.state.check("notification-failed", () => this.#failures());
   }
 
   async start(): Promise<void> {
@@ -223,13 +223,12 @@ export class Notifications implements Component, NotificationService {
     return secret !== undefined && this.#parts.secrets.get(secret.id, secret.purpose) === undefined;
   }
 
-  #note(): string | undefined {
-    const notes = this.#outboxes.flatMap(({ destination: { key, value }, channel, failure }) => {
+  #failures(): readonly string[] {
+    return this.#outboxes.flatMap(({ destination: { key, value }, channel, failure }) => {
       if (this.#lacksSecret(value)) return `notifications to "${key}" cannot be sent: ${SECRET_MISSING}`;
       const to = key === "default" ? "" : ` to "${key}"`;
       return failure === undefined ? [] : `the last notification by ${channel.kind}${to} could not be sent: ${failure}`;
     });
-    return notes.length === 0 ? undefined : notes.join("; ");
   }
 }
 

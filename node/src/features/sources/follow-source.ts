@@ -74,6 +74,12 @@ export class FollowedSource {
     };
   }
 
+  /** Whether the last check could not read the source at all. Unlike `status.state`, it lasts through the next check. */
+  get isFailing(): boolean {
+    const { state } = this.#result;
+    return state === "failed" || state === "waiting" || this.#inPlace?.status.unreachable !== undefined;
+  }
+
   start(): void {
     const conditions = () => JSON.stringify([this.#hasCollection, this.#allowance]);
     let known = conditions();

@@ -27,7 +27,7 @@ const MAX_SOURCES = 256;
 interface Parts extends SourcesParts {
   readonly settings: SourcesParts["settings"] & Pick<Settings, "of" | "save" | "remove">;
   readonly secrets: SavedSecrets;
-  readonly state: Pick<NodeState, "noteOnDemand">;
+  readonly state: Pick<NodeState, "check">;
 }
 
 export function createSources(parts: Parts): Component & { readonly service: SourceService } {
@@ -76,13 +76,13 @@ export function createSources(parts: Parts): Component & { readonly service: Sou
   const save: SourceService["save"] = (source, author) =>
     change(async () => settings.save("sources", await withSavedQueries(source, secrets), author));
   const statusOf: SourceService["statusOf"] = (name) => running.get(name)?.status;
-  state.noteOnDemand(() => {
-    const notes = [...running].flatMap(([name, { status }]) =>
-      status.problems.length === 0 ? [] : [`source ${name}: ${status.problems.join("; ")}`],
-    );
-    notes.push(...retiredNotes(parts.inPlace));
-    return notes.length === 0 ? undefined : notes.join("; ");
-  });
+  const causesOf = (isFailing: boolean) =>
+    [...running].flatMap(([name, source]) => {
+      const { problems } = source.status;
+      return problems.length > 0 && source.isFailing === isFailing ? `source ${name}: ${problems.join("; ")}` : [];
+    });
+  state.check("source-failing", () => [...causesOf(true), ...retiredNotes(parts.inPlace)]);
+  state.check("source-incomplete", () => causesOf(false));
 
   return {
     name: "sources",

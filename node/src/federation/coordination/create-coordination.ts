@@ -45,7 +45,7 @@ export function createCoordination({ config, nodeId, registry, state, logger }: 
   if (redis === undefined) {
     return { coordination: ownMemory(), untrusted, status: () => ({}), components: [], watched: [] };
   }
-  const note = state.note();
+  const note = state.reporter("redis-unavailable");
   let problem: string | undefined;
   const onStatus = (now: string | undefined): void => {
     if (now === problem) return;

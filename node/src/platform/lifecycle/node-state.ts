@@ -1,31 +1,43 @@
 /**
- * The node's phase and status message, for probes and the operator. Each component that can have problems registers
- * once and then reports its state; this file does not depend on any of them.
+ * The node's phase, and the problems that its components report. Each registers once with a code; this file does not
+ * depend on any of them. `features/status/problem-list.ts` joins these problems with those of the features.
  */
 import type { AdminStatus } from "../../contract/admin-api.ts";
+import type { ProblemCode } from "../../contract/archive-problems.ts";
+import { messageOf } from "../../contract/coded-error.ts";
 
 export type NodePhase = AdminStatus["phase"];
 
-/** Sets a human-readable message; `undefined` clears it. */
-export type Report = (message: string | undefined) => void;
+/**
+ * The cause of each current problem. The operator shows causes in a condition, so they contain no secrets, no addresses
+ * of hidden pages, and nothing that changes while the problem stays the same.
+ */
+type Causes = string | readonly string[] | undefined;
+
+/** Replaces what it reported before; `undefined` clears it. */
+export type Report = (cause: string | undefined) => void;
+
+export interface ReportedProblem {
+  readonly code: ProblemCode;
+  readonly cause: string;
+}
 
 /** The limit of `message` in the contract. */
 const MESSAGE_CHARS = 1024;
 
-interface Entry {
-  readonly degrades: boolean;
-  message: string | undefined;
-}
+/** The node keeps serving reads, but rejects writes. */
+const DEGRADING: ReadonlySet<ProblemCode> = new Set(["storage-unwritable", "index-damaged", "replica-outdated"]);
 
-/** Returns a human-readable message; `undefined` if there is nothing to report. */
-type Check = () => string | undefined;
+interface Source {
+  readonly code: ProblemCode;
+  readonly read: () => Causes;
+}
 
 export class NodeState {
   #phase: Exclude<NodePhase, "Degraded"> = "Starting";
-  readonly #entries: Entry[] = [];
-  readonly #checks: Check[] = [];
+  readonly #degrading: Source[] = [];
+  readonly #others: Source[] = [];
   #isRestarting = false;
-  #isOutdated = false;
   readonly #draining = new AbortController();
 
   /** Aborts when the node begins to stop. */
@@ -33,9 +45,8 @@ export class NodeState {
     return this.#draining.signal;
   }
 
-  /** `Degraded` while a serving node has any trouble. */
   get phase(): NodePhase {
-    const hasProblem = this.#entries.some(({ degrades, message }) => degrades && message !== undefined);
+    const hasProblem = this.#degrading.some(({ read }) => read() !== undefined);
     return this.#phase === "Serving" && hasProblem ? "Degraded" : this.#phase;
   }
 
@@ -44,16 +55,20 @@ export class NodeState {
     return this.#isRestarting ? "Serving" : this.phase;
   }
 
-  /** The causes of `Degraded`, followed by other notes; empty if there are none. */
+  /** The causes of `Degraded` come first. */
+  get problems(): readonly ReportedProblem[] {
+    return [...(this.phase === "Degraded" ? this.#degrading : []), ...this.#others].flatMap(problemsOf);
+  }
+
+  /** The problems in one line, which is all that older operators read; empty if there are none. */
   get message(): string {
-    const isDegraded = this.phase === "Degraded";
-    const withMessage = (degrades: boolean) =>
-      this.#entries.filter((entry) => entry.degrades === degrades && entry.message !== undefined);
-    return [...(isDegraded ? withMessage(true) : []), ...withMessage(false)]
-      .map(({ message }) => message)
-      .concat(this.#checks.flatMap((check) => check() ?? []))
-      .join("; ")
-      .slice(0, MESSAGE_CHARS);
+    const causes = this.problems.map(({ cause }) => cause);
+    return causes.join("; ").slice(0, MESSAGE_CHARS);
+  }
+
+  /** Whether this read replica lacks a restriction of the primary. It must not serve readers then. */
+  get isOutdated(): boolean {
+    return this.#degrading.some(({ code, read }) => code === "replica-outdated" && read() !== undefined);
   }
 
   /** `Draining` is final. */
@@ -68,40 +83,25 @@ export class NodeState {
     this.setPhase("Draining");
   }
 
-  /** Registers a problem source. The node keeps serving reads, but is `Degraded` while there is a message. */
-  problem(): Report {
-    return this.#register(true);
-  }
-
-  /** Whether this read replica lacks a restriction of the primary. It must not serve readers then. */
-  get isOutdated(): boolean {
-    return this.#isOutdated;
-  }
-
-  /** Like `problem`, for the one source that sets `isOutdated`. */
-  outdated(): Report {
-    const report = this.problem();
-    return (message) => {
-      this.#isOutdated = message !== undefined;
-      report(message);
+  /** For a component that knows when its problem begins and ends. */
+  reporter(code: ProblemCode): (causes: Causes) => void {
+    let current: Causes;
+    this.check(code, () => current);
+    return (causes) => {
+      current = causes;
     };
   }
 
-  /** Registers a source of messages that need attention but do not degrade the node. */
-  note(): Report {
-    return this.#register(false);
+  /** @param read - runs whenever the problems are listed, so it must be cheap */
+  check(code: ProblemCode, read: () => Causes): void {
+    (DEGRADING.has(code) ? this.#degrading : this.#others).push({ code, read });
   }
+}
 
-  /** Like `note`, for a cheap check that runs whenever the message is read. */
-  noteOnDemand(check: Check): void {
-    this.#checks.push(check);
-  }
-
-  #register(degrades: boolean): Report {
-    const entry: Entry = { degrades, message: undefined };
-    this.#entries.push(entry);
-    return (message) => {
-      entry.message = message;
-    };
+function problemsOf({ code, read }: Source): readonly ReportedProblem[] {
+  try {
+    return [read() ?? []].flat().map((cause) => ({ code, cause }));
+  } catch (error) {
+    return [{ code: "check-failed", cause: `cannot check for ${code}: ${messageOf(error)}` }];
   }
 }

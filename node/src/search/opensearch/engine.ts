@@ -31,7 +31,8 @@ export interface OpenSearchParts {
   readonly openExporter: ((options: ExportOptions, onState: (state: ExportState) => void) => Indexing) | undefined;
   readonly metrics: OpenSearchMetrics;
   readonly logger: Logger;
-  readonly note: Report;
+  readonly noteFault: Report;
+  readonly noteCopying: Report;
 }
 
 export class OpenSearchEngine {
@@ -268,11 +269,12 @@ export class OpenSearchEngine {
   }
 
   #report(): void {
-    const { logger, note } = this.#parts;
+    const { logger, noteFault, noteCopying } = this.#parts;
     const status = this.status();
     const copying =
       status.percent === undefined ? undefined : `copying the full text to OpenSearch: ${status.percent}%`;
-    note(status.fault?.message ?? copying);
+    noteFault(status.fault?.message);
+    noteCopying(status.fault === undefined ? copying : undefined);
     const text = JSON.stringify(status);
     if (text === this.#reported || this.#stop.signal.aborted) return;
     this.#reported = text;

@@ -56,7 +56,7 @@ export function createIndexing(
   let setAside: ReadonlyMap<number, string> = new Map();
   let firstSkipped: ReadonlyMap<string, number> = new Map();
   let unsubscribe = (): void => {};
-  const note = state.note();
+  const note = state.reporter("text-not-indexed");
   const reserve = new IndexerReserve(config.dataDir);
   const follow = (event: IndexerEvent): void => {
     if (event.kind === "set-aside") {

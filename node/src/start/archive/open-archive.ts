@@ -131,9 +131,9 @@ export function openArchive(parts: ArchiveParts): Archive {
     onOpened: parts.onBucketRead,
   });
   const blobs = createFileBlobStore({ dataDir, reserveBytes: config.limits.reserveBytes, locations });
-  const reportVolume = state.problem();
-  const reportIndex = state.problem();
-  const noteUndeclared = state.note();
+  const reportVolume = state.reporter("storage-unwritable");
+  const reportIndex = state.reporter("index-damaged");
+  const noteUndeclared = state.reporter("collection-undeclared");
   const volume = new VolumeWatch({
     probe: async () => {
       await blobs.checkWrites();

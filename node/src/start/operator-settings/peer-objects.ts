@@ -60,7 +60,7 @@ export class PeerObjects implements Component {
     this.#isStarted = true;
     document.onChange(() => this.#updates.runNow());
     this.#edits.onChange(() => this.#updates.runNow());
-    state.noteOnDemand(() => {
+    state.check("peers-not-restored", () => {
       const { length } = this.#lost();
       return length === 0 ? undefined : `waiting for the operator to restore ${length} FederationPeers`;
     });

@@ -41,14 +41,14 @@ export function clientAddressOf({ headers, ip, server }: FastifyRequest): Client
 
 interface ReportParts {
   readonly access: Pick<AccessPolicy, "hasReadingRooms">;
-  readonly state: Pick<NodeState, "noteOnDemand">;
+  readonly state: Pick<NodeState, "check">;
   readonly logger: Logger;
 }
 
 /** Any client can cause this note, so it quotes nothing from the request, and ends by itself. */
 export function reportUnlistedProxies(app: FastifyInstance, { access, state, logger }: ReportParts): void {
   let untilMs = 0;
-  state.noteOnDemand(() => (performance.now() < untilMs ? UNLISTED_PROXY : undefined));
+  state.check("proxy-unlisted", () => (performance.now() < untilMs ? UNLISTED_PROXY : undefined));
   app.addHook("onRequest", (request, _reply, done) => {
     const { "x-forwarded-for": forwarded, [READER_PROTOCOL_HEADER]: ofReplica } = request.headers;
     const mayMatter = forwarded !== undefined && ofReplica === undefined && access.hasReadingRooms;

@@ -58,7 +58,7 @@ export function createBucketReader(parts: ReaderParts): BucketReader {
     spareBytes: async () => (await volumeSpace(dataDir, objectStore)).spareBytes,
     isBucketUsable: () => probe.status.isWell !== false,
   });
-  const note = parts.state.note();
+  const note = parts.state.reporter("replica-incomplete");
   let isNew = false;
   const restore = startStep("index snapshot", async (signal) => {
     await restoreSnapshot({ ...parts, note }, signal);

@@ -30,7 +30,7 @@ export function createCampaigns(parts: Parts) {
     peers: members,
     links: peers.links,
     admitGuests: peers.admitGuests,
-    report: state.note(),
+    report: state.reporter("campaign-blocked"),
     failed: (error) => logger.warn({ err: error }, "could not update a campaign"),
   });
   peers.onTrustChange(peersChanged);

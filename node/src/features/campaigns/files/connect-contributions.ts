@@ -31,7 +31,7 @@ export function connectContributions({ config, peers, sync, state, reports, ...p
     hasStore: config.capabilities.includes("store"),
     presentId: (id) => peers.successions.current(id),
     peerName: peers.names.of,
-    note: state.note(),
+    note: state.reporter("campaign-files-missing"),
     monotonicMs: () => performance.now(),
   });
 }

@@ -26,7 +26,7 @@ export function createCampaignWork({ campaigns, reports, browsers, registry, ...
     ...{ ...common, merged, contributions, browsers, logger },
     nextFileChange: () => services.holdings.nextChange(),
     random: Math.random,
-    note: state.note(),
+    note: state.reporter("campaign-cannot-crawl"),
   });
   const { progress, sites, onChange, measured } = merged;
   const all = () =>

@@ -1,0 +1,122 @@
+/**
+ * Everything that can need the attention of an administrator, by code. Codes appear in the API, in conditions and as
+ * labels of a metric, so they are never renamed. `docs/reference/problems.md` is generated from this table.
+ */
+import Type, { type Static } from "typebox";
+
+/** `error`: something has failed, or files are at risk. `warning`: the rest that needs attention. */
+export const SEVERITIES = ["error", "warning"] as const;
+type Severity = (typeof SEVERITIES)[number];
+
+export type ProblemArea =
+  | "storage"
+  | "collections"
+  | "search"
+  | "collecting"
+  | "federation"
+  | "backups"
+  | "replicas"
+  | "configuration"
+  | "monitoring";
+
+interface ProblemKind {
+  readonly severity: Severity;
+  /** The subject of a problem that names no other. */
+  readonly area: ProblemArea;
+  /** Names nothing of the archive, so anybody may read it. */
+  readonly summary: string;
+  /** Applies unless the problem has a more specific one. */
+  readonly remedy: string;
+}
+
+const ofSeverity =
+  (severity: Severity) =>
+  (area: ProblemArea, summary: string, remedy: string): ProblemKind => ({ severity, area, summary, remedy });
+const [error, warning] = [ofSeverity("error"), ofSeverity("warning")];
+
+const SEE_LOG = "Fix the cause; the log has details.";
+const SEE_PAGE = "Fix the cause that its page names.";
+
+export const PROBLEM_KINDS = {
+  "storage-unwritable": error("storage", "the volume is full or read-only", "Enlarge or repair the volume."),
+  "index-damaged": error("storage", "the index of captures is damaged", "Run archive-node rebuild."),
+  "bucket-failing": error("storage", "the bucket of the files fails", "Check the bucket and its credentials."),
+  "folder-unresponsive": error("storage", "a mounted folder does not respond", "Check the file server."),
+  "file-damaged": error("storage", "a stored file is missing or damaged", "Upload or restore an intact copy."),
+  "files-lost": error("storage", "the archive lacks files that it once had", "Upload or restore them."),
+
+  "collection-undeclared": error("collections", "files are in no declared collection", "Declare it again."),
+  "collection-change-failed": error("collections", "a change of collections is not in effect", SEE_LOG),
+  "collection-rules": warning("collections", "a collection differs from its settings", "Review its settings."),
+  "withdrawal-misdated": error("collections", "a withdrawal has an invalid date", "Withdraw the page again."),
+  "withdrawal-requested": warning("collections", "a peer asks for a withdrawal", "Accept or reject the request."),
+
+  "opensearch-failing": error("search", "OpenSearch cannot be used", "Check its servers and credentials."),
+  "opensearch-copying": warning("search", "the full text is being copied to OpenSearch", "Wait until it is done."),
+  "text-not-indexed": warning("search", "the text of some files is not searchable", SEE_LOG),
+
+  "crawl-failed": error("collecting", "a configured or scheduled crawl captured nothing", "See its report."),
+  "single-crawl-failed": warning("collecting", "a single crawl captured nothing", "Repeat or delete it."),
+  "crawl-cannot-run": error("collecting", "a crawl cannot run", SEE_PAGE),
+  "site-login-unusable": error("collecting", "a saved site login no longer works", "Save it again, or delete it."),
+  "source-failing": error("collecting", "a source cannot be read", SEE_PAGE),
+  "source-incomplete": warning("collecting", "a source has files that are left out", SEE_PAGE),
+  "campaign-blocked": error("collecting", "a campaign cannot be published or followed", SEE_PAGE),
+  "campaign-cannot-crawl": error("collecting", "this archive cannot crawl for a campaign", SEE_PAGE),
+  "campaign-files-missing": error("collecting", "files of a campaign cannot be collected", SEE_PAGE),
+  "campaign-participant": warning("collecting", "a participant of a campaign does not crawl", "Ask its operators."),
+  "campaign-changed": warning("collecting", "changes of a campaign wait for approval", "Review them."),
+  "other-archive-failing": warning("collecting", "a Memento or CDX archive fails", "Check its address."),
+
+  "peer-unreachable": error("federation", "a peer cannot be reached", "Run archive-node peer check."),
+  "peer-banned": error("federation", "a peer has sent wrong data", "Ask its operators to check their storage."),
+  "peer-moved": error("federation", "a peer has a new identity", "Add it again with its new node ID."),
+  "peer-unconfirmed": warning("federation", "an archive waits to be trusted", "Approve or block it."),
+  "peers-not-restored": warning("federation", "FederationPeers are not restored yet", "Check that the operator runs."),
+  "address-unreachable": warning("federation", "peers cannot reach this archive", "Check its address and firewall."),
+  "identity-duplicated": error("federation", "another node has the same identity", "Stop one of them."),
+  "identity-not-exported": warning("federation", "the identity key has no copy", "Export it."),
+  "copying-failed": error("federation", "a policy or mirror cannot copy files", SEE_PAGE),
+  "copying-stopped": error("federation", "restrictions keep a policy from copying", "Use a mirror and a custodian."),
+  "copies-too-few": error("federation", "files have too few verified copies", "See the holders in the copy map."),
+  "copies-unattainable": error("federation", "a collection has too few holders", "Find another holder."),
+  "mirror-not-following": error("federation", "a mirror does not follow its owner", SEE_PAGE),
+  "consent-needed": warning("federation", "a mirror needs consent to a change", "Review the change."),
+  "record-not-published": error("federation", "mirrors do not get the changes of a collection", SEE_LOG),
+  "recovery-blocked": error("federation", "a collection is not recovered", "See archive-node collection restore."),
+
+  "backup-failed": error("backups", "the last backup failed", "Fix the cause, then start a backup."),
+  "backup-bucket-unusable": error("backups", "the bucket for backups cannot be used", "Check it and its credentials."),
+  "backup-uncontinued": error("backups", "the archive lacks files of a backup", "Restore or supersede the backup."),
+  "backup-lacks-restrictions": error("backups", "recent restrictions are not backed up", SEE_LOG),
+
+  "replica-outdated": error("replicas", "a read replica lacks a restriction", "Check its connection to the primary."),
+  "replica-not-following": error("replicas", "a read replica does not follow the primary", SEE_LOG),
+  "replica-incomplete": warning("replicas", "a read replica lacks files, crawls or its index", SEE_LOG),
+  "primary-recovering": error("replicas", "the primary has lost changes that replicas have", "Keep them running."),
+  "redis-unavailable": error("replicas", "Redis cannot be used", "Check its server and credentials."),
+
+  "setting-invalid": error("configuration", "a setting is unknown or invalid", "Correct or remove it."),
+  "configuration-not-applied": error("configuration", "a part of the configuration has no effect", "Correct it."),
+  "proxy-unlisted": warning("configuration", "requests come through an unlisted proxy", "List it, if it is yours."),
+  "token-unusable": error("configuration", "no access token is accepted", "Store a valid one."),
+  "secrets-unreadable": error("configuration", "saved secrets cannot be opened", "Enter them again."),
+  "certificate-expiring": warning("configuration", "a certificate expires within a week", "Renew it."),
+  "certificate-expired": error("configuration", "a certificate has expired", "Renew it."),
+
+  "notification-failed": error("monitoring", "a notification cannot be sent", "Correct and test its destination."),
+  "watch-failing": warning("monitoring", "a watch fails, or notifies nobody", SEE_PAGE),
+  "check-failed": error("monitoring", "a part of the archive cannot report its problems", SEE_LOG),
+} as const;
+
+export type ProblemCode = keyof typeof PROBLEM_KINDS;
+
+export const SUMMARY_LIMITS = { codes: 128, messageChars: 512 } as const;
+
+/** All problems with one code, for readers who are no administrators. A newer node may send unknown codes. */
+export const ProblemSummarySchema = Type.Object({
+  code: Type.String({ maxLength: 64 }),
+  severity: Type.String({ maxLength: 16 }),
+  message: Type.String({ maxLength: SUMMARY_LIMITS.messageChars }),
+});
+export type ProblemSummary = Static<typeof ProblemSummarySchema>;
