@@ -7,10 +7,10 @@ import { EXIT_CODES } from "../contract/exit-codes.ts";
 import { KeyExportError } from "../contract/key-export.ts";
 import { IdentityError } from "../federation/identity/errors.ts";
 import { ControlError } from "../operations/errors.ts";
-import { StartError, type StartErrorCode } from "../platform/config/errors.ts";
+import { StartError } from "../platform/config/errors.ts";
 import { ThreadError } from "../platform/threads/errors.ts";
 
-const BY_START_ERROR: Readonly<Record<StartErrorCode, number>> = {
+const BY_START_ERROR: Readonly<Record<StartError["code"], number>> = {
   BAD_USAGE: EXIT_CODES.usage,
   BAD_CONFIG: EXIT_CODES.usage,
   DATA_UNUSABLE: EXIT_CODES.dataUnusable,

@@ -1,15 +1,11 @@
 import { expect, test } from "vitest";
-import { CodedError, type CodedErrorOf, errorKind } from "./coded-error.ts";
+import { CodedError, errorKind } from "./coded-error.ts";
 
-interface FoodErrorDetails {
-  readonly BURNT: { readonly minutes: number };
-  readonly RAW: { readonly dish: string };
-}
-const FoodError = errorKind<FoodErrorDetails>("FoodError", {
-  BURNT: ({ minutes }) => `${minutes} minutes too long`,
-  RAW: ({ dish }) => `cook the ${dish}`,
+const FoodError = errorKind("FoodError", {
+  BURNT: ({ minutes }: { minutes: number }) => `${minutes} minutes too long`,
+  RAW: ({ dish }: { dish: string }) => `cook the ${dish}`,
 });
-type FoodError = CodedErrorOf<FoodErrorDetails>;
+type FoodError = typeof FoodError.prototype;
 
 /** Compiles only if the code decides the type of the details. */
 function minutesOf(error: FoodError): number {
@@ -26,7 +22,7 @@ test("an error has its class name, code, details, cause, and a message built fro
 });
 
 test("error classes are distinct, and all extend CodedError", () => {
-  const Other = errorKind<FoodErrorDetails>("Other", { BURNT: () => "", RAW: () => "" });
+  const Other = errorKind("Other", { BURNT: () => "", RAW: ({ dish }: { dish: string }) => dish });
   const error: unknown = new Other("RAW", { dish: "egg" });
   expect([error instanceof FoodError, error instanceof Other, error instanceof CodedError]).toEqual([
     false,

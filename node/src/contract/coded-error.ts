@@ -31,13 +31,18 @@ interface ErrorOf<C, Details> extends CodedError {
 }
 
 /** A union with one error type per code. `D` maps each code to its details. */
-export type CodedErrorOf<D, C extends keyof D = keyof D> = { readonly [K in C]: ErrorOf<K, D[K]> }[C];
+type CodedErrorOf<D, C extends keyof D = keyof D> = { readonly [K in C]: ErrorOf<K, D[K]> }[C];
 
 interface ErrorKind<D> {
   new <C extends keyof D>(code: C, details: D[C], options?: ErrorOptions): CodedErrorOf<D, C>;
   /** What `instanceof` narrows to. */
   readonly prototype: CodedErrorOf<D>;
 }
+
+/** A message without a parameter has no details. */
+type DetailsOf<D> = {
+  readonly [C in keyof D]: unknown extends D[C] ? Readonly<Record<string, never>> : Readonly<D[C]>;
+};
 
 interface PlainError {
   readonly name: string;
@@ -58,14 +63,14 @@ export function codedErrorOf({ name, code, details, message }: PlainError): Code
 }
 
 /**
- * @param messages - for each code, builds the message from the details
+ * @param messages - for each code, builds the message from the details. Its parameter declares their type.
  * @param httpProblems - for each code, the code of the HTTP API's response
  */
 export function errorKind<D>(
   name: string,
   messages: { readonly [C in keyof D]: (details: D[C]) => string },
-  httpProblems?: { readonly [C in keyof D]: string },
-): ErrorKind<D> {
+  httpProblems?: Readonly<Record<NoInfer<keyof D>, string>>,
+): ErrorKind<DetailsOf<D>> {
   const kind = class extends CodedError {
     constructor(code: keyof D & string, details: D[keyof D & string] & object, options?: ErrorOptions) {
       super(code, details, messages[code](details), options);
@@ -79,5 +84,5 @@ export function errorKind<D>(
   Object.defineProperty(kind, "name", { value: name });
   Object.defineProperty(kind.prototype, "name", { value: name });
   KINDS.set(name, kind as unknown as new (code: string, details: object) => CodedError);
-  return kind as unknown as ErrorKind<D>;
+  return kind as unknown as ErrorKind<DetailsOf<D>>;
 }

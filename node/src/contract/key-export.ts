@@ -13,7 +13,7 @@ import {
   verify,
 } from "node:crypto";
 import { promisify } from "node:util";
-import { type CodedErrorOf, errorKind } from "./coded-error.ts";
+import { errorKind } from "./coded-error.ts";
 import { PASSPHRASE_CHARS } from "./identity-export.ts";
 import type { SignedMove } from "./moves.ts";
 import { seal, unseal } from "./sealed-text.ts";
@@ -28,17 +28,12 @@ export interface ExportedIdentity {
   readonly sealingKeys?: string | undefined;
 }
 
-interface KeyExportErrorDetails {
-  readonly WEAK_PASSPHRASE: Record<string, never>;
-  /** An exported identity cannot be read. */
-  readonly BAD_EXPORT: { readonly reason: string };
-}
-
-export const KeyExportError = errorKind<KeyExportErrorDetails>("KeyExportError", {
+export const KeyExportError = errorKind("KeyExportError", {
   WEAK_PASSPHRASE: () => `the passphrase needs at least ${PASSPHRASE_CHARS.min} characters`,
-  BAD_EXPORT: ({ reason }) => `the identity cannot be imported: ${reason}`,
+  /** An exported identity cannot be read. */
+  BAD_EXPORT: ({ reason }: { reason: string }) => `the identity cannot be imported: ${reason}`,
 });
-export type KeyExportError = CodedErrorOf<KeyExportErrorDetails>;
+export type KeyExportError = typeof KeyExportError.prototype;
 
 const KEY_LABEL = "ENCRYPTED PRIVATE KEY";
 const DETAILS_LABEL = "ARCHIVE NODE IDENTITY";

@@ -1,24 +1,15 @@
 /** Failures of a search. Codes are wire- and log-stable: add, never rename. */
-import { type CodedErrorOf, errorKind } from "../contract/coded-error.ts";
+import { errorKind } from "../contract/coded-error.ts";
 import { FullTextError } from "./index/errors.ts";
 
-export interface SearchErrorDetails {
+export const SearchError = errorKind("SearchError", {
   /** The query is invalid; `hint` says what to change. */
-  readonly BAD_QUERY: { readonly hint: string };
-  readonly DEADLINE_EXCEEDED: { readonly afterMs: number };
+  BAD_QUERY: ({ hint }: { hint: string }) => hint,
+  DEADLINE_EXCEEDED: (_: { afterMs: number }) => "try a narrower query",
   /** Too many searches at once. */
-  readonly OVERLOADED: { readonly waiting: number };
-}
-export type SearchErrorCode = keyof SearchErrorDetails;
-
-const MESSAGES: { readonly [C in SearchErrorCode]: (details: SearchErrorDetails[C]) => string } = {
-  BAD_QUERY: ({ hint }) => hint,
-  DEADLINE_EXCEEDED: () => "try a narrower query",
-  OVERLOADED: () => "too many searches at once: try again",
-};
-
-export const SearchError = errorKind<SearchErrorDetails>("SearchError", MESSAGES);
-export type SearchError<C extends SearchErrorCode = SearchErrorCode> = CodedErrorOf<SearchErrorDetails, C>;
+  OVERLOADED: (_: { waiting: number }) => "too many searches at once: try again",
+});
+export type SearchError<Code = string> = Extract<typeof SearchError.prototype, { code: Code }>;
 
 export function badQuery(hint: string): SearchError<"BAD_QUERY"> {
   return new SearchError("BAD_QUERY", { hint });

@@ -5,7 +5,7 @@
 import type { SearchHit, SearchRequest, SearchService } from "../archive/archive.ts";
 import { timestampText } from "../contract/timestamp.ts";
 import { SEARCH_LIMITS } from "../protocol/search-messages.ts";
-import { badQuery, isTimeout, SearchError, type SearchErrorCode, toSearchError } from "./errors.ts";
+import { badQuery, isTimeout, SearchError, toSearchError } from "./errors.ts";
 import type { SearchMetrics, SearchOutcome } from "./metrics.ts";
 import {
   type CollectionScope,
@@ -52,7 +52,7 @@ function toHit(document: MatchResult["hits"][number]): SearchHit {
   };
 }
 
-const OUTCOME_OF: Readonly<Record<SearchErrorCode, SearchOutcome>> = {
+const OUTCOME_OF: Readonly<Record<SearchError["code"], SearchOutcome>> = {
   BAD_QUERY: "bad_query",
   DEADLINE_EXCEEDED: "deadline_exceeded",
   OVERLOADED: "overloaded",

@@ -12,7 +12,7 @@ import type { ParseResult } from "../catalog/calls.ts";
 import { countSpooled } from "../catalog/capture-spool.ts";
 import type { LocationSettings } from "../locations/file-locations.ts";
 import type { Place } from "../locations/in-place/place.ts";
-import { StorageError, type StorageErrorCode } from "../storage/errors.ts";
+import { StorageError } from "../storage/errors.ts";
 import type { CaptureRow } from "../warc/record.ts";
 
 /** Heap limit of a thread, MiB. The parser needs far less; the limit guards against pathological files. */
@@ -202,7 +202,7 @@ class ParserPool {
 }
 
 /** Errors that affect only a single stored file. */
-const LOST: ReadonlySet<StorageErrorCode> = new Set([
+const LOST: ReadonlySet<StorageError["code"]> = new Set([
   "BLOB_MISSING",
   "BUCKET_LOST",
   "DISK_FAILED",

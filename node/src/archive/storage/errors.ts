@@ -1,75 +1,56 @@
 /** Failures of the volume and of the index files on it. Codes are log-stable: add, never rename. */
-import { type CodedErrorOf, errorKind } from "../../contract/coded-error.ts";
+import { errorKind } from "../../contract/coded-error.ts";
 
-export interface StorageErrorDetails {
+export const StorageError = errorKind("StorageError", {
   /** An index file is corrupt. */
-  readonly INDEX_DAMAGED: { readonly file: string; readonly reason: string };
-  /** A later version of the program wrote the index file, in a form this one does not know. */
-  readonly INDEX_NEWER: { readonly file: string; readonly version: number; readonly known: number };
-  /** Another program holds a lock on an index file. */
-  readonly INDEX_LOCKED: { readonly file: string; readonly reason: string };
-  /** No space is left, or less than the node keeps in reserve. */
-  readonly DISK_FULL: { readonly reason: string };
-  /** The volume refuses writes. */
-  readonly DISK_READ_ONLY: { readonly reason: string };
-  /** The volume returns I/O errors. */
-  readonly DISK_FAILED: { readonly reason: string };
-  /** The process or the machine has reached its limit of open files. */
-  readonly HANDLES_EXHAUSTED: { readonly reason: string };
-  /** The index names a file that the volume does not have. */
-  readonly BLOB_MISSING: { readonly hash: string };
-  /** The bytes are only in a bucket, and reading them failed. */
-  readonly BUCKET_FAILED: { readonly hash: string; readonly reason: string };
-  /** The bytes were only in a bucket, and the object was replaced or deleted. */
-  readonly BUCKET_LOST: { readonly hash: string };
-  /** The file stays at its source, and cannot be read there now. That does not make it lost. */
-  readonly SOURCE_UNAVAILABLE: { readonly source: string; readonly reason: string };
-  /** The file stayed at its source, and a check found that it was deleted or replaced there. */
-  readonly SOURCE_LOST: { readonly hash: string; readonly source: string };
-  /** The file of this hash does not hold a record where the index has one: it changed after it was stored. */
-  readonly BLOB_DAMAGED: { readonly hash: string; readonly offset: number; readonly reason: string };
-  /** The file of this hash has other content, or cannot be read. */
-  readonly BLOB_CORRUPT: { readonly hash: string; readonly reason: string };
-  /** The index is intact but did not respond in time. */
-  readonly INDEX_SLOW: { readonly afterMs: number };
-}
-export type StorageErrorCode = keyof StorageErrorDetails;
-
-const MESSAGES: { readonly [C in StorageErrorCode]: (details: StorageErrorDetails[C]) => string } = {
-  INDEX_DAMAGED: ({ file, reason }) =>
+  INDEX_DAMAGED: ({ file, reason }: { file: string; reason: string }) =>
     `${file} is damaged (${reason}): stop the node and run archive-node rebuild --data DIR; no archived file is lost`,
-  INDEX_NEWER: ({ file, version, known }) =>
+  /** A later version of the program wrote the index file, in a form this one does not know. */
+  INDEX_NEWER: ({ file, version, known }: { file: string; version: number; known: number }) =>
     `${file} was written by a later version of archive-node (schema ${version}, this one knows up to ${known}): run that` +
     " version, or rebuild the index with archive-node rebuild --data DIR; no archived file is lost",
-  INDEX_LOCKED: ({ file, reason }) =>
+  /** Another program holds a lock on an index file. */
+  INDEX_LOCKED: ({ file, reason }: { file: string; reason: string }) =>
     `${file} is locked by another program (${reason}): stop the program that reads or copies it, then try again`,
-  DISK_FULL: ({ reason }) => `not enough space on the node's volume (${reason}): free space or grow the volume`,
-  DISK_READ_ONLY: ({ reason }) => `the node's volume cannot be written (${reason}): check the volume and its owner`,
-  DISK_FAILED: ({ reason }) => `the node's volume is failing (${reason}): check the volume`,
-  HANDLES_EXHAUSTED: ({ reason }) =>
+  /** No space is left, or less than the node keeps in reserve. */
+  DISK_FULL: ({ reason }: { reason: string }) =>
+    `not enough space on the node's volume (${reason}): free space or grow the volume`,
+  /** The volume refuses writes. */
+  DISK_READ_ONLY: ({ reason }: { reason: string }) =>
+    `the node's volume cannot be written (${reason}): check the volume and its owner`,
+  /** The volume returns I/O errors. */
+  DISK_FAILED: ({ reason }: { reason: string }) => `the node's volume is failing (${reason}): check the volume`,
+  /** The process or the machine has reached its limit of open files. */
+  HANDLES_EXHAUSTED: ({ reason }: { reason: string }) =>
     `too many files are open (${reason}): raise the limit of open files, check the number of connections`,
-  BLOB_MISSING: ({ hash }) =>
+  /** The index names a file that the volume does not have. */
+  BLOB_MISSING: ({ hash }: { hash: string }) =>
     `the archived file ${hash} is not on the volume: upload it again, or restore it from a backup`,
-  BUCKET_FAILED: ({ hash, reason }) =>
+  /** The bytes are only in a bucket, and reading them failed. */
+  BUCKET_FAILED: ({ hash, reason }: { hash: string; reason: string }) =>
     `the archived file ${hash} is in the bucket of the object store, which cannot be read now: ${reason}`,
-  BUCKET_LOST: ({ hash }) =>
+  /** The bytes were only in a bucket, and the object was replaced or deleted. */
+  BUCKET_LOST: ({ hash }: { hash: string }) =>
     `the bucket of the object store no longer has the archived file ${hash}, or its content differs: check that objectStore names the same bucket and prefix as before; otherwise upload the file again, or restore it from a backup`,
-  SOURCE_UNAVAILABLE: ({ source, reason }) =>
+  /** The file stays at its source, and cannot be read there now. That does not make it lost. */
+  SOURCE_UNAVAILABLE: ({ source, reason }: { source: string; reason: string }) =>
     `a file of the source "${source}" cannot be read now (${reason}): see the status of the source`,
-  SOURCE_LOST: ({ hash, source }) =>
+  /** The file stayed at its source, and a check found that it was deleted or replaced there. */
+  SOURCE_LOST: ({ hash, source }: { hash: string; source: string }) =>
     `the archived file ${hash} was deleted or changed at the source "${source}": put it back there, or withdraw it`,
-  BLOB_DAMAGED: ({ hash, offset, reason }) =>
+  /** The file of this hash does not hold a record where the index has one: it changed after it was stored. */
+  BLOB_DAMAGED: ({ hash, offset, reason }: { hash: string; offset: number; reason: string }) =>
     `the archived file ${hash} is damaged at byte ${offset} (${reason}): restore it from a backup`,
-  BLOB_CORRUPT: ({ hash, reason }) =>
+  /** The file of this hash has other content, or cannot be read. */
+  BLOB_CORRUPT: ({ hash, reason }: { hash: string; reason: string }) =>
     `the archived file ${hash} is damaged (${reason}): upload it again, or restore it from a backup`,
-  INDEX_SLOW: ({ afterMs }) =>
+  /** The index is intact but did not respond in time. */
+  INDEX_SLOW: ({ afterMs }: { afterMs: number }) =>
     `the index did not respond within ${Math.round(afterMs / 1000)} s: check the volume and what else uses it`,
-};
+});
+export type StorageError<Code = string> = Extract<typeof StorageError.prototype, { code: Code }>;
 
-export const StorageError = errorKind<StorageErrorDetails>("StorageError", MESSAGES);
-export type StorageError<C extends StorageErrorCode = StorageErrorCode> = CodedErrorOf<StorageErrorDetails, C>;
-
-const FILE_FAULTS: ReadonlySet<StorageErrorCode> = new Set([
+const FILE_FAULTS: ReadonlySet<StorageError["code"]> = new Set([
   "BLOB_MISSING",
   "BLOB_DAMAGED",
   "BLOB_CORRUPT",

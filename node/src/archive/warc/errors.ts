@@ -1,27 +1,19 @@
 /** Failures of reading archive files. Codes are log-stable: add, never rename. Damage is a value, not an error. */
-import { type CodedErrorOf, errorKind } from "../../contract/coded-error.ts";
+import { errorKind } from "../../contract/coded-error.ts";
 
-export interface WarcErrorDetails {
+export const WarcError = errorKind("WarcError", {
   /** The bytes ended or failed while a block was being read; the reader reports the range as damage as well. */
-  readonly BLOCK_DAMAGED: { readonly offset: number; readonly reason: string };
+  BLOCK_DAMAGED: ({ offset, reason }: { offset: number; reason: string }) =>
+    `the record at byte ${offset} is damaged (${reason})`,
   /** No record starts at this offset. */
-  readonly NO_RECORD: { readonly offset: number; readonly reason: string };
+  NO_RECORD: ({ offset, reason }: { offset: number; reason: string }) =>
+    `there is no record at byte ${offset} (${reason})`,
   /** A body exceeds its size limit. */
-  readonly TOO_LARGE: { readonly what: string; readonly limitBytes: number };
+  TOO_LARGE: ({ what, limitBytes }: { what: string; limitBytes: number }) =>
+    `the ${what} is longer than ${limitBytes} bytes`,
   /** A content coding that cannot be removed. */
-  readonly UNSUPPORTED_CODING: { readonly coding: string };
+  UNSUPPORTED_CODING: ({ coding }: { coding: string }) => `the content coding "${coding}" cannot be removed`,
   /** A content coding whose data are broken. */
-  readonly CODING_DAMAGED: { readonly coding: string };
-}
-export type WarcErrorCode = keyof WarcErrorDetails;
-
-const MESSAGES: { readonly [C in WarcErrorCode]: (details: WarcErrorDetails[C]) => string } = {
-  BLOCK_DAMAGED: ({ offset, reason }) => `the record at byte ${offset} is damaged (${reason})`,
-  NO_RECORD: ({ offset, reason }) => `there is no record at byte ${offset} (${reason})`,
-  TOO_LARGE: ({ what, limitBytes }) => `the ${what} is longer than ${limitBytes} bytes`,
-  UNSUPPORTED_CODING: ({ coding }) => `the content coding "${coding}" cannot be removed`,
-  CODING_DAMAGED: ({ coding }) => `the body cannot be decoded: its ${coding} data are damaged`,
-};
-
-export const WarcError = errorKind<WarcErrorDetails>("WarcError", MESSAGES);
-export type WarcError<C extends WarcErrorCode = WarcErrorCode> = CodedErrorOf<WarcErrorDetails, C>;
+  CODING_DAMAGED: ({ coding }: { coding: string }) => `the body cannot be decoded: its ${coding} data are damaged`,
+});
+export type WarcError = typeof WarcError.prototype;

@@ -1,7 +1,7 @@
 /** What the node knows about the bucket of its backups, and when it checks the bucket again. */
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { BucketError, type BucketErrorCode } from "../../archive/bucket/errors.ts";
+import { BucketError } from "../../archive/bucket/errors.ts";
 import type { AdminBackup } from "../../contract/admin-api.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";
 import type { BucketFindings, Inspected } from "./inspect-bucket.ts";
@@ -16,7 +16,7 @@ const RETRY = { firstMs: 5_000, maxMs: 10 * 60_000 } as const;
  */
 const UNCONTINUED = { longestMs: 3_600_000, shortestMs: 5_000, pauseFactor: 100 } as const;
 /** These do not end by themselves. */
-const MISTAKES: ReadonlySet<BucketErrorCode> = new Set([
+const MISTAKES: ReadonlySet<BucketError["code"]> = new Set([
   "NO_BUCKET",
   "BAD_CREDENTIALS",
   "EXPIRED_CREDENTIALS",

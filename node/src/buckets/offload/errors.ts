@@ -1,17 +1,12 @@
 /** Why something cannot be read from the bucket. Codes are log-stable: add, never rename. */
-import { type CodedErrorOf, errorKind, messageOf } from "../../contract/coded-error.ts";
+import { errorKind, messageOf } from "../../contract/coded-error.ts";
 
-export interface OffloadErrorDetails {
+export const OffloadError = errorKind("OffloadError", {
   /** A download does not have the expected length or digest. */
-  readonly WRONG_CONTENT: { readonly name: string };
-}
-
-const MESSAGES: { readonly [C in keyof OffloadErrorDetails]: (details: OffloadErrorDetails[C]) => string } = {
-  WRONG_CONTENT: ({ name }) => `the download of ${name} does not have the expected content and is discarded`,
-};
-
-export const OffloadError = errorKind<OffloadErrorDetails>("OffloadError", MESSAGES);
-export type OffloadError = CodedErrorOf<OffloadErrorDetails, keyof OffloadErrorDetails>;
+  WRONG_CONTENT: ({ name }: { name: string }) =>
+    `the download of ${name} does not have the expected content and is discarded`,
+});
+export type OffloadError = typeof OffloadError.prototype;
 
 /** Short enough for the node's status, also inside another sentence. */
 export function reasonOf(error: unknown): string {

@@ -1,30 +1,24 @@
 /** Errors of copies from other archives. Codes are log-stable: add, never rename. */
-import { type CodedErrorOf, errorKind } from "../../contract/coded-error.ts";
+import { errorKind } from "../../contract/coded-error.ts";
 import type { ProblemCode } from "../../web/responses/problem.ts";
 
-export interface ArchiveCopyErrorDetails {
-  readonly COPY_INVALID: { readonly field: string; readonly problem: string };
-  readonly COPY_UNKNOWN: { readonly id: string };
-  readonly COPIES_BUSY: { readonly active: number };
-  /** Ends a copy, not a request. */
-  readonly COPY_FAILED: { readonly reason: string };
-}
-
-const HTTP_PROBLEMS: Readonly<Record<keyof ArchiveCopyErrorDetails, ProblemCode>> = {
+const HTTP_PROBLEMS = {
   COPY_INVALID: "bad-request",
   COPY_UNKNOWN: "not-found",
   COPIES_BUSY: "overloaded",
   COPY_FAILED: "internal",
-};
+} as const satisfies Record<string, ProblemCode>;
 
-export const ArchiveCopyError = errorKind<ArchiveCopyErrorDetails>(
+export const ArchiveCopyError = errorKind(
   "ArchiveCopyError",
   {
-    COPY_INVALID: ({ field, problem }) => `${field}: ${problem}`,
-    COPY_UNKNOWN: ({ id }) => `there is no copy ${id}`,
-    COPIES_BUSY: ({ active }) => `${active} copies are running or waiting: try again when one of them has ended`,
-    COPY_FAILED: ({ reason }) => reason,
+    COPY_INVALID: ({ field, problem }: { field: string; problem: string }) => `${field}: ${problem}`,
+    COPY_UNKNOWN: ({ id }: { id: string }) => `there is no copy ${id}`,
+    COPIES_BUSY: ({ active }: { active: number }) =>
+      `${active} copies are running or waiting: try again when one of them has ended`,
+    /** Ends a copy, not a request. */
+    COPY_FAILED: ({ reason }: { reason: string }) => reason,
   },
   HTTP_PROBLEMS,
 );
-export type ArchiveCopyError = CodedErrorOf<ArchiveCopyErrorDetails>;
+export type ArchiveCopyError = typeof ArchiveCopyError.prototype;

@@ -5,7 +5,7 @@ import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import { NodeIdSchema } from "../../contract/documents.ts";
 import { FEDERATION_PATH, NO_ADDRESS } from "../../contract/federation-url.ts";
-import { ReverseError, type ReverseErrorCode } from "../../federation/reverse/errors.ts";
+import { ReverseError } from "../../federation/reverse/errors.ts";
 import type { Accept, IncomingControls } from "../../federation/reverse/incoming-controls.ts";
 import type { Relay } from "../../federation/reverse/relay.ts";
 import { SocketStream } from "../../platform/outgoing/socket-stream.ts";
@@ -23,7 +23,7 @@ export interface ReverseRoutesOptions {
   readonly relay: Pick<Relay, "connect">;
 }
 
-const PROBLEMS: Readonly<Record<ReverseErrorCode, ProblemCode>> = {
+const PROBLEMS: Readonly<Record<ReverseError["code"], ProblemCode>> = {
   NOT_RELAYING: "feature-unsupported",
   NOT_CONNECTED: "not-found",
   NOT_ANSWERED: "not-found",

@@ -1,30 +1,17 @@
 /** Why it is unknown whether a value was used. Codes are log-stable: add, never rename. */
-import { type CodedErrorOf, errorKind } from "../../contract/coded-error.ts";
+import { errorKind } from "../../contract/coded-error.ts";
 
-export interface CoordinationErrorDetails {
+export const CoordinationError = errorKind("CoordinationError", {
   /** More values are in use than can be remembered. */
-  readonly FULL: { readonly values: number };
+  FULL: ({ values }: { values: number }) =>
+    `${values} values are in use, and no more can be stored: try again in a few minutes`,
   /** There is no connection to Redis; the node keeps trying. */
-  readonly NOT_CONNECTED: { readonly reason: string };
+  NOT_CONNECTED: ({ reason }: { reason: string }) => `there is no connection to Redis: ${reason}`,
   /** Redis did not respond in time, or refused the command. */
-  readonly FAILED: { readonly reason: string };
+  FAILED: ({ reason }: { reason: string }) => `a Redis command failed: ${reason}`,
   /** Redis lost its data after the value may have been used. */
-  readonly DATA_LOST: object;
-  /** The file that should hold the address of Redis, or that of the CA, cannot be used. */
-  readonly BAD_SETTINGS: { readonly file: string; readonly reason: string };
-}
-export type CoordinationErrorCode = keyof CoordinationErrorDetails;
-
-const MESSAGES: { readonly [C in CoordinationErrorCode]: (details: CoordinationErrorDetails[C]) => string } = {
-  FULL: ({ values }) => `${values} values are in use, and no more can be stored: try again in a few minutes`,
-  NOT_CONNECTED: ({ reason }) => `there is no connection to Redis: ${reason}`,
-  FAILED: ({ reason }) => `a Redis command failed: ${reason}`,
   DATA_LOST: () => "Redis lost its data a moment ago, so a replayed request cannot be recognised: sign it again later",
-  BAD_SETTINGS: ({ file, reason }) => `${file}: ${reason}`,
-};
-
-export const CoordinationError = errorKind<CoordinationErrorDetails>("CoordinationError", MESSAGES);
-export type CoordinationError<C extends CoordinationErrorCode = CoordinationErrorCode> = CodedErrorOf<
-  CoordinationErrorDetails,
-  C
->;
+  /** The file that should hold the address of Redis, or that of the CA, cannot be used. */
+  BAD_SETTINGS: ({ file, reason }: { file: string; reason: string }) => `${file}: ${reason}`,
+});
+export type CoordinationError = typeof CoordinationError.prototype;

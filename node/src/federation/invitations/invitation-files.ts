@@ -9,7 +9,7 @@ import type { InvitationResult } from "../../contract/federation-reports.ts";
 import { INVITATION_LIMITS, type Invitation } from "../../contract/invitation.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";
-import { InvitationError, type InvitationErrorCode, isTemporary, readInvitation } from "./errors.ts";
+import { InvitationError, isTemporary, readInvitation } from "./errors.ts";
 
 export interface FileOutcome {
   readonly invitation: InvitationResult;
@@ -40,7 +40,7 @@ const ACCEPTED_CHECK_MS = 10_000;
 const RETRY = { firstMs: 2_000, maxMs: 60_000, jitter: 0.2 };
 /** After a refusal, only a change at the inviter helps. */
 const REFUSED_RETRY_MS = 300_000;
-const RESULTS: Partial<Record<InvitationErrorCode, InvitationResult>> = {
+const RESULTS: Partial<Record<InvitationError["code"], InvitationResult>> = {
   USED: "used",
   REMOVED: "used",
   EXPIRED: "expired",

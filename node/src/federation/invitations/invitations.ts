@@ -16,7 +16,7 @@ import { Scheduler } from "../../platform/scheduling/scheduler.ts";
 import type { InvitationStatus } from "../../protocol/invitation-messages.ts";
 import type { Peering } from "../create-peering.ts";
 import type { FederationSettings } from "../settings/federation-settings.ts";
-import { InvitationError, type InvitationErrorCode } from "./errors.ts";
+import { InvitationError } from "./errors.ts";
 import { InvitationFiles } from "./invitation-files.ts";
 import { InvitationResponder } from "./invitation-responder.ts";
 import { deleteTakenOver, entryFor, type InvitedEntriesParts, invitedPeers } from "./invited-entries.ts";
@@ -56,7 +56,7 @@ const REFUSALS = {
   unknown: "UNKNOWN",
   removed: "REMOVED",
   refused: "REFUSED",
-} as const satisfies Record<Exclude<InvitationStatus, "accepted">, InvitationErrorCode>;
+} as const satisfies Record<Exclude<InvitationStatus, "accepted">, InvitationError["code"]>;
 
 export class Invitations implements Component {
   readonly name = "invitations";

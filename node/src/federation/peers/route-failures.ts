@@ -1,5 +1,5 @@
 /** What the failure of a route means for the other routes, and which failure to report if none works. Pure. */
-import { isPeerError, PeerError, type PeerErrorCode } from "../../platform/outgoing/errors.ts";
+import { isPeerError, PeerError } from "../../platform/outgoing/errors.ts";
 import { isRemembered, type KnownRoutes, type Route } from "./routes.ts";
 
 export interface RouteFailure {
@@ -10,7 +10,7 @@ export interface RouteFailure {
 }
 
 /** Errors that come from the peer itself. They would be the same on its other routes. */
-const FINAL: readonly PeerErrorCode[] = ["NOT_ADMITTED", "TOO_MANY", "CERTIFICATE_REFUSED", "VERSION_UNSUPPORTED"];
+const FINAL: readonly PeerError["code"][] = ["NOT_ADMITTED", "TOO_MANY", "CERTIFICATE_REFUSED", "VERSION_UNSUPPORTED"];
 
 /** The routes that are still worth trying after a failure. */
 export function remainingAfter(

@@ -7,7 +7,7 @@ import type { Withheld } from "../../archive/withdrawals/withheld.ts";
 import { requestedWaitMs } from "../../contract/retry-after.ts";
 import { type Clock, Deadline } from "../../platform/lifecycle/deadline.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
-import { PeerError, type PeerErrorCode } from "../../platform/outgoing/errors.ts";
+import { PeerError } from "../../platform/outgoing/errors.ts";
 import { SEARCH_LIMITS, type SearchRequestMessage } from "../../protocol/search-messages.ts";
 import { isTimeout, SearchError } from "../../search/errors.ts";
 import type { KnownPeer, PeerCall, PeerCalls } from "../peers/peer-calls.ts";
@@ -250,7 +250,7 @@ function retryAfterOf({ status, headers }: PeerResponse): number | undefined {
 }
 
 /** Exhaustive by type: a new code does not compile until it is mapped to a search status. */
-const STATUS_BY_CODE: Readonly<Record<PeerErrorCode, PeerSearchStatus>> = {
+const STATUS_BY_CODE: Readonly<Record<PeerError["code"], PeerSearchStatus>> = {
   UNREACHABLE: "unreachable",
   NO_TUNNEL: "unreachable",
   TUNNEL_FAILED: "unreachable",
@@ -279,7 +279,7 @@ export function statusOfError(error: unknown): PeerSearchStatus {
 }
 
 /** Errors that the breaker of a connection does not count, because the peer did respond, though not as expected. */
-const INVALID_RESPONSE_CODES: readonly string[] = ["ANSWER_TOO_LARGE", "BAD_ANSWER"] satisfies PeerErrorCode[];
+const INVALID_RESPONSE_CODES: readonly string[] = ["ANSWER_TOO_LARGE", "BAD_ANSWER"] satisfies PeerError["code"][];
 
 /** Whether a call failed before there was a response. */
 export function isConnectionError(error: unknown): boolean {

@@ -1,55 +1,44 @@
 /** Reasons why a peer's list or file could not be fetched. Codes are log-stable: add, never rename. */
-import { type CodedErrorOf, errorKind } from "../../contract/coded-error.ts";
+import { errorKind } from "../../contract/coded-error.ts";
 import type { MissingReason } from "../../contract/federation-reports.ts";
 import { requestedWaitMs } from "../../contract/retry-after.ts";
 
-export interface SyncErrorDetails {
+export const SyncError = errorKind("SyncError", {
   /** The peer sent no data, or too little, within the timeout. */
-  readonly PEER_SILENT: { readonly afterMs: number };
+  PEER_SILENT: ({ afterMs }: { afterMs: number }) =>
+    `the peer sent little or no data for ${Math.round(afterMs / 1000)} s: will retry`,
   /** The connection closed before the end of the file. */
-  readonly CUT_OFF: { readonly received: number };
+  CUT_OFF: ({ received }: { received: number }) =>
+    `the connection closed after ${received} bytes: the download will resume later`,
   /** 401, 403, 451: access denied. */
-  readonly REFUSED: { readonly status: number };
-  /** 404, 410 for a file that the peer listed. */
-  readonly NOT_THERE: { readonly status: number };
-  /** 429, 503: retry later. */
-  readonly PEER_BUSY: { readonly status: number; readonly retryAfterMs: number };
-  readonly UNEXPECTED_STATUS: { readonly status: number };
-  /** The list violates the protocol. */
-  readonly BAD_LIST: { readonly reason: string };
-  readonly TOO_LARGE: { readonly size: number; readonly limit: number };
-  readonly WRONG_BYTES: { readonly reason: string };
-  /** The peer sent the wrong content, and the holders disagree on the file's size. */
-  readonly DISPUTED: { readonly sizes: readonly number[] };
-  /** This archive restricts or withdrew the file in another collection. */
-  readonly RESTRICTED_HERE: { readonly collection: string };
-}
-export type SyncErrorCode = keyof SyncErrorDetails;
-
-const MESSAGES: { readonly [C in SyncErrorCode]: (details: SyncErrorDetails[C]) => string } = {
-  PEER_SILENT: ({ afterMs }) => `the peer sent little or no data for ${Math.round(afterMs / 1000)} s: will retry`,
-  CUT_OFF: ({ received }) => `the connection closed after ${received} bytes: the download will resume later`,
-  REFUSED: ({ status }) =>
+  REFUSED: ({ status }: { status: number }) =>
     `the peer responded with ${status}: ask its operator to trust this node, or to share the collection`,
-  NOT_THERE: ({ status }) => `the peer responded with ${status} for a file that it had listed: ask its operator`,
-  PEER_BUSY: ({ status }) => `the peer responded with ${status}: will retry after the delay it requested`,
-  UNEXPECTED_STATUS: ({ status }) => `the peer responded with ${status}: ask its operator to check its log`,
-  BAD_LIST: ({ reason }) => `the peer's list cannot be read (${reason}): ask its operator which version it runs`,
-  TOO_LARGE: ({ size, limit }) =>
+  /** 404, 410 for a file that the peer listed. */
+  NOT_THERE: ({ status }: { status: number }) =>
+    `the peer responded with ${status} for a file that it had listed: ask its operator`,
+  /** 429, 503: retry later. */
+  PEER_BUSY: ({ status }: { status: number; retryAfterMs: number }) =>
+    `the peer responded with ${status}: will retry after the delay it requested`,
+  UNEXPECTED_STATUS: ({ status }: { status: number }) =>
+    `the peer responded with ${status}: ask its operator to check its log`,
+  /** The list violates the protocol. */
+  BAD_LIST: ({ reason }: { reason: string }) =>
+    `the peer's list cannot be read (${reason}): ask its operator which version it runs`,
+  TOO_LARGE: ({ size, limit }: { size: number; limit: number }) =>
     `the file has ${size} bytes, the limit is ${limit}: raise maxItemBytes of the policy or limits.uploadBytes`,
-  WRONG_BYTES: ({ reason }) =>
+  WRONG_BYTES: ({ reason }: { reason: string }) =>
     `the peer's data does not match the requested file (${reason}): ask its operator to check it`,
-  DISPUTED: ({ sizes }) =>
+  /** The peer sent the wrong content, and the holders disagree on the file's size. */
+  DISPUTED: ({ sizes }: { sizes: readonly number[] }) =>
     `the peer sent the wrong content, and peers list this file with ${sizes.join(" or ")} bytes: ask their operators to check it`,
-  RESTRICTED_HERE: ({ collection }) =>
+  /** This archive restricts or withdrew the file in another collection. */
+  RESTRICTED_HERE: ({ collection }: { collection: string }) =>
     `another collection of this archive restricts or withdrew the file: upload it to "${collection}" if it belongs there`,
-};
-
-export const SyncError = errorKind<SyncErrorDetails>("SyncError", MESSAGES);
-export type SyncError<C extends SyncErrorCode = SyncErrorCode> = CodedErrorOf<SyncErrorDetails, C>;
+});
+export type SyncError = typeof SyncError.prototype;
 
 /** Exhaustive by type: a new code does not compile until someone decides what is reported for it. */
-const REASONS: Readonly<Record<SyncErrorCode, MissingReason>> = {
+const REASONS: Readonly<Record<SyncError["code"], MissingReason>> = {
   PEER_SILENT: "holder-offline",
   CUT_OFF: "holder-offline",
   REFUSED: "refused",

@@ -1,24 +1,15 @@
 /** Failures of starting a node. Codes are log-stable: add, never rename. Each maps to an exit code in `cli/`. */
-import { type CodedErrorOf, errorKind } from "../../contract/coded-error.ts";
+import { errorKind } from "../../contract/coded-error.ts";
 
-export interface StartErrorDetails {
+export const StartError = errorKind("StartError", {
   /** The command line is invalid. */
-  readonly BAD_USAGE: { readonly reason: string };
+  BAD_USAGE: (details: { reason: string }) => details.reason,
   /** The configuration file, a key file or a document is missing or wrong. */
-  readonly BAD_CONFIG: { readonly file: string; readonly reason: string };
+  BAD_CONFIG: (details: { file: string; reason: string }) => `${details.file}: ${details.reason}`,
   /** The data folder is read-only, full, or belongs to someone else. */
-  readonly DATA_UNUSABLE: { readonly path: string; readonly reason: string };
-}
-export type StartErrorCode = keyof StartErrorDetails;
-
-const MESSAGES: { readonly [C in StartErrorCode]: (details: StartErrorDetails[C]) => string } = {
-  BAD_USAGE: (details) => details.reason,
-  BAD_CONFIG: (details) => `${details.file}: ${details.reason}`,
-  DATA_UNUSABLE: (details) => `${details.path}: ${details.reason}`,
-};
-
-export const StartError = errorKind<StartErrorDetails>("StartError", MESSAGES);
-export type StartError<C extends StartErrorCode = StartErrorCode> = CodedErrorOf<StartErrorDetails, C>;
+  DATA_UNUSABLE: (details: { path: string; reason: string }) => `${details.path}: ${details.reason}`,
+});
+export type StartError = typeof StartError.prototype;
 
 export function badUsage(reason: string): StartError {
   return new StartError("BAD_USAGE", { reason });

@@ -1,6 +1,6 @@
 /** Errors between peers, on the client and on the server side. Codes are log-stable: add, never rename. */
 
-import { type CodedErrorOf, errorKind } from "../../contract/coded-error.ts";
+import { errorKind } from "../../contract/coded-error.ts";
 import type { PeerFailure } from "../../contract/federation-reports.ts";
 import { ASFP_LIMITS } from "../../protocol/limits.ts";
 
@@ -41,88 +41,73 @@ const SITE_ADVICE = {
 } as const;
 export type SiteCause = keyof typeof SITE_ADVICE;
 
-export interface PeerErrorDetails {
-  /** Its addresses cannot be looked up or dialled, or the connection broke. */
-  readonly UNREACHABLE: {
-    readonly endpoint: string;
-    readonly reason: string;
-    /** Absent if the connection broke after it was opened. */
-    readonly step?: ConnectionStep;
-    /** The HTTP status with which a proxy refused. */
-    readonly proxyStatus?: number;
-    /** Present for crawled sites. */
-    readonly siteCause?: SiteCause;
-  };
-  readonly TLS_FAILED: { readonly endpoint: string; readonly reason: string };
-  /** Something accepts connections at the endpoint, but no tunnels. `status`: of its HTTP response, if it sent one. */
-  readonly NO_TUNNEL: { readonly endpoint: string; readonly reason: string; readonly status?: number };
-  /** A proxy in front of the archive does not pass the tunnel. */
-  readonly TUNNEL_FAILED: { readonly endpoint: string; readonly reason: string; readonly status: number };
-  /** A different node responds at the endpoint, or one that cannot prove its identity. */
-  readonly IDENTITY_MISMATCH: { readonly endpoint: string; readonly expected: string; readonly actual: string };
-  readonly PIN_MISMATCH: { readonly endpoint: string; readonly actual: string };
-  /** Its certificate is not from a CA that is trusted for it. */
-  readonly CERTIFICATE_REFUSED: { readonly endpoint: string };
-  /** The address filter refuses it. The remedy depends on the client: peers and web servers have different rules. */
-  readonly ADDRESS_FORBIDDEN: { readonly endpoint: string; readonly reason: string; readonly remedy: string };
-  /** The endpoint is known only from a peer record, and no node has been verified there yet. */
-  readonly UNPROVEN: { readonly endpoint: string; readonly retryAfterMs: number };
-  readonly VERSION_UNSUPPORTED: { readonly versions: readonly string[] };
-  /** The peer does not admit this node (yet). */
-  readonly NOT_ADMITTED: { readonly status: "pending" | "refused"; readonly reason: string };
-  /** This node's trust document does not admit the peer. */
-  readonly NOT_TRUSTED: { readonly nodeId: string; readonly reason: string };
-  readonly NO_ENDPOINT: { readonly nodeId: string };
-  readonly OWN_NODE: { readonly endpoint: string };
-  readonly ANSWER_TOO_LARGE: { readonly maxBytes: number };
-  readonly BAD_ANSWER: { readonly reason: string };
-  readonly TOO_MANY: { readonly retryAfterMs: number };
-  readonly BREAKER_OPEN: { readonly retryAfterMs: number; readonly last: string };
-}
-export type PeerErrorCode = keyof PeerErrorDetails;
-
 /** Ends the refusal of a handshake. The refused node replaces it with advice from its own point of view. */
 const ADMISSION_ADVICE = "; ask this node's operator to add yours";
 
-const MESSAGES: { readonly [C in PeerErrorCode]: (details: PeerErrorDetails[C]) => string } = {
-  UNREACHABLE: ({ endpoint, reason, step = "tcp", siteCause }) =>
+interface FailedConnection {
+  readonly endpoint: string;
+  readonly reason: string;
+  /** Absent if the connection broke after it was opened. */
+  readonly step?: ConnectionStep;
+  /** The HTTP status with which a proxy refused. */
+  readonly proxyStatus?: number;
+  /** Present for crawled sites. */
+  readonly siteCause?: SiteCause;
+}
+
+export const PeerError = errorKind("PeerError", {
+  /** Its addresses cannot be looked up or dialled, or the connection broke. */
+  UNREACHABLE: ({ endpoint, reason, step = "tcp", siteCause }: FailedConnection) =>
     `${endpoint} cannot be reached: ${reason}; ${siteCause === undefined ? STEP_ADVICE[step] : SITE_ADVICE[siteCause]}`,
-  TLS_FAILED: ({ endpoint, reason }) => `${endpoint}: ${reason}; TLS 1.3 must end at the node itself`,
-  NO_TUNNEL: ({ endpoint, reason }) =>
+  TLS_FAILED: ({ endpoint, reason }: { endpoint: string; reason: string }) =>
+    `${endpoint}: ${reason}; TLS 1.3 must end at the node itself`,
+  /** Something accepts connections at the endpoint, but no tunnels. `status`: of its HTTP response, if it sent one. */
+  NO_TUNNEL: ({ endpoint, reason }: { endpoint: string; reason: string; status?: number }) =>
     `${endpoint} accepts no tunnel: ${reason}; check the address, and that its proxy passes WebSockets`,
-  TUNNEL_FAILED: ({ endpoint, reason }) => `no tunnel to ${endpoint}: ${reason}`,
-  IDENTITY_MISMATCH: ({ endpoint, expected, actual }) =>
+  /** A proxy in front of the archive does not pass the tunnel. */
+  TUNNEL_FAILED: ({ endpoint, reason }: { endpoint: string; reason: string; status: number }) =>
+    `no tunnel to ${endpoint}: ${reason}`,
+  /** A different node responds at the endpoint, or one that cannot prove its identity. */
+  IDENTITY_MISMATCH: ({ endpoint, expected, actual }: { endpoint: string; expected: string; actual: string }) =>
     `${endpoint}: expected node ${expected}, found ${actual}; correct the node id or the address`,
-  PIN_MISMATCH: ({ endpoint, actual }) =>
+  PIN_MISMATCH: ({ endpoint, actual }: { endpoint: string; actual: string }) =>
     `${endpoint}: its certificate's key is ${actual}, which no pin names; correct the pins or the address`,
-  CERTIFICATE_REFUSED: ({ endpoint }) =>
+  /** Its certificate is not from a CA that is trusted for it. */
+  CERTIFICATE_REFUSED: ({ endpoint }: { endpoint: string }) =>
     `${endpoint}: its certificate is not from an authority that this node trusts for it; ask its operator for another certificate, or trust its authority too`,
-  ADDRESS_FORBIDDEN: ({ endpoint, reason, remedy }) => `connecting to ${endpoint} is not allowed: ${reason}; ${remedy}`,
-  UNPROVEN: ({ endpoint, retryAfterMs }) =>
+  /** The address filter refuses it. The remedy depends on the client: peers and web servers have different rules. */
+  ADDRESS_FORBIDDEN: ({ endpoint, reason, remedy }: { endpoint: string; reason: string; remedy: string }) =>
+    `connecting to ${endpoint} is not allowed: ${reason}; ${remedy}`,
+  /** The endpoint is known only from a peer record, and no node has been verified there yet. */
+  UNPROVEN: ({ endpoint, retryAfterMs }: { endpoint: string; retryAfterMs: number }) =>
     `${endpoint} will not be retried for ${retryAfterMs} ms, because no node has been verified there; add it to the peer's own entry`,
-  VERSION_UNSUPPORTED: ({ versions }) =>
+  VERSION_UNSUPPORTED: ({ versions }: { versions: readonly string[] }) =>
     `the peer supports versions ${versions.join(", ") || "unknown"}; upgrade whichever node is older`,
-  NOT_ADMITTED: ({ status, reason }) =>
+  /** The peer does not admit this node (yet). */
+  NOT_ADMITTED: ({ status, reason }: { status: "pending" | "refused"; reason: string }) =>
     status === "pending"
       ? `the peer has not admitted this node yet: ${reason}; its operator must add or approve this node`
       : `the peer refuses this node: ${reason.replace(ADMISSION_ADVICE, "")}; ask its operator to add or approve this node`,
-  NOT_TRUSTED: ({ nodeId, reason }) => `node ${nodeId} is not trusted here: ${reason}; add or approve it first`,
-  NO_ENDPOINT: ({ nodeId }) =>
+  /** This node's trust document does not admit the peer. */
+  NOT_TRUSTED: ({ nodeId, reason }: { nodeId: string; reason: string }) =>
+    `node ${nodeId} is not trusted here: ${reason}; add or approve it first`,
+  NO_ENDPOINT: ({ nodeId }: { nodeId: string }) =>
     `no endpoint of node ${nodeId} is known; name one in its entry, or let it connect to this node or to a common relay`,
-  OWN_NODE: ({ endpoint }) => `${endpoint} is this node itself; remove it`,
-  ANSWER_TOO_LARGE: ({ maxBytes }) => `the peer's response exceeds ${maxBytes} bytes; request less at once`,
-  BAD_ANSWER: ({ reason }) => `the peer's response is invalid: ${reason}; check the peer's version and log`,
-  TOO_MANY: ({ retryAfterMs }) => `the peer is limiting handshakes; retry in ${retryAfterMs} ms`,
-  BREAKER_OPEN: ({ retryAfterMs, last }) =>
+  OWN_NODE: ({ endpoint }: { endpoint: string }) => `${endpoint} is this node itself; remove it`,
+  ANSWER_TOO_LARGE: ({ maxBytes }: { maxBytes: number }) =>
+    `the peer's response exceeds ${maxBytes} bytes; request less at once`,
+  BAD_ANSWER: ({ reason }: { reason: string }) =>
+    `the peer's response is invalid: ${reason}; check the peer's version and log`,
+  TOO_MANY: ({ retryAfterMs }: { retryAfterMs: number }) =>
+    `the peer is limiting handshakes; retry in ${retryAfterMs} ms`,
+  BREAKER_OPEN: ({ retryAfterMs, last }: { retryAfterMs: number; last: string }) =>
     `calls are paused for ${retryAfterMs} ms after failures; last error: ${last}`,
-};
-
-export const PeerError = errorKind<PeerErrorDetails>("PeerError", MESSAGES);
-export type PeerError<C extends PeerErrorCode = PeerErrorCode> = CodedErrorOf<PeerErrorDetails, C>;
+});
+export type PeerError<Code = string> = Extract<typeof PeerError.prototype, { code: Code }>;
 
 export const siteAdvice = (cause: SiteCause): string => SITE_ADVICE[cause];
 
-export function isPeerError(error: unknown, codes: readonly PeerErrorCode[]): boolean {
+export function isPeerError(error: unknown, codes: readonly PeerError["code"][]): boolean {
   return error instanceof PeerError && codes.includes(error.code);
 }
 
@@ -130,7 +115,7 @@ export function isPeerError(error: unknown, codes: readonly PeerErrorCode[]): bo
  * Codes that mean that the peer failed, with the reason shown in reports. The other codes are responses, or decisions
  * of this node.
  */
-const REASONS: { readonly [C in PeerErrorCode]: PeerFailure["reason"] | undefined } = {
+const REASONS: { readonly [C in PeerError["code"]]: PeerFailure["reason"] | undefined } = {
   UNREACHABLE: "DialFailed",
   TLS_FAILED: "TLSFailed",
   NO_TUNNEL: "DialFailed",
@@ -166,51 +151,29 @@ export function peerText(text: string): string {
   return text.replace(/[\p{Cc}\u2028\u2029\u202a-\u202e]/gu, "?").slice(0, ASFP_LIMITS.peerTextChars);
 }
 
-export interface SignatureRefusalDetails {
-  readonly BAD_SIGNATURE: { readonly reason: string };
-  /** Epoch milliseconds of this node, and how far the signer's clock is ahead of it. */
-  readonly CLOCK_SKEW: { readonly serverTime: number; readonly aheadMs: number };
-  /** The replay check is currently unavailable. */
-  readonly CANNOT_TELL: object;
-}
-export type SignatureRefusalCode = keyof SignatureRefusalDetails;
-
 /** Why a signed request is refused. */
-export const SignatureRefusal = errorKind<SignatureRefusalDetails>("SignatureRefusal", {
-  BAD_SIGNATURE: ({ reason }) =>
+export const SignatureRefusal = errorKind("SignatureRefusal", {
+  BAD_SIGNATURE: ({ reason }: { reason: string }) =>
     `the request's signature is refused: ${reason}; sign it again, for this node and this path`,
-  CLOCK_SKEW: ({ aheadMs }) =>
+  /** Epoch milliseconds of this node, and how far the signer's clock is ahead of it. */
+  CLOCK_SKEW: ({ aheadMs }: { serverTime: number; aheadMs: number }) =>
     `the signer's clock is ${aheadMs} ms ahead of this node's; set the clocks, or sign by server_time`,
+  /** The replay check is currently unavailable. */
   CANNOT_TELL: () => "the replay check is unavailable; sign the request again and retry",
 });
-export type SignatureRefusal<C extends SignatureRefusalCode = SignatureRefusalCode> = CodedErrorOf<
-  SignatureRefusalDetails,
-  C
->;
-
-export interface HandshakeErrorDetails {
-  /** The body is not a valid handshake message. */
-  readonly BAD_ROUND: { readonly reason: string };
-  readonly NOT_WHITELISTED: { readonly reason: string };
-  /** The caller used the short form of the handshake, without a proof. */
-  readonly UNPROVEN_KEY: object;
-  readonly BAD_PROOF: { readonly reason: string; readonly challenge: string };
-  readonly CHALLENGE_EXPIRED: { readonly challenge: string };
-  readonly VERSION_UNSUPPORTED: { readonly versions: readonly string[] };
-  readonly RATE_LIMITED: { readonly retryAfterMs: number };
-}
-export type HandshakeErrorCode = keyof HandshakeErrorDetails;
-
-const REFUSALS: { readonly [C in HandshakeErrorCode]: (details: HandshakeErrorDetails[C]) => string } = {
-  BAD_ROUND: ({ reason }) => reason,
-  NOT_WHITELISTED: ({ reason }) => `${reason}${ADMISSION_ADVICE}`,
-  UNPROVEN_KEY: () => "this node admits only peers that prove their key; handshake with a record and a proof",
-  BAD_PROOF: ({ reason }) => `${reason}; begin the handshake again, on one connection`,
-  CHALLENGE_EXPIRED: () => "the challenge is older than a minute; begin the handshake again",
-  VERSION_UNSUPPORTED: ({ versions }) => `this node speaks ${versions.join(", ")}`,
-  RATE_LIMITED: () => "too many handshakes; wait as long as Retry-After says",
-};
+export type SignatureRefusal = typeof SignatureRefusal.prototype;
 
 /** Why an incoming handshake is refused. */
-export const HandshakeError = errorKind<HandshakeErrorDetails>("HandshakeError", REFUSALS);
-export type HandshakeError<C extends HandshakeErrorCode = HandshakeErrorCode> = CodedErrorOf<HandshakeErrorDetails, C>;
+export const HandshakeError = errorKind("HandshakeError", {
+  /** The body is not a valid handshake message. */
+  BAD_ROUND: ({ reason }: { reason: string }) => reason,
+  NOT_WHITELISTED: ({ reason }: { reason: string }) => `${reason}${ADMISSION_ADVICE}`,
+  /** The caller used the short form of the handshake, without a proof. */
+  UNPROVEN_KEY: () => "this node admits only peers that prove their key; handshake with a record and a proof",
+  BAD_PROOF: ({ reason }: { reason: string; challenge: string }) =>
+    `${reason}; begin the handshake again, on one connection`,
+  CHALLENGE_EXPIRED: (_: { challenge: string }) => "the challenge is older than a minute; begin the handshake again",
+  VERSION_UNSUPPORTED: ({ versions }: { versions: readonly string[] }) => `this node speaks ${versions.join(", ")}`,
+  RATE_LIMITED: (_: { retryAfterMs: number }) => "too many handshakes; wait as long as Retry-After says",
+});
+export type HandshakeError = typeof HandshakeError.prototype;

@@ -7,7 +7,7 @@ import { parentPort, type ResourceLimits, Worker } from "node:worker_threads";
 import { CodedError, codedErrorOf, messageOf } from "../../contract/coded-error.ts";
 import { releaseMemoryWhenIdle } from "../lifecycle/idle-memory.ts";
 import { unlessAborted } from "../lifecycle/unless-aborted.ts";
-import { ThreadError, type ThreadErrorDetails } from "./errors.ts";
+import { ThreadError } from "./errors.ts";
 import { type WorkLimits, watchWork } from "./work-limits.ts";
 
 export interface WorkerOptions {
@@ -183,7 +183,7 @@ export class WorkerCalls<S extends Signatures> {
     // A failure to start is also reported by the first call, so it may be ignored here.
     up.promise.catch(() => {});
     this.#up = up;
-    let cause: Omit<ThreadErrorDetails["WORKER_LOST"], "worker"> = { reason: "ended" };
+    let cause: Omit<ThreadError<"WORKER_LOST">["details"], "worker"> = { reason: "ended" };
     this.#isUp = false;
     worker.on("message", (reply: ReplyMessage) => {
       if (!("up" in reply)) return this.#onReply(reply);

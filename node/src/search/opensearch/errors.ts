@@ -1,57 +1,42 @@
 /** Failures of OpenSearch. Codes are log-stable: add, never rename. */
-import { type CodedErrorOf, errorKind } from "../../contract/coded-error.ts";
+import { errorKind } from "../../contract/coded-error.ts";
 import type { AdminOpenSearch, OpenSearchFault } from "../../contract/opensearch.ts";
 
 interface Reason {
   readonly reason: string;
 }
 
-interface OpenSearchErrorDetails {
-  readonly UNREACHABLE: Reason;
-  readonly UNAUTHORIZED: Reason;
+export const OpenSearchError = errorKind("OpenSearchError", {
+  UNREACHABLE: ({ reason }: Reason) =>
+    `OpenSearch cannot be reached (${reason}): check the endpoints, the CA and the network`,
+  UNAUTHORIZED: ({ reason }: Reason) =>
+    `OpenSearch denies access (${reason}): check the user, the password and the role`,
   /** A primary shard is unavailable. */
-  readonly RED: Reason;
-  readonly READ_ONLY: Reason;
-  readonly OVERLOADED: Reason;
-  readonly INDEX_MISSING: Reason;
-  readonly TOO_MANY_CLAUSES: Reason;
-  /** The number of copies of a shard must be a multiple of the number of zones. */
-  readonly UNBALANCED_ZONES: { readonly zones: number };
-  /** Any other error response. */
-  readonly REJECTED: Reason;
-  /** Another archive uses the same index name. */
-  readonly CONFLICT: { readonly index: string };
-  /** The searched index lacks files that wait to be copied, and there is no embedded index. */
-  readonly FILLING: { readonly index: string };
-  /** The verification failed. */
-  readonly INCOMPLETE: { readonly index: string; readonly expected: number; readonly found: number };
-}
-type Code = keyof OpenSearchErrorDetails;
-
-const MESSAGES: { readonly [C in Code]: (details: OpenSearchErrorDetails[C]) => string } = {
-  UNREACHABLE: ({ reason }) => `OpenSearch cannot be reached (${reason}): check the endpoints, the CA and the network`,
-  UNAUTHORIZED: ({ reason }) => `OpenSearch denies access (${reason}): check the user, the password and the role`,
-  RED: ({ reason }) => `shards in OpenSearch are unavailable (${reason}): see GET _cluster/allocation/explain`,
-  READ_ONLY: ({ reason }) => `the index in OpenSearch is read-only (${reason}): free disk space or remove the block`,
-  OVERLOADED: ({ reason }) => `OpenSearch is overloaded (${reason}): reduce its load or add nodes`,
-  INDEX_MISSING: ({ reason }) => `the index is missing in OpenSearch (${reason}): the primary creates it again`,
-  TOO_MANY_CLAUSES: () =>
+  RED: ({ reason }: Reason) => `shards in OpenSearch are unavailable (${reason}): see GET _cluster/allocation/explain`,
+  READ_ONLY: ({ reason }: Reason) =>
+    `the index in OpenSearch is read-only (${reason}): free disk space or remove the block`,
+  OVERLOADED: ({ reason }: Reason) => `OpenSearch is overloaded (${reason}): reduce its load or add nodes`,
+  INDEX_MISSING: ({ reason }: Reason) => `the index is missing in OpenSearch (${reason}): the primary creates it again`,
+  TOO_MANY_CLAUSES: (_: Reason) =>
     "the query and the access rules have too many parts for OpenSearch: use fewer words and prefixes, or have indices.query.bool.max_clause_count raised",
-  UNBALANCED_ZONES: ({ zones }) =>
+  /** The number of copies of a shard must be a multiple of the number of zones. */
+  UNBALANCED_ZONES: ({ zones }: { zones: number }) =>
     `OpenSearch requires a copy of each shard in each of its ${zones} zones: check the index templates that match the index`,
-  REJECTED: ({ reason }) => `OpenSearch rejects a request (${reason}): see its log`,
-  CONFLICT: ({ index }) =>
+  /** Any other error response. */
+  REJECTED: ({ reason }: Reason) => `OpenSearch rejects a request (${reason}): see its log`,
+  /** Another archive uses the same index name. */
+  CONFLICT: ({ index }: { index: string }) =>
     `the index ${index} in OpenSearch belongs to another archive: choose another index name, or delete that index`,
-  FILLING: ({ index }) =>
+  /** The searched index lacks files that wait to be copied, and there is no embedded index. */
+  FILLING: ({ index }: { index: string }) =>
     `the index ${index} in OpenSearch is being filled from the archive files, and searches return partial results until then: check why it was lost`,
-  INCOMPLETE: ({ index, expected, found }) =>
+  /** The verification failed. */
+  INCOMPLETE: ({ index, expected, found }: { index: string; expected: number; found: number }) =>
     `the index ${index} in OpenSearch differs from what was sent to it (${found} documents, ${expected} expected): delete it, and the primary fills a new one`,
-};
+});
+export type OpenSearchError = typeof OpenSearchError.prototype;
 
-export const OpenSearchError = errorKind<OpenSearchErrorDetails>("OpenSearchError", MESSAGES);
-export type OpenSearchError<C extends Code = Code> = CodedErrorOf<OpenSearchErrorDetails, C>;
-
-const FAULTS: Readonly<Record<Code, OpenSearchFault>> = {
+const FAULTS: Readonly<Record<OpenSearchError["code"], OpenSearchFault>> = {
   UNREACHABLE: "Unreachable",
   UNAUTHORIZED: "Unauthorized",
   RED: "Red",
@@ -103,7 +88,7 @@ export function responseError(status: number, error: ErrorBody | undefined): Ope
   return new OpenSearchError(code, { reason: reason.slice(0, 300) });
 }
 
-type ResponseCode = Exclude<Code, "CONFLICT" | "FILLING" | "INCOMPLETE" | "UNBALANCED_ZONES">;
+type ResponseCode = Exclude<OpenSearchError["code"], "CONFLICT" | "FILLING" | "INCOMPLETE" | "UNBALANCED_ZONES">;
 
 /** Matched against the status and the error types; the first rule counts. */
 const RESPONSES: readonly (readonly [RegExp, ResponseCode])[] = [

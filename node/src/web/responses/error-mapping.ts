@@ -2,62 +2,52 @@
  * Maps any error that a handler threw to one of the problems in `problem.ts`. Details of unknown errors are not sent to
  * the client.
  */
-import {
-  type AccessErrorCode,
-  type EditErrorCode,
-  SettingsError,
-  type SettingsErrorCode,
-} from "../../archive/errors.ts";
-import type { IngestErrorCode } from "../../archive/ingest/errors.ts";
-import type { StorageErrorCode } from "../../archive/storage/errors.ts";
-import type { WarcErrorCode } from "../../archive/warc/errors.ts";
-import type { CrawlErrorCode } from "../../collect/crawl/errors.ts";
+import { type AccessError, type EditError, SettingsError } from "../../archive/errors.ts";
+import type { IngestError } from "../../archive/ingest/errors.ts";
+import type { StorageError } from "../../archive/storage/errors.ts";
+import type { WarcError } from "../../archive/warc/errors.ts";
+import type { CrawlError } from "../../collect/crawl/errors.ts";
 import { CodedError } from "../../contract/coded-error.ts";
 import type { KeyExportError } from "../../contract/key-export.ts";
-import type { MementoErrorCode } from "../../federation/captures/errors.ts";
-import type { IdentityErrorCode } from "../../federation/identity/errors.ts";
+import type { MementoError } from "../../federation/captures/errors.ts";
+import type { IdentityError } from "../../federation/identity/errors.ts";
 import { InvitationError, isTemporary } from "../../federation/invitations/errors.ts";
 import type { MirrorError } from "../../federation/mirrors/follow/errors.ts";
 import type { OtherArchiveError } from "../../federation/other-archives/errors.ts";
-import { PeerSettingsError, type PeerSettingsErrorCode } from "../../federation/settings/errors.ts";
-import { ControlError, type ControlErrorCode } from "../../operations/errors.ts";
-import {
-  HandshakeError,
-  type HandshakeErrorCode,
-  SignatureRefusal,
-  type SignatureRefusalCode,
-} from "../../platform/outgoing/errors.ts";
-import type { ThreadErrorCode } from "../../platform/threads/errors.ts";
-import type { CdxErrorCode } from "../../replay/cdx/errors.ts";
-import type { ReplayErrorCode } from "../../replay/errors.ts";
-import type { SearchErrorCode } from "../../search/errors.ts";
-import type { FullTextErrorCode } from "../../search/index/errors.ts";
+import { PeerSettingsError } from "../../federation/settings/errors.ts";
+import { ControlError } from "../../operations/errors.ts";
+import { HandshakeError, SignatureRefusal } from "../../platform/outgoing/errors.ts";
+import type { ThreadError } from "../../platform/threads/errors.ts";
+import type { CdxError } from "../../replay/cdx/errors.ts";
+import type { ReplayError } from "../../replay/errors.ts";
+import type { SearchError } from "../../search/errors.ts";
+import type { FullTextError } from "../../search/index/errors.ts";
 import { HttpProblem, type ProblemCode, type ProblemOptions } from "./problem.ts";
 import { COLLECTION_NAME_PATTERN } from "./schemas.ts";
 
 /** The codes of each kind of error of the core that can end a request. A feature gives its mapping to `errorKind`. */
 interface Codes {
-  readonly AccessError: AccessErrorCode;
-  readonly CdxError: CdxErrorCode;
-  readonly ControlError: ControlErrorCode;
-  readonly CrawlError: CrawlErrorCode;
-  readonly EditError: EditErrorCode;
-  readonly FullTextError: FullTextErrorCode;
-  readonly HandshakeError: HandshakeErrorCode;
-  readonly IdentityError: IdentityErrorCode;
-  readonly IngestError: IngestErrorCode;
+  readonly AccessError: AccessError["code"];
+  readonly CdxError: CdxError["code"];
+  readonly ControlError: ControlError["code"];
+  readonly CrawlError: CrawlError["code"];
+  readonly EditError: EditError["code"];
+  readonly FullTextError: FullTextError["code"];
+  readonly HandshakeError: HandshakeError["code"];
+  readonly IdentityError: IdentityError["code"];
+  readonly IngestError: IngestError["code"];
   readonly KeyExportError: KeyExportError["code"];
-  readonly MementoError: MementoErrorCode;
+  readonly MementoError: MementoError["code"];
   readonly MirrorError: MirrorError["code"];
   readonly OtherArchiveError: OtherArchiveError["code"];
-  readonly PeerSettingsError: PeerSettingsErrorCode;
-  readonly ReplayError: ReplayErrorCode;
-  readonly SearchError: SearchErrorCode;
-  readonly SettingsError: SettingsErrorCode;
-  readonly SignatureRefusal: SignatureRefusalCode;
-  readonly StorageError: StorageErrorCode;
-  readonly ThreadError: ThreadErrorCode;
-  readonly WarcError: WarcErrorCode;
+  readonly PeerSettingsError: PeerSettingsError["code"];
+  readonly ReplayError: ReplayError["code"];
+  readonly SearchError: SearchError["code"];
+  readonly SettingsError: SettingsError["code"];
+  readonly SignatureRefusal: SignatureRefusal["code"];
+  readonly StorageError: StorageError["code"];
+  readonly ThreadError: ThreadError["code"];
+  readonly WarcError: WarcError["code"];
 }
 
 /** Exhaustive by type: a new error code does not compile until it is mapped to a problem. */

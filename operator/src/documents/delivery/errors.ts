@@ -2,45 +2,35 @@
  * Errors from calls to a pod's admin port, with explanations for users. Codes appear in logs: add new ones, but never
  * rename them.
  */
-import { type CodedErrorOf, errorKind } from "@archivestream/node/contract";
+import { errorKind } from "@archivestream/node/contract";
 
-export interface AdminErrorDetails {
-  /** No connection: refused, no route, or connect timeout. */
-  readonly UNREACHABLE: { readonly pod: string; readonly reason: string };
-  /** The two sides do not accept each other's certificates. */
-  readonly TLS_FAILED: { readonly pod: string; readonly reason: string };
-  readonly TIMEOUT: { readonly pod: string; readonly afterMs: number };
-  /** The connection closed before the response was complete. */
-  readonly CUT: { readonly pod: string; readonly reason: string };
-  readonly TOO_LARGE: { readonly pod: string; readonly limitBytes: number };
-  readonly BAD_ANSWER: { readonly pod: string; readonly status: number; readonly reason: string };
-  /** The operator has no certificate to present yet. */
-  readonly NO_CREDENTIALS: Record<never, never>;
-}
-
-export type AdminErrorCode = keyof AdminErrorDetails;
+const FORBIDDEN = 403;
+const SERVER_ERROR = 500;
 
 /**
  * What happened, after the words "the admin port of pod x", and what to do about it. The same text for the same cause.
  */
-const MESSAGES: { readonly [C in AdminErrorCode]: (details: AdminErrorDetails[C]) => string } = {
-  UNREACHABLE: ({ reason }) => `cannot be reached (${reason}); check the pod's log and NetworkPolicies`,
-  TLS_FAILED: ({ reason }) =>
+export const AdminError = errorKind("AdminError", {
+  /** No connection: refused, no route, or connect timeout. */
+  UNREACHABLE: ({ reason }: { pod: string; reason: string }) =>
+    `cannot be reached (${reason}); check the pod's log and NetworkPolicies`,
+  /** The two sides do not accept each other's certificates. */
+  TLS_FAILED: ({ reason }: { pod: string; reason: string }) =>
     `and the operator refuse each other's certificates (${reason}); a renewed one is loaded within two minutes, delete the pod if this lasts`,
-  TIMEOUT: ({ afterMs }) => `does not respond within ${afterMs / 1_000} s; check the pod's log, CPU and disk`,
-  CUT: ({ reason }) => `closes the connection before its response is complete (${reason}); check the pod's log`,
-  TOO_LARGE: ({ limitBytes }) =>
+  TIMEOUT: ({ afterMs }: { pod: string; afterMs: number }) =>
+    `does not respond within ${afterMs / 1_000} s; check the pod's log, CPU and disk`,
+  /** The connection closed before the response was complete. */
+  CUT: ({ reason }: { pod: string; reason: string }) =>
+    `closes the connection before its response is complete (${reason}); check the pod's log`,
+  TOO_LARGE: ({ limitBytes }: { pod: string; limitBytes: number }) =>
     `responds with more than ${limitBytes} bytes; check that spec.image is an archive node of this release`,
-  BAD_ANSWER: ({ status, reason }) => {
+  BAD_ANSWER: ({ status, reason }: { pod: string; status: number; reason: string }) => {
     if (status === FORBIDDEN) return "refuses the operator's certificate; delete the pod if this lasts two minutes";
     const next =
       status >= SERVER_ERROR ? "check the pod's log" : "check that spec.image is an archive node of this release";
     return `responds with ${status} (${reason}); ${next}`;
   },
+  /** The operator has no certificate to present yet. */
   NO_CREDENTIALS: () => "is not polled: the operator has no certificate yet; see the Stalled condition",
-};
-const FORBIDDEN = 403;
-const SERVER_ERROR = 500;
-
-export const AdminError = errorKind<AdminErrorDetails>("AdminError", MESSAGES);
-export type AdminError<C extends AdminErrorCode = AdminErrorCode> = CodedErrorOf<AdminErrorDetails, C>;
+});
+export type AdminError = typeof AdminError.prototype;

@@ -1,9 +1,9 @@
 /** Names the cause of a failed request to a crawled site. Pure. */
 import { messageOf } from "../../../contract/coded-error.ts";
-import { PeerError, type PeerErrorDetails, peerText, type SiteCause } from "../errors.ts";
+import { PeerError, peerText, type SiteCause } from "../errors.ts";
 import { failureReason } from "../open-socket.ts";
 
-type Unreachable = PeerErrorDetails["UNREACHABLE"];
+type Unreachable = PeerError<"UNREACHABLE">["details"];
 type Named = readonly [cause: SiteCause, reason: string];
 
 const SELF_SIGNED: Named = ["certificate-self-signed", "its certificate is self-signed"];
