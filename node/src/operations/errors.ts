@@ -2,9 +2,6 @@
 import { errorKind } from "../contract/coded-error.ts";
 import type { AdmissionProblem } from "../contract/collection-holders.ts";
 
-/** The kinds of entry that a command lists. */
-const LISTED: ReadonlySet<string> = new Set(["collection", "watch"]);
-
 export const ControlError = errorKind("ControlError", {
   /** The folder is that of a stopped node of the operator. */
   DOCUMENTS_MANAGED: () =>
@@ -20,8 +17,9 @@ export const ControlError = errorKind("ControlError", {
   LOCAL_ONLY: ({ field }: { field: string | undefined }) =>
     `${field === undefined ? "this" : `"${field}"`} is possible only with --data, on a machine of the archive`,
   CHANGED_MEANWHILE: () => "it was created, changed or removed meanwhile; read it, and repeat your change",
-  ENTRY_UNKNOWN: ({ noun, name }: { noun: string; name: string }) =>
-    `there is no ${noun} "${name}"${LISTED.has(noun) ? `; see archive-node ${noun} list` : ""}`,
+  /** `listedBy` is the command that lists the entries. */
+  ENTRY_UNKNOWN: ({ noun, name, listedBy }: { noun: string; name: string; listedBy?: string | undefined }) =>
+    `there is no ${noun} "${name}"${listedBy === undefined ? "" : `; see archive-node ${listedBy}`}`,
   WITHDRAWAL_REQUEST_UNKNOWN: ({ id }: { id: string }) => `this archive has no withdrawal request ${id} of that peer`,
   /** An address was given without a node id. */
   NODE_ID_MISSING: ({ address, claims, reason }: { address: string; claims: string | undefined; reason: string }) =>

@@ -2,6 +2,7 @@
  * Maps any error that a handler threw to one of the problems in `problem.ts`. Details of unknown errors are not sent to
  * the client.
  */
+
 import { type AccessError, type EditError, SettingsError } from "../../archive/errors.ts";
 import type { IngestError } from "../../archive/ingest/errors.ts";
 import type { StorageError } from "../../archive/storage/errors.ts";
@@ -9,6 +10,7 @@ import type { WarcError } from "../../archive/warc/errors.ts";
 import type { CrawlError } from "../../collect/crawl/errors.ts";
 import { CodedError } from "../../contract/coded-error.ts";
 import type { KeyExportError } from "../../contract/key-export.ts";
+import type { RefusalFacts } from "../../contract/member-api.ts";
 import type { MementoError } from "../../federation/captures/errors.ts";
 import type { IdentityError } from "../../federation/identity/errors.ts";
 import { InvitationError, isTemporary } from "../../federation/invitations/errors.ts";
@@ -252,6 +254,13 @@ export function toProblem(error: unknown): HttpProblem {
   const code = "code" in error ? FRAMEWORK[String(error.code)] : undefined;
   if (code !== undefined) return new HttpProblem(code, withoutPatterns(error.message), { cause: error });
   return isClientFault(error) ? new HttpProblem("bad-request", error.message) : internal(error);
+}
+
+/** For commands. An error without a problem code keeps its own, in the same spelling. */
+export function refusalFacts(error: unknown): RefusalFacts {
+  const { code, members } = toProblem(error);
+  if (code !== "internal") return { code, field: members["field"] };
+  return { code: error instanceof CodedError ? error.code.toLowerCase().replaceAll("_", "-") : "failed" };
 }
 
 /** The validator quotes the regular expression of a schema, which does not tell people what to change. */
