@@ -26,6 +26,8 @@ const { archives, rounds } = IS_FULL ? { archives: 5, rounds: 12 } : { archives:
 /** The short run is a regression test. The long one searches for new faults, with a new seed each time. */
 const SHORT_SEED = 5;
 const SETTLE = { deadlineMs: 180_000, everyMs: 3_000 };
+/** A failed audit is repeated only within an hour, unless an administrator chooses "Verify now" once the holder is back. */
+const VERIFY_AGAIN_MS = 75_000;
 const CHECKED_AT_ONCE: ReadonlySet<string> = new Set([
   "withdraw-file",
   "withdraw-page",
@@ -72,9 +74,16 @@ async function unsettled(consortium: Consortium): Promise<readonly string[]> {
   return ofReaders.flat();
 }
 
+const verifyAll = ({ members }: Consortium) => Promise.all(members.map((member, at) => member.verify(keptName(at))));
+
 async function differencesAfterSettling(consortium: Consortium, check: typeof unsettled): Promise<readonly string[]> {
   let differences: readonly string[] = ["no check was completed"];
+  let verifyAtMs = Date.now() + VERIFY_AGAIN_MS;
   const hasSettled = async () => {
+    if (Date.now() > verifyAtMs && differences.some((one) => one.startsWith("the map of"))) {
+      verifyAtMs = Number.POSITIVE_INFINITY;
+      await verifyAll(consortium);
+    }
     differences = await check(consortium).catch((error: unknown) => [String(error)]);
     return differences.length === 0;
   };
@@ -108,7 +117,7 @@ test("every claim of a consortium agrees with the model and the disks", {
     await consortium.reconnect();
     // These reads also show an archive the changed bytes in its files.
     await expectNone(await violations(consortium));
-    await Promise.all(consortium.members.map((member, at) => member.verify(keptName(at))));
+    await verifyAll(consortium);
     for (const check of [unsettledRules, unsettledAfterConsent, unsettled])
       await expectNone(await differencesAfterSettling(consortium, check));
     await expectNone(await violations(consortium));

@@ -11,6 +11,7 @@ export class AuditSchedule {
   /** Rounds that began with a failure. They are forgotten after a day without one. */
   #retries = 0;
   #failedMs: number | undefined;
+  #hasFailedSinceRound = false;
 
   constructor(nowMs: number) {
     this.#dueMs = nowMs + FIRST_MS;
@@ -27,13 +28,15 @@ export class AuditSchedule {
 
   begin(nowMs: number): void {
     this.#dueMs = nowMs + DAY_MS;
-    const isRetry = this.#failedMs !== undefined && nowMs - this.#failedMs < DAY_MS;
-    this.#retries = isRetry ? this.#retries + 1 : 0;
+    if (this.#failedMs === undefined || nowMs - this.#failedMs >= DAY_MS) this.#retries = 0;
+    else if (this.#hasFailedSinceRound) this.#retries += 1;
+    this.#hasFailedSinceRound = false;
   }
 
   /** A file has failed an audit, here or at another holder. */
   failed(nowMs: number): void {
     this.#failedMs = nowMs;
+    this.#hasFailedSinceRound = true;
     this.request(nowMs + Math.min(HOUR_MS, AFTER_FAILURE.firstMs * AFTER_FAILURE.factor ** this.#retries));
   }
 

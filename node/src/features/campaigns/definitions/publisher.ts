@@ -295,7 +295,10 @@ export class Publisher {
 
   /** Both were signed without knowing the other. That of the participants applies, with the restrictions of the own one. */
   #merged(own: CampaignDefinition, theirs: CampaignDefinition): SignedDefinition {
-    const invited = theirs.invited.filter((one) => own.invited.some(({ node_id }) => node_id === one.node_id));
+    // Only one of them may know that a participant has changed its key.
+    const { current } = this.#parts.peers;
+    const stillInvited = new Set(own.invited.map(({ node_id }) => current(node_id)));
+    const invited = theirs.invited.filter(({ node_id }) => stillInvited.has(current(node_id)));
     const content = {
       ...contentIn(theirs),
       ...{ owner: this.#parts.peers.nodeId(), paused: own.paused || theirs.paused },
