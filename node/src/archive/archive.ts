@@ -275,8 +275,25 @@ export interface PackageService {
   wacz(collection: string, signal: AbortSignal): AsyncIterable<Uint8Array>;
 }
 
+/** They read any collection that they are told to. Requests reach them through a `Reader` (`reader.ts`). */
+export interface CaptureServices {
+  readonly cdx: CdxService;
+  readonly captures: RawCaptureService;
+  readonly texts: CaptureTextService;
+  readonly captureLists: CaptureListService;
+  readonly captureRecords: CaptureRecords;
+  readonly exports: ExportService;
+  readonly watches: WatchService;
+  readonly fileCaptures: FileCaptureService;
+  readonly origins: OriginService;
+  readonly siteList: SiteListService;
+  readonly missingResources: MissingResourceService;
+  readonly search: SearchService;
+  readonly leaf: LeafSearchService;
+}
+
 /** All services of the archive. */
-export interface ArchiveServices {
+export interface ArchiveServices extends CaptureServices {
   readonly uploads: UploadService;
   readonly intake: IntakeService;
   readonly stored: StoredFiles;
@@ -302,23 +319,10 @@ export interface ArchiveServices {
   readonly checksums: ChecksumService;
   readonly packages: PackageService;
   readonly holdings: HoldingQueries;
-  readonly cdx: CdxService;
-  readonly captures: RawCaptureService;
   readonly pages: PageService;
-  readonly texts: CaptureTextService;
-  readonly captureLists: CaptureListService;
-  readonly captureRecords: CaptureRecords;
-  readonly exports: ExportService;
-  readonly watches: WatchService;
-  readonly fileCaptures: FileCaptureService;
   readonly fileSelection: FileSelectionService;
   readonly fileIndex: FileIndexService;
-  readonly origins: OriginService;
-  readonly siteList: SiteListService;
   readonly siteNotes: SiteNoteService;
-  readonly missingResources: MissingResourceService;
-  readonly search: SearchService;
   /** Those of these collections that have files whose text is still to be indexed. */
   readonly pendingText: (collections: readonly string[], signal: AbortSignal) => Promise<readonly string[]>;
-  readonly leaf: LeafSearchService;
 }

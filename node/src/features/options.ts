@@ -1,6 +1,10 @@
 /** What the routes of every feature are given. A feature picks the members that it needs. */
+
 import type { AccessPolicy } from "../archive/access.ts";
-import type { ArchiveServices, CaptureSearchService, FederatedSearchService } from "../archive/archive.ts";
+import type { ArchiveServices, CaptureServices } from "../archive/archive.ts";
+import type { ReaderFor } from "../archive/reader.ts";
+import type { CaptureTextService } from "../archive/services/capture-text-service.ts";
+import type { WatchService } from "../archive/services/watch-service.ts";
 import type { Logger } from "../platform/observability/logging.ts";
 import type { UntrustedLimits } from "../web/limits/untrusted-slots.ts";
 import type { UploadSlots } from "../web/limits/upload-slots.ts";
@@ -12,12 +16,17 @@ import type { SiteHosts } from "../web/requests/site-request.ts";
 import type { PrimaryServices } from "./primary-services.ts";
 import type { MemberCheck } from "./replicas/member-check.ts";
 
+/** The services of the archive, without what reads captures. */
+interface FeatureServices extends Omit<ArchiveServices, keyof CaptureServices> {
+  readonly texts: Pick<CaptureTextService, "difference">;
+  readonly watches: Pick<WatchService, "urlkeyOf">;
+}
+
 /** What all members of an archive have. */
 export interface ConsoleRoutesOptions {
-  readonly services: ArchiveServices;
-  readonly federated: FederatedSearchService;
-  /** Captures of this archive and of its peers. */
-  readonly mementos: CaptureSearchService;
+  readonly services: FeatureServices;
+  /** Routes get their view from `requestedView`. */
+  readonly readerFor: ReaderFor;
   readonly access: AccessPolicy;
   readonly callerOf: CallerOf;
   readonly logins: Logins;
@@ -32,7 +41,9 @@ export interface ConsoleRoutesOptions {
   readonly deadlineMs: number;
 }
 
-export interface FeatureOptions extends ConsoleRoutesOptions, ArchiveServices, PrimaryServices, MemberCheck {
+export interface FeatureOptions extends ConsoleRoutesOptions, FeatureServices, PrimaryServices, MemberCheck {
+  /** For management tasks that must also see what their caller may not read. */
+  readonly unrestricted: CaptureServices;
   /** Whether `PrimaryServices` can be used. They always can in a route that runs on the primary. */
   readonly isPrimary: boolean;
   /** The partner archives that every reader may know. */

@@ -15,7 +15,7 @@ export interface View {
    */
   readonly holders?: "of-mirrors" | "of-all";
   /** Which Memento and CDX archives are also queried: all, or the one that `name` stands for. Absent: none. */
-  readonly otherArchives?: "all" | "named";
+  readonly otherArchives?: "all" | "named" | undefined;
 }
 
 /** A Memento or CDX archive, as readers know it. */

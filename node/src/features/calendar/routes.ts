@@ -1,8 +1,8 @@
 /** Shows the captures of a URL in a calendar, or lists all URLs with a prefix if it ends with `*`. */
 
 import type { FastifyReply } from "fastify";
+import type { ViewReader } from "../../archive/reader.ts";
 import type { CaptureSearch } from "../../archive/services/raw-capture-service.ts";
-import type { View } from "../../archive/services/view.ts";
 import { reportHolders } from "../../web/responses/holder-coverage.ts";
 import { listAddresses } from "../../web/responses/listed-addresses.ts";
 import type { ListedCapture } from "../../web/responses/listed-captures.ts";
@@ -15,7 +15,7 @@ import { type ChangeMeter, MEASURED } from "./changes.ts";
 import { calendarPage, type OtherArchivesPart } from "./pages.ts";
 
 export interface CalendarRequest {
-  readonly view: View;
+  readonly view: ViewReader;
   readonly url: string;
   /** Timestamp digits; may be empty. */
   readonly asked: string;
@@ -47,8 +47,8 @@ export async function sendCaptures(
   const prefix = url.replace(LIST_OPTIONS, "*");
   if (!prefix.endsWith("*")) return sendCalendar(reply, { view, url, asked }, options, signal);
   const choice = { isPagesOnly: all === undefined, offset: Number(from) };
-  const found = await listAddresses(options.services.cdx, view, prefix, choice, signal);
-  const listed = { collection: view.name, prefix, isIncomplete: reportHolders(reply, options.mementos, view) };
+  const found = await listAddresses(view, prefix, choice, signal);
+  const listed = { collection: view.name, prefix, isIncomplete: reportHolders(reply, view) };
   const { title } = options.services.collectionList.descriptionOf(view.name);
   return sendPage(reply, (language) => addressesPage({ title, ...listed, ...choice, ...found }, language));
 }
@@ -60,8 +60,8 @@ async function sendCalendar(
   signal: AbortSignal,
 ): Promise<FastifyReply> {
   const found =
-    !options.access.spansArchives(view.name) && options.mementos.holderOutcomes(view).length === 0
-      ? await listHere(view, url, options, signal)
+    !view.spansArchives && view.holderOutcomes().length === 0
+      ? await listHere(view, url, signal)
       : await listAll(view, url, options, signal);
   const { timestamps, isCut, others } = found;
   const latest = timestamps.at(-1);
@@ -71,7 +71,7 @@ async function sendCalendar(
   const { listed, measured } = await found.during(listedPeriod);
   const changes = await options.meter.measure(
     `${view.name} ${url}`,
-    (...limits) => options.services.texts.history({ captures: options.mementos, view }, measured, ...limits),
+    (...limits) => view.history(measured, ...limits),
     listedPeriod,
     signal,
   );
@@ -84,7 +84,7 @@ async function sendCalendar(
     isWritable: access.isWritable(callerOf(reply.request), view.name),
     isManageable: access.isManageable(callerOf(reply.request), view.name),
   };
-  const isIncomplete = reportHolders(reply, options.mementos, view);
+  const isIncomplete = reportHolders(reply, view);
   const shown = { collection: view.name, url: recorded, timestamps, isCut, period, listed, isIncomplete, others };
   return sendPage(reply, (language) => calendarPage({ ...shown, ...own, listedPeriod, changes }, language));
 }
@@ -102,15 +102,10 @@ interface FoundCaptures {
   }>;
 }
 
-async function listHere(
-  view: View,
-  url: string,
-  { services: { cdx, captureLists } }: ConsoleRoutesOptions,
-  signal: AbortSignal,
-): Promise<FoundCaptures> {
+async function listHere(view: ViewReader, url: string, signal: AbortSignal): Promise<FoundCaptures> {
   const exact = { url, matchType: "exact" } as const;
   const timestamps: string[] = [];
-  for await (const part of capturesOf(cdx, view, { ...exact, fields: "timestamp" }, signal)) {
+  for await (const part of capturesOf(view, { ...exact, fields: "timestamp" }, signal)) {
     for (const { timestamp } of part) timestamps.push(timestamp);
   }
   const listing = { ...exact, fields: "url,timestamp,status,mime,digest", limit: String(LISTED) };
@@ -118,8 +113,8 @@ async function listHere(
     const from = timestamps[Math.max(0, timestamps.findIndex((time) => time.startsWith(period)) - PRECEDING)];
     const inPeriod = timestamps.filter((time) => time >= (from ?? "") && time.slice(0, period.length) <= period);
     const [listed, measured] = await Promise.all([
-      allCaptures(cdx, view, { ...listing, ...(period !== "" && { from: period, to: period }) }, signal),
-      captureLists.list(view, url, { from, limit: Math.min(inPeriod.length, MEASURED + PRECEDING) }, signal),
+      allCaptures(view, { ...listing, ...(period !== "" && { from: period, to: period }) }, signal),
+      view.listLocal(url, { from, limit: Math.min(inPeriod.length, MEASURED + PRECEDING) }, signal),
     ]);
     return { listed, measured };
   };
@@ -128,15 +123,15 @@ async function listHere(
 
 /** Includes the captures of peers, or of the other holders. */
 async function listAll(
-  view: View,
+  view: ViewReader,
   url: string,
-  { mementos, peerName }: ConsoleRoutesOptions,
+  { peerName }: ConsoleRoutesOptions,
   signal: AbortSignal,
 ): Promise<FoundCaptures> {
-  const found = await mementos.listAll(view, url, { from: undefined, limit: COUNTED_OF_ALL }, signal);
+  const found = await view.listAll(url, { from: undefined, limit: COUNTED_OF_ALL }, signal);
   const { captures, next } = found;
   const outcomes = new Map(found.archives.map((outcome) => [outcome.nodeId, outcome]));
-  const archives = mementos.otherArchives?.(view) ?? [];
+  const archives = view.otherArchives();
   const others = {
     archives,
     unanswered: archives.filter(({ id }) => outcomes.get(id)?.hasAnswered === false),

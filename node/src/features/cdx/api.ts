@@ -5,28 +5,15 @@
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import type { AccessPolicy } from "../../archive/access.ts";
-import type { CdxService } from "../../archive/services/cdx-service.ts";
-import type { SharedCaptureService } from "../../archive/services/raw-capture-service.ts";
 import { COSTLY } from "../../web/limits/limit-untrusted.ts";
-import type { CallerOf } from "../../web/requests/authenticate.ts";
 import { PUBLIC_VIEW } from "../../web/requests/declarations.ts";
 import { deadlineSignal } from "../../web/requests/request-signal.ts";
-import { reportHolders } from "../../web/responses/holder-coverage.ts";
-import { whileAllowed } from "../../web/responses/running-permission.ts";
+import type { ViewOptions } from "../../web/requests/requested-view.ts";
+import { requestedView } from "../../web/requests/requested-view.ts";
 import { CollectionName, ProblemReplies, textReply } from "../../web/responses/schemas.ts";
-import { sendCdx } from "../../web/responses/send-cdx.ts";
+import { cdxParams, sendCdx } from "../../web/responses/send-cdx.ts";
 
-export interface CdxRoutesOptions {
-  readonly cdx: CdxService;
-  readonly mementos: Pick<SharedCaptureService, "holderOutcomes">;
-  readonly access: AccessPolicy;
-  readonly callerOf: CallerOf;
-  /** Deadline of the whole request, in milliseconds. Long results are read in pages. */
-  readonly deadlineMs: number;
-}
-
-export const cdxRoutes: FastifyPluginAsyncTypebox<CdxRoutesOptions> = async (app, options) => {
+export const cdxRoutes: FastifyPluginAsyncTypebox<ViewOptions> = async (app, options) => {
   app.get(
     "/:collection/cdx",
     {
@@ -49,18 +36,9 @@ export const cdxRoutes: FastifyPluginAsyncTypebox<CdxRoutesOptions> = async (app
     },
     async (request, reply) => {
       // Peers are not asked for the view of all collections.
-      const view = {
-        ...options.access.view(options.callerOf(request), request.params.collection),
-        audience: undefined,
-      };
-      whileAllowed(request, { access: options.access, callerOf: options.callerOf, collections: view.collections });
+      const view = requestedView(request, request.params.collection, options).narrowed({ audience: undefined });
       const signal = deadlineSignal(request, options.deadlineMs);
-      return sendCdx(
-        request,
-        reply,
-        (params) => options.cdx.query(view, params, signal, request.pathPrefix),
-        () => void reportHolders(reply, options.mementos, view),
-      );
+      return sendCdx(reply, view, await view.cdx(cdxParams(request), signal, request.pathPrefix));
     },
   );
 };

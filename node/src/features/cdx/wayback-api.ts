@@ -4,29 +4,14 @@
  */
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
-import { type AccessPolicy, holdersFor } from "../../archive/access.ts";
-import type { CdxService } from "../../archive/services/cdx-service.ts";
-import type { SharedCaptureService } from "../../archive/services/raw-capture-service.ts";
-import type { View } from "../../archive/services/view.ts";
 import { COSTLY } from "../../web/limits/limit-untrusted.ts";
-import type { CallerOf } from "../../web/requests/authenticate.ts";
 import { deadlineSignal } from "../../web/requests/request-signal.ts";
-import { reportHolders } from "../../web/responses/holder-coverage.ts";
-import { whileAllowed } from "../../web/responses/running-permission.ts";
+import type { ViewOptions } from "../../web/requests/requested-view.ts";
+import { requestedView } from "../../web/requests/requested-view.ts";
 import { ProblemReplies, textReply } from "../../web/responses/schemas.ts";
-import { sendCdx } from "../../web/responses/send-cdx.ts";
+import { cdxParams, sendCdx } from "../../web/responses/send-cdx.ts";
 
-export interface WaybackCdxRoutesOptions {
-  readonly cdx: CdxService;
-  readonly mementos: Pick<SharedCaptureService, "holderOutcomes">;
-  readonly access: AccessPolicy;
-  readonly callerOf: CallerOf;
-  /** Deadline of the whole request, in milliseconds. */
-  readonly deadlineMs: number;
-}
-
-export const waybackCdxRoutes: FastifyPluginAsyncTypebox<WaybackCdxRoutesOptions> = async (app, options) => {
-  const { access, callerOf, cdx, deadlineMs } = options;
+export const waybackCdxRoutes: FastifyPluginAsyncTypebox<ViewOptions> = async (app, options) => {
   // The Wayback Machine's own pages use the second path.
   for (const path of ["/cdx/search/cdx", "/cdx/search/xd"])
     app.get(
@@ -43,16 +28,9 @@ export const waybackCdxRoutes: FastifyPluginAsyncTypebox<WaybackCdxRoutesOptions
         },
       },
       async (request, reply) => {
-        const caller = callerOf(request);
-        let view: View = { name: "cdx", collections: [], audience: undefined, ...holdersFor(caller) };
-        const query = async (params: URLSearchParams) => {
-          const named = params.getAll("collection").map((name) => access.readable(caller, name));
-          const read = named.length === 0 ? access.allReadable(caller) : named;
-          view = { ...view, collections: read.map(({ name }) => name) };
-          whileAllowed(request, { access, callerOf, collections: view.collections });
-          return cdx.wayback(view, params, deadlineSignal(request, deadlineMs));
-        };
-        return sendCdx(request, reply, query, () => void reportHolders(reply, options.mementos, view));
+        const params = cdxParams(request);
+        const view = requestedView(request, params.getAll("collection"), options);
+        return sendCdx(reply, view, await view.waybackCdx(params, deadlineSignal(request, options.deadlineMs)));
       },
     );
 };

@@ -7,7 +7,7 @@ import { COSTLY } from "../../web/limits/limit-untrusted.ts";
 import { PUBLIC } from "../../web/requests/declarations.ts";
 import { pageRoute } from "../../web/requests/page-routes.ts";
 import { deadlineSignal } from "../../web/requests/request-signal.ts";
-import { searchRequestOf } from "../../web/requests/search-request.ts";
+import { searchOf } from "../../web/requests/search-request.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { headOf } from "../collections/head.ts";
@@ -24,7 +24,7 @@ const BATCH_SIZE = 1_000;
 const MONTH_CHARS = "2024-05".length;
 
 export const chartRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = async (app, options) => {
-  const { access, callerOf, federated, deadlineMs } = options;
+  const { access, callerOf, readerFor, deadlineMs } = options;
   app.get(CHARTS_PATH, pageRoute({ ...PUBLIC, ...COSTLY }, { querystring: Query }), async (request, reply) => {
     const caller = callerOf(request);
     const head = await headOf(options, caller, request.query.collection);
@@ -33,7 +33,7 @@ export const chartRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = asyn
     const requested = { q: EVERYTHING, limit: 1, offset: 0, scope: "local", collapse: "none" } as const;
     const isWhole = access.allDownloadable(caller).some((collection) => collection.name === name);
     const [{ facets }, growth] = await Promise.all([
-      federated.search(searchRequestOf({ ...requested, collection: [name] }, caller, access), signal),
+      searchOf({ ...requested, collection: [name] }, readerFor(caller)).run(signal),
       isWhole ? growthOf(name, options, signal) : undefined,
     ]);
     const { year, type, host } = facets;

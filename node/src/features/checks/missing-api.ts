@@ -6,22 +6,20 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyRequest } from "fastify";
 import Type, { type Static } from "typebox";
-import type { AccessPolicy } from "../../archive/access.ts";
-import type { PageResources } from "../../archive/services/missing-resources.ts";
+import type { MissingResourceService, PageResources } from "../../archive/services/missing-resources.ts";
 import { REPLAY_MODES } from "../../contract/replay-mode.ts";
 import { COSTLY } from "../../web/limits/limit-untrusted.ts";
 import { withScheme } from "../../web/requests/archived-url.ts";
-import type { CallerOf } from "../../web/requests/authenticate.ts";
 import { PUBLIC } from "../../web/requests/declarations.ts";
+import type { ViewOptions } from "../../web/requests/requested-view.ts";
+import { requestedView } from "../../web/requests/requested-view.ts";
 import { periodIn, typedDate } from "../../web/requests/typed-date.ts";
 import { type LookUpOptions, lookUpMissing } from "../../web/responses/look-up-missing.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
 import { CollectionName, ProblemReplies } from "../../web/responses/schemas.ts";
 import type { ComparisonService } from "./comparisons.ts";
 
-export interface MissingResourcesOptions extends LookUpOptions {
-  readonly access: AccessPolicy;
-  readonly callerOf: CallerOf;
+export interface MissingResourcesOptions extends LookUpOptions, ViewOptions {
   readonly comparisons: ComparisonService;
 }
 
@@ -71,11 +69,11 @@ export const missingResourcesRoutes: FastifyPluginAsyncTypebox<MissingResourcesO
     request: FastifyRequest,
     collection: string,
     query: Static<typeof Query>,
-    lookUp: LookUpOptions,
+    finder?: MissingResourceService,
   ) => {
-    const view = options.access.view(options.callerOf(request), collection);
+    const view = requestedView(request, collection, options);
     const page = { url: withScheme(query.url), timestamp: periodIn("timestamp", query.timestamp)?.from ?? NEWEST };
-    const found = await lookUpMissing(request, lookUp, view, page);
+    const found = await lookUpMissing(request, options, view, page, finder);
     if (found === undefined) throw new HttpProblem("not-found", "the page is not in this collection");
     return resourcesMessage(found);
   };
@@ -92,7 +90,7 @@ export const missingResourcesRoutes: FastifyPluginAsyncTypebox<MissingResourcesO
         response: { 200: Reply, ...ProblemReplies },
       },
     },
-    (request) => find(request, request.params.collection, request.query, options),
+    (request) => find(request, request.params.collection, request.query),
   );
 
   app.get(
@@ -110,8 +108,7 @@ export const missingResourcesRoutes: FastifyPluginAsyncTypebox<MissingResourcesO
     },
     async (request) => {
       const { collection } = request.params;
-      const { missingResources } = options.comparisons;
-      const found = await find(request, collection, request.query, { ...options, missingResources });
+      const found = await find(request, collection, request.query, options.comparisons.missingResources);
       const mode = (await options.comparisons.of({ ...found, collection }))?.mode;
       return { ...found, ...(mode && { replay_mode: mode }) };
     },

@@ -10,6 +10,7 @@ import { COSTLY } from "../../web/limits/limit-untrusted.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
 import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
+import { requestedView } from "../../web/requests/requested-view.ts";
 import { lookUpMissing } from "../../web/responses/look-up-missing.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
@@ -54,13 +55,8 @@ export const checkPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async 
     pageRoute({ role: "anyone", runsOn: "primary", ...COSTLY }, { querystring: OfPage }),
     async (request, reply) => {
       const { collection, ...page } = request.query;
-      const view = access.view(callerOf(request), collection);
-      const found = await lookUpMissing(
-        request,
-        { ...options, missingResources: comparisons.missingResources },
-        view,
-        page,
-      );
+      const view = requestedView(request, collection, options);
+      const found = await lookUpMissing(request, options, view, page, comparisons.missingResources);
       if (found === undefined) throw new HttpProblem("not-found", "the page is not in this collection");
       const { url, timestamp } = found;
       const isWritable = access.isWritable(callerOf(request), collection);

@@ -8,7 +8,7 @@ import type { FeatureOptions } from "../options.ts";
 import { citationIn, citationPath, MAX_URL_CHARS } from "./link.ts";
 import type { Resolution } from "./resolve.ts";
 
-type Needs = Pick<FeatureOptions, "access" | "logger" | "mementos" | "services" | "webUrl">;
+type Needs = Pick<FeatureOptions, "access" | "logger" | "pages" | "readerFor" | "services" | "webUrl">;
 const operation = operationsWith<Needs>();
 
 const text = (description: string) => Type.String({ description });
@@ -41,9 +41,9 @@ export const CITATION_OPERATIONS = {
     }),
     ...CITING,
     run: async (needs, { url, collection = ALL_ARCHIVES, time }, { caller, signal, webUrl }) => {
-      const view = needs.access.view(caller, collection);
+      const view = needs.readerFor(caller).view(collection);
       const wanted = periodIn("time", time)?.from ?? NEWEST;
-      const nearest = await needs.services.captureLists.best(view, url, wanted, signal);
+      const nearest = await view.bestLocal(url, wanted, signal);
       if (nearest === undefined) throw refused("this archive shows no capture of that URL");
       const { findShown } = await import("./resolve.ts");
       return citationOf(needs, webUrl ?? needs.webUrl(), await findShown({ ...needs, signal }, view, nearest));
@@ -57,7 +57,7 @@ export const CITATION_OPERATIONS = {
       const cited = citationIn(link);
       if (cited === undefined) throw refused((await import("./texts.en.ts")).en.invalid);
       const { resolveCitation } = await import("./resolve.ts");
-      const all = needs.access.view(caller, ALL_ARCHIVES);
+      const all = needs.readerFor(caller).view(ALL_ARCHIVES);
       return citationOf(needs, webUrl ?? needs.webUrl(), await resolveCitation({ ...needs, signal }, all, cited));
     },
   }),

@@ -2,12 +2,12 @@
  * Finds the capture that a citation names: in each collection that the reader may see, and then at each trusted peer.
  * All look-ups are those of replay, so a hidden capture is treated exactly like one that does not exist.
  */
+
 import type { AccessPolicy } from "../../archive/access.ts";
-import type { ArchiveServices, CaptureSearchService } from "../../archive/archive.ts";
-import type { View } from "../../archive/services/view.ts";
+import type { ViewReader } from "../../archive/reader.ts";
+import type { PageService } from "../../archive/services/page-service.ts";
 import { ALL_ARCHIVES } from "../../contract/replay-path.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
-import { withoutOtherArchives } from "../../web/requests/requested-view.ts";
 import type { Citation } from "./link.ts";
 import { type ReadCopy, readCopy } from "./read-copy.ts";
 
@@ -30,9 +30,8 @@ export type Resolution =
     };
 
 export interface Lookup {
-  readonly services: Pick<ArchiveServices, "captureLists" | "pages">;
-  readonly mementos: CaptureSearchService;
-  readonly access: Pick<AccessPolicy, "isPublic" | "spansArchives">;
+  readonly pages: Pick<PageService, "title">;
+  readonly access: Pick<AccessPolicy, "isPublic">;
   readonly logger: Logger;
   readonly signal: AbortSignal;
 }
@@ -44,7 +43,7 @@ type Reading = Copy | "unreadable" | undefined;
 const LISTED = 100;
 
 /** For a new citation: the capture that replay shows in this view at exactly this time. */
-export async function findShown(lookup: Lookup, view: View, wanted: Wanted): Promise<Resolution> {
+export async function findShown(lookup: Lookup, view: ViewReader, wanted: Wanted): Promise<Resolution> {
   const copy = await read(lookup, trusted(view), wanted);
   if (copy === "unreadable") return { kind: copy, others: [] };
   if (copy?.timestamp !== wanted.timestamp) return { kind: "absent", others: copy ? [copy] : [] };
@@ -52,14 +51,14 @@ export async function findShown(lookup: Lookup, view: View, wanted: Wanted): Pro
 }
 
 /** @param all - the reader's view of all archives */
-export async function resolveCitation(lookup: Lookup, all: View, cited: Citation): Promise<Resolution> {
+export async function resolveCitation(lookup: Lookup, all: ViewReader, cited: Citation): Promise<Resolution> {
   const readings: Reading[] = [];
   for (const view of await localViews(lookup, all, cited)) {
     const copy = await read(lookup, view, cited);
     if (isCited(copy, cited)) return { kind: "found", copy };
     readings.push(copy);
   }
-  const atPeers = await readAtPeers(lookup, { ...trusted(all), collections: [] }, cited);
+  const atPeers = await readAtPeers(lookup, trusted(all).narrowed({ collections: [] }), cited);
   readings.push(...atPeers.readings);
   const copies = readings.filter((one) => typeof one === "object").filter((one) => one.timestamp === cited.timestamp);
   // The view of all archives chooses among the captures of one second by itself.
@@ -81,30 +80,30 @@ function isCited(copy: Reading, { timestamp, digest }: Citation): copy is Copy {
 }
 
 /** Anybody can run an untrusted peer, and could confirm a forged citation with it. */
-function trusted(view: View): View {
-  return { ...withoutOtherArchives(view), trustedPeers: "all" };
+function trusted(view: ViewReader): ViewReader {
+  return view.narrowed({ otherArchives: undefined, trustedPeers: "all" });
 }
 
 /** The collections that have a capture of that second, public ones first. */
-async function localViews({ services, access, signal }: Lookup, all: View, wanted: Wanted): Promise<readonly View[]> {
-  const listed = await services.captureLists.list(all, wanted.url, { from: wanted.timestamp, limit: LISTED }, signal);
+async function localViews({ signal }: Lookup, all: ViewReader, wanted: Wanted): Promise<readonly ViewReader[]> {
+  const listed = await all.listLocal(wanted.url, { from: wanted.timestamp, limit: LISTED }, signal);
   const names = new Set(listed.filter((one) => one.timestamp === wanted.timestamp).map((one) => one.collection));
   return all.collections
     .filter((name) => names.has(name))
-    .map((name) => ({ name, collections: [name], audience: undefined }))
-    .sort((a, b) => Number(access.isPublic(b)) - Number(access.isPublic(a)));
+    .map((name) => all.only([name], name))
+    .sort((a, b) => Number(b.isPublic) - Number(a.isPublic));
 }
 
 async function readAtPeers(
   lookup: Lookup,
-  peers: View,
+  peers: ViewReader,
   cited: Citation,
 ): Promise<{ readonly readings: readonly Reading[]; readonly peerCount: number }> {
   const page = { from: cited.timestamp, limit: LISTED };
-  const { captures, archives } = await lookup.mementos.listAll(peers, cited.url, page, lookup.signal);
+  const { captures, archives } = await peers.listAll(cited.url, page, lookup.signal);
   const answered = archives.flatMap(({ nodeId, hasAnswered }) => (hasAnswered ? (nodeId ?? []) : []));
   const holders = new Set(captures.flatMap((one) => (one.timestamp === cited.timestamp ? (one.heldBy ?? []) : [])));
-  const readAt = (nodeId: string) => read(lookup, { ...peers, trustedPeers: { nodeId } }, cited);
+  const readAt = (nodeId: string) => read(lookup, peers.narrowed({ trustedPeers: { nodeId } }), cited);
   const readings: Reading[] = [];
   for (const nodeId of holders) readings.push((await readAt(nodeId)) ?? "unreadable");
   // The list names only one of the peers that claim the same digest, and its copy may be damaged.
@@ -116,12 +115,12 @@ async function readAtPeers(
 }
 
 /** Reads the capture of the view that is nearest to the time. */
-async function read(lookup: Lookup, view: View, { url, timestamp }: Wanted): Promise<Reading> {
-  const { mementos, services, logger, signal } = lookup;
+async function read(lookup: Lookup, view: ViewReader, { url, timestamp }: Wanted): Promise<Reading> {
+  const { pages, logger, signal } = lookup;
   try {
-    await using capture = await mementos.nearest(view, timestamp, url, signal, "page");
+    await using capture = await view.nearest(timestamp, url, signal, "page");
     if (capture === undefined) return undefined;
-    const copy = await readCopy(capture, services.pages, signal);
+    const copy = await readCopy(capture, pages, signal);
     return copy === undefined ? "unreadable" : { ...copy, ...(await placeOf(lookup, view, copy)) };
   } catch (error) {
     signal.throwIfAborted();
@@ -131,12 +130,12 @@ async function read(lookup: Lookup, view: View, { url, timestamp }: Wanted): Pro
 }
 
 async function placeOf(
-  { access, services, signal }: Lookup,
-  view: View,
+  { access, signal }: Lookup,
+  view: ViewReader,
   { url, timestamp, heldBy }: ReadCopy,
 ): Promise<Pick<Copy, "shownIn" | "isRestricted">> {
-  if (!access.spansArchives(view.name)) return { shownIn: view.name, isRestricted: !access.isPublic(view) };
+  if (!view.spansArchives) return { shownIn: view.name, isRestricted: !view.isPublic };
   if (heldBy !== undefined) return { shownIn: ALL_ARCHIVES, isRestricted: view.audience === "member" };
-  const held = await services.captureLists.best(view, url, timestamp, signal);
+  const held = await view.bestLocal(url, timestamp, signal);
   return { shownIn: held?.collection, isRestricted: !access.isPublic({ collections: [held?.collection ?? ""] }) };
 }

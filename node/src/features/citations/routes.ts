@@ -2,6 +2,7 @@
  * `GET /_cite`. With `url`, `time` and `digest` it is the permanent link of a capture; with `collection` in place of the
  * digest it makes that link; otherwise it is the form for the links of other archives, which are never requested.
  */
+
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type, { type Static } from "typebox";
@@ -11,6 +12,7 @@ import { appearanceOf } from "../../web/requests/appearance.ts";
 import { languageOf } from "../../web/requests/language.ts";
 import { pageRoute } from "../../web/requests/page-routes.ts";
 import { deadlineSignal } from "../../web/requests/request-signal.ts";
+import { requestedView } from "../../web/requests/requested-view.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { sendRedirect } from "../../web/responses/send-redirect.ts";
@@ -39,22 +41,21 @@ const DOWNLOADS = {
 const STATUS = { absent: 404, different: 409, redirect: 422, unreadable: 503 } as const;
 
 export const citationRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
-  const { access, callerOf, deadlineMs } = options;
+  const { access, pages, logger, deadlineMs } = options;
   app.get(
     CITE_PATH,
     pageRoute({ role: "anyone", runsOn: "primary-if-reachable" }, { querystring: Query }),
     async (request, reply) => {
       const { query } = request;
-      const { services, mementos, logger } = options;
-      const lookup = { services, mementos, access, logger, signal: deadlineSignal(request, deadlineMs) };
+      const lookup = { pages, access, logger, signal: deadlineSignal(request, deadlineMs) };
       const cited = citationOf(query);
       if (cited !== undefined) {
-        const found = await resolveCitation(lookup, access.view(callerOf(request), ALL_ARCHIVES), cited);
+        const found = await resolveCitation(lookup, requestedView(request, ALL_ARCHIVES, options), cited);
         return sendResolution(reply, cited, found, query.format, options);
       }
       const shown = shownCaptureOf(query);
       if (shown === undefined) return sendForm(reply, query);
-      const found = await findShown(lookup, access.view(callerOf(request), shown.collection), shown);
+      const found = await findShown(lookup, requestedView(request, shown.collection, options), shown);
       return sendResolution(reply, shown, found, query.format, options);
     },
   );

@@ -1,6 +1,8 @@
 /** `GET /`: the home page; programs get the location of the API. */
+
 import type { FastifyPluginAsync } from "fastify";
 import type { Caller } from "../../archive/caller.ts";
+import type { Reader } from "../../archive/reader.ts";
 import { linkTo } from "../../web/links.ts";
 import { appearanceOf } from "../../web/requests/appearance.ts";
 import { PUBLIC } from "../../web/requests/declarations.ts";
@@ -35,7 +37,12 @@ export const homeRoutes: FastifyPluginAsync<FeatureOptions> = async (app, option
       return reply.send({ title: "A web archive", ...Object.fromEntries(calls), lookUps, partners });
     }
     const collections = await shownCollections(options, caller);
-    const previews = await previewsOf(collections, options, deadlineSignal(request, PREVIEW_DEADLINE_MS));
+    const previews = await previewsOf(
+      collections,
+      options.readerFor(caller),
+      options,
+      deadlineSignal(request, PREVIEW_DEADLINE_MS),
+    );
     const page = { collections, previews, partners, appearance: appearanceOf(request) };
     return sendPage(reply, (language) => homePage(page, language));
   });
@@ -44,7 +51,8 @@ export const homeRoutes: FastifyPluginAsync<FeatureOptions> = async (app, option
 /** Previews are decoration, so the page is shown without those that are late or fail. */
 async function previewsOf(
   collections: readonly ShownCollection[],
-  { services, logger }: Pick<FeatureOptions, "services" | "logger">,
+  reader: Reader,
+  { logger }: FeatureOptions,
   signal: AbortSignal,
 ): Promise<HomePage["previews"]> {
   const wanted = collections
@@ -53,7 +61,7 @@ async function previewsOf(
     .slice(0, PREVIEWED_COLLECTIONS);
   const previewOf = async (collection: ShownCollection) => {
     try {
-      const listing = await services.siteList.list(collection.name, { limit: isFeatured(collection) ? 3 : 1 }, signal);
+      const listing = await reader.sites(collection.name, { limit: isFeatured(collection) ? 3 : 1 }, signal);
       return [[collection.name, listing] as const];
     } catch (error) {
       logger.debug({ err: error, collection: collection.name }, "the home page has no preview of a collection");

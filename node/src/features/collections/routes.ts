@@ -60,8 +60,9 @@ export const collectionPageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOption
       const { q, sort, page = 1 } = request.query;
       const link = { q: q?.trim(), sort, page, year: request.query.year ? Number(request.query.year) : undefined };
       const query = { ...link, offset: (page - 1) * SITES_PER_PAGE, limit: SITES_PER_PAGE };
-      const listing = await services.siteList
-        .list(name, query, deadlineSignal(request, deadlineMs))
+      const listing = await options
+        .readerFor(caller)
+        .sites(name, query, deadlineSignal(request, deadlineMs))
         .catch((err: unknown) => {
           request.log.warn({ err }, "cannot list the sites of a collection");
           return undefined;

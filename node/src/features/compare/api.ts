@@ -89,7 +89,7 @@ export const compareRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = as
       const around = query.after ?? LATEST;
       const found = await pageCaptures(request, { ...query, ...params, around, budgetMs: BUDGET_MS }, options);
       const pair = await chosenPair(found.history, query);
-      const compared = await compareTexts(request, found, pair, options);
+      const compared = await compareTexts(found, pair, options);
       const captures = { before: captureJson(pair.before), after: captureJson(pair.after) };
       if ("gap" in compared) return { ...captures, unknown: compared.gap, complete: false, blocks: [] };
       const blocks = compared.difference.blocks.map((block) => ({ ...block, parts: [...block.parts] }));

@@ -1,8 +1,5 @@
-/** Chooses two captures of a page, and compares their texts. */
-import type { FastifyRequest } from "fastify";
 import type { TextDifference, TextGap, TextHistory } from "../../archive/services/capture-text-service.ts";
 import type { ListedCapture } from "../../archive/services/raw-capture-service.ts";
-import { requestedView } from "../../web/requests/requested-view.ts";
 import type { ConsoleRoutesOptions } from "../options.ts";
 import { type PageCaptures, positionOf } from "./page-captures.ts";
 
@@ -37,16 +34,12 @@ async function earlierVersion(history: TextHistory, at: number): Promise<number>
 }
 
 export async function compareTexts(
-  request: FastifyRequest,
   { view, signal }: PageCaptures,
   pair: Pair,
   options: ConsoleRoutesOptions,
 ): Promise<Comparison> {
   const { texts } = options.services;
-  const read = (capture: ListedCapture) => {
-    const own = capture.otherArchive && requestedView(request, capture.otherArchive.view, options);
-    return texts.read({ captures: options.mementos, view: own ?? view }, capture, signal);
-  };
+  const read = (capture: ListedCapture) => view.showing(capture).text(capture, signal);
   const [before, after] = await Promise.all([read(pair.before), read(pair.after)]);
   if (typeof before === "string") return { gap: before, of: pair.before };
   if (typeof after === "string") return { gap: after, of: pair.after };

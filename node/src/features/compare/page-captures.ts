@@ -1,8 +1,9 @@
 /** Lists the captures of a page for comparing their texts. */
+
 import type { FastifyRequest } from "fastify";
+import type { ViewReader } from "../../archive/reader.ts";
 import type { TextHistory } from "../../archive/services/capture-text-service.ts";
 import type { ListedCapture } from "../../archive/services/raw-capture-service.ts";
-import type { View } from "../../archive/services/view.ts";
 import { withScheme } from "../../web/requests/archived-url.ts";
 import { deadlineSignal } from "../../web/requests/request-signal.ts";
 import { requestedView } from "../../web/requests/requested-view.ts";
@@ -26,7 +27,7 @@ export interface PageQuery {
 }
 
 export interface PageCaptures {
-  readonly view: View;
+  readonly view: ViewReader;
   /** As recorded. */
   readonly url: string;
   readonly history: TextHistory;
@@ -43,22 +44,16 @@ export async function pageCaptures(
   { collection, url, around, budgetMs }: PageQuery,
   options: ConsoleRoutesOptions,
 ): Promise<PageCaptures> {
-  const { mementos, services } = options;
   const view = requestedView(request, collection, options);
   const signal = deadlineSignal(request, options.deadlineMs);
-  const list = (from?: string) => mementos.listAll(view, withScheme(url), { from, limit: PART }, signal);
+  const list = (from?: string) => view.listAll(withScheme(url), { from, limit: PART }, signal);
   let found = await list();
   let earlier: readonly ListedCapture[] = [];
   for (let part = 1; part < MAX_PARTS && found.next !== undefined && found.next <= around; part += 1) {
     earlier = found.captures.slice(-OVERLAP);
     found = await list(found.next);
   }
-  const history = services.texts.history(
-    { captures: mementos, view },
-    [...earlier, ...found.captures],
-    budgetMs,
-    signal,
-  );
+  const history = view.history([...earlier, ...found.captures], budgetMs, signal);
   const latest = history.captures.at(-1);
   if (latest === undefined) throw new HttpProblem("capture-unknown", "this URL has no captures to compare");
   const isCut = found.next !== undefined || earlier.length > 0;

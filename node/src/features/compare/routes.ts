@@ -1,13 +1,11 @@
 /** `GET /_compare` compares two captures, `/_compare/phrase` follows a phrase over time, and `/_compare/step` serves toolbars. */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
-import type { FastifyRequest } from "fastify";
 import Type from "typebox";
 import type { ListedCapture } from "../../archive/services/raw-capture-service.ts";
 import { MAX_PHRASE_CHARS } from "../../contract/text-words.ts";
 import { COSTLY } from "../../web/limits/limit-untrusted.ts";
 import { PUBLIC_VIEW_IN_QUERY } from "../../web/requests/declarations.ts";
 import { pageRoute } from "../../web/requests/page-routes.ts";
-import { requestedView } from "../../web/requests/requested-view.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { sendRedirect } from "../../web/responses/send-redirect.ts";
@@ -43,7 +41,7 @@ export const comparePageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> 
     collection: view.name,
     url,
     isIncomplete,
-    spansArchives: options.access.spansArchives(view.name),
+    spansArchives: view.spansArchives,
     peerName: options.peerName,
   });
 
@@ -54,9 +52,7 @@ export const comparePageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> 
     const found = await pageCaptures(request, { ...query, around, budgetMs: BUDGET_MS.choice }, options);
     const pair = await chosenPair(found.history, query);
     const content =
-      show === "pages"
-        ? { frames: await framesOf(request, found, pair, options) }
-        : await compareTexts(request, found, pair, options);
+      show === "pages" ? { frames: await framesOf(found, pair, options) } : await compareTexts(found, pair, options);
     const page = { ...shownOf(found), captures: found.history.captures, pair, show, phrase, content };
     return sendPage(reply, (language) => comparePage(page, language));
   });
@@ -85,16 +81,8 @@ export const comparePageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> 
   });
 };
 
-async function framesOf(
-  request: FastifyRequest,
-  { view, signal }: PageCaptures,
-  pair: Pair,
-  options: ConsoleRoutesOptions,
-) {
-  const frame = (capture: ListedCapture) => {
-    const own = capture.otherArchive && requestedView(request, capture.otherArchive.view, options);
-    return frameOf(request, own ?? view, capture, options, signal);
-  };
+async function framesOf({ view, signal }: PageCaptures, pair: Pair, options: ConsoleRoutesOptions) {
+  const frame = (capture: ListedCapture) => frameOf(view.showing(capture), capture, options, signal);
   const [before, after] = await Promise.all([frame(pair.before), frame(pair.after)]);
   return { before, after };
 }

@@ -52,13 +52,12 @@ const description =
 const config = { ...PUBLIC, ...COSTLY };
 
 export const exportRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
-  const { access, callerOf, services } = options;
+  const { access, callerOf, readerFor, services } = options;
   const slots = { peers: new Semaphore(CONCURRENT_EXPORTS), untrusted: options.untrusted.packages };
 
   const sourceOf = (request: FastifyRequest) => ({
-    access,
     services,
-    caller: callerOf(request),
+    reader: readerFor(callerOf(request)),
     signal: requestSignal(request),
   });
 

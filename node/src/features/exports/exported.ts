@@ -1,16 +1,15 @@
 /** Selects what a caller exports, and finds out what the export will lack. For the API and for the command. */
-import type { AccessPolicy } from "../../archive/access.ts";
+
 import type { ArchiveServices } from "../../archive/archive.ts";
-import type { Caller } from "../../archive/caller.ts";
 import { AccessError } from "../../archive/errors.ts";
+import type { Reader } from "../../archive/reader.ts";
 import type { ExportBatch, ExportContent } from "../../archive/services/export-service.ts";
-import { searchRequestOf } from "../../web/requests/search-request.ts";
+import { searchOf } from "../../web/requests/search-request.ts";
 import type { Shortfall } from "./json-lines.ts";
 
 export interface ExportSource {
-  readonly access: AccessPolicy;
-  readonly services: Pick<ArchiveServices, "exports" | "pendingText" | "settings">;
-  readonly caller: Caller;
+  readonly services: Pick<ArchiveServices, "pendingText" | "settings">;
+  readonly reader: Reader;
   readonly signal: AbortSignal;
 }
 
@@ -22,19 +21,18 @@ export interface Exported {
   readonly shortfalls: readonly Shortfall[];
 }
 
-type Matches = Omit<Parameters<typeof searchRequestOf>[0], "limit" | "offset" | "scope" | "collapse">;
+type Matches = Omit<Parameters<typeof searchOf>[0], "limit" | "offset" | "scope" | "collapse">;
 
 /** @throws {AccessError} */
-export function exportedCollection(source: ExportSource, collection: string, rows: ExportContent): Exported {
-  const { name } = source.access.readable(source.caller, collection);
-  const batches = source.services.exports.ofCollection(name, rows, source.signal);
+export function exportedCollection(source: ExportSource, name: string, rows: ExportContent): Exported {
+  const batches = source.reader.export(name, rows, source.signal);
   return { name, collections: [name], batches, shortfalls: dividedOf(source, [name]) };
 }
 
 /** @throws {AccessError} */
 export async function exportedSearch(source: ExportSource, matches: Matches, rows: ExportContent): Promise<Exported> {
-  const { access, services, caller, signal } = source;
-  const search = searchRequestOf({ ...matches, limit: 1, offset: 0, scope: "local", collapse: "none" }, caller, access);
+  const { services, reader, signal } = source;
+  const search = searchOf({ ...matches, limit: 1, offset: 0, scope: "local", collapse: "none" }, reader);
   const { collections, named = [], withoutFullText = [] } = search;
   const unknown = named.find((name) => !collections.includes(name));
   if (unknown !== undefined) throw new AccessError("COLLECTION_UNKNOWN", { collection: unknown });
@@ -43,7 +41,7 @@ export async function exportedSearch(source: ExportSource, matches: Matches, row
     ...shortfall("indexing", "text is still being indexed in", await services.pendingText(collections, signal)),
     ...dividedOf(source, collections),
   ];
-  return { name: "search", collections, batches: services.exports.ofSearch(search, rows, signal), shortfalls };
+  return { name: "search", collections, batches: search.export(rows, signal), shortfalls };
 }
 
 function dividedOf({ services }: ExportSource, collections: readonly string[]): readonly Shortfall[] {

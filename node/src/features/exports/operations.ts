@@ -9,7 +9,7 @@ import { exportedCollection, exportedSearch } from "./exported.ts";
 import { jsonLines } from "./json-lines.ts";
 import { ReportId, readReport } from "./report-parts.ts";
 
-const operation = operationsWith<Pick<FeatureOptions, "access" | "draining" | "readers" | "services">>();
+const operation = operationsWith<Pick<FeatureOptions, "access" | "draining" | "readerFor" | "readers" | "services">>();
 
 const text = (description: string) => Type.Optional(Type.String({ maxLength: 1_024, description }));
 
@@ -33,7 +33,7 @@ export const EXPORT_OPERATIONS = {
     role: "administrator",
     run: async (needs, { rows, collections: named, q, ...search }, { caller, isLocal }) => {
       const { access, services, readers, draining: signal } = needs;
-      const source = { access, services, caller, signal };
+      const source = { services, reader: needs.readerFor(caller), signal };
       const { toProblem } = await import("../../web/responses/error-mapping.ts");
       const { collections, batches, shortfalls } =
         q === undefined

@@ -9,39 +9,24 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
-import type { AccessPolicy } from "../../archive/access.ts";
-import type { CdxService } from "../../archive/services/cdx-service.ts";
-import type { CaptureSearchService } from "../../archive/services/raw-capture-service.ts";
-import type { View } from "../../archive/services/view.ts";
+import type { ViewReader } from "../../archive/reader.ts";
 import { ALL_ARCHIVES, isViewOfArchives } from "../../contract/replay-path.ts";
 import { timestampOf } from "../../contract/timestamp.ts";
 import { COSTLY } from "../../web/limits/limit-untrusted.ts";
 import { keepLocation, originOf } from "../../web/links.ts";
 import { acceptedTime } from "../../web/requests/accept-datetime.ts";
 import { archivedUrl } from "../../web/requests/archived-url.ts";
-import type { CallerOf } from "../../web/requests/authenticate.ts";
 import { PUBLIC_VIEW } from "../../web/requests/declarations.ts";
 import { deadlineSignal } from "../../web/requests/request-signal.ts";
+import type { ViewOptions } from "../../web/requests/requested-view.ts";
 import { requestedView } from "../../web/requests/requested-view.ts";
-import type { SiteHosts } from "../../web/requests/site-request.ts";
 import { isDated, timeGateHeaders } from "../../web/responses/capture-headers.ts";
 import { ARCHIVES_HEADER, coverageText, reportHolders } from "../../web/responses/holder-coverage.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
 import { allowCaching, type CachingOptions } from "../../web/responses/replay-caching.ts";
-import { whileAllowed } from "../../web/responses/running-permission.ts";
 import { CollectionName, ProblemReplies, textReply } from "../../web/responses/schemas.ts";
 import { sendText } from "../../web/responses/stream-reply.ts";
 import { TIME_MAP_TYPES, type TimeMapFormat, timeMapPath, writeTimeMap } from "../../web/responses/time-map.ts";
-
-export interface MementoRoutesOptions {
-  readonly captures: CaptureSearchService;
-  readonly cdx: CdxService;
-  readonly access: AccessPolicy;
-  readonly callerOf: CallerOf;
-  readonly sites?: SiteHosts | undefined;
-  /** Deadline of the whole request, in milliseconds. */
-  readonly deadlineMs: number;
-}
 
 /** Maximum captures per list. Some clients fail on longer ones. */
 const LIST_ROWS = 10_000;
@@ -57,7 +42,7 @@ const MAP = {
   response: { 200: textReply("The list", ...Object.values(TIME_MAP_TYPES)), ...ProblemReplies },
 };
 
-export const mementoRoutes: FastifyPluginAsyncTypebox<MementoRoutesOptions> = async (app, options) => {
+export const mementoRoutes: FastifyPluginAsyncTypebox<ViewOptions> = async (app, options) => {
   const viewOf = (request: FastifyRequest, name: string) => requestedView(request, name, options);
   app.get(
     "/:collection/timegate/*",
@@ -121,7 +106,7 @@ export const mementoRoutes: FastifyPluginAsyncTypebox<MementoRoutesOptions> = as
 };
 
 interface MementoRequest {
-  readonly view: View;
+  readonly view: ViewReader;
   /** Number of slashes in the path before the URL. */
   readonly slashes: number;
 }
@@ -130,25 +115,20 @@ export async function redirectToNearest(
   request: FastifyRequest,
   reply: FastifyReply,
   { view, slashes }: MementoRequest,
-  options: CachingOptions &
-    Pick<MementoRoutesOptions, "deadlineMs"> & {
-      readonly captures: Pick<CaptureSearchService, "nearest">;
-    },
+  options: CachingOptions & ViewOptions,
 ): Promise<FastifyReply> {
-  const { captures, deadlineMs } = options;
   const url = archivedUrl(request.originalUrl, slashes);
   reply.header("Vary", "accept-datetime");
   const wanted = wantedTime(request.headers["accept-datetime"]);
-  const hasNewRestriction = options.access.watchRestrictions(view.collections);
-  const found = await captures.nearest(view, wanted, url, deadlineSignal(request, deadlineMs));
-  const isIncomplete = reportHolders(reply, captures, view);
+  const found = await view.nearest(wanted, url, deadlineSignal(request, options.deadlineMs));
+  const isIncomplete = reportHolders(reply, view);
   if (found === undefined) throw notHeld(view, isIncomplete);
   await found[Symbol.asyncDispose]();
   keepLocation(reply);
   const place = { collection: view.name, pathPrefix: request.pathPrefix };
   for (const [name, value] of timeGateHeaders(place, found)) reply.header(name, value);
   // Peers may take seconds, and what was withdrawn meanwhile must not get a new lifetime.
-  if (!hasNewRestriction()) allowCaching(reply, { view, status: 302, vary: ["accept-datetime"] }, options);
+  if (!view.hasNewRestriction()) allowCaching(reply, { view, status: 302, vary: ["accept-datetime"] }, options);
   return reply.code(302).send(null);
 }
 
@@ -168,38 +148,36 @@ async function sendTimeMap(
   request: FastifyRequest,
   reply: FastifyReply,
   { view, slashes, format }: MementoRequest & { readonly format: TimeMapFormat },
-  { captures, cdx, deadlineMs, access, callerOf }: MementoRoutesOptions,
+  options: ViewOptions,
 ): Promise<FastifyReply> {
   const rest = request.originalUrl.split("/").slice(slashes).join("/");
   const from = FROM.exec(rest)?.[1];
   const url = archivedUrl(request.originalUrl, from === undefined ? slashes : slashes + 1);
-  const signal = deadlineSignal(request, deadlineMs);
-  const hasNewRestriction = access.watchRestrictions(view.collections);
-  const found = await captures.listAll(view, url, { from, limit: LIST_ROWS }, signal);
-  const isIncomplete = reportHolders(reply, captures, view);
+  const signal = deadlineSignal(request, options.deadlineMs);
+  const found = await view.listAll(url, { from, limit: LIST_ROWS }, signal);
+  const isIncomplete = reportHolders(reply, view);
   if (found.captures.length === 0) throw notHeld(view, isIncomplete);
   // Captures without a valid date cannot be listed in a TimeMap.
   const dated = found.captures.filter(({ timestamp }) => isDated(timestamp));
   const parts = { origin: originOf(request), view: view.name, url, captures: dated, next: found.next };
   reply.type(TIME_MAP_TYPES[format]).header("X-Memento-Count", dated.length);
   if (found.next !== undefined) reply.header("Link", `<${timeMapPath(parts, format, found.next)}>; rel="next"`);
-  const spansArchives = access.spansArchives(view.name);
+  const { spansArchives } = view;
   if (spansArchives) reply.header(ARCHIVES_HEADER, coverageText(found.archives));
-  if (found.archives.every(({ hasAnswered }) => hasAnswered) && !hasNewRestriction()) {
+  if (found.archives.every(({ hasAnswered }) => hasAnswered) && !view.hasNewRestriction()) {
     // Without a public address, the links in the list are built from the headers of the request.
     const isForBrowserOnly = request.publicUrl === undefined;
-    allowCaching(reply, { view, status: 200, vary: [], isForBrowserOnly }, { access, callerOf, captures });
+    allowCaching(reply, { view, status: 200, vary: [], isForBrowserOnly }, options);
   }
   if (format !== "cdxj" || spansArchives) return reply.send(writeTimeMap(format, parts));
   // For a single collection, pywb returns index lines, so this does too.
   const lines = new URLSearchParams({ url, matchType: "exact", limit: String(found.captures.length) });
   if (from !== undefined) lines.set("from", from);
-  whileAllowed(request, { access, callerOf, collections: view.collections });
-  const result = await cdx.query(view, lines, signal, request.pathPrefix);
+  const result = await view.cdx(lines, signal, request.pathPrefix);
   return sendText(reply, result.lines);
 }
 
-function notHeld({ name }: View, isIncomplete: boolean): HttpProblem {
+function notHeld({ name }: ViewReader, isIncomplete: boolean): HttpProblem {
   const where =
     isViewOfArchives(name) || isIncomplete ? "in none of the archives that responded" : "not in the collection";
   return new HttpProblem("capture-unknown", `this URL is ${where}`);

@@ -5,27 +5,14 @@
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import type { AccessPolicy } from "../../archive/access.ts";
-import type { CaptureSearchService } from "../../archive/services/raw-capture-service.ts";
 import { ALL_ARCHIVES, archivedPath } from "../../contract/replay-path.ts";
 import { COSTLY } from "../../web/limits/limit-untrusted.ts";
 import { AVAILABILITY_PATH, originOf } from "../../web/links.ts";
 import { withScheme } from "../../web/requests/archived-url.ts";
-import type { CallerOf } from "../../web/requests/authenticate.ts";
 import { deadlineSignal } from "../../web/requests/request-signal.ts";
+import type { ViewOptions } from "../../web/requests/requested-view.ts";
 import { requestedView } from "../../web/requests/requested-view.ts";
-import type { SiteHosts } from "../../web/requests/site-request.ts";
 import { ProblemReplies } from "../../web/responses/schemas.ts";
-
-export interface WaybackAvailableOptions {
-  /** Of this archive and its peers. */
-  readonly captures: Pick<CaptureSearchService, "nearest">;
-  readonly access: AccessPolicy;
-  readonly callerOf: CallerOf;
-  readonly sites?: SiteHosts | undefined;
-  /** Deadline of the whole request, in milliseconds. */
-  readonly deadlineMs: number;
-}
 
 /** Unknown parameters and invalid timestamps are ignored, as in the Wayback Machine. */
 const Query = Type.Object({
@@ -54,8 +41,8 @@ const Reply = Type.Object({
   ),
 });
 
-export const waybackAvailableRoutes: FastifyPluginAsyncTypebox<WaybackAvailableOptions> = async (app, options) => {
-  const { captures, access, deadlineMs } = options;
+export const waybackAvailableRoutes: FastifyPluginAsyncTypebox<ViewOptions> = async (app, options) => {
+  const { access, deadlineMs } = options;
   app.get(
     AVAILABILITY_PATH,
     {
@@ -72,7 +59,7 @@ export const waybackAvailableRoutes: FastifyPluginAsyncTypebox<WaybackAvailableO
       if (url === "") return { ...echoed, archived_snapshots: {} };
       const view = requestedView(request, ALL_ARCHIVES, options);
       const wanted = /^\d{1,14}$/.test(timestamp) ? timestamp : LATEST;
-      const found = await captures.nearest(view, wanted, withScheme(url), deadlineSignal(request, deadlineMs));
+      const found = await view.nearest(wanted, withScheme(url), deadlineSignal(request, deadlineMs));
       if (found === undefined) return { ...echoed, archived_snapshots: {} };
       await found[Symbol.asyncDispose]();
       const path = archivedPath(access.waybackName, found.timestamp, found.url);

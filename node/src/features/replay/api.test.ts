@@ -4,10 +4,10 @@ import { gzipSync } from "node:zlib";
 import type { InjectOptions } from "fastify";
 import { expect, test } from "vitest";
 import { captureOf, memoryCaptures } from "../../../../test/testkit/memory-captures.ts";
+import { withReader } from "../../../../test/testkit/readers.ts";
 import { pageRecord } from "../../../../test/testkit/warc-builder.ts";
 import { AccessPolicy } from "../../archive/access.ts";
 import { ANONYMOUS } from "../../archive/caller.ts";
-import type { CdxService } from "../../archive/services/cdx-service.ts";
 import type { RawCapture, RawCaptureService } from "../../archive/services/raw-capture-service.ts";
 import { memorySource } from "../../archive/warc/byte-source.ts";
 import { createLogger } from "../../platform/observability/logging.ts";
@@ -53,17 +53,15 @@ async function answerTo(asked: Asked) {
   const open = { name: "default", access: "Public" as const, embargoSeconds: 0, exclude: [] };
   const access = new AccessPolicy([open], asked.withdrawals);
   const pages = { build: "", browsable: async (capture: RawCapture) => capture, requestUrl: (url: string) => url };
-  const cdx = {} as CdxService;
   const options = {
     captures: { ...found, holderOutcomes: () => [] },
-    cdx,
     pages,
     access,
     callerOf: () => ANONYMOUS,
     untrusted,
     deadlineMs,
   };
-  await app.register(captureRoutes, options);
+  await app.register(captureRoutes, withReader(options));
   const answer = await app.inject({ url: "/default/2020id_/http://example.com/wanted", ...asked.request });
   await app.close();
   return answer;

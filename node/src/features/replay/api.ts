@@ -10,12 +10,10 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
-import type { AccessPolicy } from "../../archive/access.ts";
 import { ANONYMOUS, type Caller, grantsOf } from "../../archive/caller.ts";
-import type { CdxService } from "../../archive/services/cdx-service.ts";
+import type { ViewReader } from "../../archive/reader.ts";
 import type { PageService } from "../../archive/services/page-service.ts";
-import type { RawCapture, SharedCaptureService } from "../../archive/services/raw-capture-service.ts";
-import type { View } from "../../archive/services/view.ts";
+import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
 import { fieldOf } from "../../contract/header-field.ts";
 import { CAPTURE_PUBLIC_HEADER, CAPTURE_REPLAY_HEADER, CAPTURE_USE_HEADER } from "../../contract/member-api.ts";
 import { archivedPath, PEER_ARCHIVES, type Purpose } from "../../contract/replay-path.ts";
@@ -25,11 +23,10 @@ import { keepLocation } from "../../web/links.ts";
 import type { Logins } from "../../web/login/logins.ts";
 import { PRIVATE } from "../../web/login/private-responses.ts";
 import { archivedUrl } from "../../web/requests/archived-url.ts";
-import type { CallerOf } from "../../web/requests/authenticate.ts";
 import { PUBLIC, PUBLIC_VIEW } from "../../web/requests/declarations.ts";
 import { deadlineSignal, requestSignal } from "../../web/requests/request-signal.ts";
+import type { ViewOptions } from "../../web/requests/requested-view.ts";
 import { requestedView } from "../../web/requests/requested-view.ts";
-import type { SiteHosts } from "../../web/requests/site-request.ts";
 import { replayHeaders, replayPolicy, type ShownAs } from "../../web/responses/capture-headers.ts";
 import { findRequestedCapture, findResponse, sentIn } from "../../web/responses/find-requested-capture.ts";
 import { fitsHeader } from "../../web/responses/header-budget.ts";
@@ -47,22 +44,14 @@ import type { Lookup } from "../checks/failed-requests.ts";
 import { redirectToNearest } from "../memento/api.ts";
 import { memoryDatabaseRoutes } from "./memory-database.ts";
 
-export interface CaptureRoutesOptions extends CachingOptions {
-  readonly captures: SharedCaptureService;
-  readonly cdx: CdxService;
+export interface CaptureRoutesOptions extends CachingOptions, ViewOptions {
   readonly pages: Pick<PageService, "browsable" | "build" | "requestUrl">;
-  readonly access: AccessPolicy;
-  readonly callerOf: CallerOf;
-  readonly logins?: Pick<Logins, "collectionOf">;
+  readonly logins?: Pick<Logins, "collectionOf"> | undefined;
   readonly untrusted: Pick<UntrustedLimits, "peerCaptures" | "longPages">;
-  /** The hosts on which this listener serves archived sites; absent if it serves none. */
-  readonly sites?: SiteHosts | undefined;
   /** Default: that of the listener. */
   readonly pathPrefix?: string;
   /** Bytes that the headers of a capture may take. Default: what proxies accept. */
   readonly headerBudgetBytes?: number;
-  /** Deadline for finding the capture, in milliseconds. Sending it has no deadline. */
-  readonly deadlineMs: number;
   /** Tells the quality check what a replayed page requested. */
   readonly onLookup?: ((lookup: Lookup) => void) | undefined;
 }
@@ -106,19 +95,14 @@ export const captureRoutes: FastifyPluginAsyncTypebox<CaptureRoutesOptions> = as
     const { timestamp, purpose } = parseStamp(stamp);
     const isBareUrl = /^https?:$/i.test(stamp);
     if (purpose === undefined && !isBareUrl) return refuseStamp(reply, stamp);
-    const callerOf = request.headers[CAPTURE_PUBLIC_HEADER] === undefined ? options.callerOf : () => ANONYMOUS;
-    const view = requestedView(request, collection, { ...options, callerOf });
+    const isForPublic = request.headers[CAPTURE_PUBLIC_HEADER] !== undefined;
+    const view = requestedView(request, collection, isForPublic ? { ...options, callerOf: () => ANONYMOUS } : options);
     if (purpose === undefined) return redirectToNearest(request, reply, { view, slashes: slashes + 1 }, options);
     // A top-level navigation is redirected to the reader's view of the page. Programs and frames get the page itself.
     if (purpose === "mp" && request.body === undefined && options.sites?.areFor(request) === true) {
       return sendRedirect(reply, pagePath(collection, timestamp, archivedUrl(request.originalUrl, slashes + 2)));
     }
-    return sendCapture(
-      request,
-      reply,
-      { view, callerOf, collection, timestamp, purpose, slashes: slashes + 2 },
-      options,
-    );
+    return sendCapture(request, reply, { view, collection, timestamp, purpose, slashes: slashes + 2 }, options);
   };
   const sendOfTicket = async (request: RequestWith<"ticket">, reply: FastifyReply) => {
     const { stamp, ticket } = request.params;
@@ -134,17 +118,11 @@ export const captureRoutes: FastifyPluginAsyncTypebox<CaptureRoutesOptions> = as
       return sendRedirect(reply, pagePath(collection, timestamp, url));
     const holder: Caller = { kind: "token", grants: grantsOf("reader", collection) };
     // URLs in the page also carry the ticket.
-    const view = {
-      ...options.access.view(holder, collection),
+    const view = requestedView(request, collection, { ...options, callerOf: () => holder }).narrowed({
       name: `~${ticket}`,
-    };
+    });
     reply.header("cache-control", PRIVATE);
-    return sendCapture(
-      request,
-      reply,
-      { view, callerOf: () => holder, collection, timestamp, purpose, slashes: slashes + 2 },
-      options,
-    );
+    return sendCapture(request, reply, { view, collection, timestamp, purpose, slashes: slashes + 2 }, options);
   };
 
   app.get(
@@ -215,9 +193,7 @@ function refuseStamp(reply: FastifyReply, stamp: string): FastifyReply {
 }
 
 interface CaptureRequest {
-  /** Whose permission the response needs while it runs. */
-  readonly callerOf: CallerOf;
-  readonly view: View;
+  readonly view: ViewReader;
   /** The collection name that is shown to users. */
   readonly collection: string;
   readonly timestamp: string;
@@ -229,16 +205,16 @@ interface CaptureRequest {
 async function sendCapture(
   request: FastifyRequest,
   reply: FastifyReply,
-  { view, collection, timestamp, purpose, slashes, callerOf }: CaptureRequest,
+  { view, collection, timestamp, purpose, slashes }: CaptureRequest,
   options: CaptureRoutesOptions,
 ): Promise<FastifyReply> {
-  const { captures, pages, deadlineMs, access, pathPrefix = request.pathPrefix } = options;
+  const { pages, deadlineMs, pathPrefix = request.pathPrefix } = options;
   const url = archivedUrl(request.originalUrl, slashes);
   const use = purpose === "mp" || purpose === "if" ? "page" : "resource";
   const recorded = recordedChoice(request, reply);
   const find = async (signal: AbortSignal): Promise<RawCapture | undefined> => {
-    if (purpose === "id") return openRecorded(options, view, { url, timestamp, ...recorded }, signal);
-    const response = await findResponse(options, view, { url, timestamp, use, sent: sentIn(request) }, signal);
+    if (purpose === "id") return openRecorded(view, { url, timestamp, ...recorded }, signal);
+    const response = await findResponse(pages, view, { url, timestamp, use, sent: sentIn(request) }, signal);
     return response && wholeCapture(response);
   };
   const show = async (one: RawCapture, signal: AbortSignal): Promise<RawCapture> => {
@@ -250,21 +226,20 @@ async function sendCapture(
     const again = await find(signal);
     return again && show(again, signal);
   };
-  const hasNewRestriction = access.watchRestrictions(view.collections);
   const deadline = deadlineSignal(request, deadlineMs);
   const found = await find(deadline);
   options.onLookup?.({ method: request.method, url, headers: request.headers, status: found?.status });
-  const isIncomplete = reportHolders(reply, captures, view);
+  const isIncomplete = reportHolders(reply, view);
   if (found === undefined) {
     if (use !== "page") throw notFound(isIncomplete);
-    return sendMissingPage(reply, { collection, timestamp, url, isIncomplete, wider: widerView(view, access) });
+    return sendMissingPage(reply, { collection, timestamp, url, isIncomplete, wider: widerView(view) });
   }
   if (await leavesView(request, found, { view, purpose }, options)) {
     const path = archivedPath(PEER_ARCHIVES, `${timestamp}${purpose}_`, url);
     return reply.header("cache-control", "no-store").redirect(path, SAME_REQUEST);
   }
-  whileCaptureAllowed(request, found, open, { access, callerOf, collections: view.collections, hasNewRestriction });
-  const shownAs = { collection: view.name, purpose, pathPrefix, isConfined: isConfined(view, options) };
+  whileCaptureAllowed(request, found, open);
+  const shownAs = { collection: view.name, purpose, pathPrefix, isConfined: isConfined(view) };
   const vary = purpose === "mp" ? ["Sec-Fetch-Dest"] : [];
   allowCaching(reply, { view, status: found.status, vary, isExact: found.timestamp === timestamp }, options);
   if (validate(reply, found, [pages.build, shownAs, replayPolicy(shownAs)])) return sendNotModified(reply, found);
@@ -318,10 +293,10 @@ async function leavesView(
 ): Promise<boolean> {
   const isForProgram = purpose === "id" && request.headers.accept?.includes("text/html") !== true;
   const isRedirect = fieldOf(capture.headers, "location") !== undefined;
-  if (view.otherArchives === undefined || (isForProgram && !isRedirect)) return false;
+  if (!view.mayAskOtherArchives || (isForProgram && !isRedirect)) return false;
   await using unused = new AsyncDisposableStack();
   unused.use(capture);
-  if (await needsPeerView(view, capture, options, requestSignal(request))) return true;
+  if (await needsPeerView(view, capture, options.access, requestSignal(request))) return true;
   unused.move();
   return false;
 }
@@ -342,13 +317,12 @@ function recordedChoice({ headers }: FastifyRequest, reply: FastifyReply): Recor
 }
 
 function openRecorded(
-  options: CaptureRoutesOptions,
-  view: View,
+  view: ViewReader,
   wanted: RecordedChoice & { readonly url: string; readonly timestamp: string },
   signal: AbortSignal,
 ): Promise<RawCapture | undefined> {
-  if (wanted.isReplayed) return findRequestedCapture(options, view, wanted, signal);
-  return options.captures.nearest(view, wanted.timestamp, wanted.url, signal, wanted.use);
+  if (wanted.isReplayed) return findRequestedCapture(view, wanted, signal);
+  return view.nearest(wanted.timestamp, wanted.url, signal, wanted.use);
 }
 
 function notFound(isIncomplete: boolean): HttpProblem {

@@ -1,8 +1,9 @@
 /** Shows an archived page in a frame, with a toolbar that describes it. */
+
 import type { FastifyReply, FastifyRequest } from "fastify";
 import { hasRole } from "../../archive/caller.ts";
+import type { ViewReader } from "../../archive/reader.ts";
 import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
-import type { View } from "../../archive/services/view.ts";
 import { fieldOf } from "../../contract/header-field.ts";
 import { PEER_ARCHIVES } from "../../contract/replay-path.ts";
 import { policySource } from "../../contract/site-host.ts";
@@ -28,20 +29,19 @@ export async function sendFramed(
   options: ConsoleRoutesOptions,
   signal: AbortSignal,
 ): Promise<FastifyReply> {
-  const services = { captures: options.mementos, cdx: options.services.cdx };
-  const capture = await findInView(services, requested, { url, timestamp: asked, use: "page" }, signal);
+  const capture = await findInView(requested, { url, timestamp: asked, use: "page" }, signal);
   if (capture === undefined) return sendNotArchived(reply, { view: requested, url }, options, signal);
   await capture[Symbol.asyncDispose]();
-  const view = await viewOfPage(reply.request, requested, capture, options, signal);
+  const view = await viewOfPage(requested, capture, options, signal);
   const { timestamp, heldBy } = capture;
   // The index ignores the order and case of parameters, but the page's scripts may not.
   const address = url.includes("?") ? capture.url.replace(/\?.*/s, "") + url.slice(url.indexOf("?")) : capture.url;
   const collection = view.name;
   // Redirect, so that the browser's URL always identifies the capture shown, for example when it is bookmarked.
   if (timestamp !== asked) return sendRedirect(reply, pagePath(collection, timestamp, address));
-  const neighbours = await neighboursOf(services.cdx, view, capture, signal);
+  const neighbours = await neighboursOf(view, capture, signal);
   const holder = heldBy === undefined ? undefined : options.peerName(heldBy);
-  const isIncomplete = reportHolders(reply, options.mementos, view);
+  const isIncomplete = reportHolders(reply, view);
   const shown = {
     collection,
     url: capture.url,
@@ -79,18 +79,17 @@ export type NoFrame = "unavailable" | "document";
 
 /** The frame of the capture with exactly this time, for another page of the archive. */
 export async function frameOf(
-  request: FastifyRequest,
-  requested: View,
+  requested: ViewReader,
   { url, timestamp }: Pick<RawCapture, "url" | "timestamp">,
   options: ConsoleRoutesOptions,
   signal: AbortSignal,
 ): Promise<Frame | NoFrame> {
-  const capture = await options.mementos.nearest(requested, timestamp, url, signal);
+  const capture = await requested.nearest(timestamp, url, signal);
   await capture?.[Symbol.asyncDispose]();
   if (capture?.timestamp !== timestamp) return "unavailable";
   const [type = ""] = fieldOf(capture.headers, "content-type")?.split(";", 1) ?? [];
   if (DOCUMENT_TYPES.has(type.trim().toLowerCase())) return "document";
-  const view = await viewOfPage(request, requested, capture, options, signal);
+  const view = await viewOfPage(requested, capture, options, signal);
   const restricted = await restrictedCollection(view, capture, options, signal);
   const place = restricted === undefined ? view.name : options.logins.ticketFor(restricted);
   const isRestricted = restricted !== undefined || (capture.heldBy !== undefined && view.audience === "member");
@@ -99,21 +98,15 @@ export async function frameOf(
 
 /** The view for its resources and links. Those of a page of a Memento or CDX archive come from the same archive. */
 async function viewOfPage(
-  request: FastifyRequest,
-  requested: View,
+  requested: ViewReader,
   capture: RawCapture,
-  { access, callerOf, mementos, services }: ConsoleRoutesOptions,
+  { access }: ConsoleRoutesOptions,
   signal: AbortSignal,
-): Promise<View> {
-  const other = mementos.otherArchives?.(requested).find(({ id }) => id === capture.heldBy);
-  if (other !== undefined) return access.view(callerOf(request), other.view);
-  const isRestricted = await needsPeerView(
-    requested,
-    capture,
-    { access, cdx: services.cdx, captures: mementos },
-    signal,
-  );
-  return isRestricted ? access.view(callerOf(request), PEER_ARCHIVES) : requested;
+): Promise<ViewReader> {
+  const other = requested.otherArchives().find(({ id }) => id === capture.heldBy);
+  if (other !== undefined) return requested.reader.view(other.view);
+  const isRestricted = await needsPeerView(requested, capture, access, signal);
+  return isRestricted ? requested.reader.view(PEER_ARCHIVES) : requested;
 }
 
 /**
@@ -123,26 +116,26 @@ async function viewOfPage(
  * @returns `undefined` for public content
  */
 async function restrictedCollection(
-  view: View,
+  view: ViewReader,
   { url, timestamp, heldBy }: Pick<RawCapture, "url" | "timestamp" | "heldBy">,
-  { access, services }: ConsoleRoutesOptions,
+  { access }: ConsoleRoutesOptions,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  if (access.isPublic(view) || (heldBy !== undefined && view.audience !== undefined)) return undefined;
-  if (!access.spansArchives(view.name)) return view.name;
-  const held = await services.captureLists.best(view, url, timestamp, signal);
+  if (view.isPublic || (heldBy !== undefined && view.audience !== undefined)) return undefined;
+  if (!view.spansArchives) return view.name;
+  const held = await view.bestLocal(url, timestamp, signal);
   return held === undefined || access.isPublic({ collections: [held.collection] }) ? undefined : held.collection;
 }
 
 async function hostOf(
   collection: string,
   { url, timestamp }: { readonly url: string; readonly timestamp: string },
-  { sites, access, services }: ConsoleRoutesOptions,
+  { sites, readerFor }: ConsoleRoutesOptions,
   signal: AbortSignal,
 ): Promise<SiteHost | undefined> {
   const origin = URL.parse(url)?.origin;
   if (sites === undefined || origin === undefined) return undefined;
-  const label = await sites.labelOf({ collection, timestamp, origin }, { access, origins: services.origins }, signal);
+  const label = await sites.labelOf({ collection, timestamp, origin }, { readerFor }, signal);
   return label === undefined ? undefined : { label, space: sites.configured };
 }
 

@@ -1,7 +1,7 @@
 /** Sends the page for a URL that is not in a collection, with the other collections that have it. */
 
 import type { FastifyReply } from "fastify";
-import type { View } from "../../archive/services/view.ts";
+import type { ViewReader } from "../../archive/reader.ts";
 import { DAY_SECONDS } from "../../contract/time-units.ts";
 import { reportHolders } from "../../web/responses/holder-coverage.ts";
 import { allCaptures } from "../../web/responses/listed-captures.ts";
@@ -13,11 +13,11 @@ import type { ConsoleRoutesOptions } from "../options.ts";
 
 export async function sendNotArchived(
   reply: FastifyReply,
-  { view, url }: { readonly view: View; readonly url: string },
-  { access, callerOf, services, mementos }: ConsoleRoutesOptions,
+  { view, url }: { readonly view: ViewReader; readonly url: string },
+  { access, callerOf, services }: ConsoleRoutesOptions,
   signal: AbortSignal,
 ): Promise<FastifyReply> {
-  const isIncomplete = reportHolders(reply, mementos, view);
+  const isIncomplete = reportHolders(reply, view);
   if (!wantsPage(reply.request)) throw new HttpProblem("capture-unknown", "this URL is not in the collection");
   const withdrawn = services.withdrawnPages.noticeFor(view.collections, url);
   if (withdrawn !== undefined) {
@@ -36,10 +36,12 @@ export async function sendNotArchived(
   const others = access.allReadable(callerOf(reply.request)).filter(({ name }) => !view.collections.includes(name));
   const query = { url, matchType: "exact", fields: "timestamp", limit: "1" } as const;
   const found = await Promise.all(
-    others.map(async ({ name }) => ((await allCaptures(services.cdx, name, query, signal)).length > 0 ? [name] : [])),
+    others.map(async ({ name }) =>
+      (await allCaptures(view.reader.local(name), query, signal)).length > 0 ? [name] : [],
+    ),
   );
-  const archives = mementos.otherArchives?.(view) ?? [];
-  const wider = widerView(view, access);
+  const archives = view.otherArchives();
+  const wider = widerView(view);
   const shown = { collection: view.name, url, elsewhere: found.flat(), embargoDays, isIncomplete, archives };
   return sendPage(reply.code(404), (language) => notArchivedPage({ ...shown, wider }, language));
 }

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { federationOf, type PeerHandler, SELF } from "../../../../test/testkit/federation-in-process.ts";
 import { failingPeer, localServices, onePageResponse } from "../../../../test/testkit/one-page-archives.ts";
+import { withReader } from "../../../../test/testkit/readers.ts";
 import { AccessPolicy } from "../../archive/access.ts";
 import { ANONYMOUS } from "../../archive/caller.ts";
 import { createLogger } from "../../platform/observability/logging.ts";
@@ -24,14 +25,17 @@ async function search(query: string, peers: Readonly<Record<string, PeerHandler>
     { name: "secret", access: "Private", embargoSeconds: 0, exclude: [] },
   ]);
   const federated = federationOf(localServices, { peers });
-  await app.register(searchRoutes, {
-    federated,
-    access,
-    callerOf: () => ANONYMOUS,
-    nodeId: () => SELF,
-    peerName: (nodeId) => `Name of ${nodeId}`,
-    deadlineMs: 60_000,
-  });
+  await app.register(
+    searchRoutes,
+    withReader({
+      federated,
+      access,
+      callerOf: () => ANONYMOUS,
+      nodeId: () => SELF,
+      peerName: (nodeId) => `Name of ${nodeId}`,
+      deadlineMs: 60_000,
+    }),
+  );
   const response = await app.inject(`/api/v1/search?${query}`);
   await app.close();
   return response;

@@ -2,28 +2,18 @@
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyRequest } from "fastify";
-import type { AccessPolicy } from "../../archive/access.ts";
-import type { FederatedHit, FederatedResponse, FederatedSearchService } from "../../archive/archive.ts";
+import type { FederatedHit, FederatedResponse } from "../../archive/archive.ts";
 import { ALL_ARCHIVES, replayPath } from "../../contract/replay-path.ts";
 import { COSTLY } from "../../web/limits/limit-untrusted.ts";
 import { linkTo } from "../../web/links.ts";
-import type { CallerOf } from "../../web/requests/authenticate.ts";
 import { PUBLIC_SEARCH } from "../../web/requests/declarations.ts";
 import { deadlineSignal } from "../../web/requests/request-signal.ts";
-import { SearchQuery, searchArchives, searchRequestOf } from "../../web/requests/search-request.ts";
+import { SearchQuery, searchArchives, searchOf } from "../../web/requests/search-request.ts";
 import { ProblemReplies } from "../../web/responses/schemas.ts";
+import type { ConsoleRoutesOptions } from "../options.ts";
 import { SearchReply } from "./schemas.ts";
 
-export interface SearchRoutesOptions {
-  readonly federated: FederatedSearchService;
-  readonly access: AccessPolicy;
-  readonly callerOf: CallerOf;
-  /** This node's id. */
-  readonly nodeId: () => string;
-  readonly peerName: (nodeId: string) => string;
-  /** Deadline of the whole request, in milliseconds. */
-  readonly deadlineMs: number;
-}
+type SearchRoutesOptions = Pick<ConsoleRoutesOptions, "readerFor" | "callerOf" | "nodeId" | "peerName" | "deadlineMs">;
 
 export const searchRoutes: FastifyPluginAsyncTypebox<SearchRoutesOptions> = async (app, options) => {
   app.get(
@@ -37,9 +27,9 @@ export const searchRoutes: FastifyPluginAsyncTypebox<SearchRoutesOptions> = asyn
       },
     },
     async (request) => {
-      const search = searchRequestOf(request.query, options.callerOf(request), options.access);
+      const search = searchOf(request.query, options.readerFor(options.callerOf(request)));
       const signal = deadlineSignal(request, options.deadlineMs);
-      const result = await searchArchives(options.federated, search, signal);
+      const result = await searchArchives(search, signal);
       return shape(result, options, request);
     },
   );

@@ -1,7 +1,9 @@
 /** Counts and downloads of searches over two real indexes that hold copies of each other's pages. */
+
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { federationOf, leafPeer, type PeerHandler, SELF } from "../../../../test/testkit/federation-in-process.ts";
 import { type FullTextArchive, temporaryFullTextArchive } from "../../../../test/testkit/full-text-archive.ts";
+import { withReader } from "../../../../test/testkit/readers.ts";
 import { AccessPolicy } from "../../archive/access.ts";
 import type { FederatedResponse } from "../../archive/archive.ts";
 import { ANONYMOUS } from "../../archive/caller.ts";
@@ -56,7 +58,7 @@ async function get(
 ) {
   const metrics = createHttpMetrics(createRegistry());
   await using app = createApp({ logger: createLogger("error", "test"), metrics, listener: "test" });
-  const options = {
+  const options = withReader({
     federated: federationOf(own, { peers, settings: { timeoutMs: 60_000 } }),
     access: new AccessPolicy([{ name: "web", access: "Public", embargoSeconds: 0, exclude: [] }]),
     callerOf: () => ANONYMOUS,
@@ -66,7 +68,7 @@ async function get(
     untrusted: {},
     services: { collectionList: { descriptionOf: () => ({ title: "" }) }, ...services },
     ...more,
-  } as unknown as ResultsFilesOptions;
+  }) as unknown as ResultsFilesOptions;
   await app.register(searchRoutes, options);
   await app.register(resultsRoutes, options);
   await app.register(resultsFilesRoutes, options);

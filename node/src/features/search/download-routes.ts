@@ -3,12 +3,8 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyRequest } from "fastify";
 import Type, { type Static } from "typebox";
-import type {
-  FederatedHit,
-  FederatedRequest,
-  FederatedResponse,
-  FederatedSearchService,
-} from "../../archive/archive.ts";
+import type { FederatedHit, FederatedResponse } from "../../archive/archive.ts";
+import type { Search } from "../../archive/reader.ts";
 import { ALL_ARCHIVES } from "../../contract/replay-path.ts";
 import { MAX_PAGED_HITS } from "../../contract/search-results.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
@@ -19,7 +15,7 @@ import type { UntrustedLimits } from "../../web/limits/untrusted-slots.ts";
 import { originOf } from "../../web/links.ts";
 import { PUBLIC, PUBLIC_SEARCH } from "../../web/requests/declarations.ts";
 import { deadlineSignal, requestSignal } from "../../web/requests/request-signal.ts";
-import { SearchQuery, searchArchives, searchRequestOf } from "../../web/requests/search-request.ts";
+import { SearchQuery, searchArchives, searchOf } from "../../web/requests/search-request.ts";
 import { csvLine, csvStart } from "../../web/responses/csv.ts";
 import { downloadHeaders, lacksArchivesOf } from "../../web/responses/download-extent.ts";
 import { isStillAllowed, whileAllowed } from "../../web/responses/running-permission.ts";
@@ -57,9 +53,9 @@ export const resultsFilesRoutes: FastifyPluginAsyncTypebox<ResultsFilesOptions> 
   app.get("/search.warc.gz", { config: { ...PUBLIC, ...COSTLY }, schema }, async (request, reply) => {
     takeSlot(request, reply, options.callerOf(request), slots);
     // Captures held by peers are not included.
-    const { hits, response } = await allowedHits(request, { ...request.query, scope: "local" }, options);
+    const { hits, response, search } = await allowedHits(request, { ...request.query, scope: "local" }, options);
     reply.headers({ "content-type": "application/warc", ...downloadHeaders(response, hits.length, "warc.gz") });
-    return sendStream(reply, options.services.captureRecords.copy(hits, requestSignal(request)));
+    return sendStream(reply, search.records(hits, requestSignal(request)));
   });
 };
 
@@ -74,43 +70,32 @@ async function allowedHits(
   request: FastifyRequest,
   query: Static<typeof Query>,
   options: ConsoleRoutesOptions,
-): Promise<AllHits> {
-  const { access, callerOf } = options;
+): Promise<AllHits & { readonly search: Search }> {
+  const { access, callerOf, readerFor, deadlineMs } = options;
   const watched = new Map(
     access.allReadable(callerOf(request)).map(({ name }) => [name, access.watchRestrictions([name])]),
   );
-  const found = await allHits(request, query, options);
+  const search = searchOf({ ...query, limit: BATCH_SIZE, offset: 0, collapse: "none" }, readerFor(callerOf(request)));
+  const found = await allHits(search, deadlineSignal(request, deadlineMs));
   // The rules of every collection apply to the hits of peers.
   const hasPeers = found.response.peers.length > 0;
   const collections = hasPeers ? [...watched.keys()] : [...new Set(found.hits.map(({ collection }) => collection))];
   const hasNewRestriction = () => collections.some((name) => watched.get(name)?.() ?? true);
   whileAllowed(request, { access, callerOf, collections, hasNewRestriction });
-  return found;
+  return { ...found, search };
 }
 
-async function allHits(
-  request: FastifyRequest,
-  query: Static<typeof Query>,
-  options: ConsoleRoutesOptions,
-): Promise<AllHits> {
-  const { access, callerOf, federated, deadlineMs } = options;
-  const signal = deadlineSignal(request, deadlineMs);
-  const search = searchRequestOf(
-    { ...query, limit: BATCH_SIZE, offset: 0, collapse: "none" },
-    callerOf(request),
-    access,
-  );
-  const first = await searchArchives(federated, search, signal);
+async function allHits(search: Search, signal: AbortSignal): Promise<AllHits> {
+  const first = await searchArchives(search, signal);
   if ((first.totalEstimate ?? first.total) <= first.hits.length) return { hits: first.hits, response: first };
-  if (first.peers.some(({ returned }) => returned > 0)) return hitsWithPeers(federated, search, first, signal);
+  if (first.peers.some(({ returned }) => returned > 0)) return hitsWithPeers(search, first, signal);
   // All hits are of this archive. Its own order may differ from one in which the words of peers count.
   const isLocal = first.snapshot !== undefined;
-  const local = { ...search, scope: "local" } as const;
-  const start = isLocal ? first : await federated.search(local, signal);
+  const start = isLocal ? first : await search.run(signal, { scope: "local" });
   const hits = [...start.hits];
   let { coverage } = start;
   for (let offset = BATCH_SIZE; offset < Math.min(start.total, MAX_PAGED_HITS); offset += BATCH_SIZE) {
-    const next = await federated.search({ ...local, offset, snapshot: start.snapshot }, signal);
+    const next = await search.run(signal, { scope: "local", offset, snapshot: start.snapshot });
     hits.push(...next.hits);
     if (next.coverage.local.status !== "ok") ({ coverage } = next);
   }
@@ -121,17 +106,12 @@ async function allHits(
  * Each batch is a search of its own, and counts towards the rate limits. The list ends where time runs out or an archive
  * drops out, because further batches would be parts of another list.
  */
-async function hitsWithPeers(
-  federated: FederatedSearchService,
-  search: FederatedRequest,
-  first: FederatedResponse,
-  signal: AbortSignal,
-): Promise<AllHits> {
+async function hitsWithPeers(search: Search, first: FederatedResponse, signal: AbortSignal): Promise<AllHits> {
   // Without a snapshot, new pages can move a hit into the next batch.
   const hits = new Map(first.hits.map((hit) => [hit.url, hit]));
   let response = first;
   for (let offset = BATCH_SIZE; offset < MAX_PAGED_HITS; offset += BATCH_SIZE) {
-    const next = await untilAborted(federated.search({ ...search, offset }, signal), signal);
+    const next = await untilAborted(search.run(signal, { offset }), signal);
     if (next === undefined || lacksArchivesOf(first, next)) break;
     for (const hit of next.hits) hits.set(hit.url, hit);
     // Longer lists give better totals.

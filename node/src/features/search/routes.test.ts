@@ -1,7 +1,9 @@
 /** The results page of a federated search. For a single archive, see `test/node/web/console.test.ts`. */
+
 import { expect, test } from "vitest";
 import { type FederationOptions, federationOf, SELF } from "../../../../test/testkit/federation-in-process.ts";
 import { failingPeer, fastPeer, localServices, onePageResponse } from "../../../../test/testkit/one-page-archives.ts";
+import { withReader } from "../../../../test/testkit/readers.ts";
 import { AccessPolicy } from "../../archive/access.ts";
 import { ANONYMOUS } from "../../archive/caller.ts";
 import { createLogger } from "../../platform/observability/logging.ts";
@@ -18,17 +20,19 @@ async function ask(path: string, options: FederationOptions, local = localServic
     cdx: { query: async () => ({ contentType: "text/x-ndjson", lines: (async function* () {})() }) },
     collectionList: { descriptionOf: () => ({ title: "Ferns & mosses" }) },
   } as unknown as ConsoleRoutesOptions["services"];
-  await app.register(resultsRoutes, {
-    services,
-    federated: federationOf(local, options),
-    nodeId: () => SELF,
-    peerName: (nodeId) => `<${nodeId}>`,
-    mementos: {} as ConsoleRoutesOptions["mementos"],
-    callerOf: () => ANONYMOUS,
-    logins: {} as ConsoleRoutesOptions["logins"],
-    access: new AccessPolicy([{ name: "web", access: "Public", embargoSeconds: 0, exclude: [] }]),
-    deadlineMs: 60_000,
-  });
+  await app.register(
+    resultsRoutes,
+    withReader({
+      services,
+      federated: federationOf(local, options),
+      nodeId: () => SELF,
+      peerName: (nodeId) => `<${nodeId}>`,
+      callerOf: () => ANONYMOUS,
+      logins: {} as ConsoleRoutesOptions["logins"],
+      access: new AccessPolicy([{ name: "web", access: "Public", embargoSeconds: 0, exclude: [] }]),
+      deadlineMs: 60_000,
+    }),
+  );
   return (await app.inject(path)).body.replace(/<style>.*?<\/style>/s, "");
 }
 

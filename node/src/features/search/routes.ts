@@ -2,8 +2,9 @@
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import type { Facet, FederatedRequest, FederatedResponse } from "../../archive/archive.ts";
+import type { Facet, FederatedResponse } from "../../archive/archive.ts";
 import type { Caller } from "../../archive/caller.ts";
+import type { Reader, Search } from "../../archive/reader.ts";
 import { withoutYears, yearsIn } from "../../contract/year-filter.ts";
 import { canonicalQuery } from "../../protocol/canonical-query.ts";
 import { COSTLY } from "../../web/limits/limit-untrusted.ts";
@@ -11,7 +12,7 @@ import { withScheme } from "../../web/requests/archived-url.ts";
 import { PUBLIC_SEARCH } from "../../web/requests/declarations.ts";
 import { pageRoute } from "../../web/requests/page-routes.ts";
 import { deadlineSignal } from "../../web/requests/request-signal.ts";
-import { SearchQuery, searchArchives, searchRequestOf } from "../../web/requests/search-request.ts";
+import { SearchQuery, searchArchives, searchOf } from "../../web/requests/search-request.ts";
 import { toProblem } from "../../web/responses/error-mapping.ts";
 import { allCaptures } from "../../web/responses/listed-captures.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
@@ -34,14 +35,15 @@ export const resultsRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = as
     const { collection, ...asked } = request.query;
     if (asked.q.trim() === "") return reply.redirect("/");
     const signal = deadlineSignal(request, options.deadlineMs);
-    const searchQuery = searchRequestOf({ ...request.query, limit: HITS }, options.callerOf(request), options.access);
+    const reader = options.readerFor(options.callerOf(request));
+    const searchQuery = searchOf({ ...request.query, limit: HITS }, reader);
     const [found, allYears, addresses, tagged] = await Promise.all([
-      runSearch(searchQuery, options, signal),
-      unfilteredYears(searchQuery, options, signal),
-      addressesOf(searchQuery, options, signal),
+      runSearch(searchQuery, signal),
+      unfilteredYears(searchQuery, signal),
+      addressesOf(searchQuery, reader, signal),
       filesOf(searchQuery, options.callerOf(request), options, signal),
     ]);
-    const captured = await timesOf(found.answer, options, signal);
+    const captured = await timesOf(found.answer, reader, options.nodeId(), signal);
     const shown = { ...found, refusal: addresses.length > 0 ? undefined : found.refusal };
     if (shown.refusal !== undefined) reply.code(400);
     const understood = canonicalQuery(asked.q);
@@ -65,12 +67,11 @@ export const resultsRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = as
 
 /** An invalid query is reported next to the search field. */
 async function runSearch(
-  searchQuery: FederatedRequest,
-  { federated }: ConsoleRoutesOptions,
+  searchQuery: Search,
   signal: AbortSignal,
 ): Promise<{ readonly answer: FederatedResponse | undefined; readonly refusal?: string }> {
   try {
-    return { answer: await searchArchives(federated, searchQuery, signal) };
+    return { answer: await searchArchives(searchQuery, signal) };
   } catch (error) {
     const problem = toProblem(error);
     if (problem.code !== "bad-query") throw error;
@@ -79,22 +80,18 @@ async function runSearch(
 }
 
 /** With a filter by year, a second search counts all years for the chart. `undefined`: there is none, or it failed. */
-async function unfilteredYears(
-  search: FederatedRequest,
-  { federated }: ConsoleRoutesOptions,
-  signal: AbortSignal,
-): Promise<readonly Facet[] | undefined> {
+async function unfilteredYears(search: Search, signal: AbortSignal): Promise<readonly Facet[] | undefined> {
   const understood = canonicalQuery(search.q);
   const q = withoutYears(understood);
   // Excluded words alone would be searched for.
   if (yearsIn(understood) === undefined || !/(?:^|\s)[^-\s]/.test(q)) return undefined;
-  const all = await federated.search({ ...search, q, offset: 0, limit: 1 }, signal).catch(() => undefined);
+  const all = await search.run(signal, { q, offset: 0, limit: 1 }).catch(() => undefined);
   return all?.facets.year.map((year) => (all.notice === undefined ? year : { ...year, isEstimate: true }));
 }
 
 async function addressesOf(
-  { q, collections }: FederatedRequest,
-  { services }: ConsoleRoutesOptions,
+  { q, collections }: Search,
+  reader: Reader,
   signal: AbortSignal,
 ): Promise<readonly AddressFound[]> {
   if (!ADDRESS.test(q.trim())) return [];
@@ -107,7 +104,7 @@ async function addressesOf(
   } as const;
   const found = await Promise.all(
     collections.map(async (collection) => {
-      const [latest] = await allCaptures(services.cdx, collection, query, signal);
+      const [latest] = await allCaptures(reader.local(collection), query, signal);
       return latest === undefined ? [] : [{ collection, url: latest.url, timestamp: latest.timestamp }];
     }),
   );
@@ -115,7 +112,7 @@ async function addressesOf(
 }
 
 async function filesOf(
-  { q, collections }: FederatedRequest,
+  { q, collections }: Search,
   caller: Caller,
   { services, access }: ConsoleRoutesOptions,
   signal: AbortSignal,
@@ -130,16 +127,16 @@ async function filesOf(
 
 async function timesOf(
   response: FederatedResponse | undefined,
-  { services, nodeId }: ConsoleRoutesOptions,
+  reader: Reader,
+  self: string,
   signal: AbortSignal,
 ): Promise<readonly (readonly string[])[]> {
-  const self = nodeId();
   return Promise.all(
     (response?.hits ?? []).map(async (hit) => {
       if (!hit.sources.includes(self) || hit.captures.count < 2) return [];
       const { collection, url } = hit.here ?? hit;
       const query = { url, matchType: "exact", fields: "timestamp", collapseTime: MONTH_DIGITS, limit: TICKS } as const;
-      return (await allCaptures(services.cdx, collection, query, signal)).map(({ timestamp }) => timestamp);
+      return (await allCaptures(reader.local(collection), query, signal)).map(({ timestamp }) => timestamp);
     }),
   );
 }

@@ -13,7 +13,7 @@ import { Details, LISTING_FIELDS, SITES_PATH, SiteParams, SiteQuery, Updating } 
 const Listing = Type.Object({ ...LISTING_FIELDS, updating: Updating });
 
 export const siteListRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
-  const { access, callerOf, siteList, deadlineMs } = options;
+  const { callerOf, readerFor, deadlineMs } = options;
 
   app.get(
     SITES_PATH,
@@ -27,8 +27,12 @@ export const siteListRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (
       },
     },
     async (request, reply) => {
-      const { name } = access.readable(callerOf(request), request.params.collection);
-      const listing = await siteList.list(name, { ...request.query }, deadlineSignal(request, deadlineMs));
+      const reader = readerFor(callerOf(request));
+      const listing = await reader.sites(
+        request.params.collection,
+        { ...request.query },
+        deadlineSignal(request, deadlineMs),
+      );
       reply.header("cache-control", "private, no-cache");
       return { sites: [...listing.sites], total: listing.total, updating: listing.isUpdating };
     },
@@ -39,8 +43,8 @@ export const siteListRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (
     `${SITES_PATH}/:host`,
     { config: PUBLIC, schema: { summary: "A site, with its timeline and main pages", params: SiteParams, response } },
     async (request, reply) => {
-      const { name } = access.readable(callerOf(request), request.params.collection);
-      const { site } = await siteList.find(name, request.params.host, deadlineSignal(request, deadlineMs));
+      const { collection, host } = request.params;
+      const { site } = await readerFor(callerOf(request)).site(collection, host, deadlineSignal(request, deadlineMs));
       if (site === undefined) throw new HttpProblem("not-found", "the collection lists no such site");
       reply.header("cache-control", "private, no-cache");
       return { ...site, years: [...site.years], versions: [...site.versions], mainPages: [...site.mainPages] };

@@ -8,7 +8,8 @@ import { TypedName } from "../collection-settings/schemas.ts";
 import type { FeatureOptions } from "../options.ts";
 import { LISTING_FIELDS, Note, SITES_PATH, SiteParams, SiteQuery, Updating } from "./schemas.ts";
 
-const operation = operationsWith<Pick<FeatureOptions, "access" | "changes" | "settings" | "siteList" | "siteNotes">>();
+const operation =
+  operationsWith<Pick<FeatureOptions, "changes" | "readerFor" | "settings" | "siteNotes" | "unrestricted">>();
 
 const NOTE_PATH = `${SITES_PATH}/:host/note`;
 const TypedSite = Type.Object({
@@ -41,11 +42,11 @@ export const SITE_OPERATIONS = {
     }),
     role: "reader",
     in: "any-collection",
-    run: async ({ access, settings, siteList }, { collection, ...query }, { caller, isLocal, signal }) => {
+    run: async ({ readerFor, settings }, { collection, ...query }, { caller, isLocal, signal }) => {
       const entry = settings.get("collections", collection)?.value;
       if (isLocal && entry !== undefined && isDarkCopy(entry))
         throw new ControlError("REFUSED", { message: `"${collection}" is a dark copy, which nobody may read` });
-      return siteList.list(access.readable(caller, collection).name, query, signal);
+      return readerFor(caller).sites(collection, query, signal);
     },
     audit: "read-only",
   }),
@@ -55,11 +56,16 @@ export const SITE_OPERATIONS = {
     output: Type.Boolean({ description: "Whether the list has the site" }),
     role: "contributor",
     in: "collection",
-    run: async ({ settings, siteList, siteNotes, changes }, { collection, host: typed, note }, { author, signal }) => {
+    run: async (
+      { settings, unrestricted, siteNotes, changes },
+      { collection, host: typed, note },
+      { author, signal },
+    ) => {
       const host = typedHost(typed);
       const before = settings.get("sites", siteEntryKey(collection, host))?.value;
       await siteNotes.save({ ...before, ...note, collection, host }, { author, changes });
-      const found = await siteList.find(collection, host, signal);
+      // A local user may also describe the sites of a dark copy.
+      const found = await unrestricted.siteList.find(collection, host, signal);
       return found.site !== undefined || found.isUpdating;
     },
     audit: "by-service",

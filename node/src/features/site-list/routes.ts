@@ -32,7 +32,7 @@ const Form = Type.Object({
 });
 
 export const siteListPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
-  const { access, callerOf, services, settings, deadlineMs } = options;
+  const { access, callerOf, readerFor, services, settings, deadlineMs } = options;
   const placeOf = (collection: string) => ({
     collection,
     collectionTitle: services.collectionList.descriptionOf(collection).title || collection,
@@ -55,7 +55,7 @@ export const siteListPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asy
         const filter = `host:${plainHost(host).replace(/:\d+$/, "")}`;
         return sendRedirect(reply, searchPath({ q: `${filter} ${q}`, collection: [name] }));
       }
-      const { site, isUpdating } = await services.siteList.find(name, host, deadlineSignal(request, deadlineMs));
+      const { site, isUpdating } = await readerFor(caller).site(name, host, deadlineSignal(request, deadlineMs));
       if (site === undefined)
         return sendPage(reply.code(404), (language) => unknownSitePage(placeOf(name), isUpdating, language));
       const page = { ...placeOf(name), site, isWritable: access.isWritable(caller, name) };
@@ -87,7 +87,7 @@ export const siteListPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asy
         : perform(options, request, SITE_OPERATIONS["site-save"], note),
     );
     if (refusal !== undefined) return sendForm(reply.code(400), note, refusal);
-    const { site } = await services.siteList.find(collection, host, deadlineSignal(request, deadlineMs));
+    const { site } = await readerFor(callerOf(request)).site(collection, host, deadlineSignal(request, deadlineMs));
     return reply.redirect(site === undefined ? notesPath(collection) : sitePath(collection, host), 303);
   });
 };

@@ -8,8 +8,6 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
 import { ANONYMOUS } from "../../archive/caller.ts";
-import type { OriginService } from "../../archive/captures/captured-origins.ts";
-import type { PageService } from "../../archive/services/page-service.ts";
 import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
 import { fieldOf } from "../../contract/header-field.ts";
 import { archiveUrl, OPEN_PATH, readSiteName, type SiteSpace } from "../../contract/site-host.ts";
@@ -19,6 +17,7 @@ import { PRIVATE } from "../../web/login/private-responses.ts";
 import { PUBLIC } from "../../web/requests/declarations.ts";
 import { languageOf } from "../../web/requests/language.ts";
 import { deadlineSignal } from "../../web/requests/request-signal.ts";
+import { requestedView } from "../../web/requests/requested-view.ts";
 import { type ShownSite, SITE_PATH } from "../../web/requests/site-request.ts";
 import { bodyHeaders } from "../../web/responses/capture-headers.ts";
 import { findRequestedCapture, findResponse, sentIn } from "../../web/responses/find-requested-capture.ts";
@@ -82,9 +81,6 @@ const CAPTURE_VARY = ["Host", "Sec-Fetch-Mode", "Service-Worker"];
 
 export interface SiteRoutesOptions extends Omit<CaptureRoutesOptions, "sites">, SiteAccessOptions {
   readonly untrusted: CaptureRoutesOptions["untrusted"] & LookUpOptions["untrusted"];
-  readonly origins: OriginService;
-  readonly pages: PageService;
-  readonly missingResources: LookUpOptions["missingResources"];
 }
 
 export const siteRoutes: FastifyPluginAsyncTypebox<SiteRoutesOptions> = async (app, options) => {
@@ -166,7 +162,7 @@ export const siteRoutes: FastifyPluginAsyncTypebox<SiteRoutesOptions> = async (a
       const { site, space } = siteOf(request);
       const url = options.sites.recordedUrl(request.query.url, { site, space });
       if (url === undefined) throw new HttpProblem("bad-request", "url: not an address");
-      const view = options.access.view(options.callerOf(request), site.collection);
+      const view = requestedView(request, site.collection, options);
       const found = await lookUpMissing(request, options, view, { url, timestamp: site.timestamp });
       const check = found && archiveUrl(space, checkPath(site.collection, found.timestamp, found.url));
       const substituted = found?.substituted.map((resource) => resource.url) ?? [];
@@ -241,27 +237,24 @@ async function sendPart(
   { site, space, url, isPage, isScript = false }: ResourceRequest,
   options: SiteRoutesOptions,
 ): Promise<FastifyReply> {
-  const { access, callerOf, pages, deadlineMs } = options;
+  const { pages, deadlineMs } = options;
   const { collection, timestamp } = site;
-  const view = access.view(callerOf(request), collection);
+  const view = requestedView(request, collection, options);
   const wanted = { url, timestamp, use: isPage ? "page" : "resource", sent: sentIn(request) } as const;
   const shownAs = { collection, site: { space, timestamp, origin: site.origin }, requested: { url, timestamp } };
   const find = async (signal: AbortSignal): Promise<RawCapture | undefined> => {
-    const recorded = await findResponse(options, view, wanted, signal);
+    const recorded = await findResponse(pages, view, wanted, signal);
     return recorded && wholeCapture(recorded);
   };
-  const hasNewRestriction = access.watchRestrictions(view.collections);
   const deadline = deadlineSignal(request, deadlineMs);
   const found = await find(deadline);
   options.onLookup?.({ method: request.method, url, headers: request.headers, status: found?.status });
   if (found === undefined) {
-    const missing = { isIncomplete: reportHolders(reply, options.captures, view), wider: widerView(view, access) };
+    const missing = { isIncomplete: reportHolders(reply, view), wider: widerView(view) };
     return sendMissing(reply, { site, space, url, isPage }, missing);
   }
   const isFramed = space.isShared === true || (request.query as { readonly parent?: string }).parent !== undefined;
-  const toolbar = isPage
-    ? await siteToolbar(request, { view, capture: found, isFramed }, options, deadline)
-    : undefined;
+  const toolbar = isPage ? await siteToolbar(request, { view, capture: found, isFramed }, deadline) : undefined;
   const show = async (one: RawCapture, signal: AbortSignal): Promise<RawCapture> =>
     isPage || isScript ? pages.browsable(one, { ...shownAs, toolbar, purpose: isPage ? "mp" : "js" }, signal) : one;
   const open = async (): Promise<RawCapture | undefined> => {
@@ -269,7 +262,7 @@ async function sendPart(
     const again = await find(signal);
     return again && show(again, signal);
   };
-  whileCaptureAllowed(request, found, open, { access, callerOf, collections: view.collections, hasNewRestriction });
+  whileCaptureAllowed(request, found, open);
   allowCaching(
     reply,
     { view, status: found.status, vary: CAPTURE_VARY, isExact: found.timestamp === timestamp },
@@ -299,11 +292,10 @@ async function sendWithoutWorker(
   options: SiteRoutesOptions,
 ): Promise<FastifyReply> {
   const { site, url } = wantedResource;
-  const view = options.access.view(options.callerOf(request), site.collection);
+  const view = requestedView(request, site.collection, options);
   const isDocument = /^(?:embed|object)$/.test(String(request.headers["sec-fetch-dest"]));
   const wanted = { url, timestamp: site.timestamp, use: "resource" } as const;
-  const open = () => findRequestedCapture(options, view, wanted, deadlineSignal(request, options.deadlineMs));
-  const hasNewRestriction = options.access.watchRestrictions(view.collections);
+  const open = () => findRequestedCapture(view, wanted, deadlineSignal(request, options.deadlineMs));
   const capture = await open();
   options.onLookup?.({ method: request.method, url, headers: request.headers, status: capture?.status });
   const type = capture && fieldOf(bodyHeaders(capture), "content-type");
@@ -311,8 +303,7 @@ async function sendWithoutWorker(
     await capture?.[Symbol.asyncDispose]();
     return reply.code(404).send("");
   }
-  const { access, callerOf } = options;
-  whileCaptureAllowed(request, capture, open, { access, callerOf, collections: view.collections, hasNewRestriction });
+  whileCaptureAllowed(request, capture, open);
   // A navigation to the same URL must get the page that starts the service worker.
   allowCaching(reply, { view, status: capture.status, vary: ["Sec-Fetch-Dest"], isForBrowserOnly: true }, options);
   if (validate(reply, capture, [options.pages.build])) return sendNotModified(reply, capture);

@@ -1,5 +1,6 @@
 import { Registry } from "prom-client";
 import { expect, test } from "vitest";
+import { withReader } from "../../../../test/testkit/readers.ts";
 import { editsInMemory } from "../../../../test/testkit/settings-in-memory.ts";
 import { AccessPolicy } from "../../archive/access.ts";
 import { ANONYMOUS } from "../../archive/caller.ts";
@@ -35,11 +36,14 @@ test("tags name and count only pages and files that the collection shows", async
     blobs: { blob: async () => undefined },
     captureLists: { shownOf: async () => new Set([SHOWN]) },
   };
-  await app.register(tagPageRoutes, {
-    access: new AccessPolicy([{ name: "web", access: "Public", embargoSeconds: 0, exclude: [] }]),
-    callerOf: () => ANONYMOUS,
-    services,
-  } as unknown as FeatureOptions);
+  await app.register(
+    tagPageRoutes,
+    withReader({
+      access: new AccessPolicy([{ name: "web", access: "Public", embargoSeconds: 0, exclude: [] }]),
+      callerOf: () => ANONYMOUS,
+      services,
+    }) as unknown as FeatureOptions,
+  );
   const page = (await app.inject("/tags?collection=web&tag=plants")).body;
   expect(page).toContain("plants: 1 page or file");
   expect(page).toMatch(/<h1><span>Ferns<.*aria-current="page">Tags</s);

@@ -41,7 +41,7 @@ export const tagPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (a
       const isWhole = access.isDownloadable(caller, collection);
       const urls = tags.all([collection]).flatMap(({ url }) => url ?? []);
       // Leaves out pages that are withdrawn, excluded or under embargo.
-      const visible = await services.captureLists.shownOf(collection, urls, signal);
+      const visible = await options.readerFor(caller).shownOf(collection, urls, signal);
       const shown = async (all: readonly Tagged[]): Promise<TaggedItems> => ({
         pages: all.filter(({ url }) => url !== undefined && visible.has(url)),
         files: isWhole ? await taggedFiles(all, services.blobs, signal) : [],

@@ -1,4 +1,5 @@
 /** `GET /_feed` is the Atom feed of a page or a search, and `GET /_watch` the page that offers it. */
+
 import { hash } from "node:crypto";
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyRequest } from "fastify";
@@ -11,6 +12,7 @@ import { appearanceOf } from "../../web/requests/appearance.ts";
 import { PUBLIC } from "../../web/requests/declarations.ts";
 import { pageRoute } from "../../web/requests/page-routes.ts";
 import { deadlineSignal } from "../../web/requests/request-signal.ts";
+import { requestedView } from "../../web/requests/requested-view.ts";
 import { SearchQuery } from "../../web/requests/search-request.ts";
 import { periodIn } from "../../web/requests/typed-date.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
@@ -76,26 +78,20 @@ async function find(
   request: FastifyRequest,
   query: Static<typeof querystring>,
   budgetMs: number,
-  { access, callerOf, services, deadlineMs }: FeatureOptions,
+  options: FeatureOptions,
 ): Promise<Found> {
   const { url, q = "" } = query;
   if ((url === undefined) === (q === "")) throw new HttpProblem("bad-request", "give either url or q");
-  const named = [...new Set(query.collection)].filter((name) => !access.spansArchives(name));
-  const readable = () => {
-    const caller = callerOf(request);
-    const all = named.length === 0 ? access.allReadable(caller) : named.map((name) => access.readable(caller, name));
-    return all.map(({ name }) => name);
-  };
-  const collections = readable();
-  const hasNewRestriction = access.watchRestrictions(collections);
-  const signal = deadlineSignal(request, deadlineMs);
+  const named = [...new Set(query.collection)].filter((name) => !options.access.spansArchives(name));
+  const view = requestedView(request, named, options);
+  const signal = deadlineSignal(request, options.deadlineMs);
   const period = { from: periodIn("from", query.from)?.from, to: periodIn("to", query.to)?.to };
   const found =
     url === undefined
-      ? { changes: await services.watches.newMatches({ q, collections, ...period }, signal), ...COMPLETE }
-      : await services.watches.changes({ url, collections }, { budgetMs }, signal);
-  if (hasNewRestriction() || readable().join() !== collections.join())
+      ? { changes: await view.newMatches({ q, ...period }, signal), ...COMPLETE }
+      : await view.changes(url, { budgetMs }, signal);
+  if (view.hasNewRestriction() || requestedView(request, named, options).collections.join() !== view.collections.join())
     throw new HttpProblem("overloaded", "the access rules have just changed; try again");
   const subject = { collection: named, ...(url === undefined ? { q, from: query.from, to: query.to } : { url }) };
-  return { ...found, subject, isRestricted: !access.isPublic({ collections }) };
+  return { ...found, subject, isRestricted: !view.isPublic };
 }

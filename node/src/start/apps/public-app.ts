@@ -3,6 +3,7 @@
 import type { FastifyInstance } from "fastify";
 import type { AccessPolicy } from "../../archive/access.ts";
 import type { ArchiveServices, FederatedSearchService } from "../../archive/archive.ts";
+import { Reader, type ReaderFor } from "../../archive/reader.ts";
 import type { SecretStore } from "../../archive/secrets/secret-store.ts";
 import type { CaptureSearchService, SharedCaptureService } from "../../archive/services/raw-capture-service.ts";
 import { FEDERATION_PATH } from "../../contract/federation-url.ts";
@@ -197,29 +198,23 @@ export async function createArchiveApp(options: PublicAppOptions): Promise<Fasti
   });
   refuseOtherMethods();
   if (options.sites !== undefined) {
-    const captures = options.siteCaptures ?? options.mementos;
-    await addSites(app, options, { ...captureOptions(options), captures, sites: options.sites });
+    await addSites(app, options, { ...captureOptions(options, options.siteCaptures), sites: options.sites });
   }
   return app;
 }
 
-/** For routes that show captures of this archive and of its peers. */
-export function captureOptions({
-  services,
-  mementos,
-  access,
-  callerOf,
-  logins,
-  untrusted,
-}: Omit<PublicAppOptions, "listener">) {
+/** @param captures - default: those of this archive and of its peers */
+export function captureOptions(
+  options: Omit<PublicAppOptions, "listener">,
+  captures: SharedCaptureService = options.mementos,
+) {
+  const { services, mementos, federated, access, callerOf, logins, untrusted } = options;
+  const sources = { access, services, captures, mementos, federated };
+  const readerFor: ReaderFor = (caller) => new Reader(sources, caller);
+  const { pages, settings } = services;
   return {
-    ...services,
-    captures: mementos,
-    access,
-    callerOf,
-    logins,
+    ...{ pages, settings, readerFor, access, callerOf, logins, untrusted },
     siteAccess: logins.sites,
-    untrusted,
     deadlineMs: QUERY_DEADLINE_MS,
   };
 }
@@ -282,14 +277,13 @@ export async function createReplayApp(
 
 /** What the routes and operations of features are given. */
 export function featureOptions(options: Omit<PublicAppOptions, "listener">): FeatureOptions {
-  const { services, federated, mementos, nodeId, access, callerOf, logins, openId, sites, logger } = options;
-  const { state, body, slots, untrusted, primaryOnly, isMemberProof } = options;
+  const { services, nodeId, openId, sites, logger, state, body, slots, primaryOnly, isMemberProof } = options;
   return {
     ...services,
-    ...{ services, federated, mementos, nodeId, access, callerOf, logins, openId, sites, logger },
-    ...{ body, slots, untrusted, isMemberProof },
+    ...captureOptions(options),
+    ...{ services, nodeId, openId, sites, logger, body, slots, isMemberProof },
     ...(primaryOnly ?? ON_REPLICA),
-    deadlineMs: QUERY_DEADLINE_MS,
+    unrestricted: services,
     peerName: options.peerName ?? shortId,
     partnerNames: options.partnerNames ?? (async () => []),
     isPrimary: primaryOnly !== undefined,
@@ -299,9 +293,8 @@ export function featureOptions(options: Omit<PublicAppOptions, "listener">): Fea
 }
 
 async function limitedRoutes(app: FastifyInstance, options: PublicAppOptions): Promise<void> {
-  const { services, access, callerOf, sites, untrusted } = options;
+  const { services, callerOf, sites, untrusted } = options;
   await limitUntrusted(app, callerOf, untrusted);
-  const shared = { ...services, access, callerOf, untrusted, deadlineMs: QUERY_DEADLINE_MS };
   await app.register(featureRoutes, featureOptions(options));
   const people = { ...captureOptions(options), sites };
   await app.register(captureRoutes, people);
@@ -311,8 +304,9 @@ async function limitedRoutes(app: FastifyInstance, options: PublicAppOptions): P
   if (options.leafSearch !== undefined) {
     // Peers get only local captures, never those of other peers.
     await app.register(captureRoutes, {
-      ...shared,
-      captures: { ...services.captures, holderOutcomes: () => [] },
+      ...captureOptions(options, { ...services.captures, holderOutcomes: () => [] }),
+      // Tickets are not valid here.
+      logins: undefined,
       pathPrefix: "",
       forbidsCaching: true,
       headerBudgetBytes: PEER_BUDGET_BYTES,

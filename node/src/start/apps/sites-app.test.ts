@@ -1,7 +1,9 @@
 /** How the listener for local readers responds to pages of other origins, and on the hosts of archived sites. */
+
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { configOf, localWebApp, startedArchive, storeFile } from "../../../../test/testkit/archive-in-process.ts";
 import { type NodeClient, nodeClient } from "../../../../test/testkit/node-client.ts";
+import { withReader } from "../../../../test/testkit/readers.ts";
 import { type TempDir, tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { gzipEach, pageRecord } from "../../../../test/testkit/warc-builder.ts";
 import { AccessPolicy } from "../../archive/access.ts";
@@ -70,14 +72,14 @@ async function askSimilar(url: string) {
     const answer = await services.cdx.query(...asked);
     return { ...answer, lines: counted(answer.lines) };
   };
-  const view = new AccessPolicy(COLLECTIONS).view(ANONYMOUS, "default");
+  const { readerFor } = withReader({
+    access: new AccessPolicy(COLLECTIONS),
+    captures: services.captures,
+    services: { cdx: { query } },
+  });
+  const view = readerFor(ANONYMOUS).view("default");
   const asked = { url, timestamp: "20260102030405", use: "resource" } as const;
-  const found = await findRequestedCapture(
-    { ...services, cdx: { ...services.cdx, query } },
-    view,
-    asked,
-    AbortSignal.timeout(STOP_MS),
-  );
+  const found = await findRequestedCapture(view, asked, AbortSignal.timeout(STOP_MS));
   await found?.[Symbol.asyncDispose]();
   return { url: found?.url, characters };
 }

@@ -108,7 +108,7 @@ function shownCaptures(
         const framed = isError(held) ? held : await captureLists.best(view, url, wanted.timestamp, signal, "page");
         return framed && { url, held: framed };
       };
-      return findResource({ cdx, find }, view, wanted, signal);
+      return findResource(find, { cdx: (...query) => cdx.query(view, ...query) }, wanted, signal);
     },
   };
 }

@@ -1,23 +1,42 @@
-/** The view for a request that can be passed on to Memento and CDX archives. */
+/** Opens the view that a request reads. */
+
 import type { FastifyRequest } from "fastify";
 import type { AccessPolicy } from "../../archive/access.ts";
-import type { View } from "../../archive/services/view.ts";
+import type { ReaderFor, ViewReader } from "../../archive/reader.ts";
 import { FORWARDED_LOOKUP_HEADER, PEER_ARCHIVES } from "../../contract/replay-path.ts";
+import { whileAllowed } from "../responses/running-permission.ts";
 import type { CallerOf } from "./authenticate.ts";
 import type { SiteHosts } from "./site-request.ts";
 
-interface ViewOptions {
+export interface ViewOptions {
   readonly access: AccessPolicy;
   readonly callerOf: CallerOf;
+  readonly readerFor: ReaderFor;
+  /** The hosts on which this listener serves archived sites; absent if it serves none. */
   readonly sites?: SiteHosts | undefined;
+  /** Deadline for lookups and searches, in milliseconds. Sending a capture has none. */
+  readonly deadlineMs: number;
 }
 
-/** @throws {AccessError} as `AccessPolicy.view` */
-export function requestedView(request: FastifyRequest, name: string, options: ViewOptions): View {
-  const view = options.access.view(options.callerOf(request), name);
-  if (view.otherArchives === undefined) return view;
+/**
+ * A streamed response ends when the view gets a new restriction. Memento and CDX archives are left out if the request
+ * comes from one of them, or from a restricted page.
+ *
+ * @param name - as for `Reader.view`, or the names for `Reader.collections`
+ * @throws {AccessError}
+ */
+export function requestedView(
+  request: FastifyRequest,
+  name: string | readonly string[],
+  options: ViewOptions,
+): ViewReader {
+  const { access, callerOf } = options;
+  const reader = options.readerFor(callerOf(request));
+  const view = typeof name === "string" ? reader.view(name) : reader.collections(name);
+  whileAllowed(request, { access, callerOf, collections: view.collections, hasNewRestriction: view.hasNewRestriction });
+  if (!view.mayAskOtherArchives) return view;
   const isForwarded = request.headers[FORWARDED_LOOKUP_HEADER] !== undefined;
-  return isForwarded || isFromRestrictedSite(request, options) ? withoutOtherArchives(view) : view;
+  return isForwarded || isFromRestrictedSite(request, options) ? view.narrowed({ otherArchives: undefined }) : view;
 }
 
 /** The host of an archived site names its collection. The replay host shows only public ones. */
@@ -29,8 +48,4 @@ function isFromRestrictedSite({ headers }: FastifyRequest, { access, sites }: Vi
   const collection = sites?.requested(host)?.site.collection;
   if (collection === undefined || collection === PEER_ARCHIVES) return true;
   return !access.spansArchives(collection) && !access.isPublic({ collections: [collection] });
-}
-
-export function withoutOtherArchives({ otherArchives: _otherArchives, ...view }: View): View {
-  return view;
 }

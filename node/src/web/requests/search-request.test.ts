@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
+import { withReader } from "../../../../test/testkit/readers.ts";
 import type { AccessPolicy } from "../../archive/access.ts";
 import { ANONYMOUS } from "../../archive/caller.ts";
-import { searchRequestOf } from "./search-request.ts";
+import { searchOf } from "./search-request.ts";
 
 const access = { allReadable: () => [] } as unknown as AccessPolicy;
 
@@ -15,6 +16,6 @@ test.each([
   ['"price tag:5"', "federation"],
   ['title:"price tag:5" hashtag:fern', "federation"],
 ])("only a tag filter keeps a query from the peers: %s", (q, scope) => {
-  const query = { q, scope: "federation" } as Parameters<typeof searchRequestOf>[0];
-  expect(searchRequestOf(query, ANONYMOUS, access).scope).toBe(scope);
+  const query = { q, scope: "federation" } as Parameters<typeof searchOf>[0];
+  expect(searchOf(query, withReader({ access }).readerFor(ANONYMOUS)).scope).toBe(scope);
 });

@@ -1,10 +1,9 @@
 /** The parameters of a search, and the query built from them for a caller. Used by the API and the results page. */
+
 import Type, { type Static } from "typebox";
-import { type AccessPolicy, audienceOf } from "../../archive/access.ts";
-import type { FederatedRequest, FederatedResponse, FederatedSearchService } from "../../archive/archive.ts";
-import type { Caller } from "../../archive/caller.ts";
+import type { FederatedRequest, FederatedResponse } from "../../archive/archive.ts";
 import { AccessError } from "../../archive/errors.ts";
-import { withoutFullText } from "../../contract/indexing.ts";
+import type { Reader, Search } from "../../archive/reader.ts";
 import { SORT_ORDERS } from "../../contract/search-results.ts";
 import { canonicalQuery } from "../../protocol/canonical-query.ts";
 import { SEARCH_LIMITS, type SortOrder } from "../../protocol/search-messages.ts";
@@ -81,25 +80,19 @@ function hasTagFilter(query: string): boolean {
   return [...canonicalQuery(query).matchAll(QUERY_PART)].some(([, tag]) => tag !== undefined);
 }
 
-/** A collection that the caller may not read is treated like one that does not exist, so that its name stays secret. */
-export function searchRequestOf(
+export function searchOf(
   { collection: named, timeout_ms: timeoutMs, ...query }: Static<typeof SearchQuery>,
-  caller: Caller,
-  access: AccessPolicy,
-): FederatedRequest {
-  // Tags exist only in this archive.
-  const params = { ...query, scope: hasTagFilter(query.q) ? ("local" as const) : query.scope };
-  const readable = access.allReadable(caller).filter(({ name }) => named?.includes(name) ?? true);
-  return {
-    ...params,
-    from: periodIn("from", params.from)?.from,
-    to: periodIn("to", params.to)?.to,
-    collections: readable.map(({ name }) => name),
-    withoutFullText: withoutFullText(readable),
+  reader: Reader,
+): Search {
+  return reader.search({
+    ...query,
+    // Tags exist only in this archive.
+    scope: hasTagFilter(query.q) ? "local" : query.scope,
+    from: periodIn("from", query.from)?.from,
+    to: periodIn("to", query.to)?.to,
     timeoutMs,
     named,
-    audience: audienceOf(caller) ?? "public",
-  };
+  });
 }
 
 /**
@@ -107,14 +100,10 @@ export function searchRequestOf(
  *
  * @throws {AccessError} `COLLECTION_UNKNOWN` when no peer has one of those either; whatever the search throws
  */
-export async function searchArchives(
-  federated: FederatedSearchService,
-  search: FederatedRequest,
-  signal: AbortSignal,
-): Promise<FederatedResponse> {
+export async function searchArchives(search: Search, signal: AbortSignal): Promise<FederatedResponse> {
   const elsewhere = search.named?.filter((name) => !search.collections.includes(name)) ?? [];
   if (search.scope === "local") refuseUnknown(elsewhere);
-  const result = withSwitchedOff(await federated.search(search, signal), search);
+  const result = withSwitchedOff(await search.run(signal), search);
   refuseUnknown(elsewhere.filter((name) => result.unknownToPeers?.includes(name)));
   if (elsewhere.length === 0) return result;
   const names = quoted(elsewhere);

@@ -1,10 +1,9 @@
 /** Reads which archived site a browser asks for: from the header `Host`, or on the replay host from the URL. */
+
 import type { IncomingMessage } from "node:http";
-import type { AccessPolicy } from "../../archive/access.ts";
-import type { OriginService } from "../../archive/captures/captured-origins.ts";
+import type { ReaderFor } from "../../archive/reader.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import { type ReplayMode, replayModeOf } from "../../contract/replay-mode.ts";
-import { ALL_ARCHIVES } from "../../contract/replay-path.ts";
 import {
   type ArchivedSite,
   linkRoot,
@@ -205,8 +204,7 @@ function spaceOf({ url, archive }: NonNullable<NodeConfig["archivedSites"]>): Om
 }
 
 export interface SiteIndex {
-  readonly access: AccessPolicy;
-  readonly origins: OriginService;
+  readonly readerFor: ReaderFor;
 }
 
 /** Whether the reader may see the site is decided later, as for every other host. */
@@ -215,11 +213,11 @@ const EVERY_COLLECTION = { kind: "token" } as const;
 /** Resolves a shortened host name by a look-up in the index, so that no pod has to store such names. */
 async function findShortened(
   { keyPrefix, digest }: ShortenedLabel,
-  { access, origins }: SiteIndex,
+  { readerFor }: SiteIndex,
   signal: AbortSignal,
 ): Promise<Omit<ArchivedSite, "timestamp"> | undefined> {
-  const view = access.view(EVERY_COLLECTION, ALL_ARCHIVES);
-  for await (const captured of origins.startingWith(view, keyPrefix, signal)) {
+  const view = readerFor(EVERY_COLLECTION).collections([]);
+  for await (const captured of view.origins(keyPrefix, signal)) {
     for (const origin of variantsOf(captured)) {
       const collection = view.collections.find((name) => siteDigest(name, origin) === digest);
       if (collection !== undefined) return { collection, origin };

@@ -3,20 +3,15 @@
  * body, and a static file also for other queries (`static-pages.ts`). A resource may also get the response to an
  * equivalent request (`equivalent-urls.ts`).
  */
+
 import type { FastifyRequest } from "fastify";
 import type { CaptureUse } from "../../archive/captures/capture-choice.ts";
-import type { CdxService } from "../../archive/services/cdx-service.ts";
+import type { ViewReader } from "../../archive/reader.ts";
 import type { PageRequest, PageService } from "../../archive/services/page-service.ts";
-import type {
-  RawCapture,
-  RawCaptureService,
-  SharedCaptureService,
-} from "../../archive/services/raw-capture-service.ts";
-import type { View } from "../../archive/services/view.ts";
+import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
 import { earliestTimestamp, epochSecondsOf } from "../../contract/timestamp.ts";
-import { withoutOtherArchives } from "../requests/requested-view.ts";
 import { isEquivalent, mayBeVolatile, plainUrl } from "./equivalent-urls.ts";
-import { allCaptures, type CaptureQuery, capturesOf } from "./listed-captures.ts";
+import { allCaptures, type CaptureQuery, type CdxView, capturesOf } from "./listed-captures.ts";
 import { isStaticPage, type ListedResponse, staticPageUrl, timesOfSameFile, variesWithQuery } from "./static-pages.ts";
 
 interface Wanted {
@@ -26,16 +21,10 @@ interface Wanted {
   readonly timestamp: string;
 }
 
-export interface CaptureLookupServices {
-  readonly captures: RawCaptureService & Pick<SharedCaptureService, "otherArchives">;
-  readonly cdx: CdxService;
-}
+type WantedCapture = Wanted & { readonly use: CaptureUse };
 
-interface Finder<T> {
-  readonly cdx: CdxService;
-  /** Looks up one URL. */
-  readonly find: (url: string) => Promise<T | undefined>;
-}
+/** Looks up one URL. */
+type Find<T> = (url: string) => Promise<T | undefined>;
 
 /** A server that reads the query shows that in a few captures. */
 const MAX_SAMPLES = "20";
@@ -47,45 +36,42 @@ const MAX_CANDIDATES = "1000";
 const MAX_TOTAL_CHARS = 1_000_000;
 
 export function findRequestedCapture(
-  services: CaptureLookupServices,
-  requested: View,
-  wanted: Wanted & { readonly use: CaptureUse },
+  view: ViewReader,
+  wanted: WantedCapture,
   signal: AbortSignal,
 ): Promise<RawCapture | undefined> {
-  const view: View = requested.holders === undefined ? requested : { ...requested, holders: "of-all" };
-  return findInView(services, view, wanted, signal);
+  return findInView(view.withAllHolders(), wanted, signal);
 }
 
 /** The same without asking further holders. Memento and CDX archives come last, after all similar URLs. */
 export async function findInView(
-  { captures, cdx }: CaptureLookupServices,
-  view: View,
-  wanted: Wanted & { readonly use: CaptureUse },
+  view: ViewReader,
+  wanted: WantedCapture,
   signal: AbortSignal,
 ): Promise<RawCapture | undefined> {
   const { timestamp, use } = wanted;
-  const hasOthers = (captures.otherArchives?.(view).length ?? 0) > 0;
-  const trusted = hasOthers ? withoutOtherArchives(view) : view;
-  const find = (url: string) => captures.nearest(trusted, timestamp, url, signal, use);
+  const hasOthers = view.otherArchives().length > 0;
+  const trusted = hasOthers ? view.narrowed({ otherArchives: undefined }) : view;
+  const find = (url: string) => trusted.nearest(timestamp, url, signal, use);
   const found = await (use === "page"
-    ? findPage({ cdx, find }, trusted, wanted.url, signal)
-    : findResource({ cdx, find }, trusted, wanted, signal));
-  return found ?? (hasOthers ? captures.nearest(view, timestamp, wanted.url, signal, use) : undefined);
+    ? findPage(find, trusted, wanted.url, signal)
+    : findResource(find, trusted, wanted, signal));
+  return found ?? (hasOthers ? view.nearest(timestamp, wanted.url, signal, use) : undefined);
 }
 
 /** The same for a request with any method, whose body is part of what identifies the response. */
 export async function findResponse(
-  services: CaptureLookupServices & { readonly pages: Pick<PageService, "requestUrl"> },
-  view: View,
-  wanted: Wanted & { readonly use: CaptureUse; readonly sent: PageRequest },
+  pages: Pick<PageService, "requestUrl">,
+  view: ViewReader,
+  wanted: WantedCapture & { readonly sent: PageRequest },
   signal: AbortSignal,
 ): Promise<RawCapture | undefined> {
   const { sent, use } = wanted;
-  const url = services.pages.requestUrl(wanted.url, sent);
-  const found = await findRequestedCapture(services, view, { ...wanted, url }, signal);
+  const url = pages.requestUrl(wanted.url, sent);
+  const found = await findRequestedCapture(view, { ...wanted, url }, signal);
   // Some tools store responses without their requests. Only a request without a body cannot have meant another one.
   const mayLackRequest = use === "resource" && url !== wanted.url && (sent.body?.length ?? 0) === 0;
-  return found ?? (mayLackRequest ? findRequestedCapture(services, view, wanted, signal) : undefined);
+  return found ?? (mayLackRequest ? findRequestedCapture(view, wanted, signal) : undefined);
 }
 
 /** The parts of a request that {@link findResponse} needs. Its route must take bodies as buffers. */
@@ -95,8 +81,8 @@ export function sentIn({ method, headers, body }: FastifyRequest): PageRequest {
 
 /** Looks up the URL of a page, and then the static file at its path. */
 async function findPage<T extends RawCapture>(
-  { cdx, find }: Finder<T>,
-  view: View,
+  find: Find<T>,
+  view: CdxView,
   url: string,
   signal: AbortSignal,
 ): Promise<T | undefined> {
@@ -107,7 +93,7 @@ async function findPage<T extends RawCapture>(
   if (file === undefined) return undefined;
   let isShown = false;
   try {
-    isShown = isStaticPage(file, url) && !(await readsQuery(cdx, view, file, signal));
+    isShown = isStaticPage(file, url) && !(await readsQuery(view, file, signal));
     return isShown ? file : undefined;
   } finally {
     if (!isShown) await file[Symbol.asyncDispose]();
@@ -115,11 +101,11 @@ async function findPage<T extends RawCapture>(
 }
 
 /** Compares a page with the captures of its path that have a query. */
-async function readsQuery(cdx: CdxService, view: View, page: Wanted, signal: AbortSignal): Promise<boolean> {
+async function readsQuery(view: CdxView, page: Wanted, signal: AbortSignal): Promise<boolean> {
   const { url, timestamp } = page;
   const list = async (query: Omit<CaptureQuery, "fields">) => {
     const fields = { fields: "urlkey,digest", limit: MAX_SAMPLES };
-    return (await allCaptures(cdx, view, { ...query, ...fields }, signal)) as unknown as readonly ListedResponse[];
+    return (await allCaptures(view, { ...query, ...fields }, signal)) as unknown as readonly ListedResponse[];
   };
   const [plain, others] = await Promise.all([
     list({ url, matchType: "exact", from: timestamp, to: timestamp }),
@@ -130,30 +116,29 @@ async function readsQuery(cdx: CdxService, view: View, page: Wanted, signal: Abo
 
 /** Looks up the URL of a resource, and then its equivalents. */
 export async function findResource<T>(
-  { cdx, find }: Finder<T>,
-  view: View,
+  find: Find<T>,
+  view: CdxView,
   wanted: Wanted,
   signal: AbortSignal,
 ): Promise<T | undefined> {
   const findOther = (url: string | undefined) => (url === undefined ? undefined : find(url));
   return (
     (await find(wanted.url)) ??
-    (await findOther(await recordedEquivalent(cdx, view, wanted, signal))) ??
+    (await findOther(await recordedEquivalent(view, wanted, signal))) ??
     findOther(plainUrl(wanted.url))
   );
 }
 
 /** The equivalent URL whose capture is nearest in time. */
 async function recordedEquivalent(
-  cdx: CdxService,
-  view: View,
+  view: CdxView,
   { url, timestamp }: Wanted,
   signal: AbortSignal,
 ): Promise<string | undefined> {
   if (!mayBeVolatile(url)) return undefined;
   const wantedSeconds = epochSecondsOf(earliestTimestamp(timestamp));
   let best: { readonly url: string; readonly distance: number } | undefined;
-  for await (const recorded of capturesOfPath(cdx, view, url, signal)) {
+  for await (const recorded of capturesOfPath(view, url, signal)) {
     const distance = Math.abs(epochSecondsOf(recorded.timestamp) - wantedSeconds);
     const isNearer = best === undefined || distance < best.distance;
     if (isNearer && isEquivalent(url, recorded)) best = { url: recorded.url, distance };
@@ -162,16 +147,11 @@ async function recordedEquivalent(
 }
 
 /** The captures of the same path with any query, as far as they may be compared with the URL. */
-async function* capturesOfPath(
-  cdx: CdxService,
-  view: View,
-  url: string,
-  signal: AbortSignal,
-): AsyncGenerator<Wanted, void> {
+async function* capturesOfPath(view: CdxView, url: string, signal: AbortSignal): AsyncGenerator<Wanted, void> {
   const path = url.slice(0, url.indexOf("?"));
   const listed = { url: `${path}?*`, fields: "urlkey,timestamp", limit: MAX_CANDIDATES };
   let characters = 0;
-  for await (const part of capturesOf(cdx, view, listed, signal)) {
+  for await (const part of capturesOf(view, listed, signal)) {
     for (const row of part) {
       const { urlkey } = row as unknown as { readonly urlkey: string };
       characters += urlkey.length + url.length;

@@ -1,7 +1,8 @@
 /** Tells readers of a divided mirror whether all its other holders answered. */
+
 import type { FastifyReply } from "fastify";
-import type { CaptureQueryOutcome, SharedCaptureService } from "../../archive/services/raw-capture-service.ts";
-import type { View } from "../../archive/services/view.ts";
+import type { ViewReader } from "../../archive/reader.ts";
+import type { CaptureQueryOutcome } from "../../archive/services/raw-capture-service.ts";
 
 export const ARCHIVES_HEADER = "ASFP-Archives";
 
@@ -10,12 +11,8 @@ export function coverageText(archives: readonly CaptureQueryOutcome[]): string {
 }
 
 /** Call it after the look-up. It sets the header. @returns whether the response may lack captures */
-export function reportHolders(
-  reply: FastifyReply,
-  captures: Pick<SharedCaptureService, "holderOutcomes">,
-  view: View,
-): boolean {
-  const holders = captures.holderOutcomes(view);
+export function reportHolders(reply: FastifyReply, view: ViewReader): boolean {
+  const holders = view.holderOutcomes();
   if (holders.length === 0) return false;
   reply.header(ARCHIVES_HEADER, coverageText([{ nodeId: undefined, hasAnswered: true }, ...holders]));
   return holders.some(({ hasAnswered }) => !hasAnswered);

@@ -1,6 +1,5 @@
 /** Lists the URLs of a collection that share a prefix, with the number of captures of each. */
-import type { CdxService } from "../../archive/services/cdx-service.ts";
-import type { View } from "../../archive/services/view.ts";
+import type { ViewReader } from "../../archive/reader.ts";
 import { capturesOf, type ListedCapture } from "./listed-captures.ts";
 
 export interface ListedAddress {
@@ -32,15 +31,14 @@ export interface AddressList {
 }
 
 export async function listAddresses(
-  cdx: CdxService,
-  view: View,
+  view: ViewReader,
   prefix: string,
   { isPagesOnly, offset }: AddressChoice,
   signal: AbortSignal,
 ): Promise<AddressList> {
   const found: ListedAddress[] = [];
   let passed = 0;
-  for await (const address of addressesOf(cdx, view, { url: prefix, fields: FIELDS }, signal)) {
+  for await (const address of addressesOf(view, { url: prefix, fields: FIELDS }, signal)) {
     if (isPagesOnly && !READABLE.test(address.mime ?? "")) continue;
     passed += 1;
     if (passed <= offset) continue;

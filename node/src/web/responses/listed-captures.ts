@@ -1,6 +1,7 @@
 /** Parses the captures of a URL from the output of the CDX service, for pages that list them. */
-import type { CdxService } from "../../archive/services/cdx-service.ts";
-import type { View } from "../../archive/services/view.ts";
+import type { ViewReader } from "../../archive/reader.ts";
+
+export type CdxView = Pick<ViewReader, "cdx">;
 
 /** A capture in a list. */
 export interface ListedCapture {
@@ -28,13 +29,12 @@ export interface CaptureQuery {
 
 /** Yields batches as they are read. Ending the iteration stops the lookup. */
 export async function* capturesOf(
-  cdx: CdxService,
-  where: string | View,
+  view: CdxView,
   query: CaptureQuery,
   signal: AbortSignal,
 ): AsyncGenerator<readonly ListedCapture[], void> {
   const params = new URLSearchParams({ ...query, output: "json" });
-  const { lines } = await cdx.query(where, params, signal);
+  const { lines } = await view.cdx(params, signal);
   for await (const part of lines) {
     const whole = part.split("\n").filter((line) => line !== "");
     yield whole.map((line) => JSON.parse(line) as ListedCapture);

@@ -1,6 +1,5 @@
 /** Finds the captures before and after the one that a toolbar describes. */
-import type { CdxService } from "../../archive/services/cdx-service.ts";
-import type { View } from "../../archive/services/view.ts";
+import type { ViewReader } from "../../archive/reader.ts";
 import { allCaptures } from "./listed-captures.ts";
 
 /** Several files of a collection can hold a capture of the same second. */
@@ -14,16 +13,15 @@ export interface Neighbours {
 
 /** @returns `undefined` for a view of all archives. They are asked only when the reader follows the link. */
 export async function neighboursOf(
-  cdx: CdxService,
-  view: View,
+  view: ViewReader,
   { url, timestamp }: { readonly url: string; readonly timestamp: string },
   signal: AbortSignal,
 ): Promise<Neighbours | undefined> {
   if (view.audience !== undefined) return undefined;
   const query = { url, matchType: "exact", fields: "timestamp", limit: CANDIDATES } as const;
   const [before, after] = await Promise.all([
-    allCaptures(cdx, view, { ...query, to: timestamp, sort: "reverse" }, signal),
-    allCaptures(cdx, view, { ...query, from: timestamp }, signal),
+    allCaptures(view, { ...query, to: timestamp, sort: "reverse" }, signal),
+    allCaptures(view, { ...query, from: timestamp }, signal),
   ]);
   return {
     previous: before.find((other) => other.timestamp < timestamp)?.timestamp,

@@ -6,8 +6,8 @@
 import { hash } from "node:crypto";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import type { AccessPolicy } from "../../archive/access.ts";
-import type { RawCapture, SharedCaptureService } from "../../archive/services/raw-capture-service.ts";
-import type { View } from "../../archive/services/view.ts";
+import type { ViewReader } from "../../archive/reader.ts";
+import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
 import { FORWARDED_LOOKUP_HEADER, PEER_ARCHIVES } from "../../contract/replay-path.ts";
 import { appearanceOf } from "../requests/appearance.ts";
 import type { CallerOf } from "../requests/authenticate.ts";
@@ -20,13 +20,12 @@ const REUSABLE: ReadonlySet<number> = new Set([200, 203, 204, 300, 301, 302, 303
 export interface CachingOptions {
   readonly access: AccessPolicy;
   readonly callerOf: CallerOf;
-  readonly captures: Pick<SharedCaptureService, "holderOutcomes">;
   /** For listeners that must see every request. */
   readonly forbidsCaching?: boolean;
 }
 
 interface CachedResponse {
-  readonly view: View;
+  readonly view: ViewReader;
   readonly status: number;
   /** The request headers on which the route's response depends. */
   readonly vary: readonly string[];
@@ -40,26 +39,25 @@ interface CachedResponse {
 export function allowCaching(reply: FastifyReply, response: CachedResponse, options: CachingOptions): void {
   const { request } = reply;
   const { view, status } = response;
-  const { access, captures } = options;
   const { cacheSeconds } = appearanceOf(request);
   if (cacheSeconds === 0 || options.forbidsCaching === true || reply.hasHeader("cache-control")) return;
   if (!isRead(request) || !REUSABLE.has(status) || !isSameForPublic(request, view, options)) return;
-  if (captures.holderOutcomes(view).some(({ hasAnswered }) => !hasAnswered)) return;
+  if (view.holderOutcomes().some(({ hasAnswered }) => !hasAnswered)) return;
   // There, readers with more rights may get another capture. No header tells a cache who is in a reading room.
-  const spansArchives = access.spansArchives(view.name);
+  const { spansArchives } = view;
   // A peer with a nearer capture may have been slow, or skipped because of a limit.
-  const mayDiffer = spansArchives && (access.hasReadingRooms || response.isExact !== true);
+  const mayDiffer = spansArchives && (options.access.hasReadingRooms || response.isExact !== true);
   const isShared = response.isForBrowserOnly !== true && !mayDiffer;
   const vary = spansArchives ? [...response.vary, "Authorization", "Cookie", FORWARDED_LOOKUP_HEADER] : response.vary;
   reply.header("cache-control", `${isShared ? "public" : "private"}, max-age=${cacheSeconds}, must-revalidate`);
   if (vary.length > 0) reply.header("vary", vary.join(", "));
 }
 
-function isSameForPublic(request: FastifyRequest, view: View, { access, callerOf }: CachingOptions): boolean {
+function isSameForPublic(request: FastifyRequest, view: ViewReader, { callerOf }: CachingOptions): boolean {
   if (request.headers.authorization !== undefined || callerOf(request).kind !== "anonymous") return false;
   // See `requestedView`.
-  const isNarrowed = access.spansArchives(view.name) && view.name !== PEER_ARCHIVES && view.otherArchives === undefined;
-  return !isNarrowed && access.isPublic(view);
+  const isNarrowed = view.spansArchives && view.name !== PEER_ARCHIVES && !view.mayAskOtherArchives;
+  return !isNarrowed && view.isPublic;
 }
 
 function isRead({ method }: FastifyRequest): boolean {

@@ -24,14 +24,19 @@ export interface Permission {
   readonly confirm?: (caller: Caller) => Promise<boolean>;
 }
 
-const checks = requestState<FastifyRequest, () => Promise<boolean>>();
+type Confirm = Permission["confirm"];
+
+const checks = requestState<
+  FastifyRequest,
+  { confirm: Confirm; readonly run: (confirm: Confirm) => Promise<boolean> }
+>();
 
 /** Call it as soon as the request is authorised, and before its content is read. */
 export function whileAllowed(request: FastifyRequest, permission: Permission): void {
-  const { access, callerOf, collections, isWholeFiles = false, confirm } = permission;
+  const { access, callerOf, collections, isWholeFiles = false } = permission;
   const { hasNewRestriction = access.watchRestrictions(collections) } = permission;
   let { kind } = callerOf(request);
-  checks.set(request, async () => {
+  const run = async (confirm: Confirm): Promise<boolean> => {
     const caller = currentCaller(request, callerOf);
     if (caller === undefined) return false;
     const isOpen = (name: string) => (isWholeFiles ? access.isCopyable(caller, name) : access.isReadable(caller, name));
@@ -40,15 +45,21 @@ export function whileAllowed(request: FastifyRequest, permission: Permission): v
     ({ kind } = caller);
     if (confirm === undefined) return !hasNewRestriction();
     return hasNewRestriction() || hasLoggedOut ? confirm(caller) : true;
-  });
+  };
+  checks.set(request, { confirm: permission.confirm, run });
+}
+
+/** Sets `confirm` of the permission that the request has. */
+export function confirmWith(request: FastifyRequest, confirm: Confirm): void {
+  const check = checks.get(request);
+  if (check === undefined) throw new Error("the request has no permission to confirm");
+  check.confirm = confirm;
 }
 
 /** True for a response without a permission. A check that fails counts as a refusal. */
 export async function isStillAllowed(request: FastifyRequest): Promise<boolean> {
-  const isAllowed =
-    (await checks
-      .get(request)?.()
-      .catch(() => false)) ?? true;
+  const check = checks.get(request);
+  const isAllowed = (await check?.run(check.confirm).catch(() => false)) ?? true;
   if (!isAllowed) request.log.info("response cut off, because it is no longer allowed");
   return isAllowed;
 }

@@ -4,7 +4,7 @@ import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
 import { type ByteRange, parseRange } from "../requests/byte-range.ts";
 import { requestSignal } from "../requests/request-signal.ts";
 import { HttpProblem } from "./problem.ts";
-import { isStillAllowed, type Permission, whileAllowed } from "./running-permission.ts";
+import { confirmWith, isStillAllowed } from "./running-permission.ts";
 import { sendFromMemory, sendHeadOnly, sendStream } from "./stream-reply.ts";
 
 /** Statuses whose responses have no body (RFC 9110). */
@@ -20,13 +20,11 @@ export function whileCaptureAllowed(
   request: FastifyRequest,
   { url, timestamp }: RawCapture,
   reopen: () => Promise<RawCapture | undefined>,
-  permission: Pick<Permission, "access" | "callerOf" | "collections" | "hasNewRestriction">,
 ): void {
-  const confirm = async (): Promise<boolean> => {
+  confirmWith(request, async () => {
     await using again = await reopen();
     return again?.url === url && again.timestamp === timestamp;
-  };
-  whileAllowed(request, { ...permission, confirm });
+  });
 }
 
 /**

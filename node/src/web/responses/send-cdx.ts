@@ -1,18 +1,18 @@
-/** Shared by all CDX dialects: passes the raw query parameters to the service, and streams the result lines. */
+/** Shared by all CDX dialects: reads the raw query parameters, and streams the result lines. */
+
 import type { FastifyReply, FastifyRequest } from "fastify";
+import type { ViewReader } from "../../archive/reader.ts";
 import type { CdxResponse } from "../../archive/services/cdx-service.ts";
+import { reportHolders } from "./holder-coverage.ts";
 import { sendHeadOnly, sendText } from "./stream-reply.ts";
 
-/** @param beforeHeader - see `sendText` */
-export async function sendCdx(
-  request: FastifyRequest,
-  reply: FastifyReply,
-  query: (params: URLSearchParams) => Promise<CdxResponse>,
-  beforeHeader: () => void,
-): Promise<FastifyReply> {
-  const queryStart = request.url.indexOf("?");
-  const result = await query(new URLSearchParams(queryStart < 0 ? "" : request.url.slice(queryStart + 1)));
+export function cdxParams({ url }: FastifyRequest): URLSearchParams {
+  const queryStart = url.indexOf("?");
+  return new URLSearchParams(queryStart < 0 ? "" : url.slice(queryStart + 1));
+}
+
+export async function sendCdx(reply: FastifyReply, view: ViewReader, result: CdxResponse): Promise<FastifyReply> {
   reply.header("content-type", result.contentType);
-  if (request.method === "HEAD") return sendHeadOnly(reply);
-  return sendText(reply, result.lines, beforeHeader);
+  if (reply.request.method === "HEAD") return sendHeadOnly(reply);
+  return sendText(reply, result.lines, () => void reportHolders(reply, view));
 }

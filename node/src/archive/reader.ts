@@ -1,0 +1,255 @@
+/**
+ * Reads captures for one caller. It chooses the collections, peers and other archives that the caller may read, and
+ * the services below it hide what exclusions, embargoes and withdrawals hide. Routes and operations get only this.
+ */
+
+import { withoutFullText } from "../contract/indexing.ts";
+import { ALL_ARCHIVES } from "../contract/replay-path.ts";
+import { type AccessPolicy, audienceOf, holdersFor } from "./access.ts";
+import type { CaptureServices, FederatedRequest, FederatedResponse, FederatedSearchService } from "./archive.ts";
+import { ANONYMOUS, type Caller } from "./caller.ts";
+import type { CaptureUse } from "./captures/capture-choice.ts";
+import type { WantedText } from "./services/capture-text-service.ts";
+import type { ExportBatch, ExportContent } from "./services/export-service.ts";
+import type { MissingResourceService } from "./services/missing-resources.ts";
+import type {
+  CaptureSearchService,
+  ListedCapture,
+  ListPage,
+  NamedCapture,
+  SharedCaptureService,
+} from "./services/raw-capture-service.ts";
+import type { SiteQuery } from "./services/site-list.ts";
+import type { Audience, View } from "./services/view.ts";
+import type { ChangeSelection, WatchedSearch } from "./services/watch-service.ts";
+
+export interface ReaderSources {
+  readonly access: AccessPolicy;
+  readonly services: CaptureServices;
+  /** Opens captures, also those of other archives. */
+  readonly captures: SharedCaptureService;
+  readonly mementos: Pick<CaptureSearchService, "listAll">;
+  readonly federated: FederatedSearchService;
+}
+
+export type ReaderFor = (caller: Caller) => Reader;
+
+/** A search of what the caller may read. */
+export interface Search extends FederatedRequest {
+  run(
+    signal: AbortSignal,
+    change?: Partial<Pick<FederatedRequest, "q" | "offset" | "limit" | "scope" | "snapshot">>,
+  ): Promise<FederatedResponse>;
+  export(content: ExportContent, signal: AbortSignal): AsyncIterable<ExportBatch>;
+  /** The WARC records of hits in this archive. */
+  records(hits: readonly NamedCapture[], signal: AbortSignal): AsyncIterable<Uint8Array>;
+}
+
+/** A method that takes a name throws `AccessError` if the caller may not read that collection. */
+export class Reader {
+  readonly #sources: ReaderSources;
+  readonly #caller: Caller;
+
+  constructor(sources: ReaderSources, caller: Caller) {
+    this.#sources = sources;
+    this.#caller = caller;
+  }
+
+  /** What a path shows: a collection, or several archives. */
+  view(name: string): ViewReader {
+    return new ViewReader(this.#sources, this, this.#sources.access.view(this.#caller, name));
+  }
+
+  /** These collections as one. Without names: all that the caller may read. */
+  collections(names: readonly string[]): ViewReader {
+    const all = names.length === 0 ? this.#sources.access.allReadable(this.#caller).map(({ name }) => name) : undefined;
+    const collections = all ?? names.map((name) => this.#readable(name));
+    const view = { name: ALL_ARCHIVES, collections, audience: undefined, ...holdersFor(this.#caller) };
+    return new ViewReader(this.#sources, this, view);
+  }
+
+  /** What this archive itself holds of a collection. */
+  local(name: string): ViewReader {
+    return new ViewReader(this.#sources, this, { name, collections: [this.#readable(name)], audience: undefined });
+  }
+
+  /** A named collection that the caller may not read is treated like one that does not exist, so that it stays secret. */
+  search(asked: Omit<FederatedRequest, "collections" | "withoutFullText" | "audience">): Search {
+    const { access, federated, services } = this.#sources;
+    const readable = access.allReadable(this.#caller).filter(({ name }) => asked.named?.includes(name) ?? true);
+    const collections = readable.map(({ name }) => name);
+    const audience = audienceOf(this.#caller) ?? "public";
+    const request = { ...asked, collections, withoutFullText: withoutFullText(readable), audience };
+    const isSearched = ({ collection }: NamedCapture) => collections.includes(collection);
+    return {
+      ...request,
+      run: (signal, change) => federated.search(change === undefined ? request : { ...request, ...change }, signal),
+      export: (content, signal) => services.exports.ofSearch(request, content, signal),
+      records: (hits, signal) => services.captureRecords.copy(hits.filter(isSearched), signal),
+    };
+  }
+
+  export(collection: string, content: ExportContent, signal: AbortSignal) {
+    return this.#sources.services.exports.ofCollection(this.#readable(collection), content, signal);
+  }
+
+  sites(collection: string, query: SiteQuery, signal: AbortSignal) {
+    return this.#sources.services.siteList.list(this.#readable(collection), query, signal);
+  }
+
+  site(collection: string, host: string, signal: AbortSignal) {
+    return this.#sources.services.siteList.find(this.#readable(collection), host, signal);
+  }
+
+  /** Those of these URLs of which the collection shows a capture. */
+  shownOf(collection: string, urls: readonly string[], signal: AbortSignal) {
+    return this.#sources.services.captureLists.shownOf(this.#readable(collection), urls, signal);
+  }
+
+  /** Whether the view of all archives includes a Memento or CDX archive for the public. */
+  get hasOtherArchives(): boolean {
+    const { access, captures } = this.#sources;
+    return (captures.otherArchives?.(access.view(ANONYMOUS, ALL_ARCHIVES)).length ?? 0) > 0;
+  }
+
+  #readable(name: string): string {
+    return this.#sources.access.readable(this.#caller, name).name;
+  }
+}
+
+/** No value makes a view show a collection or an archive that its caller may not read. */
+interface Narrowing extends Partial<Pick<View, "name" | "collections" | "trustedPeers">> {
+  readonly audience?: undefined;
+  readonly otherArchives?: undefined;
+}
+
+/** The captures of one view. The services that its methods call describe the parameters. */
+class ViewReader {
+  /** For other views of the same caller. */
+  readonly reader: Reader;
+  /** Whether the collections may hide more than when this was last called, or when the view was opened. */
+  readonly hasNewRestriction: () => boolean;
+  readonly #sources: ReaderSources;
+  readonly #view: View;
+
+  constructor(sources: ReaderSources, reader: Reader, view: View, watch?: () => boolean) {
+    this.reader = reader;
+    this.hasNewRestriction = watch ?? sources.access.watchRestrictions(view.collections);
+    this.#sources = sources;
+    this.#view = view;
+  }
+
+  get name(): string {
+    return this.#view.name;
+  }
+
+  get collections(): readonly string[] {
+    return this.#view.collections;
+  }
+
+  get audience(): Audience | undefined {
+    return this.#view.audience;
+  }
+
+  get mayAskOtherArchives(): boolean {
+    return this.#view.otherArchives !== undefined;
+  }
+
+  get spansArchives(): boolean {
+    return this.#sources.access.spansArchives(this.name);
+  }
+
+  get isPublic(): boolean {
+    return this.#sources.access.isPublic(this.#view);
+  }
+
+  narrowed(change: Narrowing): ViewReader {
+    const collections = change.collections?.filter((name) => this.collections.includes(name)) ?? this.collections;
+    return this.#with({ ...this.#view, ...change, collections });
+  }
+
+  /** What this archive itself holds of some of the collections. */
+  only(names: readonly string[], name = this.name): ViewReader {
+    return this.#with({
+      name,
+      collections: names.filter((one) => this.collections.includes(one)),
+      audience: undefined,
+    });
+  }
+
+  /** For replay in a browser, which also asks the holders that policies name. */
+  withAllHolders(): ViewReader {
+    return this.#view.holders === undefined ? this : this.#with({ ...this.#view, holders: "of-all" });
+  }
+
+  /** The view that is sure to show a capture of `listAll`. */
+  showing({ otherArchive }: ListedCapture): ViewReader {
+    return otherArchive === undefined ? this : this.reader.view(otherArchive.view);
+  }
+
+  nearest(timestamp: string, url: string, signal: AbortSignal, use?: CaptureUse) {
+    return this.#sources.captures.nearest(this.#view, timestamp, url, signal, use);
+  }
+
+  listAll(url: string, page: ListPage, signal: AbortSignal) {
+    return this.#sources.mementos.listAll(this.#view, url, page, signal);
+  }
+
+  listLocal(url: string, page: ListPage, signal: AbortSignal) {
+    return this.#sources.services.captureLists.list(this.#view, url, page, signal);
+  }
+
+  bestLocal(url: string, timestamp: string, signal: AbortSignal) {
+    return this.#sources.services.captureLists.best(this.#view, url, timestamp, signal);
+  }
+
+  cdx(params: URLSearchParams, signal: AbortSignal, pathPrefix?: string) {
+    return this.#sources.services.cdx.query(this.#view, params, signal, pathPrefix);
+  }
+
+  waybackCdx(params: URLSearchParams, signal: AbortSignal) {
+    return this.#sources.services.cdx.wayback(this.#view, params, signal);
+  }
+
+  origins(keyPrefix: string, signal: AbortSignal) {
+    return this.#sources.services.origins.startingWith(this.#view, keyPrefix, signal);
+  }
+
+  text(capture: WantedText, signal: AbortSignal) {
+    const { services, captures } = this.#sources;
+    return services.texts.read({ captures, view: this.#view }, capture, signal);
+  }
+
+  history(listed: readonly ListedCapture[], budgetMs: number, signal: AbortSignal) {
+    const { services, captures } = this.#sources;
+    return services.texts.history({ captures, view: this.#view }, listed, budgetMs, signal);
+  }
+
+  changes(url: string, selection: ChangeSelection, signal: AbortSignal) {
+    return this.#sources.services.watches.changes({ url, collections: this.collections }, selection, signal);
+  }
+
+  newMatches(search: Omit<WatchedSearch, "collections">, signal: AbortSignal) {
+    return this.#sources.services.watches.newMatches({ ...search, collections: this.collections }, signal);
+  }
+
+  /** @param finder - one that also knows what the scripts of the page request */
+  missing(page: Pick<NamedCapture, "url" | "timestamp">, signal: AbortSignal, finder?: MissingResourceService) {
+    return (finder ?? this.#sources.services.missingResources).of(this.#view, page, signal);
+  }
+
+  holderOutcomes() {
+    return this.#sources.captures.holderOutcomes(this.#view);
+  }
+
+  otherArchives() {
+    return this.#sources.captures.otherArchives?.(this.#view) ?? [];
+  }
+
+  #with(view: View): ViewReader {
+    return new ViewReader(this.#sources, this.reader, view, this.hasNewRestriction);
+  }
+}
+
+/** Only a `Reader` makes one. */
+export type { ViewReader };

@@ -1,0 +1,10 @@
+/** Readers for the tests of routes, over only those services that the test uses. */
+import type { AccessPolicy } from "../../node/src/archive/access.ts";
+import { Reader, type ReaderFor, type ReaderSources } from "../../node/src/archive/reader.ts";
+
+/** Adds `readerFor` to the options of a route. */
+export function withReader<Options extends { readonly access: AccessPolicy }>(
+  options: Options,
+): Options & { readonly readerFor: ReaderFor } {
+  return { ...options, readerFor: (caller) => new Reader(options as unknown as ReaderSources, caller) };
+}
