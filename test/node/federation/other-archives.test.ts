@@ -3,6 +3,7 @@
  *
  * @module-tag system
  */
+
 import { readFile } from "node:fs/promises";
 import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -12,6 +13,7 @@ import { siteLabel } from "../../../node/src/contract/site-host.ts";
 import { blobPath, dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { hasBrowser, openBrowser } from "../../testkit/browser.ts";
 import { freePort } from "../../testkit/free-port.ts";
+import { nodeClient } from "../../testkit/node-client.ts";
 import { runCommandInProcess } from "../../testkit/node-command.ts";
 import { configuredNode } from "../../testkit/node-config.ts";
 import { startTestNode } from "../../testkit/node-in-process.ts";
@@ -170,6 +172,19 @@ test("requests from the host of a restricted site are not passed on, unlike thos
     expect(sentOf(`from-${collection}`)).toHaveLength(1);
   }
   expect(sentOf("secret")).toEqual([]);
+});
+
+test("the host of a site in all archives does not pass on the requests of a restricted site either", async () => {
+  await using client = nodeClient(node.webUrl);
+  const hostOf = (collection: string) =>
+    `${siteLabel({ collection, timestamp: OURS, origin: new URL(at("")).origin })}.localhost:${new URL(node.webUrl).port}`;
+  const askFrom = async (collection: string) => {
+    const headers = { host: hostOf("memento"), referer: `http://${hostOf(collection)}/`, "sec-fetch-dest": "image" };
+    await client.call(`/image-of-${collection}`, { headers });
+    return sentOf(`image-of-${collection}`);
+  };
+  expect(await askFrom("default")).not.toEqual([]);
+  expect(await askFrom("closed")).toEqual([]);
 });
 
 test.skipIf(!hasBrowser())("a script in a restricted rewritten page cannot request /memento/", async () => {

@@ -32,7 +32,7 @@ async function search(query: string, peers: Readonly<Record<string, PeerHandler>
       access,
       callerOf: () => ANONYMOUS,
       nodeId: () => SELF,
-      peerName: (nodeId) => `Name of ${nodeId}`,
+      peerName: (nodeId: string) => `Name of ${nodeId}`,
       deadlineMs: 60_000,
     }),
   );

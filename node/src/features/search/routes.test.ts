@@ -26,7 +26,7 @@ async function ask(path: string, options: FederationOptions, local = localServic
       services,
       federated: federationOf(local, options),
       nodeId: () => SELF,
-      peerName: (nodeId) => `<${nodeId}>`,
+      peerName: (nodeId: string) => `<${nodeId}>`,
       callerOf: () => ANONYMOUS,
       logins: {} as ConsoleRoutesOptions["logins"],
       access: new AccessPolicy([{ name: "web", access: "Public", embargoSeconds: 0, exclude: [] }]),
