@@ -153,8 +153,7 @@ export class ReturningFiles implements MirrorSource {
     const stored = this.#cached.get(collection);
     if (!isStored(stored?.value)) return;
     const before = stored.value;
-    const progress = this.#progress.get(stored) ?? { held: -1, sinceMs: 0, nextFetchMs: 0 };
-    this.#progress.set(stored, progress);
+    const progress = this.#progressOf(stored);
     const files = await this.#fetchNamed(collection, before, progress, signal);
     const isCopying = before.isCopying && !(await this.#isComplete(collection, before, progress, signal));
     const awaited = before.awaited.filter((id) => !isTrusted(id) && !services.peerMarks.isBlocked(id));
@@ -164,6 +163,12 @@ export class ReturningFiles implements MirrorSource {
     const after = areBack && awaited.length === 0 ? null : { ...before, awaited, isCopying, files };
     await services.edits.write(returningEdit(collection, after));
     if (hasProgress && areBack) await this.#recordEnd(collection, before);
+  }
+
+  #progressOf(stored: Edit): Progress {
+    const progress = this.#progress.get(stored) ?? { held: -1, sinceMs: 0, nextFetchMs: 0 };
+    this.#progress.set(stored, progress);
+    return progress;
   }
 
   async #recordEnd(collection: string, { isCopying }: Returning): Promise<void> {
