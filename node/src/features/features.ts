@@ -1,22 +1,17 @@
 /** The list of features. `docs/internals/add-a-page.md` describes how to add one. */
 
-import type { FastifyPluginAsync } from "fastify";
 import { addOperationRoutes } from "../web/operation-routes.ts";
 import { addForms } from "../web/requests/forms.ts";
 import { logoRoutes } from "./appearance/logo-routes.ts";
 import { appearancePageRoutes } from "./appearance/routes.ts";
-import { archiveCopyRoutes } from "./archive-copies/api.ts";
-import { archiveCopyPageRoutes } from "./archive-copies/routes.ts";
+import { ARCHIVE_COPIES } from "./archive-copies/index.ts";
 import { changePageRoutes } from "./audit-log/routes.ts";
-import { campaignApiRoutes } from "./campaigns/api.ts";
-import { campaignPageRoutes } from "./campaigns/routes.ts";
+import { CAMPAIGNS } from "./campaigns/index.ts";
 import { cdxRoutes } from "./cdx/api.ts";
 import { waybackCdxRoutes } from "./cdx/wayback-api.ts";
 import { chartRoutes } from "./charts/routes.ts";
-import { checkRoutes } from "./checks/api.ts";
-import { missingResourcesRoutes } from "./checks/missing-api.ts";
-import { checkPageRoutes } from "./checks/routes.ts";
-import { citationRoutes } from "./citations/routes.ts";
+import { CHECKS } from "./checks/index.ts";
+import { CITATIONS } from "./citations/index.ts";
 import { custodyRoutes } from "./collection-settings/custody-routes.ts";
 import { collectionDeletionRoutes } from "./collection-settings/delete-routes.ts";
 import { collectionImageFormRoutes, collectionImageRoutes } from "./collection-settings/image-routes.ts";
@@ -28,12 +23,12 @@ import { compareRoutes } from "./compare/api.ts";
 import { comparePageRoutes } from "./compare/routes.ts";
 import { copyRoutes } from "./copies/api.ts";
 import { copyPageRoutes } from "./copies/routes.ts";
-import { coverageRoutes } from "./coverage/api.ts";
-import { coveragePageRoutes } from "./coverage/routes.ts";
+import { COVERAGE } from "./coverage/index.ts";
 import { sessionPageRoutes } from "./crawl-sessions/routes.ts";
 import { crawlPageRoutes } from "./crawls/routes.ts";
 import { urlListRoutes } from "./crawls/url-lists-api.ts";
-import { exportRoutes } from "./exports/api.ts";
+import { EXPORTS } from "./exports/index.ts";
+import type { Feature, Routes } from "./feature.ts";
 import { warcRoutes } from "./files/api.ts";
 import { damagedFileRoutes } from "./files/damaged-api.ts";
 import { wasapiRoutes } from "./files/wasapi-api.ts";
@@ -47,7 +42,7 @@ import { loginRolePageRoutes } from "./login-roles/routes.ts";
 import { managePageRoutes } from "./manage/routes.ts";
 import { mirrorOfferRoutes } from "./mirrors/offer-routes.ts";
 import { mirrorRoutes } from "./mirrors/routes.ts";
-import { notificationPageRoutes } from "./notifications/routes.ts";
+import { NOTIFICATIONS } from "./notifications/index.ts";
 import { OPERATIONS } from "./operations.ts";
 import type { FeatureOptions } from "./options.ts";
 import { otherArchivePageRoutes } from "./other-archives/routes.ts";
@@ -61,34 +56,39 @@ import { resultsFilesRoutes } from "./search/download-routes.ts";
 import { resultsRoutes } from "./search/routes.ts";
 import { siteListRoutes } from "./site-list/api.ts";
 import { siteListPageRoutes } from "./site-list/routes.ts";
-import { sourcePageRoutes } from "./sources/routes.ts";
+import { SOURCES } from "./sources/index.ts";
 import { statePageRoutes } from "./status/routes.ts";
 import { tagPageRoutes } from "./tags/routes.ts";
-import { thumbnailRoutes } from "./thumbnails/routes.ts";
+import { THUMBNAILS } from "./thumbnails/index.ts";
 import { tokenPageRoutes } from "./tokens/routes.ts";
 import { uploadRoutes } from "./uploads/api.ts";
 import { uploadPageRoutes } from "./uploads/routes.ts";
 import { partialUploadRoutes } from "./uploads/tus-api.ts";
-import { feedRoutes } from "./watches/feed-routes.ts";
-import { watchPageRoutes } from "./watches/routes.ts";
+import { WATCHES } from "./watches/index.ts";
 import { withdrawalRequestPageRoutes } from "./withdrawal-requests/routes.ts";
 import { withdrawPageRoutes } from "./withdrawals/routes.ts";
 import { withdrawnPageRoutes } from "./withdrawn-pages/api.ts";
 import { withdrawnPagesRoutes } from "./withdrawn-pages/routes.ts";
 
-type Routes = FastifyPluginAsync<FeatureOptions>;
+const OUTER: readonly Feature[] = [
+  CAMPAIGNS,
+  COVERAGE,
+  CHECKS,
+  ARCHIVE_COPIES,
+  SOURCES,
+  NOTIFICATIONS,
+  WATCHES,
+  THUMBNAILS,
+  CITATIONS,
+  EXPORTS,
+];
 
 /** Routes for browsers, whose bodies are forms. The navigation shows their cards in this order. */
 const PAGES: readonly Routes[] = [
   managePageRoutes,
   uploadPageRoutes,
   crawlPageRoutes,
-  campaignPageRoutes,
-  coveragePageRoutes,
-  archiveCopyPageRoutes,
   sessionPageRoutes,
-  sourcePageRoutes,
-  checkPageRoutes,
   collectionListRoutes,
   collectionSettingsRoutes,
   custodyRoutes,
@@ -110,8 +110,7 @@ const PAGES: readonly Routes[] = [
   withdrawalRequestPageRoutes,
   appearancePageRoutes,
   logoRoutes,
-  notificationPageRoutes,
-  watchPageRoutes,
+  ...OUTER.flatMap(({ pages = [] }) => pages),
   changePageRoutes,
   loginRolePageRoutes,
   tokenPageRoutes,
@@ -127,9 +126,6 @@ const PAGES: readonly Routes[] = [
   resultsRoutes,
   resultsFilesRoutes,
   chartRoutes,
-  thumbnailRoutes,
-  citationRoutes,
-  feedRoutes,
   comparePageRoutes,
   capturePageRoutes,
 ];
@@ -141,20 +137,15 @@ const APIS: readonly Routes[] = [
   warcRoutes,
   withdrawnPageRoutes,
   partialUploadRoutes,
-  checkRoutes,
   copyRoutes,
   urlListRoutes,
-  campaignApiRoutes,
-  coverageRoutes,
-  archiveCopyRoutes,
   siteListRoutes,
   searchRoutes,
-  exportRoutes,
   cdxRoutes,
   waybackCdxRoutes,
-  missingResourcesRoutes,
   compareRoutes,
   wasapiRoutes,
+  ...OUTER.flatMap(({ apis = [] }) => apis),
 ];
 
 export const featureRoutes: Routes = async (app, options) => {

@@ -17,74 +17,43 @@ import { createBucketReader } from "../buckets/offload/readers/create-reader.ts"
 import { ReadCounts } from "../buckets/offload/readers/read-counts.ts";
 import { CrawlFollower } from "../collect/crawl/failover/crawl-follower.ts";
 import { MEMBER_NAME_HEADER } from "../contract/member-api.ts";
-import { createCoordination } from "../federation/coordination/create-coordination.ts";
-import { type NodeIdentity, openIdentity } from "../federation/identity/node-identity.ts";
 import { createReplicaSearch } from "../federation/search/local-only-search.ts";
 import { withPendingText } from "../federation/search/pending-text.ts";
 import { StatisticsCache } from "../federation/search/statistics-cache.ts";
-import type { LoadedConfig } from "../platform/config/config.ts";
 import { dataFiles } from "../platform/config/data-files.ts";
-import { FileWatcher } from "../platform/config/file-watcher.ts";
 import { forwardersOf } from "../platform/config/forwarders.ts";
 import { parseHostPort } from "../platform/config/host-port.ts";
 import type { Component } from "../platform/lifecycle/component.ts";
 import { SYSTEM_CLOCK } from "../platform/lifecycle/deadline.ts";
-import { NodeState } from "../platform/lifecycle/node-state.ts";
-import { RunningWork } from "../platform/lifecycle/running-work.ts";
 import type { Logger } from "../platform/observability/logging.ts";
-import { createRegistry } from "../platform/observability/registry.ts";
 import type { MemberConnection } from "../platform/outgoing/member-connection.ts";
 import { SEARCH_LIMITS } from "../protocol/search-messages.ts";
 import { publicListener } from "../web/kept-ports.ts";
-import type { SharedCounter } from "../web/limits/request-counts.ts";
-import type { Logins } from "../web/login/logins.ts";
-import { createHttpMetrics } from "../web/metrics.ts";
 import { createAuthentication } from "../web/requests/authenticate.ts";
 import type { PrimaryForwarding } from "../web/requests/primary-forwarding.ts";
 import { forwardTunnels } from "../web/tunnels/tunnel-ends.ts";
 import { createArchiveApp, type PublicAppOptions } from "./apps/public-app.ts";
-import { openArchive } from "./archive/open-archive.ts";
+import { type Base, openBase } from "./base.ts";
 import { ControlServer } from "./control/control-server.ts";
 import { isMemberProof, memberCredentials, memberProof } from "./control/member-proof.ts";
 import { createReplicaHandler } from "./control/replica-commands.ts";
 import { adminListener, admission, probeListener, readerListeners } from "./listeners.ts";
 import { nodeStatus } from "./node-status.ts";
-import { openOperatorSettings } from "./operator-settings/operator-settings.ts";
 import { replicaCaptures } from "./replica-captures.ts";
 import { partnersOfPrimary } from "./replica-partners.ts";
-import { ResponseCache } from "./response-cache.ts";
 import { connectToPrimary, memberStatus, type Role, setUpRejoin } from "./role.ts";
-import { createLogins, type Node, tokenReporter } from "./running-node.ts";
-import { openSecrets } from "./secrets.ts";
+import type { Node } from "./running-node.ts";
 
 /** Allowance for the round trip to the primary. */
 const ROUND_TRIP_MS = 500;
 
 export async function createReplica(loaded: Role, primaryUrl: string, logger: Logger): Promise<Node> {
   const { config } = loaded;
-  const identity = await openIdentity(loaded, () => new Date());
-  const registry = createRegistry();
-  const state = new NodeState();
-  const work = new RunningWork();
-  const tokenChanged = tokenReporter(state, logger);
-  if (identity.token.problem !== undefined) tokenChanged(identity.token.problem);
   const { dataDir, objectStore } = config;
   const reads = new ReadCounts(() => performance.now());
-  const archive = openArchive({
-    config,
-    entries: loaded.entries,
-    logger,
-    registry,
-    state,
-    signer: identity.keys,
-    isReplica: true,
-    onBucketRead: (hash) => reads.count(hash),
-  });
-  const { services } = archive;
-  const ofOperator = await openOperatorSettings({ config, identity, settings: services.settings, logger });
-  const metrics = createHttpMetrics(registry);
-  const shared = createCoordination({ config, logger, registry, state, nodeId: () => identity.keys().nodeId });
-  const responses = new ResponseCache({ services, identity, store: shared.coordination, configDigest: loaded.digest });
+  const base = await openBase(loaded, logger, { isReplica: true, onBucketRead: (hash) => reads.count(hash) });
+  const { registry, state, work, identity, archive, services, secrets, ofOperator, shared, responses, logins, openId } =
+    base;
   const connection = connectToPrimary(loaded, primaryUrl, identity);
   const rejoin = setUpRejoin({ loaded, identity, connection, services, state, logger });
   const credentials = memberCredentials(identity);
@@ -107,7 +76,6 @@ export async function createReplica(loaded: Role, primaryUrl: string, logger: Lo
       reads,
       registry,
     });
-  const secrets = openSecrets(dataDir, identity);
   const follower = new Follower({
     ...following,
     primary: withSecrets(following.primary, { secrets, connection, credentials, logger }),
@@ -135,16 +103,9 @@ export async function createReplica(loaded: Role, primaryUrl: string, logger: Lo
       ROUND_TRIP_MS + (identity.federation.current?.search?.timeoutMs ?? SEARCH_LIMITS.defaultTimeoutMs),
     send: (...sent: Parameters<PrimaryForwarding["send"]>) => connection.request(...sent),
   };
-  const { logins, openId } = await createLogins(identity, services, config.login);
-  const base = { loaded, logger, metrics, state, work, identity, logins, openId };
-  const { federation, listeners } = await publicListeners({
-    ...base,
-    services,
+  const { federation, listeners } = await publicListeners(base, {
     primary,
-    secrets,
     tunnels: forwardTunnels(connection, () => memberProof(identity.keys().tls.key)),
-    responses,
-    counter: shared.counter,
     peerReads: {
       canAnswerFor: (ofPrimary, needsText) => canAnswerFor(services.memberState(), ofPrimary, needsText),
       onAnswered: createPeerReadMetrics(registry).answered,
@@ -171,20 +132,10 @@ export async function createReplica(loaded: Role, primaryUrl: string, logger: Lo
   });
   const verify = (signal: AbortSignal) => verifyAll(services.stored, signal);
   const commands = createReplicaHandler({ connection, identity, state, verify });
-  const watched = identity.watch({
-    keysChanged: (keys) => {
-      federation.useTls(keys.tls);
-      logger.info({ certificateNotAfter: keys.tls.notAfter }, "keys reloaded");
-    },
-    adminTlsChanged: (tls) => admin?.useTls(tls),
-    tokenChanged,
-  });
-  const watcher = new FileWatcher([...watched, ...shared.watched, ...ofOperator.watched], (error, files) =>
-    logger.warn({ err: error, files }, "changed files not loaded; the previous ones stay in use"),
-  );
+  const watcher = base.watchFiles(admin, ({ tls }) => federation.useTls(tls));
   return {
     components: [
-      ...(await probeListener({ ...base, registry })),
+      ...(await probeListener(base)),
       watcher,
       // The operator sees the progress of a snapshot's download.
       ...(admin === undefined ? [] : [admin]),
@@ -221,38 +172,18 @@ const NO_PEERS = { peers: [], addresses: [] };
 const NO_DISCOVERIES = { discoveries: [], overBudget: false };
 const NO_POLICIES = { policies: [] };
 
-interface ListenerParts
-  extends Pick<PublicAppOptions, "services" | "state" | "metrics" | "openId" | "tunnels" | "peerReads" | "secrets"> {
-  readonly work: RunningWork;
-  readonly loaded: LoadedConfig;
-  readonly logger: Logger;
-  readonly identity: NodeIdentity;
-  readonly logins: Logins;
+interface ListenerParts extends Pick<PublicAppOptions, "tunnels" | "peerReads"> {
   readonly primary: PrimaryForwarding;
-  readonly responses: ResponseCache;
-  readonly counter: SharedCounter | undefined;
 }
 
-async function publicListeners({
-  loaded,
-  identity,
-  services,
-  work,
-  logins,
-  responses,
-  counter,
-  ...parts
-}: ListenerParts) {
-  const { config } = loaded;
-  const nodeId = () => identity.keys().nodeId;
+async function publicListeners(base: Base, parts: ListenerParts) {
+  const { loaded, config, logger, metrics, state, work, identity, nodeId, services, secrets, logins, openId } = base;
   const shared: Omit<PublicAppOptions, "listener"> = {
     ...parts,
-    services,
-    work,
+    ...{ logger, metrics, state, work, nodeId, services, secrets, logins, openId },
     publicUrl: config.publicUrl,
     hasReplayHost: config.replayHost !== undefined,
-    nodeId,
-    federated: responses.before(
+    federated: base.responses.before(
       withPendingText(
         createReplicaSearch({
           local: services.search,
@@ -267,14 +198,13 @@ async function publicListeners({
     ),
     ...replicaCaptures(services, identity, parts.primary),
     partnerNames: partnersOfPrimary(parts.primary, SYSTEM_CLOCK.monotonicMs),
-    ...admission(config, work, services, counter),
+    ...admission(config, work, services, base.shared.counter),
     // Peers have their sessions with the primary.
     callerOf: createAuthentication({
       holderOf: (offered) => logins.holderOf(offered),
       peerOf: () => undefined,
       sessionOf: (request) => logins.sessionOf(request),
     }),
-    logins,
   };
   const { tls } = identity.keys();
   const app = await createArchiveApp({

@@ -1,44 +1,39 @@
-/** Creates the coverage checks of users, and the summaries of sites that they and peers ask for. */
-import type { AccessPolicy } from "../../archive/access.ts";
-import type { ArchiveServices } from "../../archive/archive.ts";
+/** Coverage checks: which sites of a list this archive, its peers and other archives have. */
 import { SiteReader } from "../../archive/catalog/sites/site-reader.ts";
-import type { Withheld } from "../../archive/withdrawals/withheld.ts";
-import type { NodeConfig } from "../../contract/config-schema.ts";
-import type { Peering } from "../../federation/create-peering.ts";
-import type { OtherArchives } from "../../federation/other-archives/other-archive.ts";
-import type { PeerDirectory } from "../../federation/peers/peer-calls.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
+import type { Core, Feature, PeerRoutes } from "../feature.ts";
+import { coverageRoutes } from "./api.ts";
 import { CoverageChecks } from "./coverage-checks.ts";
+import { siteSummaryRoutes } from "./peer-api.ts";
+import { coveragePageRoutes } from "./routes.ts";
 
-interface CoverageParts {
-  readonly config: NodeConfig;
-  readonly services: Pick<ArchiveServices, "collectionList" | "withdrawnPages">;
-  readonly access: AccessPolicy;
-  readonly peers: Pick<Peering, "links" | "names">;
-  readonly directory: PeerDirectory;
-  readonly otherArchives: OtherArchives;
-  readonly withheld: Withheld;
-  readonly nodeId: () => string;
-}
+type Needs = Pick<Core, "config" | "services" | "access" | "withheld" | "nodeId" | "peers" | "gossip" | "search">;
 
-export function createCoverage(parts: CoverageParts) {
-  const { config, services, access, peers, directory, otherArchives, withheld, nodeId } = parts;
-  const { withdrawnPages } = services;
-  const collections = services.collectionList.all;
-  const summaries = new SiteReader({ database: dataFiles(config.dataDir).catalog, collections, withdrawnPages });
-  const checks = new CoverageChecks({
-    ...{ summaries, access, directory, otherArchives },
-    collections: () => collections().map(({ name }) => name),
-    withheld,
-    calls: peers.links,
-    self: () => ({ nodeId: nodeId(), name: config.name }),
-    peerName: peers.names.of,
-  });
-  const stop = async () => {
-    await checks.close();
-    await summaries.close();
-  };
-  const component: Component = { name: "coverage checks", start: async () => {}, stop };
-  return { summaries, checks, component };
-}
+export const COVERAGE = {
+  pages: [coveragePageRoutes],
+  apis: [coverageRoutes],
+  create({ config, services, access, withheld, nodeId, peers, gossip, search }: Needs) {
+    const { withdrawnPages } = services;
+    const collections = services.collectionList.all;
+    const summaries = new SiteReader({ database: dataFiles(config.dataDir).catalog, collections, withdrawnPages });
+    const coverage = new CoverageChecks({
+      ...{ summaries, access, withheld },
+      directory: gossip.currentDirectory,
+      otherArchives: search.otherArchives,
+      collections: () => collections().map(({ name }) => name),
+      calls: peers.links,
+      self: () => ({ nodeId: nodeId(), name: config.name }),
+      peerName: peers.names.of,
+    });
+    const stop = async () => {
+      await coverage.close();
+      await summaries.close();
+    };
+    const component: Component = { name: "coverage checks", start: async () => {}, stop };
+    const peerRoutes: PeerRoutes = async (app, options) => {
+      await app.register(siteSummaryRoutes, { ...options, siteSummaries: summaries });
+    };
+    return { services: { coverage }, component, peerRoutes };
+  },
+} satisfies Feature;

@@ -9,13 +9,8 @@ import { FEDERATION_PATH } from "../../contract/federation-url.ts";
 import { shortId } from "../../contract/peer-name.ts";
 import { pathPrefixOf } from "../../contract/public-url.ts";
 import { logoRoutes } from "../../features/appearance/logo-routes.ts";
-import {
-  type CampaignDefinitionRoutesOptions,
-  campaignDefinitionRoutes,
-} from "../../features/campaigns/definitions/peer-api.ts";
-import { type CampaignReportRoutesOptions, campaignReportRoutes } from "../../features/campaigns/reports/peer-api.ts";
 import { collectionRoutes } from "../../features/collections/api.ts";
-import { type SiteSummaryRoutesOptions, siteSummaryRoutes } from "../../features/coverage/peer-api.ts";
+import type { PeerRoutes } from "../../features/feature.ts";
 import { featureRoutes } from "../../features/features.ts";
 import { captureListRoutes } from "../../features/federation/captures.ts";
 import { type CopiesRoutesOptions, copiesRoutes } from "../../features/federation/copies.ts";
@@ -135,7 +130,7 @@ export interface PublicAppOptions extends AppOptions, MemberCheck, Balancing {
   readonly tunnels?: TunnelEnd | undefined;
   /** On the listener that peers call. */
   readonly leafSearch?: Pick<LeafSearchRoutesOptions, "isPrivate" | "hasSearch" | "monotonicMs">;
-  readonly siteSummaries?: SiteSummaryRoutesOptions["siteSummaries"];
+  readonly featurePeerRoutes?: readonly PeerRoutes[];
   readonly handshakes?: HandshakeResponder;
   readonly invitees?: InvitationRouteOptions["invitees"];
   readonly peers?: Omit<PeersRoutesOptions, "callerOf">;
@@ -145,8 +140,6 @@ export interface PublicAppOptions extends AppOptions, MemberCheck, Balancing {
   readonly certificates?: ClientCertificates;
   readonly crawls?: Pick<CrawlRoutesOptions, "progress">;
   readonly withdrawalRequests?: Omit<WithdrawalRequestRoutesOptions, "callerOf">;
-  readonly campaignDefinitions?: Omit<CampaignDefinitionRoutesOptions, "callerOf">;
-  readonly campaignReports?: Omit<CampaignReportRoutesOptions, "callerOf">;
   readonly mirrorRecords?: Omit<MirrorRecordRoutesOptions, "callerOf">;
   readonly holdersOf?: InventoryRoutesOptions["holdersOf"];
   readonly copyLists?: Omit<CopyListRoutesOptions, "access" | "callerOf">;
@@ -322,16 +315,16 @@ async function limitedRoutes(app: FastifyInstance, options: PublicAppOptions): P
   await app.register(peerRoutes, options);
 }
 
-/** What peers ask on behalf of their users. */
+/** What peers ask on behalf of their users, and what they ask the outer features. */
 async function lookupRoutes(app: FastifyInstance, options: PublicAppOptions): Promise<void> {
-  const { services, access, callerOf, siteSummaries, balancer } = options;
+  const { services, access, callerOf, balancer } = options;
   if (options.leafSearch === undefined) return;
   const leafSearch = { ...services, access, callerOf, balancer, ...options.leafSearch };
   await app.register(leafSearchRoutes, leafSearch);
   await app.register(profileRoutes, leafSearch);
   await app.register(inventoryRoutes, { ...leafSearch, holdersOf: options.holdersOf ?? (() => []) });
   await app.register(captureListRoutes, { ...leafSearch, draining: options.state.draining });
-  if (siteSummaries !== undefined) await app.register(siteSummaryRoutes, { ...leafSearch, siteSummaries });
+  for (const routes of options.featurePeerRoutes ?? []) await app.register(routes, leafSearch);
 }
 
 /** The peer-to-peer routes, except for captures. */
@@ -349,12 +342,6 @@ async function peerRoutes(app: FastifyInstance, options: PublicAppOptions): Prom
   if (options.crawls !== undefined) await app.register(crawlRoutes, { callerOf, ...options.crawls });
   if (options.withdrawalRequests !== undefined) {
     await app.register(withdrawalRequestRoutes, { callerOf, ...options.withdrawalRequests });
-  }
-  if (options.campaignDefinitions !== undefined) {
-    await app.register(campaignDefinitionRoutes, { callerOf, ...options.campaignDefinitions });
-  }
-  if (options.campaignReports !== undefined) {
-    await app.register(campaignReportRoutes, { callerOf, ...options.campaignReports });
   }
   if (options.mirrorRecords !== undefined) {
     await app.register(mirrorRecordRoutes, { callerOf, ...options.mirrorRecords });

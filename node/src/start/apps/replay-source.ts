@@ -2,10 +2,12 @@
  * Serves the browser in which the archive checks its own pages or renders thumbnails. It serves only the captures of one
  * collection, and listens on loopback while that browser runs.
  */
+
 import { randomBytes, timingSafeEqual } from "node:crypto";
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
+import type { ArchiveServices } from "../../archive/archive.ts";
 import { FLASH_PLAYER_PATH } from "../../contract/flash-player.ts";
 import type { ReplayMode } from "../../contract/replay-mode.ts";
 import { archivedPath, MEMORY_DATABASE_PATH } from "../../contract/replay-path.ts";
@@ -82,6 +84,20 @@ export async function openReplaySource(
       await Promise.all([sites.close(), rewritten.close()]);
     },
   };
+}
+
+/** For thumbnails. What other holders withdraw is not known here, so their captures are left out. */
+export function openOwnReplaySource(
+  routes: Omit<PublicAppOptions, "listener">,
+  services: ArchiveServices,
+): Promise<OpenReplay> {
+  const mementos: PublicAppOptions["mementos"] = {
+    ...services.captures,
+    holderOutcomes: () => [],
+    listAll: (...lookup) => routes.mementos.listAll(...lookup),
+  };
+  // On the shared replay host, a page could show another collection in a frame.
+  return openReplaySource({ ...routes, services, mementos }, () => "SiteHosts");
 }
 
 /** A site whose host cannot be named is rewritten. */

@@ -1,29 +1,21 @@
 /** Connects the definitions of campaigns to the archive and its peers. */
-import type { ArchiveServices } from "../../../archive/archive.ts";
-import type { Peering } from "../../../federation/create-peering.ts";
-import type { NodeIdentity } from "../../../federation/identity/node-identity.ts";
+
 import { ownerPeers } from "../../../federation/mirrors/owner/owner-peers.ts";
-import type { PeerDirectory } from "../../../federation/peers/peer-calls.ts";
-import type { NodeState } from "../../../platform/lifecycle/node-state.ts";
-import type { Logger } from "../../../platform/observability/logging.ts";
 import { CAMPAIGNS_FEATURE } from "../../../protocol/limits.ts";
+import type { Core } from "../../feature.ts";
 import { type CampaignsParts, connectCampaigns } from "../campaigns.ts";
 import type { CampaignPeers } from "./campaign-peers.ts";
 
-interface Parts extends Pick<CampaignsParts, "changes" | "ownIds" | "hasAllEntries" | "measured"> {
-  readonly services: ArchiveServices;
-  readonly identity: NodeIdentity;
-  readonly peers: Peering;
-  readonly directory: PeerDirectory;
-  readonly state: NodeState;
-  readonly logger: Logger;
-}
+export type DefinitionNeeds = Pick<
+  Core,
+  "services" | "changes" | "identity" | "ownIds" | "peers" | "gossip" | "state" | "logger"
+>;
 
-export function createCampaigns(parts: Parts) {
-  const { services, identity, peers, state, logger } = parts;
-  const members = campaignPeers(parts);
-  const { peersChanged, server, ...campaigns } = connectCampaigns({
-    ...parts,
+export function createDefinitions(needs: DefinitionNeeds, given: Pick<CampaignsParts, "hasAllEntries" | "measured">) {
+  const { services, changes, identity, ownIds, peers, state, logger } = needs;
+  const members = campaignPeers(needs);
+  const { peersChanged, ...campaigns } = connectCampaigns({
+    ...{ ...given, changes, ownIds },
     settings: services.settings,
     edits: services.edits,
     keys: identity.keys,
@@ -37,11 +29,11 @@ export function createCampaigns(parts: Parts) {
   peers.table.onChange(({ kind, entry }) => {
     if (kind === "record" && peers.trust.isNamed(entry.nodeId)) peersChanged();
   });
-  return { ...campaigns, peers: members, routes: { server, draining: state.draining } };
+  return { ...campaigns, peers: members };
 }
 
-function campaignPeers(parts: Parts): CampaignPeers {
-  const { identity, peers, directory, ownIds } = parts;
+function campaignPeers(parts: DefinitionNeeds): CampaignPeers {
+  const { identity, peers, gossip, ownIds } = parts;
   const nodeId = () => identity.keys().nodeId;
   const isTrusted = (id: string) => peers.trust.isNamed(id);
   const ofOwner = ownerPeers(parts, isTrusted);
@@ -54,7 +46,7 @@ function campaignPeers(parts: Parts): CampaignPeers {
     addressesOf: ofOwner.addressesOf,
     nameOf: peers.names.forReaders,
     possibleOwners: () => {
-      const known = directory.known();
+      const known = gossip.directory.known();
       const features = new Map(known.map((peer) => [peer.nodeId, peer.features ?? []]));
       // A peer that was just added is not in the directory yet.
       const added = parts.services.settings.entries("peers").map(({ key }) => ofOwner.current(key));

@@ -1,25 +1,13 @@
-/** Connects the reports of campaigns to the archive and its peers. */
-import type { ArchiveServices } from "../../../archive/archive.ts";
-import type { Peering } from "../../../federation/create-peering.ts";
-import type { NodeIdentity } from "../../../federation/identity/node-identity.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
-import type { NodeState } from "../../../platform/lifecycle/node-state.ts";
-import type { Logger } from "../../../platform/observability/logging.ts";
-import type { createCampaigns } from "../definitions/create-definitions.ts";
+import type { createDefinitions, DefinitionNeeds } from "../definitions/create-definitions.ts";
 import type { CampaignReports } from "../progress/reports.ts";
 import { HeldReports } from "./held-reports.ts";
 import { reportCalls } from "./report-calls.ts";
 
-interface Parts {
-  readonly campaigns: Pick<ReturnType<typeof createCampaigns>, "definitions" | "store" | "peers">;
-  readonly services: Pick<ArchiveServices, "edits">;
-  readonly identity: Pick<NodeIdentity, "keys">;
-  readonly peers: Pick<Peering, "links">;
-  readonly state: NodeState;
-  readonly logger: Logger;
-}
-
-export function createCampaignReports({ campaigns, services, identity, peers, state, logger }: Parts) {
+export function createReports(
+  { services, identity, peers, logger }: DefinitionNeeds,
+  campaigns: ReturnType<typeof createDefinitions>,
+) {
   const warned = new Set<string>();
   const reports = new HeldReports({
     definitions: campaigns.definitions,
@@ -48,5 +36,5 @@ export function createCampaignReports({ campaigns, services, identity, peers, st
     stop: async () => reports.follow(false),
   };
   const service: CampaignReports = reports;
-  return { service, stored, component, routes: { server: reports.server, draining: state.draining } };
+  return { service, stored, component, server: reports.server };
 }

@@ -1,27 +1,46 @@
 /** Connects the progress of campaigns, their files and this archive's share of the work. */
-import type { Registry } from "prom-client";
+import type { Core } from "../../feature.ts";
 import type { Campaigns } from "../campaign-service.ts";
 import type { CampaignDefinitions } from "../definitions/interfaces.ts";
-import { connectContributions } from "../files/connect-contributions.ts";
+import { createContributions } from "../files/create-contributions.ts";
 import { MergedCampaigns } from "../progress/merged-campaigns.ts";
+import type { CampaignReports } from "../progress/reports.ts";
 import { CampaignWork } from "./campaign-work.ts";
 import { createCampaignMetrics } from "./metrics.ts";
-import type { WorkParts } from "./parts.ts";
 
-interface Parts
-  extends Omit<Parameters<typeof connectContributions>[0], "definitions" | "reports">,
-    Pick<WorkParts, "reports" | "browsers"> {
-  readonly campaigns: { readonly definitions: CampaignDefinitions; readonly service: Pick<Campaigns, "seeds"> };
-  readonly registry: Registry;
-}
+export type WorkNeeds = Pick<
+  Core,
+  | "config"
+  | "services"
+  | "nodeId"
+  | "peers"
+  | "sync"
+  | "mirrors"
+  | "records"
+  | "browsers"
+  | "registry"
+  | "state"
+  | "logger"
+>;
 
-export function createCampaignWork({ campaigns, reports, browsers, registry, ...parts }: Parts) {
-  const { definitions, service } = campaigns;
-  const { nodeId, peers, services, state, logger } = parts;
+export function createWork(
+  { config, services, nodeId, peers, sync, mirrors, records, browsers, registry, state, logger }: WorkNeeds,
+  { definitions, service }: { readonly definitions: CampaignDefinitions; readonly service: Pick<Campaigns, "seeds"> },
+  reports: CampaignReports,
+) {
   const common = { definitions, reports, nodeId, nowMs: () => Date.now() };
   const presentId = (id: string) => peers.successions.current(id);
   const merged = new MergedCampaigns({ ...common, presentId, seeds: service.seeds });
-  const contributions = connectContributions({ ...parts, definitions, reports: () => merged });
+  const contributions = createContributions({
+    ...{ services, definitions, records, nodeId, presentId, logger },
+    reports: merged,
+    mirrors: mirrors.followed,
+    fetchFile: sync.fetchReported,
+    hasStore: config.capabilities.includes("store"),
+    peerName: peers.names.of,
+    note: state.note(),
+    monotonicMs: () => performance.now(),
+  });
   const work = new CampaignWork({
     ...{ ...common, merged, contributions, browsers, logger },
     nextFileChange: () => services.holdings.nextChange(),

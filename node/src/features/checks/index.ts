@@ -1,0 +1,37 @@
+/** Quality checks: compares replayed pages with their screenshots, fetches what they lack, and keeps reviews. */
+import type { Core, Feature } from "../feature.ts";
+import { checkRoutes } from "./api.ts";
+import { Comparisons, type ComparisonsParts } from "./comparisons.ts";
+import { missingResourcesRoutes } from "./missing-api.ts";
+import { MissingFetches } from "./missing-fetches.ts";
+import { Reviews } from "./reviews.ts";
+import { checkPageRoutes } from "./routes.ts";
+
+type Needs = Pick<Core, "config" | "services" | "intake" | "search" | "browsers" | "allCrawls" | "logger">;
+
+export const CHECKS = {
+  pages: [checkPageRoutes],
+  apis: [checkRoutes, missingResourcesRoutes],
+  create(needs: Needs, openReplay: ComparisonsParts["openReplay"]) {
+    const { config, services, intake, search, browsers, allCrawls, logger } = needs;
+    const isCrawling = async () =>
+      (await allCrawls()).some(({ state, obstacle }) => state === "running" || obstacle?.kind === "browser");
+    const comparisons = new Comparisons({ config, services, openReplay, browsers, isCrawling, logger });
+    const missingFetches = new MissingFetches({
+      ...{ config, intake, logger },
+      collections: services.collectionList.all,
+      missingResources: comparisons.missingResources,
+      withdrawnPages: services.withdrawnPages,
+      checkAgain: (page, signal) => comparisons.checkAgain(page, signal),
+      requestsOf: (page) => comparisons.requestsOf(page),
+      crawlOf: async (page) => {
+        const name = (await comparisons.of(page))?.crawl;
+        return (await allCrawls()).find(({ settings }) => settings.name === name)?.settings;
+      },
+      ofTrustedPeers: search.ofTrustedPeers,
+      ofOtherArchives: search.ofOtherArchives,
+      nowMs: () => Date.now(),
+    });
+    return { services: { comparisons, missingFetches, reviews: new Reviews(services.edits) } };
+  },
+} satisfies Feature;

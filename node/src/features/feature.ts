@@ -1,0 +1,70 @@
+/**
+ * An outer feature is one that the core can run without. Its `index.ts` declares its routes, and creates its services
+ * from the members of `Core` that it names. `docs/internals/add-a-feature.md` describes how to add one.
+ */
+import type { FastifyPluginAsync } from "fastify";
+import type { Registry } from "prom-client";
+import type { AccessPolicy } from "../archive/access.ts";
+import type { ArchiveServices, IntakeService } from "../archive/archive.ts";
+import type { AuditLogService } from "../archive/edits/audit-log.ts";
+import type { SecretStore } from "../archive/secrets/secret-store.ts";
+import type { Withheld } from "../archive/withdrawals/withheld.ts";
+import type { BrowserLimit } from "../collect/browser/browser-limit.ts";
+import type { CrawlService } from "../collect/crawl/crawl-service.ts";
+import type { NodeConfig } from "../contract/config-schema.ts";
+import type { GossipComponents } from "../federation/create-gossip.ts";
+import type { Peering } from "../federation/create-peering.ts";
+import type { SearchComponents } from "../federation/create-search.ts";
+import type { NodeIdentity } from "../federation/identity/node-identity.ts";
+import type { Mirrors } from "../federation/mirrors/follow/mirrors.ts";
+import type { CollectionRecords } from "../federation/mirrors/records/interfaces.ts";
+import type { Sync } from "../federation/sync/sync.ts";
+import type { NodeState } from "../platform/lifecycle/node-state.ts";
+import type { Logger } from "../platform/observability/logging.ts";
+import type { LeafSearchRoutesOptions } from "./federation/search.ts";
+import type { FeatureOptions } from "./options.ts";
+
+export type Routes = FastifyPluginAsync<FeatureOptions>;
+/** Only the listeners that peers call on the primary have these. */
+export type PeerRoutes = FastifyPluginAsync<LeafSearchRoutesOptions>;
+
+export interface Feature {
+  /** Routes for browsers, whose bodies are forms. */
+  readonly pages?: readonly Routes[];
+  /** Routes for programs. */
+  readonly apis?: readonly Routes[];
+  /** Runs on the primary only. It starts nothing: `start/node.ts` starts the components that it returns. */
+  readonly create?: (...needs: never[]) => { readonly peerRoutes?: PeerRoutes } & Record<string, unknown>;
+}
+
+/** What the core of a primary offers to the outer features. */
+export interface Core {
+  readonly config: NodeConfig;
+  readonly logger: Logger;
+  readonly registry: Registry;
+  readonly state: NodeState;
+
+  readonly services: ArchiveServices;
+  readonly access: AccessPolicy;
+  readonly changes: AuditLogService;
+  readonly secrets: SecretStore;
+  /** Stores files that the archive then owns like uploads. */
+  readonly intake: IntakeService;
+  /** What must not be shown or copied from other archives. */
+  readonly withheld: Withheld;
+
+  readonly identity: NodeIdentity;
+  readonly nodeId: () => string;
+  /** Also those of earlier identities. */
+  readonly ownIds: () => readonly string[];
+  readonly peers: Peering;
+  readonly gossip: GossipComponents;
+  readonly sync: Sync;
+  readonly mirrors: Mirrors;
+  readonly records: CollectionRecords;
+  readonly search: SearchComponents;
+
+  readonly browsers: BrowserLimit;
+  /** Not for `create` itself, because the crawler is created after the features that it calls. */
+  readonly allCrawls: CrawlService["all"];
+}

@@ -1,0 +1,60 @@
+/** The first stage of a primary and of a read replica: its identity, its archive, its settings and its logins. */
+import { createCoordination } from "../federation/coordination/create-coordination.ts";
+import { type NodeIdentity, openIdentity } from "../federation/identity/node-identity.ts";
+import { FileWatcher } from "../platform/config/file-watcher.ts";
+import { NodeState } from "../platform/lifecycle/node-state.ts";
+import { RunningWork } from "../platform/lifecycle/running-work.ts";
+import type { Logger } from "../platform/observability/logging.ts";
+import { createRegistry } from "../platform/observability/registry.ts";
+import type { Listener } from "../web/listener.ts";
+import { createHttpMetrics } from "../web/metrics.ts";
+import { type ArchiveParts, openArchive } from "./archive/open-archive.ts";
+import { openOperatorSettings } from "./operator-settings/operator-settings.ts";
+import { ResponseCache } from "./response-cache.ts";
+import type { Role } from "./role.ts";
+import { createLogins, tokenReporter } from "./running-node.ts";
+import { openSecrets } from "./secrets.ts";
+
+export type Base = Awaited<ReturnType<typeof openBase>>;
+
+export async function openBase(
+  loaded: Role,
+  logger: Logger,
+  ofReplica: Pick<ArchiveParts, "isReplica" | "onBucketRead"> = {},
+) {
+  const { config, entries } = loaded;
+  const registry = createRegistry();
+  const state = new NodeState();
+  const identity = await openIdentity(loaded, () => new Date());
+  const nodeId = () => identity.keys().nodeId;
+  const tokenChanged = tokenReporter(state, logger);
+  if (identity.token.problem !== undefined) tokenChanged(identity.token.problem);
+
+  const archive = openArchive({ config, entries, logger, registry, state, signer: identity.keys, ...ofReplica });
+  const { services } = archive;
+  const ofOperator = await openOperatorSettings({ config, identity, settings: services.settings, logger });
+  const shared = createCoordination({ config, logger, registry, state, nodeId });
+
+  /** Follows the files that may be replaced while the node runs. */
+  const watchFiles = (admin: Listener | undefined, useKeys: (keys: ReturnType<NodeIdentity["keys"]>) => void) => {
+    const watched = identity.watch({
+      keysChanged: (keys) => {
+        useKeys(keys);
+        logger.info({ certificateNotAfter: keys.tls.notAfter }, "keys reloaded");
+      },
+      adminTlsChanged: (tls) => admin?.useTls(tls),
+      tokenChanged,
+    });
+    return new FileWatcher([...watched, ...shared.watched, ...ofOperator.watched], (error, files) =>
+      logger.warn({ err: error, files }, "changed files not loaded; the previous ones stay in use"),
+    );
+  };
+  return {
+    ...{ loaded, config, logger, registry, state, identity, nodeId, archive, services, ofOperator, shared, watchFiles },
+    work: new RunningWork(),
+    metrics: createHttpMetrics(registry),
+    secrets: openSecrets(config.dataDir, identity),
+    responses: new ResponseCache({ services, identity, store: shared.coordination, configDigest: loaded.digest }),
+    ...(await createLogins(identity, services, config.login)),
+  };
+}

@@ -1,0 +1,119 @@
+/** The third stage of a primary: copies of files in buckets, at peers and in mirrors, and the search across them. */
+import { exceptIntoMirrors } from "../../archive/ingest/except-into-mirrors.ts";
+import { createWithheld } from "../../archive/withdrawals/withheld.ts";
+import { createBuckets } from "../../buckets/create-buckets.ts";
+import type { IndexProgress } from "../../contract/copy-map.ts";
+import { createCopyReporting } from "../../features/copies/create-copy-reporting.ts";
+import { copySites } from "../../federation/copy-sites.ts";
+import { createSearch } from "../../federation/create-search.ts";
+import { createMirrors } from "../../federation/mirrors/follow/create-mirrors.ts";
+import { RecordClient } from "../../federation/mirrors/records/record-client.ts";
+import { RecordStore } from "../../federation/mirrors/records/record-store.ts";
+import { serviceKeyOf } from "../../federation/peers/signed-calls.ts";
+import { createSyncMetrics } from "../../federation/sync/metrics.ts";
+import type { CopyEvidence } from "../../federation/sync/replication/copy-evidence.ts";
+import { createSync } from "../../federation/sync/sync.ts";
+import { dataFiles } from "../../platform/config/data-files.ts";
+import { connectCopyMap } from "../copy-map.ts";
+import { createPublishing } from "../create-publishing.ts";
+import { dividedCollections } from "../divided-collections.ts";
+import { createWithdrawalRequests } from "../withdrawal-requests.ts";
+import type { WithPeers } from "./peers.ts";
+
+export type WithCopies = ReturnType<typeof addCopies>;
+
+export function addCopies(node: WithPeers) {
+  const { loaded, config, logger, registry, state, identity, nodeId, ownIds, services, secrets, changes } = node;
+  const { peers, gossip, peerSettings, presentId } = node;
+  const { directory } = gossip;
+  const collections = services.collectionList.all;
+  const federation = () => peers.successions.federation(peerSettings.current().federation);
+  const { federation: document } = identity;
+
+  const buckets = createBuckets({
+    ...{ ownIds, secrets, config, nodeId, state, logger, services, registry },
+    identity: identity.keys,
+    policy: node.ofOperator.delivered?.backupPolicy,
+    requests: { current: () => document.current?.requests, onChange: (listener) => document.onChange(listener) },
+  });
+
+  const syncMetrics = createSyncMetrics(registry);
+  const sync = createSync({
+    ...{ presentId, config, federation, logger },
+    archive: services,
+    calls: peers.links,
+    onReachable: peers.onReachable,
+    signer: identity.keys,
+    serviceKeyOf: (peer) => serviceKeyOf(peers.table, peer, Date.now()),
+    bans: peers.bans,
+    sites: copySites(peers, gossip),
+    evidence: (): CopyEvidence => copyMap.evidence,
+    onSettingsChange: (listener) => {
+      peers.successions.onChange(listener);
+      services.settings.onChange("collections", listener);
+    },
+    fromBucket: buckets.recover,
+    metrics: syncMetrics,
+  });
+  const { leftToPeers, withdraw, audit } = sync.keeping;
+  const copyMap = connectCopyMap({
+    ...{ services, peers, gossip, nodeId, leftToPeers, audit, logger },
+    dataDir: config.dataDir,
+    settings: peerSettings,
+    records: () => records,
+    indexOf: (name): IndexProgress | undefined => mirrors.service.indexOf(name),
+  });
+  const copies = createCopyReporting({ copyMap: copyMap.service, sync, identity, config, registry, logger });
+  const withdrawalRequests = createWithdrawalRequests({
+    services,
+    identity,
+    peers,
+    logger,
+    collections,
+    directory,
+    withdraw,
+  });
+
+  const records = new RecordStore(services.edits);
+  const mirrors = createMirrors({
+    ...{ services, records, directory, withdraw, presentId, nodeId, changes, logger },
+    client: new RecordClient({ calls: peers.links, store: records, current: presentId, ownIds }),
+    calls: peers.links,
+    spoolFolder: dataFiles(config.dataDir).incoming,
+    maxBytes: config.limits.uploadBytes,
+    federation: peerSettings,
+    compare: sync.mirrors.compare,
+    isKnownPeer: (id) => peers.trust.isNamed(id) || peers.table.get(id) !== undefined,
+    peerName: peers.names.of,
+  });
+  const publishing = createPublishing({
+    ...{ config, services, identity, peers, sync, changes, state, logger },
+    store: records,
+    peerEditor: node.federation.peers,
+    identify: node.federation.identify,
+    assignment: loaded.assigned?.started,
+  });
+  sync.mirrors.add(mirrors.files);
+  sync.mirrors.add(publishing.returning);
+
+  const { followed } = mirrors.service;
+  const { holdings, withdrawnPages } = services;
+  const dividedOf = dividedCollections({ services, mirrors: followed, federation, leftToPeers, nodeId });
+  const withheld = createWithheld({ collections, holdings, withdrawnPages, leftToPeers, signedOf: followed.signedOf });
+  const search = createSearch({
+    ...{ dividedOf, services, identity, registry, logger, collections, withheld },
+    otherArchiveEntries: () => peerSettings.otherArchives.map(({ value }) => value),
+    cache: node.responses.cache,
+    peers: { calls: peers.links, others: peers.others, directory },
+  });
+
+  return {
+    ...node,
+    ...{ buckets, sync, syncMetrics, copyMap, copies, withdrawalRequests, records, mirrors, publishing },
+    ...{ dividedOf, withheld, search },
+    /** For files from crawls and sources. The archive owns them like uploads, even if a policy had copied them before. */
+    owned: exceptIntoMirrors(sync.keeping.owning(services), services.collectionList),
+    mirrorFiles: async (name: string) => mirrors.indexFilesOf(name) ?? sync.mirrors.filesOf(name),
+    mirrorStatuses: async () => (await mirrors.service.list(state.draining)).map((one) => one.status),
+  };
+}

@@ -1,0 +1,69 @@
+/** The fourth stage of a primary: the crawler and the outer features. */
+import type { CrawlService } from "../../collect/crawl/crawl-service.ts";
+import { createCrawls } from "../../collect/crawl/crawls.ts";
+import { createCrawlMetrics } from "../../collect/crawl/lifecycle/metrics.ts";
+import { SharedCrawls } from "../../collect/crawl/sharing/shared-crawls.ts";
+import { ARCHIVE_COPIES } from "../../features/archive-copies/index.ts";
+import { CAMPAIGNS } from "../../features/campaigns/index.ts";
+import { CHECKS } from "../../features/checks/index.ts";
+import { COVERAGE } from "../../features/coverage/index.ts";
+import type { Core } from "../../features/feature.ts";
+import { NOTIFICATIONS } from "../../features/notifications/index.ts";
+import { SOURCES } from "../../features/sources/index.ts";
+import { THUMBNAILS } from "../../features/thumbnails/index.ts";
+import { WATCHES } from "../../features/watches/index.ts";
+import type { PublicAppOptions } from "../apps/public-app.ts";
+import { openOwnReplaySource, openReplaySource } from "../apps/replay-source.ts";
+import { createBrowsers } from "../create-browsers.ts";
+import { admission } from "../listeners.ts";
+import { modeOfReaders } from "../replay-hosts.ts";
+import type { WithCopies } from "./copies.ts";
+
+export type WithFeatures = ReturnType<typeof addFeatures>;
+
+/** @param routes - for the browsers that open archived pages; not called before the start */
+export function addFeatures(node: WithCopies, routes: () => Omit<PublicAppOptions, "listener">) {
+  const { loaded, config, logger, registry, state, nodeId, services, secrets, archiveUid, peers, gossip } = node;
+  const { settings, edits } = services;
+  const { delivered } = node.ofOperator;
+  const admitted = admission(config, node.work, { ...services, presentId: node.presentId }, node.shared.counter);
+  const browsers = createBrowsers(delivered, config.files.keys);
+  const { intake } = node.owned;
+  const allCrawls: CrawlService["all"] = () => crawls.service.all();
+  const core: Core = { ...node, access: admitted.access, mirrors: node.mirrors.service, intake, browsers, allCrawls };
+
+  const campaigns = CAMPAIGNS.create(core, () => (delivered?.missingSeedLists.length ?? 0) === 0);
+  const checks = CHECKS.create(core, () => openReplaySource(routes(), (isPublic) => modeOfReaders(loaded, isPublic)));
+  const sharing = new SharedCrawls({
+    crawls: () => settings.list("crawls"),
+    nodeId,
+    calls: peers.links,
+    directory: gossip.directory,
+    monotonicMs: () => performance.now(),
+  });
+  const crawls = createCrawls({
+    ...{ config, settings, edits, state, logger, archiveUid, browsers, sharing, secrets },
+    sites: campaigns.sites,
+    intake: checks.services.comparisons.watching(intake),
+    metrics: createCrawlMetrics(registry),
+  });
+  const notifications = NOTIFICATIONS.create(core, async () => ({
+    crawls: await allCrawls(),
+    campaigns: campaigns.all(),
+    mirrors: await node.mirrorStatuses(),
+    backup: node.buckets.status().backup,
+    copies: await node.copies.alerts.check(),
+    peers: gossip.reports.peers(),
+  }));
+  const features = {
+    campaigns,
+    checks,
+    notifications,
+    archiveCopies: ARCHIVE_COPIES.create(core),
+    coverage: COVERAGE.create(core),
+    sources: SOURCES.create(core),
+    thumbnails: THUMBNAILS.create(core, () => openOwnReplaySource(routes(), services)),
+    watches: WATCHES.create(core, notifications.channels),
+  };
+  return { ...node, admitted, browsers, sharing, crawls, features };
+}

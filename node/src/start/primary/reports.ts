@@ -1,0 +1,82 @@
+/** What a primary tells about itself: to the operator on the admin port, and to staff on the status page. */
+import type { AdminStatus } from "../../contract/admin-api.ts";
+import type { ArchiveState } from "../../features/status/archive-state.ts";
+import { collectionsReport, keepsCopies } from "../collections-report.ts";
+import { crawlStatus } from "../crawl-status.ts";
+import { ownsMirroredCollections } from "../create-identity-exports.ts";
+import type { adminListener } from "../listeners.ts";
+import { nodeStatus } from "../node-status.ts";
+import { crawlsReport } from "../operator-settings/crawls-report.ts";
+import { createOtherArchivesReport } from "../operator-settings/other-archives-report.ts";
+import type { createPrimaryRecovery } from "../primary-recovery.ts";
+import { memberStatus } from "../role.ts";
+import type { WithFeatures } from "./features.ts";
+
+export interface Reports {
+  readonly admin: Parameters<typeof adminListener>[1];
+  readonly archiveState: () => Promise<ArchiveState>;
+}
+
+export function createReports(node: WithFeatures, recovery: ReturnType<typeof createPrimaryRecovery>): Reports {
+  const { loaded, identity, state, services, ofOperator, peers, gossip, invitations, sync, mirrorFiles } = node;
+  const { settings } = services;
+  const { delivered } = ofOperator;
+  const copyMap = node.copyMap.service;
+  const crawls = node.crawls.service;
+  const otherArchives = createOtherArchivesReport(settings, node.search.otherArchives, state.draining);
+  const ofMember = memberStatus(loaded, identity);
+  const status = (): AdminStatus =>
+    nodeStatus(loaded, identity, state, {
+      ...node.buckets.status(),
+      ...node.shared.status(),
+      ...node.archive.searchStatus(),
+      ...ofMember(),
+      settings: ofOperator.report(),
+      ...(delivered && { browsers: node.browsers.demand() }),
+      otherArchives: otherArchives(),
+      invitations: { waiting: invitations.isWaiting },
+      ...node.peerObjects.status,
+      keepsCopies: keepsCopies(copyMap.summaries()),
+      isMirrored: ownsMirroredCollections(services.collectionList, node.records),
+      ...sync.damaged.status,
+      ...node.features.sources.status(),
+      ...(loaded.member === undefined ? {} : { member: loaded.member }),
+      ...(recovery.left === undefined ? {} : { takingBack: recovery.left }),
+    });
+  const campaigns = node.features.campaigns.views;
+  return {
+    admin: {
+      status,
+      settings: delivered,
+      collections: () =>
+        collectionsReport({
+          copyMap,
+          mirrors: node.mirrors.service,
+          sync: { ...sync, mirrors: { filesOf: mirrorFiles } },
+        }),
+      crawls: () => crawlsReport({ state, crawls, campaigns, settings, versions: () => delivered?.crawlVersions }),
+      storedStatus: () => crawlStatus(crawls, state),
+      depart: () => gossip.gossip.departureNotices.depart(),
+      reports: {
+        peers: () => invitations.addTo(gossip.reports.peers()),
+        discoveries: gossip.reports.discoveries,
+        policies: sync.policies,
+      },
+    },
+    archiveState: async () => ({
+      status: status(),
+      ...node.peerSettings.current(),
+      peerName: peers.names.of,
+      peers: gossip.reports.peers(),
+      discoveries: gossip.reports.discoveries(),
+      policies: sync.policies(),
+      copies: await sync.list(),
+      transfers: await sync.transfers(),
+      mirrors: await Promise.all(
+        (await node.mirrorStatuses()).map(async (one) => ({ status: one, files: await mirrorFiles(one.name) })),
+      ),
+      damaged: sync.damaged.hashes,
+      configProblems: loaded.problems(),
+    }),
+  };
+}
