@@ -115,7 +115,11 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
     ...publishing.components,
     node.copyMap.component,
     createMemberRepair({ members: replicasOf(base), stored, blobs: archive.blobs, logger }),
-    new CollectionUpkeep({ services, withdraw: sync.keeping.withdraw, report: state.note() }),
+    new CollectionUpkeep({
+      services,
+      withdraw: sync.keeping.withdraw,
+      report: state.reporter("collection-change-failed"),
+    }),
     node.withdrawalRequests.sent,
     features.checks.services.comparisons,
     ...features.thumbnails.components,

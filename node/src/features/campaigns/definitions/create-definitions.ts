@@ -22,7 +22,7 @@ export function createDefinitions(needs: DefinitionNeeds, given: Pick<CampaignsP
     peers: members,
     links: peers.links,
     admitGuests: peers.admitGuests,
-    report: state.note(),
+    report: state.reporter("campaign-blocked"),
     failed: (error) => logger.warn({ err: error }, "could not update a campaign"),
   });
   peers.onTrustChange(peersChanged);

@@ -38,14 +38,14 @@ export function createWork(
     fetchFile: sync.fetchReported,
     hasStore: config.capabilities.includes("store"),
     peerName: peers.names.of,
-    note: state.note(),
+    note: state.reporter("campaign-files-missing"),
     monotonicMs: () => performance.now(),
   });
   const work = new CampaignWork({
     ...{ ...common, merged, contributions, browsers, logger },
     nextFileChange: () => services.holdings.nextChange(),
     random: Math.random,
-    note: state.note(),
+    note: state.reporter("campaign-cannot-crawl"),
   });
   const { progress, sites, onChange, measured } = merged;
   const all = () =>
