@@ -18,6 +18,9 @@ const NODE_LAYERS = [
   "start",
   "cli",
 ];
+/** The features that the core can run without. */
+const OUTER_FEATURES =
+  "^node/src/features/(archive-copies|campaigns|checks|citations|coverage|exports|notifications|sources|thumbnails|watches)/";
 const operator = (folders) => `^operator/src/(${folders})/`;
 const OPERATOR_LAYERS = ["config", "observability", "cluster", "model", "documents", "wiring", "controllers", "start"];
 const forbid = (name, comment, from, to) => ({ name, severity: "error", comment, from, to });
@@ -74,6 +77,24 @@ export default {
     ),
     ...layerRules("node", NODE_LAYERS, node),
     ...layerRules("operator", OPERATOR_LAYERS, operator),
+    forbid(
+      "features-by-their-index",
+      "the composition knows an outer feature by its index, apart from what reads the archive on every member",
+      { path: "^node/src/(start/(?!archive/)|features/features\\.ts$)", pathNot: TESTS },
+      { path: `${OUTER_FEATURES}(?!index\\.ts$)`, dependencyTypesNot: ["type-only"] },
+    ),
+    forbid(
+      "index-for-the-composition",
+      "the index of a feature loads its routes and services, so commands and other features do not import it",
+      { path: "^node/src/(?!start/primary/|features/features\\.ts$)", pathNot: TESTS },
+      { path: `${OUTER_FEATURES}index\\.ts$` },
+    ),
+    forbid(
+      "feature-services-without-http",
+      "in an outer feature, only the routes and the files that they share know fastify",
+      { path: OUTER_FEATURES, pathNot: `(routes|api|campaigns/shown|coverage/downloads)\\.ts$|${TESTS}` },
+      { path: "node_modules/(@?fastify)" },
+    ),
     forbid(
       "federation-services",
       "gossip, sync, search and captures meet in start/ only",

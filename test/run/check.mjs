@@ -42,7 +42,7 @@ async function layersHold() {
 /** How code names a page of the manual. */
 const PAGE_IN_CODE = "docs/(start|guides|reference|internals)/[a-z/-]+[.]md";
 /** Pages whose code spans name files and folders. */
-const MAPS = ["docs/internals/architecture.md", "docs/internals/find-code.md"];
+const MAPS = ["architecture", "main-paths", "find-code", "add-a-feature"].map((page) => `docs/internals/${page}.md`);
 
 async function documentationIsRight() {
   const read = (path) => readFileSync(join(ROOT, path), "utf8");

@@ -26,6 +26,9 @@ const PLANTED = {
   "operator-layer-model": { "operator/src/model/planted-layer.ts": 'import "../wiring/wiring.ts";\n' },
   "kube-runtime-alone": { "kube-runtime/src/runtime/planted.ts": 'import "../../../crds/src/index.ts";\n' },
   "fastify-in-web": { "node/src/archive/warc/planted-web.ts": 'import "fastify";\n' },
+  "features-by-their-index": { "node/src/start/planted.ts": 'import "../features/watches/atom.ts";\n' },
+  "index-for-the-composition": { "node/src/cli/planted.ts": 'import "../features/citations/index.ts";\n' },
+  "feature-services-without-http": { "node/src/features/watches/planted.ts": 'import "fastify";\n' },
   "peers-answer-locally": { "node/src/search/local-search.ts": 'import "../federation/search/peer-client.ts";\n' },
   "sqlite-in-storage": { "node/src/archive/warc/planted-sql.ts": 'import "node:sqlite";\n' },
 };

@@ -7,8 +7,8 @@ import { lowerThreadPriority } from "../../platform/threads/low-priority.ts";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import type { CompareCalls, ReplaySource } from "./compare-calls.ts";
 import { screenshotDifference, textDifference } from "./page-difference.ts";
+import { ReplayBrowser } from "./replay-browser.ts";
 import { replayProxy } from "./replay-proxy.ts";
-import { ReplayBrowser } from "./replayed-page.ts";
 
 /** Timeout for one page, including its resources and controls. */
 const PAGE_MS = 150_000;

@@ -4,8 +4,8 @@ import { useTemporaryFolder } from "../../platform/config/env.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { lowerThreadPriority } from "../../platform/threads/low-priority.ts";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
+import { ReplayBrowser } from "../checks/replay-browser.ts";
 import { replayProxy } from "../checks/replay-proxy.ts";
-import { ReplayBrowser } from "../checks/replayed-page.ts";
 import type { RenderCalls, RenderData } from "./calls.ts";
 import { thumbnailOf } from "./scale-image.ts";
 
