@@ -21,6 +21,8 @@ class Archive {
   static readonly all = new Map<string, Archive>();
   rows = new Map<string, Edit>();
   readonly audit: string[] = [];
+  /** The present ids of peers that have changed their keys. */
+  readonly moves = new Map<string, string>();
   readonly id: string;
   blocksFetched = 0;
   readonly #keys;
@@ -84,7 +86,8 @@ class Archive {
     const campaigns = connectCampaigns({
       ...{ settings, edits, keys: () => this.#keys, ownIds: () => [this.id], hasAllEntries: () => true },
       peers: {
-        ...{ nodeId: () => this.id, current: (id) => id, isTrusted, mayBeTrusted: isTrusted, isBlocked: () => false },
+        ...{ nodeId: () => this.id, isTrusted, mayBeTrusted: isTrusted, isBlocked: () => false },
+        current: (id) => this.moves.get(id) ?? id,
         ...{ addressesOf: () => [], nameOf: (id) => id.slice(0, 8), possibleOwners: () => [] },
       },
       links: { json: this.#call },
@@ -266,6 +269,24 @@ test("a restored owner continues with the definition of its participants", async
   await owner.start();
   await soon(() => owner.held?.definition).toEqual(careful.held?.definition);
   expect(owner.settings.get("crawls", NAME)?.value.campaign?.capacity).toBe(0);
+});
+
+test("a restored owner keeps a participant that has changed its key meanwhile", async () => {
+  const { owner, careful, trusting } = await threeArchives();
+  const backup = new Map(owner.rows);
+  await owner.service.addSeeds(NAME, ["https://c.org/"], "ann");
+  await soon(() => careful.sites).toContain("c.org");
+  for (const archive of [owner, careful, trusting]) await archive.stop();
+
+  const { id: renewed } = new Archive();
+  const invited = () => owner.held?.definition.invited.map(({ node_id }) => node_id);
+  owner.rows = backup;
+  owner.moves.set(trusting.id, renewed);
+  await owner.start();
+  await soon(invited).toEqual([careful.id, renewed]);
+  await careful.start();
+  await soon(() => owner.sites).toContain("c.org");
+  await soon(invited).toEqual([careful.id, renewed]);
 });
 
 test("declared entries approve the first definition, and are read-only except for commands", async () => {
