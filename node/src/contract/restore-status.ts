@@ -22,7 +22,7 @@ export type RestoreStatus = Static<typeof RestoreStatusSchema>;
 export const RecoverableSchema = Type.Object({
   collection: Type.String(),
   isDeleted: Type.Boolean({ description: "The whole collection is deleted" }),
-  missingFiles: Type.Integer({ description: "Files that its record lists, and that are neither here nor withdrawn" }),
+  isGivenUp: Type.Boolean({ description: "Its last restore was ended by an administrator. A restart resets this" }),
   holders: Type.Array(
     Type.Object({
       nodeId: Type.String(),

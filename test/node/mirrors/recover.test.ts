@@ -37,6 +37,13 @@ async function remove(at: MirrorArchive, name: string, ...files: readonly Sample
   for (const file of files) await untilStored(at, file, false);
 }
 
+/** Holders cache their numbers of files. */
+const untilReported = (at: MirrorArchive, name: string, count: number) =>
+  at.until(`a holder to report ${count} files`, async () => {
+    const found = (await at.place.ask("collection-recoverable", {})).find((one) => one.collection === name);
+    return Math.max(...(found?.holders.map(({ files }) => Math.min(files, 1)) ?? [])) === count;
+  });
+
 async function recover(at: MirrorArchive, ...args: readonly string[]): Promise<string> {
   const { exitCode, stdout, stderr } = await collection(at, "recover", ...args);
   expect(exitCode, stderr).toBe(0);
@@ -69,6 +76,7 @@ test("a deleted collection comes back when it is named, without what was withdra
   expect(await refusal(owner, "restore", holder.node.url)).toMatch(/nothing was restored.*collection recover news/);
   expect(await entryOf(owner, "news")).toBeUndefined();
   expect((await collection(owner, "recoverable")).stdout).toMatch(/news +the whole collection/);
+  await untilReported(owner, "news", 1);
   expect(await recover(owner, "news")).toContain("stay withdrawn: 1");
   const shown = (at: MirrorArchive) => Promise.all([...kept.urls, illegal.urls[0]].map((url) => at.shows("news", url)));
   expect(await shown(owner)).toEqual([true, false, false, false]);
@@ -143,7 +151,8 @@ test("a recovery says what it cannot bring back, and a holder that had erased it
   await owner.upload("parts", late);
   await remove(owner, "parts", first, late);
   await untilStored(custodian, first, false);
-  expect(await refusal(owner, "recover", "parts")).toContain("have erased its files");
+  await untilReported(owner, "parts", 0);
+  expect(await refusal(owner, "recover", "parts")).toContain("report none of its files");
 
   await holder.start();
   await holder.untilMirror("parts", { state: "Closed" });
@@ -158,6 +167,7 @@ test("a recovery says what it cannot bring back, and a holder that had erased it
   await owner.configure({ collections: [{ name: "default", access: "Public" }] });
   await owner.restart();
 
+  await untilReported(owner, "parts", 1);
   expect(await refusal(owner, "recover", "parts")).toContain(`not back, such as ${late.sha256}`);
   expect(await owner.shows("parts", first.urls[0])).toBe(true);
   await custodian.consent("parts", await custodian.untilPending("parts", { kind: "opening" }));
@@ -190,6 +200,7 @@ test("a rebuilt archive keeps its deletions, also where a new collection has the
     false,
   ]);
 
+  await untilReported(lost, "gone", 1);
   await recover(lost, "gone");
   expect(await entryOf(lost, "gone"), "its last rules are unknown").toMatchObject({ access: "Private" });
   expect(await lost.shows("gone", gone.urls[0])).toBe(true);
@@ -207,6 +218,7 @@ test("a holder of a release gives a collection back, and a file after its consen
   await mirrored(current, released, "old", file);
   await remove(current, "old", file);
   await released.untilShown("old", file.urls[0], false);
+  await untilReported(current, "old", 1);
   await recover(current, "old");
   await released.consent("old", await released.untilPending("old", { kind: "opening" }));
   await released.untilShown("old", file.urls[0]);

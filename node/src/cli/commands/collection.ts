@@ -196,7 +196,7 @@ export const COMMANDS: Commands = {
       const files = file.map((typed) => parseHash(typed) ?? "");
       if (files.includes("")) throw badUsage("--file: expected 64 characters of 0-9 and a-f");
       const { withdrawnFiles } = await call("collection-recover", { name, ...(files.length > 0 && { files }) });
-      await untilRecovered(call, name, files);
+      await untilRecovered(call, name);
       const rest = withdrawnFiles === 0 ? "" : `; files that stay withdrawn: ${withdrawnFiles}`;
       const back = files.length > 0 ? `the files are back in ${name}` : `collection ${name} is back`;
       return show({ collection: name, withdrawnFiles }, `${back}${rest}`);
@@ -238,7 +238,7 @@ function recoverableText(found: readonly Recoverable[]): string {
 }
 
 /** @throws {ControlError} if files do not come back. The node then goes on trying */
-async function untilRecovered(call: Call, name: string, files: readonly string[]): Promise<void> {
+async function untilRecovered(call: Call, name: string): Promise<void> {
   const failure = (problem: string) =>
     new ControlError("REFUSED", { message: `the recovery is incomplete: ${problem}` });
   for (; ; await delay(POLL_MS)) {
@@ -247,9 +247,7 @@ async function untilRecovered(call: Call, name: string, files: readonly string[]
     if (status === undefined || status.state === "Restored") break;
   }
   const left = (await call("collection-recoverable", {})).find(({ collection }) => collection === name);
-  const isMissing =
-    files.length > 0 ? left?.files.some(({ hash }) => files.includes(hash)) : (left?.missingFiles ?? 0) > 0;
-  if (left?.isDeleted === true || isMissing === true) throw failure("it was ended before all files were back");
+  if (left?.isDeleted || left?.isGivenUp) throw failure("it was ended before all files were back");
 }
 
 /** On its socket, a running node of an earlier release ignores the option without an error. */

@@ -18,6 +18,7 @@ import {
   recordCustody,
   recordRules,
 } from "../../../protocol/collection-record.ts";
+import { hasFiles } from "../follow/stored-files.ts";
 import { isKnownVersion, restoredEdit } from "../owner/known-versions.ts";
 import { RecordError } from "../records/errors.ts";
 import type { FeedState } from "../records/feed-state.ts";
@@ -58,16 +59,15 @@ export class DeletedContent {
   }
 
   async list(signal: AbortSignal): Promise<readonly Recoverable[]> {
-    const { services, store, nameOf } = this.#parts;
+    const { services, store, returning, nameOf } = this.#parts;
     const deleted = services.collectionList.deleted();
-    const totals = await services.collections.totals();
     const found: Omit<Recoverable, "holders">[] = [];
     for (const collection of [...deleted, ...services.collectionList.own().map(({ name }) => name)].sort()) {
       const feed = await store.feed(ownRef(collection), signal);
       const isDeleted = deleted.includes(collection);
       const files = isDeleted ? [] : await this.#withdrawnIn(collection, feed, signal);
-      const missingFiles = Math.max(0, feed.countFiles() - (totals.get(collection)?.files ?? 0));
-      if (isDeleted || files.length + missingFiles > 0) found.push({ collection, isDeleted, missingFiles, files });
+      const isGivenUp = returning.isGivenUp(collection);
+      if (isDeleted || isGivenUp || files.length > 0) found.push({ collection, isDeleted, isGivenUp, files });
     }
     const offers = found.length === 0 ? [] : await this.#offers([], ASK_MS.list, signal);
     return found.flatMap((one) => {
@@ -87,7 +87,7 @@ export class DeletedContent {
     if (!services.collectionList.own().some(({ name }) => name === collection))
       throw refusal(collection, "this archive has no such collection; after a loss, first restore it from a mirror");
     if (files.length > 0) return this.#recoverFiles(collection, files, author, signal);
-    if (returning.all().some((one) => one.collection === collection && one.isUndeleted)) return;
+    if (returning.all().some((one) => one.collection === collection && one.isUndeleted && one.isCopying)) return;
     throw refusal(collection, "a collection with this name exists; name the files that you want back");
   }
 
@@ -139,7 +139,7 @@ export class DeletedContent {
     const { services, store, publisher, returning, changes } = this.#parts;
     const held = await services.holdings.heldOf(collection, hashes, signal);
     const wanted = [...new Set(hashes)].filter((hash) => !held.has(hash));
-    if (wanted.length === 0) return;
+    if (wanted.length === 0) throw refusal(collection, "it has these files already");
     const feed = await store.feed(ownRef(collection), signal);
     const unknown = wanted.find((hash) => !feed.isListed(hash));
     if (unknown !== undefined) throw refusal(collection, `no mirror has ever been offered the file ${unknown}`);
@@ -184,9 +184,12 @@ export class DeletedContent {
     const record = beforeDeletion(signed.record);
     if (lost[0] !== undefined) await calls.fetchBlocks(lost[0].peer, ref, record, signal);
     const feed = await store.readFeed(ref, record, signal);
-    const hasFiles =
-      offers.some(({ files }) => files > 0) || (await services.collections.totals()).get(collection)?.files;
-    if (feed.countFiles() > 0 && !hasFiles) throw refusal(collection, "the holders that respond have erased its files");
+    const isKept = offers.some(({ files }) => files > 0) || (await hasFiles(services, collection, signal));
+    if (feed.countFiles() > 0 && !isKept)
+      throw refusal(
+        collection,
+        "the holders that respond report none of its files; their numbers are up to a minute old",
+      );
     const entry = entryOf(collection, own?.record, lost, found);
     await applyContent(this.#parts, record, feed.changes(), new Date().toISOString(), signal);
     await this.#restorer.restoreImage(collection, await this.#imageOf(record, found, waiting));

@@ -69,12 +69,16 @@ export const returningEdit = (collection: string, value: Returning | null): NewE
 export class ReturningFiles implements MirrorSource {
   readonly #parts: ReturningParts;
   readonly #cached: CachedEdits;
+  readonly #givenUp = new Set<string>();
   readonly #progress = new WeakMap<Edit, Progress>();
 
   /** @param parts - of an archive that has not started */
   constructor(parts: ReturningParts) {
     this.#parts = parts;
     this.#cached = parts.services.edits.cached(KIND);
+    this.#cached.onChange((changed) => {
+      for (const { key, value } of changed) if (value !== null) this.#givenUp.delete(key);
+    });
   }
 
   all(): readonly (Returning & { readonly collection: string })[] {
@@ -82,6 +86,11 @@ export class ReturningFiles implements MirrorSource {
     return this.#cached
       .all()
       .flatMap(({ key, value }) => (isStored(value) && exists(key) ? { ...value, collection: key } : []));
+  }
+
+  /** Whether an administrator has ended its last restore, since this process began. */
+  isGivenUp(collection: string): boolean {
+    return this.#givenUp.has(collection);
   }
 
   /** Why files of a collection do not come back. */
@@ -128,6 +137,7 @@ export class ReturningFiles implements MirrorSource {
     const { services, sync } = this.#parts;
     const stored = this.#cached.get(collection)?.value;
     if (stored === undefined) return false;
+    this.#givenUp.add(collection);
     for (const file of (isStored(stored) && stored.files) || [])
       await sync.keeping.withdraw(collection, file, WITHOUT_WAITING, { unlessHeld: true });
     await services.edits.write(returningEdit(collection, null));
