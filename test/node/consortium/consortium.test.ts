@@ -1,7 +1,8 @@
 /**
  * Real archives go through a seeded random sequence of changes and faults. Every claim of their API must agree with an
  * independent model and with their disks: what is held is readable and correct, what is restricted is served nowhere, what
- * is missing is reported, the copy maps count only copies that exist, and the members of a campaign agree on its results.
+ * is missing is reported, what is deleted returns only on request, the copy maps count only copies that exist, and
+ * the members of a campaign agree on its results.
  *
  * @module-tag system
  */
@@ -15,11 +16,13 @@ import { falseOwnCopies, unsettledMaps } from "./copy-maps.ts";
 import { type Holdings, holdingsOf, unservedFiles, unsettledHoldings, wrongHoldings } from "./holdings.ts";
 import { withLifeSteps } from "./later-life.ts";
 import { IS_FULL } from "./member.ts";
-import { keptName, withMirrorSteps } from "./mirror-steps.ts";
+import { keptName, OWNER, withMirrorSteps } from "./mirror-steps.ts";
 import { leaks, unsettledResults } from "./readers.ts";
 import { unsettledAfterConsent, unsettledRules } from "./rule-claims.ts";
 import { withRuleSteps } from "./rule-steps.ts";
 import { COLLECTIONS, randomRounds } from "./steps.ts";
+import { undoLeaks, unsettledDeletions, unsettledRecovery } from "./undo-claims.ts";
+import { isUndoStep, withUndoSteps } from "./undo-steps.ts";
 
 /** One search returns at most 100 pages, which limits the number of rounds. */
 const { archives, rounds } = IS_FULL ? { archives: 5, rounds: 12 } : { archives: 4, rounds: 1 };
@@ -46,7 +49,16 @@ async function violationsAt(consortium: Consortium, at: number): Promise<readonl
   const holdings = await holdingsOf(consortium, at);
   const wrong = await wrongHoldings(consortium, at, holdings);
   noteListed(consortium, at, holdings);
-  return [...wrong, ...(await leaks(consortium, at, "own"))];
+  return [...wrong, ...(await leaks(consortium, at, "own")), ...(await undoLeaks(consortium, at))];
+}
+
+async function violationsAfter(
+  consortium: Consortium,
+  step: Parameters<Consortium["run"]>[0],
+): Promise<readonly string[]> {
+  if (isUndoStep(step)) return undoLeaks(consortium, OWNER);
+  if (step.kind === "kept-verify") return falseOwnCopies(consortium, step.at);
+  return CHECKED_AT_ONCE.has(step.kind) && "at" in step ? violationsAt(consortium, step.at) : [];
 }
 
 async function violations(consortium: Consortium): Promise<readonly string[]> {
@@ -104,13 +116,13 @@ test("every claim of a consortium agrees with the model and the disks", {
   const random = randomFrom(testSeed(SHORT_SEED));
   const withMirrors = withMirrorSteps(randomRounds(random, archives, rounds), random, archives);
   const withCampaign = withCampaignSteps(withMirrors, random, archives);
-  const all = withLifeSteps(withRuleSteps(withCampaign, random, archives), random, archives);
+  const withLife = withLifeSteps(withRuleSteps(withCampaign, random, archives), random, archives);
+  const all = withUndoSteps(withLife, random, archives);
   for (const [number, round] of all.entries()) {
     for (const step of round) {
       history.push(`${new Date().toISOString()} ${JSON.stringify(step)}`);
       await consortium.run(step).catch((error: unknown) => expectNone([String(error)]));
-      if (CHECKED_AT_ONCE.has(step.kind) && "at" in step) await expectNone(await violationsAt(consortium, step.at));
-      if (step.kind === "kept-verify") await expectNone(await falseOwnCopies(consortium, step.at));
+      await expectNone(await violationsAfter(consortium, step));
     }
     await expectNone(await violations(consortium));
     history.push("all archives run and are connected");
@@ -118,7 +130,7 @@ test("every claim of a consortium agrees with the model and the disks", {
     // These reads also show an archive the changed bytes in its files.
     await expectNone(await violations(consortium));
     await verifyAll(consortium);
-    for (const check of [unsettledRules, unsettledAfterConsent, unsettled])
+    for (const check of [unsettledRules, unsettledDeletions, unsettledAfterConsent, unsettledRecovery, unsettled])
       await expectNone(await differencesAfterSettling(consortium, check));
     await expectNone(await violations(consortium));
     await noteFinishedSites(consortium);

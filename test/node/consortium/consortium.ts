@@ -16,6 +16,8 @@ import { Model, PAGES, type Page } from "./model.ts";
 import { RuleModel } from "./rule-model.ts";
 import { isRuleStep, type RuleStep, runRuleStep } from "./rule-steps.ts";
 import type { Place, Step } from "./steps.ts";
+import { UndoModel } from "./undo-model.ts";
+import { isUndoStep, runUndoStep, type UndoStep } from "./undo-steps.ts";
 
 /** Every page has this word. */
 export const COMMON_WORD = "consortium";
@@ -50,6 +52,7 @@ export class Consortium implements AsyncDisposable {
   readonly model: Model;
   readonly campaign: SharedCampaign;
   readonly rules = new RuleModel();
+  readonly undo = new UndoModel();
   readonly #size: number;
   readonly #cleanUp = new AsyncDisposableStack();
   readonly #life = new LaterLife(this.#cleanUp);
@@ -91,19 +94,29 @@ export class Consortium implements AsyncDisposable {
   }
 
   /** Runs the step, and records it in the model if it took effect. */
-  async run(step: Step | MirrorStep | CampaignStep | LifeStep | RuleStep): Promise<void> {
+  async run(step: Step | MirrorStep | CampaignStep | LifeStep | RuleStep | UndoStep): Promise<void> {
     if (isMirrorStep(step)) await runMirrorStep(step, this.members, this.keptFiles);
     else if (isCampaignStep(step)) await this.campaign.run(step);
     else if (isRuleStep(step)) await runRuleStep(step, this.members, this.rules);
+    else if (isUndoStep(step)) await runUndoStep(step, this.members, this.undo);
     else if (isLifeStep(step)) await this.#live(step);
     else if (await this.#perform(step)) this.model.apply(step);
+    this.#noteFaults(step);
+  }
+
+  #noteFaults(step: Parameters<Consortium["run"]>[0]): void {
     for (const at of this.members.keys()) this.campaign.model.distrust(this.model.of(at).blocked);
     for (const at of this.model.of(OWNER).blocked) {
       this.rules.disturb(at);
       this.campaign.model.blockAtOwner(at);
     }
     if (step.kind === "roll-back" || step.kind === "restore") this.rules.disturb(step.at);
-    if (step.kind === "roll-back" && step.at === OWNER) this.rules.rollBackOwner();
+    if (!("at" in step) || step.at !== OWNER) return;
+    if (step.kind === "snapshot") this.undo.snapshot();
+    if (step.kind === "restore") this.undo.isDisturbed = true;
+    if (step.kind !== "roll-back") return;
+    this.rules.rollBackOwner();
+    this.undo.rollBack();
   }
 
   /** Ends the partition, and starts the archives that were killed. */
