@@ -72,6 +72,7 @@ export const SAMPLE_PAGES: readonly string[] = [
   `/withdraw?collection=town&hash=${sha256Of(FILE)}`,
   `/withdraw-page?collection=town&address=${HOME}*`,
   "/withdrawal-requests",
+  "/_trash",
   "/tokens",
   "/sources",
   "/source?type=s3",

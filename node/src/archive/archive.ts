@@ -5,6 +5,7 @@
  */
 
 import type { FileOrigin } from "../contract/file-origin.ts";
+import type { Trash } from "./trash/trash.ts";
 import type { OriginService } from "./captures/captured-origins.ts";
 import type { CatalogBlob, DigestCounts } from "./catalog/blob-row.ts";
 import type { CaptureOfPeer, HeldFile, LocalCapture, SameName } from "./catalog/calls.ts";
@@ -53,6 +54,8 @@ import type { DamagedRange } from "./warc/record.ts";
 
 export interface UploadOptions {
   readonly collection: string;
+  /** Default: now. */
+  readonly receivedAt?: string | undefined;
   /** Name given by the client, for `filename` in CDX results; never used as a path. */
   readonly filename: string | undefined;
   /** Declared length, bytes, when the client sent one. */
@@ -284,6 +287,7 @@ export interface ArchiveServices {
   readonly offloads: OffloadService;
   readonly tags: Tags;
   readonly withdrawals: WithdrawalService;
+  readonly trash: Trash;
   readonly withdrawnPages: PageWithdrawalService;
   readonly journal: JournalService;
   /** `undefined` while it is unknown. */

@@ -32,6 +32,7 @@ const GROUPS: Readonly<Record<string, () => Promise<{ readonly COMMANDS: Command
   "withdraw withdraw-page free freed verify": () => import("./commands/files.ts"),
   "withdrawn request": () => import("./commands/withdrawals.ts"),
   call: () => import("./commands/call.ts"),
+  trash: () => import("./commands/trash.ts"),
   warc: () => import("./commands/warc.ts"),
   completion: async () => ({ COMMANDS: (await import("./commands/completion.ts")).completionOf(loadCommands) }),
 };

@@ -71,6 +71,17 @@ export function isDeletedCollection(stored: unknown): boolean {
   return typeof stored === "object" && stored !== null && "isDeleted" in stored && stored.isDeleted === true;
 }
 
+/** `stored` is what `storedRules` returned before the deletion. */
+const TrashedSchema = Type.Object({ trashed: Type.Object({ deletedAt: Type.String(), stored: Type.Unknown() }) });
+type Trashed = Static<typeof TrashedSchema>["trashed"];
+
+/** Stored for a collection in the trash. Released nodes see a closed collection, and never erase it. */
+export const trashedCollection = (trashed: Trashed) => ({ ...CLOSED_RULES, trashed });
+
+export function trashedIn(stored: unknown): Trashed | undefined {
+  return Value.Check(TrashedSchema, stored) ? stored.trashed : undefined;
+}
+
 const STRICTNESS: Readonly<Record<CollectionRules["access"], number>> = { Public: 0, Federation: 1, Private: 2 };
 
 /** Only the members of the rules, without empty optional lists. */

@@ -1,6 +1,7 @@
 /** The list of features. `docs/internals/add-a-page.md` describes how to add one. */
 
 import type { FastifyPluginAsync } from "fastify";
+import { trashRoutes } from "./trash/routes.ts";
 import { addOperationRoutes } from "../web/operation-routes.ts";
 import { addForms } from "../web/requests/forms.ts";
 import { logoRoutes } from "./appearance/logo-routes.ts";
@@ -106,6 +107,7 @@ const PAGES: readonly Routes[] = [
   copyPageRoutes,
   statePageRoutes,
   withdrawPageRoutes,
+  trashRoutes,
   withdrawnPagesRoutes,
   withdrawalRequestPageRoutes,
   appearancePageRoutes,

@@ -1,5 +1,6 @@
 /** The list of operations. Their names, inputs and results are the wire format of the control socket and of the client. */
 import type { AnyOperation, InputOf, ResultOf } from "../operations/operation.ts";
+import { TRASH_OPERATIONS } from "./trash/operations.ts";
 import { APPEARANCE_OPERATIONS } from "./appearance/operations.ts";
 import { ARCHIVE_COPY_OPERATIONS } from "./archive-copies/operations.ts";
 import { AUDIT_LOG_OPERATIONS } from "./audit-log/operations.ts";
@@ -68,6 +69,7 @@ export const OPERATIONS = {
   ...STATUS_OPERATIONS,
   ...TAG_OPERATIONS,
   ...TOKEN_OPERATIONS,
+  ...TRASH_OPERATIONS,
   ...WATCH_OPERATIONS,
   ...WITHDRAWAL_REQUEST_OPERATIONS,
   ...WITHDRAWN_PAGE_OPERATIONS,

@@ -4,6 +4,7 @@
  */
 
 import { CollectionUpkeep } from "../archive/collections/collection-upkeep.ts";
+import { TrashExpiry } from "../archive/trash/trash-expiry.ts";
 import { AuditLog } from "../archive/edits/audit-log.ts";
 import { exceptIntoMirrors } from "../archive/ingest/except-into-mirrors.ts";
 import { PartialUploads } from "../archive/ingest/partial-uploads.ts";
@@ -306,7 +307,7 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
     nodeId,
   });
   const withheld = createWithheld({
-    collections: services.collectionList.all,
+    collections: services.collectionList.withTrashed,
     holdings: services.holdings,
     withdrawnPages: services.withdrawnPages,
     leftToPeers: sync.keeping.leftToPeers,
@@ -717,6 +718,7 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
         logger,
       }),
       new CollectionUpkeep({ services, withdraw: sync.keeping.withdraw, report: state.note() }),
+      new TrashExpiry({ services, changes, report: state.note() }),
       withdrawalRequests.sent,
       comparisons,
       ...thumbnails.components,

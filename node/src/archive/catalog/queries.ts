@@ -1,5 +1,6 @@
 /** The catalog's read queries, used by the reader threads and the full-text indexer. */
 import type { DatabaseSync, SQLInputValue, SQLOutputValue } from "node:sqlite";
+import { TRASH_PREFIX } from "../trash/trashed-files.ts";
 import { fileName, type StoredForm } from "../../contract/file-name.ts";
 import { timestampText } from "../../contract/timestamp.ts";
 import { prepared } from "../storage/database.ts";
@@ -175,7 +176,7 @@ const AMONG = {
 
 /**
  * Input: captures as [key, time, file, digest]. Finds those whose key and time were in a withdrawn file, or whose file was
- * withdrawn.
+ * withdrawn. A file also leaves the trash when it is restored, so only its collection counts.
  */
 const WITHDRAWN_CAPTURES = `
   SELECT asked.key AS place, n.name AS collection_name, w.hash FROM json_each(?1) asked CROSS JOIN withdrawn_captures c
@@ -183,7 +184,8 @@ const WITHDRAWN_CAPTURES = `
     JOIN withdrawn w ON w.sequence = c.withdrawal JOIN collections n ON n.id = w.collection WHERE ${IS_GONE}
   UNION
   SELECT asked.key, n.name, w.hash FROM json_each(?1) asked CROSS JOIN withdrawn w INDEXED BY withdrawn_by_hash
-    ON w.hash = asked.value ->> 2 JOIN collections n ON n.id = w.collection WHERE ${IS_GONE}`;
+    ON w.hash = asked.value ->> 2 JOIN collections n ON n.id = w.collection
+    WHERE ${IS_GONE} AND n.name NOT GLOB '${TRASH_PREFIX}*'`;
 
 /** The same input. Finds those whose file is held. Without a file, key and time count; without a time, key and digest. */
 const HELD_CAPTURES = `

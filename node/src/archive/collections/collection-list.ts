@@ -1,9 +1,10 @@
 /** The collections of the settings model, with their descriptions and images. */
 
 import { hash } from "node:crypto";
+import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import { isDeepStrictEqual } from "node:util";
 import { canonicalJson } from "../../contract/canonical-json.ts";
-import { type CollectionRules, rulesOf, tightened } from "../../contract/collection-rules.ts";
+import { CLOSED_RULES, type CollectionRules, fromStoredRules, rulesOf, storedRules, stricterRules, tightened, trashedCollection, trashedIn } from "../../contract/collection-rules.ts";
 import {
   type CollectionDescription,
   CollectionDescriptionSchema,
@@ -12,7 +13,7 @@ import {
 import { type Custody, custodyOf } from "../../contract/custody.ts";
 import { type IndexingSetting, indexingOf } from "../../contract/indexing.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
-import { DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
+import { COLLECTIONS, DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
 import { surt } from "../captures/surt.ts";
 import { type Explanation, explainVisibility } from "../catalog/access.ts";
@@ -31,12 +32,22 @@ const isDescription = lazyValidator(CollectionDescriptionSchema);
 /** `embargo`: captures that are younger are not shown. Nothing is said about whether there are any. */
 export type Restriction = { readonly kind: "excluded" } | { readonly kind: "embargo"; readonly seconds: number };
 
+interface TrashedCollection {
+  readonly name: string;
+  /** RFC 3339. */
+  readonly deletedAt: string;
+  /** Its settings, with rules that show nothing. */
+  readonly closed: CollectionConfig;
+}
+
 export class CollectionList {
   readonly images: CollectionImages;
   readonly overrides: CollectionOverrides;
   readonly #settings: Settings;
   readonly #edits: Pick<EditService, "write">;
   readonly #descriptions: CachedEdits;
+  readonly #stored: CachedEdits;
+  #trashed: { readonly of?: ReadonlySet<string>; readonly list: readonly TrashedCollection[] } = { list: [] };
   #digest = { of: [] as readonly CollectionConfig[], text: "" };
 
   /** @param edits - of an archive that has not started */
@@ -46,6 +57,7 @@ export class CollectionList {
     this.#settings = settings;
     this.#edits = edits;
     this.#descriptions = edits.cached(DESCRIPTION);
+    this.#stored = edits.cached(COLLECTIONS.editKind);
   }
 
   /** In the order of the configuration, then by name. It is the same list until something changes. */
@@ -99,9 +111,43 @@ export class CollectionList {
     return explainVisibility(collection, { urlkey: surt(url), timestamp }, now, withdrawn);
   }
 
-  /** The names of deleted collections, which cannot be used again. */
+  /** The names of deleted collections, also of those in the trash. No other collection can have them. */
   deleted(): readonly string[] {
     return [...this.#settings.reserved("collections")];
+  }
+
+  trashed(): readonly TrashedCollection[] {
+    const deleted = this.#settings.reserved("collections");
+    if (deleted !== this.#trashed.of) {
+      const list = [...deleted].flatMap((name) => trashedEntry(name, this.#stored.get(name)?.value) ?? []);
+      this.#trashed = { of: deleted, list };
+    }
+    return this.#trashed.list;
+  }
+
+  /** For decisions about copies of this archive's files, which stay hidden while their collection is in the trash. */
+  readonly withTrashed = (): readonly CollectionConfig[] => {
+    const trashed = this.trashed();
+    return trashed.length === 0 ? this.all() : [...this.all(), ...trashed.map(({ closed }) => closed)];
+  };
+
+  /** Removes a collection of users from the list, and keeps all that it has. @throws {StorageError} */
+  async moveToTrash(collection: CollectionConfig, author: string): Promise<void> {
+    const trashed = { deletedAt: wholeSeconds(new Date()), stored: storedRules(this.asWritten(collection)) };
+    await this.#edits.write({ ...editOf("collections", collection.name, null, author), value: trashedCollection(trashed) });
+  }
+
+  /** @returns false if it is not in the trash @throws {StorageError} */
+  async restore(name: string): Promise<boolean> {
+    const trashed = trashedIn(this.#stored.get(name)?.value);
+    if (trashed === undefined) return false;
+    await this.#edits.write({ ...editOf("collections", name, null, ""), value: trashed.stored });
+    return true;
+  }
+
+  /** Deletes a collection of users for good, also from the trash. @throws {SettingsError} {StorageError} */
+  erase(name: string, author: string): Promise<void> {
+    return this.#settings.remove("collections", name, author);
   }
 
   /** Declared collections that would show more if their declaration were removed. */
@@ -179,4 +225,12 @@ export class CollectionList {
   async describe(name: string, value: CollectionDescription, author: string): Promise<void> {
     await this.#edits.write({ kind: DESCRIPTION, key: name, value, collection: name, author });
   }
+}
+
+function trashedEntry(name: string, value: unknown): TrashedCollection | undefined {
+  const trashed = trashedIn(value);
+  if (trashed === undefined) return undefined;
+  const before = fromStoredRules(trashed.stored) ?? CLOSED_RULES;
+  const closed = { name, ...stricterRules(before, CLOSED_RULES), ...custodyOf(before), ...indexingOf(before) };
+  return { name, deletedAt: trashed.deletedAt, closed };
 }

@@ -2,10 +2,11 @@
  * Brings the stored state in line with the list of collections, on the primary. It decides only by what is stored, so it
  * continues after a crash or a promotion. Read replicas and buckets follow the withdrawals.
  *
- * - The files, tags, notes on sites, description and image of a deleted collection are removed.
+ * - The files, tags, notes on sites, description and image of a deleted collection are removed, once it has left the trash.
  * - The restrictions of a declared collection are added to the entry that would take its place without the declaration.
  */
 import type { Component } from "../../platform/lifecycle/component.ts";
+import { trashOf } from "../trash/trashed-files.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { background } from "../../platform/scheduling/background.ts";
 import type { ArchiveServices, WithdrawalService } from "../archive.ts";
@@ -68,14 +69,17 @@ export class CollectionUpkeep implements Component {
     for (const name of unprotected) {
       if ((await this.#filesOf(name, signal)).length > 0) await collectionList.protect(name);
     }
-    const deleted = collectionList.deleted();
+    const trashed = new Set(collectionList.trashed().map(({ name }) => name));
+    const deleted = collectionList.deleted().filter((name) => !trashed.has(name));
     for (const name of deleted) await this.#empty(name, signal);
     return unprotected.length + deleted.length > 0;
   }
 
   async #empty(name: string, signal: AbortSignal): Promise<void> {
-    for (let files = await this.#filesOf(name, signal); files.length > 0; files = await this.#filesOf(name, signal)) {
-      for (const hash of files) await this.#withdraw(name, hash, signal);
+    for (const from of [name, trashOf(name)]) {
+      for (let files = await this.#filesOf(from, signal); files.length > 0; files = await this.#filesOf(from, signal)) {
+        for (const hash of files) await this.#withdraw(from, hash, signal);
+      }
     }
     if (this.#cleared.has(name)) return;
     await this.#withdrawFreed(name, signal);

@@ -25,6 +25,8 @@ export interface Change {
 export type ChangeAction =
   | "upload"
   | "withdraw"
+  | "trash"
+  | "erase"
   | "restore"
   | "reject-withdrawal"
   | "tag"

@@ -10,6 +10,8 @@ import {
   isDeletedCollection,
   storedRules,
   tightened,
+  trashedCollection,
+  trashedIn,
 } from "../../contract/collection-rules.ts";
 import { isRecovery, SignedMoveSchema } from "../../contract/moves.ts";
 import { membersOf } from "../../contract/settings/accept-entries.ts";
@@ -65,18 +67,26 @@ export const stricterCrawl: Merge = {
 };
 
 export const stricterCollection: Merge = {
-  description: "deletions, the stricter rules, and the removal of custodians and holders",
-  restrict: (preferred, other) => {
+  description: "deletions, also into the trash, the stricter rules, and the removal of custodians and holders",
+  restrict: (preferred, other, later) => {
     if (isDeletedCollection(preferred)) return preferred;
     if (isDeletedCollection(other)) return other;
-    const [own, others] = [fromStoredRules(preferred), fromStoredRules(other)];
-    // Rules that this version cannot read hide the collection.
-    if (own === undefined) return preferred;
-    if (others === undefined) return other;
-    const merged = tightened(own, others);
-    return merged === undefined ? preferred : storedRules(merged);
+    const [own, others] = [trashedIn(preferred), trashedIn(other)];
+    const trashed = trashedIn(later) ?? own ?? others;
+    if (trashed === undefined) return stricterStoredRules(preferred, other);
+    const stored = stricterStoredRules(own?.stored ?? preferred ?? trashed.stored, others?.stored ?? other);
+    return trashedCollection({ ...trashed, stored });
   },
 };
+
+function stricterStoredRules(preferred: unknown, other: unknown): unknown {
+  const [own, others] = [fromStoredRules(preferred), fromStoredRules(other)];
+  // Rules that this version cannot read hide the collection.
+  if (own === undefined) return preferred;
+  if (others === undefined) return other;
+  const merged = tightened(own, others);
+  return merged === undefined ? preferred : storedRules(merged);
+}
 
 export const silenceWins: Merge = {
   description: "that readers are not told of hidden captures",

@@ -3,6 +3,7 @@
  * place, commit. On success, the file is on disk and indexed. On failure, nothing is left behind.
  */
 import { randomUUID } from "node:crypto";
+import { isTrash } from "../trash/trashed-files.ts";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { FileOrigin } from "../../contract/file-origin.ts";
@@ -36,6 +37,8 @@ export interface IngestRequest {
   readonly onlySound?: boolean | undefined;
   readonly sameName?: SameName | undefined;
   readonly origin?: FileOrigin | undefined;
+  /** Default: now. */
+  readonly receivedAt?: string | undefined;
 }
 
 export interface IngestReceipt {
@@ -109,7 +112,7 @@ export interface IngestService {
   /** See `ingestSmallFiles`. @throws {StorageError} as `ingest` */
   ingestSmallFiles(files: readonly SmallFile[], request: SmallFilesRequest): Promise<ReadonlyMap<string, SmallOutcome>>;
   /** See `IntakeService`. */
-  addStored(file: { readonly hash: string; readonly from: string; readonly to: string }): Promise<boolean>;
+  addStored(file: { readonly hash: string; readonly from: string; readonly to: string; readonly receivedAt?: string }): Promise<boolean>;
   /**
    * Removes a file from a collection, and from the volume if no other collection holds it. Durable when it returns; a
    * retry completes an interrupted call.
@@ -180,12 +183,12 @@ export function createIngestService(deps: IngestDeps): IngestService {
         return receipt;
       }),
     ingestSmallFiles: (files, request) => ingestSmallFiles(deps, locks, files, request),
-    addStored: async ({ hash, from, to }) => {
+    addStored: async ({ hash, from, to, receivedAt }) => {
       using _held = await locks.acquire(hash);
       const stored = await deps.index.read("blob", { collection: from, hash });
       if (stored === undefined) return false;
       const isAdded = (await deps.index.read("blob", { collection: to, hash })) !== undefined;
-      if (!isAdded) await restore(deps, { ...stored, collection: to }, undefined);
+      if (!isAdded) await restore(deps, { ...stored, collection: to, receivedAt: receivedAt ?? stored.receivedAt }, undefined);
       return true;
     },
     withdraw: async (file, options) => {
@@ -203,6 +206,13 @@ export function createIngestService(deps: IngestDeps): IngestService {
   };
 }
 
+/** A file in the trash is not indexed, so moving it there takes neither time nor space, wherever its bytes are. */
+const UNREAD: ParseOutcome = {
+  reading: { format: "unknown", compression: "none", records: 0, damaged: [], digests: undefined, reason: undefined },
+  captures: 0,
+  isLost: false,
+};
+
 async function restore(
   deps: IngestDeps,
   { collection, hash, filename, size, origin, receivedAt = wholeSeconds(deps.now()) }: StoredFile,
@@ -211,7 +221,7 @@ async function restore(
   const { blobs, parser, index } = deps;
   return withSpool(deps, async (spool) => {
     const isIndexFile = origin?.original !== undefined;
-    const { reading, captures, isLost } = await parser.parse({ hash, spool, isIndexFile }, size);
+    const { reading, captures, isLost } = isTrash(collection) ? UNREAD : await parser.parse({ hash, spool, isIndexFile }, size);
     const entry = { collection, hash, filename, size, origin, receivedAt };
     const { sequence } = await index.commit({
       entry,
@@ -395,7 +405,8 @@ async function store(
   held: CatalogBlob | undefined,
 ): Promise<IngestReceipt> {
   const { hash, size } = received;
-  return received.withCaptures(async ({ reading, captures, advice }, spool) => {
+  return received.withCaptures(async ({ reading, captures: found, advice }, spool) => {
+    const captures = isTrash(request.collection) ? 0 : found;
     const isEmpty = reading.reason === undefined && reading.records === 0;
     if (held !== undefined && (isEmpty || reading.reason !== undefined)) return handleDuplicate(received, held);
     if (isEmpty) throw new IngestError("NOT_AN_ARCHIVE", { size, advice });
@@ -404,7 +415,7 @@ async function store(
     const origin = held === undefined ? request.origin : held.origin;
     const isReadAgain = held !== undefined;
     const commit: Commit = {
-      entry: { collection, hash, filename, size, origin, receivedAt: wholeSeconds(deps.now()) },
+      entry: { collection, hash, filename, size, origin, receivedAt: request.receivedAt ?? wholeSeconds(deps.now()) },
       reading,
       captures,
       spool: spoolIfNotEmpty(spool, captures),

@@ -1,5 +1,6 @@
 /** Finds where a member's journal diverged from that of a promoted primary, and sends the primary what came after that point. */
 import { createReadStream } from "node:fs";
+import { isTrash, trashOf } from "../trash/trashed-files.ts";
 import { open } from "node:fs/promises";
 import { Readable } from "node:stream";
 import { json } from "node:stream/consumers";
@@ -85,7 +86,14 @@ export async function handOver(parts: HandOverParts, start: number, signal: Abor
   // Sending these would delete what a mirror keeps until its holder consents. The primary applies the record itself.
   const held = new Set(Array.from(files.values(), ({ collection, hash }) => `${collection}/${hash}`));
   const isKept = ({ collection, hash }: Withdrawal) => held.has(`${quarantineOf(collection)}/${hash}`);
-  for (const withdrawal of [...withdrawals.values()].filter((one) => isInCollection(one) && !isKept(one))) {
+  // A primary of an earlier release has no trash, and refuses or ignores what concerns it.
+  const sendToTrash = async (path: string) =>
+    (await send(parts, { method: "PUT", path, headers: {} }, [204, 400, 404], signal)) === 204;
+  for (const withdrawal of withdrawals.values()) {
+    if (isTrash(withdrawal.collection)) await sendToTrash(withdrawalPath(withdrawal));
+    if (!isInCollection(withdrawal) || isKept(withdrawal)) continue;
+    const trashedAt = files.get(keyOf({ ...withdrawal, collection: trashOf(withdrawal.collection) }))?.receivedAt;
+    if (trashedAt !== undefined && (await sendToTrash(`${withdrawalPath(withdrawal)}?trashedAt=${trashedAt}`))) continue;
     const request = { method: "DELETE", path: `${filesPath(withdrawal)}/${withdrawal.hash}`, headers: {} };
     // 403: the collection is a mirror. 404: the primary never had the file.
     if ((await send(parts, request, [202, 204, 403, 404], signal)) < 400) continue;
@@ -174,7 +182,7 @@ async function sendFile(
   }
 }
 
-/** Mirrors keep files that their owners have withdrawn under a name with a dot, which no route accepts. */
+/** The trash, and mirrors, keep withdrawn files under a name with a dot, which no route of collections accepts. */
 function isInCollection({ collection }: JournalEntry | Withdrawal): boolean {
   return !collection.includes(".");
 }

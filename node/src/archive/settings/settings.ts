@@ -39,6 +39,7 @@ type Kinds = { readonly [K in SettingKind]: MergedEntries<SettingValue<K>> };
 export class Settings {
   readonly #parts: SettingsParts;
   readonly #kinds = Object.fromEntries(SETTING_KINDS.map((kind) => [kind, new MergedEntries()])) as unknown as Kinds;
+  readonly #deletions = new WeakSet<object>();
   #objectUid: string | undefined;
 
   constructor(parts: SettingsParts) {
@@ -182,7 +183,11 @@ export class Settings {
     const { tombstone } = ENTRY_KINDS[kind];
     merged.reserved = new Set(stored.flatMap(({ key, value }) => (tombstone?.is(value) === true ? key : [])));
     merged.set("user", userEntries(kind, stored, this.#builtIn(kind)));
-    return merged.merge(ENTRY_KINDS[kind]);
+    // The last step of a deletion changes no entry.
+    const deletions = stored.filter(({ key }) => merged.reserved.has(key));
+    const hasDeletion = deletions.some((edit) => !this.#deletions.has(edit));
+    for (const edit of deletions) this.#deletions.add(edit);
+    return merged.merge(ENTRY_KINDS[kind]) || hasDeletion;
   }
 
   #builtIn<K extends SettingKind>(kind: K): ReadonlyMap<string, SettingValue<K>> {

@@ -3,6 +3,7 @@
  * value is `true` for a freed copy, and `false` once the file was withdrawn for good.
  */
 import type { JournalState } from "../catalog/journal-state.ts";
+import { isRestoration } from "../trash/trashed-files.ts";
 import type { Edit, EditService } from "../edits/edits.ts";
 import { FREED_COPY } from "./freed-copy-edit.ts";
 
@@ -17,12 +18,12 @@ export const freedKey = ({ collection, hash }: FileName): string => `${collectio
 
 export const isFreeing = ({ kind, value }: Edit): boolean => kind === FREED_COPY && value === true;
 
-/** Leaves out the withdrawals that only freed a copy. Applied to another journal, they would count as permanent. */
+/** Leaves out the withdrawals that only freed a copy, or restored a file from the trash. Another journal would erase the file. */
 export function withoutFreeing({ files, withdrawals, edits }: JournalState): JournalState {
   const freed = new Set([...edits.values()].filter(isFreeing).map(({ key }) => key));
   return {
     files,
-    withdrawals: new Map([...withdrawals].filter(([, withdrawal]) => !freed.has(freedKey(withdrawal)))),
+    withdrawals: new Map([...withdrawals].filter(([, withdrawal]) => !freed.has(freedKey(withdrawal)) && !isRestoration(withdrawal, files))),
     edits: new Map([...edits].filter(([, edit]) => !isFreeing(edit))),
   };
 }

@@ -3,7 +3,8 @@
  * nothing that was withdrawn later, and trusts nobody who was removed.
  */
 import { Readable } from "node:stream";
-import type { Edit } from "../../archive/catalog/journal.ts";
+import { isRestoration, isTrash, withoutTrash } from "../../archive/trash/trashed-files.ts";
+import type { Edit, JournalEntry, Withdrawal } from "../../archive/catalog/journal.ts";
 import { editKey, type ParsedLine, parsedLines } from "../../archive/catalog/journal-state.ts";
 import { keyOf } from "../../archive/catalog/superseded-lines.ts";
 import { RESTRICTING_KINDS, restrictedEdits } from "../../archive/edits/merge-edits.ts";
@@ -13,7 +14,7 @@ import type { StoredBackup } from "./bucket-layout.ts";
 import type { SelectedBackup } from "./select-backup.ts";
 
 export interface LaterRestrictions {
-  /** Journal lines to follow those of the backup. They withdraw files, and what its values show or allow. */
+  /** Journal lines to follow those of the backup. They withdraw files, also into the trash, and what its values show or allow. */
   readonly withdrawals: string;
   /** The latest values that the backup has not seen, of the kinds that can restrict. They may be stricter or not. */
   readonly edits: readonly Edit[];
@@ -22,10 +23,12 @@ export interface LaterRestrictions {
 type JournalReader = Pick<BackupReader, "journal" | "restrictions">;
 
 interface Restrictions {
-  /** The withdrawals and values that are in effect. */
+  /** The withdrawals, entries of the trash and values that are in effect. */
   readonly current: readonly ParsedLine[];
   /** Lines of those that a later line replaced. */
   readonly lifted: readonly string[];
+  /** By `keyOf`. */
+  readonly held: ReadonlySet<string>;
 }
 
 /** The backups that may know something that the selected one does not, oldest first. */
@@ -48,8 +51,17 @@ export async function laterRestrictions(reader: JournalReader, selected: Selecte
   const unseen = [...lines].flatMap(([text, line]) => (settled.has(text) ? [] : line));
   const edits = editsOf(unseen);
   const files = unseen.flatMap(({ withdrawal }) => withdrawal ?? []);
-  const added = [...restrictedEdits(editsOf(own.current), edits), ...files];
+  const trashed = unseen.flatMap(({ entry }) => (entry === undefined ? [] : trashLines(entry, own.held)));
+  const added = [...restrictedEdits(editsOf(own.current), edits), ...trashed, ...files];
   return { withdrawals: added.map((line) => `${JSON.stringify(line)}\n`).join(""), edits };
+}
+
+/** Keeps the bytes of a file that was moved to the trash later, if the backup has them. */
+function trashLines(entry: JournalEntry, held: ReadonlySet<string>): readonly (JournalEntry | Withdrawal)[] {
+  const { collection, hash, receivedAt } = entry;
+  // The entry of an earlier deletion would expire too soon.
+  if (held.has(keyOf(entry))) return [{ collection, hash, withdrawnAt: receivedAt }, entry];
+  return held.has(keyOf({ ...entry, collection: withoutTrash(collection) })) ? [entry] : [];
 }
 
 async function* withRestrictions(reader: JournalReader, backup: StoredBackup): AsyncGenerator<Buffer, void> {
@@ -60,12 +72,15 @@ async function* withRestrictions(reader: JournalReader, backup: StoredBackup): A
 async function restrictionsIn(journal: Readable): Promise<Restrictions> {
   const current = new Map<string, ParsedLine>();
   const lifted = new Set<string>();
+  const held = new Set<string>();
   for await (const line of parsedLines(journal)) {
     const subject = subjectOf(line);
     if (subject === undefined) continue;
     const before = current.get(subject);
     if (before !== undefined) lifted.add(textOf(before));
-    if (line.entry === undefined) current.set(subject, line);
+    if (line.entry === undefined) held.delete(subject);
+    else held.add(subject);
+    if (line.entry === undefined || isTrash(line.entry.collection)) current.set(subject, line);
     else current.delete(subject);
   }
   const lines = [...current.values()];
@@ -73,16 +88,16 @@ async function restrictionsIn(journal: Readable): Promise<Restrictions> {
   for (const line of lines) lifted.delete(textOf(line));
   const freeings = editsOf(lines).filter(isFreeing);
   const freed = new Set(freeings.map(({ key }) => key));
-  const isPermanent = ({ withdrawal }: ParsedLine) => withdrawal === undefined || !freed.has(freedKey(withdrawal));
-  return { current: lines.filter(isPermanent), lifted: [...lifted] };
+  const isPermanent = ({ withdrawal }: ParsedLine) => withdrawal === undefined || !(freed.has(freedKey(withdrawal)) || isRestoration(withdrawal, held));
+  return { current: lines.filter(isPermanent), lifted: [...lifted], held };
 }
 
 function editsOf(lines: readonly ParsedLine[]): readonly Edit[] {
   return lines.flatMap(({ edit }) => edit ?? []);
 }
 
-function textOf({ withdrawal, edit }: ParsedLine): string {
-  return JSON.stringify(withdrawal ?? edit);
+function textOf({ entry, withdrawal, edit }: ParsedLine): string {
+  return JSON.stringify(entry ?? withdrawal ?? edit);
 }
 
 function subjectOf({ entry, withdrawal, edit }: ParsedLine): string | undefined {

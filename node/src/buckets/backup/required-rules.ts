@@ -7,6 +7,7 @@ import {
   fromStoredRules,
   isDeletedCollection,
   stricterRules,
+  trashedIn,
 } from "../../contract/collection-rules.ts";
 import { type Custody, narrowerCustody } from "../../contract/custody.ts";
 import { COLLECTIONS, type CollectionConfig } from "../../contract/settings/collections.ts";
@@ -21,11 +22,12 @@ export function madeCollections(edits: readonly Edit[]): readonly CollectionConf
 
 /** Keeps the files of these collections, and shows them to nobody. Other edits stay as they are. */
 export function closedInsteadOfDeleted(edit: Edit, collections: ReadonlySet<string>): Edit {
-  return isDeletedCollection(edit.value) && collections.has(edit.key) ? { ...edit, value: CLOSED_RULES } : edit;
+  const isDeleted = isDeletedCollection(edit.value) || trashedIn(edit.value) !== undefined;
+  return isDeleted && collections.has(edit.key) ? { ...edit, value: CLOSED_RULES } : edit;
 }
 
 function storedCollection(name: string, stored: unknown): readonly CollectionConfig[] {
-  const rules = fromStoredRules(stored);
+  const rules = fromStoredRules(trashedIn(stored)?.stored ?? stored);
   return rules === undefined ? [] : [{ ...rules, name }];
 }
 

@@ -4,6 +4,7 @@
  */
 
 import { Readable } from "node:stream";
+import { isTrash, withoutTrash } from "../../archive/trash/trashed-files.ts";
 import { READ_ONLY } from "../../archive/bucket/access.ts";
 import type { Bucket, StoredObject } from "../../archive/bucket/bucket.ts";
 import { copyConcurrently } from "../../archive/bucket/copy-concurrently.ts";
@@ -138,12 +139,13 @@ async function prepare(
     [...new Map([...state.withdrawals, ...later.withdrawals]).values()].filter(isRestored),
     signal,
   );
-  const { missing, withdrawn } = await missingFiles(parts, state.files, later.withdrawals, signal);
+  const { missing, withdrawn } = await missingFiles(parts, new Map([...state.files, ...later.files]), later.withdrawals, signal);
   const required = await requiredRules(reader, selected, made);
   const refusals = new Map<string, string | undefined>();
   for (const collection of new Set(missing.map((entry) => entry.collection))) {
-    const mismatch = mismatched.has(collection) ? mismatchMessage(collection) : undefined;
-    refusals.set(collection, mismatch ?? (await prepareCollection(parts, collection, required)));
+    const name = withoutTrash(collection);
+    const mismatch = mismatched.has(name) ? mismatchMessage(name) : undefined;
+    refusals.set(collection, mismatch ?? (await prepareCollection(parts, name, required)));
   }
   return {
     missing,
@@ -202,7 +204,7 @@ async function objectsOf(
 /** @param open - `undefined` when the bucket lacks the file */
 async function restoreFile(
   { services }: RestoreMissingParts,
-  { collection, hash, filename, size, origin }: JournalEntry,
+  { collection, hash, filename, size, origin, receivedAt }: JournalEntry,
   open: (() => Readable) | undefined,
   signal: AbortSignal,
 ): Promise<"added" | "withdrawn" | { readonly problem: string }> {
@@ -211,7 +213,7 @@ async function restoreFile(
   const body = open();
   try {
     const options = { collection, filename, sizeBytes: size, sha256: hash, again: false, origin };
-    await services.uploads.upload(body, options, signal);
+    await services.uploads.upload(body, isTrash(collection) ? { ...options, receivedAt } : options, signal);
     return "added";
   } catch (error) {
     if (!(error instanceof IngestError)) throw error;

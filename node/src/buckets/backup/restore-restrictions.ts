@@ -3,6 +3,7 @@
  * collections. Where the archive and the backup differ, the stricter one wins.
  */
 import { createReadStream } from "node:fs";
+import { trashOf } from "../../archive/trash/trashed-files.ts";
 import { Readable } from "node:stream";
 import type { ArchiveServices } from "../../archive/archive.ts";
 import { copyConcurrently } from "../../archive/bucket/copy-concurrently.ts";
@@ -106,7 +107,7 @@ export async function restoreWithdrawals(
  */
 export async function applyRestrictions(target: RestoreTarget, lines: string): Promise<readonly Withdrawal[]> {
   const { journal, services } = target;
-  const { edits, withdrawals } = withoutFreeing(await finalState(Readable.from(lines, { objectMode: false })));
+  const { files, edits, withdrawals } = withoutFreeing(await finalState(Readable.from(lines, { objectMode: false })));
   await restoreSettings(target, { restored: [], later: [...edits.values()], isOwn: true });
   const repeated: Withdrawal[] = [];
   for (const withdrawal of await lostWithdrawals(journal, withdrawals)) {
@@ -114,6 +115,7 @@ export async function applyRestrictions(target: RestoreTarget, lines: string): P
     // Does not wait for the search index, which may be rebuilding.
     await services.withdrawals.withdraw(withdrawal.collection, withdrawal.hash, AbortSignal.abort(), {
       evenIfUnknown: true,
+      trashedAt: files.get(keyOf({ ...withdrawal, collection: trashOf(withdrawal.collection) }))?.receivedAt,
     });
     repeated.push(withdrawal);
   }
@@ -149,6 +151,8 @@ export async function prepareCollection(
   name: string,
   required: readonly CollectionConfig[],
 ): Promise<string | undefined> {
+  // `restoreSettings` has added the restrictions to those that it gets back.
+  if (collectionList.trashed().some((collection) => collection.name === name)) return undefined;
   const current = collectionList.allAsWritten().find((collection) => collection.name === name);
   if (collectionList.deleted().includes(name)) return `the collection "${name}" was deleted, so it is not restored`;
   if (current === undefined) return `the archive has no collection "${name}": add it and restore again`;

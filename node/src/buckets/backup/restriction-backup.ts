@@ -3,6 +3,7 @@
  * long, and displace the older ones.
  */
 import { createReadStream } from "node:fs";
+import { isTrash } from "../../archive/trash/trashed-files.ts";
 import { stat } from "node:fs/promises";
 import { Readable } from "node:stream";
 import { FULL_ACCESS } from "../../archive/bucket/access.ts";
@@ -89,7 +90,7 @@ export class RestrictionBackup {
 
   /** Deleting a collection only closes it in the backup if that has files of it that the archive has lost. */
   async #sparingUnknownFiles(lines: readonly ParsedLine[], backedUp: () => Readable): Promise<readonly ParsedLine[]> {
-    if (!lines.some(({ edit }) => isDeletedCollection(edit?.value))) return lines;
+    if (!lines.some(({ edit }) => COLLECTIONS.tombstone?.is(edit?.value))) return lines;
     const known = await knownFacts(createReadStream(this.#parts.journal));
     const { files } = await finalState(backedUp());
     const spared = new Set([...files].flatMap(([key, { collection }]) => (known.has(key) ? [] : collection)));
@@ -123,8 +124,8 @@ export class RestrictionBackup {
       else this.#quarantined.delete(keyOf(file));
       return false;
     }
-    // An upload ends the withdrawal of its file.
-    if (file === entry) return this.#withdrawn.delete(keyOf(file));
+    // An upload ends the withdrawal of its file. An entry in the trash keeps a restore from erasing it.
+    if (file === entry) return this.#withdrawn.delete(keyOf(file)) || isTrash(file.collection);
     // Without the holder's consent, an owner must not be able to remove files from its backup.
     if (this.#quarantined.has(keyOf({ ...file, collection: quarantineOf(file.collection) }))) return false;
     this.#withdrawn.add(keyOf(file));

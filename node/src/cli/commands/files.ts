@@ -22,14 +22,14 @@ export const COMMANDS: Commands = {
       "no other collection has the file. Sync from peers does not restore it; an upload does only with " +
       "`?again=true`.",
     operands: ["HASH"],
-    options: IN_COLLECTION,
+    options: { ...IN_COLLECTION, "--trash": "Keep the file in the trash, from which it can be restored for 30 days." },
     run: async (file, { call, show }) => {
       const { hash, collection } = fileOf(file.hash, file.collection);
-      const result = await call("withdraw", { collection, hash });
+      const result = await call("withdraw", { collection, hash, ...(file.trash && { trash: true }) });
       const { isTextOut, stillIn, remainsAt } = result;
       const note =
         remainsAt && `its bytes remain at source ${remainsAt}: if they must be erased, delete the file there`;
-      await show({ ...result, collection, hash }, `${hash} withdrawn from collection ${collection}\n${note ?? ""}`);
+      await show({ ...result, collection, hash }, `${hash} withdrawn from collection ${collection}${file.trash ? " into the trash" : ""}\n${note ?? ""}`);
       warnOfOthers("still holds this file", stillIn);
       if (isTextOut) return EXIT_CODES.ok;
       warn(

@@ -1,5 +1,6 @@
 /** Opens what the withdrawals of files and pages need of a stopped node. */
 import { revokeFreed } from "../../archive/withdrawals/freed-copies.ts";
+import { withoutTrash } from "../../archive/trash/trashed-files.ts";
 import type { FileWithdrawalNeeds } from "../../features/files/operations.ts";
 import type { PageWithdrawalNeeds } from "../../features/withdrawn-pages/operations.ts";
 import { WantedStore } from "../../federation/sync/wanted/store.ts";
@@ -15,21 +16,22 @@ export async function openStoppedWithdrawals(
   const { blobs, collections, collectionList, edits, withdrawals, withdrawnPages } = archive.services;
   const known = new Map(collectionList.all().map((collection) => [collection.name, collection]));
   // The exclusions of the collections in a configuration file are unknown here.
-  const withFiles = [...(await collections.totals()).keys()].map((name) => known.get(name) ?? { name, exclude: [] });
+  const withFiles = [...new Set([...(await collections.totals()).keys()].map(withoutTrash))].map((name) => known.get(name) ?? { name, exclude: [] });
   return {
     blobs,
+    trash: archive.services.trash,
     withdrawnPages,
     collectionList: { all: () => withFiles, checkOwn: (name) => collectionList.checkOwn(name) },
     withdrawals: {
       stillHeldIn: withdrawals.stillHeldIn,
-      withdraw: async (collection, hash, signal) => {
+      withdraw: async (collection, hash, signal, options) => {
         await archive.startIndexing(NEVER);
         const wanted = new WantedStore(dataFiles(dataDir).wanted, () => undefined);
         opened.defer(() => wanted.close());
         // Otherwise a freed copy could be fetched again.
         if (wanted.exists) await wanted.call("forgetFreed", { collection, hash });
         await revokeFreed(edits, { collection, hash });
-        return withdrawals.withdraw(collection, hash, signal);
+        return withdrawals.withdraw(collection, hash, signal, options);
       },
     },
   };

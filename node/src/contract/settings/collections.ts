@@ -10,6 +10,7 @@ import {
   isDeletedCollection,
   storedRules,
   stricterRules,
+  trashedIn,
 } from "../collection-rules.ts";
 import { type Custody, CustodySchema, custodyOf, narrowerCustody, readableCustody } from "../custody.ts";
 import { exclusionProblem } from "../exclusions.ts";
@@ -115,7 +116,7 @@ export const COLLECTIONS: EntryKind<CollectionConfig> = {
   keyOf: ({ name }) => name,
   keyField: "name",
   stored: { write: storedRules, read: (value) => fromStoredRules(value) ?? value },
-  tombstone: { value: DELETED_COLLECTION, is: isDeletedCollection },
+  tombstone: { value: DELETED_COLLECTION, is: (stored) => isDeletedCollection(stored) || trashedIn(stored) !== undefined },
   // Otherwise an entry with the same name would publish a dark copy.
   prevails: ({ mirror }) => mirror !== undefined,
   overriding: withDeclaredRules,

@@ -13,6 +13,8 @@ export const de: typeof en = {
   actions: {
     upload: "Hochgeladen",
     withdraw: "Zurückgezogen",
+    trash: "In den Papierkorb verschoben",
+    erase: "Aus dem Papierkorb gelöscht",
     restore: "Wiederhergestellt",
     "reject-withdrawal": "Rücknahme abgelehnt",
     tag: "Verschlagwortet",

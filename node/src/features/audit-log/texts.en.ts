@@ -11,6 +11,8 @@ export const en = {
   actions: {
     upload: "Uploaded",
     withdraw: "Withdrawn",
+    trash: "Moved to the trash",
+    erase: "Erased from the trash",
     restore: "Restored",
     "reject-withdrawal": "Withdrawal rejected",
     tag: "Tagged",

@@ -1,5 +1,6 @@
 /** Says what the deletion of a collection loses, and asks for a confirmation. Pure. */
 import { errorNotice, formTokenField, successNotice } from "../../web/ui/elements.ts";
+import { trashChoice } from "../trash/pages.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
@@ -18,6 +19,7 @@ export interface DeletionPage {
   readonly obstacle: "declared" | "last" | undefined;
   /** A confirmation that was refused. */
   readonly typed: string | undefined;
+  readonly isTrash: boolean;
   readonly formToken: string;
 }
 
@@ -32,6 +34,7 @@ export function deletionPage(page: DeletionPage, language: Language): string {
 <h2>${t.effects}</h2>
 <ul>${t.consequences.map((text) => html`<li>${text}</li>`)}</ul>
 <form class="fields" method="post" action="${DELETION_PATH}">${formTokenField(page.formToken)}<input type="hidden" name="name" value="${name}">
+${trashChoice(language, page.isTrash)}
 <label for="confirm">${t.confirm(name)}</label><input id="confirm" name="confirm" value="${typed ?? ""}" required maxlength="200" autocomplete="off" autocapitalize="none" spellcheck="false">
 <button class="danger">${t.submit}</button></form>`;
   const main = html`<h1>${t.heading(viewLink(name, language))}</h1>

@@ -1,6 +1,7 @@
 /** `/collection/delete`: deletes a collection of users, after a confirmation. */
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+import { TRASH_PATH } from "../trash/pages.ts";
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
@@ -14,7 +15,7 @@ import { COLLECTION_OPERATIONS, deletionObstacle } from "./operations.ts";
 import { DELETION_PATH } from "./pages.ts";
 
 const Query = Type.Object({ name: CollectionName });
-const Form = Type.Object({ name: CollectionName, confirm: Type.String({ default: "", maxLength: 200 }) });
+const Form = Type.Object({ name: CollectionName, confirm: Type.String({ default: "", maxLength: 200 }), trash: Type.Optional(Type.String()) });
 
 export const collectionDeletionRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
   const { access, callerOf, services } = options;
@@ -24,26 +25,28 @@ export const collectionDeletionRoutes: FastifyPluginAsyncTypebox<FeatureOptions>
     const { files = 0, bytes = 0, captures = 0 } = (await services.collections.totals()).get(name) ?? {};
     return { files, bytes, captures };
   };
-  const send = async (reply: FastifyReply, name: string, typed?: string): Promise<FastifyReply> => {
+  const send = async (reply: FastifyReply, name: string, typed?: string, isTrash = true): Promise<FastifyReply> => {
     const { formToken } = reply.request;
     const contents = { ...(await contentsOf(name)), tagged: tags.all([name]).length };
-    const page = { name, ...contents, obstacle: deletionObstacle(collectionList, name), typed, formToken };
+    const page = { name, ...contents, obstacle: deletionObstacle(collectionList, name), typed, isTrash, formToken };
     return sendPage(reply, (language) => deletionPage(page, language));
   };
 
   app.get(DELETION_PATH, pageRoute(ADMINISTRATION, { querystring: Query }), async (request, reply) => {
     const { name } = request.query;
+    if (collectionList.trashed().some((one) => one.name === name)) return reply.redirect(TRASH_PATH, 303);
     if (collectionList.deleted().includes(name)) return sendPage(reply, (language) => deletedPage(name, language));
     return send(reply, access.manageable(callerOf(request), name).name);
   });
 
   app.post(DELETION_PATH, formRoute(ADMINISTRATION, { body: Form }), async (request, reply) => {
     const { name, confirm } = request.body;
+    const trash = request.body.trash === "true";
     if (!collectionList.deleted().includes(name)) {
       access.manageable(callerOf(request), name);
       if (deletionObstacle(collectionList, name) !== undefined || confirm.trim() !== name)
-        return send(reply.code(400), name, confirm);
-      await perform(options, request, COLLECTION_OPERATIONS["collection-remove"], { name });
+        return send(reply.code(400), name, confirm, trash);
+      await perform(options, request, COLLECTION_OPERATIONS["collection-remove"], { name, trash });
     }
     return reply.redirect(`${DELETION_PATH}?name=${name}`, 303);
   });

@@ -1,5 +1,6 @@
 /** The operations that create, change and delete collections. */
 import Type from "typebox";
+import { INTO_TRASH } from "../trash/schemas.ts";
 import type { CollectionList } from "../../archive/collections/collection-list.ts";
 import { CollectionDescriptionSchema } from "../../contract/collection-settings.ts";
 import { checkImage, IMAGE_LIMITS } from "../../contract/raster-image.ts";
@@ -165,20 +166,25 @@ export const COLLECTION_OPERATIONS = {
   }),
   "collection-remove": operation({
     summary: "Delete a collection, with its files, tags and description",
-    description: "This cannot be undone, and the name cannot be used again. The last collection cannot be deleted.",
-    input: OfCollection,
+    description: "Without `trash`, this cannot be undone. The name cannot be used again. The last collection cannot be deleted.",
+    input: Type.Object({ name: TypedName, trash: Type.Optional(INTO_TRASH) }),
     output: Type.Boolean({ description: "`false`: it had been deleted before" }),
     role: "administrator",
     version,
-    run: async ({ access, collectionList, settings }, { name }, { caller, author }) => {
-      if (collectionList.deleted().includes(name)) return false;
-      const obstacle = deletionObstacle(collectionList, access.manageable(caller, name).name);
+    run: async ({ access, collectionList }, { name, trash = false }, { caller, author }) => {
+      if (collectionList.deleted().includes(name)) {
+        const isErased = !trash && collectionList.trashed().some((one) => one.name === name);
+        if (isErased) await collectionList.erase(name, author);
+        return isErased;
+      }
+      const collection = access.manageable(caller, name);
+      const obstacle = deletionObstacle(collectionList, name);
       if (obstacle !== undefined) throw refusedChange(OBSTACLES[obstacle]);
-      await settings.remove("collections", name, author);
+      await (trash ? collectionList.moveToTrash(collection, author) : collectionList.erase(name, author));
       return true;
     },
-    audit: ({ name }, isDeleted) =>
-      isDeleted ? { action: "delete-collection", collection: name, subject: name } : undefined,
+    audit: ({ name, trash }, isDeleted) =>
+      isDeleted ? { action: trash === true ? "trash" : "delete-collection", collection: name, subject: name } : undefined,
     http: { route: `DELETE ${PATH}`, status: 204 },
   }),
   "collection-image-save": operation({

@@ -109,14 +109,14 @@ export const de: typeof en = {
     title: "Sammlung löschen",
     link: "Prüfen, was verloren geht, und löschen",
     heading: (collection) => html`${collection} löschen?`,
-    lost: "Was verloren geht",
+    lost: "Was beim endgültigen Löschen verloren geht",
     files: (files, size, captures) =>
       `Dateien: ${files} (${size}), darin Aufnahmen: ${captures}. Sie werden zurückgezogen und gelöscht, sofern keine andere Sammlung sie enthält.`,
     tags: (tagged) => `Beschreibung, Bild und Schlagwörter (verschlagwortete Seiten und Dateien: ${tagged}).`,
     name: "Der Name: Keine Sammlung kann ihn wieder tragen, und Links auf die Sammlung funktionieren nicht mehr.",
     effects: "Was außerdem geschieht",
     consequences: [
-      "Das lässt sich nicht rückgängig machen. Auch das Einspielen einer Sicherung bringt die Sammlung nicht zurück.",
+      "Ist sie endgültig gelöscht, bringt auch das Einspielen einer Sicherung die Sammlung nicht zurück.",
       "Crawls, Quellen und Richtlinien, die sie befüllen, halten an und melden einen Fehler.",
       "Partnerarchive behalten ihre Kopien. Dieses Archiv zeigt sie nicht mehr und kopiert sie nicht zurück.",
       "Sicherungen enthalten die Dateien, bis sie ablaufen.",
@@ -124,7 +124,7 @@ export const de: typeof en = {
     ],
     confirm: (name) => `Geben Sie zur Bestätigung „${name}“ ein`,
     mistyped: "Der Name stimmt nicht überein. Es wurde nichts gelöscht.",
-    submit: "Sammlung endgültig löschen",
+    submit: "Sammlung löschen",
     back: "Zurück zu den Einstellungen",
     obstacles: {
       declared: "Diese Sammlung gehört zur Konfiguration. Entfernen Sie sie dort.",

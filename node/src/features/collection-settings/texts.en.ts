@@ -107,14 +107,14 @@ export const en = {
     title: "Delete collection",
     link: "Review what would be lost, and delete",
     heading: (collection: Html) => html`Delete ${collection}?`,
-    lost: "What is lost",
+    lost: "What is lost when it is erased",
     files: (files: string, size: string, captures: string) =>
       `Files: ${files} (${size}), with captures: ${captures}. They are withdrawn and erased, unless another collection has them.`,
     tags: (tagged: string) => `The description, the image, and the tags (tagged pages and files: ${tagged}).`,
     name: "The name: no collection can have it again, and links to the collection stop working.",
     effects: "What else happens",
     consequences: [
-      "This cannot be undone. Restoring a backup does not bring the collection back.",
+      "Once it is erased, restoring a backup does not bring the collection back.",
       "Crawls, sources and policies that fill it stop and report an error.",
       "Peers keep their copies. This archive no longer shows them, and does not copy them back.",
       "Backups keep the files until the backups expire.",
@@ -122,7 +122,7 @@ export const en = {
     ],
     confirm: (name: string) => `To confirm, type “${name}”`,
     mistyped: "The name does not match. Nothing was deleted.",
-    submit: "Delete collection permanently",
+    submit: "Delete collection",
     back: "Back to the settings",
     obstacles: {
       declared: "This collection is part of the configuration. Remove it there.",

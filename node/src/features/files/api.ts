@@ -1,6 +1,7 @@
 /** `/api/v1/collections/{name}/warcs`: lists, downloads and withdraws files. */
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+import { INTO_TRASH } from "../trash/schemas.ts";
 import type { FastifyRequest } from "fastify";
 import Type from "typebox";
 import { originFor, placeFor } from "../../archive/access.ts";
@@ -184,6 +185,7 @@ const withdrawRoute: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, opt
           "place are not deleted: the header `Archive-Remains-At` names its source.",
         security: [{ token: [] }],
         params: BlobParams,
+        querystring: Type.Object({ trash: Type.Optional(INTO_TRASH) }),
         response: {
           202: Withdrawn,
           204: { description: "The file is withdrawn", type: "null" },
@@ -198,6 +200,7 @@ const withdrawRoute: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, opt
       const { stillIn, ...withdrawn } = await perform(options, request, FILE_OPERATIONS.withdraw, {
         collection: name,
         hash,
+        trash: request.query.trash,
       });
       if (stillIn.length > 0) reply.header("archive-still-in", stillIn.join(", "));
       if (withdrawn.remainsAt !== undefined) reply.header("archive-remains-at", withdrawn.remainsAt);

@@ -1,5 +1,8 @@
 /** The operation that withdraws a stored file. */
 import Type from "typebox";
+import { INTO_TRASH } from "../trash/schemas.ts";
+import { wholeSeconds } from "../../contract/whole-seconds.ts";
+import type { Trash } from "../../archive/trash/trash.ts";
 import type { BlobQueries } from "../../archive/archive.ts";
 import type { WithdrawalService } from "../../archive/services/withdrawal-service.ts";
 import { PageWithdrawalSchema } from "../../contract/page-withdrawal.ts";
@@ -10,6 +13,7 @@ import { ASK_PEERS, collectionsFor, PEERS_ASKED, type ReachNeeds, requestSender 
 
 export interface FileWithdrawalNeeds extends ReachNeeds {
   readonly blobs: Pick<BlobQueries, "blob">;
+  readonly trash: Pick<Trash, "file">;
   readonly withdrawals: Pick<WithdrawalService, "withdraw" | "stillHeldIn">;
 }
 
@@ -21,6 +25,7 @@ export const FILE_OPERATIONS = {
       collection: CollectionName,
       hash: Hash,
       reason: Type.Optional(PageWithdrawalSchema.properties.reason),
+      trash: Type.Optional(INTO_TRASH),
       askPeers: Type.Optional(Type.Boolean({ description: `${ASK_PEERS}. It needs a reason` })),
     }),
     output: Type.Object({
@@ -38,22 +43,24 @@ export const FILE_OPERATIONS = {
     whenStopped: "withdrawals",
     // It waits up to 20 seconds for the text to leave the search index.
     timeoutMs: 60_000,
-    run: async (needs, { collection, hash, reason, askPeers }, call) => {
+    run: async (needs, { collection, hash, reason, askPeers, trash = false }, call) => {
       const { withdrawals } = needs;
       const { author, signal } = call;
       needs.collectionList.checkOwn(collection);
       const peers = askPeers === true ? requestSender(needs, call) : undefined;
       if (peers !== undefined && reason === undefined)
         throw new ControlError("BAD_PARAMETERS", { field: "/reason", problem: "is needed to ask peers" });
-      const file = reason === undefined ? undefined : await needs.blobs.blob(collection, hash, signal);
+      const file = (await needs.blobs.blob(collection, hash, signal)) ?? (await needs.trash.file({ collection, hash }));
+      // Without its bytes, it could not be restored.
+      if (trash && file === undefined) throw new ControlError("FILE_UNKNOWN", { collection, hash });
       const stillIn = await withdrawals.stillHeldIn(collection, hash, collectionsFor(needs, call), signal);
-      const withdrawn = await withdrawals.withdraw(collection, hash, signal);
+      const withdrawn = await withdrawals.withdraw(collection, hash, signal, { trashedAt: trash ? wholeSeconds(new Date()) : undefined });
       if (withdrawn === undefined) throw new ControlError("FILE_UNKNOWN", { collection, hash });
       const what = reason === undefined ? hash : `${file?.filename ?? hash}: ${reason}`;
       const remains = withdrawn.remainsAt === undefined ? "" : ` (its bytes remain at source ${withdrawn.remainsAt})`;
       // Recorded here, because the file is gone even if the request to peers fails.
       const subject = `${what}${remains}${peers === undefined ? "" : PEERS_ASKED}`;
-      await needs.changes.record(author, { action: "withdraw", collection, subject });
+      await needs.changes.record(author, { action: trash ? "trash" : "withdraw", collection, subject });
       if (reason !== undefined) await peers?.send({ file: hash, reason }, author);
       return { ...withdrawn, stillIn };
     },

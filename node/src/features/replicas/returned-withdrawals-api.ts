@@ -13,7 +13,9 @@ interface ReturnedWithdrawalsOptions {
 
 const PATH = `${RETURNED_WITHDRAWALS_PATH}/:name/:hash`;
 const HIDDEN = { hide: true } as object;
-const Params = Type.Object({ name: CollectionName, hash: Hash });
+const TrashName = Type.String({ pattern: "^trash\\.[-_a-z0-9]{1,63}$" });
+const Params = Type.Object({ name: Type.Union([CollectionName, TrashName]), hash: Hash });
+const Query = Type.Object({ trashedAt: Type.Optional(Type.String({ format: "date-time" })) });
 
 export const returnedWithdrawalRoutes: FastifyPluginAsyncTypebox<ReturnedWithdrawalsOptions> = async (
   app,
@@ -26,9 +28,9 @@ export const returnedWithdrawalRoutes: FastifyPluginAsyncTypebox<ReturnedWithdra
     return { withdrawnAt: await withdrawals.withdrawnAt(name, hash, requestSignal(request)) };
   });
 
-  app.put(PATH, { config: MEMBERS, schema }, async (request, reply) => {
+  app.put(PATH, { config: MEMBERS, schema: { ...schema, querystring: Query } }, async (request, reply) => {
     const { name, hash } = request.params;
-    await withdrawals.withdraw(name, hash, requestSignal(request), { evenIfUnknown: true });
+    await withdrawals.withdraw(name, hash, requestSignal(request), { evenIfUnknown: true, trashedAt: request.query.trashedAt });
     return reply.code(204).send();
   });
 };

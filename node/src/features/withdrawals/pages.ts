@@ -1,5 +1,6 @@
 /** The confirmation page for withdrawing a file. Pure. */
 import type { BlobInfo } from "../../archive/archive.ts";
+import { trashChoice } from "../trash/pages.ts";
 import type { FileOrigin } from "../../contract/file-origin.ts";
 import { formTokenField, joined, urlText } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
@@ -38,6 +39,7 @@ ${othersNotice(t.file.stillIn, stillIn, language)}
 <form class="fields" method="post" action="/withdraw">${formTokenField(formToken)}
 <input type="hidden" name="collection" value="${collection}"><input type="hidden" name="hash" value="${hash}">
 ${reasonField(t.file.reasonHint, language)}
+${trashChoice(language)}
 ${mayAskPeers ? askPeersField(language) : undefined}
 <button class="danger">${t.submit}</button></form>`;
   return pageOf({ language, title: t.file.title, main, query: "" });

@@ -19,6 +19,7 @@ const OfFile = Type.Object({ collection: CollectionName, hash: Hash });
 const Form = Type.Object({
   ...OfFile.properties,
   reason: Type.String({ minLength: 1, maxLength: 500 }),
+  trash: Type.Optional(Type.String()),
   /** A checkbox. */
   ask: Type.Optional(Type.String()),
 });
@@ -54,6 +55,7 @@ export const withdrawPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asy
         collection,
         hash,
         reason,
+        trash: request.body.trash === "true",
         askPeers: ask !== undefined,
       });
       return reply.redirect(filesPath(collection), 303);

@@ -169,7 +169,7 @@ export function openArchive(parts: ArchiveParts): Archive {
       collectionList.all().some((one) => one.name === name && one.access === "Public") ? scopes(name) : undefined,
   });
   const switchedOff = {
-    list: () => withoutFullText(collectionList.all()),
+    list: () => withoutFullText(collectionList.withTrashed()),
     onChange: (call: () => void) => settings.onChange("collections", call),
   };
   const fullText = createFullText(

@@ -1,6 +1,7 @@
 /** Creates the services of the archive from its parts. */
 
 import packageJson from "../../../package.json" with { type: "json" };
+import { Trash } from "../../archive/trash/trash.ts";
 import type { ArchiveServices, BlobQueries, HoldingQueries } from "../../archive/archive.ts";
 import { surt } from "../../archive/captures/surt.ts";
 import { type AccessScope, hiddenRangesOf, scopeOf } from "../../archive/catalog/access.ts";
@@ -83,14 +84,17 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
   const stored = storedFiles(engines);
   const blobs = blobQueries(engines);
   const ofCaptures = captureServices(engines, scopeOf);
+  const trash = new Trash({ ...engines, write: (change) => guardWrite(engines, change) });
   const others = otherCollections({
     captures: index,
     withdrawnIn: (collection) => withdrawnIn(engines.withdrawnPages, collection),
-    holds: async (collection, hash, signal) => (await index.read("blob", { collection, hash }, signal)) !== undefined,
+    holds: async (collection, hash, signal) => 
+      ((await index.read("blob", { collection, hash }, signal)) ?? (await trash.file({ collection, hash }))) !== undefined,
   });
   return {
     ...createUploads(engines),
-    withdrawals: withdrawalService(engines, others),
+    withdrawals: withdrawalService(engines, others, trash),
+    trash,
     withdrawnPages: pageWithdrawalService(engines, others),
     blobs,
     collections: createTotals(
@@ -165,8 +169,8 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
  */
 const TEXT_REMOVAL_MS = 20_000;
 
-function withdrawalService(engines: Engines, others: OtherCollections): WithdrawalService {
-  const { index, ingest, fullText } = engines;
+function withdrawalService(engines: Engines, others: OtherCollections, trash: Trash): WithdrawalService {
+  const { index, fullText } = engines;
   return {
     withdrawnAt: async (collection, hash, signal) =>
       (await index.read("withdrawn", { collection, hash }, signal))?.withdrawnAt,
@@ -179,7 +183,7 @@ function withdrawalService(engines: Engines, others: OtherCollections): Withdraw
     withdraw: (collection, hash, signal, options) =>
       guardWrite(engines, async () => {
         const remainsAt = await sourceOf(engines, hash);
-        const withdrawn = await ingest.withdraw({ collection, hash }, options);
+        const withdrawn = await trash.withdraw({ collection, hash }, options);
         if (withdrawn === undefined) return undefined;
         const { sequence, withdrawnAt } = withdrawn;
         return { withdrawnAt, isTextOut: await isTextOut(fullText, sequence, signal), ...(remainsAt && { remainsAt }) };

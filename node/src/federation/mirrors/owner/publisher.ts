@@ -191,8 +191,9 @@ export class Publisher implements Component {
     const { services, store, peers } = this.#parts;
     const { settings, collectionList } = services;
     const before = store.own(name);
-    if (settings.reserved("collections").has(name)) return before && deletedContent(before);
-    const entry = settings.get("collections", name)?.value;
+    if (isErased(services, name)) return before && deletedContent(before);
+    // In the trash it is only closed, because some mirrors have consented in advance to a deletion.
+    const entry = collectionList.withTrashed().find((one) => one.name === name);
     if (entry === undefined || entry.mirror !== undefined) return undefined;
     if (collectionList.overrides.isClosed(name)) return undefined;
     const mirrors = before?.mirrors ?? [];
@@ -216,7 +217,7 @@ export class Publisher implements Component {
     const { store, services } = this.#parts;
     const before = store.own(name)?.feed;
     // Deleting a collection withdraws its files here. The mirrors must not be asked to delete theirs.
-    const isDeleted = () => services.settings.reserved("collections").has(name);
+    const isDeleted = () => isErased(services, name);
     if (isDeleted()) return { feed: before, hasWithdrawals: false };
     const feed = await store.feed(ownRef(name), signal);
     const published = this.#active.get(name) ?? {
@@ -254,6 +255,10 @@ export class Publisher implements Component {
     const head = blocks.at(-1)?.hash;
     return head === undefined ? feed : { head, blocks: (feed?.blocks ?? 0) + blocks.length };
   }
+}
+
+function isErased({ collectionList }: Pick<ArchiveServices, "collectionList">, name: string): boolean {
+  return collectionList.deleted().includes(name) && !collectionList.trashed().some((one) => one.name === name);
 }
 
 /** A restricted collection gets a new enforcer only from an administrator. One that was downgraded loses its place. */

@@ -192,6 +192,10 @@ export class RecordServer {
     const { deleted, custodians } = held.record;
     const local = held.ref.collection;
     if (deleted === true) return { held, local, isAdmitted: caller.isTrusted && this.#isAmong(caller, custodians) };
+    if (services.collectionList.trashed().some(({ name }) => name === local)) {
+      const isHolder = this.#isAmong(caller, [...custodians, ...(held.record.enforcers ?? [])]);
+      return { held, local, isAdmitted: caller.isTrusted && isHolder && !this.#isShutOut(caller, held, local) };
+    }
     const exists = services.collectionList.all().some(({ name, mirror }) => name === local && mirror === undefined);
     const isAdmitted = access.isMirrorable(caller, local) && !this.#isShutOut(caller, held, local);
     return exists ? { held, local, isAdmitted } : undefined;

@@ -18,7 +18,7 @@ export type ExposedFiles = (
 ) => Promise<ReadonlySet<string>>;
 
 export interface ExposureSources {
-  readonly collectionList: Pick<CollectionList, "all" | "allAsWritten">;
+  readonly collectionList: Pick<CollectionList, "withTrashed" | "allAsWritten">;
   readonly holdings: Pick<HoldingQueries, "filesOf" | "withdrawnAmong">;
   readonly withdrawnPages: Pick<PageWithdrawalService, "restrictedOf">;
 }
@@ -43,7 +43,7 @@ export function createExposedFiles(archive: ExposureSources, leftToPeers: LeftTo
     const own = Map.groupBy([...freed, ...(await holdings.filesOf(hashes, signal))], ({ collection }) => collection);
     const restricted = new Set(hashes.filter((_hash, place) => withdrawn.has(place)));
     const shown = new Set<string>();
-    for (const source of collectionList.all()) {
+    for (const source of collectionList.withTrashed()) {
       const held = own.get(source.name);
       if (held === undefined) continue;
       const hidden = await restrictedIn(source, name, hashesOf(held), signal);

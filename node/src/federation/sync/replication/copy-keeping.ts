@@ -1,6 +1,7 @@
 /** Manages existing copies: audits the copies of peers, promises to keep local ones, and frees local ones. */
 
 import type { KeyObject } from "node:crypto";
+import { isTrash } from "../../../archive/trash/trashed-files.ts";
 import type {
   ArchiveServices,
   BlobContents,
@@ -79,7 +80,7 @@ export class CopyKeeping {
     this.#parts = parts;
     const { archive, store, nowMs } = parts;
     const holds = async (hash: string) =>
-      (await archive.holdings.holders(hash, AbortSignal.timeout(CALL_MS))).some(({ blob }) => blob.fault === undefined);
+      (await archive.holdings.holders(hash, AbortSignal.timeout(CALL_MS))).some(({ collection, blob }) => blob.fault === undefined && !isTrash(collection));
     this.#promises = new Promises({ edits: archive.edits, store, nowMs, holds });
     // Picked individually: at run time `archive` has more properties than this type, including a different
     // `collections`.

@@ -1,0 +1,148 @@
+/** Moves files and collections into the trash, lists them, and restores or erases them. Only the primary changes it. */
+import { DAY_MS } from "../../contract/time-units.ts";
+import { wholeSeconds } from "../../contract/whole-seconds.ts";
+import { Semaphore } from "../../platform/limits/semaphore.ts";
+import type { CatalogBlob } from "../catalog/blob-row.ts";
+import type { WithdrawnFile } from "../catalog/calls.ts";
+import type { CaptureIndex } from "../catalog/capture-index.ts";
+import type { CollectionList } from "../collections/collection-list.ts";
+import type { IngestService } from "../ingest/ingest-service.ts";
+import type { WithdrawOptions } from "../services/withdrawal-service.ts";
+import { isTrash, trashOf, withoutTrash } from "./trashed-files.ts";
+
+export const TRASH_DAYS = 30;
+
+export interface TrashItem {
+  readonly collection: string;
+  /** Absent for a whole collection. */
+  readonly hash?: string | undefined;
+  readonly filename?: string | undefined;
+  readonly files: number;
+  readonly bytes: number;
+  /** RFC 3339. */
+  readonly deletedAt: string;
+}
+
+interface FileName {
+  readonly collection: string;
+  readonly hash: string;
+}
+
+interface TrashParts {
+  readonly index: Pick<CaptureIndex, "read">;
+  readonly ingest: Pick<IngestService, "addStored" | "withdraw">;
+  readonly collectionList: Pick<CollectionList, "trashed" | "restore" | "erase">;
+  /** Runs a change if the volume and the index can be written. */
+  readonly write: <T>(change: () => Promise<T>) => Promise<T>;
+}
+
+const PAGE = 1_000;
+
+/** In epoch milliseconds. `NaN`, which is never reached, if the time of the deletion cannot be read. */
+export const expiryOf = ({ deletedAt }: TrashItem): number => Date.parse(deletedAt) + TRASH_DAYS * DAY_MS;
+
+/** Each move adds before it removes, so an interruption loses nothing. All changes can throw a `StorageError`. */
+export class Trash {
+  readonly #parts: TrashParts;
+  /** By the hash of a file, or the name of a collection. */
+  readonly #locks = new Semaphore();
+
+  constructor(parts: TrashParts) {
+    this.#parts = parts;
+  }
+
+  async list(signal: AbortSignal): Promise<readonly TrashItem[]> {
+    const { index, collectionList } = this.#parts;
+    const trashed = collectionList.trashed();
+    const totals = trashed.length === 0 ? [] : await index.read("totals", undefined as never, signal);
+    const items: TrashItem[] = trashed.map(({ name, deletedAt }) => {
+      const { files = 0, bytes = 0 } = totals.find(({ collection }) => collection === name) ?? {};
+      return { collection: name, files, bytes, deletedAt };
+    });
+    for await (const { collection, hash, filename, size, receivedAt, isBack } of this.#files(signal)) {
+      if (!isBack) items.push({ collection, hash, filename, files: 1, bytes: size, deletedAt: receivedAt });
+    }
+    return items;
+  }
+
+  /** The entry of a file in the trash of a collection. */
+  file({ collection, hash }: FileName): Promise<CatalogBlob | undefined> {
+    return this.#parts.index.read("blob", { collection: trashOf(collection), hash });
+  }
+
+  /** See `WithdrawalService`. Without `trashedAt`, the file is also erased from the trash. */
+  async withdraw(file: FileName, options: WithdrawOptions = {}): Promise<WithdrawnFile | undefined> {
+    const { ingest } = this.#parts;
+    const { collection, hash } = file;
+    const { trashedAt, unlessHeld } = options;
+    using _turn = await this.#locks.acquire(hash);
+    if (trashedAt !== undefined && (await this.#isHeld(file))) {
+      // An earlier entry would expire too soon.
+      await this.#remove(file);
+      await ingest.addStored({ hash, from: collection, to: trashOf(collection), receivedAt: trashedAt });
+    }
+    const withdrawn = await ingest.withdraw(file, options);
+    if (trashedAt === undefined && unlessHeld !== true) await this.#remove(file);
+    return withdrawn;
+  }
+
+  /** @returns false if it is not in the trash */
+  async restore({ collection, hash }: Pick<TrashItem, "collection" | "hash">): Promise<boolean> {
+    const { ingest, collectionList, write } = this.#parts;
+    using _turn = await this.#locks.acquire(hash ?? collection);
+    if (hash === undefined) return await collectionList.restore(collection);
+    return await write(async () => {
+      // It arrives anew, after its withdrawal: backups and former primaries decide by these times.
+      const receivedAt = wholeSeconds(new Date());
+      const isRestored = await ingest.addStored({ hash, from: trashOf(collection), to: collection, receivedAt });
+      if (isRestored) await this.#remove({ collection, hash });
+      return isRestored;
+    });
+  }
+
+  /** @returns false if it was restored or erased since it was listed */
+  async expire({ collection, hash, deletedAt }: TrashItem): Promise<boolean> {
+    const { collectionList, write } = this.#parts;
+    using _turn = await this.#locks.acquire(hash ?? collection);
+    const current =
+      hash === undefined
+        ? collectionList.trashed().find(({ name }) => name === collection)?.deletedAt
+        : (await this.file({ collection, hash }))?.receivedAt;
+    if (current !== deletedAt) return false;
+    await (hash === undefined ? collectionList.erase(collection, "") : write(() => this.#remove({ collection, hash })));
+    return true;
+  }
+
+  /** Drops the entries of files that their collection has again: after an upload, or an interrupted move. */
+  async dropReturned(signal: AbortSignal): Promise<void> {
+    for await (const { collection, hash, isBack } of this.#files(signal)) {
+      using _turn = await this.#locks.acquire(hash);
+      const file = { collection, hash };
+      if (isBack && (await this.#isHeld(file))) await this.#parts.write(() => this.#remove(file));
+    }
+  }
+
+  async #isHeld(file: FileName): Promise<boolean> {
+    return (await this.#parts.index.read("blob", file)) !== undefined;
+  }
+
+  async #remove(file: FileName): Promise<void> {
+    if ((await this.file(file)) === undefined) return;
+    await this.#parts.ingest.withdraw({ ...file, collection: trashOf(file.collection) });
+  }
+
+  async *#files(signal: AbortSignal): AsyncGenerator<CatalogBlob & { readonly isBack: boolean }, void> {
+    const { index } = this.#parts;
+    const counts = await index.read("fileCounts", undefined as never, signal);
+    for (const { collection: name } of counts.filter(({ collection }) => isTrash(collection))) {
+      const collection = withoutTrash(name);
+      let before: number | undefined;
+      do {
+        const page = await index.read("blobs", { collection: name, before, limit: PAGE }, signal);
+        const held = new Set(await index.read("heldOf", { collection, hashes: page.map(({ hash }) => hash) }, signal));
+        yield* page.map((file) => ({ ...file, collection, isBack: held.has(file.hash) }));
+        before = page[PAGE - 1]?.sequence;
+      } while (before !== undefined);
+    }
+  }
+}

@@ -1,0 +1,41 @@
+/** `archive-node trash list|restore|erase`: deleted files and collections that can be restored. */
+import { parseHash } from "../../contract/hash-input.ts";
+import { badUsage } from "../../platform/config/errors.ts";
+import { archiveCommand, listing } from "../archive-command.ts";
+import type { Commands } from "../declaration.ts";
+import { printable } from "../printable.ts";
+
+const DONE = { restore: "restored", erase: "erased" } as const;
+
+const change = (action: keyof typeof DONE, description: string) =>
+  archiveCommand({
+    description,
+    operands: ["COLLECTION"],
+    options: { "--file HASH": "A file of the collection. Default: the whole collection, if that is in the trash." },
+    run: async ({ collection, file }, { call, say }) => {
+      if (file === undefined) {
+        await call(`trash-${action}-collection`, { collection });
+        return say(`collection ${collection} ${DONE[action]}`);
+      }
+      const hash = parseHash(file);
+      if (hash === undefined) throw badUsage(`--file: "${file}" is not a file hash: see archive-node trash list`);
+      await call(`trash-${action}-file`, { collection, hash });
+      return say(`file ${hash} of collection ${collection} ${DONE[action]}`);
+    },
+  });
+
+export const COMMANDS: Commands = {
+  "trash list": archiveCommand({
+    description: "Lists the deleted files and collections that can be restored, and when they are erased.",
+    run: listing("trash-list", {
+      COLLECTION: ({ collection }) => collection,
+      FILE: ({ hash, files }) => hash ?? `(all ${files})`,
+      NAME: ({ filename = "-" }) => printable(filename),
+      BYTES: ({ bytes }) => String(bytes),
+      DELETED: ({ deletedAt }) => deletedAt,
+      "KEPT UNTIL": ({ eraseAt }) => eraseAt,
+    }),
+  }),
+  "trash restore": change("restore", "Restores a collection or a file from the trash."),
+  "trash erase": change("erase", "Erases a collection or a file in the trash at once. This cannot be undone."),
+};

@@ -1,0 +1,135 @@
+/** The operations on what is in the trash. `withdraw` and `collection-remove` put it there. */
+import Type from "typebox";
+import { requireRole } from "../../archive/access.ts";
+import { hasRole } from "../../archive/caller.ts";
+import { erasureOf, trashClock } from "../../archive/trash/trash-expiry.ts";
+import { wholeSeconds } from "../../contract/whole-seconds.ts";
+import { ControlError } from "../../operations/errors.ts";
+import { operationsWith } from "../../operations/operation.ts";
+import { NoInput } from "../../operations/setting-operations.ts";
+import { CollectionName, Hash } from "../../web/responses/schemas.ts";
+import type { FeatureOptions } from "../options.ts";
+
+type Needs = Pick<FeatureOptions, "trash" | "edits" | "collectionList" | "withdrawals" | "blobs" | "changes">;
+const operation = operationsWith<Needs>();
+
+const COLLECTION_PATH = "/api/v1/trash/:collection";
+const FILE_PATH = `${COLLECTION_PATH}/files/:hash`;
+const OfCollection = Type.Object({ collection: CollectionName });
+const OfFile = Type.Object({ collection: CollectionName, hash: Hash });
+const Changed = Type.Boolean({ description: "`false`: that had been done before" });
+
+const TrashItemSchema = Type.Object({
+  collection: CollectionName,
+  hash: Type.Optional(Type.String({ description: "Of the file. Absent for a whole collection" })),
+  filename: Type.Optional(Type.String()),
+  files: Type.Integer(),
+  bytes: Type.Integer(),
+  deletedAt: Type.String({ description: "RFC 3339" }),
+  eraseAt: Type.String({ description: "It can be restored until then, and is erased within the next hour" }),
+});
+
+const notInTrash = (what: "file" | "collection", name: string): ControlError =>
+  new ControlError("ENTRY_UNKNOWN", { noun: `${what} in the trash named`, name });
+
+const isInTrash = ({ collectionList }: Needs, collection: string): boolean =>
+  collectionList.trashed().some(({ name }) => name === collection);
+
+export const TRASH_OPERATIONS = {
+  "trash-list": operation({
+    summary: "The deleted files and collections that can be restored",
+    description: "The administrator of one collection sees only what belongs to it.",
+    input: NoInput,
+    output: Type.Array(TrashItemSchema),
+    role: "administrator",
+    in: "any-collection",
+    run: async ({ trash, edits }, _input, { caller, signal }) => {
+      const clock = await trashClock(edits);
+      return (await trash.list(signal))
+        .filter(({ collection }) => hasRole(caller, "administrator", collection))
+        .map((item) => ({ ...item, eraseAt: wholeSeconds(new Date(erasureOf(item, clock) || Date.now())) }));
+    },
+    audit: "read-only",
+    http: {
+      route: "GET /api/v1/trash",
+      list: { name: "items", keyOf: ({ collection, hash = "" }) => `${collection}/${hash}` },
+    },
+  }),
+  "trash-restore-file": operation({
+    summary: "Return a file from the trash to its collection",
+    description: "It is indexed again. Mirrors show it once their holders consent.",
+    input: OfFile,
+    output: Changed,
+    role: "administrator",
+    in: "collection",
+    timeoutMs: 60 * 60_000,
+    run: async ({ trash, blobs, changes }, { collection, hash: typed }, { author, signal }) => {
+      const hash = typed.toLowerCase();
+      const isRestored = await trash.restore({ collection, hash });
+      const file = await blobs.blob(collection, hash, signal);
+      if (file === undefined) throw notInTrash("file", hash);
+      if (isRestored) await changes.record(author, { action: "restore", collection, subject: file.filename ?? hash });
+      return isRestored;
+    },
+    audit: "by-service",
+    http: { route: `POST ${FILE_PATH}/restore`, status: 204 },
+  }),
+  "trash-erase-file": operation({
+    summary: "Erase a file that is in the trash, or in a collection that is",
+    description: "This cannot be undone. Its bytes stay while another collection, or its trash, holds the file.",
+    input: OfFile,
+    output: Changed,
+    role: "administrator",
+    // The collection may be in the trash, too, or no longer be declared.
+    in: "any-collection",
+    timeoutMs: 60_000,
+    run: async (needs, { collection, hash: typed }, { caller, author, signal }) => {
+      const { trash, blobs, withdrawals, changes } = needs;
+      requireRole(caller, "administrator", collection);
+      const hash = typed.toLowerCase();
+      const held = await blobs.blob(collection, hash, signal);
+      if (held !== undefined && !isInTrash(needs, collection)) throw notInTrash("file", hash);
+      const file = held ?? (await trash.file({ collection, hash }));
+      if (file === undefined) {
+        if ((await withdrawals.withdrawnAt(collection, hash, signal)) === undefined) throw notInTrash("file", hash);
+        return false;
+      }
+      const { remainsAt } = (await withdrawals.withdraw(collection, hash, signal)) ?? {};
+      const remains = remainsAt === undefined ? "" : ` (its bytes remain at source ${remainsAt})`;
+      await changes.record(author, { action: "erase", collection, subject: `${file.filename ?? hash}${remains}` });
+      return true;
+    },
+    audit: "by-service",
+    http: { route: `DELETE ${FILE_PATH}`, status: 204 },
+  }),
+  "trash-restore-collection": operation({
+    summary: "Restore a collection from the trash, with its rules, tags and settings",
+    description: "Its mirrors open once their holders consent.",
+    input: OfCollection,
+    output: Changed,
+    role: "administrator",
+    run: async ({ trash, collectionList }, { collection }) => {
+      if (await trash.restore({ collection })) return true;
+      if (collectionList.all().some(({ name }) => name === collection)) return false;
+      throw notInTrash("collection", collection);
+    },
+    audit: ({ collection }, isRestored) =>
+      isRestored ? { action: "restore", collection, subject: collection } : undefined,
+    http: { route: `POST ${COLLECTION_PATH}/restore`, status: 204 },
+  }),
+  "trash-erase-collection": operation({
+    summary: "Erase a collection that is in the trash",
+    description: "This cannot be undone. Its files are erased in the background.",
+    input: OfCollection,
+    output: Changed,
+    role: "administrator",
+    run: async (needs, { collection }, { author }) => {
+      if (!needs.collectionList.deleted().includes(collection)) throw notInTrash("collection", collection);
+      if (!isInTrash(needs, collection)) return false;
+      await needs.collectionList.erase(collection, author);
+      return true;
+    },
+    audit: ({ collection }, isErased) => (isErased ? { action: "erase", collection, subject: collection } : undefined),
+    http: { route: `DELETE ${COLLECTION_PATH}`, status: 204 },
+  }),
+};

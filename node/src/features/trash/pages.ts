@@ -1,0 +1,78 @@
+/** The trash, the confirmation of an erasure, and the choice between the two on other pages. Pure. */
+import type { TrashItem } from "../../archive/trash/trash.ts";
+import { formTokenField, joined, successNotice, urlText } from "../../web/ui/elements.ts";
+import { FORMATS } from "../../web/ui/formats.ts";
+import { type Html, html } from "../../web/ui/html.ts";
+import type { Catalog, Language } from "../../web/ui/language.ts";
+import { pageOf } from "../../web/ui/layout.ts";
+import { de } from "./texts.de.ts";
+import { en } from "./texts.en.ts";
+
+export const TEXTS: Catalog<typeof en> = { en, de };
+export const TRASH_PATH = "/_trash";
+
+const MAX_LISTED = 500;
+
+interface ListedItem extends TrashItem {
+  readonly eraseAt: string;
+  readonly mayRestore: boolean;
+  readonly mayErase: boolean;
+}
+
+interface TrashPage {
+  readonly items: readonly ListedItem[];
+  readonly done: "restore" | "erase" | undefined;
+  readonly formToken: string;
+}
+
+export function trashPage({ items, done, formToken }: TrashPage, language: Language): string {
+  const t = TEXTS[language];
+  const newest = items.toSorted((one, other) => other.deletedAt.localeCompare(one.deletedAt)).slice(0, MAX_LISTED);
+  const list = html`<ul class="plain trash">${newest.map((item) => listItem(item, formToken, language))}</ul>`;
+  const main = html`<h1>${t.card.title}</h1>${done && successNotice(t.done[done])}<p>${t.introduction}</p>
+${items.length === 0 ? html`<p class="empty">${t.empty}</p>` : list}
+${items.length > MAX_LISTED ? html`<p class="hint">${t.more(MAX_LISTED)}</p>` : undefined}`;
+  return pageOf({ language, title: t.card.title, main, query: "" });
+}
+
+function listItem(item: ListedItem, formToken: string, language: Language): Html {
+  const t = TEXTS[language];
+  const { date } = FORMATS[language];
+  const { collection, hash } = item;
+  const name = nameOf(item);
+  const erasePath = `${TRASH_PATH}/erase?collection=${collection}${hash === undefined ? "" : `&hash=${hash}`}`;
+  const restore = html`<button class="minor" name="action" value="restore" aria-label="${t.restore}: ${name}">${t.restore}</button>`;
+  const erase = html`<a class="button minor danger" href="${erasePath}" aria-label="${t.erase}: ${name}">${t.erase}</a>`;
+  return html`<li><div><b>${urlText(name)}</b>
+<span class="facts">${joined([factsOf(item, language), t.deleted(date(item.deletedAt)), t.keptUntil(date(item.eraseAt))])}</span></div>
+<form method="post" action="${TRASH_PATH}">${itemFields(item, formToken)}${item.mayRestore ? restore : undefined}${item.mayErase ? erase : undefined}</form></li>`;
+}
+
+export function erasurePage(item: TrashItem, formToken: string, language: Language): string {
+  const t = TEXTS[language];
+  const main = html`<h1>${t.confirm(urlText(nameOf(item)))}</h1><p class="facts">${factsOf(item, language)}</p>
+<p>${t.erasure}</p>
+<form class="fields" method="post" action="${TRASH_PATH}">${itemFields(item, formToken)}
+<button class="danger" name="action" value="erase">${t.erase}</button></form>
+<p><a href="${TRASH_PATH}">${t.back}</a></p>`;
+  return pageOf({ language, title: t.erase, main, query: "" });
+}
+
+/** For the form that deletes a file or a collection. It sends `trash` as `true` or `false`. */
+export function trashChoice(language: Language, isTrash = true): Html {
+  const t = TEXTS[language].choice;
+  const option = (value: boolean, { title, text }: typeof t.trash) =>
+    html`<label class="tick"><input type="radio" name="trash" value="${String(value)}"${value === isTrash ? html` checked` : undefined}><span><b>${title}</b> <span class="hint">${text}</span></span></label>`;
+  return html`<fieldset><legend>${t.legend}</legend>${option(true, t.trash)}${option(false, t.erase)}</fieldset>`;
+}
+
+const nameOf = ({ collection, hash, filename }: TrashItem): string => filename ?? hash ?? collection;
+
+function factsOf({ collection, hash, files, bytes }: TrashItem, language: Language): Html {
+  const t = TEXTS[language];
+  return joined([hash === undefined ? t.collection(files) : t.file(collection), FORMATS[language].size(bytes)]);
+}
+
+function itemFields({ collection, hash }: TrashItem, formToken: string): Html {
+  return html`${formTokenField(formToken)}<input type="hidden" name="collection" value="${collection}">${hash && html`<input type="hidden" name="hash" value="${hash}">`}`;
+}
