@@ -5,7 +5,6 @@
  */
 
 import type { FileOrigin } from "../contract/file-origin.ts";
-import type { Trash } from "./trash/trash.ts";
 import type { OriginService } from "./captures/captured-origins.ts";
 import type { CatalogBlob, DigestCounts } from "./catalog/blob-row.ts";
 import type { CaptureOfPeer, HeldFile, LocalCapture, SameName } from "./catalog/calls.ts";
@@ -50,6 +49,7 @@ import type { AppearanceService } from "./settings/appearance-fields.ts";
 import type { InvitationStore } from "./settings/invitation-store.ts";
 import type { PeerMarks } from "./settings/peer-marks.ts";
 import type { Settings } from "./settings/settings.ts";
+import type { Trash } from "./trash/trash.ts";
 import type { DamagedRange } from "./warc/record.ts";
 
 export interface UploadOptions {

@@ -1,7 +1,6 @@
 /** The list of features. `docs/internals/add-a-page.md` describes how to add one. */
 
 import type { FastifyPluginAsync } from "fastify";
-import { trashRoutes } from "./trash/routes.ts";
 import { addOperationRoutes } from "../web/operation-routes.ts";
 import { addForms } from "../web/requests/forms.ts";
 import { logoRoutes } from "./appearance/logo-routes.ts";
@@ -67,6 +66,7 @@ import { statePageRoutes } from "./status/routes.ts";
 import { tagPageRoutes } from "./tags/routes.ts";
 import { thumbnailRoutes } from "./thumbnails/routes.ts";
 import { tokenPageRoutes } from "./tokens/routes.ts";
+import { trashRoutes } from "./trash/routes.ts";
 import { uploadRoutes } from "./uploads/api.ts";
 import { uploadPageRoutes } from "./uploads/routes.ts";
 import { partialUploadRoutes } from "./uploads/tus-api.ts";

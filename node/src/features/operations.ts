@@ -1,6 +1,5 @@
 /** The list of operations. Their names, inputs and results are the wire format of the control socket and of the client. */
 import type { AnyOperation, InputOf, ResultOf } from "../operations/operation.ts";
-import { TRASH_OPERATIONS } from "./trash/operations.ts";
 import { APPEARANCE_OPERATIONS } from "./appearance/operations.ts";
 import { ARCHIVE_COPY_OPERATIONS } from "./archive-copies/operations.ts";
 import { AUDIT_LOG_OPERATIONS } from "./audit-log/operations.ts";
@@ -33,6 +32,7 @@ import { SOURCE_OPERATIONS } from "./sources/operations.ts";
 import { STATUS_OPERATIONS } from "./status/operations.ts";
 import { TAG_OPERATIONS } from "./tags/operations.ts";
 import { TOKEN_OPERATIONS } from "./tokens/operations.ts";
+import { TRASH_OPERATIONS } from "./trash/operations.ts";
 import { WATCH_OPERATIONS } from "./watches/operations.ts";
 import { WITHDRAWAL_REQUEST_OPERATIONS } from "./withdrawal-requests/operations.ts";
 import { WITHDRAWN_PAGE_OPERATIONS } from "./withdrawn-pages/operations.ts";

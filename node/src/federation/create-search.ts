@@ -132,7 +132,8 @@ export function createSearch(parts: SearchParts): SearchComponents {
       alternates: peers.others,
       health,
       withheld,
-      hasRestrictions: (audience) => hasRestrictions(services.collectionList.withTrashed(), services.withdrawnPages.hidden, audience),
+      hasRestrictions: (audience) =>
+        hasRestrictions(services.collectionList.withTrashed(), services.withdrawnPages.hidden, audience),
       clock,
       metrics,
     }),

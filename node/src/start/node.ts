@@ -4,12 +4,12 @@
  */
 
 import { CollectionUpkeep } from "../archive/collections/collection-upkeep.ts";
-import { TrashExpiry } from "../archive/trash/trash-expiry.ts";
 import { AuditLog } from "../archive/edits/audit-log.ts";
 import { exceptIntoMirrors } from "../archive/ingest/except-into-mirrors.ts";
 import { PartialUploads } from "../archive/ingest/partial-uploads.ts";
 import { verifyAll } from "../archive/integrity/verify-all.ts";
 import { createMemberRepair } from "../archive/replica/repair-from-member.ts";
+import { TrashExpiry } from "../archive/trash/trash-expiry.ts";
 import { createWithheld } from "../archive/withdrawals/withheld.ts";
 import { createRestore } from "../buckets/backup/backups.ts";
 import { createMissingFileCheck } from "../buckets/backup/missing-files.ts";

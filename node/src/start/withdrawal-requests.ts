@@ -1,8 +1,8 @@
 /** Connects incoming and outgoing withdrawal requests to the archive's contents. */
 import { AccessPolicy } from "../archive/access.ts";
-import { withoutTrash } from "../archive/trash/trashed-files.ts";
 import type { ArchiveServices } from "../archive/archive.ts";
 import type { WithdrawalService } from "../archive/services/withdrawal-service.ts";
+import { withoutTrash } from "../archive/trash/trashed-files.ts";
 import { addressProblem } from "../contract/address-in-time.ts";
 import type { PageWithdrawal } from "../contract/page-withdrawal.ts";
 import type { CollectionConfig } from "../contract/settings/collections.ts";
@@ -76,7 +76,9 @@ async function collectionsWith(
 ): Promise<readonly string[]> {
   const names = collections.flatMap(({ name, mirror }) => (mirror === undefined ? name : []));
   if (request.file !== undefined) {
-    const holders = new Set((await holdings.holders(request.file, signal)).map(({ collection }) => withoutTrash(collection)));
+    const holders = new Set(
+      (await holdings.holders(request.file, signal)).map(({ collection }) => withoutTrash(collection)),
+    );
     return names.filter((name) => holders.has(name));
   }
   const page = pageOf(request);

@@ -1,9 +1,9 @@
 /** The catalog's read queries, used by the reader threads and the full-text indexer. */
 import type { DatabaseSync, SQLInputValue, SQLOutputValue } from "node:sqlite";
-import { TRASH_PREFIX } from "../trash/trashed-files.ts";
 import { fileName, type StoredForm } from "../../contract/file-name.ts";
 import { timestampText } from "../../contract/timestamp.ts";
 import { prepared } from "../storage/database.ts";
+import { TRASH_PREFIX } from "../trash/trashed-files.ts";
 import { BLOB_COLUMNS, IS_UNFINISHED, LISTED_COLUMNS, textOf, toBlob } from "./blob-row.ts";
 import type {
   CatalogReads,

@@ -1,10 +1,19 @@
 /** The collections of the settings model, with their descriptions and images. */
 
 import { hash } from "node:crypto";
-import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import { isDeepStrictEqual } from "node:util";
 import { canonicalJson } from "../../contract/canonical-json.ts";
-import { CLOSED_RULES, type CollectionRules, fromStoredRules, rulesOf, storedRules, stricterRules, tightened, trashedCollection, trashedIn } from "../../contract/collection-rules.ts";
+import {
+  CLOSED_RULES,
+  type CollectionRules,
+  fromStoredRules,
+  rulesOf,
+  storedRules,
+  stricterRules,
+  tightened,
+  trashedCollection,
+  trashedIn,
+} from "../../contract/collection-rules.ts";
 import {
   type CollectionDescription,
   CollectionDescriptionSchema,
@@ -14,6 +23,7 @@ import { type Custody, custodyOf } from "../../contract/custody.ts";
 import { type IndexingSetting, indexingOf } from "../../contract/indexing.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { COLLECTIONS, DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
+import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
 import { surt } from "../captures/surt.ts";
 import { type Explanation, explainVisibility } from "../catalog/access.ts";
@@ -134,7 +144,10 @@ export class CollectionList {
   /** Removes a collection of users from the list, and keeps all that it has. @throws {StorageError} */
   async moveToTrash(collection: CollectionConfig, author: string): Promise<void> {
     const trashed = { deletedAt: wholeSeconds(new Date()), stored: storedRules(this.asWritten(collection)) };
-    await this.#edits.write({ ...editOf("collections", collection.name, null, author), value: trashedCollection(trashed) });
+    await this.#edits.write({
+      ...editOf("collections", collection.name, null, author),
+      value: trashedCollection(trashed),
+    });
   }
 
   /** @returns false if it is not in the trash @throws {StorageError} */

@@ -6,10 +6,10 @@
  * - The restrictions of a declared collection are added to the entry that would take its place without the declaration.
  */
 import type { Component } from "../../platform/lifecycle/component.ts";
-import { trashOf } from "../trash/trashed-files.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { background } from "../../platform/scheduling/background.ts";
 import type { ArchiveServices, WithdrawalService } from "../archive.ts";
+import { trashOf } from "../trash/trashed-files.ts";
 import { FREED_COPY } from "../withdrawals/freed-copy-edit.ts";
 
 export interface UpkeepParts {

@@ -3,7 +3,6 @@
  * place, commit. On success, the file is on disk and indexed. On failure, nothing is left behind.
  */
 import { randomUUID } from "node:crypto";
-import { isTrash } from "../trash/trashed-files.ts";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { FileOrigin } from "../../contract/file-origin.ts";
@@ -16,6 +15,7 @@ import type { FileIntegrity } from "../integrity/file-integrity.ts";
 import type { OffloadMark } from "../locations/offload-mark.ts";
 import type { WithdrawOptions } from "../services/withdrawal-service.ts";
 import type { BlobStore, ReceivedBlob } from "../storage/blob-store.ts";
+import { isTrash } from "../trash/trashed-files.ts";
 import type { DamagedRange } from "../warc/record.ts";
 import type { ArchiveParser, ParseOutcome } from "./archive-parser.ts";
 import { checkAnnounced, checkSound, checkWithdrawn } from "./checks.ts";
@@ -112,7 +112,12 @@ export interface IngestService {
   /** See `ingestSmallFiles`. @throws {StorageError} as `ingest` */
   ingestSmallFiles(files: readonly SmallFile[], request: SmallFilesRequest): Promise<ReadonlyMap<string, SmallOutcome>>;
   /** See `IntakeService`. */
-  addStored(file: { readonly hash: string; readonly from: string; readonly to: string; readonly receivedAt?: string }): Promise<boolean>;
+  addStored(file: {
+    readonly hash: string;
+    readonly from: string;
+    readonly to: string;
+    readonly receivedAt?: string;
+  }): Promise<boolean>;
   /**
    * Removes a file from a collection, and from the volume if no other collection holds it. Durable when it returns; a
    * retry completes an interrupted call.
@@ -188,7 +193,8 @@ export function createIngestService(deps: IngestDeps): IngestService {
       const stored = await deps.index.read("blob", { collection: from, hash });
       if (stored === undefined) return false;
       const isAdded = (await deps.index.read("blob", { collection: to, hash })) !== undefined;
-      if (!isAdded) await restore(deps, { ...stored, collection: to, receivedAt: receivedAt ?? stored.receivedAt }, undefined);
+      if (!isAdded)
+        await restore(deps, { ...stored, collection: to, receivedAt: receivedAt ?? stored.receivedAt }, undefined);
       return true;
     },
     withdraw: async (file, options) => {
@@ -221,7 +227,9 @@ async function restore(
   const { blobs, parser, index } = deps;
   return withSpool(deps, async (spool) => {
     const isIndexFile = origin?.original !== undefined;
-    const { reading, captures, isLost } = isTrash(collection) ? UNREAD : await parser.parse({ hash, spool, isIndexFile }, size);
+    const { reading, captures, isLost } = isTrash(collection)
+      ? UNREAD
+      : await parser.parse({ hash, spool, isIndexFile }, size);
     const entry = { collection, hash, filename, size, origin, receivedAt };
     const { sequence } = await index.commit({
       entry,

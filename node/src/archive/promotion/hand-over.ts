@@ -1,6 +1,5 @@
 /** Finds where a member's journal diverged from that of a promoted primary, and sends the primary what came after that point. */
 import { createReadStream } from "node:fs";
-import { isTrash, trashOf } from "../trash/trashed-files.ts";
 import { open } from "node:fs/promises";
 import { Readable } from "node:stream";
 import { json } from "node:stream/consumers";
@@ -15,6 +14,7 @@ import { finalState, parsedLines } from "../catalog/journal-state.ts";
 import { keyOf } from "../catalog/superseded-lines.ts";
 import { quarantineOf } from "../collections/mirror-states.ts";
 import type { Primary } from "../replica/primary.ts";
+import { isTrash, trashOf } from "../trash/trashed-files.ts";
 import { withoutFreeing } from "../withdrawals/freed-copies.ts";
 
 export interface HandOverParts {
@@ -93,7 +93,8 @@ export async function handOver(parts: HandOverParts, start: number, signal: Abor
     if (isTrash(withdrawal.collection)) await sendToTrash(withdrawalPath(withdrawal));
     if (!isInCollection(withdrawal) || isKept(withdrawal)) continue;
     const trashedAt = files.get(keyOf({ ...withdrawal, collection: trashOf(withdrawal.collection) }))?.receivedAt;
-    if (trashedAt !== undefined && (await sendToTrash(`${withdrawalPath(withdrawal)}?trashedAt=${trashedAt}`))) continue;
+    if (trashedAt !== undefined && (await sendToTrash(`${withdrawalPath(withdrawal)}?trashedAt=${trashedAt}`)))
+      continue;
     const request = { method: "DELETE", path: `${filesPath(withdrawal)}/${withdrawal.hash}`, headers: {} };
     // 403: the collection is a mirror. 404: the primary never had the file.
     if ((await send(parts, request, [202, 204, 403, 404], signal)) < 400) continue;

@@ -3,8 +3,8 @@
  * value is `true` for a freed copy, and `false` once the file was withdrawn for good.
  */
 import type { JournalState } from "../catalog/journal-state.ts";
-import { isRestoration } from "../trash/trashed-files.ts";
 import type { Edit, EditService } from "../edits/edits.ts";
+import { isRestoration } from "../trash/trashed-files.ts";
 import { FREED_COPY } from "./freed-copy-edit.ts";
 
 type Edits = Pick<EditService, "get" | "write">;
@@ -23,7 +23,11 @@ export function withoutFreeing({ files, withdrawals, edits }: JournalState): Jou
   const freed = new Set([...edits.values()].filter(isFreeing).map(({ key }) => key));
   return {
     files,
-    withdrawals: new Map([...withdrawals].filter(([, withdrawal]) => !freed.has(freedKey(withdrawal)) && !isRestoration(withdrawal, files))),
+    withdrawals: new Map(
+      [...withdrawals].filter(
+        ([, withdrawal]) => !freed.has(freedKey(withdrawal)) && !isRestoration(withdrawal, files),
+      ),
+    ),
     edits: new Map([...edits].filter(([, edit]) => !isFreeing(edit))),
   };
 }

@@ -3,11 +3,11 @@
  * nothing that was withdrawn later, and trusts nobody who was removed.
  */
 import { Readable } from "node:stream";
-import { isRestoration, isTrash, withoutTrash } from "../../archive/trash/trashed-files.ts";
 import type { Edit, JournalEntry, Withdrawal } from "../../archive/catalog/journal.ts";
 import { editKey, type ParsedLine, parsedLines } from "../../archive/catalog/journal-state.ts";
 import { keyOf } from "../../archive/catalog/superseded-lines.ts";
 import { RESTRICTING_KINDS, restrictedEdits } from "../../archive/edits/merge-edits.ts";
+import { isRestoration, isTrash, withoutTrash } from "../../archive/trash/trashed-files.ts";
 import { freedKey, isFreeing } from "../../archive/withdrawals/freed-copies.ts";
 import type { BackupReader } from "./backup-reader.ts";
 import type { StoredBackup } from "./bucket-layout.ts";
@@ -88,7 +88,8 @@ async function restrictionsIn(journal: Readable): Promise<Restrictions> {
   for (const line of lines) lifted.delete(textOf(line));
   const freeings = editsOf(lines).filter(isFreeing);
   const freed = new Set(freeings.map(({ key }) => key));
-  const isPermanent = ({ withdrawal }: ParsedLine) => withdrawal === undefined || !(freed.has(freedKey(withdrawal)) || isRestoration(withdrawal, held));
+  const isPermanent = ({ withdrawal }: ParsedLine) =>
+    withdrawal === undefined || !(freed.has(freedKey(withdrawal)) || isRestoration(withdrawal, held));
   return { current: lines.filter(isPermanent), lifted: [...lifted], held };
 }
 

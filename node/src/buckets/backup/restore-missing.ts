@@ -4,7 +4,6 @@
  */
 
 import { Readable } from "node:stream";
-import { isTrash, withoutTrash } from "../../archive/trash/trashed-files.ts";
 import { READ_ONLY } from "../../archive/bucket/access.ts";
 import type { Bucket, StoredObject } from "../../archive/bucket/bucket.ts";
 import { copyConcurrently } from "../../archive/bucket/copy-concurrently.ts";
@@ -16,6 +15,7 @@ import { keyOf } from "../../archive/catalog/superseded-lines.ts";
 import { IngestError } from "../../archive/ingest/errors.ts";
 import { lockedSecretsMessage } from "../../archive/secrets/locked-secrets.ts";
 import type { SecretStore } from "../../archive/secrets/secret-store.ts";
+import { isTrash, withoutTrash } from "../../archive/trash/trashed-files.ts";
 import { withoutFreeing } from "../../archive/withdrawals/freed-copies.ts";
 import type { RestoreReport, RestoreRequest } from "../../contract/backup-requests.ts";
 import { type BackupReader, readBackups } from "./backup-reader.ts";
@@ -139,7 +139,12 @@ async function prepare(
     [...new Map([...state.withdrawals, ...later.withdrawals]).values()].filter(isRestored),
     signal,
   );
-  const { missing, withdrawn } = await missingFiles(parts, new Map([...state.files, ...later.files]), later.withdrawals, signal);
+  const { missing, withdrawn } = await missingFiles(
+    parts,
+    new Map([...state.files, ...later.files]),
+    later.withdrawals,
+    signal,
+  );
   const required = await requiredRules(reader, selected, made);
   const refusals = new Map<string, string | undefined>();
   for (const collection of new Set(missing.map((entry) => entry.collection))) {

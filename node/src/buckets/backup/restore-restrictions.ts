@@ -3,7 +3,6 @@
  * collections. Where the archive and the backup differ, the stricter one wins.
  */
 import { createReadStream } from "node:fs";
-import { trashOf } from "../../archive/trash/trashed-files.ts";
 import { Readable } from "node:stream";
 import type { ArchiveServices } from "../../archive/archive.ts";
 import { copyConcurrently } from "../../archive/bucket/copy-concurrently.ts";
@@ -12,6 +11,7 @@ import { editKey, finalState, parsedLines } from "../../archive/catalog/journal-
 import { keyOf } from "../../archive/catalog/superseded-lines.ts";
 import { kindsWhere } from "../../archive/edits/edit-states.ts";
 import { restrictedEdits } from "../../archive/edits/merge-edits.ts";
+import { trashOf } from "../../archive/trash/trashed-files.ts";
 import { isFreed, withoutFreeing } from "../../archive/withdrawals/freed-copies.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { knownFacts, withdrawalFact } from "./continuity.ts";

@@ -3,7 +3,6 @@
  * long, and displace the older ones.
  */
 import { createReadStream } from "node:fs";
-import { isTrash } from "../../archive/trash/trashed-files.ts";
 import { stat } from "node:fs/promises";
 import { Readable } from "node:stream";
 import { FULL_ACCESS } from "../../archive/bucket/access.ts";
@@ -15,6 +14,7 @@ import { keyOf } from "../../archive/catalog/superseded-lines.ts";
 import { quarantineOf } from "../../archive/collections/mirror-states.ts";
 import { editStateOf } from "../../archive/edits/edit-states.ts";
 import { mayRestrict } from "../../archive/edits/merge-edits.ts";
+import { isTrash } from "../../archive/trash/trashed-files.ts";
 import { CLOSED_RULES } from "../../contract/collection-rules.ts";
 import { COLLECTIONS } from "../../contract/settings/collections.ts";
 import { readBackups, readCurrent } from "./backup-reader.ts";

@@ -29,7 +29,10 @@ export const COMMANDS: Commands = {
       const { isTextOut, stillIn, remainsAt } = result;
       const note =
         remainsAt && `its bytes remain at source ${remainsAt}: if they must be erased, delete the file there`;
-      await show({ ...result, collection, hash }, `${hash} withdrawn from collection ${collection}${file.trash ? " into the trash" : ""}\n${note ?? ""}`);
+      await show(
+        { ...result, collection, hash },
+        `${hash} withdrawn from collection ${collection}${file.trash ? " into the trash" : ""}\n${note ?? ""}`,
+      );
       warnOfOthers("still holds this file", stillIn);
       if (isTextOut) return EXIT_CODES.ok;
       warn(

@@ -1,6 +1,7 @@
 /** Opens what the withdrawals of files and pages need of a stopped node. */
-import { revokeFreed } from "../../archive/withdrawals/freed-copies.ts";
+
 import { withoutTrash } from "../../archive/trash/trashed-files.ts";
+import { revokeFreed } from "../../archive/withdrawals/freed-copies.ts";
 import type { FileWithdrawalNeeds } from "../../features/files/operations.ts";
 import type { PageWithdrawalNeeds } from "../../features/withdrawn-pages/operations.ts";
 import { WantedStore } from "../../federation/sync/wanted/store.ts";
@@ -16,7 +17,9 @@ export async function openStoppedWithdrawals(
   const { blobs, collections, collectionList, edits, withdrawals, withdrawnPages } = archive.services;
   const known = new Map(collectionList.all().map((collection) => [collection.name, collection]));
   // The exclusions of the collections in a configuration file are unknown here.
-  const withFiles = [...new Set([...(await collections.totals()).keys()].map(withoutTrash))].map((name) => known.get(name) ?? { name, exclude: [] });
+  const withFiles = [...new Set([...(await collections.totals()).keys()].map(withoutTrash))].map(
+    (name) => known.get(name) ?? { name, exclude: [] },
+  );
   return {
     blobs,
     trash: archive.services.trash,

@@ -116,7 +116,10 @@ export const COLLECTIONS: EntryKind<CollectionConfig> = {
   keyOf: ({ name }) => name,
   keyField: "name",
   stored: { write: storedRules, read: (value) => fromStoredRules(value) ?? value },
-  tombstone: { value: DELETED_COLLECTION, is: (stored) => isDeletedCollection(stored) || trashedIn(stored) !== undefined },
+  tombstone: {
+    value: DELETED_COLLECTION,
+    is: (stored) => isDeletedCollection(stored) || trashedIn(stored) !== undefined,
+  },
   // Otherwise an entry with the same name would publish a dark copy.
   prevails: ({ mirror }) => mirror !== undefined,
   overriding: withDeclaredRules,

@@ -1,11 +1,11 @@
 /** Says what the deletion of a collection loses, and asks for a confirmation. Pure. */
 import { errorNotice, formTokenField, successNotice } from "../../web/ui/elements.ts";
-import { trashChoice } from "../trash/pages.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { viewLink } from "../../web/ui/paths.ts";
+import { trashChoice } from "../trash/pages.ts";
 import { collectionSettingsPath, DELETION_PATH, TEXTS } from "./pages.ts";
 
 export interface DeletionPage {

@@ -1,7 +1,6 @@
 /** `/collection/delete`: deletes a collection of users, after a confirmation. */
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
-import { TRASH_PATH } from "../trash/pages.ts";
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
@@ -10,12 +9,17 @@ import { perform } from "../../web/requests/perform.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import type { FeatureOptions } from "../options.ts";
+import { TRASH_PATH } from "../trash/pages.ts";
 import { deletedPage, deletionPage } from "./delete-page.ts";
 import { COLLECTION_OPERATIONS, deletionObstacle } from "./operations.ts";
 import { DELETION_PATH } from "./pages.ts";
 
 const Query = Type.Object({ name: CollectionName });
-const Form = Type.Object({ name: CollectionName, confirm: Type.String({ default: "", maxLength: 200 }), trash: Type.Optional(Type.String()) });
+const Form = Type.Object({
+  name: CollectionName,
+  confirm: Type.String({ default: "", maxLength: 200 }),
+  trash: Type.Optional(Type.String()),
+});
 
 export const collectionDeletionRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
   const { access, callerOf, services } = options;

@@ -1,6 +1,5 @@
 /** The operations that create, change and delete collections. */
 import Type from "typebox";
-import { INTO_TRASH } from "../trash/schemas.ts";
 import type { CollectionList } from "../../archive/collections/collection-list.ts";
 import { CollectionDescriptionSchema } from "../../contract/collection-settings.ts";
 import { checkImage, IMAGE_LIMITS } from "../../contract/raster-image.ts";
@@ -9,6 +8,7 @@ import { CustodyFieldsSchema } from "../../contract/settings/custody-fields.ts";
 import { ControlError } from "../../operations/errors.ts";
 import { operationsWith } from "../../operations/operation.ts";
 import { entryOf, NoInput, NoResult } from "../../operations/setting-operations.ts";
+import { INTO_TRASH } from "../trash/schemas.ts";
 import { type CollectionNeeds, changeCollection, checkUnused, refusedChange } from "./change-collection.ts";
 import {
   CollectionChangeSchema,
@@ -166,7 +166,8 @@ export const COLLECTION_OPERATIONS = {
   }),
   "collection-remove": operation({
     summary: "Delete a collection, with its files, tags and description",
-    description: "Without `trash`, this cannot be undone. The name cannot be used again. The last collection cannot be deleted.",
+    description:
+      "Without `trash`, this cannot be undone. The name cannot be used again. The last collection cannot be deleted.",
     input: Type.Object({ name: TypedName, trash: Type.Optional(INTO_TRASH) }),
     output: Type.Boolean({ description: "`false`: it had been deleted before" }),
     role: "administrator",
@@ -184,7 +185,9 @@ export const COLLECTION_OPERATIONS = {
       return true;
     },
     audit: ({ name, trash }, isDeleted) =>
-      isDeleted ? { action: trash === true ? "trash" : "delete-collection", collection: name, subject: name } : undefined,
+      isDeleted
+        ? { action: trash === true ? "trash" : "delete-collection", collection: name, subject: name }
+        : undefined,
     http: { route: `DELETE ${PATH}`, status: 204 },
   }),
   "collection-image-save": operation({

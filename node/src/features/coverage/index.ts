@@ -26,7 +26,11 @@ export function createCoverage(parts: CoverageParts) {
   const { config, services, access, peers, directory, otherArchives, withheld, nodeId } = parts;
   const { withdrawnPages } = services;
   const collections = services.collectionList.all;
-  const summaries = new SiteReader({ database: dataFiles(config.dataDir).catalog, collections: services.collectionList.withTrashed, withdrawnPages });
+  const summaries = new SiteReader({
+    database: dataFiles(config.dataDir).catalog,
+    collections: services.collectionList.withTrashed,
+    withdrawnPages,
+  });
   const checks = new CoverageChecks({
     ...{ summaries, access, directory, otherArchives },
     collections: () => collections().map(({ name }) => name),

@@ -1,7 +1,6 @@
 /** `/api/v1/collections/{name}/warcs`: lists, downloads and withdraws files. */
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
-import { INTO_TRASH } from "../trash/schemas.ts";
 import type { FastifyRequest } from "fastify";
 import Type from "typebox";
 import { originFor, placeFor } from "../../archive/access.ts";
@@ -30,6 +29,7 @@ import {
 import { sendBlob } from "../../web/responses/send-blob.ts";
 import { sendHeadOnly, sendStream } from "../../web/responses/stream-reply.ts";
 import type { FeatureOptions } from "../options.ts";
+import { INTO_TRASH } from "../trash/schemas.ts";
 import { FILE_OPERATIONS } from "./operations.ts";
 
 const WACZ_TYPE = "application/wacz";

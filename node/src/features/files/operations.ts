@@ -1,14 +1,14 @@
 /** The operation that withdraws a stored file. */
 import Type from "typebox";
-import { INTO_TRASH } from "../trash/schemas.ts";
-import { wholeSeconds } from "../../contract/whole-seconds.ts";
-import type { Trash } from "../../archive/trash/trash.ts";
 import type { BlobQueries } from "../../archive/archive.ts";
 import type { WithdrawalService } from "../../archive/services/withdrawal-service.ts";
+import type { Trash } from "../../archive/trash/trash.ts";
 import { PageWithdrawalSchema } from "../../contract/page-withdrawal.ts";
+import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import { ControlError } from "../../operations/errors.ts";
 import { operationsWith } from "../../operations/operation.ts";
 import { CollectionName, Hash } from "../../web/responses/schemas.ts";
+import { INTO_TRASH } from "../trash/schemas.ts";
 import { ASK_PEERS, collectionsFor, PEERS_ASKED, type ReachNeeds, requestSender } from "../withdrawals/reach.ts";
 
 export interface FileWithdrawalNeeds extends ReachNeeds {
@@ -54,7 +54,9 @@ export const FILE_OPERATIONS = {
       // Without its bytes, it could not be restored.
       if (trash && file === undefined) throw new ControlError("FILE_UNKNOWN", { collection, hash });
       const stillIn = await withdrawals.stillHeldIn(collection, hash, collectionsFor(needs, call), signal);
-      const withdrawn = await withdrawals.withdraw(collection, hash, signal, { trashedAt: trash ? wholeSeconds(new Date()) : undefined });
+      const withdrawn = await withdrawals.withdraw(collection, hash, signal, {
+        trashedAt: trash ? wholeSeconds(new Date()) : undefined,
+      });
       if (withdrawn === undefined) throw new ControlError("FILE_UNKNOWN", { collection, hash });
       const what = reason === undefined ? hash : `${file?.filename ?? hash}: ${reason}`;
       const remains = withdrawn.remainsAt === undefined ? "" : ` (its bytes remain at source ${withdrawn.remainsAt})`;

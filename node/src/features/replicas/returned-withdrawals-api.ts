@@ -30,7 +30,10 @@ export const returnedWithdrawalRoutes: FastifyPluginAsyncTypebox<ReturnedWithdra
 
   app.put(PATH, { config: MEMBERS, schema: { ...schema, querystring: Query } }, async (request, reply) => {
     const { name, hash } = request.params;
-    await withdrawals.withdraw(name, hash, requestSignal(request), { evenIfUnknown: true, trashedAt: request.query.trashedAt });
+    await withdrawals.withdraw(name, hash, requestSignal(request), {
+      evenIfUnknown: true,
+      trashedAt: request.query.trashedAt,
+    });
     return reply.code(204).send();
   });
 };

@@ -4,9 +4,11 @@ import type { en } from "./texts.en.ts";
 
 export const de: typeof en = {
   card: { title: "Papierkorb", text: "Gelöschte Dateien und Sammlungen wiederherstellen" },
-  introduction: "Gelöschte Dateien und Sammlungen sind für alle verborgen. Nach 30 Tagen werden sie endgültig gelöscht.",
+  introduction:
+    "Gelöschte Dateien und Sammlungen sind für alle verborgen. Nach 30 Tagen werden sie endgültig gelöscht.",
   empty: "Der Papierkorb ist leer.",
-  more: (listed) => html`Nur die letzten ${listed} Löschungen sind aufgeführt. <code>archive-node trash list</code> zeigt alle.`,
+  more: (listed) =>
+    html`Nur die letzten ${listed} Löschungen sind aufgeführt. <code>archive-node trash list</code> zeigt alle.`,
   file: (collection) => `Datei aus ${collection}`,
   collection: (files) => `Sammlung mit ${FORMATS.de.count(files, "Datei", "Dateien")}`,
   deleted: (day) => html`gelöscht am ${day}`,
@@ -18,7 +20,8 @@ export const de: typeof en = {
     "Das lässt sich nicht rückgängig machen. Der Inhalt wird gelöscht, sofern keine andere Sammlung oder deren Papierkorb ihn enthält. Sicherungen enthalten ihn, bis sie ablaufen, und in einer Quelle belassene Dateien werden dort nicht gelöscht.",
   back: "Zurück zum Papierkorb",
   done: {
-    restore: "Wiederhergestellt. Spiegel zeigen den Inhalt wieder, sobald dort zugestimmt wird, was auch im Voraus möglich ist.",
+    restore:
+      "Wiederhergestellt. Spiegel zeigen den Inhalt wieder, sobald dort zugestimmt wird, was auch im Voraus möglich ist.",
     erase: "Endgültig gelöscht. Die Dateien einer Sammlung werden im Hintergrund entfernt.",
   },
   choice: {

@@ -1,6 +1,5 @@
 /** The confirmation page for withdrawing a file. Pure. */
 import type { BlobInfo } from "../../archive/archive.ts";
-import { trashChoice } from "../trash/pages.ts";
 import type { FileOrigin } from "../../contract/file-origin.ts";
 import { formTokenField, joined, urlText } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
@@ -9,6 +8,7 @@ import type { Catalog, Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { viewLink } from "../../web/ui/paths.ts";
 import { originText } from "../collections/origin-items.ts";
+import { trashChoice } from "../trash/pages.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
 

@@ -1,7 +1,6 @@
 /** Creates the services of the archive from its parts. */
 
 import packageJson from "../../../package.json" with { type: "json" };
-import { Trash } from "../../archive/trash/trash.ts";
 import type { ArchiveServices, BlobQueries, HoldingQueries } from "../../archive/archive.ts";
 import { surt } from "../../archive/captures/surt.ts";
 import { type AccessScope, hiddenRangesOf, scopeOf } from "../../archive/catalog/access.ts";
@@ -28,6 +27,7 @@ import type { PeerMarks } from "../../archive/settings/peer-marks.ts";
 import type { Settings } from "../../archive/settings/settings.ts";
 import type { FileEvents } from "../../archive/storage/file-events.ts";
 import type { LostObjects } from "../../archive/storage/lost-objects.ts";
+import { Trash } from "../../archive/trash/trash.ts";
 import { type Hiding, hiddenCaptures } from "../../archive/withdrawals/hidden-captures.ts";
 import { previewHidden } from "../../archive/withdrawals/hidden-preview.ts";
 import { type OtherCollections, otherCollections } from "../../archive/withdrawals/other-collections.ts";
@@ -88,8 +88,9 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
   const others = otherCollections({
     captures: index,
     withdrawnIn: (collection) => withdrawnIn(engines.withdrawnPages, collection),
-    holds: async (collection, hash, signal) => 
-      ((await index.read("blob", { collection, hash }, signal)) ?? (await trash.file({ collection, hash }))) !== undefined,
+    holds: async (collection, hash, signal) =>
+      ((await index.read("blob", { collection, hash }, signal)) ?? (await trash.file({ collection, hash }))) !==
+      undefined,
   });
   return {
     ...createUploads(engines),

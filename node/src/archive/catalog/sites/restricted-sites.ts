@@ -3,8 +3,8 @@
  * cannot be shown as they are. In doubt a site counts as restricted, which only costs time.
  */
 import type { DatabaseSync } from "node:sqlite";
-import { TRASH_PREFIX } from "../../trash/trashed-files.ts";
 import { prepared } from "../../storage/database.ts";
+import { TRASH_PREFIX } from "../../trash/trashed-files.ts";
 import type { KeyRange } from "../key-ranges.ts";
 import { rangesOfSite } from "./site-keys.ts";
 

@@ -1,7 +1,6 @@
 /** Manages existing copies: audits the copies of peers, promises to keep local ones, and frees local ones. */
 
 import type { KeyObject } from "node:crypto";
-import { isTrash } from "../../../archive/trash/trashed-files.ts";
 import type {
   ArchiveServices,
   BlobContents,
@@ -11,6 +10,7 @@ import type {
   WaczReceipt,
   WithdrawalService,
 } from "../../../archive/archive.ts";
+import { isTrash } from "../../../archive/trash/trashed-files.ts";
 import { isFreed, recordFreed, revokeFreed } from "../../../archive/withdrawals/freed-copies.ts";
 import type { LeftToPeers } from "../../../archive/withdrawals/withheld.ts";
 import { unlessAborted } from "../../../platform/lifecycle/unless-aborted.ts";
@@ -80,7 +80,9 @@ export class CopyKeeping {
     this.#parts = parts;
     const { archive, store, nowMs } = parts;
     const holds = async (hash: string) =>
-      (await archive.holdings.holders(hash, AbortSignal.timeout(CALL_MS))).some(({ collection, blob }) => blob.fault === undefined && !isTrash(collection));
+      (await archive.holdings.holders(hash, AbortSignal.timeout(CALL_MS))).some(
+        ({ collection, blob }) => blob.fault === undefined && !isTrash(collection),
+      );
     this.#promises = new Promises({ edits: archive.edits, store, nowMs, holds });
     // Picked individually: at run time `archive` has more properties than this type, including a different
     // `collections`.
