@@ -49,6 +49,12 @@ export class NetworkClock implements BackgroundClock, Disposable {
     if (signal?.aborted === true) await delay(0, undefined, { signal });
   }
 
+  /** Skips at once, and runs each timer that is due by then once. */
+  skip(durationMs: number): void {
+    this.#skippedMs += durationMs;
+    this.skipToNext(performance.now());
+  }
+
   /** Skips to the next timer, but not beyond `limitMs` of `performance.now`, and runs the timers that are due. */
   skipToNext(limitMs: number): void {
     const inOrder = [...this.#waiting].sort((a, b) => a.dueMs - b.dueMs);

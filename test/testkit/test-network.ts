@@ -23,6 +23,8 @@ export interface TestNetwork<N extends number = 0> extends AsyncDisposable {
   readonly idle: () => Promise<void>;
   /** Skips from one timer of background work to the next, and lets the nodes become idle after each. */
   readonly advance: (duration: Duration) => Promise<void>;
+  /** For long periods: skips them at once, so that each timer runs only once, and lets the nodes become idle. */
+  readonly skipDays: (days: number) => Promise<void>;
   /** Like `waitUntil`, but advances the clock by a second between the checks. Skipped time counts towards the deadline. */
   readonly until: typeof waitUntil;
 }
@@ -62,6 +64,11 @@ export async function testNetwork<N extends number>(
     nodes: nodes as Nodes<N>,
     idle: untilProcessIdle,
     advance,
+    skipDays: async (days) => {
+      await untilProcessIdle();
+      clock.skip(days * 86_400_000);
+      await untilProcessIdle();
+    },
     until: (what, condition, { deadlineMs, signal }) => {
       const endMs = performance.now() + deadlineMs;
       const late = new AbortController();

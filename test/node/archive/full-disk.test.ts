@@ -22,7 +22,7 @@ import { waitUntil } from "../../testkit/wait-until.ts";
 
 const VOLUME_BYTES = 96 * 1024 ** 2;
 const SOON = { deadlineMs: 60_000 };
-const COLLECTIONS = ["closed", "excluding", "deleted", "file", "page", "offline", "open"];
+const COLLECTIONS = ["closed", "excluding", "deleted", "file", "page", "offline", "trashed", "open"];
 const fileOf = (name: string) => sampleFile({ name, pages: 1 });
 const FILES = new Map([...COLLECTIONS, "default"].map((name) => [name, fileOf(name)]));
 const urlIn = (name: string): string => FILES.get(name)?.urls[0] ?? "";
@@ -89,13 +89,14 @@ test.each(["bytes", "inodes"] as const)(
     expect((await whileFull(() => archive.withdraw(hashIn("file"), "file"))).status).toBe(204);
     expect(await archive.search(fileOf("file").word, "file")).toEqual([]);
     expect((await whileFull(() => archive.withdraw(placed.sha256))).status).toBeLessThan(300);
+    await whileFull(() => command(dataDir, "withdraw", hashIn("trashed"), "--collection", "trashed", "--trash"));
     await whileFull(() => configure("Private"));
     await waitUntil("the configuration to apply", async () => !(await isShown("default")), SOON);
     await node.kill();
 
     const last = await whileFull(start);
     for (const name of FILES.keys()) expect(await last.isShown(name), name).toBe(name === "open");
-    expect(["offline", "file", "deleted"].filter(isStored)).toEqual([]);
+    expect(["offline", "file", "deleted", "trashed"].filter(isStored)).toEqual(["trashed"]);
     expect(await command(dataDir, "token", "list", "--json")).toBe("[]");
     expect(await command(dataDir, "peer", "list")).toMatch(/blocked/i);
     expect(await last.archive.search(fileOf("open").word, "open")).toHaveLength(1);

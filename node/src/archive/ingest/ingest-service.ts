@@ -413,17 +413,18 @@ async function store(
   held: CatalogBlob | undefined,
 ): Promise<IngestReceipt> {
   const { hash, size } = received;
-  return received.withCaptures(async ({ reading, captures: found, advice }, spool) => {
-    const captures = isTrash(request.collection) ? 0 : found;
+  return received.withCaptures(async (parsed, spool) => {
+    const { reading, advice } = parsed;
+    const { captures } = isTrash(request.collection) ? UNREAD : parsed;
     const isEmpty = reading.reason === undefined && reading.records === 0;
     if (held !== undefined && (isEmpty || reading.reason !== undefined)) return handleDuplicate(received, held);
     if (isEmpty) throw new IngestError("NOT_AN_ARCHIVE", { size, advice });
     if (request.onlySound === true) checkSound(reading);
-    const { collection, filename = held?.filename, sameName } = request;
-    const origin = held === undefined ? request.origin : held.origin;
+    const { collection, filename = held?.filename, sameName, receivedAt = wholeSeconds(deps.now()) } = request;
+    const { origin } = held ?? request;
     const isReadAgain = held !== undefined;
     const commit: Commit = {
-      entry: { collection, hash, filename, size, origin, receivedAt: request.receivedAt ?? wholeSeconds(deps.now()) },
+      entry: { collection, hash, filename, size, origin, receivedAt },
       reading,
       captures,
       spool: spoolIfNotEmpty(spool, captures),

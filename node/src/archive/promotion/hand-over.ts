@@ -86,25 +86,33 @@ export async function handOver(parts: HandOverParts, start: number, signal: Abor
   // Sending these would delete what a mirror keeps until its holder consents. The primary applies the record itself.
   const held = new Set(Array.from(files.values(), ({ collection, hash }) => `${collection}/${hash}`));
   const isKept = ({ collection, hash }: Withdrawal) => held.has(`${quarantineOf(collection)}/${hash}`);
-  // A primary of an earlier release has no trash, and refuses or ignores what concerns it.
-  const sendToTrash = async (path: string) =>
-    (await send(parts, { method: "PUT", path, headers: {} }, [204, 400, 404], signal)) === 204;
-  for (const withdrawal of withdrawals.values()) {
-    if (isTrash(withdrawal.collection)) await sendToTrash(withdrawalPath(withdrawal));
-    if (!isInCollection(withdrawal) || isKept(withdrawal)) continue;
-    const trashedAt = files.get(keyOf({ ...withdrawal, collection: trashOf(withdrawal.collection) }))?.receivedAt;
-    if (trashedAt !== undefined && (await sendToTrash(`${withdrawalPath(withdrawal)}?trashedAt=${trashedAt}`)))
-      continue;
-    const request = { method: "DELETE", path: `${filesPath(withdrawal)}/${withdrawal.hash}`, headers: {} };
-    // 403: the collection is a mirror. 404: the primary never had the file.
-    if ((await send(parts, request, [202, 204, 403, 404], signal)) < 400) continue;
-    await send(parts, { method: "PUT", path: withdrawalPath(withdrawal), headers: {} }, [204], signal);
+  for (const withdrawal of [...withdrawals.values()].filter((one) => !isKept(one))) {
+    const trashed = files.get(keyOf({ ...withdrawal, collection: trashOf(withdrawal.collection) }));
+    await sendWithdrawal(parts, withdrawal, trashed?.receivedAt, signal);
   }
   const refused: JournalEntry[] = [];
   for (const entry of [...files.values()].filter(isInCollection))
     if (!(await sendFile(parts, entry, signal))) refused.push(entry);
   const skipped = await sendAgain(parts, refused, start, signal);
   return { files: files.size - skipped.length, skipped, withdrawals: withdrawals.size, edits: edits.size };
+}
+
+/** @param trashedAt - set if the file went into the trash */
+async function sendWithdrawal(
+  parts: HandOverParts,
+  withdrawal: Withdrawal,
+  trashedAt: string | undefined,
+  signal: AbortSignal,
+): Promise<void> {
+  const put = (query: string, accepted: readonly number[]) =>
+    send(parts, { method: "PUT", path: `${withdrawalPath(withdrawal)}${query}`, headers: {} }, accepted, signal);
+  // A primary of an earlier release has no trash, and refuses or ignores what concerns it.
+  if (isTrash(withdrawal.collection)) await put("", [204, 400, 404]);
+  if (!isInCollection(withdrawal)) return;
+  if (trashedAt !== undefined && (await put(`?trashedAt=${trashedAt}`, [204, 404])) === 204) return;
+  const request = { method: "DELETE", path: `${filesPath(withdrawal)}/${withdrawal.hash}`, headers: {} };
+  // 403: the collection is a mirror. 404: the primary never had the file.
+  if ((await send(parts, request, [202, 204, 403, 404], signal)) >= 400) await put("", [204]);
 }
 
 /**

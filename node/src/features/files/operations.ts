@@ -1,6 +1,6 @@
 /** The operation that withdraws a stored file. */
 import Type from "typebox";
-import type { BlobQueries } from "../../archive/archive.ts";
+import type { BlobInfo, BlobQueries } from "../../archive/archive.ts";
 import type { WithdrawalService } from "../../archive/services/withdrawal-service.ts";
 import type { Trash } from "../../archive/trash/trash.ts";
 import { PageWithdrawalSchema } from "../../contract/page-withdrawal.ts";
@@ -15,6 +15,16 @@ export interface FileWithdrawalNeeds extends ReachNeeds {
   readonly blobs: Pick<BlobQueries, "blob">;
   readonly trash: Pick<Trash, "file">;
   readonly withdrawals: Pick<WithdrawalService, "withdraw" | "stillHeldIn">;
+}
+
+/** @throws {ControlError} if the archive lacks the bytes, so that the file could not be restored */
+async function trashTime(
+  { trash }: FileWithdrawalNeeds,
+  file: { readonly collection: string; readonly hash: string },
+  held: BlobInfo | undefined,
+): Promise<string> {
+  if ((held ?? (await trash.file(file))) === undefined) throw new ControlError("FILE_UNKNOWN", file);
+  return wholeSeconds(new Date());
 }
 
 export const FILE_OPERATIONS = {
@@ -50,13 +60,10 @@ export const FILE_OPERATIONS = {
       const peers = askPeers === true ? requestSender(needs, call) : undefined;
       if (peers !== undefined && reason === undefined)
         throw new ControlError("BAD_PARAMETERS", { field: "/reason", problem: "is needed to ask peers" });
-      const file = (await needs.blobs.blob(collection, hash, signal)) ?? (await needs.trash.file({ collection, hash }));
-      // Without its bytes, it could not be restored.
-      if (trash && file === undefined) throw new ControlError("FILE_UNKNOWN", { collection, hash });
+      const file = await needs.blobs.blob(collection, hash, signal);
+      const trashedAt = trash ? await trashTime(needs, { collection, hash }, file) : undefined;
       const stillIn = await withdrawals.stillHeldIn(collection, hash, collectionsFor(needs, call), signal);
-      const withdrawn = await withdrawals.withdraw(collection, hash, signal, {
-        trashedAt: trash ? wholeSeconds(new Date()) : undefined,
-      });
+      const withdrawn = await withdrawals.withdraw(collection, hash, signal, { trashedAt });
       if (withdrawn === undefined) throw new ControlError("FILE_UNKNOWN", { collection, hash });
       const what = reason === undefined ? hash : `${file?.filename ?? hash}: ${reason}`;
       const remains = withdrawn.remainsAt === undefined ? "" : ` (its bytes remain at source ${withdrawn.remainsAt})`;

@@ -1,0 +1,263 @@
+/** Deleted files and collections are hidden at once, can be restored for 30 days, and are erased after that. */
+import { expect, test } from "vitest";
+import { archiveMembers } from "../../testkit/archive-members.ts";
+import { isOnVolume } from "../../testkit/archive-with-bucket.ts";
+import { inPlaceNode } from "../../testkit/in-place-node.ts";
+import { MirrorArchive } from "../../testkit/mirror-archives.ts";
+import { runCommandInProcess } from "../../testkit/node-command.ts";
+import { type OperatedMember, operatedArchive } from "../../testkit/operated-archive.ts";
+import { sendNodeCommand } from "../../testkit/running-node.ts";
+import { sourceFolder } from "../../testkit/source-folder.ts";
+import type { SyncNode } from "../../testkit/sync-nodes.ts";
+import { testNetwork } from "../../testkit/test-network.ts";
+import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/uploads.ts";
+import { waitUntil } from "../../testkit/wait-until.ts";
+
+const SOON = { deadlineMs: 60_000 };
+const fileOf = (name: string) => sampleFile({ name, pages: 2 });
+const [first, second, third] = [fileOf("first"), fileOf("second"), fileOf("third")];
+const pathOf = ({ sha256 }: SampleFile, collection: string) => `/api/v1/collections/${collection}/warcs/${sha256}`;
+const trashPath = ({ sha256 }: SampleFile, collection: string) => `/api/v1/trash/${collection}/files/${sha256}`;
+
+async function trash(api: NodeArchive, file: SampleFile, collection = "default"): Promise<void> {
+  expect((await api.send("DELETE", `${pathOf(file, collection)}?trash=true`)).status).toBe(204);
+}
+
+async function restore(api: NodeArchive, file: SampleFile, collection = "default"): Promise<void> {
+  expect((await api.send("POST", `${trashPath(file, collection)}/restore`)).status).toBe(204);
+}
+
+async function listed(api: NodeArchive): Promise<readonly string[]> {
+  const { items } = (await api.get("/api/v1/trash")).json as { items: { collection: string; hash?: string }[] };
+  return items.map(({ collection, hash }) => hash ?? collection);
+}
+
+/** The ways in which the holder of the token finds the file. */
+async function waysTo(api: NodeArchive, file: SampleFile, collection: string): Promise<readonly string[]> {
+  const [url = ""] = file.urls;
+  const ways = {
+    replay: [`/${collection}/2020id_/${url}`, file.word],
+    all: [`/all/cdx?url=${url}`, "text/html"],
+    cdx: [`/${collection}/cdx?url=${url}`, "text/html"],
+    memento: [`/${collection}/timemap/link/${url}`, "memento"],
+    search: [`/api/v1/search?q=${file.word}&timeout_ms=10000`, url],
+    download: [`${pathOf(file, collection)}/content`, ""],
+    wasapi: ["/wasapi/v1/webdata", file.sha256],
+  };
+  const found: string[] = [];
+  for (const [way, [path = "", sign = ""]] of Object.entries(ways)) {
+    const { status, text } = await api.get(path);
+    if (status === 200 && text.includes(sign)) found.push(way);
+  }
+  return found;
+}
+
+test("a file is hidden everywhere, and comes back after a restart, until it is erased", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { library } = await MirrorArchive.startAll(cleanUp, "library");
+  await library.declare({ name: "news" });
+  await library.upload("default", first, second);
+  await library.upload("news", second);
+  await library.api.searchable(first.sha256);
+  const ways = await waysTo(library.api, first, "default");
+  expect(ways).toEqual(expect.arrayContaining(["replay", "cdx", "memento", "search", "download", "wasapi"]));
+
+  const page = `/withdraw?collection=default&hash=${first.sha256}`;
+  const person = await library.user();
+  expect((await person.get(page)).text).toContain('name="trash" value="true" checked');
+  const form = { collection: "default", hash: first.sha256 };
+  expect(await person.send(page, "/withdraw", { ...form, reason: "duplicate", trash: "true" })).toBe(303);
+  expect(await waysTo(library.api, first, "default")).toEqual([]);
+  expect((await library.api.upload(first.bytes)).status).toBe(409);
+  await library.restart();
+  await trash(library.api, first);
+  expect(await waysTo(library.api, first, "default")).toEqual([]);
+  expect(library.node.log()).not.toContain("undeclared");
+  expect((await (await library.user()).get("/_trash")).text).toContain("wordfirst.warc.gz");
+  expect(await (await library.user()).send("/_trash", "/_trash", { ...form, action: "restore" })).toBe(303);
+  await restore(library.api, first);
+  await library.api.searchable(first.sha256);
+  expect(await waysTo(library.api, first, "default")).toEqual(ways);
+  expect(await listed(library.api)).toEqual([]);
+  // It is not in the trash.
+  expect((await library.api.send("DELETE", trashPath(first, "default"))).status).toBe(404);
+
+  await trash(library.api, first);
+  await library.upload("default", first);
+  expect(await listed(library.api)).toEqual([]);
+  await trash(library.api, first);
+  for (const _ of [1, 2]) await library.place.command("trash", "erase", "default", "--file", first.sha256);
+  expect(await library.stores(first)).toBe(false);
+  expect((await library.api.send("POST", `${trashPath(first, "default")}/restore`)).status).toBe(404);
+
+  await trash(library.api, second);
+  expect(await library.shows("news", second.urls[0])).toBe(true);
+  expect((await library.api.withdraw(second.sha256, "news")).headers["archive-still-in"]).toBe("default");
+  expect(await library.stores(second)).toBe(true);
+  expect((await library.api.withdraw(second.sha256)).status).toBe(204);
+  expect([await library.stores(second), await listed(library.api)]).toEqual([false, []]);
+  const { changes } = await library.place.ask("audit-list", { limit: 100 });
+  const count = (wanted: string) => changes.filter(({ action }) => action === wanted).length;
+  expect([count("restore"), count("erase")]).toEqual([1, 1]);
+});
+
+test("a collection keeps its name, rules and tags in the trash, and peers' copies of it stay hidden", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { library, partner } = await MirrorArchive.startAll(cleanUp, "library", "partner");
+  const path = "/api/v1/collections/papers";
+  const rules = { access: "Private", exclude: [first.urls[1]], networks: ["192.0.2.0/24"] };
+  const before = await library.api.send("PUT", path, { ...rules, description: { title: "Papers" } });
+  await library.upload("papers", first, second);
+  await partner.upload("default", first, third);
+  const tags = { collection: "papers", url: first.urls[0] ?? "", tags: "politics" };
+  expect(await (await library.user()).send("/collection", "/tags", tags)).toBe(303);
+  await Promise.all([library.api.searchable(first.sha256, "papers"), partner.api.searchable(third.sha256)]);
+  await library.until("the partner's pages", async () =>
+    (await waysTo(library.api, third, "papers")).includes("search"),
+  );
+
+  const form = { name: "papers", confirm: "papers", trash: "true" };
+  expect(await (await library.user()).send("/collection", "/collection/delete", form)).toBe(303);
+  expect(await waysTo(library.api, first, "papers")).toEqual([]);
+  expect((await library.api.send("PUT", path, { access: "Public" })).status).toBe(409);
+  await library.restart(() => library.declare({ name: "papers" }));
+  expect(await library.collections()).toEqual(["default"]);
+  await library.restart(() => library.configure({ collections: [{ name: "default", access: "Public" }] }));
+  expect((await library.api.send("DELETE", trashPath(second, "papers"))).status).toBe(204);
+  expect(await library.stores(second)).toBe(false);
+
+  await library.place.command("trash", "restore", "papers");
+  expect((await library.api.get(path)).json).toEqual(before.json);
+  expect([await library.shows("papers", first.urls[0]), await library.shows("papers", first.urls[1])]).toEqual([
+    true,
+    false,
+  ]);
+  expect((await (await library.user()).get("/tags?collection=papers&tag=politics")).text).toContain(first.urls[0]);
+
+  await library.upload("papers", third);
+  await trash(library.api, third, "papers");
+  expect((await library.api.send("DELETE", `${path}?trash=true`)).status).toBe(204);
+  expect(await listed(library.api)).toEqual(["papers", third.sha256]);
+  expect((await library.api.send("DELETE", path)).status).toBe(204);
+  await library.until("the erasure", async () => !((await library.stores(first)) || (await library.stores(third))));
+  expect((await library.api.send("POST", "/api/v1/trash/papers/restore")).status).toBe(404);
+});
+
+test("a mirror hides what is in the trash, keeps a collection's files, and shows them after the restore", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { owner, holder } = await MirrorArchive.startAll(cleanUp, "owner", "holder");
+  await owner.place.ask("collection-add", { name: "news", access: "Public" });
+  await owner.upload("news", first, second);
+  await holder.addMirror("news", owner, { consent: { deletions: true, opening: true } });
+  for (const { urls } of [first, second]) await holder.untilShown("news", urls[0]);
+
+  await trash(owner.api, first, "news");
+  await holder.untilShown("news", first.urls[0], false);
+  await restore(owner.api, first, "news");
+  await holder.untilShown("news", first.urls[0]);
+
+  await owner.place.ask("collection-remove", { name: "news", trash: true });
+  await holder.untilShown("news", second.urls[0], false);
+  await owner.restart();
+  expect(await holder.stores(second)).toBe(true);
+  await owner.place.ask("trash-restore-collection", { collection: "news" });
+  await holder.untilShown("news", second.urls[0]);
+
+  await owner.place.ask("collection-remove", { name: "news", trash: true });
+  await holder.untilShown("news", second.urls[0], false);
+  await owner.place.ask("trash-erase-collection", { collection: "news" });
+  await owner.until("the erasure", async () => !(await owner.stores(second)));
+});
+
+test("entries are erased after 30 days, but not within a week of a jump of the clock", async () => {
+  await using network = await testNetwork(1);
+  const [node] = network.nodes;
+  const { dataDir } = node;
+  {
+    await using api = new NodeArchive(node);
+    await sendNodeCommand(dataDir, "collection-add", { name: "old", access: "Public" });
+    for (const { bytes } of [first, third]) await api.upload(bytes);
+    await api.upload(second.bytes, "old");
+  }
+  const command = async (...args: readonly string[]) => (await runCommandInProcess(...args, "--data", dataDir)).stdout;
+  const stored = () => [first, second, third].map((file) => isOnVolume(dataDir, file));
+  const pass = async (days: number) => {
+    for (let left = days; left > 0; left -= 2) await network.skipDays(Math.min(left, 2));
+  };
+  await command("withdraw", first.sha256, "--trash");
+  await sendNodeCommand(dataDir, "collection-remove", { name: "old", trash: true });
+  await pass(29.9);
+  expect(stored()).toEqual([true, true, true]);
+  await pass(0.2);
+  await network.until("the erasure", () => stored().join() === "false,false,true", SOON);
+  expect(await command("audit")).toContain("after 30 days");
+
+  await command("withdraw", third.sha256, "--trash");
+  await network.skipDays(60);
+  await pass(6);
+  expect(await command("trash", "list")).toContain(third.sha256);
+  expect(await command("status")).toContain("clock");
+  await pass(2);
+  await network.until("the erasure", () => !isOnVolume(dataDir, third), SOON);
+});
+
+test("a read replica hides and restores with its primary", async () => {
+  await using members = await archiveMembers(2, {}, { isInProcess: true });
+  const [, replica] = members.places as [SyncNode, SyncNode];
+  await using atPrimary = new NodeArchive(await members.startNewPrimary());
+  await atPrimary.upload(first.bytes);
+  await using api = new NodeArchive(await replica.start());
+  const until = (count: number) =>
+    waitUntil("the replica", async () => (await api.cdx(first.urls[0] ?? "")).length === count, SOON);
+  await until(1);
+  await trash(api, first);
+  await until(0);
+  expect(isOnVolume(replica.dataDir, first)).toBe(true);
+  await restore(api, first);
+  await until(1);
+  await trash(api, first);
+  expect((await api.send("DELETE", trashPath(first, "default"))).status).toBe(204);
+  await waitUntil("the erasure at the replica", () => !isOnVolume(replica.dataDir, first), SOON);
+});
+
+test("a former primary hands over what it moved to the trash, restored and erased", async () => {
+  await using archive = await operatedArchive(2);
+  const [zero, one] = archive.members as [OperatedMember, OperatedMember];
+  const [before, atReplica] = await Promise.all([zero.start(), one.start()]);
+  const last = fileOf("last");
+  for (const { bytes } of [first, second, third]) await before.upload(bytes);
+  for (const file of [second, third]) await trash(before, file);
+  await zero.place.ask("collection-add", { name: "news", access: "Public" });
+  await before.upload(last.bytes, "news");
+  await waitUntil("the replica", () => atReplica.state(last.sha256, "news"), SOON);
+  await one.place.kill();
+  await trash(before, first);
+  await restore(before, second);
+  await before.withdraw(third.sha256);
+  await zero.place.ask("collection-remove", { name: "news", trash: true });
+  await zero.place.kill();
+
+  const api = await one.start();
+  await archive.publish({ primary: { term: 1, state: "Starting", name: one.name, url: one.url } });
+  await one.until("to be the primary", ({ member, phase }) => member === "primary" && phase === "Serving");
+  await archive.publish({ primary: { term: 1, state: "Active", name: one.name, url: one.url } });
+  await zero.start();
+  expect([await api.hashes(), await listed(api)]).toEqual([[second.sha256], [first.sha256, "news"]]);
+  await restore(api, first);
+  await one.place.ask("trash-restore-collection", { collection: "news" });
+  expect((await api.content(last.sha256, "news")).status).toBe(200);
+});
+
+test("a source does not bring back a file that stays in place, and a restore reads it there again", async () => {
+  await using folder = await sourceFolder(first);
+  await using node = await inPlaceNode({ sources: [folder.source] });
+  await waitUntil("the file", () => node.archive.state(first.sha256), SOON);
+  await trash(node.archive, first);
+  await node.restart();
+  await node.check(folder.source.name);
+  expect(await node.archive.hashes()).toEqual([]);
+  await restore(node.archive, first);
+  await node.check(folder.source.name);
+  expect((await node.replay(first.urls[0] ?? "")).text).toContain(first.word);
+  expect(await node.ownFiles()).toEqual([]);
+});
