@@ -3,8 +3,8 @@
  * start. A read replica is created in `replica.ts`.
  */
 import { CollectionUpkeep } from "../archive/collections/collection-upkeep.ts";
-import { TrashExpiry } from "../archive/trash/trash-expiry.ts";
 import { createMemberRepair } from "../archive/replica/repair-from-member.ts";
+import { TrashExpiry } from "../archive/trash/trash-expiry.ts";
 import { createRestore } from "../buckets/backup/backups.ts";
 import { createMissingFileCheck } from "../buckets/backup/missing-files.ts";
 import { recoveryJournal } from "../buckets/offload/readers/bucket-journal.ts";

@@ -16,7 +16,11 @@ export const COVERAGE = {
   create({ config, services, access, withheld, nodeId, peers, gossip, search }: Needs) {
     const { withdrawnPages } = services;
     const collections = services.collectionList.all;
-    const summaries = new SiteReader({ database: dataFiles(config.dataDir).catalog, collections: services.collectionList.withTrashed, withdrawnPages });
+    const summaries = new SiteReader({
+      database: dataFiles(config.dataDir).catalog,
+      collections: services.collectionList.withTrashed,
+      withdrawnPages,
+    });
     const coverage = new CoverageChecks({
       ...{ summaries, access, withheld },
       directory: gossip.currentDirectory,

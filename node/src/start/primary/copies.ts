@@ -99,7 +99,13 @@ export function addCopies(node: WithPeers) {
   const { followed } = mirrors.service;
   const { holdings, withdrawnPages } = services;
   const dividedOf = dividedCollections({ services, mirrors: followed, federation, leftToPeers, nodeId });
-  const withheld = createWithheld({ collections: services.collectionList.withTrashed, holdings, withdrawnPages, leftToPeers, signedOf: followed.signedOf });
+  const withheld = createWithheld({
+    collections: services.collectionList.withTrashed,
+    holdings,
+    withdrawnPages,
+    leftToPeers,
+    signedOf: followed.signedOf,
+  });
   const search = createSearch({
     ...{ dividedOf, services, identity, registry, logger, collections, withheld },
     otherArchiveEntries: () => peerSettings.otherArchives.map(({ value }) => value),
