@@ -73,6 +73,7 @@ export const SAMPLE_PAGES: readonly string[] = [
   `/withdraw-page?collection=town&address=${HOME}*`,
   "/withdrawal-requests",
   "/_trash",
+  "/_trash/erase?collection=drafts",
   "/tokens",
   "/sources",
   "/source?type=s3",
@@ -138,6 +139,8 @@ export async function addSampleContent(node: TestNode, person: LoggedIn): Promis
   await send("/_site/notes", { collection: "town", host: HOME, description: "Minutes since 2012.", show: "featured" });
   await send("/withdraw-page", { collection: "town", address: WITHDRAWN, reason: "Privacy", tell: "on", ask: "on" });
   await send("/tokens", { name: "Reading room", role: "reader", collection: "town", days: "30" });
+  await sendNodeCommand(node.dataDir, "collection-add", { name: "drafts", access: "Private" });
+  await sendNodeCommand(node.dataDir, "collection-remove", { name: "drafts", trash: true });
   // Without capacity, nothing is fetched.
   await send("/campaigns/new", { name: "rescue", collection: "town", seeds: HOME, capacity: "0" });
   const shows = (path: string, text: string) => async () => (await person.get(path)).text.includes(text);

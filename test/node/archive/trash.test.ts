@@ -185,7 +185,7 @@ test("entries are erased after 30 days, but not within a week of a jump of the c
     for (let left = days; left > 0; left -= 2) await network.skipDays(Math.min(left, 2));
   };
   await command("withdraw", first.sha256, "--trash");
-  await sendNodeCommand(dataDir, "collection-remove", { name: "old", trash: true });
+  await command("collection", "remove", "old", "--trash");
   await pass(29.9);
   expect(stored()).toEqual([true, true, true]);
   await pass(0.2);

@@ -62,6 +62,12 @@ export const COMMANDS: Commands = {
       return say(`collection ${name} created (${access})`);
     },
   }),
+  "collection remove": archiveCommand({
+    description: "Deletes a collection with its files, tags and description. Its name cannot be used again. Needs a running node.",
+    operands: ["NAME"],
+    options: { "--trash": "Keep it in the trash, from which it can be restored for 30 days. Default: erase it at once." },
+    run: changing("collection-remove", ({ name, trash }) => `collection ${name} ${trash ? "moved to the trash" : "deleted"}`),
+  }),
   "collection set": archiveCommand({
     description:
       "Sets who may read and mirror a collection, how many copies it should have, and whether its text is searched. Options that are not given stay, and an empty value restores the default. Needs a running node.",
