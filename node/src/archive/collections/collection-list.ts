@@ -243,7 +243,7 @@ export class CollectionList {
 function trashedEntry(name: string, value: unknown): TrashedCollection | undefined {
   const trashed = trashedIn(value);
   if (trashed === undefined) return undefined;
-  const before = fromStoredRules(trashed.stored) ?? CLOSED_RULES;
+  const before: CollectionRules & Custody & IndexingSetting = fromStoredRules(trashed.stored) ?? CLOSED_RULES;
   const closed = { name, ...stricterRules(before, CLOSED_RULES), ...custodyOf(before), ...indexingOf(before) };
   return { name, deletedAt: trashed.deletedAt, closed };
 }

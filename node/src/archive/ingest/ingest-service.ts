@@ -216,6 +216,7 @@ export function createIngestService(deps: IngestDeps): IngestService {
 const UNREAD: ParseOutcome = {
   reading: { format: "unknown", compression: "none", records: 0, damaged: [], digests: undefined, reason: undefined },
   captures: 0,
+  advice: undefined,
   isLost: false,
 };
 

@@ -18,7 +18,7 @@ export type ExposedFiles = (
 ) => Promise<ReadonlySet<string>>;
 
 export interface ExposureSources {
-  readonly collectionList: Pick<CollectionList, "withTrashed" | "allAsWritten">;
+  readonly collectionList: Pick<CollectionList, "all" | "withTrashed" | "allAsWritten">;
   readonly holdings: Pick<HoldingQueries, "filesOf" | "withdrawnAmong">;
   readonly withdrawnPages: Pick<PageWithdrawalService, "restrictedOf">;
 }
