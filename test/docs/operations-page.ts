@@ -30,6 +30,7 @@ export function operationsPage(): string {
       code(name),
       sentence(operation.summary),
       roleOf(operation),
+      operation.preview === undefined ? "" : "yes",
       route && code(route.replaceAll(/:(\w+)/g, "{$1}")),
       fields
         .filter((field) => !inPath.includes(field))
@@ -43,7 +44,7 @@ export function operationsPage(): string {
     `Each management task is an operation. The [client](../guides/api.md) calls it by its name. The [HTTP API](http-api.md) describes
 its REST route. "Local" means that it works only with \`--data\`, on a machine of the archive. With a role "in a
 collection", the operation itself checks which crawls, campaigns or tokens the caller may see and change.`,
-    table(["name", "task", "role", "REST route", "other input"], rows),
+    table(["name", "task", "role", "[preview](../guides/previews.md)", "REST route", "other input"], rows),
   );
 }
 

@@ -1,4 +1,5 @@
 /** Declares commands that call the operations of an archive, in a data folder or on a server. */
+
 import { resolve } from "node:path";
 import type { Client } from "../client/client.ts";
 import type { Call, OperationInput, OperationName, OperationResult, Operations } from "../features/operations.ts";
@@ -16,6 +17,7 @@ import {
   type Options,
   type TARGET_OPTIONS,
 } from "./declaration.ts";
+import { DRY_RUN, dryRun } from "./dry-run.ts";
 import type { Server } from "./server-client.ts";
 import { type Columns, tableOf } from "./table.ts";
 
@@ -37,16 +39,26 @@ type TargetInput = Input<{ options: typeof TARGET_OPTIONS }>;
 
 /** Adds `--json` and the options that name the archive. They are not in the input of `run`. */
 export function archiveCommand<const Operands extends readonly string[] = [], const Own extends Options = NoOptions>(
-  declared: Declared<Operands, Own, ArchiveIo>,
+  declared: Declared<Operands, Own, ArchiveIo> & {
+    /** Adds `--dry-run`. The command makes one change, by an operation that has a preview. */
+    readonly hasPreview?: true;
+  },
 ): Command {
   return {
     ...declared,
-    options: { ...declared.options, ...JSON_OUTPUT },
+    options: { ...declared.options, ...(declared.hasPreview && DRY_RUN), ...JSON_OUTPUT },
     hasTarget: true,
-    run: (all: TargetInput & { readonly json: boolean }, io) => {
+    run: (all: TargetInput & { readonly json: boolean; readonly dryRun?: boolean }, io) => {
       const { data, server, tokenFile, caFile, allowHttp, json: _json, ...input } = all;
       const target = () => targetOf({ data, server, tokenFile, caFile, allowHttp });
-      return declared.run(input as never, { ...io, ...callsTo(target), target });
+      const calls = callsTo(target);
+      const run = (given: object, used = calls) => declared.run(given as never, { ...io, ...used, target });
+      if (declared.hasPreview !== true) return run(input);
+      const { dryRun: isDryRun, ...rest } = input;
+      if (isDryRun !== true) return run(rest);
+      const runWith = (call: Call) =>
+        run(rest, { call, callIfRunning: async (name, given) => ({ result: await call(name, given) }) });
+      return dryRun(runWith, calls.callIfRunning, io);
     },
   };
 }

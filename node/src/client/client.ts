@@ -1,6 +1,8 @@
 /** A typed client for the operations and uploads of an archive. */
-import { OPERATIONS_PATH } from "../contract/operation-calls.ts";
+
+import { OPERATIONS_PATH, PREVIEW_SUFFIX } from "../contract/operation-calls.ts";
 import { badResponse, type ClientOptions, connect } from "./connection.ts";
+import type { Effects } from "./effects.ts";
 import { type UploadOptions, type UploadResult, type UploadSource, upload } from "./upload.ts";
 
 /** The input and the result of each operation, by its name. */
@@ -21,6 +23,12 @@ export interface Client<Operations extends OperationTypes> {
     input: Operations[Name]["input"],
     options?: CallOptions,
   ) => Promise<Operations[Name]["result"]>;
+  /** What the operation would take away. It changes nothing. @throws {ArchiveError} also if it has no preview */
+  readonly preview: <Name extends keyof Operations & string>(
+    name: Name,
+    input: Operations[Name]["input"],
+    options?: CallOptions,
+  ) => Promise<Effects>;
   /** Stores a WARC, ARC or WACZ file, and resumes after a broken connection. @throws {ArchiveError} */
   readonly upload: (collection: string, file: UploadSource, options?: UploadOptions) => Promise<UploadResult>;
 }
@@ -28,19 +36,21 @@ export interface Client<Operations extends OperationTypes> {
 /** @throws {ArchiveError} `bad-options` */
 export function createClient<Operations extends OperationTypes>(options: ClientOptions): Client<Operations> {
   const send = connect(options);
+  const call = async (name: string, input: unknown, { signal, ifMatch, onEtag }: CallOptions = {}) => {
+    const { headers, body } = await send(`${OPERATIONS_PATH}/${encodeURIComponent(name)}`, {
+      method: "POST",
+      headers: { "content-type": "application/json", ...(ifMatch !== undefined && { "if-match": ifMatch }) },
+      body: new TextEncoder().encode(JSON.stringify(input)),
+      signal: signal ?? null,
+    });
+    if (!("result" in body)) throw badResponse();
+    const etag = headers.get("etag");
+    if (etag !== null) onEtag?.(etag);
+    return body["result"];
+  };
   return {
-    async call(name, input, { signal = null, ifMatch, onEtag } = {}) {
-      const { headers, body } = await send(`${OPERATIONS_PATH}/${encodeURIComponent(name)}`, {
-        method: "POST",
-        headers: { "content-type": "application/json", ...(ifMatch !== undefined && { "if-match": ifMatch }) },
-        body: new TextEncoder().encode(JSON.stringify(input)),
-        signal,
-      });
-      if (!("result" in body)) throw badResponse();
-      const etag = headers.get("etag");
-      if (etag !== null) onEtag?.(etag);
-      return body["result"];
-    },
+    call,
+    preview: (name, input, callOptions) => call(`${name}${PREVIEW_SUFFIX}`, input, callOptions) as Promise<Effects>,
     upload: (collection, file, uploadOptions = {}) => upload(send, collection, file, uploadOptions),
   };
 }

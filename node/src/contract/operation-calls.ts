@@ -2,3 +2,9 @@
 
 /** `POST /NAME` with the input as JSON: 200 with `{result}`, or a problem document. */
 export const OPERATIONS_PATH = "/api/v1/operations";
+
+/**
+ * The name of an operation with this suffix is that of its preview. A node that knows no previews refuses the name,
+ * whereas it might ignore an input field and make the change.
+ */
+export const PREVIEW_SUFFIX = ".preview";

@@ -1,5 +1,7 @@
 /** The list of operations. Their names, inputs and results are the wire format of the control socket and of the client. */
+
 import type { AnyOperation, InputOf, ResultOf } from "../operations/operation.ts";
+import { operationIn } from "../operations/preview.ts";
 import { APPEARANCE_OPERATIONS } from "./appearance/operations.ts";
 import { ARCHIVE_COPY_OPERATIONS } from "./archive-copies/operations.ts";
 import { AUDIT_LOG_OPERATIONS } from "./audit-log/operations.ts";
@@ -82,5 +84,5 @@ export type Operations = {
 export type Call = <N extends OperationName>(name: N, input: OperationInput<N>) => Promise<OperationResult<N>>;
 
 export function operationNamed(name: string): AnyOperation<FeatureOptions> | undefined {
-  return Object.hasOwn(OPERATIONS, name) ? OPERATIONS[name as OperationName] : undefined;
+  return operationIn<FeatureOptions>(OPERATIONS, name);
 }

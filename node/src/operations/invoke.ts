@@ -33,7 +33,7 @@ const turns = new WeakMap<object, Semaphore>();
 
 /** @throws {AccessError} {ControlError} and what the operation throws */
 export async function invoke<Needs, Input extends TObject, Result>(
-  operation: Operation<Needs, Input, Result>,
+  operation: Operation<Needs, Input, Result, never>,
   services: NoInfer<Needs> & InvokeServices,
   given: unknown,
   { caller, isLocal, webUrl, left, precondition }: Invocation,
@@ -54,7 +54,11 @@ export async function invoke<Needs, Input extends TObject, Result>(
 }
 
 /** @returns `undefined` if the resource does not exist, or has no versions */
-export function etagOf<Needs>({ version }: AnyOperation<Needs>, services: Needs, input: unknown): string | undefined {
+export function etagOf<Needs>(
+  { version }: AnyOperation<Needs, never>,
+  services: Needs,
+  input: unknown,
+): string | undefined {
   const value = version?.(services, input);
   return value === undefined
     ? undefined

@@ -2,9 +2,11 @@
  * How a management task is declared. The control socket, the HTTP API, its OpenAPI document and the client derive from
  * these declarations; forms and commands call them. `docs/internals/add-an-operation.md` has an example.
  */
+
 import type { Static, TObject, TSchema } from "typebox";
 import type { Caller, Role } from "../archive/caller.ts";
 import type { ChangeDetails } from "../archive/edits/audit-log.ts";
+import type { Effects } from "../contract/effects.ts";
 
 /** Who runs an operation, and for how long. */
 export interface Call {
@@ -40,7 +42,7 @@ export interface HttpBinding<Result> {
 /** The parts of a stopped archive that a command can open. */
 export type StoppedPart = "nothing" | "federation" | "invitations" | "withdrawals" | "sessions";
 
-export interface Operation<Needs = never, Input extends TObject = TObject, Result = unknown> {
+export interface Operation<Needs = never, Input extends TObject = TObject, Result = unknown, PreviewNeeds = Needs> {
   /** One line in the imperative, or a noun phrase for what it returns. */
   readonly summary: string;
   readonly description?: string;
@@ -78,7 +80,15 @@ export interface Operation<Needs = never, Input extends TObject = TObject, Resul
   /** The stored value of the resource, or `undefined`. Its digest is the `ETag` that `If-Match` refers to. */
   readonly version?: (needs: Needs, input: Accepted<Static<Input>>) => unknown;
   readonly run: (needs: Needs, input: Static<Input>, call: Call) => Promise<Result>;
+  /**
+   * For an operation that takes something away: what `run` would do. It refuses what `run` would refuse, and writes
+   * nothing. It needs a running node, so it may use services that `run` lacks in a stopped one.
+   */
+  readonly preview?: (needs: PreviewNeeds, input: Static<Input>, call: Call) => Promise<Previewed>;
 }
+
+/** Members that are left out are zero or empty. */
+export type Previewed = Partial<Accepted<Effects>> & Pick<Effects, "canUndo">;
 
 /** A schema's type, widened to the read-only arrays and explicit `undefined` that services use. */
 export type Accepted<T> = T extends readonly (infer Item)[]
@@ -88,11 +98,16 @@ export type Accepted<T> = T extends readonly (infer Item)[]
     : T;
 
 // biome-ignore lint/suspicious/noExplicitAny: inputs and results appear in parameters, so `unknown` would accept no operation
-export type AnyOperation<Needs = never> = Operation<Needs, any, any>;
+export type AnyOperation<Needs = never, PreviewNeeds = Needs> = Operation<Needs, any, any, PreviewNeeds>;
 export type InputOf<O extends { readonly input: TSchema }> = Accepted<Static<O["input"]>>;
 export type ResultOf<O extends { readonly run: (...args: never[]) => unknown }> = Awaited<ReturnType<O["run"]>>;
 
-type Declared<Needs, Input extends TObject, Output extends TSchema, Result> = Operation<Needs, Input, Result> & {
+type Declared<Needs, Input extends TObject, Output extends TSchema, Result, PreviewNeeds> = Operation<
+  Needs,
+  Input,
+  Result,
+  PreviewNeeds
+> & {
   readonly output: Output;
   readonly in?: (keyof Input["properties"] & string) | "any-collection";
   readonly localOnly?: true | readonly (keyof Input["properties"] & string)[];
@@ -102,10 +117,10 @@ type Declared<Needs, Input extends TObject, Output extends TSchema, Result> = Op
  * Returns the function that declares the operations of a feature. Write `run` before `audit` and `http`, which use the
  * type of its result.
  */
-export function operationsWith<Needs>() {
+export function operationsWith<Needs, PreviewNeeds = Needs>() {
   return <Input extends TObject, Output extends TSchema, Result extends Accepted<Static<Output>>>(
-    operation: Declared<Needs, Input, Output, Result>,
-  ): Operation<Needs, Input, Result> => operation;
+    operation: Declared<Needs, Input, Output, Result, PreviewNeeds>,
+  ): Operation<Needs, Input, Result, PreviewNeeds> => operation;
 }
 
 const DEFAULT_TIMEOUT_MS = 20_000;

@@ -1,4 +1,5 @@
 /** Declares the four operations that every kind of setting has: list, show, save and remove. */
+
 import Type, { type Static, type TObject, type TSchema } from "typebox";
 import type { ChangeAction, ChangeDetails } from "../archive/edits/audit-log.ts";
 import { SettingsError } from "../archive/errors.ts";
@@ -6,6 +7,7 @@ import type { Entry, Settings } from "../archive/settings/settings.ts";
 import { SETTING_OWNERS, type SettingKind, type SettingValue } from "../contract/settings/kinds.ts";
 import { ControlError } from "./errors.ts";
 import type { Accepted, Call, Operation } from "./operation.ts";
+import { entryRemoved } from "./preview.ts";
 
 /** Each entry has a task or a connection. */
 export const MAX_ENTRIES = 256;
@@ -18,7 +20,7 @@ export const OwnerSchema = Type.Enum([...SETTING_OWNERS], {
 });
 
 interface SettingNeeds {
-  readonly settings: Pick<Settings, "entries" | "get" | "remove">;
+  readonly settings: Pick<Settings, "entries" | "get" | "remove" | "checkOwner">;
 }
 
 interface NamedKind<K extends SettingKind> {
@@ -116,6 +118,10 @@ export function settingOperationsWith<Needs extends SettingNeeds>() {
         const removed = view(needs, name);
         await (resource.remove?.(needs, name, call) ?? needs.settings.remove(kind, name, call.author));
         return removed;
+      },
+      preview: async (needs, { name }) => {
+        needs.settings.checkOwner(kind, entryOf(needs, resource, name).key);
+        return entryRemoved(name);
       },
       audit: (_input, removed) => ({ action: actions.remove, ...describe(removed) }),
       http: { route: `DELETE ${path}/:name`, status: 204 },

@@ -176,15 +176,45 @@ async function originalOf(
   revisit: Revisit,
   signal: AbortSignal,
 ): Promise<HeldRecord> {
-  for (const wanted of originals(revisit)) {
-    // A view may include an index-only mirror, whose captures have no payload.
-    const fits = (other: StoredCapture) => wanted.fits(other) && other.original === undefined;
-    const found = await nearest(deps.captures, scope, { ...wanted, fits }, signal);
-    if (found !== undefined) return openRecord(await deps.open(found.hash), found, signal);
-  }
+  const found = await findOriginal(deps, scope, { revisit, isLost: () => false }, signal);
+  if (found !== undefined) return openRecord(await deps.open(found.hash), found, signal);
   // The URL that the record refers to may be hidden.
   const { url, timestamp } = revisit.capture;
   throw new ReplayError("ORIGINAL_MISSING", { url, timestamp });
+}
+
+interface Without<R> {
+  readonly revisit: R;
+  /** Captures that do not count as its original. */
+  readonly isLost: (capture: StoredCapture) => boolean;
+}
+
+async function findOriginal(
+  { captures }: RecordDeps,
+  scope: AccessScope,
+  { revisit, isLost }: Without<Revisit>,
+  signal: AbortSignal,
+): Promise<StoredCapture | undefined> {
+  for (const wanted of originals(revisit)) {
+    // A view may include an index-only mirror, whose captures have no payload.
+    const fits = (other: StoredCapture) => wanted.fits(other) && other.original === undefined && !isLost(other);
+    const found = await nearest(captures, scope, { ...wanted, fits }, signal);
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}
+
+/** Whether a revisit has content now, and would have none without the lost captures. */
+export async function losesOriginal(
+  deps: RecordDeps,
+  scope: AccessScope,
+  { revisit: capture, isLost }: Without<StoredCapture>,
+  signal: AbortSignal,
+): Promise<boolean> {
+  await using held = await openRecord(await deps.open(capture.hash), capture, signal);
+  const revisit = { capture, record: held.record };
+  if ((await findOriginal(deps, scope, { revisit, isLost }, signal)) !== undefined) return false;
+  return (await findOriginal(deps, scope, { revisit, isLost: () => false }, signal)) !== undefined;
 }
 
 interface Revisit {

@@ -104,7 +104,15 @@ export function createPublishing(parts: PublishingParts) {
   const hasAccess = (id: string) => peers.trust.isAdmitted(id);
   const noticeFor = (query: NoticeQuery, signal: AbortSignal) =>
     noticeWithoutSession({ store, keys: identity.keys, peers: ofOwner, hasAccess, mayReturn, refresh }, query, signal);
-  const holders = new Holders({ ...parts, confirmations, refresh, isTrusted, canEnforce, nameOf: peers.names.of });
+  const holders = new Holders({
+    ...parts,
+    ofOwner,
+    confirmations,
+    refresh,
+    isTrusted,
+    canEnforce,
+    nameOf: peers.names.of,
+  });
   const routes = { server, noticeFor, hasStore: parts.config.capabilities.includes("store"), draining: state.draining };
   const { settings, collectionList, nameConflictOf } = services;
   const ownCollections = { settings, collectionList, nameConflictOf, recovery, holders, isTrusted, changes };

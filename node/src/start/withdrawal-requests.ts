@@ -2,17 +2,15 @@
 import { AccessPolicy } from "../archive/access.ts";
 import type { ArchiveServices } from "../archive/archive.ts";
 import type { WithdrawalService } from "../archive/services/withdrawal-service.ts";
-import { addressProblem } from "../contract/address-in-time.ts";
-import type { PageWithdrawal } from "../contract/page-withdrawal.ts";
 import type { CollectionConfig } from "../contract/settings/collections.ts";
 import type { Peering } from "../federation/create-peering.ts";
 import type { NodeIdentity } from "../federation/identity/node-identity.ts";
 import type { PeerDirectory } from "../federation/peers/peer-calls.ts";
 import { serviceKeyOf } from "../federation/peers/signed-calls.ts";
 import { ReceivedRequests } from "../federation/withdrawals/received-requests.ts";
+import { collectionsWith, pageOf } from "../federation/withdrawals/requested-content.ts";
 import { SentRequests } from "../federation/withdrawals/sent-requests.ts";
 import type { Logger } from "../platform/observability/logging.ts";
-import type { WithdrawalRequest } from "../protocol/withdrawal-request.ts";
 
 export interface WithdrawalRequestParts {
   readonly services: Pick<ArchiveServices, "edits" | "holdings" | "withdrawnPages">;
@@ -64,31 +62,4 @@ export function createWithdrawalRequests(parts: WithdrawalRequestParts): Withdra
       nowMs: () => Date.now(),
     }),
   };
-}
-
-/** Returns the collections that contain the file or page that a request names. A mirror follows its owner instead. */
-async function collectionsWith(
-  request: WithdrawalRequest,
-  collections: readonly CollectionConfig[],
-  { holdings, withdrawnPages }: Pick<ArchiveServices, "holdings" | "withdrawnPages">,
-  signal: AbortSignal,
-): Promise<readonly string[]> {
-  const names = collections.flatMap(({ name, mirror }) => (mirror === undefined ? name : []));
-  if (request.file !== undefined) {
-    const holders = new Set((await holdings.holders(request.file, signal)).map(({ collection }) => collection));
-    return names.filter((name) => holders.has(name));
-  }
-  const page = pageOf(request);
-  if (addressProblem(page) !== undefined) return [];
-  const matching: string[] = [];
-  for (const name of names) {
-    if ((await withdrawnPages.preview(name, page, signal)).captures > 0) matching.push(name);
-  }
-  return matching;
-}
-
-function pageOf({ address = "", since, until, reason }: WithdrawalRequest): PageWithdrawal {
-  const from = since === undefined ? {} : { from: since };
-  const to = until === undefined ? {} : { to: until };
-  return { address, ...from, ...to, reason, tellReaders: true };
 }

@@ -1,4 +1,5 @@
 /** The routes that derive from operations: the REST route of each, and one route that runs any of them by its name. */
+
 import type {
   FastifyInstance,
   FastifyReply,
@@ -15,6 +16,7 @@ import { OPERATIONS_PATH } from "../contract/operation-calls.ts";
 import { ControlError } from "../operations/errors.ts";
 import { etagOf, invalidInput } from "../operations/invoke.ts";
 import { type AnyOperation, bindingOf, type HttpBinding } from "../operations/operation.ts";
+import { operationIn } from "../operations/preview.ts";
 import { NoInput } from "../operations/setting-operations.ts";
 import { unknownField } from "../operations/unknown-fields.ts";
 import { HTTP_LIMITS } from "./app.ts";
@@ -95,7 +97,7 @@ export function addOperationRoutes<Needs>(
 
   const named = ({ params }: FastifyRequest): AnyOperation<Needs> => {
     const { name } = params as { readonly name: string };
-    const operation = Object.hasOwn(operations, name) ? operations[name] : undefined;
+    const operation = operationIn(operations, name);
     if (operation === undefined) throw new HttpProblem("not-found", "this archive has no such operation");
     return operation;
   };
@@ -121,7 +123,9 @@ export function addOperationRoutes<Needs>(
 
 const BY_NAME = {
   summary: "Run an operation by its name",
-  description: "The command line and the client use this route. The reference of operations lists their names.",
+  description:
+    "The command line and the client use this route. The reference of operations lists their names. With `.preview` " +
+    "after the name, nothing is changed, and the result says what the operation would take away.",
   security,
   params: Type.Object({ name: Type.String({ maxLength: 64, description: "Name of the operation" }) }),
   body: Type.Object({}, { additionalProperties: true, description: "Its input" }),

@@ -40,7 +40,7 @@ test("a deletion needs the name, frees what no other collection has, and continu
   expect(await create()).toBe(303);
   await archive.upload(both.bytes);
   for (const { bytes } of [only, both]) await archive.upload(bytes, "news");
-  const isCounted = async () => (await person.get("/collection/delete?name=news")).text.includes("Files: 2 ");
+  const isCounted = async () => (await person.get("/collection/delete?name=news")).text.includes("<li>2 files (");
   await waitUntil("the confirmation to count the files", isCounted, SOON);
   expect(await remove("news", "new")).toBe(400);
   expect(await publicCollections(node)).toEqual(["default", "news"]);

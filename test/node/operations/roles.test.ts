@@ -101,6 +101,8 @@ test.each(ALL)("%s refuses everybody without its role, and changes nothing for t
   const before = await auditLog();
   for (const user of USERS.filter((one) => !mayRun(one, operation))) {
     const responses = [await send(user, "POST", `/api/v1/operations/${name}`, inputOf(operation))];
+    if (operation.preview !== undefined)
+      responses.push(await send(user, "POST", `/api/v1/operations/${name}.preview`, inputOf(operation)));
     if (operation.http !== undefined) responses.push(await byRoute(user, operation));
     // A private collection is unknown to those who may not read it.
     for (const { code, text } of responses)

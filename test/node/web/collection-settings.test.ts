@@ -99,6 +99,9 @@ test.skipIf(!hasBrowser())(
     await page.getByLabel("Title", { exact: true }).fill("Theses");
     page.once("dialog", (dialog) => void dialog.accept());
     await page.getByRole("button", { name: "Save description" }).click();
+    await page.getByText("Some who can read theses now lose access").waitFor();
+    expect(await anonymous()).toBe(200);
+    await page.getByRole("button", { name: "Confirm" }).click();
     await page.getByText("Your changes were saved. Readable by: Logged-in users.").waitFor();
     expect(await anonymous()).toBe(401);
 

@@ -90,6 +90,7 @@ test.skipIf(!hasBrowser())(
 
     await atLibrary.open("Peers");
     await atLibrary.press("Block: Town <archive>");
+    await atLibrary.press("Confirm");
     await atLibrary.follow("Town <archive>");
     await atLibrary.press("Test the connection");
     expect(await textOf(atLibrary.page, "#check")).toMatch(/Failed: trust, on this archive's side.*Unblock the peer/s);
@@ -101,6 +102,7 @@ test.skipIf(!hasBrowser())(
     expect(await textOf(atLibrary.page)).toContain("Suspended");
     await atLibrary.follow("town & minutes");
     await atLibrary.press("Remove policy");
+    await atLibrary.press("Confirm");
     await atLibrary.open("Peers");
     await atLibrary.press("Unblock: Town <archive>");
     await atLibrary.follow("Town <archive>");
@@ -111,6 +113,7 @@ test.skipIf(!hasBrowser())(
     await atLibrary.fill("Region", "north");
     await atLibrary.press("Save");
     await atLibrary.press("Remove: Town");
+    await atLibrary.press("Confirm");
     expect(await textOf(atLibrary.page)).toContain("This archive has no peers.");
     await atLibrary.open("Audit log");
     const log = await textOf(atLibrary.page);

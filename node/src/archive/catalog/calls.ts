@@ -290,6 +290,11 @@ export type CatalogReads = JournalReads & {
   readonly filesOfTime: (input: FilesInput) => FilesByTime;
   /** Those of these files that have captures in any of these ranges. */
   readonly filesWithCaptures: (input: FilesWithCapturesInput) => readonly string[];
+  /** The revisits of a collection in the order of their ids. A page may be empty although more follow. */
+  readonly revisits: (input: { readonly collection: string; readonly after: number; readonly limit: number }) => {
+    readonly captures: readonly StoredCapture[];
+    readonly next: number | undefined;
+  };
   readonly originalFiles: (input: OriginalFilesInput) => readonly (string | undefined)[];
   /** The first file of a collection whose hash is at least `from`. */
   readonly sample: (input: { readonly collection: string; readonly from: string }) => CatalogBlob | undefined;

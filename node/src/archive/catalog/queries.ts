@@ -149,6 +149,21 @@ function scanForTimes(
   return { captures, next: passed < passedPerCall ? undefined : at };
 }
 
+/** No index has the type, so the table is read in pieces. */
+const REVISITS = `SELECT ${CAPTURE_COLUMNS} FROM captures t NOT INDEXED CROSS JOIN blobs b ON b.sequence = t.blob
+  WHERE t.id > :after AND t.id <= :end AND t.type = 'revisit'
+    AND t.collection = (SELECT id FROM collections WHERE name = :collection) ORDER BY t.id LIMIT :limit + 0`;
+
+function revisits(database: DatabaseSync, passedPerCall: number): CatalogReads["revisits"] {
+  return (input) => {
+    const end = input.after + passedPerCall;
+    const rows = prepared(database, REVISITS).all({ ...input, end });
+    const next = rows.length < input.limit ? end : Number(rows.at(-1)?.["id"]);
+    const isLast = prepared(database, "SELECT 1 FROM captures WHERE id > ? LIMIT 1").get(next) === undefined;
+    return { captures: rows.map(toCapture), next: isLast ? undefined : next };
+  };
+}
+
 function lastSequence(database: DatabaseSync): number {
   return Number(database.prepare("SELECT max(sequence) AS last FROM blobs").get()?.["last"] ?? 0);
 }
@@ -317,6 +332,7 @@ export function catalogQueries(
   return {
     ...withdrawn,
     scan: (input) => scan(database, input, passedPerCall),
+    revisits: revisits(database, passedPerCall),
     captureTimes: (input) => captureTimes(database, input),
     blob: ({ collection, hash }) =>
       blobs(BLOB_COLUMNS, "c.name = :collection AND b.hash = :hash", { collection, hash })[0],

@@ -1,12 +1,15 @@
 /** The interfaces for withdrawing stored files and pages. They are a part of `archive.ts`. */
 import type { AddressInTime } from "../../contract/address-in-time.ts";
 import type { CollectionRules } from "../../contract/collection-rules.ts";
-import type { HiddenPreview } from "../withdrawals/hidden-preview.ts";
+import type { HiddenPreview, Loss } from "../withdrawals/hidden-preview.ts";
 import type { OtherCollections } from "../withdrawals/other-collections.ts";
 import type { WithdrawalCounts } from "../withdrawals/withdrawal-counts.ts";
 import type { WithdrawnPage, WithdrawnPages } from "../withdrawals/withdrawn-pages.ts";
 
 export type { AddressInTime, HiddenPreview, WithdrawnPage };
+
+/** A page to withdraw, the hash of a file to withdraw, or the rules that would replace those of the collection. */
+type Takeaway = { readonly page: AddressInTime } | { readonly file: string } | { readonly rules: CollectionRules };
 
 export interface PageWithdrawalService
   extends Pick<WithdrawnPages, "of" | "hiddenIn" | "withdraw" | "restore" | "hidden" | "digest" | "noticeFor"> {
@@ -15,8 +18,8 @@ export interface PageWithdrawalService
   /** The captures of this archive that a withdrawal covers, even if other withdrawals hide them too. */
   covered(collection: string, withdrawn: AddressInTime, signal: AbortSignal): Promise<HiddenPreview>;
   readonly stillShownIn: OtherCollections["showing"];
-  /** What the exclusions and visibility rules would hide, apart from the embargo. */
-  previewExcluded(collection: string, rules: CollectionRules, signal: AbortSignal): Promise<HiddenPreview>;
+  /** It takes a few seconds at most. For a withdrawal, captures under an embargo count, because they are shown later. */
+  previewLoss(collection: string, change: Takeaway, signal: AbortSignal): Promise<Loss>;
   /**
    * Returns those of the files that contain withdrawn captures. Only token holders can download them, because the
    * captures are still in them.

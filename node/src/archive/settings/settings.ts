@@ -138,7 +138,7 @@ export class Settings {
     const key = entryKey(kind, value);
     const found = this.reserved(kind).has(key) ? RESERVED : entryProblem(kind, value);
     if (found !== undefined) throw new SettingsError("INVALID", { kind, ...found });
-    this.#checkOwner(kind, key);
+    this.checkOwner(kind, key);
     await this.#parts.edits.write(editOf(kind, key, value, author));
   }
 
@@ -149,11 +149,12 @@ export class Settings {
    * @throws {StorageError}
    */
   async remove(kind: SettingKind, key: string, author: string): Promise<void> {
-    this.#checkOwner(kind, key);
+    this.checkOwner(kind, key);
     await this.#parts.edits.write(editOf(kind, key, null, author));
   }
 
-  #checkOwner(kind: SettingKind, key: string): void {
+  /** @throws {SettingsError} unless users may change the entry */
+  checkOwner(kind: SettingKind, key: string): void {
     const owner = this.get(kind, key)?.owner ?? "user";
     if (owner !== "user") throw new SettingsError("OTHER_OWNER", { kind, key, owner });
   }

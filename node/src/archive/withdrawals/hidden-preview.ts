@@ -14,6 +14,12 @@ export interface HiddenPreview {
   readonly last: string | undefined;
 }
 
+export interface Loss extends HiddenPreview {
+  /** Other captures that would lose their content, because they refer to one of these. */
+  readonly revisits: number;
+  readonly areRevisitsCut: boolean;
+}
+
 /** Counting this many takes a few tenths of a second. */
 const MAX_COUNTED = 50_000;
 const MAX_SHOWN = 20;
@@ -25,15 +31,19 @@ export interface HiddenRanges {
   readonly before: readonly Hiding[];
 }
 
-export async function previewHidden(
+export function previewHidden(
   captures: CaptureReader,
   hidden: HiddenRanges,
   signal: AbortSignal,
 ): Promise<HiddenPreview> {
+  return summaryOf(shownCaptures(captures, hidden, signal));
+}
+
+export async function summaryOf(hidden: AsyncIterable<StoredCapture>): Promise<HiddenPreview> {
   const addresses = new Set<string>();
   const times = { first: "", last: "" };
   let count = 0;
-  for await (const { url, timestamp } of shownCaptures(captures, hidden, signal)) {
+  for await (const { url, timestamp } of hidden) {
     count += 1;
     if (addresses.size < MAX_SHOWN) addresses.add(url);
     if (times.first === "" || timestamp < times.first) times.first = timestamp;

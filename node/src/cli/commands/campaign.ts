@@ -235,6 +235,7 @@ export const COMMANDS: Commands = {
   "campaign stop": plain("stop", "Ends the current run at all participants.", "the run is stopped"),
   "campaign start": plain("start", "Starts a new run of all sites now.", "a new run has started"),
   "campaign delete": archiveCommand({
+    hasPreview: true,
     description: "Deletes a campaign that this archive owns. Captures stay in the archive.",
     operands: ["NAME"],
     run: changing("campaign-delete", ({ name }) => `campaign ${name} deleted; its captures are kept`),
@@ -303,6 +304,7 @@ export const COMMANDS: Commands = {
     },
   }),
   "campaign leave": archiveCommand({
+    hasPreview: true,
     description: "Leaves the campaign of a peer. Unfinished sites go to the others, and files stay.",
     operands: ["NAME"],
     run: changing("campaign-leave", ({ name }) => `this archive has left ${name}; its files are kept`),

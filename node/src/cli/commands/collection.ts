@@ -63,6 +63,7 @@ export const COMMANDS: Commands = {
     },
   }),
   "collection set": archiveCommand({
+    hasPreview: true,
     description:
       "Sets who may read and mirror a collection, how many copies it should have, and whether its text is searched. Options that are not given stay, and an empty value restores the default. Needs a running node.",
     operands: ["NAME"],

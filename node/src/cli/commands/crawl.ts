@@ -116,6 +116,7 @@ export const COMMANDS: Commands = {
   "crawl repeat": onCrawl("crawl-repeat", "Runs a crawl again."),
   "crawl retry": onCrawl("crawl-retry", "Fetches the URLs again that failed in the last run."),
   "crawl delete": archiveCommand({
+    hasPreview: true,
     description: "Deletes a crawl that has ended. Its captures stay.",
     operands: ["ID"],
     run: changing("crawl-delete", ({ id }) => `crawl ${id} deleted`),

@@ -17,6 +17,7 @@ const IN_COLLECTION = { "--collection NAME": "Its collection. Default: `default`
 
 export const COMMANDS: Commands = {
   withdraw: archiveCommand({
+    hasPreview: true,
     description:
       "Permanently removes a file from a collection, with its captures and its text. The bytes are deleted when " +
       "no other collection has the file. Sync from peers does not restore it; an upload does only with " +
@@ -40,6 +41,7 @@ export const COMMANDS: Commands = {
     },
   }),
   "withdraw-page": archiveCommand({
+    hasPreview: true,
     description:
       "Hides the captures of a URL, including future ones. A trailing `*` makes the URL a prefix. The stored " +
       "files keep the captures, and only token holders can download them.",

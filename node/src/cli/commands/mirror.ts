@@ -140,6 +140,7 @@ export const COMMANDS: Commands = {
     },
   }),
   "mirror consent": archiveCommand({
+    hasPreview: true,
     description: "Accepts a change of the owner. `ID` is from `mirror show`.",
     operands: ["NAME", "ID"],
     run: changing("mirror-consent", ({ name }) => `the change of ${name} is accepted`),
@@ -162,6 +163,7 @@ export const COMMANDS: Commands = {
     },
   }),
   "mirror remove": archiveCommand({
+    hasPreview: true,
     description: "Stops copying. The files stay read-only, and the owner's restrictions still apply to them.",
     operands: ["NAME"],
     options: { "--delete-files": "Also delete the files. This cannot be undone." },

@@ -123,6 +123,7 @@ export const COMMANDS: Commands = {
     },
   }),
   "peer block": archiveCommand({
+    hasPreview: true,
     description: "Blocks an archive, regardless of other settings for it.",
     operands: ["PEER"],
     run: ({ peer }, io) => changePeer(io, "peer-block", peer),
@@ -155,6 +156,7 @@ export const COMMANDS: Commands = {
     },
   }),
   "peer remove": archiveCommand({
+    hasPreview: true,
     description: "Removes a peer.",
     operands: ["PEER"],
     run: ({ peer }, io) => changePeer(io, "peer-remove", peer),

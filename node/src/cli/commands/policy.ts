@@ -105,6 +105,7 @@ export const COMMANDS: Commands = {
     },
   }),
   "policy remove": archiveCommand({
+    hasPreview: true,
     description: "Removes a policy. Copied files are kept.",
     operands: ["NAME"],
     run: changing("policy-remove", ({ name }) => `policy ${name} removed`),

@@ -50,6 +50,7 @@ export const COMMANDS: Commands = {
     }),
   }),
   "session remove": archiveCommand({
+    hasPreview: true,
     description: "Deletes a saved session.",
     operands: ["NAME"],
     run: changing("session-remove", ({ name }) => `session ${name} removed`),

@@ -59,6 +59,7 @@ export const COMMANDS: Commands = {
     },
   }),
   "site reset": archiveCommand({
+    hasPreview: true,
     description: "Removes what was set for a site. Needs a running node.",
     operands: ["HOST"],
     options: COLLECTION,

@@ -82,6 +82,7 @@ export const COMMANDS: Commands = {
     },
   }),
   "source remove": archiveCommand({
+    hasPreview: true,
     description:
       "Removes a source. Copied files stay. Files in place are not served until it is added again. Nothing is deleted.",
     operands: ["NAME"],

@@ -44,6 +44,7 @@ export const COMMANDS: Commands = {
     }),
   }),
   "token revoke": archiveCommand({
+    hasPreview: true,
     description: "Revokes an access token and ends the logins that used it. Needs a running node.",
     operands: ["ID"],
     run: changing("token-revoke", ({ id }) => `token ${id} revoked`),

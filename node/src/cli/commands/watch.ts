@@ -62,6 +62,7 @@ export const COMMANDS: Commands = {
     },
   }),
   "watch remove": archiveCommand({
+    hasPreview: true,
     description: "Removes a watch.",
     operands: ["NAME"],
     run: changing("watch-remove", ({ name }) => `watch ${name} removed`),

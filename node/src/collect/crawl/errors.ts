@@ -38,3 +38,8 @@ export const CrawlError = errorKind("CrawlError", {
     `the saved session "${name}" cannot be used: ${reason}; save it again`,
 });
 export type CrawlError = typeof CrawlError.prototype;
+
+/** @throws {CrawlError} `CHANGE_REFUSED` */
+export function checkDeletable({ isOver }: { readonly isOver: boolean }): void {
+  if (!isOver) throw new CrawlError("CHANGE_REFUSED", { reason: "stop the crawl before you delete it" });
+}

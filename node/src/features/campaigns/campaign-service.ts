@@ -161,4 +161,8 @@ export interface Campaigns {
   /** Replaces this archive's own terms. */
   readonly setTerms: (name: string, terms: ParticipationTerms, author: string) => Promise<void>;
   readonly leave: (name: string, author: string) => Promise<void>;
+  /** Throws what `leave` would throw. @returns the node id of the owner */
+  readonly checkLeaving: (name: string) => string;
+  /** Throws what the deletion would throw. @returns the node ids of the invited archives */
+  readonly checkDeletion: (name: string) => readonly string[];
 }

@@ -53,7 +53,7 @@ export function connectCampaigns(given: CampaignsParts): ConnectedCampaigns {
     ...parts,
     catchUp: (...call) => publisher.catchUp(...call).catch(given.failed),
   });
-  const { offers, offeredSeeds, accept, approve, setTerms, leave } = new ParticipantOperations({ ...parts, follower });
+  const { offers, offeredSeeds, accept, approve, setTerms, leave, checkLeaving } = new ParticipantOperations({ ...parts, follower });
   const list = () => [...ownCampaigns(given, held, publisher), ...joinedCampaigns(given, held, follower)];
   const get = (name: string) => list().find((one) => one.name === name);
   const seeds: Campaigns["seeds"] = (name, signal, only) => {
@@ -63,7 +63,7 @@ export function connectCampaigns(given: CampaignsParts): ConnectedCampaigns {
   const ofOwner = ownerOperations({ ...parts, publisher });
   let endGuests: (() => void) | undefined;
   return {
-    service: { list, get, seeds, ...ofOwner, offers, offeredSeeds, accept, approve, setTerms, leave },
+    service: { list, get, seeds, ...ofOwner, offers, offeredSeeds, accept, approve, setTerms, leave, checkLeaving },
     definitions: held,
     server,
     store,

@@ -1,4 +1,5 @@
 /** The operations on campaigns. The service writes their entries in the audit log. */
+
 import Type from "typebox";
 import {
   AcceptanceSchema,
@@ -11,8 +12,10 @@ import {
 } from "../../contract/campaign-requests.ts";
 import { CampaignSiteSchema } from "../../contract/campaign-view.ts";
 import { NodeIdSchema } from "../../contract/documents.ts";
+import type { PartnerEffect } from "../../contract/effects.ts";
 import { COMMAND_BYTES } from "../../contract/member-api.ts";
 import { ControlError } from "../../operations/errors.ts";
+import type { Previewed } from "../../operations/operation.ts";
 import { operationsWith } from "../../operations/operation.ts";
 import { NoInput, NoResult } from "../../operations/setting-operations.ts";
 import { CampaignStatusSchema, OffersSchema } from "../../protocol/campaign-status.ts";
@@ -22,7 +25,7 @@ import { seedsText } from "./downloads.ts";
 import { visibleCampaigns } from "./listed.ts";
 import { authorizeChange, authorizedCreation, authorizeOptions, visibleCampaign } from "./permissions.ts";
 
-const operation = operationsWith<Pick<FeatureOptions, "access" | "campaigns" | "readers">>();
+const operation = operationsWith<Pick<FeatureOptions, "access" | "campaigns" | "readers" | "federation">>();
 
 /** A campaign has up to a million seeds, which are sorted and stored, or fetched from its owner. */
 const SEEDS_MS = 10 * 60_000;
@@ -174,6 +177,10 @@ export const CAMPAIGN_OPERATIONS = {
       await needs.campaigns.service.change(name, { action: "delete" }, author);
       return null;
     },
+    preview: async (needs, { name }, { caller }) => {
+      authorizeChange(needs, name, "delete", caller);
+      return ending(needs, name, needs.campaigns.service.checkDeletion(name), "stops-crawling");
+    },
   }),
   "campaign-accept": operation({
     ...TAKING_PART,
@@ -213,5 +220,16 @@ export const CAMPAIGN_OPERATIONS = {
     input: Named,
     output: NoResult,
     run: ({ campaigns }, { name }, { author }) => campaigns.service.leave(name, author).then(() => null),
+    preview: async (needs, { name }) => ending(needs, name, [needs.campaigns.service.checkLeaving(name)], "reassigns"),
   }),
 };
+
+function ending(
+  { federation }: Pick<FeatureOptions, "federation">,
+  subject: string,
+  peers: readonly string[],
+  effect: PartnerEffect["effect"],
+): Previewed {
+  const partners = peers.map((nodeId) => ({ nodeId, name: federation.names.of(nodeId), effect }));
+  return { partners, notes: [{ code: "entry-removed", subject }, { code: "copies-kept" }], canUndo: false };
+}

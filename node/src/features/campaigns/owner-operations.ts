@@ -31,7 +31,9 @@ export function requireUserEntry({ key, owner }: Entry<unknown>): void {
   if (owner !== "user") throw refused(`the campaign "${key}" is set in ${place}: change it there`);
 }
 
-export function ownerOperations(parts: OwnerParts): Pick<Campaigns, "create" | "change" | "addSeeds" | "removeSeeds"> {
+export function ownerOperations(
+  parts: OwnerParts,
+): Pick<Campaigns, "create" | "change" | "addSeeds" | "removeSeeds" | "checkDeletion"> {
   const { settings, publisher, peers, changes } = parts;
   const owned = (name: string): Entry<CrawlConfig> => {
     const entry = settings.get("crawls", name);
@@ -57,6 +59,10 @@ export function ownerOperations(parts: OwnerParts): Pick<Campaigns, "create" | "
     create: (request, author) => create(parts, request, author),
     addSeeds: changeSeeds("add"),
     removeSeeds: changeSeeds("remove"),
+    checkDeletion: (name) => {
+      requireUserEntry(owned(name));
+      return owned(name).value.campaign?.invite ?? [];
+    },
     change: async (name, change, author) => {
       const { collection } = owned(name).value;
       let isStored = true;

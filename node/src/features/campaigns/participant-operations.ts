@@ -78,8 +78,14 @@ export class ParticipantOperations {
     await this.#parts.changes.record(author, { action: "change-campaign", subject: `${name}: own limits` });
   };
 
+  readonly checkLeaving: Campaigns["checkLeaving"] = (name) => {
+    const entry = this.#entry(name);
+    requireUserEntry(entry);
+    return this.#parts.peers.current(entry.value.peer);
+  };
+
   readonly leave: Campaigns["leave"] = async (name, author) => {
-    requireUserEntry(this.#entry(name));
+    this.checkLeaving(name);
     await this.#parts.settings.remove("participations", name, author);
     await this.#parts.changes.record(author, { action: "leave-campaign", subject: name });
   };

@@ -9,7 +9,7 @@ import {
   type CollectionProblem,
   collectionProblem,
 } from "../../contract/collection-settings.ts";
-import { type Custody, MAX_HOLDERS } from "../../contract/custody.ts";
+import { type Custody, custodyOf, MAX_HOLDERS } from "../../contract/custody.ts";
 import { type IndexingSetting, indexingOf } from "../../contract/indexing.ts";
 import {
   COPY_FIELDS,
@@ -20,8 +20,9 @@ import {
 } from "../../contract/settings/custody-fields.ts";
 import { DAY_SECONDS } from "../../contract/time-units.ts";
 import { ControlError } from "../../operations/errors.ts";
-import type { Call } from "../../operations/operation.ts";
+import type { Call, Previewed } from "../../operations/operation.ts";
 import type { FeatureOptions } from "../options.ts";
+import { changeEffects, type EffectNeeds } from "./effects.ts";
 import type { CollectionChange, DescriptionChange } from "./schemas.ts";
 import { trustedPeers } from "./trusted-peers.ts";
 
@@ -59,15 +60,11 @@ export async function changeCollection(
   needs: CollectionNeeds,
   change: CollectionChange,
   call: Call,
-  fields: CustodyFields = custodyFieldsOf(change),
+  fields?: CustodyFields,
 ): Promise<void> {
   const { collectionList, changes } = needs;
   const { name } = change;
-  const entry = needs.settings.get("collections", name)?.value;
-  const written = entry && collectionList.asWritten(entry);
-  const rules = await checkedRules(needs, written, change, call.signal);
-  const custody = checkedCustody(needs, [entry, written], fields, call);
-  const description = checkedDescription(needs, name, change.description, call);
+  const { entry, written, rules, custody, description } = await checkedChange(needs, change, call, fields);
 
   const hasNewRules = written === undefined || !isDeepStrictEqual(storedOf(rules), storedOf(written));
   // The rules come first, so that a new description is not shown to readers who are about to lose access.
@@ -84,6 +81,35 @@ export async function changeCollection(
     collection: name,
     subject: `description of ${name}`,
   });
+}
+
+/** What `changeCollection` would take away. */
+export async function previewChange(
+  needs: CollectionNeeds & EffectNeeds,
+  change: CollectionChange,
+  call: Call,
+  fields?: CustodyFields,
+): Promise<Previewed> {
+  const { entry, written, rules, custody } = await checkedChange(needs, change, call, fields);
+  if (entry === undefined || written === undefined) return { canUndo: true };
+  if (isDeepStrictEqual(storedOf(rules), storedOf(written)) && custody === undefined) return { canUndo: true };
+  const { name } = entry;
+  needs.settings.checkOwner("collections", name);
+  return changeEffects(needs, entry, { name, ...rules, ...custodyOf(custody ?? entry) }, call.signal);
+}
+
+async function checkedChange(
+  needs: CollectionNeeds,
+  change: CollectionChange,
+  call: Call,
+  fields: CustodyFields = custodyFieldsOf(change),
+) {
+  const { name } = change;
+  const entry = needs.settings.get("collections", name)?.value;
+  const written = entry && needs.collectionList.asWritten(entry);
+  const rules = await checkedRules(needs, written, change, call.signal);
+  const custody = checkedCustody(needs, [entry, written], fields, call);
+  return { entry, written, rules, custody, description: checkedDescription(needs, name, change.description, call) };
 }
 
 /** Refuses an existing name, unless that collection has the rules that a new one would get. */

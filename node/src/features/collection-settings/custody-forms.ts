@@ -1,9 +1,11 @@
 /** The section of a collection's settings that says who may mirror it, and how many copies it should have. Pure. */
+
 import { hash } from "node:crypto";
 import { type Custody, custodyOf } from "../../contract/custody.ts";
 import { COPY_FIELDS, type CustodyFields, custodyText } from "../../contract/settings/custody-fields.ts";
 import { formTokenField } from "../../web/ui/elements.ts";
 import { type Html, html } from "../../web/ui/html.ts";
+import { REVIEW } from "../previews/pages.ts";
 import type { en } from "./texts.en.ts";
 
 export const CUSTODY_PATH = "/collection/custody";
@@ -51,7 +53,7 @@ export function custodyForm(
     (field) =>
       html`<label for="${field}">${t[field]}</label><input id="${field}" name="${field}" type="number" min="1" max="100" value="${typed?.[field] ?? stored.copies?.[field]}" aria-describedby="copies-hint">`,
   );
-  return html`<form class="fields" method="post" action="${CUSTODY_PATH}">${formTokenField(formToken)}
+  return html`<form class="fields" method="post" action="${CUSTODY_PATH}${REVIEW}">${formTokenField(formToken)}
 <input type="hidden" name="name" value="${name}"><input type="hidden" name="opened" value="${custodyFingerprint(stored)}">
 <fieldset class="choices"><legend>${t.custodians}</legend><p class="hint">${t.custodiansHint} <b>${t.warning}</b></p>
 ${peers.length === 0 ? html`<p>${t.noPeers}</p>` : ticks("custodian", typed?.custodians ?? stored.custodians ?? [])}</fieldset>

@@ -1,19 +1,17 @@
 /** Says what the deletion of a collection loses, and asks for a confirmation. Pure. */
+
 import { errorNotice, formTokenField, successNotice } from "../../web/ui/elements.ts";
-import { FORMATS } from "../../web/ui/formats.ts";
 import { html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { viewLink } from "../../web/ui/paths.ts";
+import { effectsSection, type ShownEffects } from "../previews/effect-items.ts";
 import { collectionSettingsPath, DELETION_PATH, TEXTS } from "./pages.ts";
 
 export interface DeletionPage {
   readonly name: string;
-  readonly files: number;
-  readonly bytes: number;
-  readonly captures: number;
-  /** Pages and files that have tags. */
-  readonly tagged: number;
+  /** Absent if there is an obstacle. */
+  readonly effects: ShownEffects | undefined;
   /** Why it cannot be deleted here. */
   readonly obstacle: "declared" | "last" | undefined;
   /** A confirmation that was refused. */
@@ -23,14 +21,10 @@ export interface DeletionPage {
 
 export function deletionPage(page: DeletionPage, language: Language): string {
   const t = TEXTS[language].deletion;
-  const { number, size } = FORMATS[language];
   const { name, obstacle, typed } = page;
   const back = html`<a href="${collectionSettingsPath(name)}">${t.back}</a>`;
   const form = html`${errorNotice(typed === undefined ? undefined : t.mistyped)}
-<h2>${t.lost}</h2>
-<ul><li>${t.files(number(page.files), size(page.bytes), number(page.captures))}</li><li>${t.tags(number(page.tagged))}</li><li>${t.name}</li></ul>
-<h2>${t.effects}</h2>
-<ul>${t.consequences.map((text) => html`<li>${text}</li>`)}</ul>
+${page.effects && effectsSection(page.effects, language)}
 <form class="fields" method="post" action="${DELETION_PATH}">${formTokenField(page.formToken)}<input type="hidden" name="name" value="${name}">
 <label for="confirm">${t.confirm(name)}</label><input id="confirm" name="confirm" value="${typed ?? ""}" required maxlength="200" autocomplete="off" autocapitalize="none" spellcheck="false">
 <button class="danger">${t.submit}</button></form>`;

@@ -3,6 +3,7 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
+import { previewOf } from "../../operations/preview.ts";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
 import { perform } from "../../web/requests/perform.ts";
@@ -18,16 +19,14 @@ const Form = Type.Object({ name: CollectionName, confirm: Type.String({ default:
 
 export const collectionDeletionRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
   const { access, callerOf, services } = options;
-  const { collectionList, tags } = services;
+  const { collectionList } = services;
 
-  const contentsOf = async (name: string) => {
-    const { files = 0, bytes = 0, captures = 0 } = (await services.collections.totals()).get(name) ?? {};
-    return { files, bytes, captures };
-  };
   const send = async (reply: FastifyReply, name: string, typed?: string): Promise<FastifyReply> => {
     const { formToken } = reply.request;
-    const contents = { ...(await contentsOf(name)), tagged: tags.all([name]).length };
-    const page = { name, ...contents, obstacle: deletionObstacle(collectionList, name), typed, formToken };
+    const obstacle = deletionObstacle(collectionList, name);
+    const preview = previewOf(COLLECTION_OPERATIONS["collection-remove"]);
+    const effects = obstacle === undefined ? await perform(options, reply.request, preview, { name }) : undefined;
+    const page = { name, effects, obstacle, typed, formToken };
     return sendPage(reply, (language) => deletionPage(page, language));
   };
 

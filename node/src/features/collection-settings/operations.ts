@@ -1,4 +1,5 @@
 /** The operations that create, change and delete collections. */
+
 import Type from "typebox";
 import type { CollectionList } from "../../archive/collections/collection-list.ts";
 import { CollectionDescriptionSchema } from "../../contract/collection-settings.ts";
@@ -6,10 +7,19 @@ import { checkImage, IMAGE_LIMITS } from "../../contract/raster-image.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { CustodyFieldsSchema } from "../../contract/settings/custody-fields.ts";
 import { ControlError } from "../../operations/errors.ts";
-import { operationsWith } from "../../operations/operation.ts";
+import { type Call, operationsWith } from "../../operations/operation.ts";
+import { entryRemoved } from "../../operations/preview.ts";
 import { entryOf, NoInput, NoResult } from "../../operations/setting-operations.ts";
-import { type CollectionNeeds, changeCollection, checkUnused, refusedChange } from "./change-collection.ts";
 import {
+  type CollectionNeeds,
+  changeCollection,
+  checkUnused,
+  previewChange,
+  refusedChange,
+} from "./change-collection.ts";
+import { deletionEffects, type EffectNeeds } from "./effects.ts";
+import {
+  type CollectionChange,
   CollectionChangeSchema,
   CollectionEntrySchema,
   type CollectionView,
@@ -18,7 +28,7 @@ import {
   TypedName,
 } from "./schemas.ts";
 
-const operation = operationsWith<CollectionNeeds>();
+const operation = operationsWith<CollectionNeeds, CollectionNeeds & EffectNeeds>();
 
 const PATH = "/api/v1/collections/:name";
 const OfCollection = Type.Object({ name: TypedName });
@@ -64,6 +74,20 @@ export function deletionObstacle(collectionList: CollectionList, name: string): 
   return collectionList.all().length === 1 ? "last" : undefined;
 }
 
+function changeIn({ name, access, fullText, featured }: CollectionChange & { featured?: boolean }): CollectionChange {
+  return {
+    name,
+    ...(access !== undefined && { access }),
+    ...(fullText !== undefined && { fullText }),
+    ...(featured !== undefined && { description: { isFeatured: featured } }),
+  };
+}
+
+function checkDeletable({ access, collectionList }: CollectionNeeds, name: string, { caller }: Call): void {
+  const obstacle = deletionObstacle(collectionList, access.manageable(caller, name).name);
+  if (obstacle !== undefined) throw refusedChange(OBSTACLES[obstacle]);
+}
+
 export const COLLECTION_OPERATIONS = {
   "collection-list": operation({
     summary: "All collections and mirrors, with the settings that apply to them",
@@ -102,6 +126,7 @@ export const COLLECTION_OPERATIONS = {
       await changeCollection(needs, change, call);
       return viewOf(needs, change.name);
     },
+    preview: previewChange,
     audit: "by-service",
     http: `PUT ${PATH}`,
   }),
@@ -132,16 +157,11 @@ export const COLLECTION_OPERATIONS = {
     role: "administrator",
     in: "name",
     version,
-    run: async (needs, { name, access, fullText, fields, featured }, call) => {
-      const change = {
-        name,
-        ...(access !== undefined && { access }),
-        ...(fullText !== undefined && { fullText }),
-        ...(featured !== undefined && { description: { isFeatured: featured } }),
-      };
-      await changeCollection(needs, change, call, fields);
-      return viewOf(needs, name);
+    run: async (needs, input, call) => {
+      await changeCollection(needs, changeIn(input), call, input.fields);
+      return viewOf(needs, input.name);
     },
+    preview: (needs, input, call) => previewChange(needs, changeIn(input), call, input.fields),
     audit: "by-service",
   }),
   "collection-describe": operation({
@@ -170,12 +190,16 @@ export const COLLECTION_OPERATIONS = {
     output: Type.Boolean({ description: "`false`: it had been deleted before" }),
     role: "administrator",
     version,
-    run: async ({ access, collectionList, settings }, { name }, { caller, author }) => {
-      if (collectionList.deleted().includes(name)) return false;
-      const obstacle = deletionObstacle(collectionList, access.manageable(caller, name).name);
-      if (obstacle !== undefined) throw refusedChange(OBSTACLES[obstacle]);
-      await settings.remove("collections", name, author);
+    run: async (needs, { name }, call) => {
+      if (needs.collectionList.deleted().includes(name)) return false;
+      checkDeletable(needs, name, call);
+      await needs.settings.remove("collections", name, call.author);
       return true;
+    },
+    preview: async (needs, { name }, call) => {
+      if (needs.collectionList.deleted().includes(name)) return { canUndo: false };
+      checkDeletable(needs, name, call);
+      return deletionEffects(needs, name);
     },
     audit: ({ name }, isDeleted) =>
       isDeleted ? { action: "delete-collection", collection: name, subject: name } : undefined,
@@ -208,6 +232,8 @@ export const COLLECTION_OPERATIONS = {
       await images.remove(name, author);
       return true;
     },
+    preview: async ({ collectionList: { images } }, { name }) =>
+      images.hashOf(name) === undefined ? { canUndo: true } : entryRemoved(`the image of ${name}`),
     audit: ({ name }, hadOne) =>
       hadOne ? { action: "change-collection", collection: name, subject: `image of ${name} removed` } : undefined,
     http: { route: `DELETE ${PATH}/image`, status: 204 },

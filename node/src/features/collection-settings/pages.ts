@@ -1,7 +1,6 @@
 /** Creates a collection, and edits its description, image and access settings. Pure. */
 
 import type { Explanation } from "../../archive/catalog/access.ts";
-import type { HiddenPreview } from "../../archive/services/withdrawal-service.ts";
 import type { CollectionRules } from "../../contract/collection-rules.ts";
 import type { CollectionDescription } from "../../contract/collection-settings.ts";
 import { MAX_DATE_CHARS, writtenDate } from "../../contract/date-input.ts";
@@ -14,7 +13,7 @@ import type { Catalog, Language } from "../../web/ui/language.ts";
 import { pageOf, unsavedInputGuard } from "../../web/ui/layout.ts";
 import { COLLECTION_IMAGE_PATH, collectionImagePath, viewLink } from "../../web/ui/paths.ts";
 import { type HolderEffects, holderEffects, holdersLink } from "../holders/pages.ts";
-import { hiddenCaptures } from "../withdrawn-pages/pages.ts";
+import { effectsSection, type ShownEffects } from "../previews/effect-items.ts";
 import { type CustodySection, custodyForm, custodySummary } from "./custody-forms.ts";
 import { fieldsOf } from "./forms.ts";
 import { de } from "./texts.de.ts";
@@ -41,8 +40,8 @@ export interface CollectionSettingsPage {
   /** Only for those who may change the access settings. */
   readonly custody: CustodySection | undefined;
   readonly check?: RuleCheck | undefined;
-  /** What the typed exclusions and rules would hide. */
-  readonly preview?: HiddenPreview;
+  /** What the typed settings would take away. */
+  readonly preview?: ShownEffects;
   readonly effects?: HolderEffects | undefined;
   /** It is private, whatever these settings say, because its latest rules are lost. */
   readonly isClosed?: boolean;
@@ -117,7 +116,7 @@ function descriptionFields(
 <p class="hint" id="licence-hint">${t.licenceHint}</p>
 <label class="tick"><input type="checkbox" name="featured"${description.isFeatured === true ? html` checked` : undefined}${canFeature ? undefined : html` disabled`}> ${t.featured}</label>
 <label class="tick"><input type="checkbox" name="silent"${description.isSilent === true ? html` checked` : undefined}${isManageable ? undefined : html` disabled`}> ${t.silent}</label>
-<button name="do" value="save">${t.save}</button></div></section>`;
+<button name="do" value="review">${t.save}</button></div></section>`;
 }
 
 function custodySection(page: CollectionSettingsPage, language: Language): Html | undefined {
@@ -195,7 +194,6 @@ function rulesFields(page: CollectionSettingsPage, language: Language): Html {
     ([state, text]) =>
       html`<option value="${state}"${state === fields.fullText ? html` selected` : undefined}>${text}</option>`,
   );
-  const hidden = preview && hiddenCaptures(preview, language);
   const further = html`<label for="networks">${t.networks}</label><textarea id="networks" name="networks" rows="2" spellcheck="false" aria-describedby="networks-hint">${fields.networks}</textarea>
 <p class="hint" id="networks-hint">${t.networksHint}</p>
 <label for="embargo">${t.embargo}</label><input id="embargo" name="embargo" type="number" min="0" max="36500" required value="${fields.embargo}">
@@ -209,9 +207,9 @@ function rulesFields(page: CollectionSettingsPage, language: Language): Html {
   return html`${nameField}
 <label for="access">${t.readers}</label><select id="access" name="access">${options}</select>
 ${isNew ? folded : further}
-${hidden && html`<div id="preview" role="status"><h3>${hidden.heading}</h3>${hidden.list}</div>`}
+${preview && html`<div role="status">${effectsSection(preview, language)}</div>`}
 ${page.effects && holderEffects(page.effects, language)}${isNew ? undefined : html`<p class="hint">${t.sentToMirrors}</p>`}
-<p class="actions">${isNew ? undefined : html`<button class="minor" name="do" value="preview" formaction="${COLLECTION_SETTINGS_PATH}#preview">${t.preview}</button>`}<button name="do" value="save">${isNew ? t.create : t.save}</button></p>`;
+<p class="actions">${isNew ? undefined : html`<button class="minor" name="do" value="preview" formaction="${COLLECTION_SETTINGS_PATH}#preview">${t.preview}</button>`}<button name="do" value="review">${isNew ? t.create : t.save}</button></p>`;
 }
 
 function readOnlyRules({ name, rules, owner }: CollectionSettingsPage, language: Language): Html {

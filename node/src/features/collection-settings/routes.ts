@@ -16,6 +16,7 @@ import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { type CustodyFields, type CustodyProblem, withCustodyFields } from "../../contract/settings/custody-fields.ts";
 import { earliestTimestamp, timestampOf } from "../../contract/timestamp.ts";
 import type { Accepted } from "../../operations/operation.ts";
+import { previewOf } from "../../operations/preview.ts";
 import { needsCustody } from "../../protocol/collection-record.ts";
 import { redirectToLogin } from "../../web/requests/enforce-roles.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
@@ -23,7 +24,11 @@ import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
+import type { Language } from "../../web/ui/language.ts";
+import { holderEffects } from "../holders/pages.ts";
 import type { FeatureOptions } from "../options.ts";
+import { type ShownEffects, takesAway } from "../previews/effect-items.ts";
+import { sendReview } from "../previews/send-review.ts";
 import { OPEN } from "./change-collection.ts";
 import type { CustodySection } from "./custody-forms.ts";
 import { type CollectionSettings, fieldsOf, fingerprintOf, withChanges } from "./forms.ts";
@@ -69,8 +74,10 @@ const Form = Type.Object({
   fullText: Type.Optional(Type.Enum(["on", "off"])),
   /** The node id of one to add; empty for none. */
   custodian: Type.Optional(Type.String({ maxLength: 64 })),
-  do: Type.Union([Type.Literal("preview"), Type.Literal("save")], { default: "save" }),
+  /** `review` saves, unless that takes something away: then it asks first. */
+  do: Type.Enum(["preview", "review", "save"], { default: "save" }),
 });
+const PREVIEW = previewOf(COLLECTION_OPERATIONS["collection-save"]);
 const UNSET = { licence: "", isFeatured: false, isSilent: false };
 
 export const collectionSettingsRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
@@ -105,7 +112,7 @@ export const collectionSettingsRoutes: FastifyPluginAsyncTypebox<FeatureOptions>
 /** Saves everything that the form changes, or nothing if a part is invalid. */
 async function submit(reply: FastifyReply, options: FeatureOptions, form: Static<typeof Form>): Promise<FastifyReply> {
   const { access, callerOf, services } = options;
-  const { collectionList, withdrawnPages } = services;
+  const { collectionList } = services;
   const caller = callerOf(reply.request);
   const name = form.name.trim();
   const { hasRules, isNew } = authorize(access, caller, form);
@@ -119,16 +126,30 @@ async function submit(reply: FastifyReply, options: FeatureOptions, form: Static
   const ofName = conflict && { kind: conflict, value: name };
   const error = ofName ?? (hasRules ? errorOf(name, next.rules, collectionList) : undefined);
   if (error !== undefined) return sendSettings(reply.code(400), options, { ...view, error });
-  if (form.do === "preview") {
-    const preview = await withdrawnPages.previewExcluded(name, next.rules, requestSignal(reply.request));
-    return sendSettings(reply, options, { ...view, preview, effects: await effectsOf(reply, options, view) });
-  }
   const custody = form.custodian ? withCustodian(options, access.manageable(caller, name), form.custodian) : undefined;
   if (typeof custody === "string")
     return sendSettings(reply.code(400), options, { ...view, error: { kind: `custody-${custody}` } });
   const change = { name, ...changesOf(next, current), ...(custody && { custodians: custody.custodians }) };
+  const needsPreview = form.do === "preview" || (form.do === "review" && hasRules && !isNew);
+  const preview = needsPreview ? await perform(options, reply.request, PREVIEW, change) : undefined;
+  if (preview !== undefined && (form.do === "preview" || takesAway(preview)))
+    return sendPreview(reply, options, form, { ...view, preview });
   await save(reply, options, change, { isNew, hasRules });
   return reply.redirect(savedPath(name, "settings"), 303);
+}
+
+async function sendPreview(
+  reply: FastifyReply,
+  options: FeatureOptions,
+  form: Static<typeof Form>,
+  view: SettingsView & Pick<CollectionSettingsPage, "rules"> & { readonly preview: ShownEffects },
+): Promise<FastifyReply> {
+  const effects = await effectsOf(reply, options, view);
+  if (form.do === "preview") return sendSettings(reply, options, { ...view, effects });
+  const custodian = form.custodian || undefined;
+  const choices = (shown: Language) => (effects && custodian === undefined ? holderEffects(effects, shown) : undefined);
+  const review = { effects: view.preview, subject: view.name, back: collectionSettingsPath(view.name), choices };
+  return sendReview(reply, { ...review, question: "restrict" }, { do: "save", custodian });
 }
 
 async function effectsOf(
@@ -139,9 +160,10 @@ async function effectsOf(
   const { access, callerOf, collectionHolders, federation } = options;
   if (!needsCustody(rules) || !access.isManageable(callerOf(request), name)) return undefined;
   const entry = access.manageable(callerOf(request), name);
+  if (collectionHolders.known(name).every(({ role }) => role === "not-admitted")) return undefined;
   const others = trustedPeers(options).filter((nodeId) => entry.custodians?.includes(nodeId) !== true);
   return {
-    report: await collectionHolders.report(entry, requestSignal(request), rules),
+    need: await collectionHolders.custodyNeed(name, rules, requestSignal(request)),
     candidates: others.map((nodeId) => ({ nodeId, name: federation.names.of(nodeId) })),
   };
 }

@@ -1,8 +1,10 @@
 /** The operations on the logins that crawls use. No result contains a cookie. */
+
 import Type from "typebox";
 import { CrawlError } from "../../collect/crawl/errors.ts";
 import { SavedSessionSchema, type SavedSessionService } from "../../collect/sessions/saved-sessions.ts";
 import { operationsWith } from "../../operations/operation.ts";
+import { entryRemoved } from "../../operations/preview.ts";
 import { Named, NoInput, NoResult } from "../../operations/setting-operations.ts";
 import { LOGIN_ROLE } from "../crawls/permissions.ts";
 
@@ -59,6 +61,10 @@ export const SESSION_OPERATIONS = {
     output: NoResult,
     run: async ({ crawls }, { name }) => {
       if (await crawls.sessions.remove(name)) return null;
+      throw new CrawlError("SESSION_UNKNOWN", { name });
+    },
+    preview: async ({ crawls }, { name }) => {
+      if ((await crawls.sessions.list()).some((one) => one.name === name)) return entryRemoved(name);
       throw new CrawlError("SESSION_UNKNOWN", { name });
     },
     audit: ({ name }) => ({ action: "remove-session", subject: name }),

@@ -1,4 +1,5 @@
 /** The operations on crawls. */
+
 import Type from "typebox";
 import { hasRole } from "../../archive/caller.ts";
 import type { ChangeAction, ChangeDetails } from "../../archive/edits/audit-log.ts";
@@ -10,9 +11,11 @@ import type {
   CrawlStatus,
   RetryCommand,
 } from "../../collect/crawl/crawl-service.ts";
+import { checkDeletable } from "../../collect/crawl/errors.ts";
 import { crawlName } from "../../contract/crawl-requests.ts";
 import { ControlError } from "../../operations/errors.ts";
 import { type Call, operationsWith } from "../../operations/operation.ts";
+import { entryRemoved } from "../../operations/preview.ts";
 import { NoInput } from "../../operations/setting-operations.ts";
 import type { FeatureOptions } from "../options.ts";
 import { authorizedRequest, changeableCrawl, OF_CONTRIBUTORS, visibleCrawl, visibleCrawls } from "./permissions.ts";
@@ -181,6 +184,11 @@ export const CRAWL_OPERATIONS = {
     input: OfCrawl,
     version,
     run: (needs, { id }, call) => change(needs, id, { action: "delete" }, call),
+    preview: async (needs, { id }, { caller, isLocal }) => {
+      const crawl = await changeableCrawl(needs, id, "delete", caller, isLocal);
+      checkDeletable(crawl);
+      return entryRemoved(crawlName(crawl));
+    },
     audit: (_input, crawl) => changed("delete-crawl", crawl),
     http: { route: `DELETE ${PATH}/:id`, status: 204 },
   }),

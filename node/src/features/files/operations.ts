@@ -1,20 +1,33 @@
 /** The operation that withdraws a stored file. */
+
 import Type from "typebox";
 import type { BlobQueries } from "../../archive/archive.ts";
 import type { WithdrawalService } from "../../archive/services/withdrawal-service.ts";
 import { PageWithdrawalSchema } from "../../contract/page-withdrawal.ts";
 import { ControlError } from "../../operations/errors.ts";
-import { operationsWith } from "../../operations/operation.ts";
+import { type Call, operationsWith } from "../../operations/operation.ts";
 import { CollectionName, Hash } from "../../web/responses/schemas.ts";
-import { ASK_PEERS, collectionsFor, PEERS_ASKED, type ReachNeeds, requestSender } from "../withdrawals/reach.ts";
+import { fileEffects } from "../previews/content-effects.ts";
+import {
+  ASK_PEERS,
+  collectionsFor,
+  PEERS_ASKED,
+  type ReachNeeds,
+  type ReachPreviewNeeds,
+  requestSender,
+  withReach,
+} from "../withdrawals/reach.ts";
 
 export interface FileWithdrawalNeeds extends ReachNeeds {
   readonly blobs: Pick<BlobQueries, "blob">;
   readonly withdrawals: Pick<WithdrawalService, "withdraw" | "stillHeldIn">;
 }
 
+type PreviewNeeds = FileWithdrawalNeeds &
+  ReachPreviewNeeds & { readonly withdrawals: Pick<WithdrawalService, "withdrawnAt"> };
+
 export const FILE_OPERATIONS = {
-  withdraw: operationsWith<FileWithdrawalNeeds>()({
+  withdraw: operationsWith<FileWithdrawalNeeds, PreviewNeeds>()({
     summary: "Withdraw a file from a collection",
     description: "Its captures, its text and, unless another collection holds it, its bytes are deleted.",
     input: Type.Object({
@@ -41,10 +54,7 @@ export const FILE_OPERATIONS = {
     run: async (needs, { collection, hash, reason, askPeers }, call) => {
       const { withdrawals } = needs;
       const { author, signal } = call;
-      needs.collectionList.checkOwn(collection);
-      const peers = askPeers === true ? requestSender(needs, call) : undefined;
-      if (peers !== undefined && reason === undefined)
-        throw new ControlError("BAD_PARAMETERS", { field: "/reason", problem: "is needed to ask peers" });
+      const peers = checked(needs, { collection, reason, askPeers }, call);
       const file = reason === undefined ? undefined : await needs.blobs.blob(collection, hash, signal);
       const stillIn = await withdrawals.stillHeldIn(collection, hash, collectionsFor(needs, call), signal);
       const withdrawn = await withdrawals.withdraw(collection, hash, signal);
@@ -57,6 +67,29 @@ export const FILE_OPERATIONS = {
       if (reason !== undefined) await peers?.send({ file: hash, reason }, author);
       return { ...withdrawn, stillIn };
     },
+    preview: async (needs, { collection, hash, reason, askPeers }, call) => {
+      const { withdrawals } = needs;
+      const { signal } = call;
+      checked(needs, { collection, reason, askPeers }, call);
+      const effects = await fileEffects(needs, collection, hash, signal);
+      if (effects === undefined && (await withdrawals.withdrawnAt(collection, hash, signal)) === undefined)
+        throw new ControlError("FILE_UNKNOWN", { collection, hash });
+      const stillIn = await withdrawals.stillHeldIn(collection, hash, collectionsFor(needs, call), signal);
+      return withReach(needs, effects ?? { canUndo: false }, { askPeers, stillIn });
+    },
     audit: "by-service",
   }),
 };
+
+/** @returns what asks the peers, if they are to be asked */
+function checked(
+  needs: ReachNeeds,
+  { collection, reason, askPeers }: { collection: string; reason: string | undefined; askPeers: boolean | undefined },
+  call: Call,
+): ReturnType<typeof requestSender> | undefined {
+  needs.collectionList.checkOwn(collection);
+  const peers = askPeers === true ? requestSender(needs, call) : undefined;
+  if (peers !== undefined && reason === undefined)
+    throw new ControlError("BAD_PARAMETERS", { field: "/reason", problem: "is needed to ask peers" });
+  return peers;
+}

@@ -29,7 +29,7 @@ export interface HoldersPage {
 
 export interface HolderEffects {
   /** Under the new rules. */
-  readonly report: CollectionHolders;
+  readonly need: CustodyNeed;
   /** The trusted peers that are not custodians. */
   readonly candidates: readonly NamedPeer[];
 }
@@ -52,17 +52,11 @@ export function holdersLink(name: string, language: Language): Html {
 }
 
 /** A part of the form that saves rules. */
-export function holderEffects({ report, candidates }: HolderEffects, language: Language): Html | undefined {
+export function holderEffects({ need, candidates }: HolderEffects, language: Language): Html {
   const t = TEXTS[language];
-  const admitted = report.holders.filter(({ role }) => role !== "not-admitted");
-  if (admitted.length === 0) return undefined;
-  const sentence = (enforces: boolean, text: (names: string) => string): Html | undefined => {
-    const names = admitted.filter(({ enforcesRules }) => enforcesRules === enforces).map(({ name }) => name);
-    return names.length === 0 ? undefined : html`<p>${text(FORMATS[language].list(names))}</p>`;
-  };
   const choice = html`<label for="custodian">${t.addCustodian}</label><select id="custodian" name="custodian" aria-describedby="custodian-hint"><option value="">${t.nobody}</option>${candidates.map(optionOf)}</select>
 <p class="hint" id="custodian-hint">${t.custodianHint}</p>`;
-  return html`<div><h3>${t.title}</h3>${sentence(true, t.continuing)}${sentence(false, t.closing)}${custodyNeed(report.needCustodian, language)}</div>
+  return html`<div>${custodyNeed(need, language)}</div>
 ${candidates.length === 0 ? undefined : choice}`;
 }
 

@@ -31,9 +31,6 @@ export const de: typeof en = {
     `Dateien mit ausgeblendeten Inhalten: ${files}. Nur Verwahrer können sie kopieren. Andere Spiegel behalten ihre vorhandenen Kopien.`,
   cut: "Nicht alle Dateien wurden geprüft, es können also mehr sein.",
   chooseCustodians: "Verwahrer wählen",
-  continuing: (names) => `Diese Spiegel erhalten die Regeln samt den ausgeschlossenen Adressen: ${names}.`,
-  closing: (names) =>
-    `Diese Spiegel nutzen eine ältere Version und werden geschlossen, wenn sie keine Verwahrer sind: ${names}.`,
   addCustodian: "Beim Speichern einen Verwahrer hinzufügen",
   nobody: "Keinen",
   custodianHint: "Wer einen Verwahrer administriert, kann jede Datei lesen, auch ausgeblendete Inhalte.",

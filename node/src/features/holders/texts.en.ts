@@ -30,9 +30,6 @@ export const en = {
     `Files with hidden captures: ${files}. Only custodians can copy them. Other holders keep the copies that they have.`,
   cut: "Not all files were checked, so there may be more.",
   chooseCustodians: "Choose custodians",
-  continuing: (names: string) => `These holders get the rules, including the excluded addresses: ${names}.`,
-  closing: (names: string) =>
-    `These mirrors will close unless they are custodians, because they run an older release: ${names}.`,
   addCustodian: "Add a custodian when saving",
   nobody: "None",
   custodianHint: "The administrators of a custodian can read every file, including hidden captures.",

@@ -1,4 +1,5 @@
 /** The operations on the rules that give roles to the groups of the OpenID provider. */
+
 import { createHash } from "node:crypto";
 import Type from "typebox";
 import type { ChangeDetails } from "../../archive/edits/audit-log.ts";
@@ -7,6 +8,7 @@ import { entryKey } from "../../contract/settings/accept-entries.ts";
 import { isForProvider, type RoleRule, RoleRuleSchema } from "../../contract/settings/roles.ts";
 import { ControlError } from "../../operations/errors.ts";
 import { operationsWith } from "../../operations/operation.ts";
+import { entryRemoved } from "../../operations/preview.ts";
 import { NoInput, OwnerSchema } from "../../operations/setting-operations.ts";
 import { checkNewEntry, invalidField } from "../../web/requests/entry-forms.ts";
 import { withoutUndefined } from "../../web/ui/typed-values.ts";
@@ -80,6 +82,11 @@ export const LOGIN_ROLE_OPERATIONS = {
       const entry = entryOf(needs, id);
       await needs.settings.remove("roles", entry.key, author);
       return viewOf(needs, entry);
+    },
+    preview: async (needs, { id }) => {
+      const entry = entryOf(needs, id);
+      needs.settings.checkOwner("roles", entry.key);
+      return entryRemoved(describe(viewOf(needs, entry)).subject, true);
     },
     audit: (_input, rule) => ({ action: "remove-role", ...describe(rule) }),
     http: { route: "DELETE /api/v1/login-roles/:id", status: 204 },

@@ -1,4 +1,5 @@
 /** The operations on mirrors. Their service writes the audit log. */
+
 import { isDeepStrictEqual } from "node:util";
 import Type, { type Static } from "typebox";
 import { NodeIdSchema } from "../../contract/documents.ts";
@@ -12,10 +13,11 @@ import { type Call, operationsWith } from "../../operations/operation.ts";
 import { Named, NoInput, NoResult, OwnerSchema } from "../../operations/setting-operations.ts";
 import type { FeatureOptions } from "../options.ts";
 import { knownPeer } from "../peers/operations.ts";
+import { consentEffects, type MirrorEffectNeeds, removalEffects } from "./effects.ts";
 import { withoutUnchangedRules } from "./shown-status.ts";
 
 type Needs = Pick<FeatureOptions, "federation" | "mirrors" | "mirrorFiles" | "settings">;
-const operation = operationsWith<Needs>();
+const operation = operationsWith<Needs, MirrorEffectNeeds>();
 
 interface MirrorRow extends ListedMirror {
   readonly copying: MirrorFiles | undefined;
@@ -133,6 +135,7 @@ export const MIRROR_OPERATIONS = {
     timeoutMs: ALL_FILES_MS,
     run: ({ mirrors }, { name, files = "keep" }, { author }) => mirrors.remove(name, files, author).then(noResult),
     version,
+    preview: removalEffects,
     http: "DELETE /api/v1/mirrors/:name",
   }),
   "mirror-consent": operation({
@@ -142,6 +145,7 @@ export const MIRROR_OPERATIONS = {
     output: NoResult,
     timeoutMs: ALL_FILES_MS,
     run: ({ mirrors }, { name, id }, { author }) => mirrors.consent(name, id, author).then(noResult),
+    preview: consentEffects,
     http: "POST /api/v1/mirrors/:name/consent",
   }),
   "mirror-decline": operation({

@@ -1,4 +1,5 @@
 /** The list of mirrors, and the page of one. Pure. */
+
 import type { MirrorStatus } from "../../contract/mirror-status.ts";
 import { MIRROR_FIELDS, type MirrorFields, mirrorFieldsOf } from "../../contract/settings/mirror-fields.ts";
 import type { ListedMirror } from "../../federation/mirrors/follow/mirrors.ts";
@@ -13,6 +14,7 @@ import { transferProgress } from "../../web/ui/transfer-progress.ts";
 import type { CollectionOwner } from "../collection-settings/pages.ts";
 import { checkbox, ownerNote } from "../peers/forms.ts";
 import { live } from "../peers/pages.ts";
+import { REVIEW } from "../previews/pages.ts";
 import { STATE_TEXTS } from "../status/archive-state.ts";
 import { consentSection } from "./consent-items.ts";
 import { MIRROR_TEXTS, type MirrorRefusal, mirrorInputs, mirrorRefusalNotice } from "./forms.ts";
@@ -147,6 +149,6 @@ function adoptSection(page: MirrorPage, language: Language): Html | undefined {
 function removeSection(page: MirrorPage, language: Language): Html | undefined {
   const t = MIRROR_TEXTS[language].remove;
   if ((page.entry?.owner ?? "user") !== "user") return undefined;
-  return html`<section><h2>${t.heading}</h2>${formStart("/mirror/remove", page)}<p class="hint">${t.hint}</p>
+  return html`<section><h2>${t.heading}</h2>${formStart(`/mirror/remove${REVIEW}`, page)}<p class="hint">${t.hint}</p>
 ${checkbox("deleteFiles", t.deleteFiles, false)}<button class="minor danger">${t.submit}</button></form></section>`;
 }

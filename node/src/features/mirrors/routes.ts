@@ -1,8 +1,10 @@
 /** `/mirrors` and `/mirror`: administrators follow, change, adopt and remove mirrors, and give their consent. */
+
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import type { ListedMirror } from "../../federation/mirrors/follow/mirrors.ts";
+import { previewOf } from "../../operations/preview.ts";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
 import { perform } from "../../web/requests/perform.ts";
@@ -10,6 +12,8 @@ import { requestSignal } from "../../web/requests/request-signal.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { collectionPath, mirrorPath } from "../../web/ui/paths.ts";
 import type { FeatureOptions } from "../options.ts";
+import { REVIEW } from "../previews/pages.ts";
+import { sendReview } from "../previews/send-review.ts";
 import { MIRROR_TEXTS, type MirrorRefusal, sentFields } from "./forms.ts";
 import { MirrorForm } from "./offer-routes.ts";
 import { MIRROR_OPERATIONS } from "./operations.ts";
@@ -92,6 +96,13 @@ export const mirrorRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (ap
     const { name } = request.body;
     const adopt = () => perform(options, request, MIRROR_OPERATIONS["mirror-adopt"], { name });
     return act(reply, name, collectionPath(name), adopt);
+  });
+
+  app.post(`/mirror/remove${REVIEW}`, formRoute(ADMINISTRATION, { body: Removal }), async (request, reply) => {
+    const { name, deleteFiles } = request.body;
+    const removal = { name, files: deleteFiles ? "delete" : "keep" } as const;
+    const effects = await perform(options, request, previewOf(MIRROR_OPERATIONS["mirror-remove"]), removal);
+    return sendReview(reply, { effects, question: "remove", subject: name, back: mirrorPath(name) });
   });
 
   app.post("/mirror/remove", formRoute(ADMINISTRATION, { body: Removal }), (request, reply) => {

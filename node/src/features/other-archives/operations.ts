@@ -1,10 +1,12 @@
 /** The operations on archives that speak Memento or CDX. */
+
 import Type, { type Static } from "typebox";
 import type { ChangeDetails } from "../../archive/edits/audit-log.ts";
 import { OtherArchiveSchema, type OtherArchiveSetting } from "../../contract/settings/other-archives.ts";
 import type { FederationEditors } from "../../federation/settings/editors.ts";
 import { PeerRowSchema } from "../../federation/settings/peer-rows.ts";
 import { operationsWith } from "../../operations/operation.ts";
+import { entryRemoved } from "../../operations/preview.ts";
 import { NoInput, OwnerSchema } from "../../operations/setting-operations.ts";
 import type { FeatureOptions } from "../options.ts";
 import { typedFields } from "../peers/schemas.ts";
@@ -100,6 +102,7 @@ export const OTHER_ARCHIVE_OPERATIONS = {
     input: OfArchive,
     output: OtherArchiveSchema,
     run: ({ federation }, { id }, { author }) => federation.otherArchives.remove(id, author),
+    preview: async ({ federation }, { id }) => entryRemoved(federation.otherArchives.editable(id).key, true),
     audit: (_input, entry) => changeOf("remove-other-archive", entry),
     http: { route: "DELETE /api/v1/other-archives/:id", status: 204 },
   }),

@@ -1,4 +1,5 @@
 /** The operations on peers. */
+
 import Type, { type Static } from "typebox";
 import type { ChangeAction } from "../../archive/edits/audit-log.ts";
 import { messageOf } from "../../contract/coded-error.ts";
@@ -10,6 +11,7 @@ import { ControlError } from "../../operations/errors.ts";
 import { type Accepted, type Call, operationsWith } from "../../operations/operation.ts";
 import { NoInput } from "../../operations/setting-operations.ts";
 import type { FeatureOptions } from "../options.ts";
+import { type PeerEffectNeeds, peerEffects } from "./effects.ts";
 import {
   ChangedPeerSchema,
   OfPeer,
@@ -25,7 +27,7 @@ interface Needs extends Pick<FeatureOptions, "nodeId"> {
 }
 type Peer = Static<typeof OfPeer>;
 
-const operation = operationsWith<Needs>();
+const operation = operationsWith<Needs, PeerEffectNeeds>();
 const ANYWHERE = { role: "administrator", whenStopped: "federation" } as const;
 
 /** Leaves out the state of the connection, which changes by itself. */
@@ -131,6 +133,7 @@ export const PEER_OPERATIONS = {
   "peer-remove": operation({
     ...decision("remove", "remove-peer"),
     summary: "Remove a peer, with its name and its block",
+    preview: (needs, { nodeId }) => peerEffects(needs, "remove", nodeId),
     http: { route: "DELETE /api/v1/peers/:nodeId", status: 204 },
   }),
   "peer-approve": operation({
@@ -142,6 +145,7 @@ export const PEER_OPERATIONS = {
     ...decision("block", "block-peer"),
     summary: "Refuse an archive, and close its sessions and transfers",
     description: "The archive need not be known here.",
+    preview: (needs, { nodeId }) => peerEffects(needs, "block", nodeId),
     http: { route: "PUT /api/v1/peers/:nodeId/block", status: 204 },
   }),
   "peer-unblock": operation({

@@ -1,4 +1,5 @@
 /** The list of peers, the page of one peer, and the confirmation of a new one. Pure. */
+
 import type { Entry } from "../../archive/settings/settings.ts";
 import { isLoopbackUrl, preferredAddress, shownAddress } from "../../contract/federation-url.ts";
 import { isIndexPeer, omittedRoles } from "../../contract/peer-roles.ts";
@@ -8,6 +9,7 @@ import { formTokenField, minorButtonClass, pageHeading, successNotice, urlText }
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { LIVE_SCRIPT, pageOf } from "../../web/ui/layout.ts";
+import { REVIEW } from "../previews/pages.ts";
 import { type FederationState, STATE_TEXTS } from "../status/archive-state.ts";
 import { peerRowItems } from "../status/federation-items.ts";
 import { itemDetails, itemSummary } from "../status/pages.ts";
@@ -116,7 +118,7 @@ function buttons(
   const t = PEER_TEXTS[language];
   const all = actions.map(
     (action) =>
-      html`<button name="do" value="${action}"${action === "approve" ? undefined : html` class="${minorButtonClass(action)}"`} aria-label="${t.actionOn(t.actions[action], name)}">${t.actions[action]}</button>`,
+      html`<button name="do" value="${action}"${action === "block" || action === "remove" ? html` formaction="/peers/decide${REVIEW}"` : undefined}${action === "approve" ? undefined : html` class="${minorButtonClass(action)}"`} aria-label="${t.actionOn(t.actions[action], name)}">${t.actions[action]}</button>`,
   );
   return html`<form method="post" action="/peers/decide">${formTokenField(formToken)}<input type="hidden" name="nodeId" value="${nodeId}"><p class="actions">${all}</p></form>`;
 }
@@ -159,7 +161,7 @@ ${textField({ name: "address", label: fields.address, hint: t.addressHint, value
 ${textField({ name: "nodeId", label: fields.nodeId, hint: t.idHint, value: added["nodeId"] })}
 ${textField({ name: "name", label: fields.name, hint: hints.name, value: added["name"] })}<button>${t.submit}</button></form>`;
   return html`<section><h2>${t.heading}</h2>${mayAdd ? form : html`<p>${t.forbidden}</p>`}
-<details class="how"${isBlocking ? html` open` : undefined}><summary>${blockOther}</summary><form class="fields" method="post" action="/peers/decide">${formTokenField(formToken)}
+<details class="how"${isBlocking ? html` open` : undefined}><summary>${blockOther}</summary><form class="fields" method="post" action="/peers/decide${REVIEW}">${formTokenField(formToken)}
 ${textField({ name: "nodeId", id: "blocked", label: fields.nodeId, value: isBlocking ? typed["nodeId"] : "", isRequired: true })}<button class="minor danger" name="do" value="block">${actions.block}</button></form></details></section>`;
 }
 
@@ -189,7 +191,7 @@ export function peerPage(page: PeerPage, language: Language): string {
   const facts = [...(item?.facts ?? []), ...roleFacts(peer, language)];
   const main = html`<h1>${name}</h1>${refusalNotice(page.refusal, t.fields, language)}${page.isSaved ? successNotice(t.saved) : undefined}
 ${item && html`<div class="changes">${itemSummary({ ...item, facts, path: undefined })}${itemDetails(item, language)}</div>`}
-${buttons(nodeId, name, actions, page, language)}${actions.includes("remove") ? html`<p class="hint">${t.removeHint}</p>` : undefined}
+${buttons(nodeId, name, actions, page, language)}
 <form class="fields" method="post" action="/peer">${formTokenField(formToken)}<input type="hidden" name="nodeId" value="${nodeId}">
 ${textField({ name: "name", label: t.fields.name, hint: t.hints.name, value: typed?.["name"] ?? peer.name })}
 ${entry?.owner === "user" ? connectionFields(entry.value, typed, language) : undefined}<button>${t.actions.save}</button></form>

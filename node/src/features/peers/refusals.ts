@@ -15,7 +15,7 @@ export async function refusalOf(change: () => Promise<unknown>): Promise<Refusal
 }
 
 /** @throws the error itself, if it is of another kind */
-function refusalFor(error: unknown): Refusal {
+export function refusalFor(error: unknown): Refusal {
   if (error instanceof PeerSettingsError)
     return error.code === "BAD_FIELD" ? { kind: "invalid", ...error.details } : { kind: error.code };
   if (error instanceof ControlError && error.code === "BAD_PARAMETERS")

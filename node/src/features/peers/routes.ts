@@ -7,6 +7,7 @@ import { messageOf } from "../../contract/coded-error.ts";
 import { federationUrl, NO_ADDRESS, typedAddress } from "../../contract/federation-url.ts";
 import { parseHash } from "../../contract/hash-input.ts";
 import type { PeerFields } from "../../federation/settings/peer-editor.ts";
+import { previewOf } from "../../operations/preview.ts";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
 import { perform } from "../../web/requests/perform.ts";
@@ -14,17 +15,20 @@ import { requestSignal } from "../../web/requests/request-signal.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { peerPath } from "../../web/ui/paths.ts";
 import type { FeatureOptions } from "../options.ts";
+import { REVIEW } from "../previews/pages.ts";
+import { sendReview } from "../previews/send-review.ts";
 import { readFederationState } from "../status/routes.ts";
 import { PEER_TEXTS, type Refusal } from "./forms.ts";
 import { PEER_OPERATIONS } from "./operations.ts";
 import { confirmationPage, type FormState, type PeerPage, peerPage, peersPage } from "./pages.ts";
-import { refusalOf } from "./refusals.ts";
+import { refusalFor, refusalOf } from "./refusals.ts";
 
 const Text = Type.String({ maxLength: 20_000 });
 const Optional = Type.Optional(Text);
 const Query = Type.Object({ id: Text, saved: Optional });
 const NewPeer = Type.Object({ address: Text, nodeId: Optional, name: Optional });
 const Decision = Type.Object({ nodeId: Text, do: Type.Enum(["approve", "block", "unblock", "remove"]) });
+const Reviewed = Type.Object({ nodeId: Text, do: Type.Enum(["block", "remove"]) });
 const Change = Type.Object({
   nodeId: Text,
   name: Optional,
@@ -80,6 +84,16 @@ export const peerRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app,
     const decision = PEER_OPERATIONS[`peer-${body.do}`];
     const refusal = await refusalOf(() => perform(options, reply.request, decision, { nodeId }));
     return finish(reply, { refusal });
+  });
+
+  app.post(`/peers/decide${REVIEW}`, formRoute(ADMINISTRATION, { body: Reviewed }), async ({ body }, reply) => {
+    const nodeId = parseHash(body.nodeId);
+    if (nodeId === undefined) return finish(reply, { typed: body, refusal: BAD_ID });
+    const preview = previewOf(PEER_OPERATIONS[`peer-${body.do}`]);
+    const effects = await perform(options, reply.request, preview, { nodeId }).catch(refusalFor);
+    if ("kind" in effects) return finish(reply, { refusal: effects });
+    const subject = options.federation.names.of(nodeId);
+    return sendReview(reply, { effects, question: body.do, subject, back: "/peers" });
   });
 
   app.post(

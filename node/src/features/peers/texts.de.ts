@@ -71,7 +71,7 @@ export const de: typeof en = {
   },
   actions: { approve: "Freigeben", block: "Sperren", unblock: "Entsperren", remove: "Entfernen", save: "Speichern" },
   actionOn: (action, name) => `${action}: ${name}`,
-  removeHint: "Das Entfernen hebt auch eine Sperre auf. Kopierte Dateien bleiben erhalten.",
+
   saved: "Gespeichert.",
   owners: {
     file: html`Der Eintrag steht in der Konfigurationsdatei und lässt sich nur dort ändern.`,

@@ -64,7 +64,7 @@ export const en = {
   },
   actions: { approve: "Approve", block: "Block", unblock: "Unblock", remove: "Remove", save: "Save" },
   actionOn: (action: string, name: string) => `${action}: ${name}`,
-  removeHint: "Removing a peer also lifts its block. Copied files are kept.",
+
   saved: "Saved.",
   owners: {
     file: html`It is set in the configuration file, and can be changed only there.`,

@@ -74,6 +74,16 @@ export const POLICY_OPERATIONS = {
     input: OfPolicy,
     output: NoResult,
     run: ({ federation }, { name }, { author }) => federation.policies.remove(name, author).then(() => null),
+    preview: async ({ federation: { policies, names }, policyProgress }, { name }) => {
+      const { peers = [] } = policies.editable(name);
+      const running = ((await policyProgress?.list()) ?? []).flatMap((row) => (row.name === name ? row.peer : []));
+      const ids = [...new Set([...peers, ...running])].filter((id) => id !== "all");
+      return {
+        partners: ids.map((nodeId) => ({ nodeId, name: names.of(nodeId), effect: "not-followed" })),
+        notes: [{ code: "entry-removed", subject: name }, { code: "copies-kept" }],
+        canUndo: true,
+      };
+    },
     audit: ({ name }) => ({ action: "remove-policy", subject: name }),
     http: "DELETE /api/v1/policies/:name",
   }),

@@ -1,4 +1,5 @@
 /** The list of policies with their progress, and the page of one policy. Pure. */
+
 import type { Entry } from "../../archive/settings/settings.ts";
 import type { PolicySetting } from "../../contract/settings/policies.ts";
 import { POLICY_FIELDS, type PolicyFields, policyFieldsOf } from "../../contract/settings/policy-fields.ts";
@@ -9,6 +10,7 @@ import { pageOf, unsavedInputGuard } from "../../web/ui/layout.ts";
 import { policyPath } from "../../web/ui/paths.ts";
 import { ownerNote, PEER_TEXTS, type Refusal, refusalNotice, textField } from "../peers/forms.ts";
 import { live } from "../peers/pages.ts";
+import { REVIEW } from "../previews/pages.ts";
 import { type FederationState, STATE_TEXTS, type StateItem } from "../status/archive-state.ts";
 import { copyItems, stoppedPeerItems } from "../status/federation-items.ts";
 import { itemDetails, itemSummary } from "../status/pages.ts";
@@ -111,8 +113,8 @@ function form({ entry, typed, peers, state, formToken, mayAdd }: PolicyPage, lan
     entry === undefined
       ? html`<input type="hidden" name="new" value="true">${textField({ name: "name", label: t.labels.name, value: typed?.name, isRequired: true })}`
       : html`<input type="hidden" name="name" value="${entry.key}">`;
-  const removal = html`<form class="fields" method="post" action="/policy/remove">${formTokenField(formToken)}${identity}
-<button class="minor danger">${t.remove}</button><p class="hint">${t.removeHint}</p></form>`;
+  const removal = html`<form class="fields" method="post" action="/policy/remove${REVIEW}">${formTokenField(formToken)}${identity}
+<button class="minor danger">${t.remove}</button></form>`;
   return html`<form class="fields" method="post" action="/policy"${typed && html` data-unsaved`}>${formTokenField(formToken)}${identity}
 ${policyInputs({ fields, peers, collections: state.collections }, language)}
 <button>${entry === undefined ? t.create : t.save}</button></form>${entry && removal}${unsavedInputGuard(language)}`;

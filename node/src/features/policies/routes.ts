@@ -1,8 +1,10 @@
 /** `/policies` and `/policy`: administrators create, edit and remove policies, and follow their progress. */
+
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import { policyWith } from "../../federation/settings/policy-editor.ts";
+import { previewOf } from "../../operations/preview.ts";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
 import { perform } from "../../web/requests/perform.ts";
@@ -10,6 +12,8 @@ import { sendPage } from "../../web/responses/send-page.ts";
 import type { FeatureOptions } from "../options.ts";
 import type { Refusal } from "../peers/forms.ts";
 import { refusalOf } from "../peers/refusals.ts";
+import { REVIEW } from "../previews/pages.ts";
+import { sendReview } from "../previews/send-review.ts";
 import { readFederationState } from "../status/routes.ts";
 import { POLICY_TEXTS, sentFields } from "./forms.ts";
 import { POLICY_OPERATIONS } from "./operations.ts";
@@ -43,6 +47,16 @@ export const policyRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (ap
     if (refusal === undefined) return reply.redirect("/policies", 303);
     return sendPolicy(reply.code(400), options, isNew ? undefined : name, { typed: { ...fields, name }, refusal });
   });
+
+  app.post(
+    `/policy/remove${REVIEW}`,
+    formRoute(ADMINISTRATION, { body: Type.Object({ name: Name }) }),
+    async (request, reply) => {
+      const { name } = request.body;
+      const effects = await perform(options, request, previewOf(POLICY_OPERATIONS["policy-remove"]), { name });
+      return sendReview(reply, { effects, question: "remove", subject: name, back: "/policies" });
+    },
+  );
 
   app.post(
     "/policy/remove",

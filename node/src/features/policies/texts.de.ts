@@ -17,7 +17,7 @@ export const de: typeof en = {
   create: "Richtlinie anlegen",
   save: "Speichern",
   remove: "Richtlinie entfernen",
-  removeHint: "Kopierte Dateien bleiben erhalten.",
+
   noPeers: "Dieses Archiv hat noch keine Partnerarchive.",
   ownCollections: (names) => `Dieses Archiv hat: ${names}.`,
   groups: {

@@ -14,7 +14,7 @@ export const en = {
   create: "Create policy",
   save: "Save",
   remove: "Remove policy",
-  removeHint: "Copied files are kept.",
+
   noPeers: "This archive has no peers yet.",
   ownCollections: (names: string) => `This archive has: ${names}.`,
   groups: {

@@ -1,9 +1,11 @@
 /** The operations that list, describe and feature the sites of a collection. */
+
 import Type from "typebox";
 import { isDarkCopy } from "../../archive/access.ts";
 import { SiteNoteSchema, siteEntryKey, typedHost } from "../../contract/settings/sites.ts";
 import { ControlError } from "../../operations/errors.ts";
 import { operationsWith } from "../../operations/operation.ts";
+import { entryRemoved } from "../../operations/preview.ts";
 import { TypedName } from "../collection-settings/schemas.ts";
 import type { FeatureOptions } from "../options.ts";
 import { LISTING_FIELDS, Note, SITES_PATH, SiteParams, SiteQuery, Updating } from "./schemas.ts";
@@ -27,6 +29,11 @@ const reset = operation({
   allowsUnknown: "local",
   run: ({ siteNotes, changes }, { collection, host }, { author }) =>
     siteNotes.remove({ collection, host: typedHost(host) }, { author, changes }),
+  preview: async ({ settings }, { collection, host }) => {
+    const key = siteEntryKey(collection, typedHost(host));
+    settings.checkOwner("sites", key);
+    return settings.get("sites", key) === undefined ? { canUndo: true } : entryRemoved(`the note about ${host}`);
+  },
   audit: "by-service",
 });
 
@@ -83,6 +90,7 @@ export const SITE_OPERATIONS = {
     role: "contributor",
     in: "collection",
     run: reset.run,
+    ...(reset.preview && { preview: reset.preview }),
     audit: "by-service",
     http: { route: `DELETE ${NOTE_PATH}`, status: 204, isReleased: true },
   }),

@@ -94,6 +94,13 @@ export const SOURCE_OPERATIONS = {
       await needs.sources.remove(name, author);
       return { ...view, storage };
     },
+    preview: async (needs, { name }) => {
+      const { files = 0, bytes = 0 } = viewOf(needs, name).inPlace ?? {};
+      needs.settings.checkOwner("sources", name);
+      const note =
+        files > 0 ? ({ code: "in-place-unserved" } as const) : ({ code: "entry-removed", subject: name } as const);
+      return { files, bytes, notes: [note, { code: "copies-kept" }], canUndo: true };
+    },
     audit: (_input, removed) => ({ action: "remove-source", ...describe(removed, removed.storage) }),
     http: { route: "DELETE /api/v1/sources/:source", status: 204, ...RELEASED },
   }),

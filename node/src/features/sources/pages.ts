@@ -1,4 +1,5 @@
 /** The list of sources, and the form for one. Pure. */
+
 import type { Entry } from "../../archive/settings/settings.ts";
 import type { Allowance } from "../../contract/settings/allowances.ts";
 import { locationText, type SourceConfig } from "../../contract/settings/sources.ts";
@@ -19,6 +20,7 @@ import { type Catalog, inEnglish, type Language } from "../../web/ui/language.ts
 import { LIVE_SCRIPT, pageOf } from "../../web/ui/layout.ts";
 import type { TypedValues } from "../../web/ui/typed-values.ts";
 import { inputField, linesField, selectField } from "../crawls/forms.ts";
+import { REVIEW } from "../previews/pages.ts";
 import { SOURCE_TYPES, type SourceType, typeOf } from "./forms.ts";
 import { inPlaceAdvice, inPlaceFacts, inPlaceState } from "./in-place-items.ts";
 import type { SourceStatus } from "./source-service.ts";
@@ -96,7 +98,7 @@ function listedCheck({ key, value, owner, status }: ListedSource, formToken: str
   const time = (ms: number) => FORMATS[language].dateTime(new Date(ms).toISOString());
   const change =
     ownerNote(owner, { file: "sources", operator: "spec.ingest" }, language) ??
-    html`${entryButton("remove", remove, key)} <a href="/source?name=${key}" aria-label="${edit}: ${key}">${edit}</a>`;
+    html`${entryButton("remove", remove, key, `/sources${REVIEW}`)} <a href="/source?name=${key}" aria-label="${edit}: ${key}">${edit}</a>`;
   return {
     title: key,
     state: { text: t.states[state], level: LEVELS[state] },

@@ -1,8 +1,10 @@
 /** `/sources` lists the sources and checks or removes one. `/source` creates or edits one. */
+
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import { allowanceOf } from "../../contract/settings/allowances.ts";
+import { previewOf } from "../../operations/preview.ts";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { checkNewEntry, knownEntry, refusalOf, TypedFields } from "../../web/requests/entry-forms.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
@@ -10,6 +12,8 @@ import { perform } from "../../web/requests/perform.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { shownOwner } from "../../web/ui/entries.ts";
 import type { FeatureOptions } from "../options.ts";
+import { REVIEW } from "../previews/pages.ts";
+import { sendReview } from "../previews/send-review.ts";
 import { SOURCE_TYPES, sourceOf, typeOf, valuesOf } from "./forms.ts";
 import { SOURCE_OPERATIONS } from "./operations.ts";
 import { type SourceForm, sourcePage, sourcesPage, TEXTS } from "./pages.ts";
@@ -48,6 +52,12 @@ export const sourcePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async
     if (action === "check") await perform(options, request, SOURCE_OPERATIONS["source-check"], { name });
     else await perform(options, request, SOURCE_OPERATIONS["source-remove"], { name });
     return reply.redirect("/sources", 303);
+  });
+
+  app.post(`/sources${REVIEW}`, formRoute(ADMINISTRATION, { body: Action }), async (request, reply) => {
+    const { key: name } = request.body;
+    const effects = await perform(options, request, previewOf(SOURCE_OPERATIONS["source-remove"]), { name });
+    return sendReview(reply, { effects, question: "remove", subject: name, back: "/sources" });
   });
 
   app.get("/source", pageRoute(ADMINISTRATION, { querystring }), async (request, reply) => {

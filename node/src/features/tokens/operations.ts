@@ -1,9 +1,11 @@
 /** The operations on personal tokens and logins. */
+
 import Type, { type Static } from "typebox";
 import { requireRole } from "../../archive/access.ts";
 import { grantsOf, hasRole, identityOf, ROLES } from "../../archive/caller.ts";
 import { ControlError } from "../../operations/errors.ts";
 import { type Accepted, type Call, operationsWith } from "../../operations/operation.ts";
+import { entryRemoved } from "../../operations/preview.ts";
 import { NoInput, NoResult } from "../../operations/setting-operations.ts";
 import type { PersonalToken } from "../../web/login/personal-tokens.ts";
 import type { FeatureOptions } from "../options.ts";
@@ -98,6 +100,7 @@ export const TOKEN_OPERATIONS = {
       await needs.logins.tokens.revoke(id, call.author);
       return token;
     },
+    preview: async (needs, { id }, call) => entryRemoved(managedToken(needs, id, call).name),
     audit: (_input, { name }) => ({ action: "revoke-token", subject: name }),
     http: { route: "DELETE /api/v1/tokens/:id", status: 204 },
   }),

@@ -1,22 +1,30 @@
 /** The operations on withdrawal requests from peers, and on those that this archive has sent. */
+
 import Type from "typebox";
+import type { ArchiveServices } from "../../archive/archive.ts";
 import type { FederationEditors } from "../../federation/settings/editors.ts";
-import type { ReceivedRequests } from "../../federation/withdrawals/received-requests.ts";
+import type { ReceivedRequest, ReceivedRequests } from "../../federation/withdrawals/received-requests.ts";
+import { collectionsWith, pageOf } from "../../federation/withdrawals/requested-content.ts";
 import type { SentRequests } from "../../federation/withdrawals/sent-requests.ts";
 import { ControlError } from "../../operations/errors.ts";
-import { operationsWith } from "../../operations/operation.ts";
+import { operationsWith, type Previewed } from "../../operations/operation.ts";
 import { NoInput, NoResult } from "../../operations/setting-operations.ts";
 import { SignedWithdrawalRequestSchema, WithdrawalResponseSchema } from "../../protocol/withdrawal-request.ts";
+import { type ContentNeeds, combined, fileEffects, pageEffects } from "../previews/content-effects.ts";
 
 export interface WithdrawalRequestNeeds {
   readonly federation: Pick<FederationEditors, "names">;
   readonly withdrawalRequests: {
     readonly received: Pick<ReceivedRequests, "all" | "decide">;
-    readonly sent: Pick<SentRequests, "all" | "send" | "sendAll">;
+    readonly sent: Pick<SentRequests, "all" | "send" | "sendAll" | "recipients">;
   };
 }
 
-const operation = operationsWith<WithdrawalRequestNeeds>();
+export type RequestPreviewNeeds = WithdrawalRequestNeeds &
+  ContentNeeds &
+  Pick<ArchiveServices, "collectionList" | "holdings">;
+
+const operation = operationsWith<WithdrawalRequestNeeds, RequestPreviewNeeds>();
 const { request } = SignedWithdrawalRequestSchema.properties;
 
 export const WITHDRAWAL_REQUEST_OPERATIONS = {
@@ -55,10 +63,20 @@ export const WITHDRAWAL_REQUEST_OPERATIONS = {
       const isAccepted = decision === "accept";
       const decided = await received.decide({ peer, id }, { isAccepted, note: note.trim(), author }, signal);
       if (decided !== undefined) return { request: decided, isNew: true };
-      const before = received.all().find(({ request }) => request.from === peer && request.id === id);
-      if (before === undefined) throw new ControlError("WITHDRAWAL_REQUEST_UNKNOWN", { id });
-      if (isAccepted === (before.state === "accepted")) return { request: before.request, isNew: false };
-      throw new ControlError("REFUSED", { message: `the request was already ${before.state}` });
+      return { request: requestFor(received, { peer, id, decision }).request, isNew: false };
+    },
+    preview: async (needs, input, { signal }) => {
+      const { request, state } = requestFor(needs.withdrawalRequests.received, input);
+      if (state !== "received" || input.decision !== "accept") return { canUndo: false };
+      const all: Previewed[] = [];
+      for (const name of await collectionsWith(request, needs.collectionList.all(), needs, signal)) {
+        const effects = await (request.file === undefined
+          ? pageEffects(needs, name, pageOf(request), signal)
+          : fileEffects(needs, name, request.file, signal));
+        if (effects !== undefined)
+          all.push({ ...effects, notes: [{ code: "withdrawn-from", subject: name }, ...(effects.notes ?? [])] });
+      }
+      return combined(all);
     },
     audit: ({ peer, decision }, { request: { file, address }, isNew }, { federation }) => {
       const subject = `${file ?? address ?? ""}, asked for by ${federation.names.inText(peer)}`;
@@ -99,3 +117,14 @@ export const WITHDRAWAL_REQUEST_OPERATIONS = {
     http: "POST /api/v1/withdrawal-requests/sent/refresh",
   }),
 };
+
+/** @throws {ControlError} if there is no such request, or it was decided the other way */
+function requestFor(
+  received: Pick<ReceivedRequests, "all">,
+  { peer, id, decision }: Readonly<Record<"peer" | "id" | "decision", string>>,
+): ReceivedRequest {
+  const found = received.all().find(({ request }) => request.from === peer && request.id === id);
+  if (found === undefined) throw new ControlError("WITHDRAWAL_REQUEST_UNKNOWN", { id });
+  if (found.state === "received" || (decision === "accept") === (found.state === "accepted")) return found;
+  throw new ControlError("REFUSED", { message: `the request was already ${found.state}` });
+}

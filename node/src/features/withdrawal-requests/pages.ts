@@ -1,4 +1,5 @@
 /** Withdrawal requests from peers and to peers. Pure. */
+
 import { writtenDate } from "../../contract/date-input.ts";
 import type { ReceivedRequest } from "../../federation/withdrawals/received-requests.ts";
 import type { SentRequest } from "../../federation/withdrawals/sent-requests.ts";
@@ -9,6 +10,7 @@ import { type Html, html } from "../../web/ui/html.ts";
 import { type Catalog, inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { peerPath } from "../../web/ui/paths.ts";
+import { REVIEW } from "../previews/pages.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
 
@@ -17,8 +19,6 @@ export const TEXTS: Catalog<typeof en> = { en, de };
 export interface WithdrawalRequestsPage {
   readonly received: readonly ReceivedRequest[];
   readonly sent: readonly SentRequest[];
-  /** Collections in which the reader can look up what a request would hide. */
-  readonly collections: readonly string[];
   readonly formToken: string;
   readonly peerName: (nodeId: string) => string;
 }
@@ -43,7 +43,7 @@ ${sent.length === 0 ? html`<p class="empty">${t.noneSent}</p>` : sentList}</sect
 
 function receivedItem(
   received: ReceivedRequest,
-  { collections, formToken, peerName }: WithdrawalRequestsPage,
+  { formToken, peerName }: WithdrawalRequestsPage,
   language: Language,
 ): Html {
   const t = TEXTS[language];
@@ -54,22 +54,16 @@ function receivedItem(
   if (state !== "received") {
     return html`<li>${facts}<p>${joined([t.decisions[state], note, author === "" ? undefined : `(${author})`], " ")}</p></li>`;
   }
-  const previews = request.address === undefined ? [] : collections.map((name) => previewLink(name, request));
-  return html`<li>${facts}${previews.length === 0 ? undefined : html`<p class="actions">${t.preview}${previews}</p>`}
+  return html`<li>${facts}
 <form class="fields" method="post" action="${WITHDRAWAL_REQUESTS_PATH}">${formTokenField(formToken)}
 <input type="hidden" name="peer" value="${request.from}"><input type="hidden" name="id" value="${request.id}">
 <label for="note-${request.id}">${t.note}</label>
 <input id="note-${request.id}" name="note" maxlength="500">
-<p class="actions"><button name="decision" value="accept">${t.accept}</button><button class="minor" name="decision" value="reject">${t.reject}</button></p></form></li>`;
+<p class="actions"><button name="decision" value="accept" formaction="${WITHDRAWAL_REQUESTS_PATH}${REVIEW}">${t.accept}</button><button class="minor" name="decision" value="reject">${t.reject}</button></p></form></li>`;
 }
 
 function peerLink(nodeId: string, peerName: (nodeId: string) => string): Html {
   return html`<a href="${peerPath(nodeId)}" title="${nodeId}"><bdi>${peerName(nodeId)}</bdi></a>`;
-}
-
-function previewLink(collection: string, { address = "", since = "", until = "" }: WithdrawalRequest): Html {
-  const query = new URLSearchParams({ collection, address, from: since, to: until });
-  return html`<a href="/withdraw-page?${query.toString()}">${collection}</a>`;
 }
 
 function sentItem(

@@ -2,18 +2,18 @@
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import type { AccessPolicy } from "../../archive/access.ts";
 import { ControlError } from "../../operations/errors.ts";
+import { previewOf } from "../../operations/preview.ts";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
 import { type PerformServices, perform } from "../../web/requests/perform.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
-import { WITHDRAWAL_REQUEST_OPERATIONS, type WithdrawalRequestNeeds } from "./operations.ts";
+import { REVIEW } from "../previews/pages.ts";
+import { sendReview } from "../previews/send-review.ts";
+import { type RequestPreviewNeeds, WITHDRAWAL_REQUEST_OPERATIONS } from "./operations.ts";
 import { TEXTS, WITHDRAWAL_REQUESTS_PATH, withdrawalRequestsPage } from "./pages.ts";
 
-export interface WithdrawalRequestPagesOptions extends WithdrawalRequestNeeds, PerformServices {
-  readonly access: AccessPolicy;
-}
+export interface WithdrawalRequestPagesOptions extends RequestPreviewNeeds, PerformServices {}
 
 const Decision = Type.Object({
   peer: Type.String({ maxLength: 128 }),
@@ -26,7 +26,7 @@ export const withdrawalRequestPageRoutes: FastifyPluginAsyncTypebox<WithdrawalRe
   app,
   options,
 ) => {
-  const { access, callerOf, federation } = options;
+  const { federation } = options;
   const { received, sent } = options.withdrawalRequests;
 
   app.get(
@@ -34,11 +34,9 @@ export const withdrawalRequestPageRoutes: FastifyPluginAsyncTypebox<WithdrawalRe
     pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "collections" } }),
     async (request, reply) => {
       const { formToken } = request;
-      const collections = access.allReadable(callerOf(request)).map(({ name }) => name);
       const page = {
         received: received.all(),
         sent: sent.all(),
-        collections,
         formToken,
         peerName: federation.names.of,
       };
@@ -50,6 +48,20 @@ export const withdrawalRequestPageRoutes: FastifyPluginAsyncTypebox<WithdrawalRe
     await perform(options, request, WITHDRAWAL_REQUEST_OPERATIONS["withdrawal-request-refresh"], {});
     return reply.redirect(WITHDRAWAL_REQUESTS_PATH, 303);
   });
+
+  app.post(
+    `${WITHDRAWAL_REQUESTS_PATH}${REVIEW}`,
+    formRoute(ADMINISTRATION, { body: Decision }),
+    async (request, reply) => {
+      const { peer, id } = request.body;
+      const found = received.all().find(({ request: one }) => one.from === peer && one.id === id);
+      if (found?.state !== "received") return reply.redirect(WITHDRAWAL_REQUESTS_PATH, 303);
+      const preview = previewOf(WITHDRAWAL_REQUEST_OPERATIONS["withdrawal-request-decide"]);
+      const effects = await perform(options, request, preview, request.body);
+      const subject = found.request.address ?? found.request.file ?? "";
+      return sendReview(reply, { effects, question: "withdraw", subject, back: WITHDRAWAL_REQUESTS_PATH });
+    },
+  );
 
   app.post(WITHDRAWAL_REQUESTS_PATH, formRoute(ADMINISTRATION, { body: Decision }), async (request, reply) => {
     try {

@@ -28,7 +28,6 @@ export const de: typeof en = {
   noResponse: "Noch keine Antwort.",
   quoted: (note) => `„${note}“`,
   lastAttempt: (error) => html`Letzter Versuch: ${error}`,
-  preview: "Vorschau der Auswirkung in:",
   note: "Kommentar (optional)",
   accept: "Zurückziehen",
   reject: "Ablehnen",

@@ -26,7 +26,6 @@ export const en = {
   noResponse: "No response yet.",
   quoted: (note: string) => `“${note}”`,
   lastAttempt: (error: Html) => html`Last attempt: ${error}`,
-  preview: "Preview the effect in:",
   note: "Comment (optional)",
   accept: "Withdraw",
   reject: "Reject",

@@ -1,13 +1,14 @@
 /** The confirmation page for withdrawing a file. Pure. */
+
 import type { BlobInfo } from "../../archive/archive.ts";
 import type { FileOrigin } from "../../contract/file-origin.ts";
 import { formTokenField, joined, urlText } from "../../web/ui/elements.ts";
-import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Catalog, Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { viewLink } from "../../web/ui/paths.ts";
 import { originText } from "../collections/origin-items.ts";
+import { effectsSection, type ShownEffects } from "../previews/effect-items.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
 
@@ -18,23 +19,20 @@ export interface WithdrawPage {
   readonly file: BlobInfo;
   readonly origin: FileOrigin;
   readonly peerName: (nodeId: string) => string;
-  /** Other collections that hold the file. */
-  readonly stillIn: readonly string[];
+  readonly effects: ShownEffects;
   readonly mayAskPeers: boolean;
   readonly formToken: string;
 }
 
 export function withdrawPage(
-  { collection, file, origin, peerName, stillIn, mayAskPeers, formToken }: WithdrawPage,
+  { collection, file, origin, peerName, effects, mayAskPeers, formToken }: WithdrawPage,
   language: Language,
 ): string {
   const t = WITHDRAW_TEXTS[language];
-  const { hash, filename = `${hash.slice(0, 16)}…`, captures, size } = file;
+  const { hash, filename = `${hash.slice(0, 16)}…` } = file;
   const main = html`<h1>${t.file.heading(urlText(filename))}</h1>
 ${origin.kind === "unknown" ? undefined : html`<p class="facts">${originText(origin, peerName, language)}</p>`}
-<p>${t.file.effect(t.captures(captures), FORMATS[language].size(size), viewLink(collection, language))} ${file.inPlaceAt === undefined ? t.file.deleted : undefined} ${t.file.copies}</p>
-${file.inPlaceAt === undefined ? undefined : html`<p class="notice">${t.file.remains(file.inPlaceAt)}</p>`}
-${othersNotice(t.file.stillIn, stillIn, language)}
+${effectsSection(effects, language)}
 <form class="fields" method="post" action="/withdraw">${formTokenField(formToken)}
 <input type="hidden" name="collection" value="${collection}"><input type="hidden" name="hash" value="${hash}">
 ${reasonField(t.file.reasonHint, language)}

@@ -1,10 +1,13 @@
 /** How far a withdrawal of a file or a page reaches: to peers that are asked, and to other collections that are checked. */
+
 import { type AccessPolicy, requireRole } from "../../archive/access.ts";
 import type { AuditLogService } from "../../archive/edits/audit-log.ts";
 import type { Candidate } from "../../archive/withdrawals/other-collections.ts";
+import type { PeerNames } from "../../federation/names/peer-names.ts";
 import type { SentRequests } from "../../federation/withdrawals/sent-requests.ts";
 import { ControlError } from "../../operations/errors.ts";
-import type { Call } from "../../operations/operation.ts";
+import type { Call, Previewed } from "../../operations/operation.ts";
+import { type ContentNeeds, combined } from "../previews/content-effects.ts";
 
 /** A stopped node lacks the optional members. */
 export interface ReachNeeds {
@@ -12,6 +15,11 @@ export interface ReachNeeds {
   readonly withdrawalRequests?: { readonly sent: Pick<SentRequests, "send"> };
   readonly collectionList: { readonly all: () => readonly Candidate[]; readonly checkOwn: (name: string) => void };
   readonly changes: Pick<AuditLogService, "record">;
+}
+
+export interface ReachPreviewNeeds extends ContentNeeds {
+  readonly withdrawalRequests: { readonly sent: Pick<SentRequests, "recipients"> };
+  readonly federation: { readonly names: Pick<PeerNames, "of"> };
 }
 
 export const ASK_PEERS =
@@ -26,6 +34,18 @@ export function requestSender({ withdrawalRequests }: ReachNeeds, { caller }: Ca
   requireRole(caller, "administrator");
   if (withdrawalRequests === undefined) throw new ControlError("NEEDS_NODE", {});
   return withdrawalRequests.sent;
+}
+
+/** Adds the peers that would be asked, and the collections that the withdrawal does not reach, to its effects. */
+export function withReach(
+  { withdrawalRequests, federation }: ReachPreviewNeeds,
+  effects: Previewed,
+  { askPeers, stillIn }: { readonly askPeers: boolean | undefined; readonly stillIn: readonly string[] },
+): Previewed {
+  const asked = askPeers === true ? withdrawalRequests.sent.recipients() : [];
+  const partners = asked.map((nodeId) => ({ nodeId, name: federation.names.of(nodeId), effect: "asked" }) as const);
+  const notes = stillIn.map((subject) => ({ code: "still-in", subject }) as const);
+  return combined([{ notes, canUndo: true }, effects, { partners, canUndo: true }]);
 }
 
 /** The collections that a result may name. */

@@ -4,6 +4,7 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { originFor } from "../../archive/access.ts";
 import { hasRole } from "../../archive/caller.ts";
+import { previewOf } from "../../operations/preview.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
 import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
@@ -24,7 +25,7 @@ const Form = Type.Object({
 });
 
 export const withdrawPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
-  const { access, callerOf, services } = options;
+  const { callerOf, services } = options;
 
   app.get(
     "/withdraw",
@@ -37,10 +38,9 @@ export const withdrawPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asy
       const file = await services.blobs.blob(collection, hash, requestSignal(request));
       if (file === undefined) throw new HttpProblem("blob-unknown", `${collection} does not have this file`);
       const mayAskPeers = hasRole(caller, "administrator");
-      const readable = access.allReadable(caller);
-      const stillIn = await services.withdrawals.stillHeldIn(collection, hash, readable, requestSignal(request));
+      const effects = await perform(options, request, previewOf(FILE_OPERATIONS.withdraw), { collection, hash });
       const origin = originFor(caller, file.origin);
-      const page = { collection, file, origin, peerName: options.peerName, stillIn, mayAskPeers, formToken };
+      const page = { collection, file, origin, peerName: options.peerName, effects, mayAskPeers, formToken };
       return sendPage(reply, (language) => withdrawPage(page, language));
     },
   );

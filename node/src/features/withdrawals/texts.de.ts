@@ -14,15 +14,6 @@ export const de: typeof en = {
   file: {
     title: "Datei zurückziehen",
     heading: (file) => html`${file} zurückziehen`,
-    effect: (captures, size, collection) =>
-      html`Die Datei (${captures}, ${size}) verschwindet aus Listen, Suchergebnissen und der Wiedergabe von ${collection}.`,
-    deleted: "Sie wird gelöscht, sofern keine andere Sammlung sie enthält.",
-    copies:
-      "Spiegel blenden die Datei aus und löschen sie, sobald dort zugestimmt wird, was auch im Voraus möglich ist. Verlassen Sie sich nicht darauf, sie von dort zurückzubekommen. Andere Kopien bleiben bestehen.",
-    remains: (source) =>
-      `Ihr Inhalt bleibt in der Quelle ${source}, in der das Archiv nie etwas löscht. Sie wird nicht erneut indexiert. Muss sie vernichtet werden, löschen Sie sie dort.`,
-    stillIn: (collections) =>
-      html`Die Datei bleibt in anderen Sammlungen, bis Sie sie auch dort zurückziehen: ${collections}`,
     reasonHint: "Wird im Änderungsprotokoll festgehalten.",
   },
   pages: {
@@ -36,18 +27,10 @@ export const de: typeof en = {
       "Ein Jahr, Monat oder Tag, etwa 2014, 31.5.2014 oder 2014-05-31. Bleiben beide leer, werden alle Aufnahmen ausgeblendet, auch künftige.",
     preview: "Vorschau der ausgeblendeten Aufnahmen",
     understood: (url, period) => html`URL: <span class="url">${url}</span>. Zeitraum (UTC): ${period}.`,
-    effect:
-      "Sie verschwinden aus Listen, Suchergebnissen und der Wiedergabe. Die gespeicherten Dateien enthalten sie weiterhin, daher können nur angemeldete Personen diese Dateien herunterladen. Vertrauenswürdige Spiegel erfahren die Adresse und blenden die Seiten ebenfalls aus; andere Spiegel werden geschlossen. Nur Verwahrer können diese Dateien noch kopieren. Kopien außerhalb von Spiegeln bleiben sichtbar.",
     stillIn: (collections) =>
       html`Andere Sammlungen zeigen weiterhin Aufnahmen dieser URL, bis Sie sie auch dort zurückziehen: ${collections}`,
     reasonHint: "Für die Mitarbeitenden des Archivs. Nicht öffentlich sichtbar.",
     notifyReaders: "Beim Aufruf darauf hinweisen, dass die Seite zurückgezogen wurde",
-  },
-  preview: {
-    hides: (captures) => `Ausgeblendet: ${captures}`,
-    moreThan: (captures) => `mehr als ${captures}`,
-    on: (day) => html`Aufgenommen am ${day}. Erste URLs:`,
-    between: (first, last) => html`Aufgenommen zwischen dem ${first} und dem ${last}. Erste URLs:`,
   },
   done: {
     hidden: (captures) => `Zurückgezogen. Ausgeblendet: ${captures}.`,

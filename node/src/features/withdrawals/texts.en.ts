@@ -13,15 +13,6 @@ export const en = {
   file: {
     title: "Withdraw a file",
     heading: (file: Html) => html`Withdraw ${file}`,
-    effect: (captures: string, size: string, collection: Html) =>
-      html`This removes the file (${captures}, ${size}) from lists, search results and replay in ${collection}.`,
-    deleted: "The file is deleted unless another collection contains it.",
-    copies:
-      "Mirrors hide the file, and erase it once their administrators consent, which some do in advance. Do not rely on them to get it back. Other copies stay.",
-    remains: (source: string) =>
-      `Its bytes remain at the source ${source}, where the archive never deletes anything. It will not be indexed again. If it must be erased, delete it there.`,
-    stillIn: (collections: Html) =>
-      html`The file stays in other collections until you withdraw it there too: ${collections}`,
     reasonHint: "Recorded in the audit log.",
   },
   pages: {
@@ -35,18 +26,10 @@ export const en = {
       "A year, month or day, such as 2014, 2014-05-31 or 31 May 2014. Leave both empty to hide all captures, including future ones.",
     preview: "Preview hidden captures",
     understood: (url: string, period: string) => html`URL: <span class="url">${url}</span>. Period (UTC): ${period}.`,
-    effect:
-      "They are removed from lists, search results and replay. The stored files still contain them, so only logged-in users can download these files. Trusted mirrors learn the address and hide the pages too; other mirrors close. Only custodians can still copy these files. Copies outside of mirrors stay visible.",
     stillIn: (collections: Html) =>
       html`Other collections still show captures of this URL until you withdraw it there too: ${collections}`,
     reasonHint: "For the staff of this archive. Readers do not see it.",
     notifyReaders: "Show readers a notice that the page was withdrawn",
-  },
-  preview: {
-    hides: (captures: string) => `This hides ${captures}`,
-    moreThan: (captures: string) => `more than ${captures}`,
-    on: (day: Html) => html`Captured on ${day}. First URLs:`,
-    between: (first: Html, last: Html) => html`Captured between ${first} and ${last}. First URLs:`,
   },
   done: {
     hidden: (captures: string) => `Withdrawn. This hides ${captures}.`,

@@ -1,4 +1,5 @@
 /** The operations that withdraw pages by their URL, and restore them. */
+
 import Type from "typebox";
 import type { PageWithdrawalService, WithdrawnPage } from "../../archive/services/withdrawal-service.ts";
 import { type AddressInTime, addressProblem, hasInvalidDate } from "../../contract/address-in-time.ts";
@@ -6,7 +7,16 @@ import { PageWithdrawalSchema } from "../../contract/page-withdrawal.ts";
 import { ControlError } from "../../operations/errors.ts";
 import { type Call, operationsWith } from "../../operations/operation.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
-import { ASK_PEERS, collectionsFor, PEERS_ASKED, type ReachNeeds, requestSender } from "../withdrawals/reach.ts";
+import { pageEffects } from "../previews/content-effects.ts";
+import {
+  ASK_PEERS,
+  collectionsFor,
+  PEERS_ASKED,
+  type ReachNeeds,
+  type ReachPreviewNeeds,
+  requestSender,
+  withReach,
+} from "../withdrawals/reach.ts";
 
 export interface PageWithdrawalNeeds extends ReachNeeds {
   readonly withdrawnPages: PageWithdrawalService;
@@ -64,7 +74,7 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
     },
     audit: "read-only",
   }),
-  "withdraw-page": operation({
+  "withdraw-page": operationsWith<PageWithdrawalNeeds, PageWithdrawalNeeds & ReachPreviewNeeds>()({
     summary: "Withdraw a page",
     description:
       "Its captures are hidden in lists, searches and archived pages, including future captures and those of " +
@@ -102,6 +112,18 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
       const { captures, isCut } = await withdrawnPages.covered(collection, page, signal);
       const stillIn = await withdrawnPages.stillShownIn(collection, page, collectionsFor(needs, call), signal);
       return { ...viewOf(page), captures, isCut, stillIn };
+    },
+    preview: async (needs, { collection, askPeers, ...page }, call) => {
+      needs.collectionList.checkOwn(collection);
+      if (askPeers === true) requestSender(needs, call);
+      checkAddress(page, call);
+      const stillIn = await needs.withdrawnPages.stillShownIn(
+        collection,
+        page,
+        collectionsFor(needs, call),
+        call.signal,
+      );
+      return withReach(needs, await pageEffects(needs, collection, page, call.signal), { askPeers, stillIn });
     },
     audit: "by-service",
   }),

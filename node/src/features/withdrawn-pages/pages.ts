@@ -1,4 +1,5 @@
 /** Withdraws pages by their address: the form, what it would hide, and what is withdrawn already. Pure. */
+
 import type { HiddenPreview, WithdrawnPage } from "../../archive/services/withdrawal-service.ts";
 import { hasInvalidDate, hiddenPeriod } from "../../contract/address-in-time.ts";
 import {
@@ -14,6 +15,7 @@ import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf, unsavedInputGuard } from "../../web/ui/layout.ts";
 import { calendarPath, viewLink } from "../../web/ui/paths.ts";
+import { effectsSection, type ShownEffects } from "../previews/effect-items.ts";
 import { askPeersField, othersNotice, reasonField, WITHDRAW_TEXTS } from "../withdrawals/pages.ts";
 
 /** As typed. */
@@ -27,11 +29,11 @@ export interface WithdrawnPagesPage {
   readonly collection: string;
   readonly typed: TypedAddress;
   /** Absent until an address was given that can be withdrawn. */
-  readonly preview: HiddenPreview | undefined;
+  readonly preview: ShownEffects | undefined;
   readonly refusal: "url" | BoundsProblem | undefined;
   /** The captures of the withdrawal that was just made. */
   readonly hidden: HiddenPreview | undefined;
-  /** Other collections that show captures of that withdrawal, or of the previewed one. */
+  /** Other collections that show captures of that withdrawal. */
   readonly stillIn: readonly string[];
   /** All of the collection, newest first. */
   readonly withdrawn: readonly WithdrawnPage[];
@@ -75,37 +77,20 @@ ${withdrawnList(page, language)}${unsavedInputGuard(language)}`;
   return pageOf({ language, title: t.title, main, query: "" });
 }
 
-function withdrawForm(page: WithdrawnPagesPage, preview: HiddenPreview, language: Language): Html {
+function withdrawForm(page: WithdrawnPagesPage, preview: ShownEffects, language: Language): Html {
   const { pages: t, submit } = WITHDRAW_TEXTS[language];
   const { collection, typed, mayAskPeers, formToken } = page;
-  const { heading, list } = hiddenCaptures(preview, language);
   const period = parseBounds(typed);
   // Shows what the button withdraws, which differs from the fields above once they are edited again.
   const understood = "cause" in period ? undefined : t.understood(typed.address, periodOf(period, language));
-  return html`<section aria-labelledby="hides"><h2 id="hides">${heading}</h2>
+  return html`<section>${effectsSection(preview, language)}
 <p class="facts">${understood}</p>
-${list}
-<p>${t.effect}</p>
 <form class="fields" method="post" action="${WITHDRAWN_PAGES_PATH}">${formTokenField(formToken)}
 <input type="hidden" name="collection" value="${collection}"><input type="hidden" name="address" value="${typed.address}"><input type="hidden" name="from" value="${typed.from}"><input type="hidden" name="to" value="${typed.to}">
 ${reasonField(t.reasonHint, language)}
 <label class="tick"><input type="checkbox" name="tell" checked> ${t.notifyReaders}</label>
 ${mayAskPeers ? askPeersField(language) : undefined}
 <button class="danger">${submit}</button></form></section>`;
-}
-
-/** The preview of a withdrawal or an exclusion. */
-export function hiddenCaptures(
-  { captures, isCut, addresses, first, last }: HiddenPreview,
-  language: Language,
-): { readonly heading: string; readonly list: Html | undefined } {
-  const { preview: t, captures: counted } = WITHDRAW_TEXTS[language];
-  const { date } = FORMATS[language];
-  const heading = t.hides(isCut ? t.moreThan(counted(captures)) : counted(captures));
-  if (captures === 0 || first === undefined || last === undefined) return { heading, list: undefined };
-  const list = html`<p class="facts">${first === last ? t.on(date(first)) : t.between(date(first), date(last))}</p>
-<ul>${addresses.map((address) => html`<li class="url">${address}</li>`)}</ul>`;
-  return { heading, list };
 }
 
 function withdrawnList(

@@ -5,6 +5,7 @@ import Type from "typebox";
 import { hasRole } from "../../archive/caller.ts";
 import { type AddressInTime, addressProblem } from "../../contract/address-in-time.ts";
 import { MAX_DATE_CHARS, parseBounds } from "../../contract/date-input.ts";
+import { previewOf } from "../../operations/preview.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
 import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
@@ -43,6 +44,7 @@ const Form = Type.Object({
   tell: Type.Optional(Type.String()),
   ask: Type.Optional(Type.String()),
 });
+const PREVIEW = previewOf(WITHDRAWN_PAGE_OPERATIONS["withdraw-page"]);
 const Restored = Type.Object({ collection: CollectionName, page: PageNumber, id: Type.String({ maxLength: 64 }) });
 
 export const withdrawnPagesRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
@@ -58,13 +60,13 @@ export const withdrawnPagesRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = a
       const typed = request.query;
       const signal = requestSignal(request);
       const { refusal, asked } = readTyped(typed);
-      const preview = asked && (await withdrawnPages.preview(collection, asked, signal));
+      const preview =
+        asked && (await perform(options, request, PREVIEW, { collection, ...asked, reason: "not typed yet" }));
       const withdrawn = withdrawnPages.of(collection);
       const done = withdrawn.find(({ id }) => id === typed.done);
       const hidden = done && (await withdrawnPages.covered(collection, done, signal));
-      const subject = done ?? asked;
       const readable = access.allReadable(caller);
-      const stillIn = subject ? await withdrawnPages.stillShownIn(collection, subject, readable, signal) : [];
+      const stillIn = done ? await withdrawnPages.stillShownIn(collection, done, readable, signal) : [];
       const mayAskPeers = hasRole(caller, "administrator");
       const page = {
         collection,

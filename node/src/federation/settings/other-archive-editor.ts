@@ -94,7 +94,7 @@ export class OtherArchiveEditor {
   async replace(entry: OtherArchiveSetting, author: string): Promise<void> {
     const { allowsUserEntries, otherArchives } = this.#federation;
     if (!allowsUserEntries) throw new PeerSettingsError("DOCUMENTS_MANAGED", {});
-    if (otherArchives.some(({ key }) => key === entry.id)) this.#own(entry.id);
+    if (otherArchives.some(({ key }) => key === entry.id)) this.editable(entry.id);
     else if (otherArchives.length >= MAX_OTHER_ARCHIVES)
       throw badField("url", `at most ${MAX_OTHER_ARCHIVES} such archives can be added: remove one first`);
     await this.#settings.save("otherArchives", withFields(entry, {}), author);
@@ -102,19 +102,20 @@ export class OtherArchiveEditor {
 
   /** @throws {PeerSettingsError} @throws {SettingsError} @throws {StorageError} */
   async change(id: string, fields: OtherArchiveFields, author: string): Promise<OtherArchiveSetting> {
-    const entry = withFields(this.#own(id).value, fields);
+    const entry = withFields(this.editable(id).value, fields);
     await this.#settings.save("otherArchives", entry, author);
     return entry;
   }
 
   /** Captures that were copied from it are kept. @throws {PeerSettingsError} @throws {StorageError} */
   async remove(id: string, author: string): Promise<OtherArchiveSetting> {
-    const { value } = this.#own(id);
+    const { value } = this.editable(id);
     await this.#settings.remove("otherArchives", id, author);
     return value;
   }
 
-  #own(id: string): Entry<OtherArchiveSetting> {
+  /** @throws {PeerSettingsError} unless users may change the entry */
+  editable(id: string): Entry<OtherArchiveSetting> {
     const entry = this.#settings.get("otherArchives", id);
     if (entry === undefined) throw new PeerSettingsError("PEER_UNKNOWN", { nodeId: id });
     if (entry.owner !== "user") throw new PeerSettingsError("DOCUMENTS_MANAGED", { key: id });

@@ -99,7 +99,7 @@ export class PeerEditor {
 
   /** Works whoever owns the peer's entry, and for peers without one. */
   async block(nodeId: string, author: string): Promise<void> {
-    this.#checkOther(nodeId);
+    this.check("block", nodeId);
     await this.#parts.services.peerMarks.setBlocked(nodeId, true, author);
   }
 
@@ -132,14 +132,24 @@ export class PeerEditor {
   /** Forgets the peer, with its name and block. The block stays while the peer has an entry under another id. */
   async remove(anyId: string, author: string): Promise<void> {
     const nodeId = this.#listedId(anyId);
-    const { services, federation, forget } = this.#parts;
-    this.#checkKnown(nodeId);
+    const { services, forget } = this.#parts;
+    this.check("remove", nodeId);
     const entry = services.settings.get("peers", nodeId);
-    if (entry !== undefined && entry.owner !== "user") checkUserEntry(federation, "peers", entry);
     if (entry !== undefined) await services.settings.remove("peers", nodeId, author);
     if (this.entryOf(this.#listedId(nodeId)) === undefined) await this.#unblock(nodeId, author);
     await services.peerMarks.setName(nodeId, "", author);
     await forget(nodeId);
+  }
+
+  /** Throws what the change would throw, without making it. */
+  check(change: "block" | "remove", anyId: string): void {
+    if (change === "block") this.#checkOther(anyId);
+    else {
+      const nodeId = this.#listedId(anyId);
+      this.#checkKnown(nodeId);
+      const entry = this.#parts.services.settings.get("peers", nodeId);
+      if (entry !== undefined && entry.owner !== "user") checkUserEntry(this.#parts.federation, "peers", entry);
+    }
   }
 
   /** Peers must see the name as it was typed. */

@@ -51,16 +51,17 @@ export class PolicyEditor {
 
   /** Sets the given fields and keeps the others. */
   async change(name: string, fields: PolicyFields, author: string): Promise<void> {
-    await this.#save(policyWith(this.#editable(name), fields), author);
+    await this.#save(policyWith(this.editable(name), fields), author);
   }
 
   /** Copied files are kept. */
   async remove(name: string, author: string): Promise<void> {
-    this.#editable(name);
+    this.editable(name);
     await this.#parts.settings.remove("policies", name, author);
   }
 
-  #editable(name: string): PolicySetting {
+  /** @throws {PeerSettingsError} unless users may change the policy */
+  editable(name: string): PolicySetting {
     const entry = this.get(name);
     checkUserEntry(this.#parts.federation, "policies", entry);
     return entry.value;

@@ -110,6 +110,11 @@ export class SentRequests implements Component {
     return requests.length;
   }
 
+  /** The node ids of the peers that `send` asks. */
+  recipients(): readonly string[] {
+    return this.#parts.peers();
+  }
+
   /** Polls all due requests sequentially. Never rejects. */
   sendAll(): Promise<void> {
     this.#round = this.#round.then(() => this.#sendDue());

@@ -6,7 +6,6 @@ import { surt } from "../../archive/captures/surt.ts";
 import { type AccessScope, hiddenRangesOf, scopeOf } from "../../archive/catalog/access.ts";
 import type { CatalogBlob } from "../../archive/catalog/blob-row.ts";
 import type { FilesWithCapturesInput } from "../../archive/catalog/files-with-captures.ts";
-import { ruleSetOf } from "../../archive/catalog/rule-set.ts";
 import type { ChecksumService } from "../../archive/checksums/checksums.ts";
 import type { CollectionList } from "../../archive/collections/collection-list.ts";
 import { createTotals } from "../../archive/collections/collection-totals.ts";
@@ -27,16 +26,18 @@ import type { PeerMarks } from "../../archive/settings/peer-marks.ts";
 import type { Settings } from "../../archive/settings/settings.ts";
 import type { FileEvents } from "../../archive/storage/file-events.ts";
 import type { LostObjects } from "../../archive/storage/lost-objects.ts";
-import { type Hiding, hiddenCaptures } from "../../archive/withdrawals/hidden-captures.ts";
+import { type Hiding, hiddenCaptures, hidingOf } from "../../archive/withdrawals/hidden-captures.ts";
 import { previewHidden } from "../../archive/withdrawals/hidden-preview.ts";
 import { type OtherCollections, otherCollections } from "../../archive/withdrawals/other-collections.ts";
 import type { WithdrawalCounts } from "../../archive/withdrawals/withdrawal-counts.ts";
 import type { WithdrawnPages } from "../../archive/withdrawals/withdrawn-pages.ts";
+import { DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
 import type { ContentReader } from "../../features/exports/content-reader.ts";
 import { createExportService } from "../../features/exports/export-service.ts";
 import { createWatchService } from "../../features/watches/watch-service.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { PackageSigner } from "../../protocol/package-signature.ts";
+import { previewLoss } from "../../replay/loss-preview.ts";
 import { createPackageService } from "../../replay/wacz/wacz-export.ts";
 import { createCaptureRecords } from "../../replay/warc-records.ts";
 import { captureServices } from "./capture-services.ts";
@@ -191,7 +192,7 @@ function withdrawalService(engines: Engines, others: OtherCollections): Withdraw
 }
 
 function pageWithdrawalService(
-  { index, collectionList, withdrawnPages: pages }: Engines,
+  { index, integrity, collectionList, withdrawnPages: pages }: Engines,
   others: OtherCollections,
 ): PageWithdrawalService {
   const filesWith = async (query: FilesWithCapturesInput, signal: AbortSignal): Promise<ReadonlySet<string>> => {
@@ -217,9 +218,15 @@ function pageWithdrawalService(
     covered: (collection, withdrawn, signal) =>
       previewHidden(index, { collection, ranges: hiddenCaptures(withdrawn), before: [] }, signal),
     stillShownIn: others.showing,
-    previewExcluded: (collection, rules, signal) => {
-      const ranges = ruleSetOf({ ...rules, embargoSeconds: 0 }, new Date()).ranges();
-      return previewHidden(index, { collection, ranges, before: withdrawnIn(pages, collection) }, signal);
+    previewLoss: (name, change, signal) => {
+      const [now, withdrawn] = [new Date(), pages.hiddenIn(name)];
+      const entry = collectionList.all().find((one) => one.name === name) ?? { ...DEFAULT_COLLECTION, name };
+      const before = scopeOf("rules" in change ? entry : { ...entry, embargoSeconds: 0 }, now, withdrawn);
+      const count = (after: AccessScope | string) =>
+        previewLoss({ captures: index, open: integrity.open }, { before, after }, signal);
+      if ("file" in change) return count(change.file);
+      if ("rules" in change) return count(scopeOf({ ...change.rules, name }, now, withdrawn));
+      return count({ ...before, hidings: [...(before.hidings ?? []), hidingOf(hiddenCaptures(change.page))] });
     },
     restrictedOf: (collection, hashes, signal) =>
       filesWith({ collection, hashes, captures: pages.hiddenIn(collection)?.ranges() ?? [] }, signal),

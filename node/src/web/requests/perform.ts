@@ -15,7 +15,7 @@ export interface PerformServices extends InvokeServices {
 export function perform<Needs, Input extends TObject, Result>(
   services: NoInfer<Needs> & PerformServices,
   request: FastifyRequest,
-  operation: Operation<Needs, Input, Result>,
+  operation: Operation<Needs, Input, Result, never>,
   input: NoInfer<Accepted<Static<Input>>>,
 ): Promise<Result> {
   const invocation = {

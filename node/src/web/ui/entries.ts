@@ -36,9 +36,9 @@ export function entryActions(path: string, key: string, formToken: string, contr
   return html`<form class="entry-actions" method="post" action="${path}">${formTokenField(formToken)}<input type="hidden" name="key" value="${key}">${controls}</form>`;
 }
 
-/** @param title - of the entry, for screen readers */
-export function entryButton(action: string, label: string, title: string): Html {
-  return html`<button class="${minorButtonClass(action)}" name="do" value="${action}" aria-label="${label}: ${title}">${label}</button>`;
+/** @param title - of the entry, for screen readers @param path - in place of that of its form */
+export function entryButton(action: string, label: string, title: string, path?: string): Html {
+  return html`<button class="${minorButtonClass(action)}" name="do" value="${action}"${path && html` formaction="${path}"`} aria-label="${label}: ${title}">${label}</button>`;
 }
 
 /** Where an entry of another owner is changed. @param fields - its place in the file and in an ArchiveNode */

@@ -2,6 +2,7 @@
  * Keeps a record for each crawl of the settings model, whoever owns it. Applies commands, changed definitions, schedules
  * and progress to the records, and tells the crawl thread what to do.
  */
+
 import { isDeepStrictEqual } from "node:util";
 import { SettingsError } from "../../../archive/errors.ts";
 import type { Entry, Settings } from "../../../archive/settings/settings.ts";
@@ -17,7 +18,7 @@ import type {
   CrawlSettings,
   CrawlStatus,
 } from "../crawl-service.ts";
-import { CrawlError } from "../errors.ts";
+import { CrawlError, checkDeletable } from "../errors.ts";
 import type { CrawlUrls } from "../frontier/crawl-urls.ts";
 import { firstSeedUrls } from "../frontier/seed-list.ts";
 import type { CrawlProgress, CrawlTask } from "../run/crawl-calls.ts";
@@ -216,7 +217,7 @@ export class CrawlLifecycle implements CrawlService {
       case "schedule":
         return this.#define(withSchedule(settings, change.schedule, nowMs()), author);
       case "delete":
-        if (!record.isOver) throw new CrawlError("CHANGE_REFUSED", { reason: "stop the crawl before you delete it" });
+        checkDeletable(record);
         await this.#parts.settings.remove("crawls", name, author).catch(rethrowAsCrawlError);
         await this.#retire(name);
         return changed();

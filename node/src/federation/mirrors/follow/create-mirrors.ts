@@ -39,7 +39,7 @@ export function createMirrors(given: MirrorsParts): {
   const follower = new Follower({ ...shared, keeper });
   const parts = { ...shared, keeper, follower };
   const indexes: IndexMirrors = new IndexMirrors({ ...parts, indexFiles });
-  const { add, change, remove, consent, decline, adopt } = new MirrorEditor(parts);
+  const { add, change, remove, checkRemoval, consent, decline, adopt } = new MirrorEditor(parts);
   const service: Mirrors = {
     followed: follower,
     indexOf: (name) => indexes.get(name)?.progress,
@@ -53,6 +53,7 @@ export function createMirrors(given: MirrorsParts): {
     add,
     change,
     remove,
+    checkRemoval,
     consent,
     decline,
     adopt,

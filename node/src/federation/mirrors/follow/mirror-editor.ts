@@ -88,18 +88,11 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
 
   readonly remove: Mirrors["remove"] = async (name, files, author) => {
     const { services, keeper, follower } = this.#parts;
-    const { settings, mirrorStates } = services;
+    const { settings } = services;
     const signal = follower.lifetime;
     {
       using _lock = await keeper.lock(name, signal);
-      const entry = settings.get("mirrors", name);
-      // The files under the name of an entry without effect are not its own.
-      const state = entry === undefined ? mirrorStates.all.get(name) : keeper.stateOf(entry.value);
-      if (entry === undefined && (state === undefined || state.isAdopted === true)) {
-        throw new MirrorError("MIRROR_UNKNOWN", { name });
-      }
-      if (entry !== undefined) checkUserEntry({ allowsUserEntries: true }, "mirrors", entry);
-      if (state?.takingOver !== undefined) throw new MirrorError("TAKE_OVER_RUNNING", { name });
+      const { entry, state } = this.#removable(name);
       if (entry !== undefined) await settings.remove("mirrors", name, author);
       const deletes = files === "delete" && state?.rules !== undefined;
       if (deletes) await this.#delete(name, state, author);
@@ -107,6 +100,8 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
     }
     await keeper.update(name, signal);
   };
+
+  readonly checkRemoval: Mirrors["checkRemoval"] = (name) => this.#removable(name).state?.rules !== undefined;
 
   readonly consent: Mirrors["consent"] = async (name, id, author) => {
     const { services, keeper, follower } = this.#parts;
@@ -160,6 +155,19 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
     await this.#record(author, "adopt-collection", name, this.#origin(state.owner, state.collection) + note);
     await records.remove(refOf(state));
   };
+
+  #removable(name: string) {
+    const { services, keeper } = this.#parts;
+    const entry = services.settings.get("mirrors", name);
+    // The files under the name of an entry without effect are not its own.
+    const state = entry === undefined ? services.mirrorStates.all.get(name) : keeper.stateOf(entry.value);
+    if (entry === undefined && (state === undefined || state.isAdopted === true)) {
+      throw new MirrorError("MIRROR_UNKNOWN", { name });
+    }
+    if (entry !== undefined) checkUserEntry({ allowsUserEntries: true }, "mirrors", entry);
+    if (state?.takingOver !== undefined) throw new MirrorError("TAKE_OVER_RUNNING", { name });
+    return { entry, state };
+  }
 
   #checkNew(setting: MirrorSetting): void {
     const { services, presentId, nodeId } = this.#parts;

@@ -69,6 +69,8 @@ export interface Mirrors {
    * `delete`: its files are deleted, and its name stays reserved. Also for a mirror in the state `Removed`.
    */
   readonly remove: (name: string, files: "keep" | "delete", author: string) => Promise<void>;
+  /** Throws what `remove` would throw. @returns whether the mirror has a collection, whose files it could delete */
+  readonly checkRemoval: (name: string) => boolean;
   /** Works whoever owns the entry. @param id - of a pending consent @throws {MirrorError} `CONSENT_OUTDATED` */
   readonly consent: (name: string, id: string, author: string) => Promise<void>;
   /** The owner is told. Consent remains possible. @throws {MirrorError} `CONSENT_OUTDATED` */

@@ -1,4 +1,5 @@
 /** Lists the holders of this archive's collections with what they have confirmed, and admits new ones. */
+
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import type {
@@ -14,6 +15,7 @@ import { filesOf } from "../follow/stored-files.ts";
 import type { RecordStore } from "../records/record-store.ts";
 import type { Confirmation, Confirmations } from "./confirmations.ts";
 import type { PublishOptions } from "./publisher.ts";
+import { type OwnerPeers, recordContent } from "./record-content.ts";
 
 export interface HoldersParts {
   readonly services: Pick<ArchiveServices, "blobs" | "withdrawnPages">;
@@ -21,6 +23,7 @@ export interface HoldersParts {
   readonly confirmations: Pick<Confirmations, "of">;
   /** Brings the record up to date. @returns `false` while nothing may be signed */
   readonly refresh: (collection: string, options?: PublishOptions) => Promise<boolean>;
+  readonly ofOwner: OwnerPeers;
   readonly isTrusted: (nodeId: string) => boolean;
   /** Whether the peer announces the feature `mirror-rules`. */
   readonly canEnforce: (nodeId: string) => boolean;
@@ -39,22 +42,36 @@ export class Holders {
     this.#parts = parts;
   }
 
-  /** @param rules - for a preview: those that would apply instead */
-  async report(
-    collection: CollectionConfig,
-    signal: AbortSignal,
-    rules: CollectionRules = collection,
-  ): Promise<CollectionHolders> {
+  async report(collection: CollectionConfig, signal: AbortSignal): Promise<CollectionHolders> {
     return {
       ...(await this.list(collection.name)),
-      needCustodian: await this.#custodyNeed(collection.name, rules, signal),
+      needCustodian: await this.custodyNeed(collection.name, collection, signal),
     };
   }
 
   async list(collection: string): Promise<Omit<CollectionHolders, "needCustodian">> {
-    const { store, confirmations, refresh, nameOf } = this.#parts;
+    const { store, refresh } = this.#parts;
     // Nobody has confirmed rules that could not be signed.
     const isSigned = store.own(collection) !== undefined && (await refresh(collection).catch(() => false));
+    return this.#listed(collection, isSigned);
+  }
+
+  /** The holders in the record that was signed last. Unlike `list`, it writes nothing. */
+  known(collection: string): readonly CollectionHolder[] {
+    return this.#listed(collection, false).holders;
+  }
+
+  /** Those of the known holders that the record would admit if the collection had these settings. */
+  admittedUnder(entry: CollectionConfig): readonly string[] {
+    const record = this.#parts.store.own(entry.name);
+    if (record === undefined) return [];
+    const { description, mirrors, enforcers = [] } = record;
+    const state = { entry, description, image: undefined, policies: [], mirrors, enforcers };
+    return knownHolders({ ...record, enforcers: [], ...recordContent(state, this.#parts.ofOwner) });
+  }
+
+  #listed(collection: string, isSigned: boolean): Omit<CollectionHolders, "needCustodian"> {
+    const { store, confirmations, nameOf } = this.#parts;
     const record = store.own(collection);
     if (record === undefined) return { holders: [] };
     const rulesVersion = rulesVersionOf(record);
@@ -90,7 +107,8 @@ export class Holders {
     return undefined;
   }
 
-  async #custodyNeed(collection: string, rules: CollectionRules, signal: AbortSignal): Promise<CustodyNeed> {
+  /** The files that only custodians could copy under these rules. */
+  async custodyNeed(collection: string, rules: CollectionRules, signal: AbortSignal): Promise<CustodyNeed> {
     const { services } = this.#parts;
     const need: CustodyNeed = { files: 0, isCut: false, examples: [] };
     const isPrivate = rules.access === "Private";

@@ -1,0 +1,41 @@
+/** Runs a command with `--dry-run`: its first change is replaced by the preview, and the command ends there. */
+import type { Effects } from "../contract/effects.ts";
+import { PREVIEW_SUFFIX } from "../contract/operation-calls.ts";
+import type { Call, OperationName } from "../features/operations.ts";
+import { ControlError } from "../operations/errors.ts";
+import type { Io } from "./command-io.ts";
+
+export const DRY_RUN = { "--dry-run": "Only show what it would do. Needs a running node." } as const;
+
+/** What commands read before their change. No other operation is sent under its own name. */
+export const LOOKUPS: ReadonlySet<OperationName> = new Set(["peer-list", "peer-list-all", "peer-self", "source-show"]);
+
+type CallIfRunning = (name: never, input: never) => Promise<{ readonly result: unknown } | undefined>;
+
+/** @param run - the command, which must reach the archive only through `call` */
+export async function dryRun(run: (call: Call) => Promise<number>, send: CallIfRunning, io: Io): Promise<number> {
+  const ask = async (name: string, input: unknown): Promise<unknown> => {
+    const response = await send(name as never, input as never).catch(refuseUnsupported);
+    if (response === undefined) throw new ControlError("NEEDS_NODE", {});
+    return response.result;
+  };
+  const ended = Promise.withResolvers<number>();
+  const call = (name: OperationName, input: unknown): Promise<unknown> => {
+    if (LOOKUPS.has(name)) return ask(name, input);
+    ended.resolve(ask(`${name}${PREVIEW_SUFFIX}`, input).then((effects) => show(effects as Effects, io)));
+    // It never settles, so the command can neither report success nor go on to another change.
+    return new Promise(() => undefined);
+  };
+  return Promise.race([ended.promise, run(call as Call)]);
+}
+
+function refuseUnsupported(error: Error): never {
+  if ((error.cause as { readonly code?: unknown } | undefined)?.code !== "COMMAND_UNKNOWN") throw error;
+  const message = "the running node is of an earlier release, which has no dry runs; nothing was changed";
+  throw new ControlError("REFUSED", { message }, { cause: error.cause });
+}
+
+async function show(effects: Effects, io: Io): Promise<number> {
+  const { effectsText } = await import("../features/previews/effect-items.ts");
+  return io.show(effects, `${effectsText(effects)}\nThis was a dry run: nothing was changed.`);
+}

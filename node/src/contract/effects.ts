@@ -1,0 +1,78 @@
+/** What a change that takes something away will do. It is the result of every preview. */
+import Type, { type Static } from "typebox";
+
+const count = (description: string) => Type.Integer({ minimum: 0, description });
+
+const PartnerEffectSchema = Type.Object({
+  nodeId: Type.String(),
+  name: Type.String(),
+  effect: Type.Enum([
+    "hides",
+    "erases",
+    "closes",
+    "stops-following",
+    "keeps-copy",
+    "asked",
+    "not-followed",
+    "loses-copy",
+    "stops-crawling",
+    "reassigns",
+    "unknown",
+  ]),
+  collection: Type.Optional(Type.String({ description: "Its name in this archive" })),
+});
+export type PartnerEffect = Static<typeof PartnerEffectSchema>;
+
+const NoteSchema = Type.Object({
+  code: Type.Enum([
+    "withdrawn-from",
+    "still-in",
+    "future-captures",
+    "files-restricted",
+    "other-copies",
+    "bytes-erased",
+    "bytes-remain",
+    "fewer-readers",
+    "collection-deleted",
+    "tags-deleted",
+    "intake-stops",
+    "copies-kept",
+    "mirror-kept",
+    "fewer-copies",
+    "in-place-unserved",
+    "peer-refused",
+    "block-lifted",
+    "entry-removed",
+  ]),
+  subject: Type.Optional(Type.String({ description: "The name or the number that it is about" })),
+});
+export type EffectNote = Static<typeof NoteSchema>;
+
+export const EffectsSchema = Type.Object({
+  captures: count("Captures that will no longer be shown"),
+  isCut: Type.Boolean({ description: "The count of captures was cut short, so there may be more" }),
+  addresses: Type.Array(Type.String(), { description: "The first of their URLs" }),
+  first: Type.Optional(Type.String({ description: "Time of the oldest" })),
+  last: Type.Optional(Type.String({ description: "Time of the newest" })),
+  revisits: count("Other captures that stay listed but lose their content, because they refer to one of these"),
+  areRevisitsCut: Type.Boolean({ description: "The count of revisits was cut short, so there may be more" }),
+  files: count("Files that will no longer be served"),
+  bytes: count("Their size"),
+  partners: Type.Array(PartnerEffectSchema, { description: "What is expected at each partner. None is contacted" }),
+  notes: Type.Array(NoteSchema, { description: "Further effects" }),
+  canUndo: Type.Boolean({ description: "Whether this archive can reverse the change" }),
+});
+export type Effects = Static<typeof EffectsSchema>;
+
+export const NO_EFFECTS: Effects = {
+  captures: 0,
+  isCut: false,
+  addresses: [],
+  revisits: 0,
+  areRevisitsCut: false,
+  files: 0,
+  bytes: 0,
+  partners: [],
+  notes: [],
+  canUndo: true,
+};

@@ -1,0 +1,58 @@
+/** What a change or the deletion of a collection takes away. */
+import { areAsStrict, hidesCaptures, rulesOf } from "../../contract/collection-rules.ts";
+import type { EffectNote } from "../../contract/effects.ts";
+import type { CollectionConfig } from "../../contract/settings/collections.ts";
+import type { Previewed } from "../../operations/operation.ts";
+import type { FeatureOptions } from "../options.ts";
+import { atHolders, type ContentNeeds } from "../previews/content-effects.ts";
+
+export type EffectNeeds = ContentNeeds & Pick<FeatureOptions, "collectionHolders" | "collections" | "tags">;
+
+const HIDES_NOTHING = { embargoSeconds: 0, exclude: [], visibilityRules: [] };
+const FOR_EVERYONE = { access: "Public" } as const;
+
+export async function changeEffects(
+  needs: EffectNeeds,
+  before: CollectionConfig,
+  after: CollectionConfig,
+  signal: AbortSignal,
+): Promise<Previewed> {
+  const { name } = before;
+  const isStricterWith = (ignored: Partial<CollectionConfig>) =>
+    !areAsStrict({ ...before, ...ignored }, { ...after, ...ignored });
+  const [hasFewerReaders, hidesMore] = [isStricterWith(HIDES_NOTHING), isStricterWith(FOR_EVERYONE)];
+  const admitted = needs.collectionHolders.admittedUnder(after);
+  const ofAdmitted = hasFewerReaders || hidesMore ? "hides" : undefined;
+  const partners = atHolders(needs, name, ({ nodeId }) => (admitted.includes(nodeId) ? ofAdmitted : "closes"));
+  const notes: readonly (EffectNote | false)[] = [
+    hasFewerReaders && { code: "fewer-readers", subject: name },
+    hidesMore && { code: "future-captures" },
+    hidesMore && hidesCaptures(after) && { code: "files-restricted" },
+    ofAdmitted !== undefined && { code: "other-copies" },
+  ];
+  return {
+    ...(hidesMore && (await needs.withdrawnPages.previewLoss(name, { rules: rulesOf(after) }, signal))),
+    partners: ofAdmitted === undefined ? partners.filter(({ effect }) => effect === "closes") : partners,
+    notes: notes.filter((note) => note !== false),
+    canUndo: true,
+  };
+}
+
+export async function deletionEffects(needs: EffectNeeds, name: string): Promise<Previewed> {
+  const { files = 0, bytes = 0, captures = 0 } = (await needs.collections.totals()).get(name) ?? {};
+  const tagged = needs.tags.all([name]).length;
+  return {
+    captures,
+    files,
+    bytes,
+    partners: atHolders(needs, name, () => "closes"),
+    notes: [
+      { code: "bytes-erased" },
+      { code: "collection-deleted", subject: name },
+      ...(tagged === 0 ? [] : [{ code: "tags-deleted", subject: String(tagged) } as const]),
+      { code: "intake-stops" },
+      { code: "other-copies" },
+    ],
+    canUndo: false,
+  };
+}

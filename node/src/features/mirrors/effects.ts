@@ -1,0 +1,53 @@
+/** What removing a mirror, or consenting to a change of its owner, takes away. */
+import type { PartnerEffect } from "../../contract/effects.ts";
+import type { MirrorStatus } from "../../contract/mirror-status.ts";
+import { MirrorError } from "../../federation/mirrors/follow/errors.ts";
+import type { Call, Previewed } from "../../operations/operation.ts";
+import type { FeatureOptions } from "../options.ts";
+
+export type MirrorEffectNeeds = Pick<FeatureOptions, "access" | "collections" | "federation" | "mirrors">;
+
+export async function removalEffects(
+  needs: MirrorEffectNeeds,
+  { name, files }: { readonly name: string; readonly files?: "keep" | "delete" },
+  { caller, signal }: Call,
+): Promise<Previewed> {
+  const hasCollection = needs.mirrors.checkRemoval(name);
+  if (!hasCollection) return { notes: [{ code: "entry-removed", subject: name }], canUndo: true };
+  const { status } = await needs.mirrors.get(name, signal);
+  if (files !== "delete")
+    return { partners: atOthers(needs, status, "not-followed"), notes: [{ code: "mirror-kept" }], canUndo: true };
+  // Nobody here may know what a dark copy contains.
+  const totals = needs.access.isReadable(caller, name) ? (await needs.collections.totals()).get(name) : undefined;
+  return {
+    captures: totals?.captures ?? 0,
+    files: status.files,
+    bytes: status.bytes,
+    partners: atOthers(needs, status, status.indexOnly === true ? "not-followed" : "loses-copy"),
+    notes: [{ code: "bytes-erased" }, { code: "collection-deleted", subject: name }],
+    canUndo: false,
+  };
+}
+
+export async function consentEffects(
+  needs: MirrorEffectNeeds,
+  { name, id }: { readonly name: string; readonly id: string },
+  { signal }: Call,
+): Promise<Previewed> {
+  const { status } = await needs.mirrors.get(name, signal);
+  const change = [...status.pending, ...(status.declined ?? [])].find((one) => one.id === id);
+  if (change === undefined) throw new MirrorError("CONSENT_OUTDATED", { name });
+  if (change.kind === "fewerCopies") return { notes: [{ code: "fewer-copies" }], canUndo: false };
+  if (change.kind !== "deletions") return { canUndo: false };
+  const partners = atOthers(needs, status, "loses-copy");
+  return { files: change.files, bytes: change.bytes, partners, notes: [{ code: "bytes-erased" }], canUndo: false };
+}
+
+function atOthers(
+  { federation }: MirrorEffectNeeds,
+  { peer, holders }: MirrorStatus,
+  effect: PartnerEffect["effect"],
+): readonly PartnerEffect[] {
+  const ids = new Set([peer, ...holders.map(({ nodeID }) => nodeID)].map((id) => federation.settings.currentId(id)));
+  return [...ids].map((nodeId) => ({ nodeId, name: federation.names.of(nodeId), effect }));
+}

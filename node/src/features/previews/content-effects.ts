@@ -1,0 +1,86 @@
+/** What a withdrawal or a deletion does to the captures of a collection, and at its holders. */
+import type { ArchiveServices } from "../../archive/archive.ts";
+import type { AddressInTime } from "../../contract/address-in-time.ts";
+import type { CollectionHolder } from "../../contract/collection-holders.ts";
+import type { EffectNote, PartnerEffect } from "../../contract/effects.ts";
+import type { Holders } from "../../federation/mirrors/owner/holders.ts";
+import type { Previewed } from "../../operations/operation.ts";
+
+export interface ContentNeeds extends Pick<ArchiveServices, "blobs" | "withdrawnPages"> {
+  readonly collectionHolders: Pick<Holders, "known">;
+}
+
+type Effect = PartnerEffect["effect"];
+
+/** @param effectAt - for a holder that follows the collection; `undefined` if nothing changes there */
+export function atHolders(
+  { collectionHolders }: Pick<ContentNeeds, "collectionHolders">,
+  collection: string,
+  effectAt: (holder: CollectionHolder) => Effect | undefined,
+): PartnerEffect[] {
+  return collectionHolders.known(collection).flatMap((holder) => {
+    const { nodeId, name, role, state } = holder;
+    const ofFormerHolder = state === "closed" ? "keeps-copy" : "unknown";
+    const effect = role === "not-admitted" ? ofFormerHolder : effectAt(holder);
+    return effect === undefined ? [] : { nodeId, name, effect, collection };
+  });
+}
+
+export async function pageEffects(
+  needs: ContentNeeds,
+  collection: string,
+  page: AddressInTime,
+  signal: AbortSignal,
+): Promise<Previewed> {
+  return {
+    ...(await needs.withdrawnPages.previewLoss(collection, { page }, signal)),
+    partners: atHolders(needs, collection, () => "hides"),
+    notes: [{ code: "future-captures" }, { code: "files-restricted" }, { code: "other-copies" }],
+    canUndo: true,
+  };
+}
+
+/** @returns `undefined` if the collection does not hold the file */
+export async function fileEffects(
+  needs: ContentNeeds,
+  collection: string,
+  hash: string,
+  signal: AbortSignal,
+): Promise<Previewed | undefined> {
+  const file = await needs.blobs.blob(collection, hash, signal);
+  if (file === undefined) return undefined;
+  const { inPlaceAt: subject } = file;
+  const bytes: EffectNote = subject === undefined ? { code: "bytes-erased" } : { code: "bytes-remain", subject };
+  // An index has no file to erase, and a removed mirror follows only restrictions.
+  const erases = ({ role }: CollectionHolder) => role === "holder" || role === "custodian";
+  return {
+    ...(await needs.withdrawnPages.previewLoss(collection, { file: hash }, signal)),
+    files: 1,
+    bytes: file.size,
+    partners: atHolders(needs, collection, (holder) => (erases(holder) ? "erases" : "hides")),
+    notes: [bytes, { code: "other-copies" }],
+    canUndo: false,
+  };
+}
+
+/** The effects of several changes together. */
+export function combined(all: readonly Previewed[]): Previewed {
+  const sum = (key: "captures" | "revisits" | "files" | "bytes") =>
+    all.reduce((total, one) => total + (one[key] ?? 0), 0);
+  const times = all.flatMap(({ first, last }) => [first ?? [], last ?? []].flat()).sort();
+  const notes = all.flatMap((one) => one.notes ?? []).map((note) => [`${note.code} ${note.subject}`, note] as const);
+  return {
+    captures: sum("captures"),
+    isCut: all.some(({ isCut }) => isCut === true),
+    addresses: [...new Set(all.flatMap(({ addresses = [] }) => addresses))],
+    first: times[0],
+    last: times.at(-1),
+    revisits: sum("revisits"),
+    areRevisitsCut: all.some(({ areRevisitsCut }) => areRevisitsCut === true),
+    files: sum("files"),
+    bytes: sum("bytes"),
+    partners: all.flatMap(({ partners = [] }) => partners),
+    notes: [...new Map(notes).values()],
+    canUndo: all.every(({ canUndo }) => canUndo),
+  };
+}

@@ -1,0 +1,56 @@
+/** Says what a change will do, on a page and on the command line. Pure. */
+import type { Effects } from "../../contract/effects.ts";
+import type { Accepted } from "../../operations/operation.ts";
+import { FORMATS } from "../../web/ui/formats.ts";
+import { type Html, html } from "../../web/ui/html.ts";
+import type { Catalog, Language } from "../../web/ui/language.ts";
+import { de } from "./texts.de.ts";
+import { en } from "./texts.en.ts";
+
+export const PREVIEW_TEXTS: Catalog<typeof en> = { en, de };
+
+export type ShownEffects = Accepted<Effects>;
+
+export function takesAway({ captures, isCut, files, partners, notes }: ShownEffects): boolean {
+  return isCut || captures + files + partners.length + notes.length > 0;
+}
+
+export function effectsSection(effects: ShownEffects, language: Language): Html {
+  const t = PREVIEW_TEXTS[language];
+  const { facts, period, partners } = linesOf(effects, language);
+  const addresses = effects.addresses.map((address) => html`<li class="url">${address}</li>`);
+  return html`<div id="preview"><h2>${t.heading}</h2><ul>${facts.map((fact) => html`<li>${fact}</li>`)}</ul>
+${period && html`<p class="facts">${period}</p><ul>${addresses}</ul>`}
+${partners.length === 0 ? undefined : html`<h3>${t.atPartners}</h3><ul>${partners.map(([who, what]) => html`<li><b>${who}</b>: ${what}</li>`)}</ul>`}</div>`;
+}
+
+export function effectsText(effects: ShownEffects): string {
+  const { facts, period, partners } = linesOf(effects, "en");
+  const list = (heading: string | undefined, items: readonly string[]) =>
+    items.length === 0 ? [] : [heading, ...items.map((item) => `  ${item}`)];
+  const atPartners = partners.map(([who, what]) => `${who}: ${what}`);
+  return [...facts, ...list(period, effects.addresses), ...list(`${en.atPartners}:`, atPartners)].join("\n");
+}
+
+/** A command may talk to a later release, whose codes are then shown as they are. */
+function linesOf(effects: ShownEffects, language: Language) {
+  const t = PREVIEW_TEXTS[language];
+  const { captures, isCut, revisits, areRevisitsCut, files, notes } = effects;
+  const [first, last] = [effects.first, effects.last].map((time) => time && FORMATS[language].day(time));
+  const undo = effects.partners.some(({ effect }) => effect === "hides") ? t.needsConsent : t.canUndo;
+  const facts = [
+    (captures > 0 || isCut || notes.some(({ code }) => code === "future-captures")) && t.captures(captures, isCut),
+    revisits > 0 ? t.revisits(revisits, areRevisitsCut) : areRevisitsCut && t.revisitsUnknown,
+    files > 0 && t.files(files, effects.bytes),
+    ...notes.map(({ code, subject = "" }) => (code in t.notes ? t.notes[code](subject) : `${code} ${subject}`)),
+    effects.canUndo ? undo : t.cannotUndo,
+  ];
+  return {
+    facts: takesAway(effects) ? facts.filter((fact) => fact !== false) : [t.nothing],
+    period: first && last && (first === last ? t.on(first) : t.between(first, last)),
+    partners: effects.partners.map(({ name, collection, effect }) => [
+      collection === undefined ? name : `${name} (${collection})`,
+      effect in t.partners ? t.partners[effect] : effect,
+    ]),
+  };
+}

@@ -1,0 +1,36 @@
+/** The page that shows what a form will do, and sends the form when the user confirms. Pure. */
+import { formTokenField } from "../../web/ui/elements.ts";
+import { type Html, html } from "../../web/ui/html.ts";
+import type { Language } from "../../web/ui/language.ts";
+import { pageOf } from "../../web/ui/layout.ts";
+import { effectsSection, PREVIEW_TEXTS, type ShownEffects } from "./effect-items.ts";
+import type { en } from "./texts.en.ts";
+
+/** A form is sent to its path with this suffix to be confirmed first. An earlier release has no such route. */
+export const REVIEW = "/review";
+
+export interface Review {
+  readonly effects: ShownEffects;
+  readonly question: keyof typeof en.questions;
+  readonly subject: string;
+  /** Where a user who cancels is led. */
+  readonly back: string;
+  /** Further fields of the form. */
+  readonly choices?: ((language: Language) => Html | undefined) | undefined;
+}
+
+export interface ReviewPage extends Review {
+  readonly action: string;
+  readonly fields: readonly (readonly [string, string])[];
+  readonly formToken: string;
+}
+
+export function reviewPage(page: ReviewPage, language: Language): string {
+  const t = PREVIEW_TEXTS[language];
+  const title = t.questions[page.question](page.subject);
+  const fields = page.fields.map(([name, value]) => html`<input type="hidden" name="${name}" value="${value}">`);
+  const main = html`<h1 class="url">${title}</h1>${effectsSection(page.effects, language)}
+<form class="fields" method="post" action="${page.action}">${formTokenField(page.formToken)}${fields}${page.choices?.(language)}
+<p class="actions"><button class="danger">${t.confirm}</button> <a href="${page.back}">${t.cancel}</a></p></form>`;
+  return pageOf({ language, title, main, query: "" });
+}

@@ -1,0 +1,69 @@
+import { FORMATS } from "../../web/ui/formats.ts";
+import type { en } from "./texts.en.ts";
+
+const { count, number, size } = FORMATS.de;
+const atLeast = (isCut: boolean) => (isCut ? "mindestens " : "");
+
+export const de: typeof en = {
+  heading: "Was das bewirkt",
+  captures: (captures, isCut) => `Ausgeblendet: ${atLeast(isCut)}${count(captures, "Aufnahme", "Aufnahmen")}.`,
+  on: (day) => `Aufgenommen am ${day}. Erste URLs:`,
+  between: (first, last) => `Aufgenommen zwischen dem ${first} und dem ${last}. Erste URLs:`,
+  revisits: (revisits, isCut) =>
+    `Unveränderte Aufnahmen, die ihren Inhalt verlieren, weil er nur in diesen Aufnahmen gespeichert ist: ${atLeast(isCut)}${number(revisits)}.`,
+  revisitsUnknown: "Nicht alle unveränderten Aufnahmen wurden geprüft. Einige können ihren Inhalt verlieren.",
+  files: (files, bytes) => `Nicht mehr abrufbar: ${count(files, "Datei", "Dateien")} (${size(bytes)}).`,
+  notes: {
+    "withdrawn-from": (name) => `Es wird aus der Sammlung ${name} zurückgezogen.`,
+    "still-in": (name) => `Die Sammlung ${name} enthält es weiterhin, bis Sie es auch dort zurückziehen.`,
+    "future-captures": () => "Auch später hinzukommende Aufnahmen werden ausgeblendet.",
+    "files-restricted": () =>
+      "Die gespeicherten Dateien enthalten ausgeblendete Aufnahmen weiterhin. Nur angemeldete Personen können diese Dateien herunterladen, und nur Verwahrer können sie kopieren.",
+    "other-copies": () =>
+      "Spiegel bei Archiven, denen Sie nicht vertrauen, werden unter Umständen geschlossen. Kopien außerhalb von Spiegeln bleiben bestehen.",
+    "bytes-erased": () =>
+      "Die Dateien werden gelöscht, sofern keine andere Sammlung sie enthält und sie nicht in einer Quelle belassen sind. Sicherungen enthalten sie, bis sie ablaufen.",
+    "bytes-remain": (source) =>
+      `Ihr Inhalt bleibt in der Quelle ${source}, in der das Archiv nie etwas löscht. Sie wird nicht erneut indexiert. Muss sie vernichtet werden, löschen Sie sie dort.`,
+    "fewer-readers": (name) => `Manche, die ${name} jetzt lesen können, verlieren den Zugang zu allen Aufnahmen.`,
+    "collection-deleted": (name) =>
+      `Beschreibung und Bild von ${name} werden gelöscht. Links darauf funktionieren nicht mehr, und keine Sammlung kann den Namen wieder tragen.`,
+    "tags-deleted": (tagged) => `Seiten und Dateien, die ihre Schlagwörter verlieren: ${tagged}.`,
+    "intake-stops": () => "Crawls, Quellen und Richtlinien, die sie befüllen, halten an und melden einen Fehler.",
+    "copies-kept": () => "Was bisher kopiert oder aufgenommen wurde, bleibt in diesem Archiv.",
+    "mirror-kept": () =>
+      "Die Dateien bleiben schreibgeschützt erhalten. Neue Einschränkungen des Eigentümers gelten weiterhin für sie.",
+    "fewer-copies": () => "Kopien über die neue Anzahl hinaus können hier gelöscht werden.",
+    "in-place-unserved": () =>
+      "Sie bleiben in der Quelle und sind wieder abrufbar, sobald Sie diese erneut hinzufügen.",
+    "peer-refused": (name) => `${name} kann sich nicht mehr verbinden. Sitzungen und Übertragungen werden beendet.`,
+    "block-lifted": (name) => `Die Sperre von ${name} wird aufgehoben.`,
+    "entry-removed": (name) => `${name} wird entfernt. Keine Aufnahme wird ausgeblendet.`,
+  },
+  atPartners: "Bei Partnerarchiven zu erwarten",
+  partners: {
+    hides: "blendet es ebenfalls aus",
+    erases: "blendet es aus und löscht es, sobald dort zugestimmt wird, was auch im Voraus möglich ist",
+    closes: "schließt seinen Spiegel und behält die Dateien",
+    "stops-following": "erhält keine Änderungen mehr und zeigt seine Kopie weiterhin",
+    "keeps-copy": "behält seine Kopie",
+    asked: "wird um Rücknahme gebeten und entscheidet selbst",
+    "not-followed": "dieses Archiv kopiert nicht mehr von dort",
+    "loses-copy": "kann diese Dateien nicht mehr von diesem Archiv beziehen",
+    "stops-crawling": "crawlt nicht mehr dafür und behält seine Dateien",
+    reassigns: "verteilt die offenen Websites auf die übrigen Teilnehmer",
+    unknown: "unbekannt",
+  },
+  canUndo: "Das lässt sich rückgängig machen.",
+  needsConsent: "Das lässt sich hier rückgängig machen. Spiegel zeigen es erst wieder, wenn dort zugestimmt wird.",
+  cannotUndo: "Das lässt sich nicht rückgängig machen.",
+  nothing: "Dadurch geht nichts verloren.",
+  confirm: "Bestätigen",
+  cancel: "Abbrechen",
+  questions: {
+    block: (name) => `${name} sperren?`,
+    remove: (name) => `${name} entfernen?`,
+    restrict: (name) => `${name} einschränken?`,
+    withdraw: (name) => `${name} zurückziehen?`,
+  },
+};

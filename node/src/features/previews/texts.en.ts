@@ -1,0 +1,70 @@
+import type { EffectNote, PartnerEffect } from "../../contract/effects.ts";
+import { FORMATS } from "../../web/ui/formats.ts";
+
+const { count, size } = FORMATS.en;
+const atLeast = (isCut: boolean) => (isCut ? "at least " : "");
+
+const notes: Readonly<Record<EffectNote["code"], (subject: string) => string>> = {
+  "withdrawn-from": (name) => `It is withdrawn from the collection ${name}.`,
+  "still-in": (name) => `The collection ${name} still has it, until you withdraw it there too.`,
+  "future-captures": () => "Captures that arrive later are hidden too.",
+  "files-restricted": () =>
+    "The stored files keep hidden captures. Only logged-in users can download these files, and only custodians can copy them.",
+  "other-copies": () => "Mirrors at archives that you do not trust may close. Copies outside of mirrors stay.",
+  "bytes-erased": () =>
+    "The files are erased, unless another collection has them or they stay in place at a source. Backups keep them until the backups expire.",
+  "bytes-remain": (source) =>
+    `Its bytes remain at the source ${source}, where the archive never deletes anything. It will not be indexed again. If it must be erased, delete it there.`,
+  "fewer-readers": (name) => `Some who can read ${name} now lose access to all its captures.`,
+  "collection-deleted": (name) =>
+    `The description and the image of ${name} are deleted. Links to it stop working, and no collection can have its name again.`,
+  "tags-deleted": (tagged) => `Pages and files that lose their tags: ${tagged}.`,
+  "intake-stops": () => "Crawls, sources and policies that fill it stop and report an error.",
+  "copies-kept": () => "What was copied or captured so far stays in this archive.",
+  "mirror-kept": () => "The files stay, read-only. The owner's new restrictions still apply to them.",
+  "fewer-copies": () => "Copies beyond the new numbers may be deleted here.",
+  "in-place-unserved": () => "They stay at the source, and are served again when you add it again.",
+  "peer-refused": (name) => `${name} can no longer connect. Its sessions and transfers end.`,
+  "block-lifted": (name) => `The block of ${name} is lifted.`,
+  "entry-removed": (name) => `This removes ${name}. No capture is hidden.`,
+};
+
+export const en = {
+  heading: "What this does",
+  captures: (captures: number, isCut: boolean) =>
+    `This hides ${atLeast(isCut)}${count(captures, "capture", "captures")}.`,
+  on: (day: string) => `Captured on ${day}. First URLs:`,
+  between: (first: string, last: string) => `Captured between ${first} and ${last}. First URLs:`,
+  revisits: (revisits: number, isCut: boolean) =>
+    `Revisits that lose their content, because it is stored only in these captures: ${atLeast(isCut)}${FORMATS.en.number(revisits)}.`,
+  revisitsUnknown: "Not all revisits were checked. Some may lose their content.",
+  files: (files: number, bytes: number) =>
+    `${count(files, "file", "files")} (${size(bytes)}) will no longer be served.`,
+  notes,
+  atPartners: "Expected at partners",
+  partners: {
+    hides: "hides it too",
+    erases: "hides it, and erases it once its administrators consent, which some do in advance",
+    closes: "closes its mirror, and keeps the files",
+    "stops-following": "gets no more changes, and still shows its copy",
+    "keeps-copy": "keeps its copy",
+    asked: "is asked to withdraw it, and decides for itself",
+    "not-followed": "this archive no longer copies from it",
+    "loses-copy": "can no longer get these files from this archive",
+    "stops-crawling": "stops crawling for it, and keeps its files",
+    reassigns: "gives the unfinished sites to the other participants",
+    unknown: "unknown",
+  } satisfies Record<PartnerEffect["effect"], string>,
+  canUndo: "This can be undone.",
+  needsConsent: "This can be undone here. Mirrors show it again only if their administrators consent.",
+  cannotUndo: "This cannot be undone.",
+  nothing: "This takes nothing away.",
+  confirm: "Confirm",
+  cancel: "Cancel",
+  questions: {
+    block: (name: string) => `Block ${name}?`,
+    remove: (name: string) => `Remove ${name}?`,
+    restrict: (name: string) => `Restrict ${name}?`,
+    withdraw: (name: string) => `Withdraw ${name}?`,
+  },
+};

@@ -1,0 +1,33 @@
+/** Finds what a peer's withdrawal request concerns in this archive. */
+import type { ArchiveServices } from "../../archive/archive.ts";
+import { addressProblem } from "../../contract/address-in-time.ts";
+import type { PageWithdrawal } from "../../contract/page-withdrawal.ts";
+import type { CollectionConfig } from "../../contract/settings/collections.ts";
+import type { WithdrawalRequest } from "../../protocol/withdrawal-request.ts";
+
+/** Returns the collections that contain the file or page that a request names. A mirror follows its owner instead. */
+export async function collectionsWith(
+  request: WithdrawalRequest,
+  collections: readonly CollectionConfig[],
+  { holdings, withdrawnPages }: Pick<ArchiveServices, "holdings" | "withdrawnPages">,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const names = collections.flatMap(({ name, mirror }) => (mirror === undefined ? name : []));
+  if (request.file !== undefined) {
+    const holders = new Set((await holdings.holders(request.file, signal)).map(({ collection }) => collection));
+    return names.filter((name) => holders.has(name));
+  }
+  const page = pageOf(request);
+  if (addressProblem(page) !== undefined) return [];
+  const matching: string[] = [];
+  for (const name of names) {
+    if ((await withdrawnPages.preview(name, page, signal)).captures > 0) matching.push(name);
+  }
+  return matching;
+}
+
+export function pageOf({ address = "", since, until, reason }: WithdrawalRequest): PageWithdrawal {
+  const from = since === undefined ? {} : { from: since };
+  const to = until === undefined ? {} : { to: until };
+  return { address, ...from, ...to, reason, tellReaders: true };
+}

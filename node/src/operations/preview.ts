@@ -1,0 +1,37 @@
+/** Derives the preview of an operation: an operation with the same role and input, which changes nothing. */
+import type { TObject } from "typebox";
+import { type Effects, EffectsSchema, NO_EFFECTS } from "../contract/effects.ts";
+import { PREVIEW_SUFFIX } from "../contract/operation-calls.ts";
+import { ControlError } from "./errors.ts";
+import type { Accepted, AnyOperation, Operation, Previewed } from "./operation.ts";
+
+export function previewOf<Needs, Input extends TObject, Result, PreviewNeeds>(
+  operation: Operation<Needs, Input, Result, PreviewNeeds>,
+): Operation<Needs & PreviewNeeds, Input, Accepted<Effects>> {
+  // Opening a stopped archive can write to it, and does not tell what its partners have reported.
+  const { preview, http: _http, whenStopped: _whenStopped, ...checks } = operation;
+  return {
+    ...checks,
+    output: EffectsSchema,
+    audit: "read-only",
+    run: async (needs, input, call) => {
+      if (preview === undefined) throw new ControlError("NO_PREVIEW", {});
+      return { ...NO_EFFECTS, ...(await preview(needs, input, call)) };
+    },
+  };
+}
+
+/** @param name - of an operation, or of its preview */
+export function operationIn<Needs>(
+  operations: Readonly<Record<string, AnyOperation<Needs>>>,
+  name: string,
+): AnyOperation<Needs> | undefined {
+  const key = name.endsWith(PREVIEW_SUFFIX) ? name.slice(0, -PREVIEW_SUFFIX.length) : name;
+  const operation = Object.hasOwn(operations, key) ? operations[key] : undefined;
+  return operation === undefined || key === name ? operation : previewOf(operation);
+}
+
+/** The preview of a removal that concerns neither captures nor partners. @param canUndo - nothing is lost if it is entered again */
+export function entryRemoved(subject: string, canUndo = false): Previewed {
+  return { notes: [{ code: "entry-removed", subject }], canUndo };
+}

@@ -1,0 +1,128 @@
+/** Counts the captures that a change would hide, and the revisits that would lose their content with them. */
+import { type AccessScope, hiddenRangesOf, isVisible } from "../archive/catalog/access.ts";
+import type { CaptureIndex } from "../archive/catalog/capture-index.ts";
+import type { StoredCapture } from "../archive/catalog/stored-capture.ts";
+import type { FileSource } from "../archive/warc/byte-source.ts";
+import { digestKey } from "../archive/warc/digest.ts";
+import { type Loss, summaryOf } from "../archive/withdrawals/hidden-preview.ts";
+import { losesOriginal } from "./raw-capture.ts";
+
+export interface LossDeps {
+  readonly captures: Pick<CaptureIndex, "scan" | "read">;
+  readonly open: (hash: string) => Promise<FileSource>;
+  /** For each of the two counts. */
+  readonly limitMs?: number;
+}
+
+/** What is shown now, and either what will be shown or the hash of the file that will be gone. */
+export interface Change {
+  readonly before: AccessScope;
+  readonly after: AccessScope | string;
+}
+
+type Batches = AsyncIterable<readonly StoredCapture[]>;
+
+const LIMIT_MS = 3_000;
+const BATCH = 1_000;
+/** Most revisits have the URL of their original. This many URLs are looked up before all revisits are read. */
+const FIRST_KEYS = 1_000;
+
+export async function previewLoss(deps: LossDeps, change: Change, signal: AbortSignal): Promise<Loss> {
+  const { before, after } = change;
+  const isLost = (capture: StoredCapture): boolean =>
+    typeof after === "string" ? capture.hash === after : !isVisible(after, capture);
+  const [digests, keys] = [new Set<string>(), new Set<string>()];
+  const hidden = new Count(deps, signal);
+  const summary = await summaryOf(
+    hidden.matching(candidatesFor(deps, change, hidden.signal), (capture) => {
+      if (!isVisible(before, capture) || !isLost(capture)) return false;
+      if (capture.type === "revisit") return true;
+      digests.add(digestKey(capture.digest));
+      keys.add(capture.urlkey);
+      return true;
+    }),
+  );
+
+  const later = new Count(deps, signal);
+  const mayDepend = (capture: StoredCapture): boolean =>
+    capture.type === "revisit" &&
+    (keys.has(capture.urlkey) || digests.has(digestKey(capture.digest))) &&
+    isVisible(before, capture) &&
+    !isLost(capture);
+  let revisits = 0;
+  for await (const revisit of later.matching(revisitsIn(deps, before.name, keys, later.signal), mayDepend)) {
+    const loses = await losesOriginal(deps, before, { revisit, isLost }, later.signal).catch(later.cut);
+    if (loses === true) revisits += 1;
+  }
+  const isCut = summary.isCut || hidden.isCut;
+  return { ...summary, isCut, revisits, areRevisitsCut: isCut || later.isCut };
+}
+
+/** One count with its time limit. */
+class Count {
+  readonly signal: AbortSignal;
+  isCut = false;
+  readonly #caller: AbortSignal;
+
+  constructor({ limitMs = LIMIT_MS }: LossDeps, caller: AbortSignal) {
+    this.#caller = caller;
+    this.signal = AbortSignal.any([caller, AbortSignal.timeout(limitMs)]);
+  }
+
+  /** Something was not counted, because the time is up or a file cannot be read. */
+  readonly cut = (): undefined => {
+    this.#caller.throwIfAborted();
+    this.isCut = true;
+  };
+
+  /** Yields each capture once, even if the batches overlap. */
+  async *matching(batches: Batches, matches: (capture: StoredCapture) => boolean): AsyncGenerator<StoredCapture, void> {
+    const seen = new Set<string>();
+    try {
+      for await (const batch of batches) {
+        for (const capture of batch.filter(matches)) {
+          this.signal.throwIfAborted();
+          const id = `${capture.hash} ${capture.place.offset} ${capture.place.skip}`;
+          if (!seen.has(id)) yield capture;
+          seen.add(id);
+        }
+      }
+    } catch (error) {
+      if (!this.signal.aborted) throw error;
+      this.cut();
+    }
+  }
+}
+
+async function* candidatesFor({ captures }: LossDeps, { before, after }: Change, signal: AbortSignal): Batches {
+  const collection = before.name;
+  if (typeof after !== "string") {
+    const unchanged = new Set(hiddenRangesOf(before).map((range) => JSON.stringify(range)));
+    for (const range of hiddenRangesOf(after)) {
+      if (!unchanged.has(JSON.stringify(range)))
+        yield* captures.scan(collection, { ...range, descending: false }, signal);
+    }
+    return;
+  }
+  const file = await captures.read("blob", { collection, hash: after }, signal);
+  for (let skip = 0; file !== undefined && skip < file.captures; skip += BATCH)
+    yield await captures.read("blobCaptures", { sequence: file.sequence, skip, limit: BATCH }, signal);
+}
+
+async function* revisitsIn(
+  { captures }: LossDeps,
+  collection: string,
+  keys: ReadonlySet<string>,
+  signal: AbortSignal,
+): Batches {
+  if (keys.size === 0) return;
+  const anyTime = { keyTo: undefined, timeFrom: undefined, timeTo: undefined, descending: false };
+  for (const keyFrom of [...keys].slice(0, FIRST_KEYS))
+    yield* captures.scan(collection, { keyFrom, ...anyTime }, signal);
+  for (let after: number | undefined = 0; after !== undefined; ) {
+    const page: { readonly captures: readonly StoredCapture[]; readonly next: number | undefined } =
+      await captures.read("revisits", { collection, after, limit: BATCH }, signal);
+    yield page.captures;
+    after = page.next;
+  }
+}

@@ -1,0 +1,243 @@
+/** Previews say what the change then does, change nothing, and exist for everything that takes something away. */
+import { readdir, readFile } from "node:fs/promises";
+import { createServer } from "node:http";
+import { afterAll, beforeAll, expect, expectTypeOf, onTestFinished, test, vi } from "vitest";
+import { LOOKUPS } from "../../../node/src/cli/dry-run.ts";
+import { createClient } from "../../../node/src/client/client.ts";
+import type { Effects as ClientEffects } from "../../../node/src/client/effects.ts";
+import type { Effects } from "../../../node/src/contract/effects.ts";
+import { OPERATIONS, type OperationInput, type OperationName, type Operations } from "../../../node/src/features/operations.ts";
+import type { AnyOperation } from "../../../node/src/operations/operation.ts";
+import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
+import { socketFile } from "../../../node/src/start/control/socket-path.ts";
+import { MirrorArchive } from "../../testkit/mirror-archives.ts";
+import { runCommandInProcess as run } from "../../testkit/node-command.ts";
+import { tempDir } from "../../testkit/temp-dir.ts";
+import { sampleFile, sha256Of } from "../../testkit/uploads.ts";
+import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
+
+const cleanUp = new AsyncDisposableStack();
+let owner: MirrorArchive;
+let holder: MirrorArchive;
+beforeAll(async () => {
+  ({ owner, holder } = await MirrorArchive.startAll(cleanUp, "owner", "holder"));
+});
+afterAll(() => cleanUp.disposeAsync());
+
+const clientOf = ({ node }: MirrorArchive, token = node.token) =>
+  createClient<Operations>({ server: node.webUrl ?? "", token });
+const preview = <N extends OperationName>(name: N, input: OperationInput<N>, at = owner) =>
+  clientOf(at).preview(name, input);
+const effectsAt = ({ id }: MirrorArchive, { partners }: ClientEffects) =>
+  partners.filter(({ nodeId }) => nodeId === id).map(({ effect, collection = "" }) => `${effect} ${collection}`.trim());
+
+const DIGEST = { "WARC-Payload-Digest": `sha1:${"A".repeat(32)}` };
+const original = (uri: string, year: number) =>
+  warcRecord({ uri, date: `${year}-01-01T00:00:00Z`, block: httpResponse({ body: "same" }), fields: DIGEST });
+const revisit = (uri: string, year: number, refersTo: string) =>
+  warcRecord({
+    type: "revisit",
+    uri,
+    date: `${year}-01-01T00:00:00Z`,
+    block: httpResponse({ body: "" }),
+    fields: { ...DIGEST, "WARC-Refers-To-Target-URI": refersTo },
+  });
+
+/** Two originals in one file. Another file has two revisits of `a`, one under another URL, and one of `b`. */
+async function deduplicated(name: string) {
+  const [a, b, c] = [`http://${name}.example/a`, `http://${name}.example/b`, `http://${name}.example/c`] as const;
+  const originals = gzipEach([original(a, 2010), original(b, 2010)]);
+  await owner.place.ask("collection-add", { name, access: "Public" });
+  for (const bytes of [originals, gzipEach([revisit(a, 2012, a), revisit(c, 2012, a), revisit(b, 2012, b)])])
+    expect((await owner.api.upload(bytes, name)).status).toBe(201);
+  /** As readers find it. */
+  const measure = async () => {
+    const get = (path: string) => fetch(`${owner.node.webUrl}/${name}/${path}`);
+    const lines = (await (await get(`cdx?url=${name}.example/*&output=json`)).text()).split("\n");
+    const listed = lines.filter((line) => line.includes("urlkey")).map((line) => JSON.parse(line) as Record<string, string>);
+    let broken = 0;
+    for (const { url, timestamp } of listed) {
+      const response = await get(`${timestamp}id_/${url}`);
+      if ((await response.text()) !== "same") broken += 1;
+    }
+    return { captures: 5 - listed.length, revisits: broken };
+  };
+  expect(await measure()).toEqual({ captures: 0, revisits: 0 });
+  return { a, b, hash: sha256Of(originals), size: originals.length, measure };
+}
+
+async function mirrored(name: string) {
+  const file = sampleFile({ name, pages: 3 });
+  await owner.place.ask("collection-add", { name, access: "Public" });
+  await owner.upload(name, file);
+  await holder.addMirror(name, owner, {});
+  await holder.untilShown(name, file.urls[0]);
+  await owner.untilHolder(name, holder, { state: "confirmed" });
+  return file;
+}
+
+test("every operation that takes something away has a preview", () => {
+  const withoutPreview = Object.entries<AnyOperation>(OPERATIONS)
+    .filter(([, { audit, preview: has }]) => audit !== "read-only" && has === undefined)
+    .filter(([name, { summary }]) =>
+      /\b(withdraw|delete|remove|revoke|block|leave|reset)\b/i.test(`${name} ${summary.split(" ")[0]}`),
+    );
+  // An unused invitation and a list of seeds give nobody anything yet. `free` depends on promises that it must request.
+  expect(withoutPreview.map(([name]) => name).sort()).toEqual(["campaign-remove-seeds", "free", "peer-revoke"]);
+  for (const name of ["collection-save", "collection-set", "mirror-consent", "withdrawal-request-decide"] as const)
+    expect(OPERATIONS[name].preview, name).toBeDefined();
+  for (const name of LOOKUPS) expect(OPERATIONS[name].audit, name).toBe("read-only");
+  expectTypeOf<Effects>().toExtend<ClientEffects>();
+  expectTypeOf<keyof Effects>().toEqualTypeOf<keyof ClientEffects>();
+});
+
+test("a page withdrawal hides as many captures and breaks as many revisits as its preview says", async () => {
+  const { a, measure } = await deduplicated("page");
+  const input = { collection: "page", address: a, to: "2010", reason: "asked" };
+  const effects = await preview("withdraw-page", input);
+  expect(effects).toMatchObject({ captures: 1, revisits: 2, addresses: [a], isCut: false, areRevisitsCut: false });
+  await owner.place.ask("withdraw-page", input);
+  expect(effects).toMatchObject(await measure());
+  expect(await preview("withdraw-page", input)).toMatchObject({ captures: 0, revisits: 0 });
+});
+
+test("so does a file withdrawal, except for revisits that have a second original", async () => {
+  const { b, hash, size, measure } = await deduplicated("file");
+  const input = { collection: "file", hash };
+  expect(await preview("withdraw", input)).toMatchObject({ captures: 2, revisits: 3, files: 1, bytes: size });
+  await owner.api.upload(gzipEach([original(b, 2011)]), "file");
+  const effects = await preview("withdraw", input);
+  await owner.place.ask("withdraw", input);
+  expect(effects).toMatchObject({ captures: 2, revisits: 2, canUndo: false });
+  // The second original is one more capture.
+  expect(await measure()).toEqual({ captures: 1, revisits: 2 });
+  expect(await preview("withdraw", input)).toMatchObject({ captures: 0, files: 0 });
+});
+
+test("so do overlapping exclusions, rules and embargoes, and lifting them takes nothing away", async () => {
+  const { a, b, measure } = await deduplicated("rules");
+  const embargoSeconds = Math.round((Date.now() - Date.parse("2011-01-01")) / 86_400_000) * 86_400;
+  expect(await preview("collection-save", { name: "rules", embargoSeconds, exclude: [b] })).toMatchObject({ captures: 4, revisits: 0 });
+  const change = { name: "rules", exclude: [b], visibilityRules: [`exclude ${a} to=2010`] };
+  const effects = await preview("collection-save", change);
+  await owner.place.ask("collection-save", change);
+  expect(effects).toMatchObject({ captures: 3, revisits: 2 });
+  expect(effects).toMatchObject(await measure());
+  const lifted = await preview("collection-save", { name: "rules", exclude: [], visibilityRules: [] });
+  expect(lifted).toMatchObject({ captures: 0, notes: [], partners: [] });
+});
+
+test("a mirror does what the preview expects of it", async () => {
+  const { urls, sha256: hash, bytes } = await mirrored("town");
+  const page = { collection: "town", address: urls[0] ?? "", reason: "asked" };
+  expect(effectsAt(holder, await preview("withdraw-page", { ...page, askPeers: true }))).toEqual(["hides town", "asked"]);
+  expect(effectsAt(holder, await preview("withdraw", { collection: "town", hash }))).toEqual(["erases town"]);
+  expect(effectsAt(holder, await preview("collection-save", { name: "town", exclude: [page.address] }))).toEqual(["hides town"]);
+  expect(effectsAt(holder, await preview("peer-block", { nodeId: holder.id }))).toEqual(["closes town"]);
+  expect(effectsAt(holder, await preview("peer-remove", { nodeId: holder.id }))).toEqual(["stops-following town"]);
+  expect(effectsAt(owner, await preview("peer-block", { nodeId: owner.id }, holder))).toEqual(["not-followed town"]);
+  const deletion = await preview("mirror-remove", { name: "town", files: "delete" }, holder);
+  expect(deletion).toMatchObject({ captures: 3, files: 1, bytes: bytes.length, canUndo: false });
+  expect(effectsAt(owner, deletion)).toEqual(["loses-copy"]);
+
+  const narrowed = { name: "town", holders: [] };
+  expect(effectsAt(holder, await preview("collection-save", narrowed))).toEqual(["closes town"]);
+  await owner.place.ask("collection-save", narrowed);
+  await holder.until("the mirror to close", async () => !(await holder.shows("town", urls[1])));
+});
+
+test("a dry run leaves the journal, the files and the audit log untouched", async () => {
+  const { urls, sha256 } = await mirrored("dry");
+  const { dataDir } = owner.place;
+  await owner.place.ask("policy-add", { name: "all", suspend: true });
+  const files = dataFiles(dataDir);
+  const state = async () => [
+    await readFile(files.journal, "utf8"),
+    await readdir(files.blobs, { recursive: true }),
+    await owner.place.ask("audit-list", {}),
+  ];
+  const before = await state();
+  vi.stubEnv("ARCHIVE_TOKEN", owner.node.token);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  for (const target of [["--data", dataDir], ["--server", owner.node.webUrl ?? ""]]) {
+    for (const [text, ...command] of [
+      ["This hides 3 captures.", "withdraw", sha256, "--collection", "dry"],
+      ["(dry): hides it too", "withdraw-page", urls[0] ?? "", "--collection", "dry", "--reason", "asked"],
+      ["now lose access", "collection", "set", "dry", "--access", "Private", "--custodian", holder.id],
+      ["(dry): closes its mirror", "peer", "block", holder.id],
+      ["can no longer connect", "peer", "remove", holder.id],
+      ["This removes all.", "policy", "remove", "all"],
+    ]) {
+      const { code, stdout, stderr } = await run([...command, ...target, "--dry-run"]);
+      expect([code, stderr], command.join(" ")).toEqual([0, ""]);
+      expect(stdout).toContain(text);
+      expect(stdout).toContain("nothing was changed");
+    }
+    expect((await run(["peer", "unblock", holder.id, ...target, "--dry-run"])).code).not.toBe(0);
+  }
+  await preview("collection-remove", { name: "dry" });
+  await expect(preview("collection-add", { name: "new", access: "Public" })).rejects.toThrow("has no preview");
+  expect(await state()).toEqual(before);
+});
+
+test("a preview refuses what the change would refuse, and names only what the caller may see", async () => {
+  const refused = [
+    ["withdraw", { collection: "default", hash: "0".repeat(64) }],
+    ["withdraw-page", { collection: "default", address: "example.org", from: "20140231", reason: "asked" }],
+    ["collection-save", { name: "default", access: "Private" }],
+    ["collection-remove", { name: "default" }],
+    ["peer-block", { nodeId: owner.id }],
+    ["peer-remove", { nodeId: "d".repeat(64) }],
+    ["mirror-remove", { name: "none" }],
+    ["policy-remove", { name: "none" }],
+    ["source-remove", { name: "none" }],
+    ["watch-remove", { name: "none" }],
+  ] as const;
+  for (const [name, input] of refused) {
+    const real = await clientOf(owner).call(name, input).catch((error: unknown) => error);
+    expect(real, name).toBeInstanceOf(Error);
+    await expect(preview(name, input), name).rejects.toThrow((real as Error).message);
+  }
+  const file = sampleFile({ name: "twice", pages: 1 });
+  for (const name of ["mine", "secret"]) {
+    await owner.place.ask("collection-add", { name, access: "Private" });
+    await owner.upload(name, file);
+  }
+  const token = await owner.place.ask("token-create", { name: "one", role: "administrator", collection: "mine", days: 1 });
+  const input = { collection: "mine", hash: file.sha256 };
+  expect((await preview("withdraw", input)).notes).toContainEqual({ code: "still-in", subject: "secret" });
+  expect(JSON.stringify(await clientOf(owner, token).preview("withdraw", input))).not.toContain("secret");
+  const asking = clientOf(owner, token).preview("withdraw", { ...input, reason: "asked", askPeers: true });
+  await expect(asking).rejects.toMatchObject({ code: "role-too-low" });
+});
+
+test("a dry run fails on a stopped archive, and never names the change to an earlier release", async () => {
+  await using folder = await tempDir("dry-run");
+  const command = ["withdraw", "a".repeat(64), "--data", folder.path, "--dry-run"];
+  expect((await run(command)).stderr).toContain("needs a running node");
+  expect(await readdir(folder.path)).toEqual([]);
+  const asked: unknown[] = [];
+  await using earlier = createServer((request, response) => {
+    asked.push(request.url);
+    response.writeHead(404, { connection: "close" }).end(JSON.stringify({ code: "COMMAND_UNKNOWN", message: "unknown" }));
+  });
+  await new Promise<void>((resolve) => earlier.listen(socketFile(folder.path), resolve));
+  const { code, stderr } = await run(command);
+  expect([code, asked]).toEqual([1, ["/withdraw.preview"]]);
+  expect(stderr).toContain("nothing was changed");
+});
+
+test("forms ask before they take something away, and only then", async () => {
+  await mirrored("asked");
+  const user = await owner.user();
+  const isPublic = async () => (await owner.place.ask("collection-show", { name: "asked" })).access === "Public";
+  const save = (fields: Record<string, string>) => user.send("/collection", "/collection", { name: "asked", ...fields });
+  expect(await save({ do: "review", access: "Public", title: "Asked" })).toBe(303);
+  expect([await save({ do: "review", access: "Private" }), await isPublic()]).toEqual([200, true]);
+  expect([await save({ do: "save", access: "Private" }), await isPublic()]).toEqual([303, false]);
+  expect(await user.send("/peers", "/peers/decide/review", { nodeId: holder.id, do: "block" })).toBe(200);
+  expect(await user.send("/peers", "/peers/decide/review", { nodeId: owner.id, do: "block" })).toBe(400);
+  expect(await (await holder.user()).send("/peers", "/mirror/remove/review", { name: "asked" })).toBe(200);
+  expect((await holder.place.ask("mirror-show", { name: "asked" })).entry).toBeDefined();
+  expect((await user.get("/collection/delete?name=asked")).text).toContain("closes its mirror");
+});
