@@ -187,7 +187,9 @@ test(
     expect(await named("withdraw-page", PERSON, "--reason", "a test", "--collection", "news")).toEqual(["staff"]);
 
     const hash = sha256Of(FILE);
-    expect((await person.get(`/withdraw?collection=default&hash=${hash}`)).text).toMatch(/The collection news still has it/);
+    expect((await person.get(`/withdraw?collection=default&hash=${hash}`)).text).toMatch(
+      /The collection news still has it/,
+    );
     const file = `${node.webUrl}/api/v1/collections/default/warcs/${hash}`;
     const removed = await fetch(file, { method: "DELETE", headers: { authorization } });
     expect(removed.headers.get("archive-still-in")).toBe("news, trimmed");

@@ -6,7 +6,12 @@ import { LOOKUPS } from "../../../node/src/cli/dry-run.ts";
 import { createClient } from "../../../node/src/client/client.ts";
 import type { Effects as ClientEffects } from "../../../node/src/client/effects.ts";
 import type { Effects } from "../../../node/src/contract/effects.ts";
-import { OPERATIONS, type OperationInput, type OperationName, type Operations } from "../../../node/src/features/operations.ts";
+import {
+  OPERATIONS,
+  type OperationInput,
+  type OperationName,
+  type Operations,
+} from "../../../node/src/features/operations.ts";
 import type { AnyOperation } from "../../../node/src/operations/operation.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { socketFile } from "../../../node/src/start/control/socket-path.ts";
@@ -54,7 +59,9 @@ async function deduplicated(name: string) {
   const measure = async () => {
     const get = (path: string) => fetch(`${owner.node.webUrl}/${name}/${path}`);
     const lines = (await (await get(`cdx?url=${name}.example/*&output=json`)).text()).split("\n");
-    const listed = lines.filter((line) => line.includes("urlkey")).map((line) => JSON.parse(line) as Record<string, string>);
+    const listed = lines
+      .filter((line) => line.includes("urlkey"))
+      .map((line) => JSON.parse(line) as Record<string, string>);
     let broken = 0;
     for (const { url, timestamp } of listed) {
       const response = await get(`${timestamp}id_/${url}`);
@@ -117,7 +124,10 @@ test("so does a file withdrawal, except for revisits that have a second original
 test("so do overlapping exclusions, rules and embargoes, and lifting them takes nothing away", async () => {
   const { a, b, measure } = await deduplicated("rules");
   const embargoSeconds = Math.round((Date.now() - Date.parse("2011-01-01")) / 86_400_000) * 86_400;
-  expect(await preview("collection-save", { name: "rules", embargoSeconds, exclude: [b] })).toMatchObject({ captures: 4, revisits: 0 });
+  expect(await preview("collection-save", { name: "rules", embargoSeconds, exclude: [b] })).toMatchObject({
+    captures: 4,
+    revisits: 0,
+  });
   const change = { name: "rules", exclude: [b], visibilityRules: [`exclude ${a} to=2010`] };
   const effects = await preview("collection-save", change);
   await owner.place.ask("collection-save", change);
@@ -130,9 +140,14 @@ test("so do overlapping exclusions, rules and embargoes, and lifting them takes 
 test("a mirror does what the preview expects of it", async () => {
   const { urls, sha256: hash, bytes } = await mirrored("town");
   const page = { collection: "town", address: urls[0] ?? "", reason: "asked" };
-  expect(effectsAt(holder, await preview("withdraw-page", { ...page, askPeers: true }))).toEqual(["hides town", "asked"]);
+  expect(effectsAt(holder, await preview("withdraw-page", { ...page, askPeers: true }))).toEqual([
+    "hides town",
+    "asked",
+  ]);
   expect(effectsAt(holder, await preview("withdraw", { collection: "town", hash }))).toEqual(["erases town"]);
-  expect(effectsAt(holder, await preview("collection-save", { name: "town", exclude: [page.address] }))).toEqual(["hides town"]);
+  expect(effectsAt(holder, await preview("collection-save", { name: "town", exclude: [page.address] }))).toEqual([
+    "hides town",
+  ]);
   expect(effectsAt(holder, await preview("peer-block", { nodeId: holder.id }))).toEqual(["closes town"]);
   expect(effectsAt(holder, await preview("peer-remove", { nodeId: holder.id }))).toEqual(["stops-following town"]);
   expect(effectsAt(owner, await preview("peer-block", { nodeId: owner.id }, holder))).toEqual(["not-followed town"]);
@@ -159,7 +174,10 @@ test("a dry run leaves the journal, the files and the audit log untouched", asyn
   const before = await state();
   vi.stubEnv("ARCHIVE_TOKEN", owner.node.token);
   onTestFinished(() => void vi.unstubAllEnvs());
-  for (const target of [["--data", dataDir], ["--server", owner.node.webUrl ?? ""]]) {
+  for (const target of [
+    ["--data", dataDir],
+    ["--server", owner.node.webUrl ?? ""],
+  ]) {
     for (const [text, ...command] of [
       ["This hides 3 captures.", "withdraw", sha256, "--collection", "dry"],
       ["(dry): hides it too", "withdraw-page", urls[0] ?? "", "--collection", "dry", "--reason", "asked"],
@@ -168,12 +186,12 @@ test("a dry run leaves the journal, the files and the audit log untouched", asyn
       ["can no longer connect", "peer", "remove", holder.id],
       ["This removes all.", "policy", "remove", "all"],
     ]) {
-      const { code, stdout, stderr } = await run([...command, ...target, "--dry-run"]);
-      expect([code, stderr], command.join(" ")).toEqual([0, ""]);
+      const { exitCode, stdout, stderr } = await run(...command, ...target, "--dry-run");
+      expect([exitCode, stderr], command.join(" ")).toEqual([0, ""]);
       expect(stdout).toContain(text);
       expect(stdout).toContain("nothing was changed");
     }
-    expect((await run(["peer", "unblock", holder.id, ...target, "--dry-run"])).code).not.toBe(0);
+    expect((await run("peer", "unblock", holder.id, ...target, "--dry-run")).exitCode).not.toBe(0);
   }
   await preview("collection-remove", { name: "dry" });
   await expect(preview("collection-add", { name: "new", access: "Public" })).rejects.toThrow("has no preview");
@@ -194,7 +212,9 @@ test("a preview refuses what the change would refuse, and names only what the ca
     ["watch-remove", { name: "none" }],
   ] as const;
   for (const [name, input] of refused) {
-    const real = await clientOf(owner).call(name, input).catch((error: unknown) => error);
+    const real = await clientOf(owner)
+      .call(name, input)
+      .catch((error: unknown) => error);
     expect(real, name).toBeInstanceOf(Error);
     await expect(preview(name, input), name).rejects.toThrow((real as Error).message);
   }
@@ -203,7 +223,12 @@ test("a preview refuses what the change would refuse, and names only what the ca
     await owner.place.ask("collection-add", { name, access: "Private" });
     await owner.upload(name, file);
   }
-  const token = await owner.place.ask("token-create", { name: "one", role: "administrator", collection: "mine", days: 1 });
+  const token = await owner.place.ask("token-create", {
+    name: "one",
+    role: "administrator",
+    collection: "mine",
+    days: 1,
+  });
   const input = { collection: "mine", hash: file.sha256 };
   expect((await preview("withdraw", input)).notes).toContainEqual({ code: "still-in", subject: "secret" });
   expect(JSON.stringify(await clientOf(owner, token).preview("withdraw", input))).not.toContain("secret");
@@ -214,16 +239,18 @@ test("a preview refuses what the change would refuse, and names only what the ca
 test("a dry run fails on a stopped archive, and never names the change to an earlier release", async () => {
   await using folder = await tempDir("dry-run");
   const command = ["withdraw", "a".repeat(64), "--data", folder.path, "--dry-run"];
-  expect((await run(command)).stderr).toContain("needs a running node");
+  expect((await run(...command)).stderr).toContain("needs a running node");
   expect(await readdir(folder.path)).toEqual([]);
   const asked: unknown[] = [];
   await using earlier = createServer((request, response) => {
     asked.push(request.url);
-    response.writeHead(404, { connection: "close" }).end(JSON.stringify({ code: "COMMAND_UNKNOWN", message: "unknown" }));
+    response
+      .writeHead(404, { connection: "close" })
+      .end(JSON.stringify({ code: "COMMAND_UNKNOWN", message: "unknown" }));
   });
   await new Promise<void>((resolve) => earlier.listen(socketFile(folder.path), resolve));
-  const { code, stderr } = await run(command);
-  expect([code, asked]).toEqual([1, ["/withdraw.preview"]]);
+  const { exitCode, stderr } = await run(...command);
+  expect([exitCode, asked]).toEqual([1, ["/withdraw.preview"]]);
   expect(stderr).toContain("nothing was changed");
 });
 
@@ -231,7 +258,8 @@ test("forms ask before they take something away, and only then", async () => {
   await mirrored("asked");
   const user = await owner.user();
   const isPublic = async () => (await owner.place.ask("collection-show", { name: "asked" })).access === "Public";
-  const save = (fields: Record<string, string>) => user.send("/collection", "/collection", { name: "asked", ...fields });
+  const save = (fields: Record<string, string>) =>
+    user.send("/collection", "/collection", { name: "asked", ...fields });
   expect(await save({ do: "review", access: "Public", title: "Asked" })).toBe(303);
   expect([await save({ do: "review", access: "Private" }), await isPublic()]).toEqual([200, true]);
   expect([await save({ do: "save", access: "Private" }), await isPublic()]).toEqual([303, false]);

@@ -53,7 +53,10 @@ export function connectCampaigns(given: CampaignsParts): ConnectedCampaigns {
     ...parts,
     catchUp: (...call) => publisher.catchUp(...call).catch(given.failed),
   });
-  const { offers, offeredSeeds, accept, approve, setTerms, leave, checkLeaving } = new ParticipantOperations({ ...parts, follower });
+  const { offers, offeredSeeds, accept, approve, setTerms, leave, checkLeaving } = new ParticipantOperations({
+    ...parts,
+    follower,
+  });
   const list = () => [...ownCampaigns(given, held, publisher), ...joinedCampaigns(given, held, follower)];
   const get = (name: string) => list().find((one) => one.name === name);
   const seeds: Campaigns["seeds"] = (name, signal, only) => {

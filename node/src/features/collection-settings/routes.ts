@@ -130,12 +130,23 @@ async function submit(reply: FastifyReply, options: FeatureOptions, form: Static
   if (typeof custody === "string")
     return sendSettings(reply.code(400), options, { ...view, error: { kind: `custody-${custody}` } });
   const change = { name, ...changesOf(next, current), ...(custody && { custodians: custody.custodians }) };
-  const needsPreview = form.do === "preview" || (form.do === "review" && hasRules && !isNew);
-  const preview = needsPreview ? await perform(options, reply.request, PREVIEW, change) : undefined;
-  if (preview !== undefined && (form.do === "preview" || takesAway(preview)))
-    return sendPreview(reply, options, form, { ...view, preview });
+  const preview = await previewToShow(reply, options, change, form.do, hasRules && !isNew);
+  if (preview !== undefined) return sendPreview(reply, options, form, { ...view, preview });
   await save(reply, options, change, { isNew, hasRules });
   return reply.redirect(savedPath(name, "settings"), 303);
+}
+
+/** @returns `undefined` if the change is to be saved at once */
+async function previewToShow(
+  { request }: FastifyReply,
+  options: FeatureOptions,
+  change: Accepted<CollectionChange>,
+  action: Static<typeof Form>["do"],
+  mayRestrict: boolean,
+): Promise<ShownEffects | undefined> {
+  if (action === "save" || (action === "review" && !mayRestrict)) return undefined;
+  const preview = await perform(options, request, PREVIEW, change);
+  return action === "preview" || takesAway(preview) ? preview : undefined;
 }
 
 async function sendPreview(

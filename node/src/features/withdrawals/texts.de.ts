@@ -33,6 +33,7 @@ export const de: typeof en = {
     notifyReaders: "Beim Aufruf darauf hinweisen, dass die Seite zurückgezogen wurde",
   },
   done: {
+    moreThan: (captures) => `mehr als ${captures}`,
     hidden: (captures) => `Zurückgezogen. Ausgeblendet: ${captures}.`,
     none: "Die Rücknahme ist gespeichert, aber die Sammlung hat keine solche Aufnahme. Prüfen Sie URL und Zeitraum.",
   },

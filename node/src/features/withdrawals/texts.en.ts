@@ -32,6 +32,7 @@ export const en = {
     notifyReaders: "Show readers a notice that the page was withdrawn",
   },
   done: {
+    moreThan: (captures: string) => `more than ${captures}`,
     hidden: (captures: string) => `Withdrawn. This hides ${captures}.`,
     none: "The withdrawal is saved, but the collection has no such capture. Check the URL and the period.",
   },

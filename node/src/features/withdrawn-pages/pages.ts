@@ -134,9 +134,9 @@ function refusalText(refusal: "url" | BoundsProblem, language: Language): string
 }
 
 function doneNotice({ captures, isCut }: HiddenPreview, language: Language): Html | undefined {
-  const { done: t, preview, captures: counted } = WITHDRAW_TEXTS[language];
+  const { done: t, captures: counted } = WITHDRAW_TEXTS[language];
   if (captures === 0) return errorNotice(t.none);
-  return successNotice(t.hidden(isCut ? preview.moreThan(counted(captures)) : counted(captures)));
+  return successNotice(t.hidden(isCut ? t.moreThan(counted(captures)) : counted(captures)));
 }
 
 function periodCell(page: WithdrawnPage, language: Language): Html {
