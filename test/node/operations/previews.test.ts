@@ -164,7 +164,7 @@ test("a mirror does what the preview expects of it", async () => {
 test("a dry run leaves the journal, the files and the audit log untouched", async () => {
   const { urls, sha256 } = await mirrored("dry");
   const { dataDir } = owner.place;
-  await owner.place.ask("policy-add", { name: "all", suspend: true });
+  await owner.place.ask("policy-add", { name: "all", suspend: true, schedule: "0 0 1 1 *" });
   const files = dataFiles(dataDir);
   const state = async () => [
     await readFile(files.journal, "utf8"),
