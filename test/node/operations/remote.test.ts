@@ -79,6 +79,8 @@ test("by commands", async () => {
   await run("crawl", `${site.url}/`, "--collection", name, "--private-networks");
   await run("peer", "add", partner.url, "--node-id", partner.nodeId);
   await run("mirror", "add", `${name}-mirror`, "--peer", partner.nodeId, "--collection", "default");
+  const dryRun = await run("withdraw-page", urls[1] ?? "", "--collection", name, "--reason", "test", "--dry-run");
+  expect(dryRun).toContain("This hides 1 capture.");
   await run("withdraw-page", urls[0] ?? "", "--collection", name, "--reason", "asked for");
 
   await expectResults(name, urls, partner.page);
