@@ -171,6 +171,7 @@ test("a dry run leaves the journal, the files and the audit log untouched", asyn
     await readdir(files.blobs, { recursive: true }),
     await owner.place.ask("audit-list", {}),
   ];
+  await owner.until("the audit entry", async () => (await readFile(files.journal, "utf8")).includes("save-policy"));
   const before = await state();
   vi.stubEnv("ARCHIVE_TOKEN", owner.node.token);
   onTestFinished(() => void vi.unstubAllEnvs());
