@@ -86,6 +86,8 @@ test("a file is hidden everywhere, and comes back after a restart, until it is e
   await library.upload("default", first);
   expect(await listed(library.api)).toEqual([]);
   await trash(library.api, first);
+  await library.place.command("trash", "erase", "default", "--file", first.sha256, "--dry-run");
+  expect(await library.stores(first)).toBe(true);
   for (const _ of [1, 2]) await library.place.command("trash", "erase", "default", "--file", first.sha256);
   expect(await library.stores(first)).toBe(false);
   expect((await library.api.send("POST", `${trashPath(first, "default")}/restore`)).status).toBe(404);

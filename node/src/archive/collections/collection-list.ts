@@ -135,6 +135,10 @@ export class CollectionList {
     return this.#trashed.list;
   }
 
+  isTrashed(name: string): boolean {
+    return this.trashed().some((collection) => collection.name === name);
+  }
+
   /** For decisions about copies of this archive's files, which stay hidden while their collection is in the trash. */
   readonly withTrashed = (): readonly CollectionConfig[] => {
     const trashed = this.trashed();

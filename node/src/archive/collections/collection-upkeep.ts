@@ -69,8 +69,7 @@ export class CollectionUpkeep implements Component {
     for (const name of unprotected) {
       if ((await this.#filesOf(name, signal)).length > 0) await collectionList.protect(name);
     }
-    const trashed = new Set(collectionList.trashed().map(({ name }) => name));
-    const deleted = collectionList.deleted().filter((name) => !trashed.has(name));
+    const deleted = collectionList.deleted().filter((name) => !collectionList.isTrashed(name));
     for (const name of deleted) await this.#empty(name, signal);
     return unprotected.length + deleted.length > 0;
   }

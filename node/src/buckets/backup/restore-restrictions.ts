@@ -152,7 +152,7 @@ export async function prepareCollection(
   required: readonly CollectionConfig[],
 ): Promise<string | undefined> {
   // `restoreSettings` has added the restrictions to those that it gets back.
-  if (collectionList.trashed().some((collection) => collection.name === name)) return undefined;
+  if (collectionList.isTrashed(name)) return undefined;
   const current = collectionList.allAsWritten().find((collection) => collection.name === name);
   if (collectionList.deleted().includes(name)) return `the collection "${name}" was deleted, so it is not restored`;
   if (current === undefined) return `the archive has no collection "${name}": add it and restore again`;

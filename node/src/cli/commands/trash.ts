@@ -10,6 +10,7 @@ const DONE = { restore: "restored", erase: "erased" } as const;
 const change = (action: keyof typeof DONE, description: string) =>
   archiveCommand({
     description,
+    ...(action === "erase" && { hasPreview: true }),
     operands: ["COLLECTION"],
     options: { "--file HASH": "A file of the collection. Default: the whole collection, if that is in the trash." },
     run: async ({ collection, file }, { call, say }) => {

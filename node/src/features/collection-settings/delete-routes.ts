@@ -3,6 +3,7 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
+import { previewOf } from "../../operations/preview.ts";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
 import { perform } from "../../web/requests/perform.ts";
@@ -23,22 +24,20 @@ const Form = Type.Object({
 
 export const collectionDeletionRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
   const { access, callerOf, services } = options;
-  const { collectionList, tags } = services;
+  const { collectionList } = services;
 
-  const contentsOf = async (name: string) => {
-    const { files = 0, bytes = 0, captures = 0 } = (await services.collections.totals()).get(name) ?? {};
-    return { files, bytes, captures };
-  };
   const send = async (reply: FastifyReply, name: string, typed?: string, isTrash = true): Promise<FastifyReply> => {
     const { formToken } = reply.request;
-    const contents = { ...(await contentsOf(name)), tagged: tags.all([name]).length };
-    const page = { name, ...contents, obstacle: deletionObstacle(collectionList, name), typed, isTrash, formToken };
+    const obstacle = deletionObstacle(collectionList, name);
+    const preview = previewOf(COLLECTION_OPERATIONS["collection-remove"]);
+    const effects = obstacle === undefined ? await perform(options, reply.request, preview, { name, trash: isTrash }) : undefined;
+    const page = { name, effects, obstacle, typed, isTrash, formToken };
     return sendPage(reply, (language) => deletionPage(page, language));
   };
 
   app.get(DELETION_PATH, pageRoute(ADMINISTRATION, { querystring: Query }), async (request, reply) => {
     const { name } = request.query;
-    if (collectionList.trashed().some((one) => one.name === name)) return reply.redirect(TRASH_PATH, 303);
+    if (collectionList.isTrashed(name)) return reply.redirect(TRASH_PATH, 303);
     if (collectionList.deleted().includes(name)) return sendPage(reply, (language) => deletedPage(name, language));
     return send(reply, access.manageable(callerOf(request), name).name);
   });

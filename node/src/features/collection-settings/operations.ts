@@ -1,4 +1,5 @@
 /** The operations that create, change and delete collections. */
+
 import Type from "typebox";
 import type { CollectionList } from "../../archive/collections/collection-list.ts";
 import { CollectionDescriptionSchema } from "../../contract/collection-settings.ts";
@@ -6,11 +7,20 @@ import { checkImage, IMAGE_LIMITS } from "../../contract/raster-image.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { CustodyFieldsSchema } from "../../contract/settings/custody-fields.ts";
 import { ControlError } from "../../operations/errors.ts";
-import { operationsWith } from "../../operations/operation.ts";
+import { type Call, operationsWith } from "../../operations/operation.ts";
+import { entryRemoved } from "../../operations/preview.ts";
 import { entryOf, NoInput, NoResult } from "../../operations/setting-operations.ts";
-import { INTO_TRASH } from "../trash/schemas.ts";
-import { type CollectionNeeds, changeCollection, checkUnused, refusedChange } from "./change-collection.ts";
+import { INTO_TRASH, withTrash } from "../trash/deletions.ts";
 import {
+  type CollectionNeeds,
+  changeCollection,
+  checkUnused,
+  previewChange,
+  refusedChange,
+} from "./change-collection.ts";
+import { deletionEffects, type EffectNeeds } from "./effects.ts";
+import {
+  type CollectionChange,
   CollectionChangeSchema,
   CollectionEntrySchema,
   type CollectionView,
@@ -19,7 +29,7 @@ import {
   TypedName,
 } from "./schemas.ts";
 
-const operation = operationsWith<CollectionNeeds>();
+const operation = operationsWith<CollectionNeeds, CollectionNeeds & EffectNeeds>();
 
 const PATH = "/api/v1/collections/:name";
 const OfCollection = Type.Object({ name: TypedName });
@@ -65,6 +75,25 @@ export function deletionObstacle(collectionList: CollectionList, name: string): 
   return collectionList.all().length === 1 ? "last" : undefined;
 }
 
+function changeIn({ name, access, fullText, featured }: CollectionChange & { featured?: boolean }): CollectionChange {
+  return {
+    name,
+    ...(access !== undefined && { access }),
+    ...(fullText !== undefined && { fullText }),
+    ...(featured !== undefined && { description: { isFeatured: featured } }),
+  };
+}
+
+/** A collection in the trash can still be erased. */
+function isDone({ collectionList }: CollectionNeeds, name: string, trash: boolean): boolean {
+  return collectionList.isTrashed(name) ? trash : collectionList.deleted().includes(name);
+}
+
+function checkDeletable({ access, collectionList }: CollectionNeeds, name: string, { caller }: Call): void {
+  const obstacle = deletionObstacle(collectionList, access.manageable(caller, name).name);
+  if (obstacle !== undefined) throw refusedChange(OBSTACLES[obstacle]);
+}
+
 export const COLLECTION_OPERATIONS = {
   "collection-list": operation({
     summary: "All collections and mirrors, with the settings that apply to them",
@@ -103,6 +132,7 @@ export const COLLECTION_OPERATIONS = {
       await changeCollection(needs, change, call);
       return viewOf(needs, change.name);
     },
+    preview: previewChange,
     audit: "by-service",
     http: `PUT ${PATH}`,
   }),
@@ -133,16 +163,11 @@ export const COLLECTION_OPERATIONS = {
     role: "administrator",
     in: "name",
     version,
-    run: async (needs, { name, access, fullText, fields, featured }, call) => {
-      const change = {
-        name,
-        ...(access !== undefined && { access }),
-        ...(fullText !== undefined && { fullText }),
-        ...(featured !== undefined && { description: { isFeatured: featured } }),
-      };
-      await changeCollection(needs, change, call, fields);
-      return viewOf(needs, name);
+    run: async (needs, input, call) => {
+      await changeCollection(needs, changeIn(input), call, input.fields);
+      return viewOf(needs, input.name);
     },
+    preview: (needs, input, call) => previewChange(needs, changeIn(input), call, input.fields),
     audit: "by-service",
   }),
   "collection-describe": operation({
@@ -172,17 +197,18 @@ export const COLLECTION_OPERATIONS = {
     output: Type.Boolean({ description: "`false`: it had been deleted before" }),
     role: "administrator",
     version,
-    run: async ({ access, collectionList }, { name, trash = false }, { caller, author }) => {
-      if (collectionList.deleted().includes(name)) {
-        const isErased = !trash && collectionList.trashed().some((one) => one.name === name);
-        if (isErased) await collectionList.erase(name, author);
-        return isErased;
-      }
-      const collection = access.manageable(caller, name);
-      const obstacle = deletionObstacle(collectionList, name);
-      if (obstacle !== undefined) throw refusedChange(OBSTACLES[obstacle]);
-      await (trash ? collectionList.moveToTrash(collection, author) : collectionList.erase(name, author));
+    run: async (needs, { name, trash = false }, call) => {
+      const { collectionList } = needs;
+      if (isDone(needs, name, trash)) return false;
+      if (!collectionList.deleted().includes(name)) checkDeletable(needs, name, call);
+      if (trash) await collectionList.moveToTrash(needs.access.manageable(call.caller, name), call.author);
+      else await collectionList.erase(name, call.author);
       return true;
+    },
+    preview: async (needs, { name, trash = false }, call) => {
+      if (isDone(needs, name, trash)) return { canUndo: needs.collectionList.isTrashed(name) };
+      if (!needs.collectionList.deleted().includes(name)) checkDeletable(needs, name, call);
+      return withTrash(await deletionEffects(needs, name), trash);
     },
     audit: ({ name, trash }, isDeleted) =>
       isDeleted
@@ -217,6 +243,8 @@ export const COLLECTION_OPERATIONS = {
       await images.remove(name, author);
       return true;
     },
+    preview: async ({ collectionList: { images } }, { name }) =>
+      images.hashOf(name) === undefined ? { canUndo: true } : entryRemoved(`the image of ${name}`),
     audit: ({ name }, hadOne) =>
       hadOne ? { action: "change-collection", collection: name, subject: `image of ${name} removed` } : undefined,
     http: { route: `DELETE ${PATH}/image`, status: 204 },

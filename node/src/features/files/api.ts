@@ -29,7 +29,7 @@ import {
 import { sendBlob } from "../../web/responses/send-blob.ts";
 import { sendHeadOnly, sendStream } from "../../web/responses/stream-reply.ts";
 import type { FeatureOptions } from "../options.ts";
-import { INTO_TRASH } from "../trash/schemas.ts";
+import { INTO_TRASH } from "../trash/deletions.ts";
 import { FILE_OPERATIONS } from "./operations.ts";
 
 const WACZ_TYPE = "application/wacz";

@@ -1,4 +1,5 @@
 /** The operation that withdraws a stored file. */
+
 import Type from "typebox";
 import type { BlobInfo, BlobQueries } from "../../archive/archive.ts";
 import type { WithdrawalService } from "../../archive/services/withdrawal-service.ts";
@@ -6,10 +7,19 @@ import type { Trash } from "../../archive/trash/trash.ts";
 import { PageWithdrawalSchema } from "../../contract/page-withdrawal.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import { ControlError } from "../../operations/errors.ts";
-import { operationsWith } from "../../operations/operation.ts";
+import { type Call, operationsWith } from "../../operations/operation.ts";
 import { CollectionName, Hash } from "../../web/responses/schemas.ts";
-import { INTO_TRASH } from "../trash/schemas.ts";
-import { ASK_PEERS, collectionsFor, PEERS_ASKED, type ReachNeeds, requestSender } from "../withdrawals/reach.ts";
+import { ERASED_FROM_TRASH, INTO_TRASH, withTrash } from "../trash/deletions.ts";
+import { fileEffects } from "../previews/content-effects.ts";
+import {
+  ASK_PEERS,
+  collectionsFor,
+  PEERS_ASKED,
+  type ReachNeeds,
+  type ReachPreviewNeeds,
+  requestSender,
+  withReach,
+} from "../withdrawals/reach.ts";
 
 export interface FileWithdrawalNeeds extends ReachNeeds {
   readonly blobs: Pick<BlobQueries, "blob">;
@@ -27,8 +37,11 @@ async function trashTime(
   return wholeSeconds(new Date());
 }
 
+type PreviewNeeds = FileWithdrawalNeeds &
+  ReachPreviewNeeds & { readonly withdrawals: Pick<WithdrawalService, "withdrawnAt"> };
+
 export const FILE_OPERATIONS = {
-  withdraw: operationsWith<FileWithdrawalNeeds>()({
+  withdraw: operationsWith<FileWithdrawalNeeds, PreviewNeeds>()({
     summary: "Withdraw a file from a collection",
     description: "Its captures, its text and, unless another collection holds it, its bytes are deleted.",
     input: Type.Object({
@@ -56,10 +69,7 @@ export const FILE_OPERATIONS = {
     run: async (needs, { collection, hash, reason, askPeers, trash = false }, call) => {
       const { withdrawals } = needs;
       const { author, signal } = call;
-      needs.collectionList.checkOwn(collection);
-      const peers = askPeers === true ? requestSender(needs, call) : undefined;
-      if (peers !== undefined && reason === undefined)
-        throw new ControlError("BAD_PARAMETERS", { field: "/reason", problem: "is needed to ask peers" });
+      const peers = checked(needs, { collection, reason, askPeers }, call);
       const file = await needs.blobs.blob(collection, hash, signal);
       const trashedAt = trash ? await trashTime(needs, { collection, hash }, file) : undefined;
       const stillIn = await withdrawals.stillHeldIn(collection, hash, collectionsFor(needs, call), signal);
@@ -73,6 +83,31 @@ export const FILE_OPERATIONS = {
       if (reason !== undefined) await peers?.send({ file: hash, reason }, author);
       return { ...withdrawn, stillIn };
     },
+    preview: async (needs, { collection, hash, reason, askPeers, trash }, call) => {
+      const { withdrawals } = needs;
+      const { signal } = call;
+      checked(needs, { collection, reason, askPeers }, call);
+      const effects = await fileEffects(needs, collection, hash, signal);
+      if (effects === undefined && (await withdrawals.withdrawnAt(collection, hash, signal)) === undefined)
+        throw new ControlError("FILE_UNKNOWN", { collection, hash });
+      const stillIn = await withdrawals.stillHeldIn(collection, hash, collectionsFor(needs, call), signal);
+      const isTrashed = (await needs.trash.file({ collection, hash })) !== undefined;
+      const loss = effects ?? (isTrashed ? ERASED_FROM_TRASH : undefined);
+      return withReach(needs, loss ? withTrash(loss, trash) : { canUndo: false }, { askPeers, stillIn });
+    },
     audit: "by-service",
   }),
 };
+
+/** @returns what asks the peers, if they are to be asked */
+function checked(
+  needs: ReachNeeds,
+  { collection, reason, askPeers }: { collection: string; reason: string | undefined; askPeers: boolean | undefined },
+  call: Call,
+): ReturnType<typeof requestSender> | undefined {
+  needs.collectionList.checkOwn(collection);
+  const peers = askPeers === true ? requestSender(needs, call) : undefined;
+  if (peers !== undefined && reason === undefined)
+    throw new ControlError("BAD_PARAMETERS", { field: "/reason", problem: "is needed to ask peers" });
+  return peers;
+}

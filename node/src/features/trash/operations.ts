@@ -1,11 +1,13 @@
 /** The operations on what is in the trash. `withdraw` and `collection-remove` put it there. */
 import Type from "typebox";
+import { ERASED_FROM_TRASH } from "./deletions.ts";
+import type { BlobInfo } from "../../archive/archive.ts";
 import { requireRole } from "../../archive/access.ts";
 import { hasRole } from "../../archive/caller.ts";
 import { erasureOf, trashClock } from "../../archive/trash/trash-expiry.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import { ControlError } from "../../operations/errors.ts";
-import { operationsWith } from "../../operations/operation.ts";
+import { type Call, operationsWith } from "../../operations/operation.ts";
 import { NoInput } from "../../operations/setting-operations.ts";
 import { CollectionName, Hash } from "../../web/responses/schemas.ts";
 import type { FeatureOptions } from "../options.ts";
@@ -32,8 +34,26 @@ const TrashItemSchema = Type.Object({
 const notInTrash = (what: "file" | "collection", name: string): ControlError =>
   new ControlError("ENTRY_UNKNOWN", { noun: `${what} in the trash named`, name });
 
-const isInTrash = ({ collectionList }: Needs, collection: string): boolean =>
-  collectionList.trashed().some(({ name }) => name === collection);
+/** @returns `undefined` if it is erased already */
+async function erasableFile(
+  { trash, blobs, withdrawals, collectionList }: Needs,
+  collection: string,
+  hash: string,
+  { caller, signal }: Call,
+): Promise<Pick<BlobInfo, "hash" | "filename"> | undefined> {
+  requireRole(caller, "administrator", collection);
+  const held = await blobs.blob(collection, hash, signal);
+  if (held !== undefined && !collectionList.isTrashed(collection)) throw notInTrash("file", hash);
+  const file = held ?? (await trash.file({ collection, hash }));
+  if ((file ?? (await withdrawals.withdrawnAt(collection, hash, signal))) === undefined) throw notInTrash("file", hash);
+  return file;
+}
+
+/** @returns false if it is erased already */
+function isErasable({ collectionList }: Needs, collection: string): boolean {
+  if (!collectionList.deleted().includes(collection)) throw notInTrash("collection", collection);
+  return collectionList.isTrashed(collection);
+}
 
 export const TRASH_OPERATIONS = {
   "trash-list": operation({
@@ -83,22 +103,19 @@ export const TRASH_OPERATIONS = {
     // The collection may be in the trash, too, or no longer be declared.
     in: "any-collection",
     timeoutMs: 60_000,
-    run: async (needs, { collection, hash: typed }, { caller, author, signal }) => {
-      const { trash, blobs, withdrawals, changes } = needs;
-      requireRole(caller, "administrator", collection);
-      const hash = typed.toLowerCase();
-      const held = await blobs.blob(collection, hash, signal);
-      if (held !== undefined && !isInTrash(needs, collection)) throw notInTrash("file", hash);
-      const file = held ?? (await trash.file({ collection, hash }));
-      if (file === undefined) {
-        if ((await withdrawals.withdrawnAt(collection, hash, signal)) === undefined) throw notInTrash("file", hash);
-        return false;
-      }
+    run: async (needs, { collection, hash: typed }, call) => {
+      const { withdrawals, changes } = needs;
+      const { author, signal } = call;
+      const file = await erasableFile(needs, collection, typed.toLowerCase(), call);
+      if (file === undefined) return false;
+      const { hash } = file;
       const { remainsAt } = (await withdrawals.withdraw(collection, hash, signal)) ?? {};
       const remains = remainsAt === undefined ? "" : ` (its bytes remain at source ${remainsAt})`;
       await changes.record(author, { action: "erase", collection, subject: `${file.filename ?? hash}${remains}` });
       return true;
     },
+    preview: async (needs, { collection, hash }, call) =>
+      (await erasableFile(needs, collection, hash.toLowerCase(), call)) ? ERASED_FROM_TRASH : { canUndo: false },
     audit: "by-service",
     http: { route: `DELETE ${FILE_PATH}`, status: 204 },
   }),
@@ -124,11 +141,11 @@ export const TRASH_OPERATIONS = {
     output: Changed,
     role: "administrator",
     run: async (needs, { collection }, { author }) => {
-      if (!needs.collectionList.deleted().includes(collection)) throw notInTrash("collection", collection);
-      if (!isInTrash(needs, collection)) return false;
+      if (!isErasable(needs, collection)) return false;
       await needs.collectionList.erase(collection, author);
       return true;
     },
+    preview: async (needs, { collection }) => (isErasable(needs, collection) ? ERASED_FROM_TRASH : { canUndo: false }),
     audit: ({ collection }, isErased) => (isErased ? { action: "erase", collection, subject: collection } : undefined),
     http: { route: `DELETE ${COLLECTION_PATH}`, status: 204 },
   }),

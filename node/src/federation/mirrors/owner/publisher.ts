@@ -258,7 +258,7 @@ export class Publisher implements Component {
 }
 
 function isErased({ collectionList }: Pick<ArchiveServices, "collectionList">, name: string): boolean {
-  return collectionList.deleted().includes(name) && !collectionList.trashed().some((one) => one.name === name);
+  return collectionList.deleted().includes(name) && !collectionList.isTrashed(name);
 }
 
 /** A restricted collection gets a new enforcer only from an administrator. One that was downgraded loses its place. */

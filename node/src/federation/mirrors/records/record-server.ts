@@ -192,7 +192,7 @@ export class RecordServer {
     const { deleted, custodians } = held.record;
     const local = held.ref.collection;
     if (deleted === true) return { held, local, isAdmitted: caller.isTrusted && this.#isAmong(caller, custodians) };
-    if (services.collectionList.trashed().some(({ name }) => name === local)) {
+    if (services.collectionList.isTrashed(local)) {
       const isHolder = this.#isAmong(caller, [...custodians, ...(held.record.enforcers ?? [])]);
       return { held, local, isAdmitted: caller.isTrusted && isHolder && !this.#isShutOut(caller, held, local) };
     }
