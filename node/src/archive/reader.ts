@@ -20,7 +20,7 @@ import type {
   SharedCaptureService,
 } from "./services/raw-capture-service.ts";
 import type { SiteQuery } from "./services/site-list.ts";
-import type { Audience, View } from "./services/view.ts";
+import { type Audience, localView, type View } from "./services/view.ts";
 import type { ChangeSelection, WatchedSearch } from "./services/watch-service.ts";
 
 export interface ReaderSources {
@@ -70,7 +70,7 @@ export class Reader {
 
   /** What this archive itself holds of a collection. */
   local(name: string): ViewReader {
-    return new ViewReader(this.#sources, this, { name, collections: [this.#readable(name)], audience: undefined });
+    return new ViewReader(this.#sources, this, localView(this.#readable(name)));
   }
 
   /** A named collection that the caller may not read is treated like one that does not exist, so that it stays secret. */
@@ -125,6 +125,9 @@ interface Narrowing extends Partial<Pick<View, "name" | "collections" | "trusted
 
 /** The captures of one view. The services that its methods call describe the parameters. */
 class ViewReader {
+  readonly name: string;
+  readonly collections: readonly string[];
+  readonly audience: Audience | undefined;
   /** For other views of the same caller. */
   readonly reader: Reader;
   /** Whether the collections may hide more than when this was last called, or when the view was opened. */
@@ -133,22 +136,11 @@ class ViewReader {
   readonly #view: View;
 
   constructor(sources: ReaderSources, reader: Reader, view: View, watch?: () => boolean) {
+    ({ name: this.name, collections: this.collections, audience: this.audience } = view);
     this.reader = reader;
     this.hasNewRestriction = watch ?? sources.access.watchRestrictions(view.collections);
     this.#sources = sources;
     this.#view = view;
-  }
-
-  get name(): string {
-    return this.#view.name;
-  }
-
-  get collections(): readonly string[] {
-    return this.#view.collections;
-  }
-
-  get audience(): Audience | undefined {
-    return this.#view.audience;
   }
 
   get mayAskOtherArchives(): boolean {

@@ -11,7 +11,6 @@ import { changePageRoutes } from "./audit-log/routes.ts";
 import { campaignApiRoutes } from "./campaigns/api.ts";
 import { campaignPageRoutes } from "./campaigns/routes.ts";
 import { cdxRoutes } from "./cdx/api.ts";
-import { waybackCdxRoutes } from "./cdx/wayback-api.ts";
 import { chartRoutes } from "./charts/routes.ts";
 import { checkRoutes } from "./checks/api.ts";
 import { missingResourcesRoutes } from "./checks/missing-api.ts";
@@ -151,7 +150,6 @@ const APIS: readonly Routes[] = [
   searchRoutes,
   exportRoutes,
   cdxRoutes,
-  waybackCdxRoutes,
   missingResourcesRoutes,
   compareRoutes,
   wasapiRoutes,

@@ -1,8 +1,6 @@
 /** What the routes of every feature are given. A feature picks the members that it needs. */
 
-import type { AccessPolicy } from "../archive/access.ts";
 import type { ArchiveServices, CaptureServices } from "../archive/archive.ts";
-import type { ReaderFor } from "../archive/reader.ts";
 import type { CaptureTextService } from "../archive/services/capture-text-service.ts";
 import type { WatchService } from "../archive/services/watch-service.ts";
 import type { Logger } from "../platform/observability/logging.ts";
@@ -10,9 +8,8 @@ import type { UntrustedLimits } from "../web/limits/untrusted-slots.ts";
 import type { UploadSlots } from "../web/limits/upload-slots.ts";
 import type { Logins } from "../web/login/logins.ts";
 import type { OpenIdLogin } from "../web/login/openid-login.ts";
-import type { CallerOf } from "../web/requests/authenticate.ts";
 import type { BodyLimits } from "../web/requests/paced-body.ts";
-import type { SiteHosts } from "../web/requests/site-request.ts";
+import type { ViewOptions } from "../web/requests/requested-view.ts";
 import type { PrimaryServices } from "./primary-services.ts";
 import type { MemberCheck } from "./replicas/member-check.ts";
 
@@ -23,22 +20,14 @@ interface FeatureServices extends Omit<ArchiveServices, keyof CaptureServices> {
 }
 
 /** What all members of an archive have. */
-export interface ConsoleRoutesOptions {
+export interface ConsoleRoutesOptions extends ViewOptions {
   readonly services: FeatureServices;
-  /** Routes get their view from `requestedView`. */
-  readonly readerFor: ReaderFor;
-  readonly access: AccessPolicy;
-  readonly callerOf: CallerOf;
   readonly logins: Logins;
   readonly openId?: OpenIdLogin | undefined;
-  /** Where this listener shows archived sites on their own hosts; absent: nowhere. */
-  readonly sites?: SiteHosts | undefined;
   /** This node's id. */
   readonly nodeId: () => string;
   /** The name of a peer, for readers. */
   readonly peerName: (nodeId: string) => string;
-  /** Deadline for lookups and searches, in milliseconds. */
-  readonly deadlineMs: number;
 }
 
 export interface FeatureOptions extends ConsoleRoutesOptions, FeatureServices, PrimaryServices, MemberCheck {

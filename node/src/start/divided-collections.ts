@@ -99,17 +99,17 @@ export function cdxWithHolders(
   dividedOf: DividedOf,
   scanHolders: (divided: DividedCollection, range: CaptureRange, signal: AbortSignal) => Scans,
 ): CdxService {
-  const serviceFor = (where: string | View): CdxService => {
-    const divided = typeof where === "string" ? [] : dividedIn(where, dividedOf);
-    if (typeof where === "string" || divided.length === 0) return cdx;
+  const serviceFor = (view: View): CdxService => {
+    const divided = dividedIn(view, dividedOf);
+    if (divided.length === 0) return cdx;
     const scan: CaptureReader["scan"] = (_name, range, signal) => {
-      const own = where.collections.map((name) => captureLists.scan(name, range, signal));
+      const own = view.collections.map((name) => captureLists.scan(name, range, signal));
       return mergeCaptures([...own, ...divided.flatMap((one) => scanHolders(one, range, signal))], range);
     };
-    return cdxService(() => ({ captures: { scan }, scope: openScope(where.name) }));
+    return cdxService(() => ({ captures: { scan }, scope: openScope(view.name) }));
   };
   return {
-    query: (where, ...query) => serviceFor(where).query(where, ...query),
+    query: (view, ...query) => serviceFor(view).query(view, ...query),
     wayback: (view, ...query) => serviceFor(view).wayback(view, ...query),
   };
 }

@@ -56,8 +56,7 @@ export function replicaCaptures(
     mementos: {
       ...alone,
       otherArchives,
-      nearest: (where, ...wanted) =>
-        (typeof where === "string" || where.holders === undefined ? alone : shared).nearest(where, ...wanted),
+      nearest: (view, ...wanted) => (view.holders === undefined ? alone : shared).nearest(view, ...wanted),
       holderOutcomes: (view) => unknownHolders(view, divisionOf),
     },
   };

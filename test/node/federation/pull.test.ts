@@ -3,10 +3,12 @@
  *
  * @module-tag system
  */
+
 import { randomBytes } from "node:crypto";
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
+import { localView } from "../../../node/src/archive/services/view.ts";
 import type { CollectionConfig } from "../../../node/src/contract/settings/collections.ts";
 import type { PolicyLine } from "../../../node/src/federation/sync/report.ts";
 import { storeFile } from "../../testkit/archive-in-process.ts";
@@ -52,7 +54,7 @@ test("files arrive with their names and are indexed, and nothing is written when
   const copy = await b.archive.services.blobs.blob("default", files[1]?.sha256 ?? "", signal);
   expect(copy).toMatchObject({ filename: "1.warc.gz", captures: 2 });
   const params = new URLSearchParams({ url: files[2]?.urls[0] ?? "" });
-  const { lines } = await b.archive.services.cdx.query("default", params, signal);
+  const { lines } = await b.archive.services.cdx.query(localView("default"), params, signal);
   let found = "";
   for await (const text of lines) found += text;
   expect(found).toContain(files[2]?.urls[0]);

@@ -3,6 +3,7 @@ import { configOf, startedArchive, storeFile } from "../../../../test/testkit/ar
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { httpResponse, warcRecord } from "../../../../test/testkit/warc-builder.ts";
 import type { IndexedCapture } from "../../protocol/file-index.ts";
+import { localView } from "../services/view.ts";
 import { memorySource } from "../warc/byte-source.ts";
 import type { CaptureRow } from "../warc/record.ts";
 import { firstIndexRecord, indexRecord } from "./index-records.ts";
@@ -52,6 +53,11 @@ test("an index record in an ordinary file does not take the place of a real capt
   const claimed = { ...PAGE, timestamp: "20010101000000" };
   await storeFile(archive, "web", Buffer.concat([firstIndexRecord(ORIGINAL), indexRecord(ORIGINAL, 0, claimed), real]));
   const { captures } = archive.services;
-  await using found = await captures.nearest("web", claimed.timestamp, PAGE.url, AbortSignal.timeout(60_000));
+  await using found = await captures.nearest(
+    localView("web"),
+    claimed.timestamp,
+    PAGE.url,
+    AbortSignal.timeout(60_000),
+  );
   expect(found).toMatchObject({ status: 200, length: 4 });
 }, 120_000);

@@ -11,7 +11,7 @@ export interface CdxResponse {
 
 export interface CdxService {
   /** `params` as the client sent them. Throws `CdxError` (`BAD_QUERY` names the parameter). */
-  query(where: string | View, params: URLSearchParams, signal: AbortSignal, pathPrefix?: string): Promise<CdxResponse>;
+  query(view: View, params: URLSearchParams, signal: AbortSignal, pathPrefix?: string): Promise<CdxResponse>;
   /** The same in the dialect of the Wayback Machine's CDX server (`cdx/wayback/dialect.ts`). */
   wayback(view: View, params: URLSearchParams, signal: AbortSignal): Promise<CdxResponse>;
 }

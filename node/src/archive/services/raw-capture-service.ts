@@ -36,11 +36,10 @@ export interface RawCaptureService {
   /**
    * The capture nearest to `timestamp` (1 to 14 digits); `undefined` when the URL is not held.
    *
-   * @param where - a collection's name, or a view of all that the caller may read
    * @param use - default: `page`
    */
   nearest(
-    where: string | View,
+    view: View,
     timestamp: string,
     url: string,
     signal: AbortSignal,

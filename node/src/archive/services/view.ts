@@ -18,6 +18,11 @@ export interface View {
   readonly otherArchives?: "all" | "named" | undefined;
 }
 
+/** What this archive itself holds of one collection. */
+export function localView(collection: string): View {
+  return { name: collection, collections: [collection], audience: undefined };
+}
+
 /** A Memento or CDX archive, as readers know it. */
 export interface ShownArchive {
   /** The `heldBy` of its captures. */

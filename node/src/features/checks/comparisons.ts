@@ -14,6 +14,7 @@ import type {
   RawCaptureService,
 } from "../../archive/archive.ts";
 import type { MissingResourceService } from "../../archive/services/missing-resources.ts";
+import { localView } from "../../archive/services/view.ts";
 import type { BrowserLimit, BrowserPermit } from "../../collect/browser/browser-limit.ts";
 import { messageOf } from "../../contract/coded-error.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
@@ -29,7 +30,7 @@ import { WorkerCalls } from "../../platform/threads/worker-calls.ts";
 import type { CompareCalls, ReplaySource } from "./compare-calls.ts";
 import { type CheckedPage, type Comparison, ComparisonStore, type WaitingPage } from "./comparison-store.ts";
 import { FailedRequests, type Lookup, MAX_FAILED_REQUESTS, type ObservedRequest } from "./failed-requests.ts";
-import { MAX_SCREENSHOT_DELAY_SECONDS, type PageRef, pageKey, viewOf } from "./page-ref.ts";
+import { MAX_SCREENSHOT_DELAY_SECONDS, type PageRef, pageKey } from "./page-ref.ts";
 
 export type { Comparison };
 
@@ -190,7 +191,7 @@ export class Comparisons implements ComparisonService, Component {
     const held: P[] = [];
     for (const one of pages) {
       const { collection, url, timestamp } = one.page;
-      const found = await this.#parts.services.captureLists.best(viewOf(collection), url, timestamp, signal);
+      const found = await this.#parts.services.captureLists.best(localView(collection), url, timestamp, signal);
       if (found?.timestamp === timestamp) held.push(one);
       else await this.#store.remove(one.page);
     }
@@ -342,7 +343,7 @@ export class Comparisons implements ComparisonService, Component {
       if (needsBrowser && permit === undefined) return false;
       const { preview, requests, ...seen } =
         permit === undefined ? NOT_OPENED : await this.#open({ page, picture, isThorough, permit }, parts, signal);
-      const found = await missingResources.of(viewOf(page.collection), { ...page, requests }, signal);
+      const found = await missingResources.of(localView(page.collection), { ...page, requests }, signal);
       if (found === undefined) {
         await this.#store.remove(page);
         return true;
@@ -384,7 +385,7 @@ export class Comparisons implements ComparisonService, Component {
     signal: AbortSignal,
   ): Promise<Recorded | undefined> {
     const { captures } = this.#parts.services;
-    const found = await captures.nearest(viewOf(collection), viewedAt, `urn:${what}:${url}`, signal);
+    const found = await captures.nearest(localView(collection), viewedAt, `urn:${what}:${url}`, signal);
     if (found === undefined) return undefined;
     await using held = found;
     const isOther = Math.abs(epochSecondsOf(held.timestamp) - epochSecondsOf(timestamp)) > MAX_SCREENSHOT_DELAY_SECONDS;

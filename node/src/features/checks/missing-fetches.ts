@@ -2,6 +2,7 @@
  * Fetches the missing resources of archived pages on request, from trusted peers, from Memento and CDX archives, or
  * else from the live sites. The results are added to the page's collection as a WARC file.
  */
+
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import type { Audience, IntakeService, RawCapture } from "../../archive/archive.ts";
@@ -12,6 +13,7 @@ import type {
   MissingResourceService,
   PageResources,
 } from "../../archive/services/missing-resources.ts";
+import { localView } from "../../archive/services/view.ts";
 import type { PageWithdrawalService } from "../../archive/services/withdrawal-service.ts";
 import { storageErrorOf } from "../../archive/storage/errors.ts";
 import { ownWithdrawals } from "../../archive/withdrawals/withheld.ts";
@@ -219,7 +221,7 @@ class Fetching {
 
   #findMissing(signal: AbortSignal): Promise<PageResources | undefined> {
     const { page, collection } = this.#task;
-    const view = { name: collection.name, collections: [collection.name], audience: undefined };
+    const view = localView(collection.name);
     return this.#parts.missingResources.of(view, page, signal);
   }
 

@@ -1,15 +1,17 @@
 /** The operations that check an archived page, fetch what it lacks, and review it. */
+
 import Type from "typebox";
 import { requireRole } from "../../archive/access.ts";
 import type { Role } from "../../archive/caller.ts";
 import type { PageResources } from "../../archive/services/missing-resources.ts";
+import { localView } from "../../archive/services/view.ts";
 import { ControlError } from "../../operations/errors.ts";
 import { type Call, operationsWith } from "../../operations/operation.ts";
 import { NoResult } from "../../operations/setting-operations.ts";
 import type { FeatureOptions } from "../options.ts";
 import type { Comparison } from "./comparisons.ts";
 import type { MissingFetch } from "./missing-fetches.ts";
-import { type PageRef, viewOf } from "./page-ref.ts";
+import type { PageRef } from "./page-ref.ts";
 import { CheckResultSchema, PageSchema } from "./schemas.ts";
 
 type Needs = Pick<FeatureOptions, "access" | "comparisons" | "missingFetches" | "reviews" | "untrusted">;
@@ -35,7 +37,7 @@ async function resourcesOf(needs: Needs, page: PageRef, { caller, isLocal, signa
   const end = isLocal ? () => {} : await needs.untrusted.lookUps.take(address ?? "", signal);
   if (end === undefined) throw new ControlError("REFUSED", { message: "too many checks are waiting: try again later" });
   const found = await needs.comparisons.missingResources
-    .of(viewOf(collection), { url, timestamp }, signal)
+    .of(localView(collection), { url, timestamp }, signal)
     .finally(end);
   if (found !== undefined) return found;
   throw new ControlError("REFUSED", { message: `the collection ${collection} has no capture of ${url}` });

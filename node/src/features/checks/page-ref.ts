@@ -1,6 +1,3 @@
-/** A capture of a page in one collection. */
-import type { View } from "../../archive/services/view.ts";
-
 /** Maximum time between a page and its screenshot. Other screenshots of the page belong to other crawls. */
 export const MAX_SCREENSHOT_DELAY_SECONDS = 10 * 60;
 
@@ -14,9 +11,4 @@ export interface PageRef {
 /** Equal for two pages only if they are the same capture in the same collection. */
 export function pageKey({ collection, timestamp, url }: PageRef): string {
   return `${collection} ${timestamp} ${url}`;
-}
-
-/** The local captures of one collection. */
-export function viewOf(collection: string): View {
-  return { name: collection, collections: [collection], audience: undefined };
 }

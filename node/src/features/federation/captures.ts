@@ -2,6 +2,7 @@
  * The routes by which a peer looks up this node's captures, to show them to its own users: `GET /captures?url=`, and
  * those of the feature `read`. They never leave the archive.
  */
+
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import type { Static } from "typebox";
@@ -11,7 +12,7 @@ import type {
   RawCapture,
   RawCaptureService,
 } from "../../archive/services/raw-capture-service.ts";
-import type { View } from "../../archive/services/view.ts";
+import { localView, type View } from "../../archive/services/view.ts";
 import { FEDERATION_PATH } from "../../contract/federation-url.ts";
 import { ALL_ARCHIVES } from "../../contract/replay-path.ts";
 import { CAPTURE_LIST, CaptureListQuery, CaptureListSchema } from "../../protocol/capture-messages.ts";
@@ -191,7 +192,13 @@ async function contentOf(
   signal: AbortSignal,
 ) {
   if (near === undefined || maxBytes === undefined) return undefined;
-  await using capture = await captures.nearest(listed.collection, near, url, signal, use === "resource" ? use : "page");
+  await using capture = await captures.nearest(
+    localView(listed.collection),
+    near,
+    url,
+    signal,
+    use === "resource" ? use : "page",
+  );
   if (capture?.timestamp !== listed.timestamp || capture.url !== listed.url || !fits(capture, maxBytes))
     return undefined;
   const chunks: Uint8Array[] = [];

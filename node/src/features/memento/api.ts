@@ -18,12 +18,11 @@ import { acceptedTime } from "../../web/requests/accept-datetime.ts";
 import { archivedUrl } from "../../web/requests/archived-url.ts";
 import { PUBLIC_VIEW } from "../../web/requests/declarations.ts";
 import { deadlineSignal } from "../../web/requests/request-signal.ts";
-import type { ViewOptions } from "../../web/requests/requested-view.ts";
-import { requestedView } from "../../web/requests/requested-view.ts";
+import { requestedView, type ViewOptions } from "../../web/requests/requested-view.ts";
 import { isDated, timeGateHeaders } from "../../web/responses/capture-headers.ts";
 import { ARCHIVES_HEADER, coverageText, reportHolders } from "../../web/responses/holder-coverage.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
-import { allowCaching, type CachingOptions } from "../../web/responses/replay-caching.ts";
+import { allowCaching } from "../../web/responses/replay-caching.ts";
 import { CollectionName, ProblemReplies, textReply } from "../../web/responses/schemas.ts";
 import { sendText } from "../../web/responses/stream-reply.ts";
 import { TIME_MAP_TYPES, type TimeMapFormat, timeMapPath, writeTimeMap } from "../../web/responses/time-map.ts";
@@ -115,7 +114,7 @@ export async function redirectToNearest(
   request: FastifyRequest,
   reply: FastifyReply,
   { view, slashes }: MementoRequest,
-  options: CachingOptions & ViewOptions,
+  options: ViewOptions,
 ): Promise<FastifyReply> {
   const url = archivedUrl(request.originalUrl, slashes);
   reply.header("Vary", "accept-datetime");

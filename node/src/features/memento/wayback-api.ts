@@ -10,8 +10,7 @@ import { COSTLY } from "../../web/limits/limit-untrusted.ts";
 import { AVAILABILITY_PATH, originOf } from "../../web/links.ts";
 import { withScheme } from "../../web/requests/archived-url.ts";
 import { deadlineSignal } from "../../web/requests/request-signal.ts";
-import type { ViewOptions } from "../../web/requests/requested-view.ts";
-import { requestedView } from "../../web/requests/requested-view.ts";
+import { requestedView, type ViewOptions } from "../../web/requests/requested-view.ts";
 import { ProblemReplies } from "../../web/responses/schemas.ts";
 
 /** Unknown parameters and invalid timestamps are ignored, as in the Wayback Machine. */

@@ -25,15 +25,14 @@ import { PRIVATE } from "../../web/login/private-responses.ts";
 import { archivedUrl } from "../../web/requests/archived-url.ts";
 import { PUBLIC, PUBLIC_VIEW } from "../../web/requests/declarations.ts";
 import { deadlineSignal, requestSignal } from "../../web/requests/request-signal.ts";
-import type { ViewOptions } from "../../web/requests/requested-view.ts";
-import { requestedView } from "../../web/requests/requested-view.ts";
+import { requestedView, type ViewOptions } from "../../web/requests/requested-view.ts";
 import { replayHeaders, replayPolicy, type ShownAs } from "../../web/responses/capture-headers.ts";
 import { findRequestedCapture, findResponse, sentIn } from "../../web/responses/find-requested-capture.ts";
 import { fitsHeader } from "../../web/responses/header-budget.ts";
 import { reportHolders } from "../../web/responses/holder-coverage.ts";
 import { sendMissingPage } from "../../web/responses/missing-page.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
-import { allowCaching, type CachingOptions, sendNotModified, validate } from "../../web/responses/replay-caching.ts";
+import { allowCaching, sendNotModified, validate } from "../../web/responses/replay-caching.ts";
 import { isConfined, needsPeerView, widerView } from "../../web/responses/restricted-page.ts";
 import { CollectionName, ProblemReplies, textReply } from "../../web/responses/schemas.ts";
 import { requireStillShown, sendCaptureBody, whileCaptureAllowed } from "../../web/responses/send-capture.ts";
@@ -44,7 +43,7 @@ import type { Lookup } from "../checks/failed-requests.ts";
 import { redirectToNearest } from "../memento/api.ts";
 import { memoryDatabaseRoutes } from "./memory-database.ts";
 
-export interface CaptureRoutesOptions extends CachingOptions, ViewOptions {
+export interface CaptureRoutesOptions extends ViewOptions {
   readonly pages: Pick<PageService, "browsable" | "build" | "requestUrl">;
   readonly logins?: Pick<Logins, "collectionOf"> | undefined;
   readonly untrusted: Pick<UntrustedLimits, "peerCaptures" | "longPages">;

@@ -1,9 +1,11 @@
 /** Finds and reads the screenshot that a crawler took of a capture: this archive's own crawler, or Browsertrix. */
+
 import type { ArchiveServices, ListedCapture } from "../../archive/archive.ts";
 import { surt } from "../../archive/captures/surt.ts";
 import { ruleSetOf } from "../../archive/catalog/rule-set.ts";
+import { localView } from "../../archive/services/view.ts";
 import { epochSecondsOf } from "../../contract/timestamp.ts";
-import { MAX_SCREENSHOT_DELAY_SECONDS, viewOf } from "../checks/page-ref.ts";
+import { MAX_SCREENSHOT_DELAY_SECONDS } from "../checks/page-ref.ts";
 import type { Restrictions } from "./restriction-stamp.ts";
 
 export type ScreenshotServices = Pick<ArchiveServices, "captures" | "captureLists" | "withdrawals" | "withdrawnPages">;
@@ -24,7 +26,7 @@ export async function screenshotOf(
     const screenshot = await noteOn(services, page, kind, signal);
     if (screenshot === undefined) continue;
     const listing = { from: page.timestamp, limit: LISTED };
-    const since = await services.captureLists.list(viewOf(page.collection), page.url, listing, signal);
+    const since = await services.captureLists.list(localView(page.collection), page.url, listing, signal);
     const before = since.filter(({ timestamp }) => timestamp <= screenshot.timestamp);
     const hasOther = before.some(({ url, digest }) => url === page.url && digest !== page.digest);
     return hasOther || before.length === LISTED ? undefined : screenshot;
@@ -78,7 +80,7 @@ async function noteOn(
   signal: AbortSignal,
 ): Promise<ListedCapture | undefined> {
   const name = `urn:${kind}:${url}`;
-  const listed = await captureLists.list(viewOf(collection), name, { from: timestamp, limit: LISTED }, signal);
+  const listed = await captureLists.list(localView(collection), name, { from: timestamp, limit: LISTED }, signal);
   // Other routes of an application, and other spellings, have the same key.
   const found = listed.find((one) => one.url === name);
   const delaySeconds = found ? epochSecondsOf(found.timestamp) - epochSecondsOf(timestamp) : Number.POSITIVE_INFINITY;
@@ -90,7 +92,7 @@ async function bodyOf(
   { collection, url, timestamp }: ListedCapture,
   signal: AbortSignal,
 ): Promise<Buffer | undefined> {
-  await using record = await captures.nearest(viewOf(collection), timestamp, url, signal, "record");
+  await using record = await captures.nearest(localView(collection), timestamp, url, signal, "record");
   if (record?.url !== url || record.timestamp !== timestamp) return undefined;
   const chunks: Uint8Array[] = [];
   let sizeBytes = 0;

@@ -2,8 +2,10 @@
  * Provides the thumbnails of captures. Each is made when it is first requested or prepared: at once from a recorded
  * screenshot, or else in the background with a browser.
  */
+
 import type { Registry } from "prom-client";
 import type { ListedCapture } from "../../archive/archive.ts";
+import { localView } from "../../archive/services/view.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import { DAY_MS } from "../../contract/time-units.ts";
 import { epochSecondsOf } from "../../contract/timestamp.ts";
@@ -11,7 +13,7 @@ import { dataFiles } from "../../platform/config/data-files.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { unlessAborted, untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { background, type Timer } from "../../platform/scheduling/background.ts";
-import { type PageRef, pageKey, viewOf } from "../checks/page-ref.ts";
+import { type PageRef, pageKey } from "../checks/page-ref.ts";
 import { createThumbnailMetrics, type ThumbnailMetrics } from "./metrics.ts";
 import { readScreenshot, type ScreenshotServices, screenshotOf } from "./recorded-screenshots.ts";
 import { type RenderParts, RenderQueue } from "./render-queue.ts";
@@ -112,7 +114,7 @@ export class Thumbnails implements ThumbnailService, Component {
     const { services } = this.#parts;
     const restrictions = await restrictionsOf(services, collection, new Date(), signal);
     if (restrictions === undefined) return undefined;
-    const found = await services.captureLists.best(viewOf(collection), url, timestamp, signal);
+    const found = await services.captureLists.best(localView(collection), url, timestamp, signal);
     if (found?.url !== url || found.timestamp !== timestamp || !isPage(found)) return undefined;
     const key = { collection, url, timestamp, digest: found.digest, stamp: restrictions.stamp };
     return { key, page: { ...found, collection }, restrictions };

@@ -1,8 +1,10 @@
 /** Finds the captures of a page whose text differs from that of the capture before them. */
+
 import { hash } from "node:crypto";
 import { surt } from "../../archive/captures/surt.ts";
 import type { CaptureText, TextDifference, TextHistory } from "../../archive/services/capture-text-service.ts";
 import type { ListedCapture } from "../../archive/services/raw-capture-service.ts";
+import { localView } from "../../archive/services/view.ts";
 import type {
   ChangeSelection,
   Finding,
@@ -94,7 +96,7 @@ export class PageChangeReader {
   ): Promise<Summary | undefined> {
     const { texts, captures } = this.#parts;
     const read = ({ collection: name, ...capture }: ListedCapture) =>
-      texts.read({ captures, view: { name, collections: [name], audience: undefined } }, capture, signal);
+      texts.read({ captures, view: localView(name) }, capture, signal);
     const now = await read(after);
     if (typeof now === "string") return before === undefined && now !== "unavailable" ? { title: "" } : undefined;
     if (before === undefined) return { title: titleOf(now) };

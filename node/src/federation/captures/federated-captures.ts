@@ -61,11 +61,10 @@ type Others = Pick<PeerQuery, "audience" | "divided" | "trustedPeers">;
 
 export function createFederatedCaptures(deps: FederatedCapturesDeps): CaptureSearchService {
   return {
-    nearest: async (where, timestamp, url, signal, use = "page") => {
-      const others = typeof where === "string" ? undefined : othersFor(deps, where);
-      if (typeof where === "string" || others === undefined)
-        return deps.captures.nearest(where, timestamp, url, signal, use);
-      return nearestOfAll(deps, where, { timestamp, url, use, ...others }, signal);
+    nearest: async (view, timestamp, url, signal, use = "page") => {
+      const others = othersFor(deps, view);
+      if (others === undefined) return deps.captures.nearest(view, timestamp, url, signal, use);
+      return nearestOfAll(deps, view, { timestamp, url, use, ...others }, signal);
     },
     listAll: (...requested) => listAll(deps, ...requested),
     holderOutcomes: (view) => dividedIn(view, deps.dividedOf).flatMap((divided) => deps.peers.outcomes(divided)),
@@ -80,9 +79,9 @@ export function withContentOfHolders(
   deps: PeerDeps & Pick<FederatedCapturesDeps, "captures" | "dividedOf">,
 ): RawCaptureService {
   return {
-    nearest: async (where, time, url, signal, use = "page") => {
+    nearest: async (view, time, url, signal, use = "page") => {
       try {
-        return await deps.captures.nearest(where, time, url, signal, use);
+        return await deps.captures.nearest(view, time, url, signal, use);
       } catch (error) {
         if (!(error instanceof CodedError) || error.code !== "HELD_ELSEWHERE") throw error;
         const { collection, timestamp } = error.details as HeldElsewhere;

@@ -49,14 +49,14 @@ interface Wanted {
 export function throughPrimary(deps: ReplicaCapturesDeps): SharedCaptureService {
   const { local, primary } = deps;
   return {
-    nearest: async (where, timestamp, url, signal, use = "page") => {
-      const kind = typeof where === "string" ? undefined : divisionIn(where, deps.divisionOf);
-      const here = local.nearest(where, timestamp, url, signal, use);
-      if (typeof where === "string" || primary.isUnreachable()) return here;
+    nearest: async (view, timestamp, url, signal, use = "page") => {
+      const kind = divisionIn(view, deps.divisionOf);
+      const here = local.nearest(view, timestamp, url, signal, use);
+      if (primary.isUnreachable()) return here;
       const wanted = { timestamp, url, use };
-      if (kind !== undefined) return ofHolders(deps, { view: where, kind, here }, wanted, signal);
-      const isLocal = where.audience === undefined && where.otherArchives === undefined;
-      return isLocal ? here : ofAllArchives(primary, { view: where, own: await here }, wanted, signal);
+      if (kind !== undefined) return ofHolders(deps, { view: view, kind, here }, wanted, signal);
+      const isLocal = view.audience === undefined && view.otherArchives === undefined;
+      return isLocal ? here : ofAllArchives(primary, { view: view, own: await here }, wanted, signal);
     },
     holderOutcomes: (view) => (primary.isUnreachable() ? unknownHolders(view, deps.divisionOf) : []),
   };

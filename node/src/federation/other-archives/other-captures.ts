@@ -47,13 +47,13 @@ export function withOtherArchives(trusted: CaptureSearchService, deps: OtherCapt
   return {
     ...trusted,
     otherArchives: (view) => otherArchivesIn(view, addressesOf(deps)),
-    nearest: async (where, timestamp, url, signal, use = "page") => {
-      const found = await trusted.nearest(where, timestamp, url, signal, use);
-      if (found !== undefined || typeof where === "string" || where.otherArchives === undefined) return found;
-      const patience = patienceIn(where, use, signal);
+    nearest: async (view, timestamp, url, signal, use = "page") => {
+      const found = await trusted.nearest(view, timestamp, url, signal, use);
+      if (found !== undefined || view.otherArchives === undefined) return found;
+      const patience = patienceIn(view, use, signal);
       const failures: OtherArchiveError[] = [];
-      const other = await nearest(deps, clientsIn(where, deps), { timestamp, url, use }, patience, failures);
-      if (other === undefined && where.otherArchives === "named" && failures[0] !== undefined) throw failures[0];
+      const other = await nearest(deps, clientsIn(view, deps), { timestamp, url, use }, patience, failures);
+      if (other === undefined && view.otherArchives === "named" && failures[0] !== undefined) throw failures[0];
       return other;
     },
     listAll: async (view, url, page, signal) => {

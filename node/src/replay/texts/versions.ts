@@ -1,8 +1,9 @@
 /** Decides which captures of a page are compared, and which of them have the same content. Pure. */
+
 import { hash } from "node:crypto";
 import type { WantedText } from "../../archive/services/capture-text-service.ts";
 import type { ListedCapture } from "../../archive/services/raw-capture-service.ts";
-import type { View } from "../../archive/services/view.ts";
+import { localView, type View } from "../../archive/services/view.ts";
 import { digestKey } from "../../archive/warc/digest.ts";
 import { EMPTY_DIGEST } from "../raw-capture.ts";
 
@@ -53,9 +54,7 @@ function contentKey({ heldBy = "", collection, digest, timestamp }: ListedCaptur
 /** Narrows a view to where a listed capture is, so that no other archive is asked for a local one. */
 export function viewOfCapture(view: View, { collection, heldBy }: WantedText): View {
   if (collection === undefined || view.otherArchives === "named") return view;
-  if (heldBy === undefined && view.collections.includes(collection)) {
-    return { name: collection, collections: [collection], audience: undefined };
-  }
+  if (heldBy === undefined && view.collections.includes(collection)) return localView(collection);
   const { otherArchives: _otherArchives, ...ofPeers } = view;
   return ofPeers;
 }

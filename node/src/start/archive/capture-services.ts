@@ -15,7 +15,7 @@ import type {
   ListedCapture,
   RawCaptureService,
 } from "../../archive/services/raw-capture-service.ts";
-import type { View } from "../../archive/services/view.ts";
+import { localView, type View } from "../../archive/services/view.ts";
 import { isFileFault, StorageError } from "../../archive/storage/errors.ts";
 import { WarcError } from "../../archive/warc/errors.ts";
 import type { ShownCaptures } from "../../collect/missing-resources.ts";
@@ -49,7 +49,7 @@ export function captureServices(
   parts: Parts,
   scopeOf: ScopeOf,
 ): Pick<ArchiveServices, "cdx" | "captures" | "captureLists" | "fileCaptures" | "origins" | "missingResources"> {
-  const reading = (where: string | View) => readingOf(parts.index, scopeOf, where);
+  const reading = (view: View) => readingOf(parts.index, scopeOf, view);
   const held = { captures: captureService(parts, reading), captureLists: listService(parts.index, reading) };
   const cdx = cdxService(reading);
   const shown = shownCaptures({ ...held, cdx }, parts);
@@ -114,21 +114,21 @@ function shownCaptures(
 }
 
 /** @throws {CdxError} `COLLECTION_UNKNOWN` */
-function readingOf(index: CaptureReader, scopeOf: ScopeOf, where: string | View): Reading {
-  const name = typeof where === "string" ? where : where.name;
-  if (typeof where !== "string" && where.collections[0] !== name) {
-    const scopes = where.collections.flatMap((name) => scopeOf(name) ?? []);
-    return { captures: joinCaptures(index, scopes), scope: openScope(where.name) };
+function readingOf(index: CaptureReader, scopeOf: ScopeOf, view: View): Reading {
+  const { name } = view;
+  if (view.collections[0] !== name) {
+    const scopes = view.collections.flatMap((name) => scopeOf(name) ?? []);
+    return { captures: joinCaptures(index, scopes), scope: openScope(view.name) };
   }
   const scope = scopeOf(name);
   if (scope === undefined) throw new CdxError("COLLECTION_UNKNOWN", { collection: name });
   return { captures: index, scope };
 }
 
-export function cdxService(reading: (where: string | View) => Reading): CdxService {
+export function cdxService(reading: (view: View) => Reading): CdxService {
   return {
-    query: async (where, ...args) => {
-      const { captures, scope } = reading(where);
+    query: async (view, ...args) => {
+      const { captures, scope } = reading(view);
       return createCdxService({ captures, scopeOf: () => scope }).query(scope.name, ...args);
     },
     wayback: async (view, ...args) => waybackResponse({ ...reading(view), now: new Date() }, ...args),
@@ -159,12 +159,12 @@ async function shownUrls(
   return shown;
 }
 
-function listService(index: CaptureIndex, reading: (where: string | View) => Reading): CaptureListService {
+function listService(index: CaptureIndex, reading: (view: View) => Reading): CaptureListService {
   return {
     scan: (collection, range, signal) =>
-      joinCaptures(index, [reading(collection).scope]).scan(collection, range, signal),
+      joinCaptures(index, [reading(localView(collection)).scope]).scan(collection, range, signal),
     shownOf: async (collection, urls, signal) => {
-      const { scope } = reading(collection);
+      const { scope } = reading(localView(collection));
       const shown: string[] = [];
       for (let at = 0; at < urls.length; at += KEYS_PER_CALL) {
         shown.push(...(await shownUrls(index, scope, urls.slice(at, at + KEYS_PER_CALL), signal)));
@@ -203,12 +203,12 @@ function listed({
   return { collection, timestamp, url, mime, status, digest, file: original ?? hash };
 }
 
-function captureService({ integrity }: Parts, reading: (where: string | View) => Reading): RawCaptureService {
+function captureService({ integrity }: Parts, reading: (view: View) => Reading): RawCaptureService {
   const files = new BusyFiles(integrity.open);
   const recent = new RecentRecords(integrity.damaged);
   return {
-    nearest: async (where, timestamp, url, signal, use) => {
-      const { captures, scope } = reading(where);
+    nearest: async (view, timestamp, url, signal, use) => {
+      const { captures, scope } = reading(view);
       let opened = "";
       const open = (hash: string) => {
         opened = hash;

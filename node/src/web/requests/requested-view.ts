@@ -14,6 +14,8 @@ export interface ViewOptions {
   readonly readerFor: ReaderFor;
   /** The hosts on which this listener serves archived sites; absent if it serves none. */
   readonly sites?: SiteHosts | undefined;
+  /** For listeners that must see every request. */
+  readonly forbidsCaching?: boolean;
   /** Deadline for lookups and searches, in milliseconds. Sending a capture has none. */
   readonly deadlineMs: number;
 }

@@ -5,24 +5,16 @@
 
 import { hash } from "node:crypto";
 import type { FastifyReply, FastifyRequest } from "fastify";
-import type { AccessPolicy } from "../../archive/access.ts";
 import type { ViewReader } from "../../archive/reader.ts";
 import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
 import { FORWARDED_LOOKUP_HEADER, PEER_ARCHIVES } from "../../contract/replay-path.ts";
 import { appearanceOf } from "../requests/appearance.ts";
-import type { CallerOf } from "../requests/authenticate.ts";
+import type { ViewOptions } from "../requests/requested-view.ts";
 import { requireStillShown } from "./send-capture.ts";
 import { sendHeadOnly } from "./stream-reply.ts";
 
 /** Of recorded responses. A working capture may soon replace an error, and caches would misread a 206 or 304. */
 const REUSABLE: ReadonlySet<number> = new Set([200, 203, 204, 300, 301, 302, 303, 307, 308]);
-
-export interface CachingOptions {
-  readonly access: AccessPolicy;
-  readonly callerOf: CallerOf;
-  /** For listeners that must see every request. */
-  readonly forbidsCaching?: boolean;
-}
 
 interface CachedResponse {
   readonly view: ViewReader;
@@ -36,7 +28,7 @@ interface CachedResponse {
 }
 
 /** Lets caches reuse a response if everybody may see it. Call it after the look-up. */
-export function allowCaching(reply: FastifyReply, response: CachedResponse, options: CachingOptions): void {
+export function allowCaching(reply: FastifyReply, response: CachedResponse, options: ViewOptions): void {
   const { request } = reply;
   const { view, status } = response;
   const { cacheSeconds } = appearanceOf(request);
@@ -53,7 +45,7 @@ export function allowCaching(reply: FastifyReply, response: CachedResponse, opti
   if (vary.length > 0) reply.header("vary", vary.join(", "));
 }
 
-function isSameForPublic(request: FastifyRequest, view: ViewReader, { callerOf }: CachingOptions): boolean {
+function isSameForPublic(request: FastifyRequest, view: ViewReader, { callerOf }: ViewOptions): boolean {
   if (request.headers.authorization !== undefined || callerOf(request).kind !== "anonymous") return false;
   // See `requestedView`.
   const isNarrowed = view.spansArchives && view.name !== PEER_ARCHIVES && !view.mayAskOtherArchives;
