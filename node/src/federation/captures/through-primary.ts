@@ -54,9 +54,9 @@ export function throughPrimary(deps: ReplicaCapturesDeps): SharedCaptureService 
       const here = local.nearest(view, timestamp, url, signal, use);
       if (primary.isUnreachable()) return here;
       const wanted = { timestamp, url, use };
-      if (kind !== undefined) return ofHolders(deps, { view: view, kind, here }, wanted, signal);
+      if (kind !== undefined) return ofHolders(deps, { view, kind, here }, wanted, signal);
       const isLocal = view.audience === undefined && view.otherArchives === undefined;
-      return isLocal ? here : ofAllArchives(primary, { view: view, own: await here }, wanted, signal);
+      return isLocal ? here : ofAllArchives(primary, { view, own: await here }, wanted, signal);
     },
     holderOutcomes: (view) => (primary.isUnreachable() ? unknownHolders(view, deps.divisionOf) : []),
   };
