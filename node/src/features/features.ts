@@ -8,7 +8,6 @@ import { ARCHIVE_COPIES } from "./archive-copies/index.ts";
 import { changePageRoutes } from "./audit-log/routes.ts";
 import { CAMPAIGNS } from "./campaigns/index.ts";
 import { cdxRoutes } from "./cdx/api.ts";
-import { waybackCdxRoutes } from "./cdx/wayback-api.ts";
 import { chartRoutes } from "./charts/routes.ts";
 import { CHECKS } from "./checks/index.ts";
 import { CITATIONS } from "./citations/index.ts";
@@ -144,7 +143,6 @@ const APIS: readonly Routes[] = [
   siteListRoutes,
   searchRoutes,
   cdxRoutes,
-  waybackCdxRoutes,
   compareRoutes,
   wasapiRoutes,
   ...OUTER.flatMap(({ apis = [] }) => apis),
