@@ -64,10 +64,16 @@ export const COMMANDS: Commands = {
   }),
   "collection remove": archiveCommand({
     hasPreview: true,
-    description: "Deletes a collection with its files, tags and description. Its name cannot be used again. Needs a running node.",
+    description:
+      "Deletes a collection with its files, tags and description. Its name cannot be used again. Needs a running node.",
     operands: ["NAME"],
-    options: { "--trash": "Keep it in the trash, from which it can be restored for 30 days. Default: erase it at once." },
-    run: changing("collection-remove", ({ name, trash }) => `collection ${name} ${trash ? "moved to the trash" : "deleted"}`),
+    options: {
+      "--trash": "Keep it in the trash, from which it can be restored for 30 days. Default: erase it at once.",
+    },
+    run: changing(
+      "collection-remove",
+      ({ name, trash }) => `collection ${name} ${trash ? "moved to the trash" : "deleted"}`,
+    ),
   }),
   "collection set": archiveCommand({
     hasPreview: true,

@@ -5,8 +5,8 @@ import { html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { viewLink } from "../../web/ui/paths.ts";
-import { trashChoice } from "../trash/pages.ts";
 import { effectsSection, type ShownEffects } from "../previews/effect-items.ts";
+import { trashChoice } from "../trash/pages.ts";
 import { collectionSettingsPath, DELETION_PATH, TEXTS } from "./pages.ts";
 
 export interface DeletionPage {

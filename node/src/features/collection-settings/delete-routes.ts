@@ -30,7 +30,8 @@ export const collectionDeletionRoutes: FastifyPluginAsyncTypebox<FeatureOptions>
     const { formToken } = reply.request;
     const obstacle = deletionObstacle(collectionList, name);
     const preview = previewOf(COLLECTION_OPERATIONS["collection-remove"]);
-    const effects = obstacle === undefined ? await perform(options, reply.request, preview, { name, trash: isTrash }) : undefined;
+    const effects =
+      obstacle === undefined ? await perform(options, reply.request, preview, { name, trash: isTrash }) : undefined;
     const page = { name, effects, obstacle, typed, isTrash, formToken };
     return sendPage(reply, (language) => deletionPage(page, language));
   };

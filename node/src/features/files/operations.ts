@@ -9,8 +9,8 @@ import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import { ControlError } from "../../operations/errors.ts";
 import { type Call, operationsWith } from "../../operations/operation.ts";
 import { CollectionName, Hash } from "../../web/responses/schemas.ts";
-import { ERASED_FROM_TRASH, INTO_TRASH, withTrash } from "../trash/deletions.ts";
 import { fileEffects } from "../previews/content-effects.ts";
+import { ERASED_FROM_TRASH, INTO_TRASH, withTrash } from "../trash/deletions.ts";
 import {
   ASK_PEERS,
   collectionsFor,

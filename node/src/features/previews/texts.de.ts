@@ -21,7 +21,8 @@ export const de: typeof en = {
       "Die gespeicherten Dateien enthalten ausgeblendete Aufnahmen weiterhin. Nur angemeldete Personen können diese Dateien herunterladen, und nur Verwahrer können sie kopieren.",
     "other-copies": () =>
       "Spiegel bei Archiven, denen Sie nicht vertrauen, werden unter Umständen geschlossen. Kopien außerhalb von Spiegeln bleiben bestehen.",
-    "kept-in-trash": () => "Der Inhalt bleibt 30 Tage im Papierkorb und lässt sich wiederherstellen. Vorher wird hier nichts endgültig gelöscht.",
+    "kept-in-trash": () =>
+      "Der Inhalt bleibt 30 Tage im Papierkorb und lässt sich wiederherstellen. Vorher wird hier nichts endgültig gelöscht.",
     "bytes-erased": () =>
       "Die Dateien werden gelöscht, sofern keine andere Sammlung sie enthält und sie nicht in einer Quelle belassen sind. Sicherungen enthalten sie, bis sie ablaufen.",
     "bytes-remain": (source) =>

@@ -1,8 +1,7 @@
 /** The operations on what is in the trash. `withdraw` and `collection-remove` put it there. */
 import Type from "typebox";
-import { ERASED_FROM_TRASH } from "./deletions.ts";
-import type { BlobInfo } from "../../archive/archive.ts";
 import { requireRole } from "../../archive/access.ts";
+import type { BlobInfo } from "../../archive/archive.ts";
 import { hasRole } from "../../archive/caller.ts";
 import { erasureOf, trashClock } from "../../archive/trash/trash-expiry.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
@@ -11,6 +10,7 @@ import { type Call, operationsWith } from "../../operations/operation.ts";
 import { NoInput } from "../../operations/setting-operations.ts";
 import { CollectionName, Hash } from "../../web/responses/schemas.ts";
 import type { FeatureOptions } from "../options.ts";
+import { ERASED_FROM_TRASH } from "./deletions.ts";
 
 type Needs = Pick<FeatureOptions, "trash" | "edits" | "collectionList" | "withdrawals" | "blobs" | "changes">;
 const operation = operationsWith<Needs>();

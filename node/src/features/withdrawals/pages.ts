@@ -8,8 +8,8 @@ import type { Catalog, Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { viewLink } from "../../web/ui/paths.ts";
 import { originText } from "../collections/origin-items.ts";
-import { trashChoice } from "../trash/pages.ts";
 import { effectsSection, type ShownEffects } from "../previews/effect-items.ts";
+import { trashChoice } from "../trash/pages.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
 

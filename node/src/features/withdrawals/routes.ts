@@ -39,7 +39,11 @@ export const withdrawPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asy
       const file = await services.blobs.blob(collection, hash, requestSignal(request));
       if (file === undefined) throw new HttpProblem("blob-unknown", `${collection} does not have this file`);
       const mayAskPeers = hasRole(caller, "administrator");
-      const effects = await perform(options, request, previewOf(FILE_OPERATIONS.withdraw), { collection, hash, trash: true });
+      const effects = await perform(options, request, previewOf(FILE_OPERATIONS.withdraw), {
+        collection,
+        hash,
+        trash: true,
+      });
       const origin = originFor(caller, file.origin);
       const page = { collection, file, origin, peerName: options.peerName, effects, mayAskPeers, formToken };
       return sendPage(reply, (language) => withdrawPage(page, language));

@@ -15,7 +15,9 @@ export async function collectionsWith(
 ): Promise<readonly string[]> {
   const names = collections.flatMap(({ name, mirror }) => (mirror === undefined ? name : []));
   if (request.file !== undefined) {
-    const holders = new Set((await holdings.holders(request.file, signal)).map(({ collection }) => withoutTrash(collection)));
+    const holders = new Set(
+      (await holdings.holders(request.file, signal)).map(({ collection }) => withoutTrash(collection)),
+    );
     return names.filter((name) => holders.has(name));
   }
   const page = pageOf(request);
