@@ -1,5 +1,7 @@
 /** The list of operations. Their names, inputs and results are the wire format of the control socket and of the client. */
+
 import type { AnyOperation, InputOf, ResultOf } from "../operations/operation.ts";
+import { operationIn } from "../operations/preview.ts";
 import { APPEARANCE_OPERATIONS } from "./appearance/operations.ts";
 import { ARCHIVE_COPY_OPERATIONS } from "./archive-copies/operations.ts";
 import { AUDIT_LOG_OPERATIONS } from "./audit-log/operations.ts";
@@ -32,6 +34,7 @@ import { SOURCE_OPERATIONS } from "./sources/operations.ts";
 import { STATUS_OPERATIONS } from "./status/operations.ts";
 import { TAG_OPERATIONS } from "./tags/operations.ts";
 import { TOKEN_OPERATIONS } from "./tokens/operations.ts";
+import { TRASH_OPERATIONS } from "./trash/operations.ts";
 import { WATCH_OPERATIONS } from "./watches/operations.ts";
 import { WITHDRAWAL_REQUEST_OPERATIONS } from "./withdrawal-requests/operations.ts";
 import { WITHDRAWN_PAGE_OPERATIONS } from "./withdrawn-pages/operations.ts";
@@ -68,6 +71,7 @@ export const OPERATIONS = {
   ...STATUS_OPERATIONS,
   ...TAG_OPERATIONS,
   ...TOKEN_OPERATIONS,
+  ...TRASH_OPERATIONS,
   ...WATCH_OPERATIONS,
   ...WITHDRAWAL_REQUEST_OPERATIONS,
   ...WITHDRAWN_PAGE_OPERATIONS,
@@ -82,5 +86,5 @@ export type Operations = {
 export type Call = <N extends OperationName>(name: N, input: OperationInput<N>) => Promise<OperationResult<N>>;
 
 export function operationNamed(name: string): AnyOperation<FeatureOptions> | undefined {
-  return Object.hasOwn(OPERATIONS, name) ? OPERATIONS[name as OperationName] : undefined;
+  return operationIn<FeatureOptions>(OPERATIONS, name);
 }

@@ -72,7 +72,7 @@ export interface PrimaryServices {
     Recovery,
     "restoreFrom" | "status" | "end" | "reopen" | "recover" | "recoverable" | "prepareDeletion"
   >;
-  readonly collectionHolders: Pick<Holders, "report" | "admit">;
+  readonly collectionHolders: Pick<Holders, "report" | "admit" | "known" | "custodyNeed" | "admittedUnder">;
   readonly relayedPeers: () => readonly RelayedPeer[];
   readonly restores: Pick<Restores, "begin" | "cancel" | "manual">;
   readonly reviews: ReviewService;

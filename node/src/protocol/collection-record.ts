@@ -107,6 +107,8 @@ const PresentRecordSchema = Type.Object({
   ),
   /** The owner has deleted the collection. Its rules then show nothing. */
   deleted: Type.Optional(Type.Boolean()),
+  /** It is in the owner's trash. Its rules show nothing, and no holder is asked to erase it. */
+  trashed: Type.Optional(Type.Boolean()),
   /** See `excerptOf`. */
   excerpt: Type.Optional(Type.Boolean()),
 });
@@ -127,7 +129,7 @@ const FORMER = [
 
 const CollectionRecordSchema = Type.Object({
   ...PresentRecordSchema.properties,
-  /** With `deleted`: what applied before, so that the owner can undo the deletion. It grants nothing. */
+  /** With `deleted` or `trashed`: what applied before, so that the owner can undo the deletion. It grants nothing. */
   former: Type.Optional(Type.Pick(PresentRecordSchema, [...FORMER])),
 });
 export type CollectionRecord = Static<typeof CollectionRecordSchema>;
@@ -140,7 +142,7 @@ export const SignedNoticeSchema = Type.Object({
     admitted: Type.Array(Sha256Hex, { maxItems: 3 * MAX_HOLDERS }),
     /** The tags of the only archives that it concerns. See `signClosure`. */
     only: Type.Optional(Type.Array(Sha256Hex, { maxItems: MAX_HOLDERS })),
-    /** As in the record. */
+    /** The record has `deleted` or `trashed`. */
     deleted: Type.Optional(Type.Boolean()),
   }),
   sig: Signature,
@@ -224,16 +226,19 @@ export function knownHolders({ custodians, mirrors, enforcers = [] }: Collection
   return [...new Set([...custodians, ...mirrors.map(({ node_id }) => node_id), ...enforcers])];
 }
 
+export const isDeletion = ({ deleted, trashed }: Pick<CollectionRecord, "deleted" | "trashed">): boolean =>
+  deleted === true || trashed === true;
+
 /** The value of `former` for the deletion that follows a record. */
 export function formerOf(record: CollectionRecord): CollectionRecord["former"] {
-  if (record.deleted === true) return record.former;
+  if (isDeletion(record)) return record.former;
   const members = FORMER.flatMap((name) => (record[name] === undefined ? [] : [[name, record[name]]]));
   return Object.fromEntries(members) as CollectionRecord["former"];
 }
 
 /** Any other record, and a deletion that an earlier release signed, stay as they are. */
 export const beforeDeletion = (record: CollectionRecord): CollectionRecord =>
-  record.deleted === true ? { ...record, ...record.former } : record;
+  isDeletion(record) ? { ...record, ...record.former } : record;
 
 export const rulesVersionOf = (record: CollectionRecord): number => record.rules_version ?? record.version;
 
@@ -249,6 +254,7 @@ export function excerptOf(record: CollectionRecord, hasWithdrawals: boolean): Co
     sites: _sites,
     enforcers: _enforcers,
     closed: _closed,
+    former: _former,
     ...rest
   } = record;
   const rules = hasWithdrawals ? { ...record.rules, access: "Private" } : record.rules;
@@ -282,7 +288,7 @@ export function signClosure(record: CollectionRecord, only: readonly string[], s
 }
 
 function signNotice(
-  { owner, collection, version, delegation, deleted }: CollectionRecord,
+  { owner, collection, version, delegation, ...record }: CollectionRecord,
   { admitted, only }: { readonly admitted: readonly string[]; readonly only?: readonly string[] },
   serviceKey: KeyObject,
 ): SignedNotice {
@@ -294,7 +300,7 @@ function signNotice(
     delegation,
     admitted: tagsOf(admitted),
     ...(only && { only: tagsOf(only) }),
-    ...(deleted === true && { deleted }),
+    ...(isDeletion(record) && { deleted: true }),
   };
   return { notice, sig: signValue(DOMAINS.collectionNotice, notice, serviceKey) };
 }

@@ -89,12 +89,14 @@ test("a deleted collection comes back when it is named, without what was withdra
   expect(await shown(holder)).toEqual([true, false, false, false]);
   expect(await refusal(owner, "recover", "news")).toContain("name the files");
 
-  await remove(owner, "news", kept);
+  await owner.place.ask("collection-remove", { name: "news", trash: true });
   await holder.untilMirror("news", { state: "Closed" });
+  await remove(owner, "news", kept);
   expect(await pageText(owner, "/restore")).toContain("Deleted collection news");
   expect(await (await owner.user()).send("/restore", "/restore/recover", { name: "news" })).toBe(303);
   await owner.untilShown("news", kept.urls[0]);
   expect(await owner.stores(illegal)).toBe(false);
+  expect(await shown(owner)).toEqual([true, false, false, false]);
 });
 
 test("a withdrawn file comes back without the holder's help, unless that has erased it", async () => {
@@ -189,10 +191,10 @@ test("a rebuilt archive keeps its deletions, also where a new collection has the
   await rollBack();
   await lost.place.ask("collection-add", { name: "reused", access: "Public" });
   await keeper.start();
-  await lost.until(
-    "the deletions to be known",
-    async () => (await lost.place.ask("collection-recoverable", {})).length === 2,
-  );
+  await lost.until("the deletions to be known", async () => {
+    const [status] = await lost.place.ask("collection-restores", {});
+    return status?.isClosed === true && status.totalFiles === 1;
+  });
   expect(await refusal(lost, "restore", keeper.node.url)).toContain("collection recover gone");
   expect([await entryOf(lost, "gone"), await lost.stores(gone), await lost.stores(reused)]).toEqual([
     undefined,

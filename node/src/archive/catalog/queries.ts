@@ -3,6 +3,7 @@ import type { DatabaseSync, SQLInputValue, SQLOutputValue } from "node:sqlite";
 import { fileName, type StoredForm } from "../../contract/file-name.ts";
 import { timestampText } from "../../contract/timestamp.ts";
 import { prepared } from "../storage/database.ts";
+import { TRASH_PREFIX } from "../trash/trashed-files.ts";
 import { BLOB_COLUMNS, IS_UNFINISHED, LISTED_COLUMNS, textOf, toBlob } from "./blob-row.ts";
 import type {
   CatalogReads,
@@ -149,6 +150,21 @@ function scanForTimes(
   return { captures, next: passed < passedPerCall ? undefined : at };
 }
 
+/** No index has the type, so the table is read in pieces. */
+const REVISITS = `SELECT ${CAPTURE_COLUMNS} FROM captures t NOT INDEXED CROSS JOIN blobs b ON b.sequence = t.blob
+  WHERE t.id > :after AND t.id <= :end AND t.type = 'revisit'
+    AND t.collection = (SELECT id FROM collections WHERE name = :collection) ORDER BY t.id LIMIT :limit + 0`;
+
+function revisits(database: DatabaseSync, passedPerCall: number): CatalogReads["revisits"] {
+  return (input) => {
+    const end = input.after + passedPerCall;
+    const rows = prepared(database, REVISITS).all({ ...input, end });
+    const next = rows.length < input.limit ? end : Number(rows.at(-1)?.["id"]);
+    const isLast = prepared(database, "SELECT 1 FROM captures WHERE id > ? LIMIT 1").get(next) === undefined;
+    return { captures: rows.map(toCapture), next: isLast ? undefined : next };
+  };
+}
+
 function lastSequence(database: DatabaseSync): number {
   return Number(database.prepare("SELECT max(sequence) AS last FROM blobs").get()?.["last"] ?? 0);
 }
@@ -175,7 +191,7 @@ const AMONG = {
 
 /**
  * Input: captures as [key, time, file, digest]. Finds those whose key and time were in a withdrawn file, or whose file was
- * withdrawn.
+ * withdrawn. A file also leaves the trash when it is restored, so only its collection counts.
  */
 const WITHDRAWN_CAPTURES = `
   SELECT asked.key AS place, n.name AS collection_name, w.hash FROM json_each(?1) asked CROSS JOIN withdrawn_captures c
@@ -183,7 +199,8 @@ const WITHDRAWN_CAPTURES = `
     JOIN withdrawn w ON w.sequence = c.withdrawal JOIN collections n ON n.id = w.collection WHERE ${IS_GONE}
   UNION
   SELECT asked.key, n.name, w.hash FROM json_each(?1) asked CROSS JOIN withdrawn w INDEXED BY withdrawn_by_hash
-    ON w.hash = asked.value ->> 2 JOIN collections n ON n.id = w.collection WHERE ${IS_GONE}`;
+    ON w.hash = asked.value ->> 2 JOIN collections n ON n.id = w.collection
+    WHERE ${IS_GONE} AND n.name NOT GLOB '${TRASH_PREFIX}*'`;
 
 /** The same input. Finds those whose file is held. Without a file, key and time count; without a time, key and digest. */
 const HELD_CAPTURES = `
@@ -317,6 +334,7 @@ export function catalogQueries(
   return {
     ...withdrawn,
     scan: (input) => scan(database, input, passedPerCall),
+    revisits: revisits(database, passedPerCall),
     captureTimes: (input) => captureTimes(database, input),
     blob: ({ collection, hash }) =>
       blobs(BLOB_COLUMNS, "c.name = :collection AND b.hash = :hash", { collection, hash })[0],

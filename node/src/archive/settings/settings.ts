@@ -39,6 +39,7 @@ type Kinds = { readonly [K in SettingKind]: MergedEntries<SettingValue<K>> };
 export class Settings {
   readonly #parts: SettingsParts;
   readonly #kinds = Object.fromEntries(SETTING_KINDS.map((kind) => [kind, new MergedEntries()])) as unknown as Kinds;
+  readonly #deletions = new WeakSet<object>();
   #objectUid: string | undefined;
 
   constructor(parts: SettingsParts) {
@@ -138,7 +139,7 @@ export class Settings {
     const key = entryKey(kind, value);
     const found = this.reserved(kind).has(key) ? RESERVED : entryProblem(kind, value);
     if (found !== undefined) throw new SettingsError("INVALID", { kind, ...found });
-    this.#checkOwner(kind, key);
+    this.checkOwner(kind, key);
     await this.#parts.edits.write(editOf(kind, key, value, author));
   }
 
@@ -149,11 +150,12 @@ export class Settings {
    * @throws {StorageError}
    */
   async remove(kind: SettingKind, key: string, author: string): Promise<void> {
-    this.#checkOwner(kind, key);
+    this.checkOwner(kind, key);
     await this.#parts.edits.write(editOf(kind, key, null, author));
   }
 
-  #checkOwner(kind: SettingKind, key: string): void {
+  /** @throws {SettingsError} unless users may change the entry */
+  checkOwner(kind: SettingKind, key: string): void {
     const owner = this.get(kind, key)?.owner ?? "user";
     if (owner !== "user") throw new SettingsError("OTHER_OWNER", { kind, key, owner });
   }
@@ -182,7 +184,11 @@ export class Settings {
     const { tombstone } = ENTRY_KINDS[kind];
     merged.reserved = new Set(stored.flatMap(({ key, value }) => (tombstone?.is(value) === true ? key : [])));
     merged.set("user", userEntries(kind, stored, this.#builtIn(kind)));
-    return merged.merge(ENTRY_KINDS[kind]);
+    // The last step of a deletion changes no entry.
+    const deletions = stored.filter(({ key }) => merged.reserved.has(key));
+    const hasDeletion = deletions.some((edit) => !this.#deletions.has(edit));
+    for (const edit of deletions) this.#deletions.add(edit);
+    return merged.merge(ENTRY_KINDS[kind]) || hasDeletion;
   }
 
   #builtIn<K extends SettingKind>(kind: K): ReadonlyMap<string, SettingValue<K>> {

@@ -109,22 +109,9 @@ export const de: typeof en = {
     title: "Sammlung löschen",
     link: "Prüfen, was verloren geht, und löschen",
     heading: (collection) => html`${collection} löschen?`,
-    lost: "Was verloren geht",
-    files: (files, size, captures) =>
-      `Dateien: ${files} (${size}), darin Aufnahmen: ${captures}. Sie werden zurückgezogen und gelöscht, sofern keine andere Sammlung sie enthält.`,
-    tags: (tagged) => `Beschreibung, Bild und Schlagwörter (verschlagwortete Seiten und Dateien: ${tagged}).`,
-    name: "Der Name: Keine Sammlung kann ihn wieder tragen, und Links auf die Sammlung funktionieren nicht mehr.",
-    effects: "Was außerdem geschieht",
-    consequences: [
-      "Nur ihre Spiegel können sie zurückgeben, bis sie dort gelöscht wird. Das Einspielen einer Sicherung bringt sie nicht zurück.",
-      "Crawls, Quellen und Richtlinien, die sie befüllen, halten an und melden einen Fehler.",
-      "Partnerarchive behalten ihre Kopien. Dieses Archiv zeigt sie nicht mehr und kopiert sie nicht zurück.",
-      "Sicherungen enthalten die Dateien, bis sie ablaufen.",
-      "In einer Quelle belassene Dateien werden dort nicht gelöscht.",
-    ],
     confirm: (name) => `Geben Sie zur Bestätigung „${name}“ ein`,
     mistyped: "Der Name stimmt nicht überein. Es wurde nichts gelöscht.",
-    submit: "Sammlung endgültig löschen",
+    submit: "Sammlung löschen",
     back: "Zurück zu den Einstellungen",
     obstacles: {
       declared: "Diese Sammlung gehört zur Konfiguration. Entfernen Sie sie dort.",

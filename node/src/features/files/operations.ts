@@ -1,26 +1,54 @@
 /** The operation that withdraws a stored file. */
+
 import Type from "typebox";
-import type { BlobQueries } from "../../archive/archive.ts";
+import type { BlobInfo, BlobQueries } from "../../archive/archive.ts";
 import type { WithdrawalService } from "../../archive/services/withdrawal-service.ts";
+import type { Trash } from "../../archive/trash/trash.ts";
 import { PageWithdrawalSchema } from "../../contract/page-withdrawal.ts";
+import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import { ControlError } from "../../operations/errors.ts";
-import { operationsWith } from "../../operations/operation.ts";
+import { type Call, operationsWith } from "../../operations/operation.ts";
 import { CollectionName, Hash } from "../../web/responses/schemas.ts";
-import { ASK_PEERS, collectionsFor, PEERS_ASKED, type ReachNeeds, requestSender } from "../withdrawals/reach.ts";
+import { fileEffects } from "../previews/content-effects.ts";
+import { ERASED_FROM_TRASH, INTO_TRASH, withTrash } from "../trash/deletions.ts";
+import {
+  ASK_PEERS,
+  collectionsFor,
+  PEERS_ASKED,
+  type ReachNeeds,
+  type ReachPreviewNeeds,
+  requestSender,
+  withReach,
+} from "../withdrawals/reach.ts";
 
 export interface FileWithdrawalNeeds extends ReachNeeds {
   readonly blobs: Pick<BlobQueries, "blob">;
+  readonly trash: Pick<Trash, "file">;
   readonly withdrawals: Pick<WithdrawalService, "withdraw" | "stillHeldIn">;
 }
 
+/** @throws {ControlError} if the archive lacks the bytes, so that the file could not be restored */
+async function trashTime(
+  { trash }: FileWithdrawalNeeds,
+  file: { readonly collection: string; readonly hash: string },
+  held: BlobInfo | undefined,
+): Promise<string> {
+  if ((held ?? (await trash.file(file))) === undefined) throw new ControlError("FILE_UNKNOWN", file);
+  return wholeSeconds(new Date());
+}
+
+type PreviewNeeds = FileWithdrawalNeeds &
+  ReachPreviewNeeds & { readonly withdrawals: Pick<WithdrawalService, "withdrawnAt"> };
+
 export const FILE_OPERATIONS = {
-  withdraw: operationsWith<FileWithdrawalNeeds>()({
+  withdraw: operationsWith<FileWithdrawalNeeds, PreviewNeeds>()({
     summary: "Withdraw a file from a collection",
     description: "Its captures, its text and, unless another collection holds it, its bytes are deleted.",
     input: Type.Object({
       collection: CollectionName,
       hash: Hash,
       reason: Type.Optional(PageWithdrawalSchema.properties.reason),
+      trash: Type.Optional(INTO_TRASH),
       askPeers: Type.Optional(Type.Boolean({ description: `${ASK_PEERS}. It needs a reason` })),
     }),
     output: Type.Object({
@@ -38,25 +66,48 @@ export const FILE_OPERATIONS = {
     whenStopped: "withdrawals",
     // It waits up to 20 seconds for the text to leave the search index.
     timeoutMs: 60_000,
-    run: async (needs, { collection, hash, reason, askPeers }, call) => {
+    run: async (needs, { collection, hash, reason, askPeers, trash = false }, call) => {
       const { withdrawals } = needs;
       const { author, signal } = call;
-      needs.collectionList.checkOwn(collection);
-      const peers = askPeers === true ? requestSender(needs, call) : undefined;
-      if (peers !== undefined && reason === undefined)
-        throw new ControlError("BAD_PARAMETERS", { field: "/reason", problem: "is needed to ask peers" });
-      const file = reason === undefined ? undefined : await needs.blobs.blob(collection, hash, signal);
+      const peers = checked(needs, { collection, reason, askPeers }, call);
+      const file = await needs.blobs.blob(collection, hash, signal);
+      const trashedAt = trash ? await trashTime(needs, { collection, hash }, file) : undefined;
       const stillIn = await withdrawals.stillHeldIn(collection, hash, collectionsFor(needs, call), signal);
-      const withdrawn = await withdrawals.withdraw(collection, hash, signal);
+      const withdrawn = await withdrawals.withdraw(collection, hash, signal, { trashedAt });
       if (withdrawn === undefined) throw new ControlError("FILE_UNKNOWN", { collection, hash });
       const what = reason === undefined ? hash : `${file?.filename ?? hash}: ${reason}`;
       const remains = withdrawn.remainsAt === undefined ? "" : ` (its bytes remain at source ${withdrawn.remainsAt})`;
       // Recorded here, because the file is gone even if the request to peers fails.
       const subject = `${what}${remains}${peers === undefined ? "" : PEERS_ASKED}`;
-      await needs.changes.record(author, { action: "withdraw", collection, subject });
+      await needs.changes.record(author, { action: trash ? "trash" : "withdraw", collection, subject });
       if (reason !== undefined) await peers?.send({ file: hash, reason }, author);
       return { ...withdrawn, stillIn };
+    },
+    preview: async (needs, { collection, hash, reason, askPeers, trash }, call) => {
+      const { withdrawals } = needs;
+      const { signal } = call;
+      checked(needs, { collection, reason, askPeers }, call);
+      const effects = await fileEffects(needs, collection, hash, signal);
+      if (effects === undefined && (await withdrawals.withdrawnAt(collection, hash, signal)) === undefined)
+        throw new ControlError("FILE_UNKNOWN", { collection, hash });
+      const stillIn = await withdrawals.stillHeldIn(collection, hash, collectionsFor(needs, call), signal);
+      const isTrashed = (await needs.trash.file({ collection, hash })) !== undefined;
+      const loss = effects ?? (isTrashed ? ERASED_FROM_TRASH : undefined);
+      return withReach(needs, loss ? withTrash(loss, trash) : { canUndo: false }, { askPeers, stillIn });
     },
     audit: "by-service",
   }),
 };
+
+/** @returns what asks the peers, if they are to be asked */
+function checked(
+  needs: ReachNeeds,
+  { collection, reason, askPeers }: { collection: string; reason: string | undefined; askPeers: boolean | undefined },
+  call: Call,
+): ReturnType<typeof requestSender> | undefined {
+  needs.collectionList.checkOwn(collection);
+  const peers = askPeers === true ? requestSender(needs, call) : undefined;
+  if (peers !== undefined && reason === undefined)
+    throw new ControlError("BAD_PARAMETERS", { field: "/reason", problem: "is needed to ask peers" });
+  return peers;
+}

@@ -1,6 +1,6 @@
 /** Derives the state of a mirror, and what to tell its administrator. Pure. */
 import type { MirrorStatus } from "../../../contract/mirror-status.ts";
-import { recordRules } from "../../../protocol/collection-record.ts";
+import { isDeletion, recordRules } from "../../../protocol/collection-record.ts";
 import type { StoredRecord } from "../records/interfaces.ts";
 import { MirrorError } from "./errors.ts";
 import type { Contact } from "./record-watch.ts";
@@ -23,9 +23,9 @@ export interface MirrorFacts {
 
 type Condition = Pick<MirrorStatus, "state" | "message">;
 
-/** Custodians get the record of a deletion, and other holders its notice. */
+/** Also into its trash. Holders that do not get the record of the deletion get its notice. */
 export function isDeletedByOwner(stored: StoredRecord | undefined): boolean {
-  return (stored?.revokedBy?.notice ?? stored?.record)?.deleted === true;
+  return stored !== undefined && isDeletion(stored.revokedBy?.notice ?? stored.record);
 }
 
 export function conditionOf(facts: MirrorFacts): Condition {

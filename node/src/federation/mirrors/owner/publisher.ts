@@ -35,6 +35,7 @@ import {
   type OwnerPeers,
   type RecordContent,
   recordContent,
+  trashedContent,
 } from "./record-content.ts";
 
 export interface PublisherParts extends TrackerParts {
@@ -192,9 +193,11 @@ export class Publisher implements Component {
     const { services, store, peers } = this.#parts;
     const { settings, collectionList } = services;
     const last = store.own(name);
-    if (settings.reserved("collections").has(name)) return last && deletedContent(last);
-    const before = last && beforeDeletion(last);
-    const entry = settings.get("collections", name)?.value;
+    if (collectionList.isErased(name)) return last && deletedContent(last);
+    // In the trash it is only closed, because some mirrors have consented in advance to a deletion.
+    const isTrashed = collectionList.isTrashed(name);
+    const before = last && !isTrashed ? beforeDeletion(last) : last;
+    const entry = collectionList.withTrashed().find((one) => one.name === name);
     if (entry === undefined || entry.mirror !== undefined) return undefined;
     if (collectionList.overrides.isClosed(name)) return undefined;
     const mirrors = before?.mirrors ?? [];
@@ -211,14 +214,14 @@ export class Publisher implements Component {
       hasWithdrawnPages: services.withdrawnPages.of(name).length > 0,
       mirrors: mirror === undefined ? mirrors : [...mirrors, { ...mirror, addresses }],
     };
-    return recordContent(state, peers);
+    return { ...recordContent(state, peers), ...(isTrashed && trashedContent(last)) };
   }
 
   async #extendFeed(name: string, signal: AbortSignal): Promise<ExtendedFeed> {
     const { store, services } = this.#parts;
     const before = store.own(name)?.feed;
     // Deleting a collection withdraws its files here. The mirrors must not be asked to delete theirs.
-    const isDeleted = () => services.settings.reserved("collections").has(name);
+    const isDeleted = () => services.collectionList.isErased(name);
     if (isDeleted()) return { feed: before, hasWithdrawals: false };
     const feed = await store.feed(ownRef(name), signal);
     const published = this.#active.get(name) ?? {

@@ -146,3 +146,9 @@ export function deletedContent(before: CollectionRecord): RecordContent {
   const closed = { silent: true, rules: wireRules(CLOSED_RULES), deleted: true };
   return { description, custodians, mirrors: kept, ...closed, ...(former && { former }) };
 }
+
+/** What is added for a collection in the trash. */
+export function trashedContent(before: CollectionRecord | undefined): Pick<RecordContent, "trashed" | "former"> {
+  const former = before && formerOf(before);
+  return { trashed: true, ...(former && { former }) };
+}

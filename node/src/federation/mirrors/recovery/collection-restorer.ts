@@ -7,6 +7,7 @@ import { typedAddress } from "../../../contract/federation-url.ts";
 import { checkImage } from "../../../contract/raster-image.ts";
 import {
   type CollectionRecord,
+  isDeletion,
   knownHolders,
   recordRules,
   type SignedCollectionRecord,
@@ -165,7 +166,7 @@ export class CollectionRestorer {
     if (signed === undefined || local === undefined || !signers.includes(signed.record.owner)) return undefined;
     const noticed = notice !== undefined && signers.includes(notice.notice.owner) ? notice.notice.version : 0;
     const latest = notice !== undefined && noticed > signed.record.version ? notice.notice : signed.record;
-    return { peer, local, signed, noticed: latest.version, isDeleted: latest.deleted === true };
+    return { peer, local, signed, noticed: latest.version, isDeleted: isDeletion(latest) };
   }
 
   /** Follows the lists of mirrors as long as they lead to later records. @returns the newest first */
@@ -237,7 +238,7 @@ export class CollectionRestorer {
     await calls.fetchBlocks(peer, ref, record, signal);
     if (deletedIn !== undefined && services.settings.get("collections", collection) === undefined) {
       const edits = [editOf("collections", collection, null, ""), restoredEdit(collection, deletedIn)];
-      // An earlier record may lack the last restrictions, so it must not pass for the state at the deletion.
+      // An earlier record may lack the last restrictions, and a stored one of the trash would be signed as erased.
       await (record.deleted === true ? store.save(ref, { signed }, signal, ...edits) : services.edits.write(...edits));
       return deletedIn;
     }

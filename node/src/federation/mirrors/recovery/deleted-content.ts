@@ -14,6 +14,7 @@ import type { CollectionOffer } from "../../../protocol/collection-messages.ts";
 import {
   beforeDeletion,
   type CollectionRecord,
+  isDeletion,
   knownHolders,
   recordCustody,
   recordRules,
@@ -29,7 +30,7 @@ import type { CollectionRestorer, Found, RestorerParts } from "./collection-rest
 import { type Returning, type ReturningFiles, returningEdit } from "./returning-files.ts";
 
 export interface DeletedContentParts extends RestorerParts {
-  readonly services: RestorerParts["services"] & Pick<ArchiveServices, "collections" | "withdrawals">;
+  readonly services: RestorerParts["services"] & Pick<ArchiveServices, "withdrawals" | "trash">;
   readonly returning: ReturningFiles;
   /** The peers that are connected and support mirrors. */
   readonly connected: () => readonly string[];
@@ -60,7 +61,7 @@ export class DeletedContent {
 
   async list(signal: AbortSignal): Promise<readonly Recoverable[]> {
     const { services, store, returning, nameOf } = this.#parts;
-    const deleted = services.collectionList.deleted();
+    const deleted = services.collectionList.deleted().filter((name) => services.collectionList.isErased(name));
     const found: Omit<Recoverable, "holders">[] = [];
     for (const collection of [...deleted, ...services.collectionList.own().map(({ name }) => name)].sort()) {
       const feed = await store.feed(ownRef(collection), signal);
@@ -81,6 +82,7 @@ export class DeletedContent {
   /** @param files - none: the whole collection @throws {RecordError} {@link PeerError} {@link StorageError} */
   async recover(collection: string, files: readonly string[], author: string, signal: AbortSignal): Promise<void> {
     const { services, returning } = this.#parts;
+    if (files.length === 0 && (await this.#takeFromTrash({ collection }, author))) return;
     const isDeleted = this.#isDeleted(collection);
     if (isDeleted && files.length === 0) return this.#recoverCollection(collection, author, signal);
     if (isDeleted) throw refusal(collection, "the collection is deleted; recover it first, and then these files");
@@ -89,6 +91,18 @@ export class DeletedContent {
     if (files.length > 0) return this.#recoverFiles(collection, files, author, signal);
     if (returning.all().some((one) => one.collection === collection && one.isUndeleted && one.isCopying)) return;
     throw refusal(collection, "a collection with this name exists; name the files that you want back");
+  }
+
+  /** @returns false if it is not there */
+  async #takeFromTrash(
+    item: { readonly collection: string; readonly hash?: string },
+    author: string,
+  ): Promise<boolean> {
+    const { services, changes } = this.#parts;
+    if (!(await services.trash.restore(item))) return false;
+    const { collection, hash: subject = collection } = item;
+    await changes.record(author, { action: "restore", collection, subject });
+    return true;
   }
 
   #isDeleted(collection: string): boolean {
@@ -136,10 +150,19 @@ export class DeletedContent {
   }
 
   async #recoverFiles(collection: string, hashes: readonly string[], author: string, signal: AbortSignal) {
-    const { services, store, publisher, returning, changes } = this.#parts;
+    const { services } = this.#parts;
     const held = await services.holdings.heldOf(collection, hashes, signal);
-    const wanted = [...new Set(hashes)].filter((hash) => !held.has(hash));
-    if (wanted.length === 0) throw refusal(collection, "it has these files already");
+    const absent = [...new Set(hashes)].filter((hash) => !held.has(hash));
+    if (absent.length === 0) throw refusal(collection, "it has these files already");
+    const trashed = await Promise.all(absent.map((hash) => services.trash.file({ collection, hash })));
+    const wanted = absent.filter((_hash, at) => trashed[at] === undefined);
+    if (wanted.length > 0) await this.#requestFiles(collection, wanted, author, signal);
+    for (const file of trashed)
+      if (file !== undefined) await this.#takeFromTrash({ collection, hash: file.hash }, author);
+  }
+
+  async #requestFiles(collection: string, wanted: readonly string[], author: string, signal: AbortSignal) {
+    const { services, store, publisher, returning, changes } = this.#parts;
     const feed = await store.feed(ownRef(collection), signal);
     const unknown = wanted.find((hash) => !feed.isListed(hash));
     if (unknown !== undefined) throw refusal(collection, `no mirror has ever been offered the file ${unknown}`);
@@ -176,7 +199,7 @@ export class DeletedContent {
     const found = (await Promise.all(offers.map(fetch))).flatMap((one) => one ?? []);
     using _publishing = await publisher.suspend(collection);
     using _erasing = await services.collectionList.erasing.acquire(collection, signal);
-    if (!this.#isDeleted(collection)) return;
+    if (!services.collectionList.isErased(collection)) throw refusal(collection, "it has been recovered meanwhile");
     const own = store.get(ref)?.signed;
     const lost = await this.#lostAmong(found, own?.record);
     const signed = lost[0]?.signed ?? own;
@@ -254,6 +277,9 @@ export class DeletedContent {
   }
 }
 
+/** The deletion of an earlier release has only rules that show nothing, even to staff. */
+const hasRules = (record: CollectionRecord): boolean => !isDeletion(record) || record.former !== undefined;
+
 /** The strictest of the last rules. It is private unless they are known to be those at the deletion. Pure. */
 function entryOf(
   name: string,
@@ -261,10 +287,9 @@ function entryOf(
   lost: readonly Found[],
   found: readonly Found[],
 ): CollectionConfig {
-  const isExact = own !== undefined && lost.length === 0 && (own.deleted !== true || own.former !== undefined);
+  const isExact = own !== undefined && lost.length === 0 && hasRules(own);
   const all = [...(own ? [own] : []), ...(isExact ? [] : found.map(({ signed }) => signed.record))];
-  // The deletion of an earlier release has only rules that show nothing, even to staff.
-  const records = all.filter(({ deleted, former }) => deleted !== true || former !== undefined).map(beforeDeletion);
+  const records = all.filter(hasRules).map(beforeDeletion);
   const rules = records.map((record): CollectionRules => {
     const signed = recordRules(record);
     if (signed === undefined) throw refusal(name, "its record has a rule that is unknown here; upgrade the node");

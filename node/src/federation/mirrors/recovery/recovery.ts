@@ -208,7 +208,7 @@ export class Recovery implements Component {
   ): Promise<number> => {
     await this.#started.promise;
     await this.#deleted.recover(name, files, author, signal);
-    await this.refresh(name);
+    if (this.#parts.store.own(name) !== undefined) await this.refresh(name);
     const feed = await this.#parts.store.feed(ownRef(name), signal);
     return feed.withdrawnFiles().length;
   };
@@ -243,7 +243,7 @@ export class Recovery implements Component {
   readonly end = (collection: string): Promise<boolean> => this.#parts.returning.end(collection);
 
   #isAhead({ nodeId, isTrusted }: PeerCaller, { collection, after }: RecordQuery): boolean {
-    if (after === undefined || this.#isDeleted(collection)) return false;
+    if (after === undefined || this.#parts.services.collectionList.isErased(collection)) return false;
     if (isTrusted) return Date.now() < (this.#heldBackUntilMs.get(`${collection} ${nodeId}`) ?? 0);
     // Nothing is restored from a peer that is not trusted, but neither is it sent an older state.
     return after > (this.#parts.store.own(collection)?.version ?? 0);
@@ -264,11 +264,8 @@ export class Recovery implements Component {
 
   /** Nothing is stricter than a deletion, so no lost version delays it. */
   #isClosed(collection: string): boolean {
-    return this.#parts.services.collectionList.overrides.isClosed(collection) && !this.#isDeleted(collection);
-  }
-
-  #isDeleted(collection: string): boolean {
-    return this.#parts.services.settings.reserved("collections").has(collection);
+    const { collectionList } = this.#parts.services;
+    return collectionList.overrides.isClosed(collection) && !collectionList.isErased(collection);
   }
 
   #whyClosed(collection: string): string {
@@ -411,8 +408,11 @@ export class Recovery implements Component {
 
   /** A lost version of a deleted collection is only noted. It is applied if the deletion is undone. */
   #isNoted(collection: string, version: number): boolean {
-    const { overrides } = this.#parts.services.collectionList;
-    return this.#isDeleted(collection) && version <= (overrides.awaitedVersion(collection) ?? 0);
+    const { collectionList } = this.#parts.services;
+    return (
+      collectionList.deleted().includes(collection) &&
+      version <= (collectionList.overrides.awaitedVersion(collection) ?? 0)
+    );
   }
 
   /** A version that this archive has lost was signed before the start, and some mirror has had it since. */
