@@ -67,6 +67,12 @@ export default {
       { path: "^node/src/(?!contract)" },
     ),
     forbid(
+      "plugin-sees-exports-only",
+      "the plugin knows the node by its contract, its client and the index of its command line",
+      { path: "^kubectl/" },
+      { path: "^(node/src/(?!contract/|client/index\\.ts$|cli/index\\.ts$)|operator/|kube-runtime/)" },
+    ),
+    forbid(
       "node-never-operator",
       "the node runs without the operator",
       { path: "^node/" },

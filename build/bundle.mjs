@@ -34,6 +34,9 @@ const EXPECTED_WARNINGS = [
  * @property {readonly string[]} [onDemand] see `loadOnDemand`
  * @property {Readonly<Record<string, RegExp>>} [parts] modules that become one file with all that they import, except for what an
  *   earlier part has. Node loads a few large files much faster than many small ones
+ * @property {boolean} [isOneFile] modules that are imported on demand are in it too, and still run only on demand
+ * @property {string} [target] the oldest Node that must be able to parse it, if that is not ours
+ * @property {readonly (readonly [RegExp, string])[]} [replaced] modules that are left out, and the code in their place
  */
 
 /**
@@ -44,7 +47,8 @@ const EXPECTED_WARNINGS = [
  * @returns {Promise<{readonly inputs: readonly string[], readonly files: readonly string[]}>} paths of all that went into it, and what
  *   there is now in `out`, files and folders
  */
-export async function bundle({ entries, sources, out, packageFiles = {}, onDemand = [], parts = {} }) {
+export async function bundle({ entries, sources, out, packageFiles = {}, onDemand = [], parts = {}, ...options }) {
+  const { isOneFile = false, target, replaced = [] } = options;
   const urls = followFileUrls({ sources, packageFiles, entries: Object.values(entries) });
   const threads = separateThreads((modules) =>
     write(modules, [urls.plugin(), loadOnDemand(onDemand)], { dir: out, entryFileNames: CHUNK_NAMES }),
@@ -54,12 +58,17 @@ export async function bundle({ entries, sources, out, packageFiles = {}, onDeman
     test,
     priority: all.length - index,
   }));
-  const program = await write(entries, [urls.plugin(threads.fileOf), threads.plugin, loadOnDemand(onDemand)], {
+  const replacing = replaced.map(([id, code]) => ({ name: "replaced", load: { filter: { id }, handler: () => code } }));
+  const plugins = [...replacing, urls.plugin(threads.fileOf), threads.plugin, loadOnDemand(onDemand)];
+  const program = await write(entries, plugins, {
     dir: out,
     entryFileNames: "[name].js",
-    codeSplitting: { groups },
+    codeSplitting: isOneFile ? false : { groups },
+    target,
   });
   const output = [...program, ...(await threads.output())];
+  if (isOneFile && output.filter(({ type }) => type === "chunk").length > 1)
+    throw new Error(`${out} must be one file, but has a thread: replace its module in build/programs.mjs`);
   const files = new Set(output.map(({ fileName }) => fileName));
   for (const [from, to] of urls.files()) {
     files.add(to.split("/")[0]);
@@ -76,11 +85,12 @@ export async function bundle({ entries, sources, out, packageFiles = {}, onDeman
   return { inputs, files: [...files, NOTICES] };
 }
 
-async function write(input, plugins, options) {
+async function write(input, plugins, { target, ...options }) {
   const build = await rolldown({
     cwd: ROOT,
     input,
     platform: "node",
+    ...(target !== undefined && { transform: { target } }),
     // It takes calls such as `decodeURIComponent(url)` for useless when only their exception counts, and removes them.
     treeshake: false,
     plugins: [...plugins, escapeHtmlTemplates(), omitTypeBoxLocales(), loadBuiltinsQuickly()],

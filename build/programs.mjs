@@ -76,7 +76,22 @@ const PROGRAMS = {
     sources: "operator/src",
     out: "operator/dist",
   },
-  kubectl: { entries: { main: "kubectl/src/main.ts" }, sources: "kubectl/src", out: "kubectl/dist" },
+  kubectl: {
+    entries: { main: "kubectl/src/main.ts" },
+    sources: "kubectl/src",
+    out: "kubectl/dist",
+    isOneFile: true,
+    target: "node20.19",
+    // It has the commands that call an archive, and nothing that opens a data folder or starts a server or a browser.
+    replaced: [
+      [/src\/cli\/commands\/(?:serve|identity|import-pywb|warc)\.ts$/, "export const COMMANDS = {};"],
+      [/src\/archive\/storage\/data-lock\.ts$/, "export const isLockedByOtherProcess = () => false;"],
+      [
+        /src\/(?:cli\/stopped\/.*|features\/operations|.*\/login-window)\.ts$/,
+        'export {}; throw Object.assign(new Error("the plugin cannot do this; it needs the program archive-node"), { code: "BAD_USAGE" });',
+      ],
+    ],
+  },
 };
 
 /** @param {keyof typeof PROGRAMS} name */

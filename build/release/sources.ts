@@ -9,7 +9,13 @@ import { ROOT } from "../build-once.mjs";
 import type { Release } from "./release-of.ts";
 
 /** Programs and packages read their version from these files. */
-const MANIFESTS = ["package.json", "node/package.json", "operator/package.json", "pulumi/package.json"];
+const MANIFESTS = [
+  "package.json",
+  "node/package.json",
+  "operator/package.json",
+  "pulumi/package.json",
+  "kubectl/package.json",
+];
 const CHART = "charts/archive-operator";
 
 export async function exportSources({ version, commit, registry }: Release, folder: string): Promise<void> {

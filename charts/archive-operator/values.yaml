@@ -64,7 +64,7 @@ rbac:
   # Namespaced: Roles in the watched namespaces only. Cluster: one ClusterRole.
   scope: Cluster
   create: true
-  # Extends the built-in ClusterRoles view, edit and admin to our kinds, and adds a role for authors of Crawls.
+  # Extends the built-in ClusterRoles view, edit and admin to our kinds, and adds roles for authors of Crawls and for curators.
   aggregate: true
 
 serviceAccount:

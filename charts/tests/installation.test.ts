@@ -99,6 +99,16 @@ describe("the permissions", () => {
     expect(writing.flatMap(({ resources }) => resources)).toEqual(["crawls"]);
   });
 
+  it("of curators let them forward a port, and open neither Secrets nor a shell", async () => {
+    const roles = only(await render(), "ClusterRole") as Role[];
+    const { rules = [] } = roles.find(({ metadata }) => metadata.name.endsWith("-curator")) ?? {};
+    expect(rules.map(({ resources, verbs }) => `${resources.join()}: ${verbs.join()}`)).toEqual([
+      "archivenodes: get,list",
+      "pods: get",
+      "pods/portforward: get,create",
+    ]);
+  });
+
   it("can be managed externally", async () => {
     const manifests = await render("rbac.create=false", "serviceAccount.create=false", "serviceAccount.name=mine");
     for (const kind of ["ClusterRole", "ClusterRoleBinding", "Role", "RoleBinding", "ServiceAccount"])

@@ -1,13 +1,25 @@
 /**
  * Talks to a cluster by calling `kubectl`, so that contexts, logins and proxies work as they do for everything else.
  */
-import { spawn } from "node:child_process";
-import { open } from "node:fs/promises";
+import { type ChildProcess, spawn } from "node:child_process";
 import { text } from "node:stream/consumers";
+
+export const NO_KUBECTL = "kubectl cannot be started: it is not on the PATH";
 
 /** An error that the user can act on; printed without a stack trace. */
 export class UserError extends Error {
   override name = "UserError";
+  /** For `--json`, like `field`. */
+  readonly code: string = "FAILED";
+  readonly field: unknown;
+  readonly exitCode: number = 1;
+  /** Precedes the message, except in JSON. */
+  readonly prefix: string = "";
+
+  constructor(message: string, facts: Partial<Pick<UserError, "code" | "field" | "exitCode" | "prefix">> = {}) {
+    super(message);
+    Object.assign(this, facts);
+  }
 }
 
 /** Whether the user may not see a kind, or the cluster lacks it. */
@@ -42,11 +54,14 @@ interface Outcome {
 }
 
 export class Cluster {
-  readonly #options: readonly string[];
+  /** Passed to every call, such as `--namespace=archives`. */
+  readonly options: readonly string[];
+  /** The user's token for its archives. */
+  readonly tokenFile: string | undefined;
 
-  /** @param options - passed to every call, such as `--namespace=archives` */
-  constructor(options: readonly string[]) {
-    this.#options = options;
+  constructor(options: readonly string[], tokenFile?: string) {
+    this.options = options;
+    this.tokenFile = tokenFile;
   }
 
   /** Returns the output of a command. @throws {UserError} with kubectl's error message */
@@ -72,47 +87,33 @@ export class Cluster {
   }
 
   async #outcome(args: readonly string[], input = ""): Promise<Outcome> {
-    const child = spawn("kubectl", [...this.#options, ...args]);
+    const child = spawn("kubectl", [...this.options, ...args]);
     // The exit code says why it has not read its input.
     child.stdin.on("error", () => undefined).end(input);
-    const ended = new Promise<number | null>((resolve, reject) => {
-      child.once("error", () => reject(new UserError("kubectl cannot be started: it is not on the PATH")));
-      child.once("close", resolve);
-    });
-    const [code, out, errors] = await Promise.all([ended, text(child.stdout), text(child.stderr)]);
+    const [code, out, errors] = await Promise.all([exitCodeOf(child), text(child.stdout), text(child.stderr)]);
     return { code, out, errors };
   }
 
-  /** Runs a command that is attached to the terminal. @returns its exit code */
-  show(...args: readonly string[]): Promise<number> {
-    return this.#show(args, "inherit");
-  }
-
-  /** As `show`, with a file as standard input. @param file - `-` is the input of this process */
-  async showReading(file: string, ...args: readonly string[]): Promise<number> {
-    if (file === "-") return this.show(...args);
-    const opened = await open(file).catch((error: NodeJS.ErrnoException) => {
-      throw new UserError(`${file} cannot be read: ${error.code}`);
+  /**
+   * Runs a command that prints to the terminal.
+   *
+   * @param input - default: the standard input of this process
+   * @param isCaptured - it returns the output instead
+   */
+  async attached(args: readonly string[], input?: string | Buffer, isCaptured = false): Promise<Outcome> {
+    const child = spawn("kubectl", [...this.options, ...args], {
+      stdio: [input === undefined ? "inherit" : "pipe", isCaptured ? "pipe" : "inherit", "pipe"],
     });
-    try {
-      return await this.#show(args, opened.fd);
-    } finally {
-      await opened.close();
-    }
-  }
-
-  /** As `show`, with a text as standard input. */
-  showSending(input: string, ...args: readonly string[]): Promise<number> {
-    return this.#show(args, "pipe", input);
-  }
-
-  #show(args: readonly string[], input: "inherit" | "pipe" | number, sent = ""): Promise<number> {
-    const child = spawn("kubectl", [...this.#options, ...args], { stdio: [input, "inherit", "inherit"] });
-    child.stdin?.on("error", () => undefined).end(sent);
-    return new Promise((resolve, reject) => {
-      child.once("error", () => reject(new UserError("kubectl cannot be started: it is not on the PATH")));
-      child.once("exit", (code) => resolve(code ?? 1));
+    child.stdin?.on("error", () => undefined).end(input);
+    let errors = "";
+    child.stderr?.setEncoding("utf8").on("data", (chunk: string) => {
+      // It would follow the JSON of an error.
+      const own = chunk.replace(/^command terminated with exit code \d+\n/m, "");
+      if (isCaptured) errors += own;
+      else process.stderr.write(own);
     });
+    const [code, out] = await Promise.all([exitCodeOf(child), child.stdout === null ? "" : text(child.stdout)]);
+    return { code, out, errors };
   }
 
   /** @param kinds - as kubectl names them @param options - such as `--selector=…` or `--all-namespaces` */
@@ -131,27 +132,11 @@ export class Cluster {
     const text = await this.run("get", kind, name, "--ignore-not-found", "--output=json");
     return text.trim() === "" ? undefined : (JSON.parse(text) as KubeObject);
   }
+}
 
-  /** Calls `work` with a local URL that is forwarded to a Service. */
-  async forwarded(service: string, port: number, work: (url: string) => Promise<void>): Promise<void> {
-    const args = [...this.#options, "port-forward", `service/${service}`, `:${port}`];
-    const child = spawn("kubectl", args, { stdio: ["ignore", "pipe", "pipe"] });
-    let errors = "";
-    child.stderr.setEncoding("utf8").on("data", (chunk: string) => {
-      errors += chunk;
-    });
-    try {
-      const url = await new Promise<string>((resolve, reject) => {
-        child.once("error", () => reject(new UserError("kubectl cannot be started: it is not on the PATH")));
-        child.once("exit", () => reject(new UserError(errors.trim() || "the port cannot be forwarded")));
-        child.stdout.setEncoding("utf8").on("data", (chunk: string) => {
-          const [, address] = /Forwarding from (127\.0\.0\.1:\d+)/.exec(chunk) ?? [];
-          if (address !== undefined) resolve(`http://${address}`);
-        });
-      });
-      await work(url);
-    } finally {
-      child.kill();
-    }
-  }
+function exitCodeOf(child: ChildProcess): Promise<number | null> {
+  return new Promise((resolve, reject) => {
+    child.once("error", () => reject(new UserError(NO_KUBECTL)));
+    child.once("close", resolve);
+  });
 }

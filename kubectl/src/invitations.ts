@@ -1,58 +1,43 @@
-/** `kubectl archive invite`, `invitations` and `revoke`. The archive keeps its invitations, so they run in its primary. */
+/** `kubectl archive invite`, `invitations` and `revoke`: short forms of the commands of `peer`. */
 import { invitationId, parseInvitation } from "@archivestream/node/contract";
+import { runCommand } from "./archive-command.ts";
+import { type CommandLine, nodeArguments } from "./arguments.ts";
 import { type Cluster, UserError } from "./cluster.ts";
-import { inPrimary } from "./node-command.ts";
 
-interface InviteOptions {
-  readonly name?: string | undefined;
-  readonly expires?: string | undefined;
-  readonly offer?: readonly string[] | undefined;
-}
-
-/** Standard output has only the invitation, so that it can be piped into a Secret. */
-export async function invite(cluster: Cluster, archive: string, given: InviteOptions): Promise<number> {
-  const { name, expires, offer = [] } = given;
-  const offers = offer.map((collection) => `--offer=${collection}`);
-  const options = Object.entries({ name, expires }).flatMap(([key, value]) => (value ? [`--${key}=${value}`] : []));
-  const parsed = parseInvitation(await peerCommand(cluster, archive, "invite", ...options, ...offers));
-  if ("invitation" in parsed && parsed.invitation.addresses.every(isInCluster)) {
+/** Standard output has only the invitation, so that it can be piped into a Secret. Every failure exits with 1. */
+export async function invitationCommand(cluster: Cluster, line: CommandLine): Promise<number> {
+  const { word, archive: name, rest, operands } = line;
+  const args = nodeArguments({
+    word,
+    rest: word === "revoke" ? [idOf(line), ...rest.filter((arg) => !operands.includes(arg))] : rest,
+  });
+  const onOutput = (text: string): void => {
+    process.stdout.write(text);
+    const parsed = parseInvitation(text);
+    if (!("invitation" in parsed) || !parsed.invitation.addresses.every(isInCluster)) return;
     process.stderr.write(
-      `Its addresses work only in this cluster. For other archives, set spec.endpoint of ArchiveNode ${archive} first.\n`,
+      `Its addresses work only in this cluster. For other archives, set spec.endpoint of ArchiveNode ${name} first.\n`,
     );
-  }
-  return 0;
+  };
+  const archive = await cluster.get("archivenode", name);
+  return runCommand(cluster, { archive, args, onOutput }).catch((error: unknown) => {
+    if (!(error instanceof UserError)) throw error;
+    if (!error.message.includes("unknown command")) throw Object.assign(error, { exitCode: 1 });
+    throw new UserError(
+      `the pods of ArchiveNode ${name} run a release without invitations; upgrade it, or create a FederationPeer with the nodeID of the other archive`,
+    );
+  });
 }
 
-export async function invitations(cluster: Cluster, archive: string, isJson: boolean): Promise<number> {
-  await peerCommand(cluster, archive, "invitations", ...(isJson ? ["--json"] : []));
-  return 0;
-}
-
-/** @param given - an id or an invitation, whose secret must not reach the audit log of the API server */
-export async function revoke(cluster: Cluster, archive: string, given: string): Promise<number> {
+/** The operand may be an invitation, whose secret must not reach the audit log of the API server. */
+function idOf({ archive, operands }: CommandLine): string {
+  const given = operands.join(" ");
   const parsed = parseInvitation(given);
   const id = "invitation" in parsed ? invitationId(parsed.invitation.secret) : given;
   if (!/^[\da-f]+$/i.test(id)) throw new UserError(`expected an ID from kubectl archive invitations ${archive}`);
-  await peerCommand(cluster, archive, "revoke", id);
-  return 0;
+  return id;
 }
 
 function isInCluster(address: string): boolean {
   return /^\w+:\/\/[^/]+\.svc(?:\.cluster\.local)?(?:[:/]|$)/.test(address);
-}
-
-/** Prints and returns the output. */
-async function peerCommand(cluster: Cluster, archive: string, ...args: readonly string[]): Promise<string> {
-  const { code, out, errors } = await cluster.outcome(
-    ...inPrimary(await cluster.get("archivenode", archive), "peer", ...args),
-  );
-  if (code !== 0 && errors.includes("unknown command")) {
-    throw new UserError(
-      `the pods of ArchiveNode ${archive} run a release without invitations; upgrade it, or create a FederationPeer with the nodeID of the other archive`,
-    );
-  }
-  if (code !== 0) throw new UserError(errors.replace(/^command terminated with exit code \d+$/m, "").trim());
-  process.stdout.write(out);
-  process.stderr.write(errors);
-  return out;
 }

@@ -1,80 +1,37 @@
-/** `kubectl archive`: common tasks for archives in a cluster, using only kubectl. */
-import { openAsBlob } from "node:fs";
-import { access, constants, stat } from "node:fs/promises";
-import { basename } from "node:path";
+/** `kubectl archive`: tasks in a cluster, and the commands of `archive-node` for its archives, using only kubectl. */
 import { parseArgs } from "node:util";
 import { LABELS } from "@archivestream/crds";
+import packageJson from "../package.json" with { type: "json" };
+import { localCommands, runCommand } from "./archive-command.ts";
+import { type CommandLine, commandLineOf, INVITATION_WORDS, nodeArguments, OPTIONS } from "./arguments.ts";
 import { Cluster, isOutOfReach, type KubeObject, UserError } from "./cluster.ts";
+import { COMPLETE, COMPLETION_PROGRAM, completions } from "./completion.ts";
 import { CRAWLS, crawl } from "./crawl.ts";
-import { CRAWL_OPTIONS } from "./crawl-manifest.ts";
+import { HELP } from "./help.ts";
 import { identity } from "./identity.ts";
-import { invitations, invite, revoke } from "./invitations.ts";
-import { inPrimary } from "./node-command.ts";
-import { CLUSTER_OPTIONS, type PassedCommand, passedCommand } from "./passed-commands.ts";
+import { invitationCommand } from "./invitations.ts";
+import { importInPod } from "./pod-command.ts";
 import { promote } from "./promote.ts";
-import { statusLines } from "./status.ts";
-import { type UploadOutcome, type UploadResponse, uploadOutcome } from "./upload-outcome.ts";
+import { statusLines, statusOf } from "./status.ts";
+import { upload } from "./upload.ts";
 import { linesOf, why } from "./why.ts";
 
-const HELP = `kubectl archive COMMAND [-n NAMESPACE] [--context CONTEXT] [--kubeconfig FILE]
-
-  status [-A]                        archives, peers, policies and crawls, their problems, and each primary
-  why KIND/NAME                      why an object is not ready, down to the cause, and what to do
-  why federationpeer/NAME            the same, with a test of each step of the connection
-  why SHA256                         why a file was not copied
-  upload ARCHIVE FILE... [-c NAME]   stores WARC, ARC and WACZ files; -c: the collection, default: the first one
-  crawl URL... [-c NAME] [--follow]  creates a Crawl; --follow: shows its progress until it ends;
-                                     --archive NAME: where it runs, repeated for a campaign;
-                                     --scope page|prefix|host|domain, default: page; --depth N;
-                                     --max-pages N; --browser; --session NAME; --schedule CRON;
-                                     --name NAME; --dry-run: only prints the Crawl
-  campaign ARCHIVE [COMMAND...]      lists its campaigns, or runs a command of archive-node campaign
-  check ARCHIVE URL [OPTION...]      replays a page, and prints the resources that it lacks
-  coverage ARCHIVE FILE [OPTION...]  which archives hold the sites in a local file
-  copy ARCHIVE [COMMAND...]          lists its copies from Memento and CDX archives, or runs a command
-                                     of archive-node copy
-  invite ARCHIVE                     prints an invitation for one other archive; --name: your name for
-                                     that archive; --expires: how long it is valid, default: 7d;
-                                     --offer COLLECTION: asks it to mirror this collection
-  invitations ARCHIVE [--json]       lists its invitations, and who has used them
-  revoke ARCHIVE ID                  revokes an invitation that has not been used
-  copies ARCHIVE [COLLECTION]        how many verified copies its files have, and where; --at-risk: lists
-                                     the files with too few; --json
-  copies ARCHIVE verify COLLECTION   makes the holders check their copies now
-  copies ARCHIVE report COLLECTION   prints a dated, signed report; --format html or csv
-  mirror ARCHIVE                     lists its mirrors
-  mirror ARCHIVE show NAME           the state of a mirror, and the changes that await consent
-  mirror ARCHIVE consent NAME ID     accepts such a change
-  mirror ARCHIVE adopt NAME          makes the mirror of a lost owner a collection of this archive
-  mirror ARCHIVE COMMAND...          any other command of archive-node mirror, such as offers PEER
-  collection ARCHIVE holders NAME    which holders have confirmed the current rules of a collection
-  collection ARCHIVE admit NAME PEER lets a trusted peer mirror a restricted collection
-  collection ARCHIVE reopen NAME     opens a collection that waits for its holders after a restore
-  collection ARCHIVE restore ADDRESS rebuilds its collections from the mirrors at this address
-  source ARCHIVE [show NAME]         its sources, with the progress of a load and the files that have problems
-  import ARCHIVE pywb CLAIM[/DIR]    prints the ArchiveNode with the collections of a pywb installation
-                                     from a claim of spec.allowInBrowser; options as for archive-node
-  identity export ARCHIVE FILE       writes its identity key to a new file, encrypted with a passphrase;
-                                     --passphrase-file FILE: reads it there instead of asking
-  identity import ARCHIVE FILE       creates the Secret from which a new ArchiveNode takes this identity
-  backup ARCHIVE                     makes a backup now
-  backups ARCHIVE                    lists the backups in its bucket, with their numbers of files
-  promote ARCHIVE [POD]              makes a read replica the primary, after stating what could be lost;
-                                     --dry-run: only states it; --yes: accepts a loss without asking
-  logs ARCHIVE [-f]                  logs of all pods of an archive
-`;
-
 const KINDS = ["archivenodes", "federationpeers", "syncpolicies", CRAWLS];
-const WEB_PORT = 8080;
+const USAGE = 2;
 
-async function status(cluster: Cluster, allNamespaces: boolean): Promise<number> {
+function print(text: string, exitCode = 0): number {
+  process.stdout.write(text.endsWith("\n") ? text : `${text}\n`);
+  return exitCode;
+}
+
+async function status({ cluster, options }: Invocation): Promise<number> {
+  const allNamespaces = options["all-namespaces"] === true;
   const scope = allNamespaces ? ["--all-namespaces"] : [];
   const objects = await cluster.list(KINDS.join(), ...scope).catch((error: unknown) => {
     if (!isOutOfReach(error)) throw error;
     return visibleObjects(cluster, scope);
   });
-  process.stdout.write(`${statusLines(objects, allNamespaces).join("\n")}\n`);
-  return 0;
+  return print(options.json ? JSON.stringify(objects.map(statusOf)) : statusLines(objects, allNamespaces).join("\n"));
 }
 
 /** A team may see only Crawls, and an earlier operator has none. @throws {UserError} if no kind can be listed */
@@ -88,63 +45,6 @@ async function visibleObjects(cluster: Cluster, scope: readonly string[]): Promi
   return lists.flatMap((list) => (list instanceof Error ? [] : list));
 }
 
-async function upload(cluster: Cluster, archive: string, files: readonly string[], chosen?: string): Promise<number> {
-  const { spec } = await cluster.get("archivenode", archive);
-  const [first] = (spec?.["collections"] ?? []) as readonly { readonly name: string }[];
-  const collection = chosen ?? first?.name ?? "default";
-  const { data } = await cluster.get("secret", `${archive}-access`);
-  const token = Buffer.from(data?.["token"] ?? "", "base64").toString();
-  let exitCode = 0;
-  await cluster.forwarded(archive, WEB_PORT, async (url) => {
-    for (const file of files) {
-      const outcome = await store(`${url}/api/v1/collections/${encodeURIComponent(collection)}/warcs`, token, file);
-      process.stdout.write(`${file}: ${outcome.text} in ${collection}\n`);
-      for (const warning of outcome.warnings) process.stderr.write(`${file}: ${warning}\n`);
-      if (!outcome.isComplete) exitCode = 1;
-    }
-  });
-  return exitCode;
-}
-
-async function contentOf(file: string): Promise<Blob> {
-  try {
-    await access(file, constants.R_OK);
-    if ((await stat(file)).isFile()) return await openAsBlob(file);
-  } catch (error) {
-    throw new UserError(`${file} cannot be read: ${(error as NodeJS.ErrnoException).code}`);
-  }
-  throw new UserError(`${file} is not a regular file`);
-}
-
-/** @throws {UserError} why the file was rejected */
-async function store(url: string, token: string, file: string): Promise<UploadOutcome> {
-  const body = await contentOf(file);
-  const query = new URLSearchParams({ filename: basename(file) }).toString();
-  const headers = { authorization: `Bearer ${token}` };
-  const response = await fetch(`${url}?${query}`, { method: "POST", headers, body });
-  const { title, detail, ...accepted } = (await response.json()) as UploadResponse &
-    Partial<Record<"title" | "detail", string>>;
-  if (!response.ok) throw new UserError(`${file}: ${[title, detail].filter(Boolean).join(": ")}`);
-  return uploadOutcome(response.status, accepted);
-}
-
-const TEXT = { type: "string" } as const;
-const OPTIONS = {
-  ...CLUSTER_OPTIONS,
-  ...CRAWL_OPTIONS,
-  "passphrase-file": TEXT,
-  collection: { ...TEXT, short: "c" },
-  name: TEXT,
-  expires: TEXT,
-  offer: { ...TEXT, multiple: true },
-  json: { type: "boolean" },
-  "all-namespaces": { type: "boolean", short: "A" },
-  follow: { type: "boolean", short: "f" },
-  help: { type: "boolean", short: "h" },
-  yes: { type: "boolean", short: "y" },
-  "dry-run": { type: "boolean" },
-} as const;
-
 interface Invocation {
   readonly cluster: Cluster;
   /** The first argument, which for most commands is an archive. */
@@ -153,66 +53,110 @@ interface Invocation {
   readonly options: ReturnType<typeof parseArgs<{ options: typeof OPTIONS }>>["values"];
 }
 
-async function execInPrimary({ cluster, name }: Invocation, command: string): Promise<number> {
-  return cluster.show(...inPrimary(await cluster.get("archivenode", name), command));
-}
-
-/** Each resolves with the exit code. */
-const COMMANDS: Readonly<Record<string, (invocation: Invocation) => Promise<number>>> = {
-  status: ({ cluster, options }) => status(cluster, options["all-namespaces"] === true),
-  why: async ({ cluster, name }) => {
-    process.stdout.write(`${linesOf(await why(cluster, name)).join("\n")}\n`);
-    return 0;
+/** The commands that work with Kubernetes objects. Each resolves with the exit code. */
+const CLUSTER_COMMANDS: Readonly<Record<string, (invocation: Invocation) => Promise<number>>> = {
+  status,
+  why: async ({ cluster, name, options }) => {
+    const findings = await why(cluster, name);
+    return print(options.json ? JSON.stringify(findings) : linesOf(findings).join("\n"));
   },
-  upload: ({ cluster, name, files, options }) => upload(cluster, name, files, options.collection),
   crawl: ({ cluster, name, files, options }) => crawl(cluster, [name, ...files], options),
-  identity: ({ cluster, name, files: [archive = "", file = ""], options }) =>
-    identity(cluster, name, { archive, file, passphraseFile: options["passphrase-file"] }),
-  invite: ({ cluster, name, options }) => invite(cluster, name, options),
-  invitations: ({ cluster, name, options }) => invitations(cluster, name, options.json === true),
-  revoke: ({ cluster, name, files }) => revoke(cluster, name, files.join(" ")),
-  backup: (invocation) => execInPrimary(invocation, "backup"),
-  backups: (invocation) => execInPrimary(invocation, "backups"),
+  identity: async ({ cluster, name, files: [archive = "", file = ""], options }) => {
+    if (options["dry-run"]) throw new UserError("identity has no --dry-run", { code: "BAD_USAGE" });
+    return identity(cluster, name, { archive, file, passphraseFile: options["passphrase-file"] });
+  },
   promote: ({ cluster, name, files: [pod], options }) =>
     promote(cluster, name, { pod, isConfirmed: options.yes === true, isDryRun: options["dry-run"] === true }),
-  logs: ({ cluster, name, options }) => {
+  logs: async ({ cluster, name, options }) => {
     const flags = ["--prefix", "--all-containers", "--max-log-requests=64", "--tail=200"];
-    return cluster.show("logs", `--selector=${LABELS.node}=${name}`, ...flags, ...(options.follow ? ["-f"] : []));
+    const args = ["logs", `--selector=${LABELS.node}=${name}`, ...flags, ...(options.follow ? ["-f"] : [])];
+    return (await cluster.attached(args)).code ?? 1;
   },
 };
+const OWN_WORDS = [...Object.keys(CLUSTER_COMMANDS), ...INVITATION_WORDS, "import", "completion", "help"];
 /** Minimum number of arguments for each command. */
 const MIN_ARGUMENTS: Readonly<Record<string, number>> = { status: 0, upload: 2, revoke: 2, identity: 3 };
 
-async function runInPod(passed: PassedCommand): Promise<number> {
-  const cluster = new Cluster(passed.clusterOptions);
-  const archive = await cluster.get("archivenode", passed.archive);
-  const [exec = "", ...others] = inPrimary(archive, ...passed.args);
-  if (passed.readsArchive) return cluster.showSending(JSON.stringify(archive), exec, "--stdin", ...others);
-  if (passed.input === undefined) return cluster.show(exec, ...others);
-  return cluster.showReading(passed.input, exec, "--stdin", ...others);
+/** `status` and `crawl` are commands of an archive too. */
+async function isClusterCommand(cluster: Cluster, { word, archive, rest }: CommandLine): Promise<boolean> {
+  if (word === "status") return archive === "";
+  if (word !== "crawl" || rest.length === 0 || !/^[a-z][a-z\d-]*$/.test(archive))
+    return Object.hasOwn(CLUSTER_COMMANDS, word);
+  const named = await cluster.find("archivenode", archive).catch((error: unknown) => {
+    if (!isOutOfReach(error)) throw error;
+  });
+  return named === undefined;
 }
 
-async function run(args: readonly string[]): Promise<number> {
-  const passed = passedCommand(args);
-  if (passed !== undefined) return runInPod(passed);
-  const { values: options, positionals } = parseArgs({ args: [...args], allowPositionals: true, options: OPTIONS });
-  const [commandName = "", name = "", ...files] = positionals;
-  const command = options.help !== true && Object.hasOwn(COMMANDS, commandName) ? COMMANDS[commandName] : undefined;
-  if (command === undefined || positionals.length - 1 < (MIN_ARGUMENTS[commandName] ?? 1)) {
-    process.stdout.write(HELP);
-    return options.help === true || commandName === "" || commandName === "help" ? 0 : 2;
+async function helpFor({ word, archive, operands, options }: CommandLine): Promise<string> {
+  const typed = [word, archive, ...operands].filter(Boolean).slice(word === "help" ? 1 : 0);
+  const [first = "", ...others] = typed;
+  const local = first !== "" || options.has("all") ? await localCommands() : undefined;
+  if (local === undefined) return HELP;
+  if (first === "") return local.helpFor([]);
+  const [group = "", ...words] = nodeArguments({ word: first, rest: [""] }).filter(Boolean);
+  const isOwn = others.length === 0 && Object.hasOwn(CLUSTER_COMMANDS, first);
+  if (isOwn || !(await local.isOffered(group))) return HELP;
+  // ARCHIVE may be left out.
+  const subcommands = await local.choicesAfter([group]);
+  return local.helpFor([group, ...words, ...others.filter((one) => subcommands.includes(one))]);
+}
+
+/** Whether it names a command, with enough arguments to find its archive. */
+async function isComplete({ word, archive, operands }: CommandLine): Promise<boolean> {
+  if ((archive === "" ? 0 : 1 + operands.length) < (MIN_ARGUMENTS[word] ?? 1)) return false;
+  return OWN_WORDS.includes(word) || ((await (await localCommands())?.isOffered(word)) ?? true);
+}
+
+/** The output of a command line that needs no archive. */
+async function informationFor(args: readonly string[], line: CommandLine): Promise<string | undefined> {
+  const { word, options } = line;
+  const { version } = packageJson;
+  if (word === COMPLETE) return (await completions(args.slice(1), OWN_WORDS)).join("\n");
+  if (word === "" && options.has("version"))
+    return options.has("json") ? JSON.stringify({ version }) : `kubectl-archive ${version}`;
+  if (word === "" || word === "help" || options.has("help")) return helpFor(line);
+  return word === "completion" ? COMPLETION_PROGRAM : undefined;
+}
+
+async function run(args: readonly string[], line: CommandLine): Promise<number> {
+  const { word, archive, operands, options } = line;
+  const information = await informationFor(args, line);
+  if (information !== undefined) return print(information);
+  if (!(await isComplete(line))) {
+    if (!options.has("json")) return print(HELP, USAGE);
+    const facts = { code: "BAD_USAGE", exitCode: USAGE };
+    throw new UserError("an unknown command, or too few arguments; see kubectl archive help", facts);
   }
-  const { namespace, context, kubeconfig } = options;
-  const shared = Object.entries({ namespace, context, kubeconfig }).flatMap(([option, value]) =>
-    value === undefined ? [] : [`--${option}=${value}`],
-  );
-  return command({ cluster: new Cluster(shared), name, files, options });
+  const cluster = new Cluster(line.clusterOptions, line.tokenFile);
+  const own = (await isClusterCommand(cluster, line)) ? CLUSTER_COMMANDS[word] : undefined;
+  if (own !== undefined) {
+    const { values } = parseArgs({ args: [...args], allowPositionals: true, options: OPTIONS });
+    return own({ cluster, name: archive, files: operands, options: values });
+  }
+  if (word === "upload") return upload(cluster, line);
+  if (INVITATION_WORDS.includes(word)) return invitationCommand(cluster, line);
+  const object = await cluster.get("archivenode", archive);
+  if (word === "import") return importInPod(cluster, object, line.rest);
+  return runCommand(cluster, { archive: object, args: nodeArguments(line) });
 }
 
+function asUserError(error: unknown): UserError {
+  if (error instanceof UserError) return error;
+  const { code, message, stack } = error as NodeJS.ErrnoException;
+  return code?.startsWith("ERR_PARSE_ARGS")
+    ? new UserError(message, { code: "BAD_USAGE" })
+    : new UserError(String(stack));
+}
+
+const args = process.argv.slice(2);
+const line = commandLineOf(args);
 try {
-  process.exitCode = await run(process.argv.slice(2));
+  process.exitCode = await run(args, line);
 } catch (error) {
-  const isUserError = error instanceof UserError || (error as NodeJS.ErrnoException).code?.startsWith("ERR_PARSE_ARGS");
-  process.stderr.write(`${isUserError ? (error as Error).message : String((error as Error).stack)}\n`);
-  process.exitCode = 1;
+  const { code, message, field, prefix, exitCode } = asUserError(error);
+  // The message may come from an archive or its peers.
+  const text = line.options.has("json") ? JSON.stringify({ error: { code, message, field } }) : prefix + message;
+  process.stderr.write(`${text.replaceAll(/[^\P{Cc}\n\t]|[\u202a-\u202e\u2066-\u2069]/gu, "\ufffd")}\n`);
+  process.exitCode = exitCode;
 }

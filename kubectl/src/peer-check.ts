@@ -1,6 +1,5 @@
 /** Runs `archive-node peer check` in the archives that should be connected to a FederationPeer. */
 import type { Cluster, KubeObject } from "./cluster.ts";
-import { inPrimary } from "./node-command.ts";
 
 interface LabelSelector {
   readonly matchLabels?: Readonly<Record<string, string>>;
@@ -27,13 +26,15 @@ export interface ArchiveCheck {
   readonly report: string;
 }
 
-type Commands = Pick<Cluster, "list" | "outcome">;
+type Commands = Pick<Cluster, "list">;
+/** Returns what the command prints. */
+type Run = (archive: KubeObject, ...args: readonly string[]) => Promise<string>;
 
 /** Each check takes up to half a minute, and they run at the same time. */
 const MAX_ARCHIVES = 8;
 
 /** Empty for a peer that archives do not contact. */
-export async function peerChecks(cluster: Commands, peer: KubeObject): Promise<readonly ArchiveCheck[]> {
+export async function peerChecks(cluster: Commands, run: Run, peer: KubeObject): Promise<readonly ArchiveCheck[]> {
   const spec: PeerSpec = peer.spec ?? {};
   if (spec.suspend === true || peer.status?.["admission"] === "Blocked") return [];
   const subject = await subjectOf(cluster, peer);
@@ -44,9 +45,10 @@ export async function peerChecks(cluster: Commands, peer: KubeObject): Promise<r
   );
   return Promise.all(
     archives.slice(0, MAX_ARCHIVES).map(async (archive) => {
-      const { out, errors } = await cluster.outcome(...inPrimary(archive, "peer", "check", subject));
-      const report = out.trimEnd() || `the connection cannot be tested: ${errors.trim().split("\n")[0]}`;
-      return { archive: archive.metadata.name, report };
+      const report = await run(archive, "peer", "check", subject).catch(
+        ({ message }: Error) => `the connection cannot be tested: ${message.split("\n")[0]}`,
+      );
+      return { archive: archive.metadata.name, report: report.trimEnd() };
     }),
   );
 }

@@ -5,19 +5,21 @@ import { progressText } from "./crawl-progress.ts";
 import { primaryPod } from "./promote.ts";
 import { knownProblems } from "./why.ts";
 
+export function statusOf(object: KubeObject) {
+  const ready = object.status?.conditions?.find(({ type }) => type === "Ready");
+  const notes = [...problemsOf(object, ready), ...primaryOf(object), ...peerOf(object), ...crawlsOf(object)];
+  const { namespace, name } = object.metadata;
+  return { kind: object.kind, namespace, name, ready: ready?.status, notes };
+}
+
 export function statusLines(objects: readonly KubeObject[], withNamespaces: boolean): readonly string[] {
   if (objects.length === 0) return ["No archives, peers, policies or crawls found."];
   const rows = objects.flatMap((object) => {
     const name = `${object.kind.toLowerCase()}/${object.metadata.name}`;
-    const ready = object.status?.conditions?.find(({ type }) => type === "Ready");
-    const [first = "", ...more] = [
-      ...problemsOf(object, ready),
-      ...primaryOf(object),
-      ...peerOf(object),
-      ...crawlsOf(object),
-    ];
+    const { ready = "-", notes } = statusOf(object);
+    const [first = "", ...more] = notes;
     return [
-      [withNamespaces ? `${object.metadata.namespace}/${name}` : name, ready?.status ?? "-", first],
+      [withNamespaces ? `${object.metadata.namespace}/${name}` : name, ready, first],
       ...more.map((text) => ["", "", text]),
     ];
   });

@@ -12,8 +12,8 @@ import {
   SYNC_POLICY_CONDITIONS,
 } from "@archivestream/crds";
 import { MISSING_REASONS, type MissingReason, parseHash } from "@archivestream/node/contract";
+import { outputOf } from "./archive-command.ts";
 import { type Cluster, type Condition, isOutOfReach, type KubeObject, UserError } from "./cluster.ts";
-import { inPrimary } from "./node-command.ts";
 import { peerChecks } from "./peer-check.ts";
 
 /** The findings about one object, and their causes. */
@@ -196,11 +196,11 @@ async function ownerFindings(cluster: Cluster, crawl: KubeObject): Promise<reado
 }
 
 async function connectionFindings(cluster: Cluster, peer: KubeObject): Promise<readonly Finding[]> {
-  const checks = await peerChecks(cluster, peer);
+  const checks = await peerChecks(cluster, (...args) => outputOf(cluster, ...args), peer);
   return checks.map(({ archive, report }) => ({ object: `archivenode/${archive}`, facts: [report], causes: [] }));
 }
 
-/** Peers that are not ready. Their connections are not tested, because each test starts a process in a primary. */
+/** Peers that are not ready. Their connections are not tested, because each test takes up to half a minute. */
 async function peerFindings(cluster: Cluster): Promise<readonly Finding[]> {
   const kind: Kind = { ...(KINDS["federationpeer"] as Kind), causes: async () => [] };
   const peers = await Promise.all((await cluster.list(kind.resource)).map((peer) => explain(cluster, kind, peer)));
@@ -228,7 +228,7 @@ async function fileFindings(cluster: Cluster, hash: string): Promise<readonly Fi
 
 async function missingFileFindings(cluster: Cluster, archive: KubeObject, hash: string): Promise<readonly Finding[]> {
   const object = `archivenode/${archive.metadata.name}`;
-  const listed = await cluster.run(...inPrimary(archive, "policy", "list", "--json")).catch((error: Error) => error);
+  const listed = await outputOf(cluster, archive, "policy", "list", "--json").catch((error: Error) => error);
   if (listed instanceof Error) {
     const facts = [`its policies cannot be read: ${listed.message}`];
     return [{ object, facts, causes: await podFindings(cluster, archive) }];

@@ -5,14 +5,16 @@
  */
 
 import { execFile } from "node:child_process";
-import { cp, rm } from "node:fs/promises";
+import { cp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { describe, expect, test } from "vitest";
+import { buildProgram } from "../../build/programs.mjs";
 import { releasedProgram } from "../cluster/released-program.mjs";
 import { RELEASES, releasesSince } from "../cluster/releases.mjs";
 import { type ArchiveNodeProcess, startArchiveNode } from "../testkit/archive-node-process.ts";
 import { freePort } from "../testkit/free-port.ts";
+import { pluginAt } from "../testkit/plugin-at-node.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
 import { NodeArchive, sampleFile } from "../testkit/uploads.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
@@ -85,6 +87,22 @@ describe.each(VERSIONS)("version $commit", ({ commit, isWhole }) => {
       expect(await archive.search(kept.word)).toHaveLength(3);
       expect(await archive.search(gone.word)).toHaveLength(isWhole ? 0 : 1);
       expect((await archive.upload(gone.bytes)).status).toBe(isWhole ? 409 : 200);
+    },
+    TEST_MS,
+  );
+
+  test.runIf(isWhole)(
+    "the current plugin uploads to it, and runs commands in its pod",
+    async () => {
+      const program = await releasedProgram(commit);
+      await buildProgram("kubectl");
+      await using node = await startArchiveNode({ program, web: true });
+      await using plugin = await pluginAt(node, { program });
+      const file = join(plugin.folder, "minutes.warc.gz");
+      await writeFile(file, sampleFile({ name: "minutes", pages: 1 }).bytes);
+      expect((await plugin.run("upload", "library", file)).stdout).toBe(`${file}: stored, 1 captures, in default\n`);
+      expect(await plugin.run("policy", "library", "list", "--json")).toMatchObject({ exitCode: 0, stdout: "[]\n" });
+      expect(await plugin.calls("exec")).toHaveLength(1);
     },
     TEST_MS,
   );

@@ -23,6 +23,7 @@ import { waitUntil } from "../testkit/wait-until.ts";
 const WAIT = { deadlineMs: 90_000 };
 const NAMESPACE = freshName("plugin");
 const PROGRAM = join(import.meta.dirname, "../../kubectl/src/main.ts");
+const NOT_RUNNING = /pod lost-0 cannot be reached: .*not running.*Pending; kubectl archive why lost/;
 const PEER = "ab".repeat(32);
 const cleanUp = new AsyncDisposableStack();
 let world: OperatorEnv;
@@ -110,7 +111,8 @@ test("why tests the connection to a peer in the archives that select it, or says
     },
   };
   await kubectl(JSON.stringify(peer), "apply", "-f", "-");
-  const cause = /\n {2}archivenode\/selected\n {4}the connection cannot be tested: .*does not have a host assigned\n$/;
+  const cause =
+    /\n {2}archivenode\/selected\n {4}the connection cannot be tested: pod selected-0 cannot be reached: .*Pending.*\n$/;
   await waitUntil("the test", async () => cause.test(await archive("why", "peer/village")), WAIT);
   expect(await archive("why", "peer/village")).not.toContain("archivenode/library");
 });
@@ -127,23 +129,21 @@ test("mistakes are explained in a line", async () => {
   await expect(archive("status", "--everywhere")).rejects.toThrow("Unknown option '--everywhere'");
 });
 
-// Running the command in the pod needs a kubelet: test/e2e/growing-archive.test.ts.
+// Reaching the pod needs a kubelet: test/e2e/growing-archive.test.ts.
 test("backups runs in the primary, and fails with the reason if that pod does not run", async () => {
   await waitUntil("the pod", () => world.get("Pod", "lost-0"), WAIT);
-  await expect(archive("backups", "lost")).rejects.toThrow("pod lost-0 does not have a host assigned");
+  await expect(archive("backups", "lost")).rejects.toThrow(NOT_RUNNING);
   await expect(archive("backups", "unknown")).rejects.toThrow('"unknown" not found');
   await expect(archive("backups")).rejects.toMatchObject({ code: 2 });
 });
 
 test("the copy map and mirrors are managed in the primary", async () => {
-  await expect(archive("copies", "lost", "report", "news", "--format", "csv")).rejects.toThrow("pod lost-0 does not");
+  await expect(archive("copies", "lost", "report", "news", "--format", "csv")).rejects.toThrow(NOT_RUNNING);
   await expect(archive("mirror")).rejects.toMatchObject({ code: 2 });
 });
 
 test("invitations are managed in the primary", async () => {
-  await expect(archive("invite", "lost", "--expires", "1h", "--offer", "news")).rejects.toThrow(
-    "pod lost-0 does not have a host assigned",
-  );
+  await expect(archive("invite", "lost", "--expires", "1h", "--offer", "news")).rejects.toThrow(NOT_RUNNING);
   await expect(archive("revoke", "lost", "asfp-invite1.cut")).rejects.toThrow("expected an ID from");
 });
 

@@ -8,11 +8,12 @@ import { dirname, join } from "node:path";
 import { output } from "./command.mjs";
 import { PlainError } from "./steps.mjs";
 
-export const LAYERED_FOLDERS = ["crds", "kube-runtime", "node", "operator", "test"];
+export const LAYERED_FOLDERS = ["crds", "kube-runtime", "kubectl", "node", "operator", "test"];
 
 /** Rule -> files whose import breaks it. */
 const PLANTED = {
   "operator-sees-contract-only": { "operator/src/planted.ts": 'import "../../node/src/archive/archive.ts";\n' },
+  "plugin-sees-exports-only": { "kubectl/src/planted.ts": 'import "../../node/src/archive/archive.ts";\n' },
   "pure-files": { "operator/src/controllers/planted/plan.ts": 'import "node:fs";\n' },
   "node-never-operator": {
     "node/src/archive/warc/planted.ts": 'import "../../../../operator/src/planted-target.ts";\n',

@@ -43,9 +43,9 @@ export function archiveCommand<const Operands extends readonly string[] = [], co
     ...declared,
     options: { ...declared.options, ...JSON_OUTPUT },
     hasTarget: true,
-    run: (all: TargetInput & { readonly json: boolean }, io) => {
+    run: (all: TargetInput & { readonly json: boolean }, io, named) => {
       const { data, server, tokenFile, caFile, allowHttp, json: _json, ...input } = all;
-      const target = () => targetOf({ data, server, tokenFile, caFile, allowHttp });
+      const target = () => named ?? targetOf({ data, server, tokenFile, caFile, allowHttp });
       return declared.run(input as never, { ...io, ...callsTo(target), target });
     },
   };

@@ -22,8 +22,8 @@ export interface Io extends CommandIo {
   readonly say: (message: string) => Promise<number>;
 }
 
-export function processIo(json: boolean, signal: AbortSignal): Io {
-  const { stdout, stderr } = process;
+export function processIo(json: boolean, signal: AbortSignal, stdout: CommandOutput = process.stdout): Io {
+  const { stderr } = process;
   const show: Io["show"] = async (data, text = "") => {
     await print(stdout, json ? jsonLine(data) : ended(text));
     return EXIT_CODES.ok;

@@ -2,12 +2,13 @@
 
 import packageJson from "../../package.json" with { type: "json" };
 import { EXIT_CODES } from "../contract/exit-codes.ts";
-import { jsonLine, processIo, warn } from "./command-io.ts";
+import { type Io, jsonLine, processIo, warn } from "./command-io.ts";
 import type { Command } from "./declaration.ts";
 import { errorDocument, exitCodeOf, messageOf } from "./exit-code.ts";
 import { loadCommands } from "./groups.ts";
 import { OVERVIEW } from "./overview.ts";
 import { helpText, parse } from "./program.ts";
+import type { Server } from "./server-client.ts";
 
 /** @returns the exit code */
 export async function runCommandLine(args: readonly string[]): Promise<number> {
@@ -26,13 +27,17 @@ export async function runCommandLine(args: readonly string[]): Promise<number> {
     }
     const commands = await loadCommands(first);
     const { name, input } = parse(commands, args);
-    const command = commands[name] as Command;
-    const run = (signal: AbortSignal) => command.run(input as never, processIo(json, signal));
-    return await (command.isInterruptible ? interruptibly(run) : run(new AbortController().signal));
+    return await runDeclared(commands[name] as Command, input, (signal) => processIo(json, signal));
   } catch (error) {
     warn(json ? jsonLine(await errorDocument(error)) : `archive-node: ${messageOf(error)}`);
     return exitCodeOf(error);
   }
+}
+
+/** @returns the exit code */
+export function runDeclared(command: Command, input: object, ioOf: (signal: AbortSignal) => Io, server?: Server) {
+  const run = (signal: AbortSignal): Promise<number> => command.run(input as never, ioOf(signal), server);
+  return command.isInterruptible ? interruptibly(run) : run(new AbortController().signal);
 }
 
 async function helpFor(args: readonly string[]): Promise<string> {

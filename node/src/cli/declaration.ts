@@ -3,6 +3,7 @@
  * are all derived from the declaration. Pure.
  */
 import type { Io } from "./command-io.ts";
+import type { Server } from "./server-client.ts";
 
 /**
  * Help texts by `--flag`, `--option VALUE` (the last one counts), or `--option VALUE...` (may be repeated). A value
@@ -30,7 +31,8 @@ export interface Declared<Operands extends readonly string[], Own extends Option
 export interface Command extends Declaration {
   /** It also takes `TARGET_OPTIONS`. */
   readonly hasTarget?: true;
-  readonly run: (input: never, io: Io) => Promise<number>;
+  /** @param server - replaces the archive that the options name */
+  readonly run: (input: never, io: Io, server?: Server) => Promise<number>;
 }
 
 /** Declares a command that works without an archive, or on a data folder. Others use `archiveCommand`. */

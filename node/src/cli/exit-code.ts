@@ -41,7 +41,7 @@ export function messageOf(error: unknown): string {
 }
 
 /** The error as `--json` prints it. A refusal has the code of the HTTP API, however the archive was reached. */
-export async function errorDocument(error: unknown): Promise<object> {
+export async function errorDocument(error: unknown) {
   const { code, field } = error instanceof ArchiveError ? error : await factsOf(error);
   return { error: { code, message: messageOf(error), field } };
 }

@@ -44,12 +44,12 @@ export function parse(commands: Commands, args: readonly string[]): Invocation {
 }
 
 /** The `--help` text for these arguments: one command, the commands of a group such as `peer`, or all commands. */
-export function helpText(commands: Commands, args: readonly string[]): string {
+export function helpText(commands: Commands, args: readonly string[], footer = FOOTER): string {
   const words = args.filter((arg) => !arg.startsWith("-") && arg !== "help");
   const command = commandNamedBy(createProgram(commands, args), words);
   if (command.parent === null && words.length > 0)
     throw badUsage(`unknown command "${words[0]}"; see archive-node help --all`);
-  return `${command.helpInformation().replaceAll("`", "")}${isRunnable(command) ? "" : FOOTER}`;
+  return `${command.helpInformation().replaceAll("`", "")}${isRunnable(command) ? "" : footer}`;
 }
 
 function createProgram(commands: Commands, args: readonly string[]): Command {

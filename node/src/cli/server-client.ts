@@ -20,6 +20,8 @@ export interface Server {
   readonly tokenFile: string | undefined;
   readonly caFile: string | undefined;
   readonly allowHttp?: boolean;
+  /** It reaches the archive in another way, and `url` is only for links. */
+  readonly client?: Client<Operations> | undefined;
 }
 
 const CONNECT_MS = 30_000;
@@ -28,7 +30,8 @@ const PROBE_AFTER_MS = 30_000;
 const UNTRUSTED = /SELF_SIGNED|UNABLE_TO_(?:VERIFY|GET_ISSUER)/;
 
 /** @throws {StartError} `BAD_USAGE` @throws {ArchiveError} `bad-options` */
-export async function clientFor({ url, tokenFile, caFile, allowHttp }: Server): Promise<Client<Operations>> {
+export async function clientFor({ url, tokenFile, caFile, allowHttp, client }: Server): Promise<Client<Operations>> {
+  if (client !== undefined) return client;
   return createClient({
     server: url,
     token: (await tokenOf(tokenFile)).trim(),
@@ -70,7 +73,7 @@ async function trustIn(caFile: string | undefined): Promise<ConnectionOptions> {
 }
 
 /** The standard `fetch` takes no CA, and gives up on a response after five minutes. */
-function fetchWith(agent: Agent): Fetch {
+export function fetchWith(agent: Agent): Fetch {
   return async (url, { method, headers, body, signal }) => {
     const isSecure = url.startsWith("https:");
     const options = { method, headers, signal: signal ?? undefined };

@@ -28,6 +28,8 @@ export interface UploadResult {
   readonly size: number;
   readonly records: number;
   readonly captures: number;
+  /** `false`: the collection already had the file. Absent for an earlier release. */
+  readonly created?: boolean;
   /** `false`: a part was rejected or cannot be read. */
   readonly complete?: boolean;
   /** Rejected and unreadable parts, wrong digests, an invalid signature. Absent for an intact file. */
@@ -89,9 +91,9 @@ class Upload {
     const status = async () => (await this.#request(path, { method: "GET", headers: {} }, INDEXING_MS)).body;
     let offset = this.#advanceTo((await status())["offset"], 0);
     while (offset < this.#file.size) offset = await this.#sendPart(path, offset);
-    const { result, size } = await status();
+    const { result, size, created } = await status();
     if (typeof result !== "object" || result === null || size !== this.#file.size) throw badResponse();
-    return result as UploadResult;
+    return { ...result, ...(typeof created === "boolean" && { created }) } as UploadResult;
   }
 
   async #create(): Promise<string> {

@@ -6,7 +6,7 @@
 import { readFile } from "node:fs/promises";
 import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { passedCommand } from "../../../kubectl/src/passed-commands.ts";
+import { commandLineOf, nodeArguments } from "../../../kubectl/src/arguments.ts";
 import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
 import { siteLabel } from "../../../node/src/contract/site-host.ts";
 import { blobPath, dataFiles } from "../../../node/src/platform/config/data-files.ts";
@@ -221,7 +221,7 @@ test("missing resources are copied for public collections only, with their date 
 
 test("the node runs the commands of kubectl archive copy", async () => {
   const run = async (typed: string) => {
-    const { args = [] } = passedCommand(`-n web copy library ${typed}`.trim().split(" ")) ?? {};
+    const args = nodeArguments(commandLineOf(`-n web copy library ${typed}`.trim().split(" ")));
     const { exitCode, stdout, stderr } = await runCommandInProcess(...args, "--data", node.dataDir);
     expect(exitCode, stderr).toBe(0);
     return stdout;

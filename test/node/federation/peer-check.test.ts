@@ -152,15 +152,10 @@ test("trust fails on the side that lacks it", async () => {
 
 test("kubectl archive why shows the report of each archive, although the command fails", async () => {
   await using peer = await added(`https://127.0.0.1:${await freePort()}`);
-  const cluster = {
-    list: async () => [{ kind: "ArchiveNode", metadata: { name: "library" } }],
-    outcome: async (...args: readonly string[]) => {
-      const { exitCode, stdout, stderr } = await command(...args.slice(args.indexOf("check"), args.indexOf("--data")));
-      return { code: exitCode, out: stdout, errors: stderr };
-    },
-  };
+  const cluster = { list: async () => [{ kind: "ArchiveNode", metadata: { name: "library" } }] };
+  const run = async (_archive: object, ...args: readonly string[]) => (await command(...args.slice(1))).stdout;
   const object = { kind: "FederationPeer", metadata: { name: "town" }, spec: { nodeID: peer.nodeId } };
-  expect(await peerChecks(cluster, object)).toEqual([
+  expect(await peerChecks(cluster, run, object)).toEqual([
     { archive: "library", report: expect.stringContaining("Failed: TCP, on the peer's side") as unknown },
   ]);
 });

@@ -83,12 +83,15 @@ export const COMMANDS: Commands = {
       "--collection NAME": "Collection in which to store the files. Default: the node's first collection.",
       "--browser": "Open all pages in Chromium. Only participants with a browser get sites.",
       "--skip-controls": "In a browser, do not try the search, menus, tabs and other controls of pages.",
+      "--private-networks":
+        "With `--server`: also fetch from private networks, as `--data` always does. For administrators.",
       ...OPTIONS,
     },
-    run: async (input, { call, show, json }) => {
+    run: async (input, { call, show, json, target }) => {
       const [name, collection] = [nameOf("NAME", input.name), nameOf("--collection", input.collection)];
       const invite = await nodeIdsOf(call, input.invite);
-      const creation = { ...optionsOf(input), ...given({ name, collection, invite }) };
+      const networks = input.privateNetworks && "url" in target() ? ("private" as const) : undefined;
+      const creation = { ...optionsOf(input), ...given({ name, collection, invite, networks }) };
       const change = await call("campaign-create", { creation, seeds: await seedsOf(input) });
       const next = `to follow it, run archive-node campaign show ${name}`;
       warnOfSkipped(change, json);

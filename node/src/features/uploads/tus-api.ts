@@ -112,7 +112,12 @@ export const partialUploadRoutes: FastifyPluginAsyncTypebox<PartialUploadRoutesO
         security,
         params: UploadParams,
         response: {
-          200: Type.Object({ offset: Offset, size: Length, result: Type.Optional(StoredSchema) }),
+          200: Type.Object({
+            offset: Offset,
+            size: Length,
+            result: Type.Optional(StoredSchema),
+            created: Type.Optional(Type.Boolean({ description: "`false`: the collection already had the file" })),
+          }),
           ...ProblemReplies,
         },
       },
@@ -125,9 +130,11 @@ export const partialUploadRoutes: FastifyPluginAsyncTypebox<PartialUploadRoutesO
       const metadata = partialUploads.metadataOf(name, id);
       if (metadata !== undefined) reply.header("upload-metadata", metadata);
       const receipt = partialUploads.receiptOf(name, id);
+      const created =
+        receipt !== undefined && ("files" in receipt ? receipt.files : [receipt]).some((file) => file.created);
       return reply
         .headers({ "upload-offset": offset, "upload-length": size, ...warningHeader(receipt) })
-        .send({ offset, size, ...(receipt && { result: storedReply(receipt) }) });
+        .send({ offset, size, ...(receipt && { result: storedReply(receipt), created }) });
     },
   );
 

@@ -1,0 +1,41 @@
+/** The help of the plugin's own commands. That of the others derives from their declarations. */
+
+export const HELP = `kubectl archive COMMAND [-n NAMESPACE] [--context CONTEXT] [--kubeconfig FILE]
+
+in the cluster:
+  status [-A] [--json]               archives, peers, policies and crawls, their problems, and each primary
+  why KIND/NAME [--json]             why an object is not ready, down to the cause, and what to do
+  why federationpeer/NAME            the same, with a test of each step of the connection
+  why SHA256                         why a file was not copied
+  crawl URL... [-c NAME] [--follow]  creates a Crawl; --follow: shows its progress until it ends;
+                                     --archive NAME: where it runs, repeated for a campaign;
+                                     --scope page|prefix|host|domain, default: page; --depth N;
+                                     --max-pages N; --browser; --session NAME; --schedule CRON;
+                                     --name NAME; --dry-run: only prints the Crawl
+  import ARCHIVE pywb CLAIM[/DIR]    prints the ArchiveNode with the collections of a pywb installation
+                                     from a claim of spec.allowInBrowser; options as for archive-node
+  identity export ARCHIVE FILE       writes its identity key to a new file, encrypted with a passphrase;
+                                     --passphrase-file FILE: reads it there instead of asking
+  identity import ARCHIVE FILE       creates the Secret from which a new ArchiveNode takes this identity
+  promote ARCHIVE [POD]              makes a read replica the primary, after stating what could be lost;
+                                     --dry-run: only states it; --yes: accepts a loss without asking
+  logs ARCHIVE [-f]                  logs of all pods of an archive
+
+in an archive, all commands of archive-node, with ARCHIVE after their first word:
+  status ARCHIVE                     its problems, size and peers
+  upload ARCHIVE FILE... [-c NAME]   stores WARC, ARC and WACZ files; -c: the collection, default: the first one
+  search ARCHIVE QUERY               searches the text of its pages
+  withdraw-page ARCHIVE URL          hides the captures of a page
+  token ARCHIVE create NAME          creates a token for a person or a program
+  invite ARCHIVE                     prints an invitation for another archive; also invitations and revoke
+  mirror ARCHIVE [COMMAND...]        lists or manages its mirrors; likewise source, campaign and copy
+  copies ARCHIVE [COLLECTION]        how many verified copies its files have, and where
+  backup ARCHIVE                     makes a backup now; backups lists them
+
+These use the token in --token-file FILE, ARCHIVE_TOKEN or ARCHIVE_TOKEN_FILE, or else the Secret ARCHIVE-access.
+
+kubectl archive help --all       lists all commands of an archive.
+kubectl archive COMMAND --help   shows the options of one.
+kubectl archive completion       prints the program kubectl_complete-archive, for a folder on your PATH.
+kubectl archive --version        prints the version.
+`;

@@ -1,0 +1,39 @@
+/** Finds the token with which the plugin calls an archive. */
+import { readFile } from "node:fs/promises";
+import { text } from "node:stream/consumers";
+import { decodeSavedText } from "@archivestream/node/contract";
+import { type Cluster, isOutOfReach, type KubeObject, UserError } from "./cluster.ts";
+
+export interface Token {
+  readonly token: string;
+  /** It is the archive's own, not a personal one. */
+  readonly isFromSecret: boolean;
+}
+
+/** In the order of the command line, and then from the access Secret. @throws {UserError} */
+export async function tokenFor(cluster: Cluster, { metadata }: KubeObject): Promise<Token> {
+  // biome-ignore lint/style/noProcessEnv: these are the only variables of the plugin
+  const { ARCHIVE_TOKEN: variable, ARCHIVE_TOKEN_FILE: named } = process.env;
+  if (cluster.tokenFile === undefined && variable) return { token: variable.trim(), isFromSecret: false };
+  const file = cluster.tokenFile ?? named;
+  if (file) return { token: (await contentOf(file)).trim(), isFromSecret: false };
+  const secret = `${metadata.name}-access`;
+  const { data } = await cluster.get("secret", secret).catch((error: unknown) => {
+    if (!isOutOfReach(error)) throw error;
+    const message = `you may not read the Secret ${secret}: set ARCHIVE_TOKEN, or give --token-file FILE`;
+    throw new UserError(message, { code: "forbidden" });
+  });
+  return {
+    token: Buffer.from(data?.["token"] ?? "", "base64")
+      .toString()
+      .trim(),
+    isFromSecret: true,
+  };
+}
+
+function contentOf(file: string): Promise<string> {
+  // The name is not quoted, because it may be the token itself.
+  return (file === "-" ? text(process.stdin) : readFile(file).then(decodeSavedText)).catch(() => {
+    throw new UserError("the token file cannot be read", { code: "BAD_USAGE", exitCode: 2 });
+  });
+}
