@@ -4,6 +4,7 @@ import {
   type Command,
   type CommandOutput,
   type Commands,
+  createClient,
   errorDocument,
   exitCodeOf,
   fetchWith,
@@ -17,7 +18,7 @@ import {
   runDeclared,
   type Server,
 } from "@archivestream/node/cli";
-import { ArchiveError, createClient } from "@archivestream/node/client";
+import { ArchiveError } from "@archivestream/node/client";
 import { PORTS } from "@archivestream/node/contract";
 import { type Cluster, type KubeObject, UserError } from "./cluster.ts";
 import type { Task } from "./pod-command.ts";
@@ -147,7 +148,7 @@ async function connect(forward: PortForward, cluster: Cluster, archive: KubeObje
   let requests = 0;
   try {
     const [{ token, isFromSecret }] = await Promise.all([tokenFor(cluster, archive), forward.origin()]);
-    const client = createClient({
+    const client: NonNullable<Server["client"]> = createClient({
       server: service.origin,
       token,
       allowHttp: true,
@@ -164,7 +165,7 @@ async function connect(forward: PortForward, cluster: Cluster, archive: KubeObje
     if (refusal instanceof ArchiveError && (refusal.status === 404 || refusal.status === 405))
       return { reason: `ArchiveNode ${name} runs an earlier release, which has no API for commands` };
     requests = 0;
-    const server = { url: publicURL, tokenFile: undefined, caFile: undefined, client: client as Server["client"] };
+    const server = { url: publicURL, tokenFile: undefined, caFile: undefined, client };
     return { server, isFromSecret, requests: () => requests };
   } catch (error) {
     // Roles that were written for earlier plugins have only pods/exec.

@@ -8,6 +8,7 @@ import type { TestNode } from "./test-node.ts";
 
 export const PLUGIN = join(import.meta.dirname, "../../kubectl/dist/main.js");
 const STAND_IN = join(import.meta.dirname, "kubectl-stand-in.mjs");
+const COMMAND_MS = 60_000;
 
 interface Settings {
   /** Verbs and kinds of kubectl, such as `exec` and `secret`. */
@@ -44,6 +45,7 @@ export async function pluginAt(node: Pick<TestNode, "webUrl" | "token" | "dataDi
   await copyFile(PLUGIN, join(folder, "kubectl-archive"));
   const options = {
     cwd: folder,
+    timeout: COMMAND_MS,
     env: { ...process.env, PATH: `${folder}:${process.env["PATH"]}`, ARCHIVE_CACHE: folder, ...env },
   };
   const start = (...args: readonly string[]) => {

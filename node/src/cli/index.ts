@@ -1,5 +1,6 @@
 /** What the kubectl plugin needs to run the commands. It is not part of the published package. */
 // biome-ignore lint/performance/noBarrelFile: the entry point of a package
+export { createClient } from "../client/client.ts";
 export { type CommandOutput, type Io, processIo } from "./command-io.ts";
 export { runDeclared } from "./command-line.ts";
 export { type Command, type Commands, optionsOf } from "./declaration.ts";

@@ -156,7 +156,7 @@ test("an archive without the route of operations, and a role with only exec, use
 test.each(["SIGINT", "SIGTERM", "SIGHUP"] as const)("%s closes the forward", async (signal) => {
   await using plugin = await pluginAt(node);
   const { child, ended } = plugin.start("policy", "library", "list", "--watch");
-  await new Promise((resolve) => child.stdout?.once("data", resolve));
+  await waitUntil("the forward", async () => (await plugin.calls("port-forward")).length > 0, SOON);
   child.kill(signal);
   await ended;
   await forwardsAreClosed(plugin);
