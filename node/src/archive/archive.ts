@@ -49,10 +49,13 @@ import type { AppearanceService } from "./settings/appearance-fields.ts";
 import type { InvitationStore } from "./settings/invitation-store.ts";
 import type { PeerMarks } from "./settings/peer-marks.ts";
 import type { Settings } from "./settings/settings.ts";
+import type { Trash } from "./trash/trash.ts";
 import type { DamagedRange } from "./warc/record.ts";
 
 export interface UploadOptions {
   readonly collection: string;
+  /** Default: now. */
+  readonly receivedAt?: string | undefined;
   /** Name given by the client, for `filename` in CDX results; never used as a path. */
   readonly filename: string | undefined;
   /** Declared length, bytes, when the client sent one. */
@@ -301,6 +304,7 @@ export interface ArchiveServices extends CaptureServices {
   readonly offloads: OffloadService;
   readonly tags: Tags;
   readonly withdrawals: WithdrawalService;
+  readonly trash: Trash;
   readonly withdrawnPages: PageWithdrawalService;
   readonly journal: JournalService;
   /** `undefined` while it is unknown. */

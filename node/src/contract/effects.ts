@@ -30,6 +30,7 @@ const NoteSchema = Type.Object({
     "future-captures",
     "files-restricted",
     "other-copies",
+    "kept-in-trash",
     "bytes-erased",
     "bytes-remain",
     "fewer-readers",

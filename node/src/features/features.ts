@@ -8,7 +8,6 @@ import { ARCHIVE_COPIES } from "./archive-copies/index.ts";
 import { changePageRoutes } from "./audit-log/routes.ts";
 import { CAMPAIGNS } from "./campaigns/index.ts";
 import { cdxRoutes } from "./cdx/api.ts";
-import { waybackCdxRoutes } from "./cdx/wayback-api.ts";
 import { chartRoutes } from "./charts/routes.ts";
 import { CHECKS } from "./checks/index.ts";
 import { CITATIONS } from "./citations/index.ts";
@@ -61,6 +60,7 @@ import { statePageRoutes } from "./status/routes.ts";
 import { tagPageRoutes } from "./tags/routes.ts";
 import { THUMBNAILS } from "./thumbnails/index.ts";
 import { tokenPageRoutes } from "./tokens/routes.ts";
+import { trashRoutes } from "./trash/routes.ts";
 import { uploadRoutes } from "./uploads/api.ts";
 import { uploadPageRoutes } from "./uploads/routes.ts";
 import { partialUploadRoutes } from "./uploads/tus-api.ts";
@@ -106,6 +106,7 @@ const PAGES: readonly Routes[] = [
   copyPageRoutes,
   statePageRoutes,
   withdrawPageRoutes,
+  trashRoutes,
   withdrawnPagesRoutes,
   withdrawalRequestPageRoutes,
   appearancePageRoutes,
@@ -142,7 +143,6 @@ const APIS: readonly Routes[] = [
   siteListRoutes,
   searchRoutes,
   cdxRoutes,
-  waybackCdxRoutes,
   compareRoutes,
   wasapiRoutes,
   ...OUTER.flatMap(({ apis = [] }) => apis),

@@ -15,6 +15,7 @@ import type { FileIntegrity } from "../integrity/file-integrity.ts";
 import type { OffloadMark } from "../locations/offload-mark.ts";
 import type { WithdrawOptions } from "../services/withdrawal-service.ts";
 import type { BlobStore, ReceivedBlob } from "../storage/blob-store.ts";
+import { isTrash } from "../trash/trashed-files.ts";
 import type { DamagedRange } from "../warc/record.ts";
 import type { ArchiveParser, ParseOutcome } from "./archive-parser.ts";
 import { checkAnnounced, checkSound, checkWithdrawn } from "./checks.ts";
@@ -36,6 +37,8 @@ export interface IngestRequest {
   readonly onlySound?: boolean | undefined;
   readonly sameName?: SameName | undefined;
   readonly origin?: FileOrigin | undefined;
+  /** Default: now. */
+  readonly receivedAt?: string | undefined;
 }
 
 export interface IngestReceipt {
@@ -109,7 +112,12 @@ export interface IngestService {
   /** See `ingestSmallFiles`. @throws {StorageError} as `ingest` */
   ingestSmallFiles(files: readonly SmallFile[], request: SmallFilesRequest): Promise<ReadonlyMap<string, SmallOutcome>>;
   /** See `IntakeService`. */
-  addStored(file: { readonly hash: string; readonly from: string; readonly to: string }): Promise<boolean>;
+  addStored(file: {
+    readonly hash: string;
+    readonly from: string;
+    readonly to: string;
+    readonly receivedAt?: string;
+  }): Promise<boolean>;
   /**
    * Removes a file from a collection, and from the volume if no other collection holds it. Durable when it returns; a
    * retry completes an interrupted call.
@@ -180,12 +188,13 @@ export function createIngestService(deps: IngestDeps): IngestService {
         return receipt;
       }),
     ingestSmallFiles: (files, request) => ingestSmallFiles(deps, locks, files, request),
-    addStored: async ({ hash, from, to }) => {
+    addStored: async ({ hash, from, to, receivedAt }) => {
       using _held = await locks.acquire(hash);
       const stored = await deps.index.read("blob", { collection: from, hash });
       if (stored === undefined) return false;
       const isAdded = (await deps.index.read("blob", { collection: to, hash })) !== undefined;
-      if (!isAdded) await restore(deps, { ...stored, collection: to }, undefined);
+      if (!isAdded)
+        await restore(deps, { ...stored, collection: to, receivedAt: receivedAt ?? stored.receivedAt }, undefined);
       return true;
     },
     withdraw: async (file, options) => {
@@ -203,6 +212,14 @@ export function createIngestService(deps: IngestDeps): IngestService {
   };
 }
 
+/** A file in the trash is not indexed, so moving it there takes neither time nor space, wherever its bytes are. */
+const UNREAD: ParseOutcome = {
+  reading: { format: "unknown", compression: "none", records: 0, damaged: [], digests: undefined, reason: undefined },
+  captures: 0,
+  advice: undefined,
+  isLost: false,
+};
+
 async function restore(
   deps: IngestDeps,
   { collection, hash, filename, size, origin, receivedAt = wholeSeconds(deps.now()) }: StoredFile,
@@ -211,7 +228,9 @@ async function restore(
   const { blobs, parser, index } = deps;
   return withSpool(deps, async (spool) => {
     const isIndexFile = origin?.original !== undefined;
-    const { reading, captures, isLost } = await parser.parse({ hash, spool, isIndexFile }, size);
+    const { reading, captures, isLost } = isTrash(collection)
+      ? UNREAD
+      : await parser.parse({ hash, spool, isIndexFile }, size);
     const entry = { collection, hash, filename, size, origin, receivedAt };
     const { sequence } = await index.commit({
       entry,
@@ -395,16 +414,18 @@ async function store(
   held: CatalogBlob | undefined,
 ): Promise<IngestReceipt> {
   const { hash, size } = received;
-  return received.withCaptures(async ({ reading, captures, advice }, spool) => {
+  return received.withCaptures(async (parsed, spool) => {
+    const { reading, advice } = parsed;
+    const { captures } = isTrash(request.collection) ? UNREAD : parsed;
     const isEmpty = reading.reason === undefined && reading.records === 0;
     if (held !== undefined && (isEmpty || reading.reason !== undefined)) return handleDuplicate(received, held);
     if (isEmpty) throw new IngestError("NOT_AN_ARCHIVE", { size, advice });
     if (request.onlySound === true) checkSound(reading);
-    const { collection, filename = held?.filename, sameName } = request;
-    const origin = held === undefined ? request.origin : held.origin;
+    const { collection, filename = held?.filename, sameName, receivedAt = wholeSeconds(deps.now()) } = request;
+    const { origin } = held ?? request;
     const isReadAgain = held !== undefined;
     const commit: Commit = {
-      entry: { collection, hash, filename, size, origin, receivedAt: wholeSeconds(deps.now()) },
+      entry: { collection, hash, filename, size, origin, receivedAt },
       reading,
       captures,
       spool: spoolIfNotEmpty(spool, captures),

@@ -6,6 +6,7 @@ import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { viewLink } from "../../web/ui/paths.ts";
 import { effectsSection, type ShownEffects } from "../previews/effect-items.ts";
+import { trashChoice } from "../trash/pages.ts";
 import { collectionSettingsPath, DELETION_PATH, TEXTS } from "./pages.ts";
 
 export interface DeletionPage {
@@ -16,6 +17,7 @@ export interface DeletionPage {
   readonly obstacle: "declared" | "last" | undefined;
   /** A confirmation that was refused. */
   readonly typed: string | undefined;
+  readonly isTrash: boolean;
   readonly formToken: string;
 }
 
@@ -26,6 +28,7 @@ export function deletionPage(page: DeletionPage, language: Language): string {
   const form = html`${errorNotice(typed === undefined ? undefined : t.mistyped)}
 ${page.effects && effectsSection(page.effects, language)}
 <form class="fields" method="post" action="${DELETION_PATH}">${formTokenField(page.formToken)}<input type="hidden" name="name" value="${name}">
+${trashChoice(language, page.isTrash)}
 <label for="confirm">${t.confirm(name)}</label><input id="confirm" name="confirm" value="${typed ?? ""}" required maxlength="200" autocomplete="off" autocapitalize="none" spellcheck="false">
 <button class="danger">${t.submit}</button></form>`;
   const main = html`<h1>${t.heading(viewLink(name, language))}</h1>

@@ -109,7 +109,7 @@ export const en = {
     heading: (collection: Html) => html`Delete ${collection}?`,
     confirm: (name: string) => `To confirm, type “${name}”`,
     mistyped: "The name does not match. Nothing was deleted.",
-    submit: "Delete collection permanently",
+    submit: "Delete collection",
     back: "Back to the settings",
     obstacles: {
       declared: "This collection is part of the configuration. Remove it there.",

@@ -20,6 +20,7 @@ const OfFile = Type.Object({ collection: CollectionName, hash: Hash });
 const Form = Type.Object({
   ...OfFile.properties,
   reason: Type.String({ minLength: 1, maxLength: 500 }),
+  trash: Type.Optional(Type.String()),
   /** A checkbox. */
   ask: Type.Optional(Type.String()),
 });
@@ -38,7 +39,11 @@ export const withdrawPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asy
       const file = await services.blobs.blob(collection, hash, requestSignal(request));
       if (file === undefined) throw new HttpProblem("blob-unknown", `${collection} does not have this file`);
       const mayAskPeers = hasRole(caller, "administrator");
-      const effects = await perform(options, request, previewOf(FILE_OPERATIONS.withdraw), { collection, hash });
+      const effects = await perform(options, request, previewOf(FILE_OPERATIONS.withdraw), {
+        collection,
+        hash,
+        trash: true,
+      });
       const origin = originFor(caller, file.origin);
       const page = { collection, file, origin, peerName: options.peerName, effects, mayAskPeers, formToken };
       return sendPage(reply, (language) => withdrawPage(page, language));
@@ -54,6 +59,7 @@ export const withdrawPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asy
         collection,
         hash,
         reason,
+        trash: request.body.trash === "true",
         askPeers: ask !== undefined,
       });
       return reply.redirect(filesPath(collection), 303);

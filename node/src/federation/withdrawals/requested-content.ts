@@ -1,5 +1,6 @@
 /** Finds what a peer's withdrawal request concerns in this archive. */
 import type { ArchiveServices } from "../../archive/archive.ts";
+import { withoutTrash } from "../../archive/trash/trashed-files.ts";
 import { addressProblem } from "../../contract/address-in-time.ts";
 import type { PageWithdrawal } from "../../contract/page-withdrawal.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
@@ -14,7 +15,9 @@ export async function collectionsWith(
 ): Promise<readonly string[]> {
   const names = collections.flatMap(({ name, mirror }) => (mirror === undefined ? name : []));
   if (request.file !== undefined) {
-    const holders = new Set((await holdings.holders(request.file, signal)).map(({ collection }) => collection));
+    const holders = new Set(
+      (await holdings.holders(request.file, signal)).map(({ collection }) => withoutTrash(collection)),
+    );
     return names.filter((name) => holders.has(name));
   }
   const page = pageOf(request);
