@@ -78,7 +78,10 @@ test("a curator with a token needs neither the Secret nor exec, and uses local f
   expect(await printed(plugin, "cite", "library", urls[0] ?? "")).toContain("http://library.web.svc:8080/");
   await printed(plugin, "copies", "library", "report", "news", "--output", "news.csv");
   expect(await readFile(join(plugin.folder, "news.csv"), "utf8")).not.toBe("");
-  expect(await printed(plugin, "audit", "library")).toMatch(/ada.* upload /);
+  await printed(plugin, "withdraw-page", "library", urls[0] ?? "", "--collection", "news", "--dry-run");
+  const audit = await printed(plugin, "audit", "library");
+  expect(audit).toMatch(/ada.* upload /);
+  expect(audit).not.toContain("withdraw");
 
   const refused = await plugin.run("verify", "library", "--json");
   expect(refused.exitCode).toBe(1);
