@@ -57,7 +57,9 @@ test("it offers every command that calls an archive, in one small file without t
   expect((await plugin.run("serve", "library")).exitCode).toBe(2);
   const code = await readFile(PLUGIN, "utf8");
   expect(code.length).toBeLessThan(2_000_000);
-  expect(/node:sqlite|fastify|playwright-core/.exec(code)?.[0]).toBeUndefined();
+  expect(code.includes("node:sqlite")).toBe(false);
+  const bundled = await readFile(join(PLUGIN, "../THIRD-PARTY-LICENSES.txt"), "utf8");
+  expect(bundled.match(/^(commander|fastify|undici|playwright-core) /gm)).toEqual(["commander "]);
 });
 
 test("a curator with a token needs neither the Secret nor exec, and uses local files", async () => {
@@ -78,7 +80,7 @@ test("a curator with a token needs neither the Secret nor exec, and uses local f
   expect(await printed(plugin, "cite", "library", urls[0] ?? "")).toContain("http://library.web.svc:8080/");
   await printed(plugin, "copies", "library", "report", "news", "--output", "news.csv");
   expect(await readFile(join(plugin.folder, "news.csv"), "utf8")).not.toBe("");
-  await printed(plugin, "withdraw-page", "library", urls[0] ?? "", "--collection", "news", "--dry-run");
+  await printed(plugin, "withdraw-page", "library", urls[0] ?? "", "--collection", "news", "--reason=law", "--dry-run");
   const audit = await printed(plugin, "audit", "library");
   expect(audit).toMatch(/ada.* upload /);
   expect(audit).not.toContain("withdraw");
