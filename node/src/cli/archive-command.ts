@@ -48,9 +48,9 @@ export function archiveCommand<const Operands extends readonly string[] = [], co
     ...declared,
     options: { ...declared.options, ...(declared.hasPreview && DRY_RUN), ...JSON_OUTPUT },
     hasTarget: true,
-    run: (all: TargetInput & { readonly json: boolean; readonly dryRun?: boolean }, io) => {
+    run: (all: TargetInput & { readonly json: boolean; readonly dryRun?: boolean }, io, named) => {
       const { data, server, tokenFile, caFile, allowHttp, json: _json, ...input } = all;
-      const target = () => targetOf({ data, server, tokenFile, caFile, allowHttp });
+      const target = () => named ?? targetOf({ data, server, tokenFile, caFile, allowHttp });
       const calls = callsTo(target);
       const run = (given: object, used = calls) => declared.run(given as never, { ...io, ...used, target });
       if (declared.hasPreview !== true) return run(input);
