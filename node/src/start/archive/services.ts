@@ -190,7 +190,7 @@ function withdrawalService(engines: Engines, others: OtherCollections, trash: Tr
         const { sequence, withdrawnAt } = withdrawn;
         return { withdrawnAt, isTextOut: await isTextOut(fullText, sequence, signal), ...(remainsAt && { remainsAt }) };
       }),
-    namesIn: (collection) => ingest.withdrawnNamesIn(collection),
+    namesIn: (collection) => engines.ingest.withdrawnNamesIn(collection),
     countsIn: engines.withdrawalCounts.of,
     stillHeldIn: others.holding,
     textRemovedUpTo: () => fullText.textRemovedUpTo(),
