@@ -30,7 +30,7 @@ import type { CollectionRestorer, Found, RestorerParts } from "./collection-rest
 import { type Returning, type ReturningFiles, returningEdit } from "./returning-files.ts";
 
 export interface DeletedContentParts extends RestorerParts {
-  readonly services: RestorerParts["services"] & Pick<ArchiveServices, "withdrawals" | "trash">;
+  readonly services: RestorerParts["services"] & Pick<ArchiveServices, "collections" | "withdrawals" | "trash">;
   readonly returning: ReturningFiles;
   /** The peers that are connected and support mirrors. */
   readonly connected: () => readonly string[];
