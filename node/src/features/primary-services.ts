@@ -69,7 +69,10 @@ export interface PrimaryServices {
   readonly policyProgress: Pick<Sync, "list" | "policies" | "stopped">;
   readonly readers: ReportReaders;
   readonly recovery: Pick<Recovery, "restoreFrom" | "status" | "end" | "reopen">;
-  readonly collectionHolders: Pick<Holders, "report" | "admit" | "known" | "custodyNeed" | "admittedUnder">;
+  readonly collectionHolders: Pick<
+    Holders,
+    "report" | "admit" | "known" | "hasWithdrawals" | "custodyNeed" | "admittedUnder"
+  >;
   readonly relayedPeers: () => readonly RelayedPeer[];
   readonly restores: Pick<Restores, "begin" | "cancel" | "manual">;
   readonly reviews: ReviewService;

@@ -155,6 +155,13 @@ test("a mirror does what the preview expects of it", async () => {
   expect(deletion).toMatchObject({ captures: 3, files: 1, bytes: bytes.length, canUndo: false });
   expect(effectsAt(owner, deletion)).toEqual(["loses-copy"]);
 
+  const second = sampleFile({ name: "second", pages: 1 });
+  await owner.upload("town", second);
+  await holder.untilShown("town", second.urls[0]);
+  await owner.place.ask("withdraw", { collection: "town", hash: second.sha256 });
+  await holder.until("the file to be hidden", async () => !(await holder.shows("town", second.urls[0])));
+  expect(effectsAt(holder, await preview("peer-remove", { nodeId: holder.id }))).toEqual(["closes town"]);
+
   const narrowed = { name: "town", holders: [] };
   expect(effectsAt(holder, await preview("collection-save", narrowed))).toEqual(["closes town"]);
   await owner.place.ask("collection-save", narrowed);

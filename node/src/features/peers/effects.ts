@@ -1,6 +1,9 @@
 /** What blocking or removing a peer does to the mirrors and policies between the two archives. */
+import type { CollectionHolder } from "../../contract/collection-holders.ts";
 import { isRestricted } from "../../contract/collection-rules.ts";
+import type { TrustDocument } from "../../contract/documents.ts";
 import type { EffectNote, PartnerEffect } from "../../contract/effects.ts";
+import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { Previewed } from "../../operations/operation.ts";
 import type { FeatureOptions } from "../options.ts";
 
@@ -9,31 +12,28 @@ export type PeerEffectNeeds = Pick<
   "collectionHolders" | "collectionList" | "federation" | "mirrors" | "policyProgress" | "withdrawnPages"
 >;
 
+type Standing = "blocked" | "refused" | "untrusted" | "unknown";
+
 export async function peerEffects(
   needs: PeerEffectNeeds,
   change: "block" | "remove",
   anyId: string,
+  signal: AbortSignal,
 ): Promise<Previewed> {
   const { peers, settings, names } = needs.federation;
   peers.check(change, anyId);
   const nodeId = settings.currentId(anyId);
   const name = names.of(nodeId);
   const isPeer = (id: string): boolean => id !== "all" && settings.currentId(id) === nodeId;
-  const { mode, require = "Key" } = settings.current().trust ?? {};
-  // Without its entry, a public archive still admits it, and a CA may still vouch for it.
-  const mayBeVouched = change === "remove" && (require === "CA" || require === "KeyOrCA");
-  const isRefused = change === "block" || (mode !== "Public" && !mayBeVouched);
+  const standing = change === "block" ? "blocked" : standingWithoutEntry(settings.current().trust);
+  const isRefused = standing === "blocked" || standing === "refused";
 
-  const held = needs.collectionList.all().flatMap((entry): PartnerEffect[] => {
+  const held: PartnerEffect[] = [];
+  for (const entry of needs.collectionList.all()) {
     const holder = needs.collectionHolders.known(entry.name).find((one) => one.nodeId === nodeId);
-    if (holder === undefined) return [];
-    const at = (effect: PartnerEffect["effect"]) => [{ nodeId, name, effect, collection: entry.name }];
-    if (holder.state === "closed") return at("keeps-copy");
-    if (mayBeVouched) return at("unknown");
-    const isLimited = isRestricted(entry) || entry.holders?.some(isPeer) === false;
-    if (change === "block" || isLimited || needs.withdrawnPages.of(entry.name).length > 0) return at("closes");
-    return isRefused ? at("stops-following") : [];
-  });
+    const effect = holder && (await atHolder(needs, entry, holder, standing, signal));
+    if (effect !== undefined) held.push({ nodeId, name, effect, collection: entry.name });
+  }
   const copied = new Set([
     ...needs.mirrors.followed.all().flatMap(({ owner, setting }) => (isPeer(owner) ? setting.name : [])),
     ...(await needs.policyProgress.list()).flatMap(({ peer, collection }) => (isPeer(peer) ? collection : [])),
@@ -51,4 +51,25 @@ export async function peerEffects(
     notes: notes.filter((note) => note !== false),
     canUndo: true,
   };
+}
+
+/** A CA may still vouch for a removed peer, and a public archive still admits it. */
+function standingWithoutEntry(trust: TrustDocument | undefined): Standing {
+  if (trust?.require === "CA" || trust?.require === "KeyOrCA") return "unknown";
+  return trust?.mode === "Public" ? "untrusted" : "refused";
+}
+
+/** @returns `undefined` if its mirror goes on as before */
+async function atHolder(
+  { collectionHolders, withdrawnPages }: PeerEffectNeeds,
+  entry: CollectionConfig,
+  { nodeId, state }: CollectionHolder,
+  standing: Standing,
+  signal: AbortSignal,
+): Promise<PartnerEffect["effect"] | undefined> {
+  if (state === "closed") return "keeps-copy";
+  if (standing === "unknown") return "unknown";
+  if (standing === "blocked" || isRestricted(entry) || entry.holders?.includes(nodeId) === false) return "closes";
+  if (standing === "untrusted") return withdrawnPages.of(entry.name).length > 0 ? "closes" : undefined;
+  return (await collectionHolders.hasWithdrawals(entry.name, signal)) ? "closes" : "stops-following";
 }

@@ -133,7 +133,7 @@ export const PEER_OPERATIONS = {
   "peer-remove": operation({
     ...decision("remove", "remove-peer"),
     summary: "Remove a peer, with its name and its block",
-    preview: (needs, { nodeId }) => peerEffects(needs, "remove", nodeId),
+    preview: (needs, { nodeId }, { signal }) => peerEffects(needs, "remove", nodeId, signal),
     http: { route: "DELETE /api/v1/peers/:nodeId", status: 204 },
   }),
   "peer-approve": operation({
@@ -145,7 +145,7 @@ export const PEER_OPERATIONS = {
     ...decision("block", "block-peer"),
     summary: "Refuse an archive, and close its sessions and transfers",
     description: "The archive need not be known here.",
-    preview: (needs, { nodeId }) => peerEffects(needs, "block", nodeId),
+    preview: (needs, { nodeId }, { signal }) => peerEffects(needs, "block", nodeId, signal),
     http: { route: "PUT /api/v1/peers/:nodeId/block", status: 204 },
   }),
   "peer-unblock": operation({

@@ -29,8 +29,8 @@ export function reviewPage(page: ReviewPage, language: Language): string {
   const t = PREVIEW_TEXTS[language];
   const title = t.questions[page.question](page.subject);
   const fields = page.fields.map(([name, value]) => html`<input type="hidden" name="${name}" value="${value}">`);
-  const main = html`<h1 class="url">${title}</h1>${effectsSection(page.effects, language)}
+  const main = html`<h1>${title}</h1>${effectsSection(page.effects, language)}
 <form class="fields" method="post" action="${page.action}">${formTokenField(page.formToken)}${fields}${page.choices?.(language)}
-<p class="actions"><button class="danger">${t.confirm}</button> <a href="${page.back}">${t.cancel}</a></p></form>`;
+<button class="danger">${t.confirm}</button></form><p><a href="${page.back}">${t.cancel}</a></p>`;
   return pageOf({ language, title, main, query: "" });
 }

@@ -16,7 +16,7 @@ export const de: typeof en = {
   notes: {
     "withdrawn-from": (name) => `Es wird aus der Sammlung ${name} zurückgezogen.`,
     "still-in": (name) => `Die Sammlung ${name} enthält es weiterhin, bis Sie es auch dort zurückziehen.`,
-    "future-captures": () => "Auch später hinzukommende Aufnahmen werden ausgeblendet.",
+    "future-captures": () => "Auch später hinzukommende passende Aufnahmen werden ausgeblendet.",
     "files-restricted": () =>
       "Die gespeicherten Dateien enthalten ausgeblendete Aufnahmen weiterhin. Nur angemeldete Personen können diese Dateien herunterladen, und nur Verwahrer können sie kopieren.",
     "other-copies": () =>

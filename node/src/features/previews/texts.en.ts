@@ -7,7 +7,7 @@ const atLeast = (isCut: boolean) => (isCut ? "at least " : "");
 const notes: Readonly<Record<EffectNote["code"], (subject: string) => string>> = {
   "withdrawn-from": (name) => `It is withdrawn from the collection ${name}.`,
   "still-in": (name) => `The collection ${name} still has it, until you withdraw it there too.`,
-  "future-captures": () => "Captures that arrive later are hidden too.",
+  "future-captures": () => "Matching captures that arrive later are hidden too.",
   "files-restricted": () =>
     "The stored files keep hidden captures. Only logged-in users can download these files, and only custodians can copy them.",
   "other-copies": () => "Mirrors at archives that you do not trust may close. Copies outside of mirrors stay.",

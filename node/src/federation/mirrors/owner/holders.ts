@@ -12,14 +12,14 @@ import { type CollectionRules, hidesCaptures } from "../../../contract/collectio
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import { type CollectionRecord, knownHolders, rulesVersionOf } from "../../../protocol/collection-record.ts";
 import { filesOf } from "../follow/stored-files.ts";
-import type { RecordStore } from "../records/record-store.ts";
+import { ownRef, type RecordStore } from "../records/record-store.ts";
 import type { Confirmation, Confirmations } from "./confirmations.ts";
 import type { PublishOptions } from "./publisher.ts";
 import { type OwnerPeers, recordContent } from "./record-content.ts";
 
 export interface HoldersParts {
   readonly services: Pick<ArchiveServices, "blobs" | "withdrawnPages">;
-  readonly store: Pick<RecordStore, "own">;
+  readonly store: Pick<RecordStore, "own" | "feed">;
   readonly confirmations: Pick<Confirmations, "of">;
   /** Brings the record up to date. @returns `false` while nothing may be signed */
   readonly refresh: (collection: string, options?: PublishOptions) => Promise<boolean>;
@@ -59,6 +59,11 @@ export class Holders {
   /** The holders in the record that was signed last. Unlike `list`, it writes nothing. */
   known(collection: string): readonly CollectionHolder[] {
     return this.#listed(collection, false).holders;
+  }
+
+  /** Whether the record that was signed last withdraws files or pages. A holder that loses access must then close. */
+  async hasWithdrawals(collection: string, signal: AbortSignal): Promise<boolean> {
+    return (await this.#parts.store.feed(ownRef(collection), signal)).hasWithdrawals();
   }
 
   /** Those of the known holders that the record would admit if the collection had these settings. */
