@@ -112,6 +112,9 @@ test("so does a file withdrawal, except for revisits that have a second original
   const { b, hash, size, measure } = await deduplicated("file");
   const input = { collection: "file", hash };
   expect(await preview("withdraw", input)).toMatchObject({ captures: 2, revisits: 3, files: 1, bytes: size });
+  expect(await preview("withdraw", { ...input, trash: true })).toMatchObject({ captures: 2, canUndo: true });
+  expect(await preview("collection-remove", { name: "file", trash: true })).toMatchObject({ canUndo: true });
+  expect(await preview("collection-remove", { name: "file" })).toMatchObject({ canUndo: false });
   await owner.api.upload(gzipEach([original(b, 2011)]), "file");
   const effects = await preview("withdraw", input);
   await owner.place.ask("withdraw", input);
