@@ -3,6 +3,7 @@
  * and carry `CN=archive-operator`; the server certificate is for every `<pod>.<headless service>.<namespace>.svc` of the node.
  */
 import Type, { type Static } from "typebox";
+import { ProblemSummarySchema, SUMMARY_LIMITS } from "./archive-problems.ts";
 import { BACKUP_REPORT, RestoredBackupSchema, RestoreReportSchema } from "./backup-requests.ts";
 import { BrowserDemandSchema } from "./browser-pods.ts";
 import { NodeIdSchema } from "./documents.ts";
@@ -130,6 +131,8 @@ export const AdminStatusSchema = Type.Object({
   ]),
   /** The reason for `Degraded`, or a warning in any other phase, with how to fix it. Empty if there is none. */
   message: Type.String({ maxLength: 1024 }),
+  /** One for each code, errors first. Absent while the node starts or stops, and on older nodes, which have only `message`. */
+  problems: Type.Optional(Type.Array(ProblemSummarySchema, { maxItems: SUMMARY_LIMITS.codes })),
   /** One of `REPLAY_MODES`: how readers on other machines see public collections. Absent on older nodes. */
   replayMode: Type.Optional(Type.String({ maxLength: 32 })),
   trust: ObservedDocumentSchema,

@@ -6,9 +6,9 @@ import Type, { type Static } from "typebox";
 
 /** `error`: something has failed, or files are at risk. `warning`: the rest that needs attention. */
 export const SEVERITIES = ["error", "warning"] as const;
-type Severity = (typeof SEVERITIES)[number];
+export type Severity = (typeof SEVERITIES)[number];
 
-export type ProblemArea =
+type ProblemArea =
   | "storage"
   | "collections"
   | "search"
@@ -80,6 +80,7 @@ export const PROBLEM_KINDS = {
   "copying-stopped": error("federation", "restrictions keep a policy from copying", "Use a mirror and a custodian."),
   "copies-too-few": error("federation", "files have too few verified copies", "See the holders in the copy map."),
   "copies-unattainable": error("federation", "a collection has too few holders", "Find another holder."),
+  "mirror-at-risk": error("federation", "a mirrored collection has too few copies", "Tell its owner."),
   "mirror-not-following": error("federation", "a mirror does not follow its owner", SEE_PAGE),
   "consent-needed": warning("federation", "a mirror needs consent to a change", "Review the change."),
   "record-not-published": error("federation", "mirrors do not get the changes of a collection", SEE_LOG),

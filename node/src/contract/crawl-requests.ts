@@ -41,13 +41,9 @@ interface NamedCrawl {
 /** Crawls of users have generated ids, so they are known by their first seed. */
 export const crawlName = ({ id, seed, owner }: NamedCrawl): string => (owner === "user" ? seed : id);
 
-/** Configured and scheduled crawls whose last run captured nothing. The user who starts a single run sees its result. */
-export function failedCrawls<Crawl extends LastRun & NamedCrawl>(
-  all: readonly Crawl[],
-): readonly (Crawl & { readonly name: string })[] {
-  const unattended = all.filter(({ owner, settings }) => owner !== "user" || settings.schedule !== undefined);
-  return unattended.filter(hasFailed).map((crawl) => ({ ...crawl, name: crawlName(crawl) }));
-}
+/** Whether it is configured or scheduled. The user who starts a single run sees its result. */
+export const isUnattended = ({ owner, settings }: LastRun & NamedCrawl): boolean =>
+  owner !== "user" || settings.schedule !== undefined;
 
 /** The problems whose URLs `Retry failures` fetches again. */
 export const FAILURES = [

@@ -29,13 +29,14 @@ import type { CoverageService } from "./coverage/coverage-service.ts";
 import type { NotificationService } from "./notifications/service.ts";
 import type { SourceService } from "./sources/source-service.ts";
 import type { ArchiveState } from "./status/archive-state.ts";
+import type { ProblemList } from "./status/problem-list.ts";
 import type { ThumbnailService } from "./thumbnails/thumbnails.ts";
 import type { Watches } from "./watches/service.ts";
 import type { WithdrawalRequestPagesOptions } from "./withdrawal-requests/routes.ts";
 
 export interface PrimaryServices {
   readonly archiveCopies: ArchiveCopyService;
-  readonly archiveState: () => Promise<ArchiveState>;
+  readonly archiveState: () => ArchiveState;
   /** Absent if no destination is configured. */
   readonly backups: BackupsOnDemand | undefined;
   readonly campaigns: CampaignConsole;
@@ -66,7 +67,8 @@ export interface PrimaryServices {
   readonly otherArchives: OtherArchives;
   readonly owner: CollectionOwner;
   readonly partialUploads: PartialUploadService;
-  readonly policyProgress: Pick<Sync, "list" | "policies" | "stopped">;
+  readonly policyProgress: Pick<Sync, "list" | "policies" | "stopped" | "transfers">;
+  readonly problems: Pick<ProblemList, "read">;
   readonly readers: ReportReaders;
   readonly recovery: Pick<Recovery, "restoreFrom" | "status" | "end" | "reopen">;
   readonly collectionHolders: Pick<Holders, "report" | "admit">;
@@ -118,6 +120,7 @@ export const ON_REPLICA: PrimaryServices = {
   owner: absent,
   partialUploads: absent,
   policyProgress: absent,
+  problems: absent,
   readers: absent,
   recovery: absent,
   relayedPeers: absent,

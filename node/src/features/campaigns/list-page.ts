@@ -9,7 +9,7 @@ import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { CAMPAIGN_PATHS, campaignPath } from "../../web/ui/paths.ts";
 import { CRAWL_TEXTS } from "../crawls/pages.ts";
-import type { StateItem } from "../status/archive-state.ts";
+import { type StateItem, stepAt } from "../status/archive-state.ts";
 import { CAMPAIGN_TEXTS, invitationPath, isActive, stateText } from "./campaign-items.ts";
 import type { CampaignList } from "./listed.ts";
 
@@ -72,13 +72,12 @@ function invitationItems(found: Offers, language: Language): readonly Html[] {
 /** An invitation needs no attention, because it may be ignored for good. */
 export function campaignStateItems({ campaigns, invitations }: CampaignList, language: Language): readonly StateItem[] {
   const t = CAMPAIGN_TEXTS[language];
-  const review = (path: string) => html`<a href="${path}">${t.list.review}</a>`;
   const own = campaigns.map((one): StateItem => {
     const named = { name: `${t.campaign} ${one.name}`, path: campaignPath(one.name), facts: factsOf(one, language) };
     if (one.pending)
-      return { ...named, state: t.approval.title, level: "attention", isWarning: true, nextStep: review(named.path) };
+      return { ...named, state: t.approval.title, level: "campaign-changed", nextStep: stepAt(named.path, t.list.review) };
     const state = stateText(one, language);
-    if (one.problem !== undefined) return { ...named, state, level: "attention", reason: inEnglish(one.problem) };
+    if (one.problem !== undefined) return { ...named, state, level: "campaign-blocked", reason: inEnglish(one.problem) };
     const isWell = one.progress?.state === "running" || one.progress?.state === "complete";
     return { ...named, state, level: isWell && one.ended === undefined ? "good" : "waiting" };
   });

@@ -1,30 +1,33 @@
-/** The copies of the collections, for the status of the archive. Pure. */
+/** The copies of the collections, for the status and the problems of the archive. */
 import type { CopySummary } from "../../contract/copy-map.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { copiesPath } from "../../web/ui/paths.ts";
 import type { StateItem } from "../status/archive-state.ts";
+import type { ProblemSource } from "../status/problems.ts";
 import { COPY_TEXTS, findingOf, levelOf } from "./map-items.ts";
-
-const isOwnWithMinimum = ({ isMirror, minCopies }: CopySummary): boolean => !isMirror && minCopies !== undefined;
+import type { CopyService } from "./service.ts";
 
 export function ownCopyItems(summaries: readonly CopySummary[], language: Language): readonly StateItem[] {
-  return summaries.filter(isOwnWithMinimum).map((summary) => itemOf(summary, language));
+  const own = summaries.filter(({ isMirror, minCopies }) => !isMirror && minCopies !== undefined);
+  return own.map((summary) => itemOf(summary, language));
 }
 
-/** The other collections, which the status page leaves to their copy maps. */
-export function unlistedCopyItems(summaries: readonly CopySummary[], language: Language): readonly StateItem[] {
-  return summaries.filter((summary) => !isOwnWithMinimum(summary)).map((summary) => itemOf(summary, language));
-}
+/** Every copy map that is red, also that of a mirror. */
+export const copyProblems: ProblemSource<{ readonly copies: Pick<CopyService, "summaries"> }> = ({ copies }, query) =>
+  copies.summaries().flatMap((summary) => (levelOf(summary) === "attention" ? itemOf(summary, query.language) : []));
 
 function itemOf(summary: CopySummary, language: Language): StateItem {
   const { title, states, advice } = COPY_TEXTS[language];
-  const { collection, state } = summary;
+  const { collection, state, isMirror } = summary;
+  const level = levelOf(summary);
+  const ofOwner = state === "Unattainable" ? "copies-unattainable" : "copies-too-few";
+  const step = state === "TooFew" || state === "Unattainable" || state === "Unverified" ? advice[state] : undefined;
   return {
     name: title(collection),
     path: copiesPath(collection),
     state: states[state],
-    level: levelOf(summary),
+    level: level !== "attention" ? level : isMirror ? "mirror-at-risk" : ofOwner,
     reason: findingOf(summary, language),
-    nextStep: state === "TooFew" || state === "Unattainable" || state === "Unverified" ? advice[state] : undefined,
+    nextStep: isMirror ? advice.ofMirror : step,
   };
 }

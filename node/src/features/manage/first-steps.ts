@@ -1,5 +1,6 @@
 /** Decides which of the first steps of a new archive are done. Pure. */
-import type { StatePage } from "../status/archive-state.ts";
+import type { IdentityExportState } from "../../contract/identity-export.ts";
+import type { ArchiveState } from "../status/archive-state.ts";
 
 export interface FirstStep {
   readonly name: "name" | "collection" | "content" | "partner" | "backup" | "key";
@@ -8,7 +9,8 @@ export interface FirstStep {
   readonly isOptional: boolean;
 }
 
-export interface SetupFacts extends Pick<StatePage, "status" | "identityExport"> {
+export interface SetupFacts extends Pick<ArchiveState, "status"> {
+  readonly identityExport?: IdentityExportState;
   readonly isNamed: boolean;
   /** There is a collection other than the undescribed default one. */
   readonly hasCollection: boolean;

@@ -1,16 +1,13 @@
 /** `/manage`: the start page for the archive's staff. */
-import type { FastifyPluginAsync, FastifyRequest } from "fastify";
+import type { FastifyPluginAsync } from "fastify";
 import { hasRole } from "../../archive/caller.ts";
 import { DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
 import { appearanceOf } from "../../web/requests/appearance.ts";
 import { pageRoute } from "../../web/requests/page-routes.ts";
-import { requestSignal } from "../../web/requests/request-signal.ts";
 import { viewerOf } from "../../web/requests/viewer.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { trustedPeers } from "../collection-settings/trusted-peers.ts";
 import type { FeatureOptions } from "../options.ts";
-import { attentionItems } from "../status/pages.ts";
-import { readState } from "../status/routes.ts";
 import { firstSteps } from "./first-steps.ts";
 import { managePage } from "./pages.ts";
 
@@ -23,8 +20,9 @@ export const managePageRoutes: FastifyPluginAsync<FeatureOptions> = async (app, 
     const { name = "", tokenId } = logins.sessionOf(request) ?? {};
     const isAdministrator = hasRole(callerOf(request), "administrator");
     // Users must be able to log out even when a part of the node fails.
-    const overview =
-      isAdministrator && isPrimary ? await readOverview(request, options).catch(() => undefined) : undefined;
+    const hasOverview = isAdministrator && isPrimary;
+    const overview = hasOverview ? await readOverview(options).catch(() => undefined) : undefined;
+    const problems = hasOverview ? await options.problems.read("en") : [];
     return sendPage(reply, (language) => {
       const page = {
         name,
@@ -32,7 +30,7 @@ export const managePageRoutes: FastifyPluginAsync<FeatureOptions> = async (app, 
         pages: viewer.kind === "user" ? viewer.pages : [],
         isAdministrator,
         hasToken: tokenId !== undefined,
-        attentionItems: overview === undefined ? 0 : attentionItems(overview.state, language).length,
+        attentionItems: problems.length,
         steps: overview?.steps ?? [],
         figures: overview?.figures,
       };
@@ -41,15 +39,16 @@ export const managePageRoutes: FastifyPluginAsync<FeatureOptions> = async (app, 
   });
 };
 
-async function readOverview(request: FastifyRequest, options: FeatureOptions) {
+async function readOverview(options: FeatureOptions) {
   const { collectionList, collections } = options.services;
-  const [state, totals] = await Promise.all([readState(options, requestSignal(request)), collections.totals()]);
+  const totals = await collections.totals();
   const all = collectionList.all();
   const sumOf = (field: "files" | "captures" | "bytes") =>
     all.reduce((sum, { name }) => sum + (totals.get(name)?.[field] ?? 0), 0);
   const partners = trustedPeers(options).length;
   const steps = firstSteps({
-    ...state,
+    status: options.archiveState().status,
+    identityExport: options.identityExports.state(),
     isNamed: appearanceOf(request).isNamed,
     hasCollection: all.some(
       ({ name }) => name !== DEFAULT_COLLECTION.name || collectionList.descriptionOf(name).title !== "",
@@ -58,5 +57,5 @@ async function readOverview(request: FastifyRequest, options: FeatureOptions) {
     partners,
   });
   const figures = { collections: all.length, captures: sumOf("captures"), bytes: sumOf("bytes"), partners };
-  return { state, steps, figures };
+  return { steps, figures };
 }

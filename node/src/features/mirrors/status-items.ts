@@ -1,25 +1,40 @@
-/** Describes the mirrors of this archive on the status page, with the changes that wait for consent. Pure. */
+/** Describes the mirrors of this archive on the status page, with the changes that wait for consent. */
 import type { MirrorStatus } from "../../contract/mirror-status.ts";
+import type { Mirrors } from "../../federation/mirrors/follow/mirrors.ts";
 import type { MirrorFiles } from "../../federation/sync/mirrors/mirror-source.ts";
-import { html } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { mirrorPath } from "../../web/ui/paths.ts";
-import { type MirrorWithFiles, STATE_TEXTS, type StateItem } from "../status/archive-state.ts";
+import { isProblem, type MirrorWithFiles, STATE_TEXTS, type StateItem, stepAt } from "../status/archive-state.ts";
 import { copyLevel } from "../status/federation-items.ts";
 import { MIRROR_TEXTS } from "./forms.ts";
+
+interface MirrorNeeds {
+  readonly mirrors: Pick<Mirrors, "list">;
+  readonly mirrorFiles: (name: string) => Promise<MirrorFiles | undefined>;
+}
+
+export async function readMirrors({ mirrors, mirrorFiles }: MirrorNeeds, signal: AbortSignal): Promise<MirrorWithFiles[]> {
+  const all = await mirrors.list(signal);
+  return Promise.all(all.map(async ({ status }) => ({ status, files: await mirrorFiles(status.name) })));
+}
 
 export function mirrorItems(mirrors: readonly MirrorWithFiles[], language: Language): readonly StateItem[] {
   const t = MIRROR_TEXTS[language];
   return mirrors.flatMap(({ status, files }) => {
     const named = { name: t.heading(status.name), path: mirrorPath(status.name) };
     const consents = status.pending.map(
-      ({ kind }): StateItem => ({
+      ({ kind, summary }): StateItem => ({
         ...named,
         state: t.needsConsent,
-        level: "attention",
-        isWarning: true,
+        level: "consent-needed",
         reason: t.status.pending[kind],
-        nextStep: html`<a href="${named.path}">${t.status.review}</a>`,
+        nextStep: stepAt(named.path, t.status.review),
+        // One for each kind of change, however often the owner adds to it while it is pending.
+        notice: {
+          event: "consent-needed",
+          key: `consent ${status.name} ${kind}`,
+          text: `The owner of the mirror ${status.name} asks for your consent to ${summary}`,
+        },
       }),
     );
     const facts = [
@@ -39,7 +54,7 @@ function stateOf(status: MirrorStatus, files: MirrorFiles | undefined, language:
     const isExpected = message === undefined || state === "Removed" || state === "OwnerUnreachable";
     return {
       state: t.states[state],
-      level: isExpected ? "waiting" : "attention",
+      level: isExpected ? "waiting" : "mirror-not-following",
       reason: message && inEnglish(message),
     };
   }
@@ -53,6 +68,6 @@ function filesState(files: MirrorFiles, language: Language): Omit<StateItem, "na
   const { reason } = files;
   const known: Partial<Record<NonNullable<typeof reason>, string>> = steps;
   const level = copyLevel(files);
-  const nextStep = level === "attention" ? ((reason && known[reason]) ?? steps.failed) : undefined;
+  const nextStep = isProblem(level) ? ((reason && known[reason]) ?? steps.failed) : undefined;
   return { state: states[files.state], level, reason: reason && reasons[reason], nextStep };
 }

@@ -1,17 +1,17 @@
-/** Derives notifications from the state of the node: ended crawls and campaigns, failed backups, unreachable peers, and too few copies. Pure. */
+/** Derives notifications from the list of problems, and from the crawls and campaigns that have ended. Pure. */
 
 import type { CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import type { ProblemKind } from "../../collect/crawl/report/crawl-report.ts";
-import type { AdminStatus } from "../../contract/admin-api.ts";
+import type { ProblemCode } from "../../contract/archive-problems.ts";
 import type { CampaignProgress, CampaignRun } from "../../contract/campaign-view.ts";
 import { crawlName, hasFailed } from "../../contract/crawl-requests.ts";
-import type { AdminPeers } from "../../contract/federation-reports.ts";
-import type { MirrorStatus } from "../../contract/mirror-status.ts";
 import type { CopyEvent } from "../copies/copy-alert.ts";
+import { type Problem, summariesOf } from "../status/problems.ts";
 
 export interface Notice {
   readonly event:
     | "test"
+    | "problem"
     | "crawl-ended"
     | "crawl-failed"
     | "crawl-blocked"
@@ -38,9 +38,7 @@ export interface Watched {
   readonly crawls: readonly CrawlStatus[];
   /** By name. */
   readonly campaigns?: ReadonlyMap<string, WatchedCampaign>;
-  readonly mirrors?: readonly Pick<MirrorStatus, "name" | "pending">[];
-  readonly backup: AdminStatus["backup"];
-  readonly peers: AdminPeers;
+  readonly problems: readonly Problem[];
   /** The last notice about the copies of each collection. */
   readonly copies?: readonly Notice[];
 }
@@ -56,26 +54,15 @@ const BLOCKING: ReadonlySet<ProblemKind> = new Set([
 
 /** All notices that currently apply. @param sinceMs - crawls that ended earlier are left out */
 export function noticesOf(
-  { crawls, backup, peers, copies = [], mirrors = [], campaigns }: Watched,
+  { crawls, problems, copies = [], campaigns }: Watched,
   sinceMs: number,
 ): readonly Notice[] {
   const isNew = ({ endedMs }: Pick<CrawlStatus, "endedMs">) => endedMs !== undefined && endedMs >= sinceMs;
   const ended = crawls
     .filter(isNew)
     .map((crawl) => crawlNotice(crawl, { key: `${crawl.id} ${crawl.begunMs}`, name: crawlName(crawl) }));
-  const unreachable = peers.peers.flatMap(({ nodeID, name, endpoint, state, failure }): readonly Notice[] =>
-    state !== "dead"
-      ? []
-      : [
-          {
-            event: "peer-unreachable",
-            key: `peer ${nodeID}`,
-            text: `The peer ${name ?? endpoint ?? nodeID} is unreachable${failure === undefined ? "" : `: ${failure.message}`}`,
-          },
-        ],
-  );
   const ofCampaigns = [...(campaigns ?? [])].flatMap(([name, progress]) => campaignNotices(name, progress, isNew));
-  return [...ended, ...ofCampaigns, ...backupNotice(backup), ...unreachable, ...copies, ...consentNotices(mirrors)];
+  return [...ended, ...ofCampaigns, ...problemNotices(problems), ...copies];
 }
 
 function crawlNotice(
@@ -125,29 +112,18 @@ function campaignEnded(name: string, { run, totals: { sites, done, refused, page
   return { event, key: `campaign ${name} ${run}`, text: `A run of the campaign ${name} ${happened}: ${figures}` };
 }
 
-function backupNotice(backup: AdminStatus["backup"]): readonly Notice[] {
-  const event = "backup-failed";
-  if (backup?.result !== "Failed" && backup?.problem !== undefined) {
-    return [{ event, key: "backup bucket", text: `Backups will fail: ${backup.problem}` }];
-  }
-  if (backup?.result !== "Failed") {
-    return (backup?.uncontinued ?? []).map(({ backup: name, files }) => ({
-      event,
-      key: `uncontinued backup ${name}`,
-      text: `The archive does not continue its backup ${name} with ${files} files: see its status page`,
-    }));
-  }
-  const reason = backup.message ?? "see the log of the node";
-  return [{ event, key: `backup ${backup.begun ?? ""}`, text: `A backup failed: ${reason}` }];
-}
+/** Runs of crawls and the trend of copies are announced with their own events. */
+const ANNOUNCED_ELSEWHERE: ReadonlySet<ProblemCode> = new Set(["crawl-failed", "copies-too-few", "copies-unattainable"]);
 
-/** One for each kind of change, however often the owner adds to it while it is pending. */
-function consentNotices(mirrors: NonNullable<Watched["mirrors"]>): readonly Notice[] {
-  return mirrors.flatMap(({ name, pending }) =>
-    pending.map(({ kind, summary }) => ({
-      event: "consent-needed",
-      key: `consent ${name} ${kind}`,
-      text: `The owner of the mirror ${name} asks for your consent to ${summary}`,
-    })),
+/** The problems that have their own event, and one notice for each code of the other errors. */
+function problemNotices(problems: readonly Problem[]): readonly Notice[] {
+  const others = problems.filter(
+    ({ code, severity, notice }) => severity === "error" && notice === undefined && !ANNOUNCED_ELSEWHERE.has(code),
   );
+  return [
+    ...problems.flatMap(({ notice }) => notice ?? []),
+    ...summariesOf(others).map(
+      ({ code, message }): Notice => ({ event: "problem", key: `problem ${code}`, text: `Problem ${code}: ${message}` }),
+    ),
+  ];
 }

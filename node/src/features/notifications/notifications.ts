@@ -33,8 +33,8 @@ export interface NamedChannel {
 }
 
 const CHECK_MS = 30_000;
-/** A restarting peer is back sooner than this. */
-const UNREACHABLE_CHECKS = 10;
+/** Checks in a row that must find a notice; default: one. A restarting peer is back sooner, and so is much else. */
+const CHECKS: Partial<Record<Notice["event"], number>> = { "peer-unreachable": 10, problem: 30 };
 /** Failures in a row after which a channel's queue is dropped: half an hour. */
 const MAX_FAILURES = 60;
 const MAX_QUEUED = 1_000;
@@ -100,11 +100,12 @@ export class Notifications implements Component, NotificationService {
   async check(): Promise<void> {
     if (this.#outboxes.length === 0) return;
     const before = await this.#seen;
-    const found = noticesOf(await this.#parts.watched(), this.#sinceMs);
-    const seen = new Map(found.map(({ key }) => [key, (before.get(key) ?? 0) + 1]));
-    const due = found.filter(
-      ({ key, event }) => seen.get(key) === (event === "peer-unreachable" ? UNREACHABLE_CHECKS : 1),
-    );
+    const watched = await this.#parts.watched();
+    const found = noticesOf(watched, this.#sinceMs);
+    // A problem that could not be checked has not ended, and must not be sent again afterwards.
+    const seen = new Map(watched.problems.some(({ code }) => code === "check-failed") ? before : []);
+    for (const { key } of found) seen.set(key, (before.get(key) ?? 0) + 1);
+    const due = found.filter(({ key, event }) => seen.get(key) === (CHECKS[event] ?? 1));
     this.#seen = Promise.resolve(seen);
     await Promise.all(this.#outboxes.map((outbox) => this.#deliver(outbox, due)));
   }
@@ -178,8 +179,9 @@ export class Notifications implements Component, NotificationService {
 
   async #earlierNotices(): Promise<ReadonlyMap<string, number>> {
     const watched = await this.#parts.watched().catch(() => undefined);
-    const earlier = watched && noticesOf({ ...watched, peers: { peers: [], addresses: [] } }, Number.POSITIVE_INFINITY);
-    return new Map(earlier?.map(({ key }) => [key, UNREACHABLE_CHECKS + 1]));
+    const earlier = watched && noticesOf(watched, Number.POSITIVE_INFINITY);
+    // Those that must last first may not have been sent yet.
+    return new Map(earlier?.filter(({ event }) => !(event in CHECKS)).map(({ key }) => [key, 1]));
   }
 
   /** Sends in order. After a failure the rest waits for the next poll. */

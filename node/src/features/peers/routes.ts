@@ -14,7 +14,7 @@ import { requestSignal } from "../../web/requests/request-signal.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { peerPath } from "../../web/ui/paths.ts";
 import type { FeatureOptions } from "../options.ts";
-import { readFederationState } from "../status/routes.ts";
+import { readFederationState } from "../status/read-state.ts";
 import { PEER_TEXTS, type Refusal } from "./forms.ts";
 import { PEER_OPERATIONS } from "./operations.ts";
 import { confirmationPage, type FormState, type PeerPage, peerPage, peersPage } from "./pages.ts";

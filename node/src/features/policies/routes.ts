@@ -10,7 +10,7 @@ import { sendPage } from "../../web/responses/send-page.ts";
 import type { FeatureOptions } from "../options.ts";
 import type { Refusal } from "../peers/forms.ts";
 import { refusalOf } from "../peers/refusals.ts";
-import { readFederationState } from "../status/routes.ts";
+import { readFederationState } from "../status/read-state.ts";
 import { POLICY_TEXTS, sentFields } from "./forms.ts";
 import { POLICY_OPERATIONS } from "./operations.ts";
 import { type PoliciesPage, type PolicyPage, policiesPage, policyPage } from "./pages.ts";

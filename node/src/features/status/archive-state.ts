@@ -1,18 +1,16 @@
 /** The input of the status page, and the items that it is turned into. Pure. */
-import type { SettingProblem } from "../../archive/settings/settings.ts";
 import type { AdminStatus } from "../../contract/admin-api.ts";
+import type { ProblemCode } from "../../contract/archive-problems.ts";
 import type { CopySummary } from "../../contract/copy-map.ts";
 import type { FederationDocument, TrustDocument } from "../../contract/documents.ts";
 import type { AdminDiscoveries, AdminPeers, AdminPolicies } from "../../contract/federation-reports.ts";
-import type { IdentityExportState } from "../../contract/identity-export.ts";
 import type { MirrorStatus } from "../../contract/mirror-status.ts";
 import type { TransferProgress } from "../../contract/transfer-progress.ts";
 import type { MirrorFiles } from "../../federation/sync/mirrors/mirror-source.ts";
 import type { PolicyLine } from "../../federation/sync/report.ts";
 import type { ConfigProblem } from "../../platform/config/config-problems.ts";
-import type { Part } from "../../web/ui/html.ts";
+import { type Html, html, type Part } from "../../web/ui/html.ts";
 import type { Catalog } from "../../web/ui/language.ts";
-import type { CampaignList } from "../campaigns/listed.ts";
 import type { CollectionOwner } from "../collection-settings/pages.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
@@ -26,7 +24,6 @@ export interface ArchiveState {
     | "nodeID"
     | "version"
     | "phase"
-    | "message"
     | "certificate"
     | "delegationNotAfter"
     | "backup"
@@ -39,9 +36,6 @@ export interface ArchiveState {
   readonly peerName: (nodeId: string) => string;
   readonly discoveries: AdminDiscoveries;
   readonly policies: AdminPolicies;
-  readonly copies: readonly PolicyLine[];
-  readonly transfers?: readonly TransferProgress[];
-  readonly mirrors?: readonly MirrorWithFiles[];
   /** Hashes of the files that could not be repaired. */
   readonly damaged: readonly string[];
   readonly configProblems: readonly ConfigProblem[];
@@ -59,23 +53,15 @@ export interface FederationState extends ArchiveState {
   readonly collections: readonly string[];
   /** Of all collections. */
   readonly copySummaries: readonly CopySummary[];
+  readonly copies?: readonly PolicyLine[];
+  readonly transfers?: readonly TransferProgress[];
+  readonly nowMs: number;
 }
 
-export interface StatePage extends FederationState {
-  /** The first of `damaged`. */
-  readonly damagedFiles: readonly DamagedFile[];
-  readonly undecidedRequests: number;
-  /** Names or seeds of configured and scheduled crawls whose last run captured nothing. */
-  readonly failedCrawls: readonly string[];
-  readonly campaigns?: CampaignList;
-  /** Names of saved site logins. */
-  readonly unusableSessions: readonly string[];
-  /** Withdrawals whose stored dates are impossible or ambiguous. */
-  readonly misdatedWithdrawals: readonly { readonly collection: string; readonly address: string }[];
-  /** Entries of the settings model that are invalid. */
-  readonly settingProblems: readonly SettingProblem[];
-  readonly identityExport?: IdentityExportState;
-  readonly nowMs: number;
+export interface Damage {
+  readonly count: number;
+  /** The first of them. */
+  readonly files: readonly DamagedFile[];
 }
 
 export interface DamagedFile {
@@ -91,13 +77,20 @@ export interface StateItem {
   /** The page on which it is changed. */
   readonly path?: string | undefined;
   readonly state: string;
-  /** `waiting`: it resolves without help, or is intended. `attention`: it needs action. */
-  readonly level: "good" | "waiting" | "attention";
-  /** For `attention`: nothing has failed, and no file is at risk. */
-  readonly isWarning?: boolean;
+  /** `waiting`: it resolves without help, or is intended. What needs action has the code of its problem. */
+  readonly level: "good" | "waiting" | ProblemCode;
   readonly facts?: readonly Part[];
   readonly reason?: Part;
   readonly nextStep?: Part;
   /** Carries out or helps with the next step. */
   readonly command?: string | undefined;
+  /** For a problem that has its own event. It is sent once for each key. */
+  readonly notice?:
+    | { readonly event: "backup-failed" | "peer-unreachable" | "consent-needed"; readonly key: string; readonly text: string }
+    | undefined;
 }
+
+export const isProblem = (level: StateItem["level"]): level is ProblemCode => level !== "good" && level !== "waiting";
+
+/** A next step that is taken on another page. */
+export const stepAt = (path: string, text: string): Html => html`<a href="${path}">${text}</a>`;

@@ -9,7 +9,7 @@ import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { peerPath, policyPath } from "../../web/ui/paths.ts";
 import { transferProgress } from "../../web/ui/transfer-progress.ts";
 import { COPY_TEXTS, findingOf } from "../copies/map-items.ts";
-import { type FederationState, STATE_TEXTS, type StateItem } from "./archive-state.ts";
+import { type FederationState, isProblem, STATE_TEXTS, type StateItem } from "./archive-state.ts";
 import { commandsFor } from "./commands.ts";
 
 type Peer = AdminPeers["peers"][number];
@@ -65,16 +65,19 @@ function peerState(
   if (trust?.revoked.includes(nodeID) === true) return { state: t.blocked, level: "waiting" };
   const isSuspended = federation?.peers.some((entry) => entry.nodeID === nodeID && entry.suspend === true);
   if (isSuspended === true) return { state: t.suspended, level: "waiting" };
-  const attention = { level: "attention", command: commandsFor(owner).diagnosePeer } as const;
+  const command = commandsFor(owner).diagnosePeer;
+  const text = `The peer ${peer.name ?? peer.endpoint ?? nodeID} is unreachable${failure ? `: ${failure.message}` : ""}`;
+  const notice = state === "dead" ? ({ event: "peer-unreachable", key: `peer ${nodeID}`, text } as const) : undefined;
+  const unreachable = { level: "peer-unreachable", command, notice } as const;
   if (failure !== undefined) {
-    return { ...attention, state: t.failed, reason: inEnglish(failure.message), nextStep: t.steps[failure.reason] };
+    return { ...unreachable, state: t.failed, reason: inEnglish(failure.message), nextStep: t.steps[failure.reason] };
   }
-  if (state === "dead") return { ...attention, state: t.states.dead, nextStep: t.steps.DialFailed };
+  if (state === "dead") return { ...unreachable, state: t.states.dead, nextStep: t.steps.DialFailed };
   if (banned !== undefined) {
     const nextStep = t.bannedStep(FORMATS[language].dateTime(banned.until));
-    return { ...attention, state: t.banned, reason: inEnglish(banned.reason), nextStep };
+    return { level: "peer-banned", command, state: t.banned, reason: inEnglish(banned.reason), nextStep };
   }
-  if (successor !== undefined) return { ...attention, state: t.moved, nextStep: t.movedStep(urlText(successor)) };
+  if (successor !== undefined) return { level: "peer-moved", command, state: t.moved, nextStep: t.movedStep(urlText(successor)) };
   return { state: t.states[state], level: state === "alive" ? "good" : "waiting" };
 }
 
@@ -84,11 +87,11 @@ function addressItem({ address, claims, failure }: AdminPeers["addresses"][numbe
   const name = URL.parse(address)?.host ?? address;
   if (failure !== undefined) {
     const nextStep = t.steps[failure.reason];
-    return { name, state: t.failed, level: "attention", reason: inEnglish(failure.message), nextStep };
+    return { name, state: t.failed, level: "peer-unreachable", reason: inEnglish(failure.message), nextStep };
   }
   if (claims === undefined) return { name, state: t.states.unknown, level: "waiting" };
   const facts = peerFacts(claims, undefined, language);
-  return { name, state: t.identified, level: "attention", isWarning: true, facts, nextStep: t.identifiedStep };
+  return { name, state: t.identified, level: "peer-unconfirmed", facts, nextStep: t.identifiedStep };
 }
 
 /** Anyone can create identities, so the number that is shown is limited. */
@@ -109,8 +112,7 @@ function applicants(
       name: peerName(nodeID),
       path: peerPath(nodeID),
       state: t.pending,
-      level: "attention",
-      isWarning: true,
+      level: "peer-unconfirmed",
       facts: [endpoints[0] && addressFact(endpoints[0], language), ...peerFacts(nodeID, undefined, language)],
       nextStep: t.pendingStep,
       command: commandsFor(owner).approvePeer?.(nodeID),
@@ -147,7 +149,7 @@ export function copyItems(page: FederationState, language: Language): readonly S
     return itemsOf(policy).map((item) => ({
       ...item,
       path,
-      command: item.command ?? (item.level === "attention" ? command : undefined),
+      command: item.command ?? (isProblem(item.level) ? command : undefined),
     }));
   });
   const tried = dryRuns.map(
@@ -182,7 +184,7 @@ export function stoppedPeerItems(page: FederationState, language: Language): rea
     name: t.copyAtPeer(collection, page.peerName(peer)),
     path: peerPath(peer),
     state: t.restricted,
-    level: "attention",
+    level: "copying-stopped",
     reason: t.stoppedPeerReason,
     nextStep: t.stoppedPeerStep,
   }));
@@ -206,7 +208,7 @@ function obstacleItems(
   const lacking: StateItem = {
     name,
     state: t.unknownCollection,
-    level: "attention",
+    level: "copying-failed",
     reason: t.unknownCollectionReason(unknown.join(", ")),
     nextStep: t.unknownCollectionStep,
   };
@@ -252,11 +254,11 @@ function targetItem(policy: string, target: SyncTarget, page: FederationState, l
   if (target.isRestricted === true) return { ...item, ...restrictedState(target, page, language) };
   if (state === "Synced") return { ...item, level: "good", ...shortageOf(collection, page, language) };
   const level = copyLevel(target);
-  return { ...item, level, nextStep: item.nextStep ?? (level === "attention" ? t.steps.failed : undefined) };
+  return { ...item, level, nextStep: item.nextStep ?? (isProblem(level) ? t.steps.failed : undefined) };
 }
 
 export function copyLevel({ state, reason }: Pick<SyncTarget, "state" | "reason">): StateItem["level"] {
-  if (state === "Failed" || NEEDS_ACTION.has(reason)) return "attention";
+  if (state === "Failed" || NEEDS_ACTION.has(reason)) return "copying-failed";
   return state === "Synced" ? "good" : "waiting";
 }
 
@@ -276,7 +278,7 @@ function restrictedState(
   const isWider = reason === "access-wider";
   return {
     state: t.restricted,
-    level: "attention",
+    level: "copying-stopped",
     reason: isWider ? t.reasons[reason] : t.restrictedReason,
     nextStep: `${isWider ? t.steps[reason] : t.restrictedStep} ${t.convertStep}`,
     command: commandsFor(owner).convertPolicy(peer, collection),
@@ -286,7 +288,7 @@ function restrictedState(
 function progressOf(
   policy: string,
   { peer, collection }: SyncTarget,
-  { copies }: FederationState,
+  { copies = [] }: FederationState,
   language: Language,
 ): readonly Part[] {
   const t = STATE_TEXTS[language].copies;

@@ -1,55 +1,40 @@
-/** Describes the node, its files, backups, certificates and open tasks for the status page. Pure. */
-import { bucketMessage } from "../../contract/backup-messages.ts";
-import { EXPORT_WARNING } from "../../contract/identity-export.ts";
+/** Describes the node, its files, backups and keys for the status page and the list of problems. Pure. */
+import type { IdentityExportState } from "../../contract/identity-export.ts";
 import { REPLAY_MODES } from "../../contract/replay-mode.ts";
 import { joined, urlText } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
-import { html } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { viewLink } from "../../web/ui/paths.ts";
 import { IDENTITY_PATH, TEXTS as IDENTITY_TEXTS } from "../identity/pages.ts";
-import { WITHDRAWAL_REQUESTS_PATH } from "../withdrawal-requests/pages.ts";
-import { STATE_TEXTS, type StateItem, type StatePage } from "./archive-state.ts";
+import { type Damage, type FederationState, STATE_TEXTS, type StateItem, stepAt } from "./archive-state.ts";
 import { commandsFor } from "./commands.ts";
 
-/** Messages of the node and of the bucket include the next step. */
-export function nodeItems({ status, owner }: StatePage, language: Language): readonly StateItem[] {
+export function nodeItem({ status, owner }: FederationState, language: Language): StateItem {
   const t = STATE_TEXTS[language].node;
-  const { phase, objectStore } = status;
-  // These have items of their own.
-  const shownElsewhere = [EXPORT_WARNING, ...(bucketMessage(status.backup)?.split("; ") ?? [])];
-  const message = status.message
-    .split("; ")
-    .filter((note) => !shownElsewhere.includes(note))
-    .join("; ");
-  const node: StateItem = {
+  return {
     name: owner.archive,
-    state: t.phases[phase],
-    level: phase === "Serving" ? "good" : "waiting",
+    state: t.phases[status.phase],
+    level: status.phase === "Serving" ? "good" : "waiting",
     facts: [t.id(urlText(status.nodeID)), t.version(status.version)],
-    ...problemOf(message),
-    isWarning: phase !== "Degraded",
   };
-  if (objectStore === undefined) return [node];
-  const { isWell } = objectStore;
+}
+
+export function bucketItems({ status: { objectStore } }: FederationState, language: Language): readonly StateItem[] {
+  if (objectStore === undefined) return [];
+  const t = STATE_TEXTS[language].node;
+  const { isWell, message } = objectStore;
   const checked = isWell === true ? t.available : t.unavailable;
-  const bucket: StateItem = {
-    name: t.bucket,
-    state: isWell === undefined ? t.unchecked : checked,
-    level: isWell === true ? "good" : "waiting",
-    ...problemOf(objectStore.message),
-  };
-  return [node, bucket];
+  const item = { name: t.bucket, state: isWell === undefined ? t.unchecked : checked, reason: reasonOf(message) };
+  if (message || isWell === false) return [{ ...item, level: "bucket-failing" }];
+  return [{ ...item, level: isWell === true ? "good" : "waiting" }];
 }
 
-function problemOf(message = ""): Pick<StateItem, "level" | "reason"> | undefined {
-  return message === "" ? undefined : { level: "attention", reason: inEnglish(message) };
-}
+const reasonOf = (message: string | undefined) => (message ? inEnglish(message) : undefined);
 
-export function damagedItems({ damaged, damagedFiles }: StatePage, language: Language): readonly StateItem[] {
+export function damagedItems({ count, files }: Damage, language: Language): readonly StateItem[] {
   const { damaged: t, more } = STATE_TEXTS[language];
-  const attention = { state: t.state, level: "attention" } as const;
-  const items = damagedFiles.map(({ hash, filename, isMissing, collections }) => ({
+  const attention = { state: t.state, level: "file-damaged" } as const;
+  const items = files.map(({ hash, filename, isMissing, collections }) => ({
     ...attention,
     state: isMissing ? t.missing : t.state,
     name: filename ?? `${hash.slice(0, 16)}…`,
@@ -57,37 +42,45 @@ export function damagedItems({ damaged, damagedFiles }: StatePage, language: Lan
     reason: isMissing ? t.missingReason : t.reason,
     nextStep: t.step,
   }));
-  const omitted = damaged.length - damagedFiles.length;
+  const omitted = count - files.length;
   return omitted === 0
     ? items
     : [...items, { ...attention, name: more(omitted), state: t.either, nextStep: t.moreStep }];
 }
 
-export function backupItems(page: StatePage, language: Language): readonly StateItem[] {
-  const { problem, uncontinued = [] } = page.status.backup ?? {};
+export function backupItems(page: FederationState, language: Language): readonly StateItem[] {
+  const { problem, result, uncontinued = [] } = page.status.backup ?? {};
   const t = STATE_TEXTS[language].backup;
+  const event = "backup-failed";
   const bucket: StateItem = {
     name: t.bucket,
     state: t.unusable,
-    level: "attention",
-    ...problemOf(problem),
+    level: "backup-bucket-unusable",
+    reason: reasonOf(problem),
     nextStep: t.bucketStep,
+    // The notice of the failed backup names the same cause.
+    notice: result === "Failed" ? undefined : { event, key: "backup bucket", text: `Backups will fail: ${problem}` },
   };
   const earlier = uncontinued.map(
     ({ backup, archive, files }): StateItem => ({
       name: backup,
       state: t.uncontinued,
-      level: "attention",
+      level: "backup-uncontinued",
       facts: [t.files(FORMATS[language].number(files))],
       reason: t.uncontinuedReason,
       nextStep: t.uncontinuedStep,
       command: commandsFor(page.owner).resolveBackup(backup, archive),
+      notice: {
+        event,
+        key: `uncontinued backup ${backup}`,
+        text: `The archive does not continue its backup ${backup} with ${files} files: see its status page`,
+      },
     }),
   );
   return [...(problem === undefined ? [] : [bucket]), ...earlier, ...latestBackupItems(page, language)];
 }
 
-function latestBackupItems({ status: { backup }, owner }: StatePage, language: Language): readonly StateItem[] {
+function latestBackupItems({ status: { backup }, owner }: FederationState, language: Language): readonly StateItem[] {
   if (backup === undefined) return [];
   const t = STATE_TEXTS[language].backup;
   const { dateTime } = FORMATS[language];
@@ -101,16 +94,18 @@ function latestBackupItems({ status: { backup }, owner }: StatePage, language: L
       lastSuccess === undefined || lastSuccess === begun ? undefined : t.lastSuccess(dateTime(lastSuccess)),
     ],
   };
-  const problem = problemOf(message);
-  if (result !== "Failed" && problem === undefined)
+  if (result !== "Failed" && !message)
     return [{ ...item, level: result === undefined ? "waiting" : "good" }];
-  return [{ ...item, ...problem, level: "attention", nextStep: t.step, command: commandsFor(owner).backUp }];
+  const text = `A backup failed: ${message ?? "see the log of the node"}`;
+  const notice = result === "Failed" ? ({ event: "backup-failed", key: `backup ${begun ?? ""}`, text } as const) : undefined;
+  const command = commandsFor(owner).backUp;
+  return [{ ...item, level: "backup-failed", reason: reasonOf(message), nextStep: t.step, command, notice }];
 }
 
 /** Automatic renewal happens weeks earlier. */
 const EXPIRY_WARNING_MS = 7 * 24 * 3_600_000;
 
-export function certificateItems({ status, owner, nowMs }: StatePage, language: Language): readonly StateItem[] {
+export function certificateItems({ status, owner, nowMs }: FederationState, language: Language): readonly StateItem[] {
   const t = STATE_TEXTS[language].certificates;
   const itemOf = (name: string, notAfter: string): StateItem => {
     const remainingMs = Date.parse(notAfter) - nowMs;
@@ -119,8 +114,7 @@ export function certificateItems({ status, owner, nowMs }: StatePage, language: 
     return {
       name,
       state: remainingMs > 0 ? t.expiring : t.expired,
-      level: "attention",
-      isWarning: remainingMs > 0,
+      level: remainingMs > 0 ? "certificate-expiring" : "certificate-expired",
       facts,
       reason: t.reason,
       nextStep: owner.kind === "kubernetes" ? t.stepInKubernetes : t.step,
@@ -130,32 +124,15 @@ export function certificateItems({ status, owner, nowMs }: StatePage, language: 
   return [itemOf(t.tls, status.certificate.notAfter), itemOf(t.delegation, status.delegationNotAfter)];
 }
 
-/** Tasks that are handled on other pages. */
-export function taskItems(page: StatePage, language: Language): readonly StateItem[] {
-  const t = STATE_TEXTS[language].tasks;
-  const { undecidedRequests, failedCrawls, unusableSessions } = page;
-  const requests = task(t.requests, t.undecided(undecidedRequests), WITHDRAWAL_REQUESTS_PATH, t.requestsStep);
-  const { card, status: key } = IDENTITY_TEXTS[language];
-  const keyExport = { ...task(card.title, key.notExported, IDENTITY_PATH, key.step), reason: key.reason };
-  return [
-    ...(page.identityExport?.isDue === true ? [{ ...keyExport, isWarning: true }] : []),
-    ...(undecidedRequests === 0 ? [] : [{ ...requests, isWarning: true }]),
-    ...failedCrawls.map((name) => failedCrawlItem(name, language)),
-    ...unusableSessions.map((name) => task(t.session(name), t.sessionUnusable, "/crawls/sessions", t.sessionStep)),
-  ];
-}
-
-export function failedCrawlItem(name: string, language: Language): StateItem {
-  const t = STATE_TEXTS[language].tasks;
-  return task(t.crawl(name), t.crawlFailed, "/crawls", t.crawlStep);
-}
-
-function task(name: string, state: string, path: string, step: string): StateItem {
-  return { name, state, level: "attention", nextStep: html`<a href="${path}">${step}</a>` };
+export function identityItems({ isDue }: IdentityExportState, language: Language): readonly StateItem[] {
+  if (!isDue) return [];
+  const { card, status: t } = IDENTITY_TEXTS[language];
+  const nextStep = stepAt(IDENTITY_PATH, t.step);
+  return [{ name: card.title, state: t.notExported, level: "identity-not-exported", reason: t.reason, nextStep }];
 }
 
 /** How readers on other machines see archived pages, and what the next better mode needs. */
-export function replayItems({ status }: StatePage, language: Language): readonly StateItem[] {
+export function replayItems({ status }: FederationState, language: Language): readonly StateItem[] {
   const t = STATE_TEXTS[language].replay;
   const mode = REPLAY_MODES.find((known) => known === status.replayMode) ?? "Rewriting";
   return [{ name: t.readers, level: mode === "Rewriting" ? "waiting" : "good", ...t.modes[mode] }];

@@ -5,17 +5,25 @@ import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { CAMPAIGN_TEXTS } from "../campaigns/campaign-items.ts";
 import { campaignStateItems } from "../campaigns/list-page.ts";
+import type { CampaignList } from "../campaigns/listed.ts";
 import { COPY_TEXTS } from "../copies/map-items.ts";
 import { ownCopyItems } from "../copies/status-items.ts";
 import { MIRROR_TEXTS } from "../mirrors/forms.ts";
 import { mirrorItems } from "../mirrors/status-items.ts";
 import { PEER_TEXTS } from "../peers/forms.ts";
 import { POLICY_TEXTS } from "../policies/forms.ts";
-import { STATE_TEXTS, type StateItem, type StatePage } from "./archive-state.ts";
+import { type Damage, type FederationState, isProblem, type MirrorWithFiles, STATE_TEXTS, type StateItem } from "./archive-state.ts";
 import { commandsFor } from "./commands.ts";
 import { copyItems, peerItems } from "./federation-items.ts";
-import { backupItems, certificateItems, damagedItems, nodeItems, replayItems, taskItems } from "./node-items.ts";
-import { restrictionItems } from "./restriction-items.ts";
+import { backupItems, bucketItems, certificateItems, damagedItems, nodeItem, replayItems } from "./node-items.ts";
+import type { Problem } from "./problems.ts";
+
+interface StatePage extends FederationState {
+  readonly problems: readonly Problem[];
+  readonly mirrors: readonly MirrorWithFiles[];
+  readonly damage: Damage;
+  readonly campaigns: CampaignList;
+}
 
 interface Section {
   readonly heading: string;
@@ -27,9 +35,7 @@ interface Section {
 
 export function statePage(page: StatePage, language: Language): string {
   const t = STATE_TEXTS[language];
-  const attention = attentionItems(page, language).map(
-    (item) => html`<li>${itemSummary(item)}${itemDetails(item, language)}</li>`,
-  );
+  const attention = page.problems.map((problem) => problemRow(problem, language));
   const main = html`<h1>${t.heading}</h1>
 <section id="attention"><h2>${t.attention}</h2>
 ${attention.length === 0 ? html`<p class="notice success">${t.allWell}</p>` : html`<ul class="plain changes notice">${attention}</ul>`}</section>
@@ -37,13 +43,9 @@ ${attention.length === 0 ? html`<p class="notice success">${t.allWell}</p>` : ht
   return pageOf({ language, title: t.title, main, query: "" });
 }
 
-export function attentionItems(page: StatePage, language: Language): readonly StateItem[] {
-  const all = [
-    ...sectionsOf(page, language).flatMap(({ items }) => items),
-    ...taskItems(page, language),
-    ...restrictionItems(page, language),
-  ];
-  return all.filter(({ level }) => level === "attention");
+function problemRow({ code, subject, cause, remedy, ...rest }: Problem, language: Language): Html {
+  const item = { ...rest, name: subject, level: code, reason: cause, nextStep: remedy };
+  return html`<li data-problem="${code}">${itemSummary(item)}${itemDetails(item, language)}</li>`;
 }
 
 function sectionsOf(page: StatePage, language: Language): readonly Section[] {
@@ -54,9 +56,9 @@ function sectionsOf(page: StatePage, language: Language): readonly Section[] {
     const where = page.owner.kind === "kubernetes" ? t.inKubernetes : t.inFile;
     return html`<details class="how"><summary>${t.howToChange}</summary><p>${where}</p><pre>${code}</pre></details>`;
   };
-  const campaigns = campaignStateItems(page.campaigns ?? { campaigns: [] }, language);
+  const campaigns = campaignStateItems(page.campaigns, language);
   return [
-    { ...t.node, items: nodeItems(page, language) },
+    { ...t.node, items: [nodeItem(page, language), ...bucketItems(page, language)] },
     { heading: t.replay.heading, items: replayItems(page, language), howToChange: howTo(commands.changeReplay) },
     {
       ...t.peers,
@@ -66,7 +68,7 @@ function sectionsOf(page: StatePage, language: Language): readonly Section[] {
     {
       heading: MIRROR_TEXTS[language].title,
       empty: MIRROR_TEXTS[language].empty,
-      items: mirrorItems(page.mirrors ?? [], language),
+      items: mirrorItems(page.mirrors, language),
       howToChange: link("/mirrors", MIRROR_TEXTS[language].card),
     },
     {
@@ -80,7 +82,7 @@ function sectionsOf(page: StatePage, language: Language): readonly Section[] {
       howToChange: link("/copies", COPY_TEXTS[language].card),
     },
     ...(campaigns.length === 0 ? [] : [{ heading: CAMPAIGN_TEXTS[language].title, items: campaigns }]),
-    { ...t.damaged, items: damagedItems(page, language) },
+    { ...t.damaged, items: damagedItems(page.damage, language) },
     { ...t.backup, items: backupItems(page, language), howToChange: howTo(commands.changeBackups) },
     { ...t.certificates, items: certificateItems(page, language), howToChange: howTo(commands.changeCertificate) },
   ];
@@ -94,14 +96,14 @@ function section({ heading, items, empty, howToChange }: Section, language: Lang
   // The details of items that need attention are at the top of the page.
   const rows = items.map(
     (item) =>
-      html`<li>${itemSummary(item)}${item.level === "attention" ? undefined : itemDetails(item, language)}</li>`,
+      html`<li>${itemSummary(item)}${isProblem(item.level) ? undefined : itemDetails(item, language)}</li>`,
   );
   return html`<section><h2>${heading}</h2>
 ${rows.length === 0 ? html`<p class="empty">${empty}</p>` : html`<ul class="plain changes">${rows}</ul>`}${howToChange}</section>`;
 }
 
 export function itemSummary({ name, path, state, level, facts = [] }: StateItem): Html {
-  return html`<b>${path === undefined ? name : html`<a href="${path}">${name}</a>`}</b> <span class="mark ${level}">${state}</span> <span class="facts">${joined(facts)}</span>`;
+  return html`<b>${path === undefined ? name : html`<a href="${path}">${name}</a>`}</b> <span class="mark ${isProblem(level) ? "attention" : level}">${state}</span> <span class="facts">${joined(facts)}</span>`;
 }
 
 export function itemDetails({ reason, nextStep, command }: StateItem, language: Language): Html {

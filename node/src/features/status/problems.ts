@@ -1,35 +1,66 @@
-/** Lists the problems of the archive as plain text, from the items of the status page. Pure. */
-import { html, type Part, plainText } from "../../web/ui/html.ts";
-import { unlistedCopyItems } from "../copies/status-items.ts";
-import type { StateItem, StatePage } from "./archive-state.ts";
-import { failedCrawlItem } from "./node-items.ts";
-import { attentionItems } from "./pages.ts";
-import type { Problem } from "./schemas.ts";
+/** What a problem is, how a feature reports one, and what others than administrators learn of it. Pure. */
+import {
+  PROBLEM_KINDS,
+  type ProblemCode,
+  type ProblemSummary,
+  type Severity,
+  SUMMARY_LIMITS,
+} from "../../contract/archive-problems.ts";
+import type { ReportedProblem } from "../../platform/lifecycle/node-state.ts";
+import type { Part } from "../../web/ui/html.ts";
+import { inEnglish, type Language } from "../../web/ui/language.ts";
+import { type FederationState, isProblem, STATE_TEXTS, type StateItem } from "./archive-state.ts";
 
-/** Errors come first. @param failedCrawls - names of all failed crawls, including the single runs that the page omits */
-export function problemsOf(page: StatePage, failedCrawls: readonly string[]): readonly Problem[] {
-  const singleRuns = [...new Set(failedCrawls)].filter((name) => !page.failedCrawls.includes(name));
-  const items: readonly StateItem[] = [
-    ...attentionItems(page, "en"),
-    ...unlistedCopyItems(page.copySummaries, "en").filter(({ level }) => level === "attention"),
-    ...singleRuns.map((name) => ({ ...failedCrawlItem(name, "en"), isWarning: true })),
-  ];
-  return items
-    .toSorted((one, other) => Number(one.isWarning === true) - Number(other.isWarning === true))
-    .map(problemOf);
+export interface Problem extends Pick<StateItem, "state" | "facts" | "path" | "command" | "notice"> {
+  readonly code: ProblemCode;
+  readonly severity: Severity;
+  readonly subject: string;
+  readonly cause: Part;
+  readonly remedy: Part;
+  /** The cause, if it may leave the archive. Subjects and other causes can name hidden pages and private collections. */
+  readonly sharedCause?: string;
 }
 
-function problemOf({ name, state, reason, nextStep, command, path, isWarning }: StateItem): Problem {
+export interface ProblemQuery {
+  readonly language: Language;
+  readonly signal: AbortSignal;
+  /** Read once for all sources. */
+  readonly state: () => FederationState;
+}
+
+/**
+ * Describes the things of one feature. Those whose `level` is a code are its problems. It is polled, so it reads what is
+ * known already, and calls no other server.
+ */
+export type ProblemSource<Needs> = (
+  needs: Needs,
+  query: ProblemQuery,
+) => readonly StateItem[] | Promise<readonly StateItem[]>;
+
+export function problemsAmong(items: readonly StateItem[]): readonly Problem[] {
+  return items.flatMap(({ level: code, name: subject, reason: cause, nextStep, ...rest }) => {
+    if (!isProblem(code)) return [];
+    const { severity, remedy } = PROBLEM_KINDS[code];
+    return { ...rest, code, severity, subject, cause, remedy: nextStep ?? inEnglish(remedy) };
+  });
+}
+
+export function reportedProblem({ code, cause }: ReportedProblem, language: Language): Problem {
+  const { severity, area, remedy } = PROBLEM_KINDS[code];
+  const { areas, severities } = STATE_TEXTS[language];
   return {
-    severity: isWarning === true ? "warning" : "error",
-    subject: name,
-    message: [state, textOf(reason)].filter(Boolean).join(": "),
-    nextStep: textOf(nextStep),
-    command,
-    path,
+    ...{ code, severity, subject: areas[area], state: severities[severity] },
+    ...{ cause: inEnglish(cause), remedy: inEnglish(remedy) },
+    // That one has a percentage, which keeps changing.
+    ...(code !== "opensearch-copying" && { sharedCause: cause }),
   };
 }
 
-function textOf(part: Part): string | undefined {
-  return plainText(html`${part}`) || undefined;
+/** One entry for each code. It does not change with the number of problems that features find. */
+export function summariesOf(problems: readonly Problem[]): ProblemSummary[] {
+  return [...Map.groupBy(problems, ({ code }) => code)].map(([code, all]) => {
+    const { severity, summary } = PROBLEM_KINDS[code];
+    const message = all.flatMap(({ sharedCause }) => sharedCause ?? []).join("; ") || summary;
+    return { code, severity, message: message.slice(0, SUMMARY_LIMITS.messageChars).toWellFormed() };
+  });
 }

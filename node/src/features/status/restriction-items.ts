@@ -1,24 +1,31 @@
-/** Describes settings and withdrawals that do not have the effect that their author intended. Pure. */
+/** Settings and withdrawals that do not have the effect that their author intended, or that wait for a decision. */
+import type { ArchiveServices } from "../../archive/archive.ts";
+import type { WithdrawnPage } from "../../archive/withdrawals/withdrawn-pages.ts";
+import { hasInvalidDate } from "../../contract/address-in-time.ts";
 import type { ConfigProblem } from "../../platform/config/config-problems.ts";
 import { shownOwner } from "../../web/ui/entries.ts";
 import { html } from "../../web/ui/html.ts";
-import { inEnglish, type Language } from "../../web/ui/language.ts";
+import { inEnglish } from "../../web/ui/language.ts";
+import { WITHDRAWAL_REQUESTS_PATH } from "../withdrawal-requests/pages.ts";
+import type { WithdrawalRequestPagesOptions } from "../withdrawal-requests/routes.ts";
 import { withdrawnPagesPath } from "../withdrawn-pages/pages.ts";
-import { STATE_TEXTS, type StateItem, type StatePage } from "./archive-state.ts";
+import { STATE_TEXTS, type StateItem, stepAt } from "./archive-state.ts";
+import type { ProblemSource } from "./problems.ts";
 
-export function restrictionItems(page: StatePage, language: Language): readonly StateItem[] {
-  const { config, invalid, misdated } = STATE_TEXTS[language];
+export const settingProblems: ProblemSource<Pick<ArchiveServices, "settings">> = ({ settings }, { state, language }) => {
+  const { config, invalid } = STATE_TEXTS[language];
+  const page = state();
   const effectOf = ({ closedCollections, disablesRole }: ConfigProblem): string => {
     if (closedCollections.length > 0) return config.closed(closedCollections.join(", "));
     return disablesRole === true ? config.roleDisabled : config.ignored;
   };
-  const settings = page.configProblems.map((problem) => ({
+  const unknown = page.configProblems.map((problem) => ({
     name: config.name(problem.path),
     state: config.unknown,
     reason: effectOf(problem),
     nextStep: page.owner.kind === "kubernetes" ? config.stepInKubernetes : config.step,
   }));
-  const entries = page.settingProblems.map(({ kind, key, index, path, problem, owner, isObsolete }) => {
+  const entries = settings.problems().map(({ kind, key, index, path, problem, owner, isObsolete }) => {
     const grantsNothing = isObsolete === true || kind === "roles" || kind === "allowInBrowser" || owner === "user";
     const effect = grantsNothing ? invalid.ignored : invalid.kept;
     return {
@@ -28,11 +35,28 @@ export function restrictionItems(page: StatePage, language: Language): readonly 
       nextStep: invalid.steps[shownOwner(owner, page.owner)],
     };
   });
-  const withdrawals = page.misdatedWithdrawals.map(({ collection, address }) => ({
-    name: misdated.name(address),
-    state: misdated.state,
-    reason: misdated.reason,
-    nextStep: html`<a href="${withdrawnPagesPath(collection, address)}">${misdated.step}</a>`,
-  }));
-  return [...settings, ...entries, ...withdrawals].map((item) => ({ ...item, level: "attention" }));
-}
+  return [...unknown, ...entries].map((item) => ({ ...item, level: "setting-invalid" }));
+};
+
+/** A collection can have very many withdrawals. Their list stays the same object until one changes. */
+const misdatedAmong = new WeakMap<readonly WithdrawnPage[], readonly WithdrawnPage[]>();
+
+export const withdrawalProblems: ProblemSource<
+  Pick<ArchiveServices, "collectionList" | "withdrawnPages"> & Pick<WithdrawalRequestPagesOptions, "withdrawalRequests">
+> = ({ collectionList, withdrawnPages, withdrawalRequests }, { language }) => {
+  const { misdated: t, tasks } = STATE_TEXTS[language];
+  const misdated = collectionList.all().flatMap(({ name }) => {
+    const pages = withdrawnPages.of(name);
+    const found = misdatedAmong.get(pages) ?? pages.filter(hasInvalidDate);
+    misdatedAmong.set(pages, found);
+    return found;
+  });
+  const items = misdated.map(({ collection, address }): StateItem => {
+    const nextStep = stepAt(withdrawnPagesPath(collection, address), t.step);
+    return { name: t.name(address), state: t.state, level: "withdrawal-misdated", reason: t.reason, nextStep };
+  });
+  const { length } = withdrawalRequests.received.all().filter(({ state }) => state === "received");
+  if (length === 0) return items;
+  const nextStep = stepAt(WITHDRAWAL_REQUESTS_PATH, tasks.requestsStep);
+  return [...items, { name: tasks.requests, state: tasks.undecided(length), level: "withdrawal-requested", nextStep }];
+};

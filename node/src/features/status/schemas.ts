@@ -1,21 +1,20 @@
 /** JSON schemas of the archive's status in the API. */
-import Type, { type Static } from "typebox";
-import type { Accepted } from "../../operations/operation.ts";
+import Type from "typebox";
 
 const count = (description: string) => Type.Integer({ minimum: 0, description });
 const text = (description: string) => Type.String({ description });
 
 const ProblemSchema = Type.Object({
+  code: text("The kind of problem. Codes are never renamed, and releases add new ones"),
   severity: Type.Enum(["error", "warning"], {
     description: "`error`: something has failed, or files are at risk. `warning`: the rest that needs attention",
   }),
   subject: text("What it concerns, such as a peer, a file or a crawl"),
   message: text("Its state, and the cause if that is known"),
-  nextStep: Type.Optional(text("What to do")),
+  remedy: text("What to do"),
   command: Type.Optional(text("A command that helps with that")),
   path: Type.Optional(text("The page on which the subject is changed")),
 });
-export type Problem = Accepted<Static<typeof ProblemSchema>>;
 
 export const StatusSchema = Type.Object({
   name: text("Name of the archive"),

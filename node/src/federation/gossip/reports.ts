@@ -83,9 +83,17 @@ export function routeOf(entry: PeerEntry | undefined, state: PeerState): { reado
   return entry?.route === undefined || entry.failure !== undefined || state !== "alive" ? {} : { route: entry.route };
 }
 
+const INDIRECT_ROUTE_GONE: Partial<Record<NonNullable<PeerEntry["route"]>, string>> = {
+  reverse: "the peer has no address that this archive can call, and its own connection has ended: check that it runs",
+  relay: "the peer has no address that this archive can call, and no relay reaches it: check that it and its relay run",
+};
+
 /** The last failure, unless the peer is alive. */
 export function failureOf(entry: PeerEntry | undefined, state: PeerState): { readonly failure?: PeerFailure } {
-  return entry?.failure === undefined || state === "alive" ? {} : { failure: entry.failure };
+  if (entry?.failure === undefined || state === "alive") return {};
+  // Its own address was refused all along. What has changed is that the route without an address is gone.
+  const gone = entry.failure.reason === "AddressForbidden" && entry.route && INDIRECT_ROUTE_GONE[entry.route];
+  return { failure: gone ? { reason: "DialFailed", message: gone } : entry.failure };
 }
 
 function advertised(entry: PeerEntry | undefined): Pick<AdminPeers["peers"][number], "advertised"> {

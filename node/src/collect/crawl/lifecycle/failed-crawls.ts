@@ -1,16 +1,14 @@
 /** Describes the crawls that fail unattended, for the operator. Pure. */
 import type { AdminFailedCrawls } from "../../../contract/admin-api.ts";
-import { failedCrawls } from "../../../contract/crawl-requests.ts";
+import { crawlName, hasFailed, isUnattended } from "../../../contract/crawl-requests.ts";
 import type { CrawlStatus } from "../crawl-service.ts";
-
-type FailedCrawl = Pick<CrawlStatus, "report" | "trouble"> & { readonly name: string };
 
 const CRAWLS_NAMED = 3;
 const NAME_CHARS = 100;
 const CAUSE_CHARS = 150;
 
 export function failedCrawlsReport(all: readonly CrawlStatus[]): AdminFailedCrawls {
-  const failed = failedCrawls(all);
+  const failed = all.filter(isUnattended).filter(hasFailed);
   if (failed.length === 0) return { count: 0, message: "" };
   const named = failed.slice(0, CRAWLS_NAMED).map(describe);
   const more = failed.length > CRAWLS_NAMED ? ` and of ${failed.length - CRAWLS_NAMED} more` : "";
@@ -18,7 +16,12 @@ export function failedCrawlsReport(all: readonly CrawlStatus[]): AdminFailedCraw
   return { count: failed.length, message };
 }
 
-function describe({ name, report, trouble }: FailedCrawl): string {
-  const cause = trouble ?? (report?.problems ?? []).map(({ kind, count }) => `${kind}: ${count}`).join(", ");
-  return `crawl ${name.slice(0, NAME_CHARS)}${cause === "" ? "" : ` (${cause.slice(0, CAUSE_CHARS)})`}`;
+/** Empty if it is not known. */
+export function failureCause({ report, trouble }: CrawlStatus): string {
+  return trouble ?? (report?.problems ?? []).map(({ kind, count }) => `${kind}: ${count}`).join(", ");
+}
+
+function describe(crawl: CrawlStatus): string {
+  const cause = failureCause(crawl);
+  return `crawl ${crawlName(crawl).slice(0, NAME_CHARS)}${cause === "" ? "" : ` (${cause.slice(0, CAUSE_CHARS)})`}`;
 }
