@@ -36,6 +36,8 @@ const leader = (namespace: string) =>
 const volume = (state: string) => `archivestream_volume_bytes{state="${state}",${POD}}`;
 const missing = (reason: string) => `archivestream_sync_missing_files{reason="${reason}",${POD}}`;
 const collection = (metric: string) => `archivestream_node_collection_${metric}{collection="news",${POD}}`;
+const problems = (code: string, severity: string) =>
+  `archivestream_node_problems{code="${code}",severity="${severity}",${POD}}`;
 const controller = (metric: string, name: string) => `${metric}{controller="${name}",${OPERATOR}}`;
 const reconciles = (failed: string, all: string) => ({
   [controller("controller_runtime_reconcile_errors_total", "archive-node")]: failed,
@@ -106,6 +108,12 @@ const CASES: Readonly<Record<string, Case>> = {
   ArchiveSourceFails: over(`archivestream_source_up{source="crawler",${POD}}`, "0x200", "1x200", 121),
   ArchiveSourceFilesUnavailable: trouble("SourcesAvailable", 16),
   ArchiveCrawlsFailed: trouble("CrawlsFailed", 16),
+  // Both metrics report the problem, and there is one alert.
+  ArchiveNeedsAttention: {
+    fault: { [problems("crawl-failed", "error")]: "2x90", ...trouble("ProblemFree", 61).fault },
+    healthy: { [problems("crawl-failed", "error")]: "0x90", [problems("watch-failing", "warning")]: "1x90" },
+    after: 61,
+  },
   ArchiveOperatorHotLoop: over(controller("archivestream_hotloop_total", "archive-node"), "0 0 1 2 3 4", "0x10", 5),
   // One failure in five minutes: alone, and among many successful reconciles.
   ArchiveOperatorReconcileErrors: {

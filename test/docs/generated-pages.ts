@@ -1,4 +1,5 @@
 /** Names and contents of all generated files: manifests, and the reference pages in `docs/`. */
+
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Registry } from "prom-client";
@@ -16,6 +17,7 @@ import { httpApiPage, type OpenApiDocument } from "./http-api-page.ts";
 import { type AlertRule, type KnownMetric, metricsPage } from "./metrics-page.ts";
 import { nodeMetrics, operatorMetrics } from "./metrics-registries.ts";
 import { clientTypes, operationsPage } from "./operations-page.ts";
+import { problemsPage } from "./problems-page.ts";
 
 const CHART = "charts/archive-operator";
 
@@ -39,6 +41,7 @@ export async function generatedPages(
     "docs/reference/data-folder.md": dataFolderPage(),
     "docs/reference/errors.md": errorsPage(),
     "docs/reference/http-api.md": httpApiPage(await openApiDocument()),
+    "docs/reference/problems.md": problemsPage(),
     "docs/reference/operations.md": operationsPage(),
     "node/src/client/operations.generated.ts": clientTypes(),
     "docs/reference/metrics.md": metricsPage({

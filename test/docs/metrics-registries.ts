@@ -14,6 +14,7 @@ import { createCrawlMetrics } from "../../node/src/collect/crawl/lifecycle/metri
 import { createCampaignMetrics } from "../../node/src/features/campaigns/work/metrics.ts";
 import { createCopyMetrics } from "../../node/src/features/copies/metrics.ts";
 import { createSourceMetrics } from "../../node/src/features/sources/metrics.ts";
+import { createProblemMetrics } from "../../node/src/features/status/metrics.ts";
 import { createThumbnailMetrics } from "../../node/src/features/thumbnails/metrics.ts";
 import { createCoordinationMetrics } from "../../node/src/federation/coordination/metrics.ts";
 import { countDiscoveries, createGossipMetrics } from "../../node/src/federation/gossip/metrics.ts";
@@ -57,6 +58,7 @@ export function nodeMetrics(): Registry {
   countDiscoveries(registry, none);
   createSyncMetrics(registry);
   createCopyMetrics(registry, () => []);
+  createProblemMetrics(registry, { polled: async () => [] });
   createSearchMetrics(registry);
   createOpenSearchMetrics(registry, () => undefined);
   createFederatedMetrics(registry, none);

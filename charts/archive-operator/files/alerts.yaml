@@ -205,6 +205,19 @@
     summary: The last run of a crawl of ArchiveNode {{ $labels.node }} captured nothing
     description: >-
       The condition CrawlsFailed names the crawl and the cause; the archive's page /crawls has its report.
+# One alert for each code, or one from the condition for an archive whose own metrics are not scraped.
+- alert: ArchiveNeedsAttention
+  expr: >-
+    max by (node, code) (label_join(
+    label_replace(archivestream_node_problems{severity="error"} > 0, "archive", "$1", "pod", "(.+)-[0-9]+"),
+    "node", "/", "namespace", "archive"))
+    or on (node) max by (node) (archivestream_node_trouble{type="ProblemFree"}) > 0
+  for: 1h
+  labels: { severity: warning }
+  annotations:
+    summary: ArchiveNode {{ $labels.node }} has had a problem for an hour {{ $labels.code }}
+    description: >-
+      The condition ProblemFree names the problems; the archive's page /state has their causes and remedies.
 - alert: ArchiveOperatorHotLoop
   expr: sum by (controller) (increase(archivestream_hotloop_total[1h])) > 0
   labels: { severity: warning }

@@ -370,6 +370,17 @@ export const ARCHIVE_NODE_CONDITIONS = {
       Pending: READY_PENDING,
     },
   },
+  ProblemFree: {
+    meaning:
+      "No pod reports a problem with the severity `error`. The message has the code of each problem. Absent while the primary runs an older release, or no pod runs. Does not gate Ready.",
+    reasons: {
+      NoProblems: "Nothing to do.",
+      OnlyWarnings: "Nothing has failed. The message names what needs attention.",
+      ProblemsFound: "The archive's page `/state` has the subject, the cause and the remedy of each problem.",
+      NotReported: "A pod is starting or does not respond, so problems may be missing. See the Available condition.",
+      Pending: READY_PENDING,
+    },
+  },
   Restored: {
     meaning:
       "Everything that the peer in `spec.restoreFrom.peerRef` offered has been copied. Present only when that is set. Does not gate Ready.",

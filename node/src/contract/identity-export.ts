@@ -3,10 +3,6 @@
 /** OpenSSL reads at most 1,023 bytes of a passphrase. */
 export const PASSPHRASE_CHARS = { min: 12, max: 255 } as const;
 
-export const EXPORT_WARNING =
-  "other archives mirror collections of this one, and its identity key has not been exported: use the page /identity, " +
-  "or run archive-node identity export";
-
 export interface IdentityExportState {
   /** False if the node runs with a delegation only, as in Kubernetes. */
   readonly hasKey: boolean;

@@ -2,6 +2,7 @@
  * An outer feature is one that the core can run without. Its `index.ts` declares its routes, and creates its services
  * from the members of `Core` that it names. `docs/internals/add-a-feature.md` describes how to add one.
  */
+
 import type { FastifyPluginAsync } from "fastify";
 import type { Registry } from "prom-client";
 import type { AccessPolicy } from "../archive/access.ts";
@@ -23,6 +24,7 @@ import type { NodeState } from "../platform/lifecycle/node-state.ts";
 import type { Logger } from "../platform/observability/logging.ts";
 import type { LeafSearchRoutesOptions } from "./federation/search.ts";
 import type { FeatureOptions } from "./options.ts";
+import type { ProblemSource } from "./status/problems.ts";
 
 export type Routes = FastifyPluginAsync<FeatureOptions>;
 /** Only the listeners that peers call on the primary have these. */
@@ -33,6 +35,8 @@ export interface Feature {
   readonly pages?: readonly Routes[];
   /** Routes for programs. */
   readonly apis?: readonly Routes[];
+  /** For the list of problems, by the name under which a failure of the source appears there. */
+  readonly problems?: Readonly<Record<string, ProblemSource<FeatureOptions>>>;
   /** Runs on the primary only. It starts nothing: `start/node.ts` starts the components that it returns. */
   readonly create?: (...needs: never[]) => { readonly peerRoutes?: PeerRoutes } & Record<string, unknown>;
 }

@@ -70,7 +70,7 @@ import { withdrawPageRoutes } from "./withdrawals/routes.ts";
 import { withdrawnPageRoutes } from "./withdrawn-pages/api.ts";
 import { withdrawnPagesRoutes } from "./withdrawn-pages/routes.ts";
 
-const OUTER: readonly Feature[] = [
+export const OUTER: readonly Feature[] = [
   CAMPAIGNS,
   COVERAGE,
   CHECKS,

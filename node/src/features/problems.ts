@@ -1,8 +1,9 @@
-/** The sources of the list of problems. A feature with problems has one line here. */
+/** The sources of the list of problems. An outer feature names its own in its `index.ts`. */
+
 import type { Language } from "../web/ui/language.ts";
-import { campaignProblems } from "./campaigns/problems.ts";
 import { copyProblems } from "./copies/status-items.ts";
 import { crawlProblems } from "./crawls/problems.ts";
+import { OUTER } from "./features.ts";
 import { mirrorItems, readMirrors } from "./mirrors/status-items.ts";
 import type { FeatureOptions } from "./options.ts";
 import { otherArchiveProblems } from "./other-archives/problems.ts";
@@ -12,7 +13,6 @@ import { backupItems, bucketItems, certificateItems, damagedItems, identityItems
 import type { ProblemSource } from "./status/problems.ts";
 import { readDamage, readState } from "./status/read-state.ts";
 import { settingProblems, withdrawalProblems } from "./status/restriction-items.ts";
-import { watchProblems } from "./watches/problems.ts";
 
 const SOURCES: Readonly<Record<string, ProblemSource<FeatureOptions>>> = {
   bucket: (_needs, { state, language }) => bucketItems(state(), language),
@@ -20,7 +20,6 @@ const SOURCES: Readonly<Record<string, ProblemSource<FeatureOptions>>> = {
   mirrors: async (needs, { signal, language }) => mirrorItems(await readMirrors(needs, signal), language),
   policies: (_needs, { state, language }) => copyItems(state(), language),
   copies: copyProblems,
-  campaigns: campaignProblems,
   files: async (needs, { state, signal, language }) => damagedItems(await readDamage(needs, state(), signal), language),
   backups: (_needs, { state, language }) => backupItems(state(), language),
   certificates: (_needs, { state, language }) => certificateItems(state(), language),
@@ -28,13 +27,15 @@ const SOURCES: Readonly<Record<string, ProblemSource<FeatureOptions>>> = {
   crawls: crawlProblems,
   settings: settingProblems,
   withdrawals: withdrawalProblems,
-  watches: watchProblems,
   "other-archives": otherArchiveProblems,
+  ...Object.fromEntries(OUTER.flatMap(({ problems = {} }) => Object.entries(problems))),
 };
 
 /** Binds the sources to one reading of the list. */
 export function problemSources(needs: FeatureOptions, language: Language, signal: AbortSignal) {
   let read: FederationState | undefined;
   const state = () => (read ??= readState(needs));
-  return Object.entries(SOURCES).map(([name, source]) => [name, () => source(needs, { language, signal, state })] as const);
+  return Object.entries(SOURCES).map(
+    ([name, source]) => [name, () => source(needs, { language, signal, state })] as const,
+  );
 }

@@ -17,6 +17,8 @@ import { createBucketReader } from "../buckets/offload/readers/create-reader.ts"
 import { ReadCounts } from "../buckets/offload/readers/read-counts.ts";
 import { CrawlFollower } from "../collect/crawl/failover/crawl-follower.ts";
 import { MEMBER_NAME_HEADER } from "../contract/member-api.ts";
+import { createProblemMetrics } from "../features/status/metrics.ts";
+import { ProblemList } from "../features/status/problem-list.ts";
 import { createReplicaSearch } from "../federation/search/local-only-search.ts";
 import { withPendingText } from "../federation/search/pending-text.ts";
 import { StatisticsCache } from "../federation/search/statistics-cache.ts";
@@ -112,7 +114,10 @@ export async function createReplica(loaded: Role, primaryUrl: string, logger: Lo
     },
   });
   const ofMember = memberStatus(loaded, identity, follower);
+  const problems = new ProblemList({ state, logger, monotonicMs: () => performance.now() });
+  createProblemMetrics(registry, problems);
   const admin = await adminListener(base, {
+    storedStatus: () => problems.report(),
     status: () => {
       const { behind } = follower;
       const ofReplica = { member: "replica", ...(behind === undefined ? {} : { behind }) } as const;

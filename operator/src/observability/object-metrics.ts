@@ -120,6 +120,7 @@ const UNHEALTHY_STATUSES: Readonly<Partial<Record<string, readonly string[]>>> =
   ReplicasSynced: ["False"],
   SourcesAvailable: ["False"],
   CrawlsFailed: ["True"],
+  ProblemFree: ["False", "Unknown"],
   ConsentPending: ["True"],
   CopyingStopped: ["True"],
 } satisfies Partial<Record<ArchiveNodeConditionType, readonly string[]>>;

@@ -109,6 +109,19 @@ export const ARCHIVE_FAULTS: Scenarios = {
     await alert.resolves();
   },
 
+  ArchiveNeedsAttention: async ({ alert, place }) => {
+    await using site = await startWebsite({ "/": "<p>a page</p>" });
+    await place.archive("alpha");
+    await place.becomes("alpha", "ProblemFree", "True");
+    await alert.isSilent();
+    await place.change("alpha", { crawl: [{ name: "moved", seeds: [`${site.url}/missing`] }] });
+    await place.becomes("alpha", "ProblemFree", "False");
+    await alert.fires({ node: `${place.namespace}/alpha`, code: "crawl-failed" });
+    await place.change("alpha", { crawl: [{ name: "site", seeds: [`${site.url}/`] }] });
+    await place.becomes("alpha", "ProblemFree", "True");
+    await alert.resolves();
+  },
+
   ArchiveFilesDamaged: async ({ alert, place }) => {
     await place.archive("alpha");
     const pod = place.pod("alpha-0");

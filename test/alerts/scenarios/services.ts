@@ -80,7 +80,7 @@ export const SERVICE_FAULTS: Scenarios = {
     const untilReported = (isFailing: boolean) =>
       place.eventually("the next check of the source", async () => {
         await place.pod("alpha-0").skip(MINUTE_MS);
-        return (await place.condition("alpha", "Available"))?.message.includes("source crawler") === isFailing;
+        return (await place.condition("alpha", "ProblemFree"))?.message.includes("source crawler") === isFailing;
       });
     await place.secretFrom("source", bucket.secrets.wrong);
     await untilReported(true);

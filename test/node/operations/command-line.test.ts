@@ -205,12 +205,18 @@ test("no control character of a server is printed, and no redirect is followed",
 });
 
 test("status prints errors first, and exits with 1 for them", async () => {
-  const problems = ["warning", "error"].map((severity) => ({ severity, subject: "backup", message: "is late" }));
+  const problems = ["warning", "error"].map((severity) => ({
+    code: "late",
+    severity,
+    subject: "backup",
+    message: "is late",
+    remedy: "Run it.",
+  }));
   const facts = { name: "a", nodeId: "b", phase: "Serving", collections: 1, files: 2, bytes: 3 };
   const result = { ...facts, peers: { total: 2, alive: 1 }, problems };
   const url = await listen((_request, response) => response.end(JSON.stringify({ result })));
   const { exitCode, stdout } = await run("status", "--server", url);
-  expect(stdout).toMatch(/^error: backup: is late\nwarning: .*1 of 2 alive\n$/s);
+  expect(stdout).toMatch(/^error: backup: is late\n {2}Run it\. \[late\]\nwarning: .*1 of 2 alive\n$/s);
   expect(exitCode).toBe(1);
 });
 

@@ -57,6 +57,10 @@ test("a failed crawl, a schedule that never runs and missing secrets are reporte
     expect(message).toContain(text);
     expect(page).toContain(text);
   }
+  const { problems = [] } = await member.until("to list the crawl", (status) =>
+    JSON.stringify(status.problems ?? []).includes("crawl-failed"),
+  );
+  expect(problems.find(({ code }) => code === "configuration-not-applied")?.message).toContain("no client secret");
   await writeFile(webhookFile, "https://hook.example");
   await member.until("to find the file", (status) => !status.message.includes("webhook"));
 });

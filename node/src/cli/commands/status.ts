@@ -53,8 +53,8 @@ function linesOf({
   problems,
 }: OperationResult<"status">): string[] {
   const ofSeverity = (wanted: string) =>
-    problems.flatMap(({ severity, subject, message }) =>
-      severity === wanted ? `${severity}: ${subject}: ${message}` : [],
+    problems.flatMap(({ code, severity, subject, message, remedy }) =>
+      severity === wanted ? [`${severity}: ${subject}: ${message}`, `  ${remedy} [${code}]`] : [],
     );
   return [
     ...(problems.length === 0 ? ["no problems"] : [...ofSeverity("error"), ...ofSeverity("warning")]),

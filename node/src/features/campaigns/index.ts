@@ -1,10 +1,12 @@
 /** Campaigns: crawls of many sites, which several archives divide among themselves. */
+
 import type { Measured } from "../../protocol/campaign-messages.ts";
 import type { Feature, PeerRoutes } from "../feature.ts";
 import { campaignApiRoutes } from "./api.ts";
 import { CampaignConsole } from "./console/campaign-console.ts";
 import { createDefinitions, type DefinitionNeeds } from "./definitions/create-definitions.ts";
 import { campaignDefinitionRoutes } from "./definitions/peer-api.ts";
+import { campaignProblems } from "./problems.ts";
 import { createReports } from "./reports/create-reports.ts";
 import { campaignReportRoutes } from "./reports/peer-api.ts";
 import { campaignPageRoutes } from "./routes.ts";
@@ -14,6 +16,7 @@ export const CAMPAIGNS = {
   pages: [campaignPageRoutes],
   apis: [campaignApiRoutes],
   /** @param hasAllEntries - false while the operator has not delivered all seed lists */
+  problems: { campaigns: campaignProblems },
   create(needs: DefinitionNeeds & WorkNeeds, hasAllEntries: () => boolean) {
     const { services, peers, nodeId, state } = needs;
     const measured = (name: string): Measured | undefined => work.measured(name);

@@ -75,9 +75,15 @@ export function campaignStateItems({ campaigns, invitations }: CampaignList, lan
   const own = campaigns.map((one): StateItem => {
     const named = { name: `${t.campaign} ${one.name}`, path: campaignPath(one.name), facts: factsOf(one, language) };
     if (one.pending)
-      return { ...named, state: t.approval.title, level: "campaign-changed", nextStep: stepAt(named.path, t.list.review) };
+      return {
+        ...named,
+        state: t.approval.title,
+        level: "campaign-changed",
+        nextStep: stepAt(named.path, t.list.review),
+      };
     const state = stateText(one, language);
-    if (one.problem !== undefined) return { ...named, state, level: "campaign-blocked", reason: inEnglish(one.problem) };
+    if (one.problem !== undefined)
+      return { ...named, state, level: "campaign-blocked", reason: inEnglish(one.problem) };
     const isWell = one.progress?.state === "running" || one.progress?.state === "complete";
     return { ...named, state, level: isWell && one.ended === undefined ? "good" : "waiting" };
   });

@@ -11,7 +11,10 @@ import type { CampaignLists } from "./listed.ts";
 
 export const campaignProblems: ProblemSource<{ readonly campaigns: CampaignLists }> = (needs, { language }) => {
   const campaigns = needs.campaigns.all();
-  return [...campaignStateItems({ campaigns }, language), ...campaigns.flatMap((one) => idleParticipants(one, language))];
+  return [
+    ...campaignStateItems({ campaigns }, language),
+    ...campaigns.flatMap((one) => idleParticipants(one, language)),
+  ];
 };
 
 /** This archive reports its own obstacle with the cause. */

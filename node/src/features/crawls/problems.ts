@@ -22,6 +22,13 @@ export const crawlProblems: ProblemSource<{ readonly crawls: CrawlService }> = a
   const nextStep = stepAt("/crawls/sessions", t.sessionStep);
   const unusable = sessions
     .filter(({ condition }) => condition !== "usable")
-    .map(({ name }): StateItem => ({ name: t.session(name), state: t.sessionUnusable, level: "site-login-unusable", nextStep }));
+    .map(
+      ({ name }): StateItem => ({
+        name: t.session(name),
+        state: t.sessionUnusable,
+        level: "site-login-unusable",
+        nextStep,
+      }),
+    );
   return [...failed, ...unusable];
 };

@@ -13,7 +13,10 @@ interface MirrorNeeds {
   readonly mirrorFiles: (name: string) => Promise<MirrorFiles | undefined>;
 }
 
-export async function readMirrors({ mirrors, mirrorFiles }: MirrorNeeds, signal: AbortSignal): Promise<MirrorWithFiles[]> {
+export async function readMirrors(
+  { mirrors, mirrorFiles }: MirrorNeeds,
+  signal: AbortSignal,
+): Promise<MirrorWithFiles[]> {
   const all = await mirrors.list(signal);
   return Promise.all(all.map(async ({ status }) => ({ status, files: await mirrorFiles(status.name) })));
 }

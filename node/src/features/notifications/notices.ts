@@ -53,10 +53,7 @@ const BLOCKING: ReadonlySet<ProblemKind> = new Set([
 ]);
 
 /** All notices that currently apply. @param sinceMs - crawls that ended earlier are left out */
-export function noticesOf(
-  { crawls, problems, copies = [], campaigns }: Watched,
-  sinceMs: number,
-): readonly Notice[] {
+export function noticesOf({ crawls, problems, copies = [], campaigns }: Watched, sinceMs: number): readonly Notice[] {
   const isNew = ({ endedMs }: Pick<CrawlStatus, "endedMs">) => endedMs !== undefined && endedMs >= sinceMs;
   const ended = crawls
     .filter(isNew)
@@ -113,7 +110,11 @@ function campaignEnded(name: string, { run, totals: { sites, done, refused, page
 }
 
 /** Runs of crawls and the trend of copies are announced with their own events. */
-const ANNOUNCED_ELSEWHERE: ReadonlySet<ProblemCode> = new Set(["crawl-failed", "copies-too-few", "copies-unattainable"]);
+const ANNOUNCED_ELSEWHERE: ReadonlySet<ProblemCode> = new Set([
+  "crawl-failed",
+  "copies-too-few",
+  "copies-unattainable",
+]);
 
 /** The problems that have their own event, and one notice for each code of the other errors. */
 function problemNotices(problems: readonly Problem[]): readonly Notice[] {
@@ -123,7 +124,11 @@ function problemNotices(problems: readonly Problem[]): readonly Notice[] {
   return [
     ...problems.flatMap(({ notice }) => notice ?? []),
     ...summariesOf(others).map(
-      ({ code, message }): Notice => ({ event: "problem", key: `problem ${code}`, text: `Problem ${code}: ${message}` }),
+      ({ code, message }): Notice => ({
+        event: "problem",
+        key: `problem ${code}`,
+        text: `Problem ${code}: ${message}`,
+      }),
     ),
   ];
 }

@@ -6,14 +6,18 @@ import { type AddressInfo, createServer, type Server } from "node:net";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
+import { type DescribedArchive, HEALTHY, problemsOf } from "../../../../test/testkit/described-archive.ts";
 import { settingsInMemory } from "../../../../test/testkit/settings-in-memory.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { startWebsite } from "../../../../test/testkit/website.ts";
 import { SecretStore } from "../../archive/secrets/secret-store.ts";
 import { SavedSecrets } from "../../collect/sessions/saved-secrets.ts";
+import type { AdminBackup } from "../../contract/admin-api.ts";
+import type { MirrorStatus } from "../../contract/mirror-status.ts";
 import { type CrawlConfig, DEFAULT_CRAWL_LIMITS, DEFAULT_POLITENESS } from "../../contract/settings/crawls.ts";
 import { NodeState } from "../../platform/lifecycle/node-state.ts";
 import { createLogger } from "../../platform/observability/logging.ts";
+import { reportedProblem } from "../status/problems.ts";
 import { noticesOf, type Watched } from "./notices.ts";
 import { Notifications } from "./notifications.ts";
 
@@ -27,11 +31,13 @@ const ENDED = {
   isCurrent: true,
   round: 1,
 } as const;
-const QUIET: Watched = {
+const QUIET: Watched = { crawls: [], problems: [] };
+
+const watchedIn = async (change: Partial<DescribedArchive>): Promise<Watched> => ({
   crawls: [],
-  backup: undefined,
-  peers: { peers: [], addresses: [] },
-};
+  problems: await problemsOf(change),
+});
+const withBackup = (backup: AdminBackup) => ({ status: { ...HEALTHY.status, backup } });
 
 const ANSWERS: Readonly<Record<string, string>> = { DATA: "354 go on\r\n", QUIT: "221 bye\r\n" };
 
@@ -142,9 +148,9 @@ test("a failed backup is sent once, by e-mail and by a webhook that fails at fir
   const email = { serverFile, from: "archive@example.org", to: ["ann@example.org"] };
   settings.declare("file", { notifications: [{ name: "default", webhookFile, email }] });
   try {
-    const away = { nodeID: "a".repeat(64), state: "dead" } as Watched["peers"]["peers"][number];
+    const away = { nodeID: "a".repeat(64), state: "dead", trust: "unknown" } as const;
     const backup = { begun: "2026-01-01T00:00:00Z", result: "Failed", message: "the bucket is full" } as const;
-    watched = { ...QUIET, backup, peers: { peers: [away], addresses: [] } };
+    watched = await watchedIn({ ...withBackup(backup), peers: { peers: [away], addresses: [] } });
     await notifications.check();
     expect(state.message).toMatch(/^the last notification by webhook could not be sent: .* status 503$/);
     for (let checks = 1; checks < 9; checks += 1) await notifications.check();
@@ -159,7 +165,8 @@ test("a failed backup is sent once, by e-mail and by a webhook that fails at fir
     expect(posted.map(({ event }) => event)).toEqual(["backup-failed", "peer-unreachable"]);
     for (const id of ["first", "grown"]) {
       const pending = [{ kind: "custodians" as const, id, summary: "let 1 new custodian copy", added: [] }];
-      watched = { ...QUIET, mirrors: [{ name: "news", pending }] };
+      const status = { name: "news", state: "Following", files: 0, bytes: 0, pending } as unknown as MirrorStatus;
+      watched = await watchedIn({ mirrors: [{ status, files: undefined }] });
       await notifications.check();
     }
     const text = "The owner of the mirror news asks for your consent to let 1 new custodian copy";
@@ -169,6 +176,30 @@ test("a failed backup is sent once, by e-mail and by a webhook that fails at fir
     mail.close();
   }
 }, 60_000);
+
+test("any other error is sent once after 15 minutes, without its subject, also if a check fails meanwhile", async () => {
+  await using folder = await tempDir("notifications");
+  const posted: unknown[] = [];
+  await using web = createWebServer((request, response) => {
+    void json(request).then((body) => response.writeHead(204).end(() => posted.push(body)));
+  });
+  const webhookFile = join(folder.path, "webhook");
+  await writeFile(webhookFile, `http://127.0.0.1:${await portOf(web)}/hook`);
+  const withdrawals = [{ collection: "web", address: "hidden.example", from: "201435" }];
+  const misdated = await watchedIn({ withdrawals, undecidedRequests: 1, failedCrawls: ["news"] });
+  let watched = misdated;
+  const { notifications, settings } = await notificationsIn(folder.path, () => watched);
+  settings.declare("file", { notifications: [{ name: "default", webhookFile }] });
+  for (let checks = 0; checks < 28; checks += 1) await notifications.check();
+  expect(posted).toEqual([]);
+  for (let checks = 0; checks < 2; checks += 1) await notifications.check();
+  watched = { ...QUIET, problems: [reportedProblem({ code: "check-failed", cause: "locked" }, "en")] };
+  await notifications.check();
+  watched = misdated;
+  for (let checks = 0; checks < 30; checks += 1) await notifications.check();
+  const text = "Problem withdrawal-misdated: a withdrawal has an invalid date";
+  expect(posted).toMatchObject([{ event: "problem", text }]);
+});
 
 test("the status names a webhook that cannot be reached without its secret URL", async () => {
   await using folder = await tempDir("notifications");
@@ -185,9 +216,9 @@ test("the status names a webhook that cannot be reached without its secret URL",
 test.each([
   [{ problem: "wrong key" }, "Backups will fail: wrong key"],
   [{ uncontinued: [{ backup: "2026-12-20T02:30:00Z", archive: "a".repeat(64), files: 558 }] }, "with 558 files"],
-])("a finding about the bucket of backups is sent: %j", (backup, text) => {
+])("a finding about the bucket of backups is sent: %j", async (backup, text) => {
   const notice = { event: "backup-failed", text: expect.stringContaining(text) as string };
-  expect(noticesOf({ ...QUIET, backup }, 0)).toMatchObject([notice]);
+  expect(noticesOf(await watchedIn(withBackup(backup)), 0)).toMatchObject([notice]);
 });
 
 test("destinations of users get later notices, reach only allowed servers, and report a missing secret", async () => {
@@ -197,7 +228,7 @@ test("destinations of users get later notices, reach only allowed servers, and r
   const greetings: string[] = [];
   await using mail = mailServer(mails, greetings);
   const mailHost = `127.0.0.1:${await portOf(mail)}`;
-  let watched: Watched = { ...QUIET, backup: { problem: "known before" } };
+  let watched: Watched = await watchedIn(withBackup({ problem: "known before" }));
   const { notifications, settings } = await notificationsIn(folder.path, () => watched);
   const email = { server: `smtp://${mailHost}`, from: "archive@example.org", to: ["ann@example.org"] };
   await notifications.save({ name: "chat" }, `${site.url}/TOKEN`, "Ada");
@@ -212,7 +243,7 @@ test("destinations of users get later notices, reach only allowed servers, and r
 
   settings.declare("file", { allowInBrowser: [{ hosts: [new URL(site.url).host, mailHost] }] });
   await notifications.check();
-  watched = { ...QUIET, backup: { begun: "2026-01-01T00:00:00Z", result: "Failed", message: "full" } };
+  watched = await watchedIn(withBackup({ begun: "2026-01-01T00:00:00Z", result: "Failed", message: "full" }));
   await notifications.check();
   expect(site.asked).toEqual(["/TOKEN"]);
   expect(mails).toEqual([expect.stringContaining("A backup failed: full")]);

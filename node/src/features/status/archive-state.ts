@@ -21,14 +21,7 @@ export const STATE_TEXTS: Catalog<typeof en> = { en, de };
 export interface ArchiveState {
   readonly status: Pick<
     AdminStatus,
-    | "nodeID"
-    | "version"
-    | "phase"
-    | "certificate"
-    | "delegationNotAfter"
-    | "backup"
-    | "objectStore"
-    | "replayMode"
+    "nodeID" | "version" | "phase" | "certificate" | "delegationNotAfter" | "backup" | "objectStore" | "replayMode"
   >;
   readonly trust: Pick<TrustDocument, "mode" | "revoked"> | undefined;
   readonly federation: Pick<FederationDocument, "peers" | "discovery" | "policies"> | undefined;
@@ -86,7 +79,11 @@ export interface StateItem {
   readonly command?: string | undefined;
   /** For a problem that has its own event. It is sent once for each key. */
   readonly notice?:
-    | { readonly event: "backup-failed" | "peer-unreachable" | "consent-needed"; readonly key: string; readonly text: string }
+    | {
+        readonly event: "backup-failed" | "peer-unreachable" | "consent-needed";
+        readonly key: string;
+        readonly text: string;
+      }
     | undefined;
 }
 

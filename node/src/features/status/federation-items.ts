@@ -77,7 +77,8 @@ function peerState(
     const nextStep = t.bannedStep(FORMATS[language].dateTime(banned.until));
     return { level: "peer-banned", command, state: t.banned, reason: inEnglish(banned.reason), nextStep };
   }
-  if (successor !== undefined) return { level: "peer-moved", command, state: t.moved, nextStep: t.movedStep(urlText(successor)) };
+  if (successor !== undefined)
+    return { level: "peer-moved", command, state: t.moved, nextStep: t.movedStep(urlText(successor)) };
   return { state: t.states[state], level: state === "alive" ? "good" : "waiting" };
 }
 

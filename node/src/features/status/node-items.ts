@@ -94,10 +94,10 @@ function latestBackupItems({ status: { backup }, owner }: FederationState, langu
       lastSuccess === undefined || lastSuccess === begun ? undefined : t.lastSuccess(dateTime(lastSuccess)),
     ],
   };
-  if (result !== "Failed" && !message)
-    return [{ ...item, level: result === undefined ? "waiting" : "good" }];
+  if (result !== "Failed" && !message) return [{ ...item, level: result === undefined ? "waiting" : "good" }];
   const text = `A backup failed: ${message ?? "see the log of the node"}`;
-  const notice = result === "Failed" ? ({ event: "backup-failed", key: `backup ${begun ?? ""}`, text } as const) : undefined;
+  const notice =
+    result === "Failed" ? ({ event: "backup-failed", key: `backup ${begun ?? ""}`, text } as const) : undefined;
   const command = commandsFor(owner).backUp;
   return [{ ...item, level: "backup-failed", reason: reasonOf(message), nextStep: t.step, command, notice }];
 }

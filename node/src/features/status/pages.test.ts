@@ -1,45 +1,20 @@
 /** What the status page reports as needing attention. */
 import { expect, test } from "vitest";
-import { bucketMessage } from "../../contract/backup-messages.ts";
+import {
+  type DescribedArchive,
+  HEALTHY,
+  inDays,
+  PEER,
+  problemsOf,
+  statusPageOf,
+} from "../../../../test/testkit/described-archive.ts";
 import type { MissingReason } from "../../contract/federation-reports.ts";
-import type { StatePage } from "./archive-state.ts";
-import { attentionItems, statePage } from "./pages.ts";
-import { problemsOf } from "./problems.ts";
+import { NodeState } from "../../platform/lifecycle/node-state.ts";
 
-const PEER = "ab".repeat(32);
-const HEALTHY: StatePage = {
-  status: {
-    nodeID: "cd".repeat(32),
-    version: "1.0.0",
-    phase: "Serving",
-    message: "",
-    certificate: { notAfter: "2030-03-01T00:00:00Z", serial: "1" },
-    delegationNotAfter: "2030-03-01T00:00:00Z",
-  },
-  trust: { mode: "Private", revoked: [] },
-  federation: { peers: [{ nodeID: PEER, endpoints: ["https://peer.example/api/v1/federation"] }], policies: [] },
-  peers: { peers: [{ nodeID: PEER, state: "alive", trust: "verified" }], addresses: [] },
-  peerName: (nodeId) => (nodeId === PEER ? "peer.example" : "new.example"),
-  discoveries: { discoveries: [], overBudget: false },
-  policies: { policies: [] },
-  copies: [],
-  damaged: [],
-  damagedFiles: [],
-  collections: ["web"],
-  owner: { kind: "file", archive: "library" },
-  undecidedRequests: 0,
-  failedCrawls: [],
-  unusableSessions: [],
-  configProblems: [],
-  misdatedWithdrawals: [],
-  settingProblems: [],
-  copySummaries: [],
-  nowMs: Date.parse("2030-01-01T00:00:00Z"),
-};
-const DEAD: Partial<StatePage> = {
+const DEAD: Partial<DescribedArchive> = {
   peers: { peers: [{ nodeID: PEER, state: "dead", trust: "unknown" }], addresses: [] },
 };
-const APPLICANT: Partial<StatePage> = {
+const APPLICANT: Partial<DescribedArchive> = {
   discoveries: {
     discoveries: [
       { nodeID: "ef".repeat(32), endpoints: ["https://new.example"], capabilities: [], source: "handshake" },
@@ -50,7 +25,7 @@ const APPLICANT: Partial<StatePage> = {
 
 const FILE = { hash: PEER, filename: "a.warc", collections: ["web"] };
 
-function idlePolicy(collection: string, suspend = false): Partial<StatePage> {
+function idlePolicy(collection: string, suspend = false): Partial<DescribedArchive> {
   return {
     federation: {
       peers: [{ nodeID: PEER, endpoints: ["https://peer.example"], suspend }],
@@ -60,7 +35,7 @@ function idlePolicy(collection: string, suspend = false): Partial<StatePage> {
   };
 }
 
-function copyingWith(reason: MissingReason, more = {}): Partial<StatePage> {
+function copyingWith(reason: MissingReason, more = {}): Partial<DescribedArchive> {
   const target = { peer: PEER, collection: "web", state: "Incomplete", reason, ...more } as const;
   return {
     policies: { policies: [{ name: "copies", uid: "uid", targets: [target, target], targetsOmitted: 0 }] },
@@ -70,50 +45,46 @@ function copyingWith(reason: MissingReason, more = {}): Partial<StatePage> {
 
 const UNCONTINUED = { uncontinued: [{ backup: "2026-12-20T02:30:00Z", archive: "a".repeat(64), files: 558 }] };
 
-test.each<[string, Partial<StatePage>]>([
+test.each<[string, Partial<DescribedArchive>]>([
   ["peer.example: Unreachable", DEAD],
   ["new.example: Waiting for approval", APPLICANT],
-  ...(["refused", "access-wider", "corrupt", "disk-reserve"] as const).map((reason): [string, Partial<StatePage>] => [
-    "Policy copies: web from peer.example: Incomplete",
-    copyingWith(reason),
-  ]),
+  ...(["refused", "access-wider", "corrupt", "disk-reserve"] as const).map(
+    (reason): [string, Partial<DescribedArchive>] => [
+      "Policy copies: web from peer.example: Incomplete",
+      copyingWith(reason),
+    ],
+  ),
   ["Policy copies: web from peer.example: Stopped by restrictions", copyingWith("refused", { isRestricted: true })],
   [
     "Copy of web at peer.example: Stopped by restrictions",
     { policies: { policies: [], stoppedPeers: [{ peer: PEER, collection: "web" }] } },
   ],
-  ["a.warc: Damaged", { damaged: [PEER], damagedFiles: [{ ...FILE, isMissing: false }] }],
-  ["a.warc: Missing", { damaged: [PEER], damagedFiles: [{ ...FILE, isMissing: true }] }],
+  ["a.warc: Damaged", { damaged: [PEER], damagedFile: { ...FILE, isMissing: false } }],
+  ["a.warc: Missing", { damaged: [PEER], damagedFile: { ...FILE, isMissing: true } }],
   ["Policy copies: Unknown collection", idlePolicy("wbe")],
   ["Bucket for backups: Cannot be used", { status: { ...HEALTHY.status, backup: { problem: "wrong key" } } }],
-  [
-    "2026-12-20T02:30:00Z: Not continued",
-    {
-      status: {
-        ...HEALTHY.status,
-        message: bucketMessage(UNCONTINUED) ?? "",
-        backup: UNCONTINUED,
-      },
-    },
-  ],
+  ["2026-12-20T02:30:00Z: Not continued", { status: { ...HEALTHY.status, backup: UNCONTINUED } }],
   ["Latest backup: Failed", { status: { ...HEALTHY.status, backup: { result: "Failed", message: "no bucket" } } }],
   [
     "TLS certificate: Expires soon",
-    { status: { ...HEALTHY.status, certificate: { notAfter: "2030-01-03T00:00:00Z", serial: "1" } } },
+    { status: { ...HEALTHY.status, certificate: { notAfter: inDays(2), serial: "1" } } },
   ],
-  ["Signing key: Expired", { status: { ...HEALTHY.status, delegationNotAfter: "2029-12-31T00:00:00Z" } }],
+  ["Signing key: Expired", { status: { ...HEALTHY.status, delegationNotAfter: inDays(-1) } }],
   ["Withdrawal requests: 2 to decide", { undecidedRequests: 2 }],
   ["Crawl news: No page captured", { failedCrawls: ["news"] }],
   ["Setting /logLevl: Unknown", { configProblems: [{ path: "/logLevl", closedCollections: [] }] }],
-  ["Withdrawal of a.example: Invalid date", { misdatedWithdrawals: [{ collection: "web", address: "a.example" }] }],
+  [
+    "Withdrawal of a.example: Invalid date",
+    { withdrawals: [{ collection: "web", address: "a.example", from: "201435" }] },
+  ],
   ["Site login forum: No longer usable", { unusableSessions: ["forum"] }],
-])("%s is listed once, with a next step", (expected, change) => {
-  const items = attentionItems({ ...HEALTHY, ...change }, "en");
-  expect(items.map(({ name, state }) => `${name}: ${state}`)).toEqual([expected]);
-  expect(items[0]?.nextStep).toBeDefined();
+])("%s is listed once, with a next step", async (expected, change) => {
+  const problems = await problemsOf(change);
+  expect(problems.map(({ subject, state }) => `${subject}: ${state}`)).toEqual([expected]);
+  expect(await statusPageOf(change)).toMatch(/<li data-problem=(?:(?!<\/li>).)*Next step:/s);
 });
 
-test.each<[string, Partial<StatePage>]>([
+test.each<[string, Partial<DescribedArchive>]>([
   ["a healthy archive", {}],
   ["a queued copy", copyingWith("queued")],
   ["a blocked peer", { ...DEAD, trust: { mode: "Private", revoked: [PEER] } }],
@@ -122,29 +93,29 @@ test.each<[string, Partial<StatePage>]>([
     { ...DEAD, federation: { peers: [{ nodeID: PEER, endpoints: [], suspend: true }], policies: [] } },
   ],
   ["a visitor of a public archive", { ...APPLICANT, trust: { mode: "Public", revoked: [] } }],
-])("%s needs no attention", (_name, change) => {
-  expect(statePage({ ...HEALTHY, ...change }, "en")).toContain("Nothing needs your attention");
+])("%s needs no attention", async (_name, change) => {
+  expect(await statusPageOf({ ...HEALTHY, ...change }, "en")).toContain("Nothing needs your attention");
 });
 
-test.each<[string, Partial<StatePage>]>([
+test.each<[string, Partial<DescribedArchive>]>([
   ["The peer peer.example is blocked.", { ...idlePolicy("web", true), trust: { mode: "Private", revoked: [PEER] } }],
   ["The peer peer.example is suspended.", idlePolicy("web", true)],
   ["collections that this archive lacks: wbe.", idlePolicy("wbe")],
-])("a policy without targets names the cause: %s", (cause, change) => {
-  const page = statePage({ ...HEALTHY, ...change }, "en");
+])("a policy without targets names the cause: %s", async (cause, change) => {
+  const page = await statusPageOf({ ...HEALTHY, ...change }, "en");
   expect(page).toContain(cause);
   expect(page).not.toContain("No peer that the policy selects");
 });
 
-test("a delayed copy shows its progress and the reason", () => {
-  const page = statePage({ ...HEALTHY, ...copyingWith("quota") }, "de");
+test("a delayed copy shows its progress and the reason", async () => {
+  const page = await statusPageOf({ ...HEALTHY, ...copyingWith("quota") }, "de");
   expect(page).toContain("3 von 5 Dateien kopiert · noch 2,0 KB");
   expect(page).toContain("Das Tageskontingent ist aufgebraucht");
 });
 
-test("under Kubernetes, the page shows manifests and kubectl commands instead of those of the node", () => {
+test("under Kubernetes, the page shows manifests and kubectl commands instead of those of the node", async () => {
   const state = { ...HEALTHY, ...APPLICANT, ...copyingWith("refused") };
-  const page = statePage({ ...state, owner: { kind: "kubernetes", archive: "library" } }, "en");
+  const page = await statusPageOf({ ...state, owner: { kind: "kubernetes", archive: "library" } }, "en");
   for (const text of [
     "kind: FederationPeer",
     "kubectl describe syncpolicy copies",
@@ -153,36 +124,36 @@ test("under Kubernetes, the page shows manifests and kubectl commands instead of
     expect(page).toContain(text);
   }
   expect(page).not.toContain("archive-node ");
-  expect(statePage(state, "en")).not.toContain("kubectl");
+  expect(await statusPageOf(state, "en")).not.toContain("kubectl");
 });
 
-test("a running transfer shows its files, bytes, rate and remaining time", () => {
+test("a running transfer shows its files, bytes, rate and remaining time", async () => {
   const counts = { filesDone: 3, filesLeft: 2, bytesDone: 1e6, bytesLeft: 9e6, bytesPerSecond: 1e5 };
   const transfers = [{ kind: "policy", name: "copies", collection: "web", ...counts, remainingSeconds: 90 } as const];
-  const page = statePage({ ...HEALTHY, ...copyingWith("transferring"), transfers }, "en");
+  const page = await statusPageOf({ ...HEALTHY, ...copyingWith("transferring"), transfers }, "en");
   for (const fact of ["Files: 3 of 5", "1.0 MB of 10 MB", "100 KB/s", "about 2 min left"]) expect(page).toContain(fact);
 });
 
-test("a policy that has copied everything is not up to date while the collection has too few copies", () => {
+test("a policy that has copied everything is not up to date while the collection has too few copies", async () => {
   const targets = [{ peer: PEER, collection: "web", state: "Synced" } as const];
   const page = (state: "Enough" | "Unattainable") => {
     const copySummaries = [{ collection: "web", state, isMirror: false, minCopies: 3, holders: 2 }];
     const policies = { policies: [{ name: "copies", targets, targetsOmitted: 0 }] };
-    return statePage({ ...HEALTHY, policies, copySummaries }, "en");
+    return statusPageOf({ ...HEALTHY, policies, copySummaries }, "en");
   };
-  expect(page("Enough")).toContain("Up to date");
-  expect(page("Unattainable")).not.toContain("Up to date");
+  expect(await page("Enough")).toContain("Up to date");
+  expect(await page("Unattainable")).not.toContain("Up to date");
 });
 
-test("the list of problems adds red copy maps and single crawls to those of the page", () => {
-  expect(problemsOf(HEALTHY, [])).toEqual([]);
+test("errors come first, and the red copy map of a mirror is one", async () => {
   const copySummaries = [{ collection: "news", state: "TooFew", isMirror: true, files: 2, filesAtRisk: 1 }] as const;
-  const page = { ...HEALTHY, undecidedRequests: 1, failedCrawls: ["a&b"], copySummaries };
-  expect(attentionItems(page, "en")).toHaveLength(2);
-  expect(problemsOf(page, ["a&b", "single"]).map(({ severity, subject }) => `${severity} ${subject}`)).toEqual([
-    expect.stringMatching(/^error .*a&b/),
-    expect.stringMatching(/^error .*news/),
-    expect.stringMatching(/^warning /),
-    expect.stringMatching(/^warning .*single/),
-  ]);
+  const problems = await problemsOf({ undecidedRequests: 1, failedCrawls: ["a&b"], copySummaries });
+  expect(problems.map(({ code }) => code)).toEqual(["mirror-at-risk", "crawl-failed", "withdrawal-requested"]);
+});
+
+test("a problem that a component reports and a feature describes is listed once", async () => {
+  const state = new NodeState();
+  state.reporter("backup-uncontinued")("this archive lacks files of its backup");
+  const problems = await problemsOf({ status: { ...HEALTHY.status, backup: UNCONTINUED } }, "en", state);
+  expect(problems).toMatchObject([{ code: "backup-uncontinued", subject: "2026-12-20T02:30:00Z" }]);
 });

@@ -12,7 +12,14 @@ import { MIRROR_TEXTS } from "../mirrors/forms.ts";
 import { mirrorItems } from "../mirrors/status-items.ts";
 import { PEER_TEXTS } from "../peers/forms.ts";
 import { POLICY_TEXTS } from "../policies/forms.ts";
-import { type Damage, type FederationState, isProblem, type MirrorWithFiles, STATE_TEXTS, type StateItem } from "./archive-state.ts";
+import {
+  type Damage,
+  type FederationState,
+  isProblem,
+  type MirrorWithFiles,
+  STATE_TEXTS,
+  type StateItem,
+} from "./archive-state.ts";
 import { commandsFor } from "./commands.ts";
 import { copyItems, peerItems } from "./federation-items.ts";
 import { backupItems, bucketItems, certificateItems, damagedItems, nodeItem, replayItems } from "./node-items.ts";
@@ -95,8 +102,7 @@ function link(path: string, { text }: { readonly text: string }): Html {
 function section({ heading, items, empty, howToChange }: Section, language: Language): Html {
   // The details of items that need attention are at the top of the page.
   const rows = items.map(
-    (item) =>
-      html`<li>${itemSummary(item)}${isProblem(item.level) ? undefined : itemDetails(item, language)}</li>`,
+    (item) => html`<li>${itemSummary(item)}${isProblem(item.level) ? undefined : itemDetails(item, language)}</li>`,
   );
   return html`<section><h2>${heading}</h2>
 ${rows.length === 0 ? html`<p class="empty">${empty}</p>` : html`<ul class="plain changes">${rows}</ul>`}${howToChange}</section>`;

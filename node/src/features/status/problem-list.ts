@@ -81,10 +81,17 @@ export class ProblemList {
     const nowMs = this.#parts.monotonicMs();
     const sinceMs = (code: string) => this.#sinceMs.get(code) ?? nowMs;
     this.#sinceMs = new Map(problems.map(({ code }) => [code, sinceMs(code)]));
-    return { problems: summariesOf(problems).filter(({ code }) => !PASSING.has(code) || nowMs - sinceMs(code) >= SETTLE_MS) };
+    return {
+      problems: summariesOf(problems).filter(({ code }) => !PASSING.has(code) || nowMs - sinceMs(code) >= SETTLE_MS),
+    };
   }
 
-  async #itemsOf(name: string, source: BoundSource, language: Language, signal: AbortSignal): Promise<readonly StateItem[]> {
+  async #itemsOf(
+    name: string,
+    source: BoundSource,
+    language: Language,
+    signal: AbortSignal,
+  ): Promise<readonly StateItem[]> {
     try {
       const items = await unlessAborted(Promise.resolve(source()), signal);
       this.#failing.delete(name);

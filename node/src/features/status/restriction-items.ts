@@ -12,7 +12,10 @@ import { withdrawnPagesPath } from "../withdrawn-pages/pages.ts";
 import { STATE_TEXTS, type StateItem, stepAt } from "./archive-state.ts";
 import type { ProblemSource } from "./problems.ts";
 
-export const settingProblems: ProblemSource<Pick<ArchiveServices, "settings">> = ({ settings }, { state, language }) => {
+export const settingProblems: ProblemSource<Pick<ArchiveServices, "settings">> = (
+  { settings },
+  { state, language },
+) => {
   const { config, invalid } = STATE_TEXTS[language];
   const page = state();
   const effectOf = ({ closedCollections, disablesRole }: ConfigProblem): string => {

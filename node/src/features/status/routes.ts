@@ -2,6 +2,7 @@
 
 import type { FastifyPluginAsync } from "fastify";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
+import { languageOf } from "../../web/requests/language.ts";
 import { pageRoute } from "../../web/requests/page-routes.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { sendPage } from "../../web/responses/send-page.ts";

@@ -19,7 +19,7 @@ export const de: typeof en = {
     collections: "Sammlungen",
     search: "Suche",
     collecting: "Crawls und Quellen",
-    federation: "Partner und Kopien",
+    federation: "Partnerarchive und Kopien",
     backups: "Sicherungen",
     replicas: "Lesereplikate",
     configuration: "Konfiguration",

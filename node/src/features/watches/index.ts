@@ -1,7 +1,9 @@
 /** Watches: feeds of the changes of a page and of new matches of a search, and notifications about both for staff. */
+
 import { dataFiles } from "../../platform/config/data-files.ts";
 import type { Core, Feature } from "../feature.ts";
 import { feedRoutes } from "./feed-routes.ts";
+import { watchProblems } from "./problems.ts";
 import { watchPageRoutes } from "./routes.ts";
 import { Watcher, type WatcherParts } from "./watcher.ts";
 
@@ -9,6 +11,7 @@ type Needs = Pick<Core, "config" | "services" | "access" | "logger">;
 
 export const WATCHES = {
   pages: [watchPageRoutes, feedRoutes],
+  problems: { watches: watchProblems },
   create({ config, services, access, logger }: Needs, channels: WatcherParts["channels"]) {
     const file = dataFiles(config.dataDir).watches;
     const nowMs = () => Date.now();

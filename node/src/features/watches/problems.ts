@@ -17,5 +17,11 @@ export const watchProblems: ProblemSource<Needs> = ({ settings, staffWatches }, 
     if (problems.length === 0) return [];
     const { card, states } = TEXTS[language];
     const name = `${card.title}: ${watch.name}`;
-    return { name, path: WATCHES_PATH, state: states.problem, level: "watch-failing", reason: inEnglish(problems.join("; ")) };
+    return {
+      name,
+      path: WATCHES_PATH,
+      state: states.problem,
+      level: "watch-failing",
+      reason: inEnglish(problems.join("; ")),
+    };
   });

@@ -114,6 +114,5 @@ export function addCopies(node: WithPeers) {
     /** For files from crawls and sources. The archive owns them like uploads, even if a policy had copied them before. */
     owned: exceptIntoMirrors(sync.keeping.owning(services), services.collectionList),
     mirrorFiles: async (name: string) => mirrors.indexFilesOf(name) ?? sync.mirrors.filesOf(name),
-    mirrorStatuses: async () => (await mirrors.service.list(state.draining)).map((one) => one.status),
   };
 }

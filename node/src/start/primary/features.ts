@@ -1,4 +1,5 @@
 /** The fourth stage of a primary: the crawler and the outer features. */
+
 import type { CrawlService } from "../../collect/crawl/crawl-service.ts";
 import { createCrawls } from "../../collect/crawl/crawls.ts";
 import { createCrawlMetrics } from "../../collect/crawl/lifecycle/metrics.ts";
@@ -9,10 +10,13 @@ import { CHECKS } from "../../features/checks/index.ts";
 import { COVERAGE } from "../../features/coverage/index.ts";
 import type { Core } from "../../features/feature.ts";
 import { NOTIFICATIONS } from "../../features/notifications/index.ts";
+import { problemSources } from "../../features/problems.ts";
 import { SOURCES } from "../../features/sources/index.ts";
+import { createProblemMetrics } from "../../features/status/metrics.ts";
+import { ProblemList } from "../../features/status/problem-list.ts";
 import { THUMBNAILS } from "../../features/thumbnails/index.ts";
 import { WATCHES } from "../../features/watches/index.ts";
-import type { PublicAppOptions } from "../apps/public-app.ts";
+import { featureOptions, type PublicAppOptions } from "../apps/public-app.ts";
 import { openOwnReplaySource, openReplaySource } from "../apps/replay-source.ts";
 import { createBrowsers } from "../create-browsers.ts";
 import { admission } from "../listeners.ts";
@@ -21,7 +25,7 @@ import type { WithCopies } from "./copies.ts";
 
 export type WithFeatures = ReturnType<typeof addFeatures>;
 
-/** @param routes - for the browsers that open archived pages; not called before the start */
+/** @param routes - for the browsers that open archived pages, and for the list of problems; not called before the start */
 export function addFeatures(node: WithCopies, routes: () => Omit<PublicAppOptions, "listener">) {
   const { loaded, config, logger, registry, state, nodeId, services, secrets, archiveUid, peers, gossip } = node;
   const { settings, edits } = services;
@@ -47,13 +51,17 @@ export function addFeatures(node: WithCopies, routes: () => Omit<PublicAppOption
     intake: checks.services.comparisons.watching(intake),
     metrics: createCrawlMetrics(registry),
   });
+  const problems = new ProblemList({
+    ...{ state, logger, monotonicMs: () => performance.now() },
+    sources: (language, signal) => problemSources(featureOptions(routes()), language, signal),
+  });
+  createProblemMetrics(registry, problems);
   const notifications = NOTIFICATIONS.create(core, async () => ({
-    crawls: await allCrawls(),
+    problems: await problems.read("en"),
+    // The problems include this failure.
+    crawls: await allCrawls().catch(() => []),
     campaigns: campaigns.all(),
-    mirrors: await node.mirrorStatuses(),
-    backup: node.buckets.status().backup,
     copies: await node.copies.alerts.check(),
-    peers: gossip.reports.peers(),
   }));
   const features = {
     campaigns,
@@ -65,5 +73,5 @@ export function addFeatures(node: WithCopies, routes: () => Omit<PublicAppOption
     thumbnails: THUMBNAILS.create(core, () => openOwnReplaySource(routes(), services)),
     watches: WATCHES.create(core, notifications.channels),
   };
-  return { ...node, admitted, browsers, sharing, crawls, features };
+  return { ...node, admitted, browsers, sharing, crawls, features, problems };
 }

@@ -14,7 +14,7 @@ import type { WithFeatures } from "./features.ts";
 
 export interface Reports {
   readonly admin: Parameters<typeof adminListener>[1];
-  readonly archiveState: () => Promise<ArchiveState>;
+  readonly archiveState: () => ArchiveState;
 }
 
 export function createReports(node: WithFeatures, recovery: ReturnType<typeof createPrimaryRecovery>): Reports {
@@ -55,7 +55,7 @@ export function createReports(node: WithFeatures, recovery: ReturnType<typeof cr
           sync: { ...sync, mirrors: { filesOf: mirrorFiles } },
         }),
       crawls: () => crawlsReport({ state, crawls, campaigns, settings, versions: () => delivered?.crawlVersions }),
-      storedStatus: () => crawlStatus(crawls, state),
+      storedStatus: async () => ({ ...(await crawlStatus(crawls, state)), ...(await node.problems.report()) }),
       depart: () => gossip.gossip.departureNotices.depart(),
       reports: {
         peers: () => invitations.addTo(gossip.reports.peers()),
@@ -63,18 +63,13 @@ export function createReports(node: WithFeatures, recovery: ReturnType<typeof cr
         policies: sync.policies,
       },
     },
-    archiveState: async () => ({
+    archiveState: () => ({
       status: status(),
       ...node.peerSettings.current(),
       peerName: peers.names.of,
       peers: gossip.reports.peers(),
       discoveries: gossip.reports.discoveries(),
       policies: sync.policies(),
-      copies: await sync.list(),
-      transfers: await sync.transfers(),
-      mirrors: await Promise.all(
-        (await node.mirrorStatuses()).map(async (one) => ({ status: one, files: await mirrorFiles(one.name) })),
-      ),
       damaged: sync.damaged.hashes,
       configProblems: loaded.problems(),
     }),

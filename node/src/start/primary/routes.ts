@@ -9,7 +9,7 @@ import { createAuthentication, type RecognisedCallers } from "../../web/requests
 import { featureOptions, type PublicAppOptions } from "../apps/public-app.ts";
 import { type CommandHandler, createCommandHandler } from "../control/command-handler.ts";
 import { isMemberProof } from "../control/member-proof.ts";
-import { createWatchedExports } from "../create-identity-exports.ts";
+import { createExports } from "../create-identity-exports.ts";
 import { createReadBalancer } from "../create-read-balancer.ts";
 import { cdxWithHolders } from "../divided-collections.ts";
 import { adminListener, probeListener, readerListeners } from "../listeners.ts";
@@ -80,7 +80,7 @@ export async function createListeners(node: WithFeatures, recovery: ReturnType<t
       free: sync.keeping.free.bind(sync.keeping),
       freed: sync.keeping.freed.bind(sync.keeping),
       handleCommand: (...command) => handleCommand(...command),
-      identityExports: createWatchedExports({ ...node, collectionList: services.collectionList }),
+      identityExports: createExports({ ...node, collectionList: services.collectionList }),
       invitations: node.invitations,
       isTrusted: publishing.ownCollections.isTrusted,
       mirrorFiles: node.mirrorFiles,
@@ -89,6 +89,7 @@ export async function createListeners(node: WithFeatures, recovery: ReturnType<t
       otherArchives: search.otherArchives,
       owner: { kind: config.listen.admin === undefined ? "file" : "kubernetes", archive: config.name },
       policyProgress: sync,
+      problems: node.problems,
       readers: new ReportReaders(),
       recovery: publishing.recovery,
       relayedPeers: () => node.reverse.relay.peers(),

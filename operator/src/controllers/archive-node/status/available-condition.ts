@@ -69,7 +69,7 @@ export function availableCondition(input: AvailableInput, before: ConditionBefor
       "PrimaryUnreachable",
       `${message}: uploads wait; see the Promoted condition${note}`,
     );
-  if (missing === undefined) return servingCondition(observed, message, before);
+  if (missing === undefined) return servingCondition(input, message, before);
   if (observed.pods.some((pod) => pod.name === primary && pod.ready))
     return verdict("Available", "True", "MinimumReplicasAvailable", `${message}; ${missing.why}`);
   const waiting = `${message}: reads are served, but uploads wait for pod ${primary}; ${missing.why}${note}`;
@@ -82,13 +82,20 @@ function restoreProblemText({ backup, hasStartedBefore = false }: AvailableInput
   return problem === undefined ? "" : `; ${problem.message}`;
 }
 
-/** Includes warnings that do not affect serving, such as an unreachable Redis. */
-function servingCondition(observed: ObservedState, message: string, before: ConditionBefore | undefined): Decision {
+/** With a primary of an older release there is no `ProblemFree`, so the message has what the pods report. */
+function servingCondition(
+  { node, observed }: AvailableInput,
+  message: string,
+  before: ConditionBefore | undefined,
+): Decision {
   const reason = "MinimumReplicasAvailable";
   const allReported = observed.pods.every((pod) => reportOf(observed, pod) !== undefined);
   // After an operator restart, the pods have not reported it again yet.
   if (!allReported && before?.reason === reason) return storedOrPending("Available", message);
-  const noted = podResponses(observed).find(({ report }) => report.status.message !== "");
+  const hasList = primaryResponse(node, observed)?.status.problems !== undefined;
+  const noted = podResponses(observed).find(
+    ({ report: { status } }) => status.message !== "" && !(hasList && status.problems !== undefined),
+  );
   const note = noted === undefined ? "" : `; pod ${noted.pod}: ${noted.report.status.message}`;
   return verdict("Available", "True", reason, `${message}${note}${browserText(observed)}`);
 }

@@ -23,6 +23,7 @@ import type { CrawlResults } from "./crawl-results.ts";
 import { crawlsCondition } from "./crawls-condition.ts";
 import { exportCondition } from "./identity-export-condition.ts";
 import type { Peering } from "./peering.ts";
+import { problemsCondition } from "./problems-condition.ts";
 import { replicasCondition } from "./replicas-condition.ts";
 import { sourceConditions } from "./sources.ts";
 import { damageCondition, shrinkMessage, storageCondition } from "./storage-conditions.ts";
@@ -74,6 +75,7 @@ export function decideConditions(input: ConditionInput, before: readonly Conditi
     ...sourceConditions(input, before),
     crawlsCondition(input, before),
     exportCondition(input, before),
+    problemsCondition(input, before),
     ...(input.copies?.conditions ?? []),
     backupRestoredCondition(input, input.storedBackup),
     promotedCondition(input),

@@ -20,6 +20,7 @@ const ANNOUNCED: readonly ArchiveNodeConditionType[] = [
   "FilesDamaged",
   "SourcesAvailable",
   "CrawlsFailed",
+  "ProblemFree",
   "IdentityNotExported",
   "CopiesSufficient",
   "CopyingStopped",
@@ -42,7 +43,7 @@ const BAD_WHEN_TRUE: ReadonlySet<string> = new Set([
 ]);
 
 /** Announced when they become False, even at once, and when they recover. */
-const ONLY_PROBLEMS: ReadonlySet<string> = new Set(["CopiesSufficient", "SourcesAvailable"]);
+const ONLY_PROBLEMS: ReadonlySet<string> = new Set(["CopiesSufficient", "SourcesAvailable", "ProblemFree"]);
 
 /** Intermediate steps, which the first `Ready` implies. */
 const STEPS: ReadonlySet<string> = new Set(["StorageReady", "CertificateValid", "ObjectStoreHealthy", "RedisHealthy"]);

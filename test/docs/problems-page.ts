@@ -1,0 +1,28 @@
+/** `docs/reference/problems.md`, from the table of the problems that an archive reports. Pure. */
+import { PROBLEM_KINDS } from "../../node/src/contract/archive-problems.ts";
+import { en } from "../../node/src/features/status/texts.en.ts";
+import { code, GENERATED, page, sentence, table } from "./markdown.ts";
+
+export function problemsPage(): string {
+  const areas = Map.groupBy(Object.entries(PROBLEM_KINDS), ([, { area }]) => area);
+  return page(
+    "# Problems",
+    GENERATED,
+    `The codes of the [problems that an archive reports](../guides/monitoring.md#problems) about itself. An \`error\` means that
+something has failed, or that files are at risk. A \`warning\` is anything else that needs attention. Codes are never
+renamed, and releases add new ones. The operator adds \`browser-pod-failing\` to its condition. For failed requests, see
+[Errors](errors.md).`,
+    ...[...areas].flatMap(([area, kinds]) => [
+      `## ${en.areas[area]}`,
+      table(
+        ["code", "severity", "meaning", "remedy"],
+        kinds.map(([name, { severity, summary, remedy }]) => [
+          code(name),
+          severity,
+          sentence(summary.charAt(0).toUpperCase() + summary.slice(1)),
+          remedy,
+        ]),
+      ),
+    ]),
+  );
+}
