@@ -70,7 +70,7 @@ test("a crawl captures nothing, a source cannot be read, and a watch notifies no
 });
 
 test("another archive fails", async () => {
-  await using site = await startWebsite({ "/cdx": { status: 500, body: "" } });
+  await using site = await startWebsite(() => (_request, response) => response.writeHead(500).end());
   const otherArchives = [{ id: "old", name: "Old archive", protocol: "cdx", url: `${site.url}/cdx` }];
   await using node = await startWithConfig({ collections: [DEFAULT], otherArchives });
   await sendNodeCommand(node.dataDir, "other-archive-check", { id: "old" });
@@ -82,13 +82,13 @@ test("another archive fails", async () => {
 test("the copy map of a holder is red", async () => {
   await using cleanUp = new AsyncDisposableStack();
   const { owner, holder } = await MirrorArchive.startAll(cleanUp, "owner", "holder");
-  await owner.declare({ name: "town", minCopies: 3 });
+  await owner.declare({ name: "town", copies: { minCopies: 3, targetCopies: 3, maxCopies: 3 } });
   await owner.upload("town", sampleFile({ name: "town", pages: 1 }));
   await holder.addMirror("town", owner);
   expect(await appears(holder.node, "mirror-at-risk")).toMatchObject({ severity: "error" });
   expect((await (await holder.user()).get("/state")).text).toContain('data-problem="mirror-at-risk"');
   await appears(owner.node, "copies-unattainable");
-  await owner.declare({ name: "town", minCopies: 2 });
+  await owner.declare({ name: "town", copies: { minCopies: 2, targetCopies: 3, maxCopies: 3 } });
   await clears(holder.node, "mirror-at-risk");
   await clears(owner.node, "copies-unattainable");
 });

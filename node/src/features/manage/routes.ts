@@ -1,5 +1,5 @@
 /** `/manage`: the start page for the archive's staff. */
-import type { FastifyPluginAsync } from "fastify";
+import type { FastifyPluginAsync, FastifyRequest } from "fastify";
 import { hasRole } from "../../archive/caller.ts";
 import { DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
 import { appearanceOf } from "../../web/requests/appearance.ts";
@@ -21,7 +21,7 @@ export const managePageRoutes: FastifyPluginAsync<FeatureOptions> = async (app, 
     const isAdministrator = hasRole(callerOf(request), "administrator");
     // Users must be able to log out even when a part of the node fails.
     const hasOverview = isAdministrator && isPrimary;
-    const overview = hasOverview ? await readOverview(options).catch(() => undefined) : undefined;
+    const overview = hasOverview ? await readOverview(request, options).catch(() => undefined) : undefined;
     const problems = hasOverview ? await options.problems.read("en") : [];
     return sendPage(reply, (language) => {
       const page = {
@@ -39,7 +39,7 @@ export const managePageRoutes: FastifyPluginAsync<FeatureOptions> = async (app, 
   });
 };
 
-async function readOverview(options: FeatureOptions) {
+async function readOverview(request: FastifyRequest, options: FeatureOptions) {
   const { collectionList, collections } = options.services;
   const totals = await collections.totals();
   const all = collectionList.all();

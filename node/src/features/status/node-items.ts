@@ -1,4 +1,5 @@
 /** Describes the node, its files, backups and keys for the status page and the list of problems. Pure. */
+import type { AdminBackup } from "../../contract/admin-api.ts";
 import type { IdentityExportState } from "../../contract/identity-export.ts";
 import { REPLAY_MODES } from "../../contract/replay-mode.ts";
 import { joined, urlText } from "../../web/ui/elements.ts";
@@ -95,11 +96,14 @@ function latestBackupItems({ status: { backup }, owner }: FederationState, langu
     ],
   };
   if (result !== "Failed" && !message) return [{ ...item, level: result === undefined ? "waiting" : "good" }];
-  const text = `A backup failed: ${message ?? "see the log of the node"}`;
-  const notice =
-    result === "Failed" ? ({ event: "backup-failed", key: `backup ${begun ?? ""}`, text } as const) : undefined;
+  const notice = failureNotice(backup);
   const command = commandsFor(owner).backUp;
   return [{ ...item, level: "backup-failed", reason: reasonOf(message), nextStep: t.step, command, notice }];
+}
+
+function failureNotice({ result, begun = "", message = "see the log of the node" }: AdminBackup): StateItem["notice"] {
+  if (result !== "Failed") return undefined;
+  return { event: "backup-failed", key: `backup ${begun}`, text: `A backup failed: ${message}` };
 }
 
 /** Automatic renewal happens weeks earlier. */

@@ -54,7 +54,7 @@ export class ProblemList {
     const found = await Promise.all(sources.map(([name, source]) => this.#itemsOf(name, source, language, signal)));
     const described = problemsAmong(found.flat());
     // A feature that knows a code describes its problems better than the component's single line.
-    const codes = new Set(described.map(({ code }) => code).filter((code) => code !== "check-failed"));
+    const codes = new Set<ProblemCode>(described.map(({ code }) => code).filter((code) => code !== "check-failed"));
     const reported = this.#parts.state.problems.filter(({ code }) => !codes.has(code));
     return [...reported.map((one) => reportedProblem(one, language)), ...described].sort(
       (one, other) => SEVERITIES.indexOf(one.severity) - SEVERITIES.indexOf(other.severity),
