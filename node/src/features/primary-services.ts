@@ -71,7 +71,7 @@ export interface PrimaryServices {
   readonly problems: Pick<ProblemList, "read">;
   readonly readers: ReportReaders;
   readonly recovery: Pick<Recovery, "restoreFrom" | "status" | "end" | "reopen">;
-  readonly collectionHolders: Pick<Holders, "report" | "admit">;
+  readonly collectionHolders: Pick<Holders, "report" | "admit" | "known" | "custodyNeed" | "admittedUnder">;
   readonly relayedPeers: () => readonly RelayedPeer[];
   readonly restores: Pick<Restores, "begin" | "cancel" | "manual">;
   readonly reviews: ReviewService;
