@@ -11,7 +11,7 @@ import { sampleFile } from "../../testkit/uploads.ts";
 import { startWebsite } from "../../testkit/website.ts";
 
 /** Mostly skipped time. */
-const EVENTUALLY = { deadlineMs: 600_000 };
+const EVENTUALLY = { deadlineMs: 180_000 };
 const DEFAULT = { name: "default", access: "Public" };
 let network: TestNetwork;
 beforeAll(async () => {
@@ -58,7 +58,12 @@ test("a collection that is removed from the configuration hides its files", asyn
 
 test("a crawl captures nothing, a source cannot be read, and a watch notifies nobody", async () => {
   await using site = await startWebsite({ "/": "<p>a page</p>" });
-  const crawlOf = (name: string, path: string) => ({ name, seeds: [site.url + path], delayMs: 0 });
+  const crawlOf = (name: string, path: string) => ({
+    name,
+    collection: "default",
+    seeds: [site.url + path],
+    delayMs: 0,
+  });
   const sources = [{ name: "lost", collection: "default", from: { urls: [`${site.url}/absent.warc`] } }];
   const broken = { crawls: [crawlOf("moved", "/missing")], sources, watches: [{ name: "moss", query: "moss" }] };
   await using node = await startWithConfig({ collections: [DEFAULT], ...broken }, { metrics: true });
@@ -81,14 +86,14 @@ test("another archive fails", async () => {
 
 test("the copy map of a holder is red", async () => {
   await using cleanUp = new AsyncDisposableStack();
-  const { owner, holder } = await MirrorArchive.startAll(cleanUp, "owner", "holder");
+  const { owner, holder, third } = await MirrorArchive.startAll(cleanUp, "owner", "holder", "third");
   await owner.declare({ name: "town", copies: { minCopies: 3, targetCopies: 3, maxCopies: 3 } });
   await owner.upload("town", sampleFile({ name: "town", pages: 1 }));
   await holder.addMirror("town", owner);
   expect(await appears(holder.node, "mirror-at-risk")).toMatchObject({ severity: "error" });
   expect((await (await holder.user()).get("/state")).text).toContain('data-problem="mirror-at-risk"');
   await appears(owner.node, "copies-unattainable");
-  await owner.declare({ name: "town", copies: { minCopies: 2, targetCopies: 3, maxCopies: 3 } });
+  await third.addMirror("town", owner);
   await clears(holder.node, "mirror-at-risk");
   await clears(owner.node, "copies-unattainable");
 });

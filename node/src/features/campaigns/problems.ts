@@ -5,7 +5,7 @@ import type { Language } from "../../web/ui/language.ts";
 import { campaignPath } from "../../web/ui/paths.ts";
 import type { StateItem } from "../status/archive-state.ts";
 import type { ProblemSource } from "../status/problems.ts";
-import { CAMPAIGN_TEXTS } from "./campaign-items.ts";
+import { CAMPAIGN_TEXTS, isActive } from "./campaign-items.ts";
 import { campaignStateItems } from "./list-page.ts";
 import type { CampaignLists } from "./listed.ts";
 
@@ -19,8 +19,8 @@ export const campaignProblems: ProblemSource<{ readonly campaigns: CampaignLists
 
 /** This archive reports its own obstacle with the cause. */
 function idleParticipants(status: CampaignStatus, language: Language): readonly StateItem[] {
-  const { name, role, self, ended, progress } = status;
-  if (role !== "owner" || ended !== undefined || progress?.state !== "running") return [];
+  const { name, role, self, progress } = status;
+  if (role !== "owner" || progress === undefined || !isActive(status)) return [];
   const t = CAMPAIGN_TEXTS[language];
   return progress.participants
     .filter(({ nodeId, state }) => nodeId !== self && (state === "hindered" || state === "silent"))

@@ -26,6 +26,7 @@ import type { PeerMarks } from "../../archive/settings/peer-marks.ts";
 import type { Settings } from "../../archive/settings/settings.ts";
 import type { FileEvents } from "../../archive/storage/file-events.ts";
 import type { LostObjects } from "../../archive/storage/lost-objects.ts";
+import { Trash } from "../../archive/trash/trash.ts";
 import { type Hiding, hiddenCaptures, hidingOf } from "../../archive/withdrawals/hidden-captures.ts";
 import { previewHidden } from "../../archive/withdrawals/hidden-preview.ts";
 import { type OtherCollections, otherCollections } from "../../archive/withdrawals/other-collections.ts";
@@ -84,14 +85,18 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
   const stored = storedFiles(engines);
   const blobs = blobQueries(engines);
   const ofCaptures = captureServices(engines, scopeOf);
+  const trash = new Trash({ ...engines, write: (change) => guardWrite(engines, change) });
   const others = otherCollections({
     captures: index,
     withdrawnIn: (collection) => withdrawnIn(engines.withdrawnPages, collection),
-    holds: async (collection, hash, signal) => (await index.read("blob", { collection, hash }, signal)) !== undefined,
+    holds: async (collection, hash, signal) =>
+      ((await index.read("blob", { collection, hash }, signal)) ?? (await trash.file({ collection, hash }))) !==
+      undefined,
   });
   return {
     ...createUploads(engines),
-    withdrawals: withdrawalService(engines, others),
+    withdrawals: withdrawalService(engines, others, trash),
+    trash,
     withdrawnPages: pageWithdrawalService(engines, others),
     blobs,
     collections: createTotals(
@@ -166,8 +171,8 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
  */
 const TEXT_REMOVAL_MS = 20_000;
 
-function withdrawalService(engines: Engines, others: OtherCollections): WithdrawalService {
-  const { index, ingest, fullText } = engines;
+function withdrawalService(engines: Engines, others: OtherCollections, trash: Trash): WithdrawalService {
+  const { index, fullText } = engines;
   return {
     withdrawnAt: async (collection, hash, signal) =>
       (await index.read("withdrawn", { collection, hash }, signal))?.withdrawnAt,
@@ -180,7 +185,7 @@ function withdrawalService(engines: Engines, others: OtherCollections): Withdraw
     withdraw: (collection, hash, signal, options) =>
       guardWrite(engines, async () => {
         const remainsAt = await sourceOf(engines, hash);
-        const withdrawn = await ingest.withdraw({ collection, hash }, options);
+        const withdrawn = await trash.withdraw({ collection, hash }, options);
         if (withdrawn === undefined) return undefined;
         const { sequence, withdrawnAt } = withdrawn;
         return { withdrawnAt, isTextOut: await isTextOut(fullText, sequence, signal), ...(remainsAt && { remainsAt }) };

@@ -50,5 +50,5 @@ test("unknown codes and severities of a newer pod count as errors, in a message 
     message: "x".repeat(512),
   }));
   const { status, message = "" } = condition(statusOf(reporting(...many)), "ProblemFree") ?? {};
-  expect([status, message.includes("new-127"), message.length < 3_100]).toEqual(["False", true, true]);
+  expect([status, message.includes("; new-30;"), message.length <= 1_024]).toEqual(["False", true, true]);
 });

@@ -6,8 +6,9 @@ import { type Decision, storedOrPending, verdict } from "./verdict.ts";
 
 const TYPE = "ProblemFree";
 /** Problems beyond this length are named by their codes only. */
-const DETAIL_CHARS = 1_500;
-const MESSAGE_CHARS = 3_000;
+const DETAIL_CHARS = 600;
+/** With its last words, the message fits the 1,024 characters of a condition. */
+const MESSAGE_CHARS = 980;
 
 interface ProblemsInput {
   readonly node: EffectiveNode;
