@@ -15,8 +15,8 @@ import { createWork, type WorkNeeds } from "./work/create-work.ts";
 export const CAMPAIGNS = {
   pages: [campaignPageRoutes],
   apis: [campaignApiRoutes],
-  /** @param hasAllEntries - false while the operator has not delivered all seed lists */
   problems: { campaigns: campaignProblems },
+  /** @param hasAllEntries - false while the operator has not delivered all seed lists */
   create(needs: DefinitionNeeds & WorkNeeds, hasAllEntries: () => boolean) {
     const { services, peers, nodeId, state } = needs;
     const measured = (name: string): Measured | undefined => work.measured(name);
