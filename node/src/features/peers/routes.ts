@@ -17,7 +17,7 @@ import { peerPath } from "../../web/ui/paths.ts";
 import type { FeatureOptions } from "../options.ts";
 import { REVIEW } from "../previews/pages.ts";
 import { sendReview } from "../previews/send-review.ts";
-import { readFederationState } from "../status/routes.ts";
+import { readFederationState } from "../status/read-state.ts";
 import { PEER_TEXTS, type Refusal } from "./forms.ts";
 import { PEER_OPERATIONS } from "./operations.ts";
 import { confirmationPage, type FormState, type PeerPage, peerPage, peersPage } from "./pages.ts";
