@@ -1,10 +1,12 @@
 /** Campaigns: crawls of many sites, which several archives divide among themselves. */
+
 import type { Measured } from "../../protocol/campaign-messages.ts";
 import type { Feature, PeerRoutes } from "../feature.ts";
 import { campaignApiRoutes } from "./api.ts";
 import { CampaignConsole } from "./console/campaign-console.ts";
 import { createDefinitions, type DefinitionNeeds } from "./definitions/create-definitions.ts";
 import { campaignDefinitionRoutes } from "./definitions/peer-api.ts";
+import { campaignProblems } from "./problems.ts";
 import { createReports } from "./reports/create-reports.ts";
 import { campaignReportRoutes } from "./reports/peer-api.ts";
 import { campaignPageRoutes } from "./routes.ts";
@@ -13,6 +15,7 @@ import { createWork, type WorkNeeds } from "./work/create-work.ts";
 export const CAMPAIGNS = {
   pages: [campaignPageRoutes],
   apis: [campaignApiRoutes],
+  problems: { campaigns: campaignProblems },
   /** @param hasAllEntries - false while the operator has not delivered all seed lists */
   create(needs: DefinitionNeeds & WorkNeeds, hasAllEntries: () => boolean) {
     const { services, peers, nodeId, state } = needs;

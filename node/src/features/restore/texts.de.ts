@@ -43,6 +43,6 @@ export const de: typeof en = {
     hint: "Sie kommt mit ihren letzten Regeln zurück. Zuvor zurückgezogene Dateien und Seiten bleiben zurückgezogen. Jeder Spiegel öffnet wieder, sobald sein Archiv zustimmt.",
     recover: "Sammlung zurückholen",
     recoverFile: "Zurückholen",
-    columns: ["Datei", "Zurückgezogen", "Aktion"],
+    columns: ["Datei und Tag der Rücknahme", "Aktion"],
   },
 };

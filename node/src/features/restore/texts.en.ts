@@ -38,6 +38,6 @@ export const en = {
     hint: "It comes back with its last rules. Files and pages that were withdrawn before stay withdrawn. Each mirror opens again when its holder agrees.",
     recover: "Recover collection",
     recoverFile: "Recover",
-    columns: ["File", "Withdrawn", "Action"],
+    columns: ["File and day of withdrawal", "Action"],
   },
 };
