@@ -3,6 +3,7 @@
  *
  * @module-tag system
  */
+import { randomBytes } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { expect, test } from "vitest";
 import { restrictionsKey } from "../../../node/src/buckets/backup/bucket-layout.ts";
@@ -18,7 +19,7 @@ import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/uploads.
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const SOON = { deadlineMs: 60_000 };
-const fileOf = (name: string) => sampleFile({ name, pages: 1 });
+const fileOf = (name: string) => sampleFile({ name, pages: 1, padding: randomBytes(20_000) });
 const [early, late, back, erased, paper] = [
   fileOf("early"),
   fileOf("late"),

@@ -22,7 +22,7 @@ export const de: typeof en = {
     "other-copies": () =>
       "Spiegel bei Archiven, denen Sie nicht vertrauen, werden unter Umständen geschlossen. Kopien außerhalb von Spiegeln bleiben bestehen.",
     "kept-in-trash": () =>
-      "Der Inhalt bleibt 30 Tage im Papierkorb und lässt sich wiederherstellen. Vorher wird hier nichts endgültig gelöscht.",
+      "Der Inhalt lässt sich 30 Tage lang aus dem Papierkorb wiederherstellen und wird erst dann endgültig gelöscht. Sicherungen enthalten die Dateien, bis sie ablaufen.",
     "bytes-erased": () =>
       "Die Dateien werden gelöscht, sofern keine andere Sammlung sie enthält und sie nicht in einer Quelle belassen sind. Sicherungen enthalten sie, bis sie ablaufen.",
     "bytes-remain": (source) =>

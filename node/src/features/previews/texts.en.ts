@@ -11,7 +11,8 @@ const notes: Readonly<Record<EffectNote["code"], (subject: string) => string>> =
   "files-restricted": () =>
     "The stored files keep hidden captures. Only logged-in users can download these files, and only custodians can copy them.",
   "other-copies": () => "Mirrors at archives that you do not trust may close. Copies outside of mirrors stay.",
-  "kept-in-trash": () => "It stays in the trash for 30 days, and can be restored. Nothing is erased here before that.",
+  "kept-in-trash": () =>
+    "It can be restored from the trash for 30 days, and is erased only then. Backups keep the files until the backups expire.",
   "bytes-erased": () =>
     "The files are erased, unless another collection has them or they stay in place at a source. Backups keep them until the backups expire.",
   "bytes-remain": (source) =>

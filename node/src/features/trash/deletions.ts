@@ -9,7 +9,8 @@ export const INTO_TRASH = Type.Boolean({
 /** @param effects - of erasing it at once */
 export function withTrash(effects: Previewed, trash: boolean | undefined): Previewed {
   if (trash !== true) return effects;
-  return { ...effects, notes: [{ code: "kept-in-trash" }, ...(effects.notes ?? [])], canUndo: true };
+  const others = effects.notes?.filter(({ code }) => code !== "bytes-erased") ?? [];
+  return { ...effects, notes: [{ code: "kept-in-trash" }, ...others], canUndo: true };
 }
 
 /** It is hidden already, so only its bytes are lost. */

@@ -1,6 +1,7 @@
 /** The trash, the confirmation of an erasure, and the choice between the two on other pages. Pure. */
 import type { TrashItem } from "../../archive/trash/trash.ts";
 import { formTokenField, joined, successNotice, urlText } from "../../web/ui/elements.ts";
+import { entryList, type ListedEntry } from "../../web/ui/entries.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Catalog, Language } from "../../web/ui/language.ts";
@@ -28,14 +29,14 @@ interface TrashPage {
 export function trashPage({ items, done, formToken }: TrashPage, language: Language): string {
   const t = TEXTS[language];
   const newest = items.toSorted((one, other) => other.deletedAt.localeCompare(one.deletedAt)).slice(0, MAX_LISTED);
-  const list = html`<ul class="plain trash">${newest.map((item) => listItem(item, formToken, language))}</ul>`;
+  const entries = newest.map((item) => entryOf(item, formToken, language));
   const main = html`<h1>${t.card.title}</h1>${done && successNotice(t.done[done])}<p>${t.introduction}</p>
-${items.length === 0 ? html`<p class="empty">${t.empty}</p>` : list}
+${entryList(entries, t.empty)}
 ${items.length > MAX_LISTED ? html`<p class="hint">${t.more(MAX_LISTED)}</p>` : undefined}`;
   return pageOf({ language, title: t.card.title, main, query: "" });
 }
 
-function listItem(item: ListedItem, formToken: string, language: Language): Html {
+function entryOf(item: ListedItem, formToken: string, language: Language): ListedEntry {
   const t = TEXTS[language];
   const { date } = FORMATS[language];
   const { collection, hash } = item;
@@ -43,9 +44,11 @@ function listItem(item: ListedItem, formToken: string, language: Language): Html
   const erasePath = `${TRASH_PATH}/erase?collection=${collection}${hash === undefined ? "" : `&hash=${hash}`}`;
   const restore = html`<button class="minor" name="action" value="restore" aria-label="${t.restore}: ${name}">${t.restore}</button>`;
   const erase = html`<a class="button minor danger" href="${erasePath}" aria-label="${t.erase}: ${name}">${t.erase}</a>`;
-  return html`<li><div><b>${urlText(name)}</b>
-<span class="facts">${joined([factsOf(item, language), t.deleted(date(item.deletedAt)), t.keptUntil(date(item.eraseAt))])}</span></div>
-<form method="post" action="${TRASH_PATH}">${itemFields(item, formToken)}${item.mayRestore ? restore : undefined}${item.mayErase ? erase : undefined}</form></li>`;
+  return {
+    title: name,
+    facts: [[factsOf(item, language), t.deleted(date(item.deletedAt)), t.keptUntil(date(item.eraseAt))]],
+    actions: html`<form class="entry-actions" method="post" action="${TRASH_PATH}">${itemFields(item, formToken)}${item.mayRestore ? restore : undefined}${item.mayErase ? erase : undefined}</form>`,
+  };
 }
 
 export function erasurePage(item: TrashItem, formToken: string, language: Language): string {
@@ -63,7 +66,7 @@ export function trashChoice(language: Language, isTrash = true): Html {
   const t = TEXTS[language].choice;
   const option = (value: boolean, { title, text }: typeof t.trash) =>
     html`<label class="tick"><input type="radio" name="trash" value="${String(value)}"${value === isTrash ? html` checked` : undefined}><span><b>${title}</b> <span class="hint">${text}</span></span></label>`;
-  return html`<fieldset><legend>${t.legend}</legend>${option(true, t.trash)}${option(false, t.erase)}</fieldset>`;
+  return html`<fieldset class="trash-choice"><legend>${t.legend}</legend>${option(true, t.trash)}${option(false, t.erase)}</fieldset>`;
 }
 
 const nameOf = ({ collection, hash, filename }: TrashItem): string => filename ?? hash ?? collection;
