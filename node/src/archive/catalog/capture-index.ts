@@ -10,6 +10,7 @@ import { timeoutWithoutPauses } from "../../platform/lifecycle/pauses.ts";
 import { THREAD_IDLE_MS, WorkerCalls } from "../../platform/threads/worker-calls.ts";
 import { holdOpen } from "../storage/database.ts";
 import { StorageError } from "../storage/errors.ts";
+import { isTrash } from "../trash/trashed-files.ts";
 import type {
   CatalogFiles,
   CatalogReads,
@@ -106,6 +107,13 @@ export class CaptureIndex implements CaptureReader {
 
   /** Durable when it returns. @throws {StorageError} `INDEX_SLOW` and those of the volume; nothing is committed */
   async commit(commit: Commit): Promise<Committed> {
+    // An entry in the trash is the first step of a withdrawal.
+    return isTrash(commit.entry.collection)
+      ? withReserve(this.#file, () => this.#commit(commit))
+      : this.#commit(commit);
+  }
+
+  async #commit(commit: Commit): Promise<Committed> {
     const { journalEnd } = commit;
     if (journalEnd === undefined) return this.#commits.commit(commit);
     return this.#write((limit) => this.#checked(this.#writer).call("restore", { ...commit, journalEnd }, limit));
