@@ -14,7 +14,7 @@ import type { Refusal } from "../peers/forms.ts";
 import { refusalOf } from "../peers/refusals.ts";
 import { REVIEW } from "../previews/pages.ts";
 import { sendReview } from "../previews/send-review.ts";
-import { readFederationState } from "../status/routes.ts";
+import { readFederationState } from "../status/read-state.ts";
 import { POLICY_TEXTS, sentFields } from "./forms.ts";
 import { POLICY_OPERATIONS } from "./operations.ts";
 import { type PoliciesPage, type PolicyPage, policiesPage, policyPage } from "./pages.ts";
