@@ -9,7 +9,7 @@ import type { OriginService } from "./captures/captured-origins.ts";
 import type { CatalogBlob, DigestCounts } from "./catalog/blob-row.ts";
 import type { CaptureOfPeer, HeldFile, LocalCapture, SameName } from "./catalog/calls.ts";
 import type { FilesInput } from "./catalog/files-by-time.ts";
-import type { ChecksumService } from "./checksums/checksums.ts";
+import type { ChecksumThread } from "./checksums/checksums.ts";
 import type { CollectionList } from "./collections/collection-list.ts";
 import type { TotalsService } from "./collections/collection-totals.ts";
 import type { MirrorStates } from "./collections/mirror-states.ts";
@@ -299,7 +299,7 @@ export interface ArchiveServices {
   readonly nameConflictOf: NameCheck;
   readonly mirrorStates: MirrorStates;
   readonly contents: BlobContents;
-  readonly checksums: ChecksumService;
+  readonly checksums: ChecksumThread;
   readonly packages: PackageService;
   readonly holdings: HoldingQueries;
   readonly cdx: CdxService;

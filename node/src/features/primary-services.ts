@@ -2,48 +2,48 @@
 
 import type { NameCheck } from "../archive/collections/new-collection.ts";
 import type { AuditLog, AuditLogService } from "../archive/edits/audit-log.ts";
-import type { PartialUploadService } from "../archive/ingest/partial-uploads.ts";
+import type { PartialUploads } from "../archive/ingest/partial-uploads.ts";
 import type { Verification } from "../archive/integrity/verify-all.ts";
 import type { BackupsOnDemand } from "../buckets/backup/backups.ts";
 import type { Restores } from "../buckets/backup/restores.ts";
-import type { CrawlService } from "../collect/crawl/crawl-service.ts";
+import type { CrawlLifecycle } from "../collect/crawl/lifecycle/crawl-lifecycle.ts";
 import type { PeerChecks } from "../federation/diagnosis/peer-checks.ts";
 import type { IdentityExports } from "../federation/identity/identity-exports.ts";
 import type { Invitations } from "../federation/invitations/invitations.ts";
 import type { Mirrors } from "../federation/mirrors/follow/mirrors.ts";
 import type { Holders } from "../federation/mirrors/owner/holders.ts";
 import type { Recovery } from "../federation/mirrors/recovery/recovery.ts";
-import type { OtherArchives } from "../federation/other-archives/other-archive.ts";
+import type { OtherArchiveClients } from "../federation/other-archives/clients.ts";
 import type { RelayedPeer } from "../federation/reverse/relay.ts";
 import type { FederationEditors } from "../federation/settings/editors.ts";
 import type { Sync } from "../federation/sync/sync.ts";
 import type { ReportReaders } from "../operations/report-readers.ts";
-import type { ArchiveCopyService } from "./archive-copies/archive-copies.ts";
+import type { ArchiveCopies } from "./archive-copies/archive-copies.ts";
 import type { CampaignConsole } from "./campaigns/console/campaign-console.ts";
-import type { ComparisonService } from "./checks/comparisons.ts";
-import type { MissingFetchService } from "./checks/missing-fetches.ts";
-import type { ReviewService } from "./checks/reviews.ts";
+import type { Comparisons } from "./checks/comparisons.ts";
+import type { MissingFetches } from "./checks/missing-fetches.ts";
+import type { Reviews } from "./checks/reviews.ts";
 import type { CollectionOwner } from "./collection-settings/pages.ts";
 import type { CopyService } from "./copies/service.ts";
-import type { CoverageService } from "./coverage/coverage-service.ts";
+import type { CoverageChecks } from "./coverage/coverage-checks.ts";
 import type { NotificationService } from "./notifications/service.ts";
 import type { SourceService } from "./sources/source-service.ts";
 import type { ArchiveState } from "./status/archive-state.ts";
-import type { ThumbnailService } from "./thumbnails/thumbnails.ts";
+import type { Thumbnails } from "./thumbnails/thumbnails.ts";
 import type { Watches } from "./watches/service.ts";
 import type { WithdrawalRequestPagesOptions } from "./withdrawal-requests/routes.ts";
 
 export interface PrimaryServices {
-  readonly archiveCopies: ArchiveCopyService;
+  readonly archiveCopies: ArchiveCopies;
   readonly archiveState: () => Promise<ArchiveState>;
   /** Absent if no destination is configured. */
   readonly backups: BackupsOnDemand | undefined;
   readonly campaigns: CampaignConsole;
   readonly changes: AuditLogService & Pick<AuditLog, "page">;
-  readonly comparisons: ComparisonService;
+  readonly comparisons: Comparisons;
   readonly copies: CopyService;
-  readonly coverage: CoverageService;
-  readonly crawls: CrawlService;
+  readonly coverage: CoverageChecks;
+  readonly crawls: CrawlLifecycle;
   readonly federation: FederationEditors & {
     /** The base URL that this archive advertises to peers. */
     readonly address: () => string;
@@ -60,22 +60,22 @@ export interface PrimaryServices {
   readonly isTrusted: (nodeId: string) => boolean;
   readonly mirrorFiles: Sync["mirrors"]["filesOf"];
   readonly mirrors: Mirrors;
-  readonly missingFetches: MissingFetchService;
+  readonly missingFetches: MissingFetches;
   readonly nameConflictOf: NameCheck;
   readonly notifications: NotificationService;
-  readonly otherArchives: OtherArchives;
+  readonly otherArchives: OtherArchiveClients;
   readonly owner: CollectionOwner;
-  readonly partialUploads: PartialUploadService;
+  readonly partialUploads: PartialUploads;
   readonly policyProgress: Pick<Sync, "list" | "policies" | "stopped">;
   readonly readers: ReportReaders;
   readonly recovery: Pick<Recovery, "restoreFrom" | "status" | "end" | "reopen">;
   readonly collectionHolders: Pick<Holders, "report" | "admit">;
   readonly relayedPeers: () => readonly RelayedPeer[];
   readonly restores: Pick<Restores, "begin" | "cancel" | "manual">;
-  readonly reviews: ReviewService;
+  readonly reviews: Reviews;
   readonly sources: SourceService;
   readonly staffWatches: Watches;
-  readonly thumbnails: ThumbnailService;
+  readonly thumbnails: Thumbnails;
   /** Reads all stored files. */
   readonly verify: (signal: AbortSignal) => Promise<Verification>;
   /** The URL of this archive's web pages. */

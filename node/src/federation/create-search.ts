@@ -29,7 +29,6 @@ import { PeerReads } from "./captures/peer-reads.ts";
 import { PeerCaptureQueries } from "./captures/query-peers.ts";
 import type { NodeIdentity } from "./identity/node-identity.ts";
 import { OtherArchiveClients } from "./other-archives/clients.ts";
-import type { OtherArchives } from "./other-archives/other-archive.ts";
 import { nearestOfOtherArchives, withOtherArchives } from "./other-archives/other-captures.ts";
 import { ReaderLookups } from "./other-archives/reader-lookups.ts";
 import type { PeerCalls, PeerDirectory } from "./peers/peer-calls.ts";
@@ -83,7 +82,7 @@ export interface SearchComponents {
   readonly ownCaptures: ArchiveServices["captures"];
   readonly mementos: CaptureSearchService;
   /** The archives that speak Memento or CDX. */
-  readonly otherArchives: OtherArchives;
+  readonly otherArchives: OtherArchiveClients;
   /** Opens their capture of a resource of a public page, for copying it into this archive. */
   readonly ofOtherArchives: (
     wanted: { readonly url: string; readonly timestamp: string },

@@ -1,12 +1,15 @@
 /** Adds failed crawls to the status of the admin port. Crawl objects have a status of their own. */
-import type { CrawlService } from "../collect/crawl/crawl-service.ts";
+import type { CrawlLifecycle } from "../collect/crawl/lifecycle/crawl-lifecycle.ts";
 import { failedCrawlsReport } from "../collect/crawl/lifecycle/failed-crawls.ts";
 import type { AdminStatus } from "../contract/admin-api.ts";
 import { isCrawlObject } from "../contract/crawls-report.ts";
 import type { NodeState } from "../platform/lifecycle/node-state.ts";
 
 /** Never rejects, because the operator delivers documents only to a pod that reports its status. */
-export async function crawlStatus(crawls: CrawlService, state: NodeState): Promise<Pick<AdminStatus, "failedCrawls">> {
+export async function crawlStatus(
+  crawls: CrawlLifecycle,
+  state: NodeState,
+): Promise<Pick<AdminStatus, "failedCrawls">> {
   // The crawls are loaded once, which must not happen before lost ones are recovered.
   if (state.phase === "Starting") return {};
   const all = await crawls.all().catch(() => undefined);

@@ -1,6 +1,7 @@
 /** Connects thumbnails to replay, to the crawls that share their browsers, and to their setting. */
+
 import type { ArchiveServices } from "../archive/archive.ts";
-import type { CrawlService } from "../collect/crawl/crawl-service.ts";
+import type { CrawlLifecycle } from "../collect/crawl/lifecycle/crawl-lifecycle.ts";
 import { FrontPageThumbnails } from "../features/thumbnails/front-page-thumbnails.ts";
 import { Thumbnails, type ThumbnailsParts } from "../features/thumbnails/thumbnails.ts";
 import type { PublicAppOptions } from "./apps/public-app.ts";
@@ -9,7 +10,7 @@ import { openReplaySource } from "./apps/replay-source.ts";
 interface Parts extends Pick<ThumbnailsParts, "config" | "browsers" | "registry" | "logger"> {
   readonly services: ArchiveServices;
   readonly routes: () => Omit<PublicAppOptions, "listener">;
-  readonly crawls: CrawlService["all"];
+  readonly crawls: CrawlLifecycle["all"];
 }
 
 export function createThumbnails({ routes, crawls, ...parts }: Parts) {

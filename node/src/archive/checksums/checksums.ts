@@ -13,16 +13,6 @@ export interface Checksums {
   readonly sha1: string;
 }
 
-export interface ChecksumService {
-  /**
-   * Returns checksums by hash. Files that are not done after `waitMs` are omitted; reading continues, so a later call
-   * has them.
-   *
-   * @param request - `readsBucket`: include files that are only in a bucket, which may cost money
-   */
-  of(hashes: readonly string[], request: ChecksumRequest, signal: AbortSignal): Promise<ReadonlyMap<string, Checksums>>;
-}
-
 export interface ChecksumRequest {
   readonly waitMs: number;
   readonly readsBucket: boolean;
@@ -46,7 +36,7 @@ export type ChecksumCalls = {
 
 const POLL_MS = 50;
 
-export class ChecksumThread implements ChecksumService {
+export class ChecksumThread {
   readonly #thread: WorkerCalls<ChecksumCalls>;
 
   constructor(data: ChecksumThreadData) {
@@ -54,6 +44,12 @@ export class ChecksumThread implements ChecksumService {
     this.#thread = new WorkerCalls({ url, name: "checksums", workerData: data });
   }
 
+  /**
+   * Returns checksums by hash. Files that are not done after `waitMs` are omitted; reading continues, so a later call
+   * has them.
+   *
+   * @param request - `readsBucket`: include files that are only in a bucket, which may cost money
+   */
   async of(
     hashes: readonly string[],
     { waitMs, readsBucket }: ChecksumRequest,

@@ -28,37 +28,6 @@ export interface PartialUpload extends Pick<UploadOptions, "collection" | "filen
   readonly metadata?: string | undefined;
 }
 
-export interface PartialUploadService {
-  /**
-   * @returns the id of the upload. @throws {StorageError} the volume has no space for it in addition to other active
-   * uploads
-   */
-  create(upload: PartialUpload): Promise<string>;
-  /**
-   * Aborts any running transfer of this upload, whose client has evidently lost the connection.
-   *
-   * @returns the bytes received; if that is all of them, the file is ingested. `undefined` if there is no such upload
-   * @throws {IngestError} the complete file was rejected
-   */
-  status(collection: string, id: string): Promise<{ readonly offset: number; readonly sizeBytes: number } | undefined>;
-  /**
-   * Appends to the upload. After the last byte, it returns once the file is ingested.
-   *
-   * @returns the bytes received; `undefined` if there is no such upload
-   * @throws {IngestError} `OFFSET_MISMATCH`, or why the file is rejected
-   * @throws whatever the body throws; the bytes received so far are kept
-   */
-  append(
-    upload: { readonly collection: string; readonly id: string; readonly offset: number },
-    body: AsyncIterable<Uint8Array>,
-    signal: AbortSignal,
-  ): Promise<number | undefined>;
-  /** What was stored, once the file is ingested. It is kept for at least an hour, but not across a restart. */
-  receiptOf(collection: string, id: string): UploadReceipt | WaczReceipt | undefined;
-  remove(collection: string, id: string): Promise<boolean>;
-  metadataOf(collection: string, id: string): string | undefined;
-}
-
 interface Entry {
   readonly upload: PartialUpload;
   /** Bytes. */
@@ -86,7 +55,7 @@ const SWEEP_MS = 3_600_000;
 const ACTIVE_MS = 15 * 60_000;
 const FILE = /^([0-9a-f-]{36})\./;
 
-export class PartialUploads implements Component, PartialUploadService {
+export class PartialUploads implements Component {
   readonly name = "partial uploads";
   readonly #parts: PartialUploadsParts;
   readonly #entries = new Map<string, Entry>();
@@ -129,6 +98,10 @@ export class PartialUploads implements Component, PartialUploadService {
     }
   }
 
+  /**
+   * @returns the id of the upload. @throws {StorageError} the volume has no space for it in addition to other active
+   * uploads
+   */
   async create(upload: PartialUpload): Promise<string> {
     await this.#parts.intake.checkRoom(upload.sizeBytes + this.#reservedBytes());
     await mkdir(this.#parts.folder, { recursive: true });
@@ -138,6 +111,12 @@ export class PartialUploads implements Component, PartialUploadService {
     return id;
   }
 
+  /**
+   * Aborts any running transfer of this upload, whose client has evidently lost the connection.
+   *
+   * @returns the bytes received; if that is all of them, the file is ingested. `undefined` if there is no such upload
+   * @throws {IngestError} the complete file was rejected
+   */
   async status(collection: string, id: string) {
     const entry = this.#find(collection, id);
     if (entry === undefined) return undefined;
@@ -145,6 +124,13 @@ export class PartialUploads implements Component, PartialUploadService {
     return { offset, sizeBytes: entry.upload.sizeBytes };
   }
 
+  /**
+   * Appends to the upload. After the last byte, it returns once the file is ingested.
+   *
+   * @returns the bytes received; `undefined` if there is no such upload
+   * @throws {IngestError} `OFFSET_MISMATCH`, or why the file is rejected
+   * @throws whatever the body throws; the bytes received so far are kept
+   */
   async append(
     { collection, id, offset }: { readonly collection: string; readonly id: string; readonly offset: number },
     body: AsyncIterable<Uint8Array>,
@@ -166,6 +152,7 @@ export class PartialUploads implements Component, PartialUploadService {
     });
   }
 
+  /** What was stored, once the file is ingested. It is kept for at least an hour, but not across a restart. */
   receiptOf(collection: string, id: string): UploadReceipt | WaczReceipt | undefined {
     return this.#find(collection, id)?.receipt;
   }

@@ -1,5 +1,4 @@
-/** The interface for asking how much the archive has of whole sites, which are named by keys (`site-keys.ts`). */
-import type { Audience } from "./view.ts";
+/** Summaries of what collections hold of the sites of a list. */
 
 export interface PageCapture {
   readonly urlkey: string;
@@ -25,15 +24,4 @@ export interface SiteSummaryRequest {
   readonly collections: readonly string[];
   readonly keys: readonly string[];
   readonly withCaptures: boolean;
-}
-
-export interface SiteSummaries {
-  /** Of the first sites, at least one: as many as fit into the time and size of one call. */
-  readonly of: (request: SiteSummaryRequest, signal: AbortSignal) => Promise<readonly SiteSummary[]>;
-  /** For each site, whether this archive may withhold captures of peers from the audience (`withheld.ts`). */
-  readonly restricted: (
-    keys: readonly string[],
-    audience: Audience,
-    signal: AbortSignal,
-  ) => Promise<readonly boolean[]>;
 }

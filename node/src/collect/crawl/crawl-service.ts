@@ -1,15 +1,11 @@
-/** The crawl operations available to web pages and commands. */
+/** The requests and the status of crawls, as pages and commands use them. */
 
 import type { CrawlProxy } from "../../contract/outgoing-proxy.ts";
 import type { CrawlConfig } from "../../contract/settings/crawls.ts";
 import type { SettingOwner } from "../../contract/settings/kinds.ts";
-import type { SavedSessionService } from "../sessions/saved-sessions.ts";
-import type { UrlListing, UrlQuery } from "./frontier/frontier-urls.ts";
-import type { SeedQuery, SeedResult } from "./frontier/seed-results.ts";
 import type { RunSummary } from "./lifecycle/run-summary.ts";
 import type { CrawlReport } from "./report/crawl-report.ts";
 import type { CrawlProgress, CrawlState } from "./run/crawl-calls.ts";
-import type { SeedPreview } from "./scope/scope-preview.ts";
 
 export interface ProxyRequest {
   /** May contain the user name and the password. */
@@ -117,35 +113,4 @@ export interface CrawlStatus
   readonly timestamp?: string;
   /** Absent until the crawl has started. */
   readonly report?: CrawlReport;
-}
-
-export interface CrawlService {
-  /** Logins that crawls can use. */
-  readonly sessions: SavedSessionService;
-  /**
-   * @returns the id of the crawl
-   * @throws {CrawlError} `SEED_UNUSABLE`, `SETTING_INVALID`, `COLLECTION_UNKNOWN`, `BROWSER_MISSING`, `SESSION_UNKNOWN`, `SESSION_UNUSABLE`
-   */
-  start(request: CrawlRequest, author?: string): Promise<string>;
-  /** Fetches the first seeds and classifies their links. Nothing is stored. @throws {CrawlError} as `start`, and `PREVIEWS_BUSY` */
-  preview(request: CrawlRequest, signal: AbortSignal, editedId?: string): Promise<readonly SeedPreview[]>;
-  /** @returns `undefined` when there is none, or it ended long ago */
-  status(id: string): Promise<CrawlStatus | undefined>;
-  /** Those of users, the newest first, and then the configured ones. */
-  all(): Promise<readonly CrawlStatus[]>;
-  /**
-   * What was fetched always stays in the archive.
-   *
-   * @returns false when there is no crawl with this id
-   * @throws {CrawlError} `SETTING_INVALID`, `CHANGE_REFUSED`
-   */
-  change(id: string, change: CrawlChange, author: string): Promise<boolean>;
-  /** Ends the current run, for the command line. @returns false when there is no crawl with this id */
-  stop(id: string): Promise<boolean>;
-  /** URLs of the current or last run. @returns `undefined` when this volume has no list, as after a restore */
-  urls(name: string, query: UrlQuery, signal: AbortSignal): Promise<UrlListing | undefined>;
-  /** The result of each seed of a run. @returns `undefined` when this volume does not have them */
-  seeds(name: string, query: SeedQuery, signal: AbortSignal): Promise<readonly SeedResult[] | undefined>;
-  /** The last runs that have ended, the newest first. */
-  runs(name: string): Promise<readonly RunSummary[]>;
 }

@@ -12,7 +12,6 @@ import { Scheduler } from "../../platform/scheduling/scheduler.ts";
 import type { BrowserLimit } from "../browser/browser-limit.ts";
 import { SavedSecrets } from "../sessions/saved-secrets.ts";
 import { SavedSessions } from "../sessions/saved-sessions.ts";
-import type { CrawlService } from "./crawl-service.ts";
 import { CrawlUrls } from "./frontier/crawl-urls.ts";
 import { CrawlLifecycle } from "./lifecycle/crawl-lifecycle.ts";
 import { CrawlPasswords } from "./lifecycle/crawl-passwords.ts";
@@ -42,7 +41,7 @@ export interface CrawlsParts
 const RETRY_MS = 30_000;
 
 export interface Crawls extends Component {
-  readonly service: CrawlService;
+  readonly service: CrawlLifecycle;
 }
 
 export function createCrawls(parts: CrawlsParts): Crawls {

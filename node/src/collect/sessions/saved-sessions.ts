@@ -20,21 +20,6 @@ export const SavedSessionSchema = Type.Object({
 export type SavedSession = Static<typeof SavedSessionSchema>;
 export type SessionCondition = SavedSession["condition"];
 
-/** Never returns cookies. */
-export interface SavedSessionService {
-  /**
-   * Replaces the session of this name.
-   *
-   * @param exported - cookies in one of the forms of `cookie-exports.ts`
-   * @param site - where they belong if the export does not say
-   * @throws {CrawlError} `SESSION_MISNAMED`, `SESSION_UNREADABLE`
-   */
-  save(name: string, exported: string, site?: string): Promise<void>;
-  list(): Promise<readonly SavedSession[]>;
-  /** @returns false when there is none of this name */
-  remove(name: string): Promise<boolean>;
-}
-
 const KIND = "login";
 
 export interface SavedSessionsParts {
@@ -44,13 +29,21 @@ export interface SavedSessionsParts {
   readonly changed: () => void;
 }
 
-export class SavedSessions implements SavedSessionService {
+/** Never returns cookies. */
+export class SavedSessions {
   readonly #parts: SavedSessionsParts;
 
   constructor(parts: SavedSessionsParts) {
     this.#parts = parts;
   }
 
+  /**
+   * Replaces the session of this name.
+   *
+   * @param exported - cookies in one of the forms of `cookie-exports.ts`
+   * @param site - where they belong if the export does not say
+   * @throws {CrawlError} `SESSION_MISNAMED`, `SESSION_UNREADABLE`
+   */
   async save(name: string, exported: string, site?: string): Promise<void> {
     if (!Value.Check(CrawlConfigSchema.properties.name, name)) throw new CrawlError("SESSION_MISNAMED", { name });
     const sealed = this.#parts.secrets.seal(JSON.stringify(readSessionState(exported, site)));
@@ -63,6 +56,7 @@ export class SavedSessions implements SavedSessionService {
     this.#parts.changed();
   }
 
+  /** @returns false when there is none of this name */
   async remove(name: string): Promise<boolean> {
     if ((await this.#entry(name)) === undefined) return false;
     await this.#parts.secrets.remove(KIND, [name]);

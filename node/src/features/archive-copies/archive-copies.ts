@@ -11,17 +11,6 @@ import type { CopyStore, SavedCopy } from "./copy-store.ts";
 import { ArchiveCopyError } from "./errors.ts";
 import { LocalRules } from "./local-rules.ts";
 
-/** Callers check that the user may contribute to the collection. All methods throw `ArchiveCopyError`. */
-export interface ArchiveCopyService {
-  /** It survives a restart when this resolves. @param author - as in the audit log */
-  begin(request: CopyRequest, author: string): Promise<ArchiveCopy>;
-  /** The newest first. */
-  all(): readonly ArchiveCopy[];
-  get(id: string): ArchiveCopy;
-  /** Resolves when it has ended. What has arrived is kept. */
-  cancel(id: string): Promise<ArchiveCopy>;
-}
-
 export interface ArchiveCopiesParts extends CopyRunParts {
   readonly store: CopyStore;
   readonly logger: Pick<Logger, "warn">;
@@ -39,7 +28,8 @@ interface Job {
 
 const invalid = (field: string, problem: string) => new ArchiveCopyError("COPY_INVALID", { field, problem });
 
-export class ArchiveCopies implements ArchiveCopyService, Component {
+/** Callers check that the user may contribute to the collection. All methods throw `ArchiveCopyError`. */
+export class ArchiveCopies implements Component {
   readonly name = "copies from other archives";
   readonly #parts: ArchiveCopiesParts;
   /** Oldest first. */
@@ -62,6 +52,7 @@ export class ArchiveCopies implements ArchiveCopyService, Component {
     await Promise.all([...this.#jobs.values()].map(({ ended }) => ended));
   }
 
+  /** It survives a restart when this resolves. @param author - as in the audit log */
   async begin(request: CopyRequest, author: string): Promise<ArchiveCopy> {
     const status = this.#statusOf(request);
     const [active, ended] = [this.all().filter(isCopyActive), this.all().filter((one) => !isCopyActive(one))];
@@ -75,6 +66,7 @@ export class ArchiveCopies implements ArchiveCopyService, Component {
     return this.get(status.id);
   }
 
+  /** The newest first. */
   all(): readonly ArchiveCopy[] {
     return [...this.#jobs.keys()].reverse().map((id) => this.get(id));
   }
@@ -85,6 +77,7 @@ export class ArchiveCopies implements ArchiveCopyService, Component {
     return { ...status, gaps: [...status.gaps], ...(problem !== undefined && { problem }) };
   }
 
+  /** Resolves when it has ended. What has arrived is kept. */
   async cancel(id: string): Promise<ArchiveCopy> {
     const { cancelled, ended } = this.#job(id);
     cancelled.abort();

@@ -5,6 +5,7 @@
  * A checkpoint stores the captures first and the remaining tasks afterwards. After a crash, the tasks since the last one
  * are repeated, and captures that the collection holds are not added again.
  */
+
 import type { IntakeService } from "../../archive/archive.ts";
 import { surt } from "../../archive/captures/surt.ts";
 import { isOfSite, siteKeyOf, withoutStartPage } from "../../archive/catalog/sites/site-keys.ts";
@@ -13,8 +14,9 @@ import { copyCapture } from "../../collect/copied-capture.ts";
 import { type HeldBody, streamOf } from "../../collect/crawl/warc/held-body.ts";
 import { type ArchiveCopy, COPY_LIMITS } from "../../contract/archive-copies.ts";
 import { messageOf } from "../../contract/coded-error.ts";
+import type { OtherArchiveClients } from "../../federation/other-archives/clients.ts";
 import { OtherArchiveError } from "../../federation/other-archives/errors.ts";
-import type { OtherArchive, OtherArchives, OtherRawCapture } from "../../federation/other-archives/other-archive.ts";
+import type { OtherArchive, OtherRawCapture } from "../../federation/other-archives/other-archive.ts";
 import { background } from "../../platform/scheduling/background.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";
 import { CaptureSelection } from "./capture-selection.ts";
@@ -24,7 +26,7 @@ import { ArchiveCopyError } from "./errors.ts";
 import { LocalRules, type LocalRulesParts } from "./local-rules.ts";
 
 export interface CopyRunParts extends LocalRulesParts {
-  readonly archives: Pick<OtherArchives, "get">;
+  readonly archives: Pick<OtherArchiveClients, "get">;
   readonly intake: IntakeService;
   /** For temporary files. */
   readonly incoming: string;

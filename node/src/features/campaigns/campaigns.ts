@@ -12,7 +12,6 @@ import { DefinitionStore } from "./definitions/definition-store.ts";
 import { Follower, type FollowerParts } from "./definitions/follower.ts";
 import { followGuests } from "./definitions/guests.ts";
 import { HeldCampaigns } from "./definitions/held-campaigns.ts";
-import type { CampaignDefinitions } from "./definitions/interfaces.ts";
 import { Publisher, type PublisherParts } from "./definitions/publisher.ts";
 import { CampaignError } from "./errors.ts";
 import { ownerOperations } from "./owner-operations.ts";
@@ -31,7 +30,7 @@ export interface CampaignsParts
 
 export interface ConnectedCampaigns {
   readonly service: Campaigns;
-  readonly definitions: CampaignDefinitions;
+  readonly definitions: HeldCampaigns;
   readonly server: DefinitionServer;
   /** Also those whose entries have no effect now. */
   readonly store: Pick<DefinitionStore, "get" | "wasStored">;

@@ -1,15 +1,16 @@
 /** `GET /api/v1/collections/{collection}/checks`: the check results of crawled pages, as JSON. */
+
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { CollectionName, ProblemReplies } from "../../web/responses/schemas.ts";
-import type { ComparisonService } from "./comparisons.ts";
+import type { Comparisons } from "./comparisons.ts";
 import { ReplayModeSchema } from "./missing-api.ts";
-import type { ReviewService } from "./reviews.ts";
+import type { Reviews } from "./reviews.ts";
 
 export interface CheckRoutesOptions {
-  readonly comparisons: ComparisonService;
-  readonly reviews: ReviewService;
+  readonly comparisons: Comparisons;
+  readonly reviews: Reviews;
 }
 
 const Share = Type.Number({ minimum: 0, maximum: 1 });

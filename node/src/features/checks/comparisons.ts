@@ -33,21 +33,6 @@ import { MAX_SCREENSHOT_DELAY_SECONDS, type PageRef, pageKey, viewOf } from "./p
 
 export type { Comparison };
 
-export interface ComparisonService {
-  /** Those that differ most first. @param crawl - absent: of all crawls */
-  list(collections: readonly string[], crawl?: string): Promise<readonly Comparison[]>;
-  of(page: PageRef): Promise<Comparison | undefined>;
-  /** Returns the pages that the archive still shows, and removes the results of the others. */
-  held<P extends { readonly page: PageRef }>(pages: readonly P[], signal: AbortSignal): Promise<readonly P[]>;
-  /** The crawl's screenshot (PNG) and the replayed page (JPEG). */
-  pictures(page: PageRef, signal: AbortSignal): Promise<Partial<Record<"recorded" | "replayed", Buffer>>>;
-  /** What pages reference, and what they requested when they were last opened in the browser. */
-  readonly missingResources: MissingResourceService;
-  /** Moves a page to the front of the queue. It is opened in the browser even if its crawl used none. */
-  compare(page: PageRef): Promise<void>;
-  isWaiting(page: PageRef): boolean;
-}
-
 /** Serves only the archived sites of one collection to the comparison browser. */
 export interface OpenReplay extends ReplaySource, AsyncDisposable {
   /**
@@ -128,7 +113,7 @@ interface Opened extends Pick<Comparison, "mode" | "difference" | "trouble"> {
 
 const NOT_OPENED: Opened = { requests: [] };
 
-export class Comparisons implements ComparisonService, Component {
+export class Comparisons implements Component {
   readonly name = "comparisons";
   readonly #parts: ComparisonsParts;
   readonly #store: ComparisonStore;
@@ -175,6 +160,7 @@ export class Comparisons implements ComparisonService, Component {
     };
   }
 
+  /** Those that differ most first. @param crawl - absent: of all crawls */
   async list(collections: readonly string[], crawl?: string): Promise<readonly Comparison[]> {
     const all = await this.#store.all();
     return all
@@ -186,6 +172,7 @@ export class Comparisons implements ComparisonService, Component {
     return this.#store.of(page);
   }
 
+  /** Returns the pages that the archive still shows, and removes the results of the others. */
   async held<P extends { readonly page: PageRef }>(pages: readonly P[], signal: AbortSignal): Promise<readonly P[]> {
     const held: P[] = [];
     for (const one of pages) {
@@ -197,6 +184,7 @@ export class Comparisons implements ComparisonService, Component {
     return held;
   }
 
+  /** The crawl's screenshot (PNG) and the replayed page (JPEG). */
   async pictures(page: PageRef, signal: AbortSignal) {
     const checked = (await this.#store.of(page)) ?? page;
     const recorded = (await this.#recorded(checked, "view", signal))?.body;
@@ -204,6 +192,7 @@ export class Comparisons implements ComparisonService, Component {
     return { ...(recorded && { recorded }), ...(replayed && { replayed }) };
   }
 
+  /** What pages reference, and what they requested when they were last opened in the browser. */
   readonly missingResources: MissingResourceService = {
     of: async (view, page, signal) => {
       const { captureLists, missingResources } = this.#parts.services;
@@ -219,6 +208,7 @@ export class Comparisons implements ComparisonService, Component {
     return this.#store.requests(page);
   }
 
+  /** Moves a page to the front of the queue. It is opened in the browser even if its crawl used none. */
   async compare(page: PageRef): Promise<void> {
     await this.#queueFirst(page, true);
   }

@@ -17,12 +17,12 @@ import { periodIn, typedDate } from "../../web/requests/typed-date.ts";
 import { type LookUpOptions, lookUpMissing } from "../../web/responses/look-up-missing.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
 import { CollectionName, ProblemReplies } from "../../web/responses/schemas.ts";
-import type { ComparisonService } from "./comparisons.ts";
+import type { Comparisons } from "./comparisons.ts";
 
 export interface MissingResourcesOptions extends LookUpOptions {
   readonly access: AccessPolicy;
   readonly callerOf: CallerOf;
-  readonly comparisons: ComparisonService;
+  readonly comparisons: Comparisons;
 }
 
 const Query = Type.Object({

@@ -51,18 +51,6 @@ export interface MissingFetch {
   readonly error: string | undefined;
 }
 
-export interface MissingFetchService {
-  /**
-   * Starts fetching a page's missing resources, unless that is already in progress.
-   *
-   * @param networks - networks that the page's site may be in
-   * @throws {CrawlError} `FETCHES_BUSY`, `COLLECTION_UNKNOWN`
-   */
-  fetch(page: PageRef, networks: Networks): void;
-  /** The page's last fetch; `undefined` if there was none recently. */
-  of(page: PageRef): MissingFetch | undefined;
-}
-
 export interface MissingFetchesParts {
   readonly config: NodeConfig;
   readonly collections: () => readonly CollectionConfig[];
@@ -104,7 +92,7 @@ interface Running {
   readonly resources: Map<string, FetchedResource>;
 }
 
-export class MissingFetches implements MissingFetchService, Component {
+export class MissingFetches implements Component {
   readonly name = "missing resources";
   readonly #parts: MissingFetchesParts;
   readonly #fetches = new Map<string, Running>();
@@ -122,6 +110,12 @@ export class MissingFetches implements MissingFetchService, Component {
     await Promise.all(this.#work);
   }
 
+  /**
+   * Starts fetching a page's missing resources, unless that is already in progress.
+   *
+   * @param networks - networks that the page's site may be in
+   * @throws {CrawlError} `FETCHES_BUSY`, `COLLECTION_UNKNOWN`
+   */
   fetch(page: PageRef, networks: Networks): void {
     const key = pageKey(page);
     if (this.#fetches.get(key)?.isOver === false) return;
@@ -139,6 +133,7 @@ export class MissingFetches implements MissingFetchService, Component {
     this.#work.add(work);
   }
 
+  /** The page's last fetch; `undefined` if there was none recently. */
   of(page: PageRef): MissingFetch | undefined {
     const found = this.#fetches.get(pageKey(page));
     return found && { ...found, resources: [...found.resources.values()] };

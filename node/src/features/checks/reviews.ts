@@ -26,15 +26,7 @@ export interface Review extends PageRef {
   readonly reviewedAt: string;
 }
 
-export interface ReviewService {
-  of(page: PageRef): Review | undefined;
-  /** The newest first. */
-  list(collections: readonly string[]): readonly Review[];
-  /** @param review - absent: the capture counts as not reviewed. Durable when it resolves. */
-  set(page: PageRef, review: Pick<Review, "verdict" | "note"> | undefined, author: string): Promise<void>;
-}
-
-export class Reviews implements ReviewService {
+export class Reviews {
   readonly #edits: Pick<EditService, "write">;
   readonly #kept: CachedEdits;
 
@@ -49,6 +41,7 @@ export class Reviews implements ReviewService {
     return edit && reviewIn(edit)[0];
   }
 
+  /** The newest first. */
   list(collections: readonly string[]): readonly Review[] {
     return this.#kept
       .all()
@@ -57,6 +50,7 @@ export class Reviews implements ReviewService {
       .sort((a, b) => (a.reviewedAt < b.reviewedAt ? 1 : -1));
   }
 
+  /** @param review - absent: the capture counts as not reviewed. Durable when it resolves. */
   async set(page: PageRef, review: Pick<Review, "verdict" | "note"> | undefined, author: string): Promise<void> {
     const { collection, url, timestamp } = page;
     const value = review === undefined ? null : { url, timestamp, ...review };

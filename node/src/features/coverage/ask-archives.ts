@@ -2,8 +2,10 @@
  * Asks this archive and its peers about the sites of a check. Totals of peers would bring back what this archive
  * restricts, so for sites with restrictions the captures are listed, filtered like those of any look-up, and counted here.
  */
+
 import { summaryOf } from "../../archive/catalog/sites/site-keys.ts";
-import type { SiteSummaries, SiteSummary } from "../../archive/services/site-summaries.ts";
+import type { SiteReader } from "../../archive/catalog/sites/site-reader.ts";
+import type { SiteSummary } from "../../archive/services/site-summaries.ts";
 import type { Audience } from "../../archive/services/view.ts";
 import type { Withheld } from "../../archive/withdrawals/withheld.ts";
 import { messageOf } from "../../contract/coded-error.ts";
@@ -19,7 +21,7 @@ import { type DatedCapture, PeerSites } from "./peer-sites.ts";
 import type { ListedSite } from "./site-list.ts";
 
 export interface AskingDeps {
-  readonly summaries: SiteSummaries;
+  readonly summaries: SiteReader;
   readonly withheld: Withheld;
   readonly calls: Pick<PeerCalls, "json">;
   readonly directory: PeerDirectory;

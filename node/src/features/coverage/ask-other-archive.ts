@@ -2,14 +2,16 @@
  * Asks an archive that speaks Memento or CDX about the sites of a check, one after another. There is no time limit for
  * the whole list, because its client keeps to the archive's pace and pauses.
  */
+
 import { surt } from "../../archive/captures/surt.ts";
 import { summaryOf } from "../../archive/catalog/sites/site-keys.ts";
 import type { SiteSummary } from "../../archive/services/site-summaries.ts";
 import type { Withheld } from "../../archive/withdrawals/withheld.ts";
 import { messageOf } from "../../contract/coded-error.ts";
 import { withScheme } from "../../contract/with-scheme.ts";
+import type { OtherArchiveClients } from "../../federation/other-archives/clients.ts";
 import { OtherArchiveError } from "../../federation/other-archives/errors.ts";
-import type { ListQuery, OtherArchive, OtherArchives } from "../../federation/other-archives/other-archive.ts";
+import type { ListQuery, OtherArchive } from "../../federation/other-archives/other-archive.ts";
 import type { Answers } from "./answers.ts";
 import type { Question } from "./ask-archives.ts";
 import { MAX_ROWS, pagesAmong, siteQueryOf } from "./cdx-pages.ts";
@@ -17,7 +19,7 @@ import { CoverageError } from "./errors.ts";
 import type { ListedSite } from "./site-list.ts";
 
 export interface OtherAskingDeps {
-  readonly otherArchives: Pick<OtherArchives, "get">;
+  readonly otherArchives: Pick<OtherArchiveClients, "get">;
   readonly withheld: Withheld;
 }
 

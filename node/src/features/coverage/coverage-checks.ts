@@ -8,7 +8,7 @@ import { ThreadPool } from "../../platform/threads/thread-pool.ts";
 import { Answers } from "./answers.ts";
 import { Asking, type AskingDeps, type Question } from "./ask-archives.ts";
 import { askOtherArchive, type OtherAskingDeps } from "./ask-other-archive.ts";
-import type { CheckResults, CheckStatus, CoverageService, Recipients } from "./coverage-service.ts";
+import type { CheckResults, CheckStatus, Recipients } from "./coverage-service.ts";
 import { CoverageError } from "./errors.ts";
 import type { readSiteList, SiteList } from "./site-list.ts";
 import { siteResults } from "./site-results.ts";
@@ -43,7 +43,8 @@ interface Check extends Pick<CheckStatus, "id" | "startedAt" | "otherPeers"> {
   isOutdated: boolean;
 }
 
-export class CoverageChecks implements CoverageService {
+/** Checks are kept in memory, and only whoever started one can use it. All methods throw `CoverageError`. */
+export class CoverageChecks {
   readonly #deps: CoverageChecksDeps;
   /** Least recently used first. */
   readonly #checks = new Map<string, Check>();
@@ -58,11 +59,13 @@ export class CoverageChecks implements CoverageService {
     this.#deps = deps;
   }
 
+  /** @returns the id of the check, as soon as the list is read */
   async start(bytes: Uint8Array, recipients: Recipients, caller: Caller, signal: AbortSignal): Promise<string> {
     this.#checkRoom(recipients);
     return this.#begin(await this.#reader.run("read", bytes, { signal, limitMs: READING_MS }), recipients, caller);
   }
 
+  /** Replaces a check by a new one of the same list. @returns its id */
   repeat(id: string, caller: Caller): string {
     const check = this.#find(id, caller);
     const repeated = this.#begin(check.list, check.recipients, caller, check);
@@ -70,12 +73,14 @@ export class CoverageChecks implements CoverageService {
     return repeated;
   }
 
+  /** Keeps the answers that have arrived. */
   async stop(id: string, caller: Caller): Promise<void> {
     const check = this.#find(id, caller);
     check.stopped.abort();
     await this.#running.get(check);
   }
 
+  /** Also stops it. */
   remove(id: string, caller: Caller): void {
     this.#drop(this.#find(id, caller));
   }

@@ -1,5 +1,4 @@
-/** The interface of coverage checks, which find out which archives hold the sites of a list. */
-import type { Caller } from "../../archive/caller.ts";
+/** The requests and results of coverage checks, which find out which archives hold the sites of a list. */
 import type { ArchiveState, CheckScope, SiteFilter, SiteState } from "../../contract/coverage.ts";
 import type { OtherProtocol } from "../../contract/settings/other-archives.ts";
 import type { Skipped } from "../../platform/url-lists/url-list.ts";
@@ -81,17 +80,4 @@ export interface CheckResults {
   readonly page: (query: SiteQuery, offset: number, limit: number) => SitePage;
   /** All that match, in batches. */
   readonly all: (query: SiteQuery) => Iterable<readonly SiteResult[]>;
-}
-
-/** Checks are kept in memory, and only whoever started one can use it. All methods throw `CoverageError`. */
-export interface CoverageService {
-  /** @returns the id of the check, as soon as the list is read */
-  readonly start: (list: Uint8Array, recipients: Recipients, caller: Caller, signal: AbortSignal) => Promise<string>;
-  /** Replaces a check by a new one of the same list. @returns its id */
-  readonly repeat: (id: string, caller: Caller) => string;
-  readonly results: (id: string, caller: Caller) => CheckResults;
-  /** Keeps the answers that have arrived. */
-  readonly stop: (id: string, caller: Caller) => Promise<void>;
-  /** Also stops it. */
-  readonly remove: (id: string, caller: Caller) => void;
 }

@@ -1,4 +1,5 @@
 /** What the pages and the API of coverage checks have in common: the filter of a request, and results as files. */
+
 import type { FastifyReply } from "fastify";
 import Type, { type Static, type TObject } from "typebox";
 import type { Caller } from "../../archive/caller.ts";
@@ -8,7 +9,8 @@ import { periodIn, typedDate } from "../../web/requests/typed-date.ts";
 import { csvStart } from "../../web/responses/csv.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
 import { sendText } from "../../web/responses/stream-reply.ts";
-import type { CheckResults, CoverageService, SiteQuery } from "./coverage-service.ts";
+import type { CoverageChecks } from "./coverage-checks.ts";
+import type { CheckResults, SiteQuery } from "./coverage-service.ts";
 import { CSV_HEADER, csvLineOf, seedLineOf } from "./exports.ts";
 
 /** A check makes work for all peers, and its purpose is a crawl. */
@@ -37,7 +39,7 @@ export function requireResults(results: CheckResults): CheckResults {
 
 /** The seeds for a campaign, from the form of the results page. @throws {HttpProblem} @throws {CoverageError} */
 export function gapsOf(
-  coverage: CoverageService,
+  coverage: CoverageChecks,
   caller: Caller,
   { coverage: id = "", since, show }: Readonly<Record<string, string | undefined>>,
 ): string {

@@ -1,11 +1,12 @@
 /** Creates the coverage checks of users, and the summaries of sites that they and peers ask for. */
+
 import type { AccessPolicy } from "../../archive/access.ts";
 import type { ArchiveServices } from "../../archive/archive.ts";
 import { SiteReader } from "../../archive/catalog/sites/site-reader.ts";
 import type { Withheld } from "../../archive/withdrawals/withheld.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import type { Peering } from "../../federation/create-peering.ts";
-import type { OtherArchives } from "../../federation/other-archives/other-archive.ts";
+import type { OtherArchiveClients } from "../../federation/other-archives/clients.ts";
 import type { PeerDirectory } from "../../federation/peers/peer-calls.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
@@ -17,7 +18,7 @@ interface CoverageParts {
   readonly access: AccessPolicy;
   readonly peers: Pick<Peering, "links" | "names">;
   readonly directory: PeerDirectory;
-  readonly otherArchives: OtherArchives;
+  readonly otherArchives: OtherArchiveClients;
   readonly withheld: Withheld;
   readonly nodeId: () => string;
 }

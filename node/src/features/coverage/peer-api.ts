@@ -1,7 +1,8 @@
 /** `POST /api/v1/federation/coverage`: how many pages this node has of each of many sites. It is never forwarded. */
+
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyRequest } from "fastify";
-import type { SiteSummaries } from "../../archive/services/site-summaries.ts";
+import type { SiteReader } from "../../archive/catalog/sites/site-reader.ts";
 import { FEDERATION_PATH } from "../../contract/federation-url.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import { TokenBuckets } from "../../platform/limits/token-buckets.ts";
@@ -15,7 +16,7 @@ import { ProblemReplies } from "../../web/responses/schemas.ts";
 import { admitSearch, type LeafSearchRoutesOptions, readableFor } from "../federation/search.ts";
 
 export interface SiteSummaryRoutesOptions extends LeafSearchRoutesOptions {
-  readonly siteSummaries: Pick<SiteSummaries, "of">;
+  readonly siteSummaries: Pick<SiteReader, "of">;
 }
 
 /** Untrusted peers share their limits, so that creating many keys gains nothing. */

@@ -1,13 +1,15 @@
 /** The operations on the logins that crawls use. No result contains a cookie. */
+
 import Type from "typebox";
 import { CrawlError } from "../../collect/crawl/errors.ts";
-import { SavedSessionSchema, type SavedSessionService } from "../../collect/sessions/saved-sessions.ts";
+import type { SavedSessions } from "../../collect/sessions/saved-sessions.ts";
+import { SavedSessionSchema } from "../../collect/sessions/saved-sessions.ts";
 import { operationsWith } from "../../operations/operation.ts";
 import { Named, NoInput, NoResult } from "../../operations/setting-operations.ts";
 import { LOGIN_ROLE } from "../crawls/permissions.ts";
 
 export interface SessionNeeds {
-  readonly crawls: { readonly sessions: SavedSessionService };
+  readonly crawls: { readonly sessions: SavedSessions };
 }
 const operation = operationsWith<SessionNeeds>();
 

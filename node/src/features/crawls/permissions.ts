@@ -1,15 +1,16 @@
 /** Who may see, start and change a crawl. */
+
 import { requireRole } from "../../archive/access.ts";
 import { type Caller, hasRole, type Role } from "../../archive/caller.ts";
 import type {
   CrawlChange,
   CrawlCommand,
   CrawlRequest,
-  CrawlService,
   CrawlStatus,
   RetryCommand,
 } from "../../collect/crawl/crawl-service.ts";
 import { CrawlError } from "../../collect/crawl/errors.ts";
+import type { CrawlLifecycle } from "../../collect/crawl/lifecycle/crawl-lifecycle.ts";
 import { DEFAULT_POLITENESS } from "../../contract/settings/crawls.ts";
 import { ControlError } from "../../operations/errors.ts";
 import type { FeatureOptions } from "../options.ts";
@@ -72,12 +73,12 @@ function governingCollection({ owner, collection }: CrawlStatus): string | undef
   return owner === "user" ? collection : undefined;
 }
 
-export async function visibleCrawls(crawls: CrawlService, caller: Caller): Promise<readonly CrawlStatus[]> {
+export async function visibleCrawls(crawls: CrawlLifecycle, caller: Caller): Promise<readonly CrawlStatus[]> {
   return (await crawls.all()).filter((crawl) => hasRole(caller, "contributor", governingCollection(crawl)));
 }
 
 /** It refuses before it says that an id is unknown. */
-export async function visibleCrawl(crawls: CrawlService, id: string, caller: Caller): Promise<CrawlStatus> {
+export async function visibleCrawl(crawls: CrawlLifecycle, id: string, caller: Caller): Promise<CrawlStatus> {
   const crawl = await crawls.status(id);
   requireRole(caller, "contributor", crawl && governingCollection(crawl));
   if (crawl === undefined) throw new ControlError("CRAWL_UNKNOWN", { id });

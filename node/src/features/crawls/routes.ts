@@ -4,7 +4,7 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type, { type Static } from "typebox";
 import { hasRole } from "../../archive/caller.ts";
-import type { CrawlService } from "../../collect/crawl/crawl-service.ts";
+import type { CrawlLifecycle } from "../../collect/crawl/lifecycle/crawl-lifecycle.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
 import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
@@ -131,7 +131,7 @@ export const crawlPageRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = asy
 };
 
 async function listsOf(
-  crawls: CrawlService,
+  crawls: CrawlLifecycle,
   { id, list: chosen, after }: Static<typeof OfCrawl>,
   signal: AbortSignal,
 ): Promise<readonly ShownList[]> {

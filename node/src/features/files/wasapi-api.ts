@@ -7,7 +7,7 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type, { type Static } from "typebox";
 import type { AccessPolicy } from "../../archive/access.ts";
 import type { BlobQueries, ListedFile } from "../../archive/archive.ts";
-import type { ChecksumService, Checksums } from "../../archive/checksums/checksums.ts";
+import type { Checksums, ChecksumThread } from "../../archive/checksums/checksums.ts";
 import { fileName } from "../../contract/file-name.ts";
 import { earliestTimestamp, epochSecondsOf } from "../../contract/timestamp.ts";
 import { crawlOf, wasapiIdOf } from "../../contract/wasapi-ids.ts";
@@ -21,7 +21,7 @@ import { FileFaultSchema, ProblemReplies } from "../../web/responses/schemas.ts"
 
 export interface WasapiRoutesOptions {
   readonly blobs: Pick<BlobQueries, "files">;
-  readonly checksums: ChecksumService;
+  readonly checksums: ChecksumThread;
   readonly access: AccessPolicy;
   readonly callerOf: CallerOf;
   /** Deadline of the whole request, in milliseconds. */

@@ -19,16 +19,6 @@ import { type Restrictions, restrictionsOf, type StampServices } from "./restric
 import { ScreenshotScaler } from "./screenshot-scaler.ts";
 import { type StoredThumbnail, type ThumbnailKey, ThumbnailStore } from "./thumbnail-store.ts";
 
-export interface ThumbnailService {
-  /**
-   * A JPEG of exactly this capture. The caller checks who may read the collection.
-   *
-   * @param onWait - called before it waits for a screenshot to be scaled
-   * @returns `undefined` if there is none yet, or the collection does not show the capture
-   */
-  of(page: PageRef, signal: AbortSignal, onWait: () => void): Promise<Buffer | undefined>;
-}
-
 export interface ThumbnailsParts extends Pick<RenderParts, "openReplay" | "browsers" | "isBrowserWanted" | "logger"> {
   readonly config: Pick<NodeConfig, "dataDir" | "limits">;
   readonly services: ScreenshotServices & StampServices;
@@ -44,7 +34,7 @@ const SCALING_WAIT_MS = 5_000;
 const JOB_MS = 60_000;
 const REFRESH_MS = { least: 10 * 60_000, afterFailure: DAY_MS, most: 30 * DAY_MS };
 
-export class Thumbnails implements ThumbnailService, Component {
+export class Thumbnails implements Component {
   readonly name = "thumbnails";
   readonly #parts: ThumbnailsParts;
   readonly #lifetime = new AbortController();
@@ -86,6 +76,12 @@ export class Thumbnails implements ThumbnailService, Component {
     await Promise.all([this.#queue.idle(), this.#scaler.idle(), this.#sweeping]);
   }
 
+  /**
+   * A JPEG of exactly this capture. The caller checks who may read the collection.
+   *
+   * @param onWait - called before it waits for a screenshot to be scaled
+   * @returns `undefined` if there is none yet, or the collection does not show the capture
+   */
   async of(wanted: PageRef, signal: AbortSignal, onWait: () => void): Promise<Buffer | undefined> {
     const found = await this.#find(wanted, signal);
     if (found === undefined) return undefined;

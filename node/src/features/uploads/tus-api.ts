@@ -10,7 +10,7 @@ import type { FastifyRequest } from "fastify";
 import Type from "typebox";
 import type { AccessPolicy } from "../../archive/access.ts";
 import { authorOf } from "../../archive/caller.ts";
-import type { PartialUploadService } from "../../archive/ingest/partial-uploads.ts";
+import type { PartialUploads } from "../../archive/ingest/partial-uploads.ts";
 import { warningsOf } from "../../contract/upload-warnings.ts";
 import type { UploadSlots } from "../../web/limits/upload-slots.ts";
 import type { CallerOf } from "../../web/requests/authenticate.ts";
@@ -24,7 +24,7 @@ import { StoredSchema, storedReply } from "../../web/responses/upload-receipt.ts
 import { UPLOADING } from "./api.ts";
 
 export interface PartialUploadRoutesOptions {
-  readonly partialUploads: PartialUploadService;
+  readonly partialUploads: PartialUploads;
   readonly access: AccessPolicy;
   readonly callerOf: CallerOf;
   readonly body: BodyLimits;
@@ -187,14 +187,14 @@ export const partialUploadRoutes: FastifyPluginAsyncTypebox<PartialUploadRoutesO
 };
 
 /** tus allows no body in the response to a part. */
-function warningHeader(receipt: ReturnType<PartialUploadService["receiptOf"]>): Readonly<Record<string, number>> {
+function warningHeader(receipt: ReturnType<PartialUploads["receiptOf"]>): Readonly<Record<string, number>> {
   const count = receipt === undefined ? 0 : warningsOf(receipt).warnings.length;
   return count === 0 ? {} : { "archive-upload-warnings": count };
 }
 
 function appendPart(
   request: FastifyRequest,
-  upload: Parameters<PartialUploadService["append"]>[0],
+  upload: Parameters<PartialUploads["append"]>[0],
   { partialUploads, slots, body }: PartialUploadRoutesOptions,
 ): Promise<number | undefined> {
   const release = slots.tryTake();

@@ -3,7 +3,7 @@ import type { Registry } from "prom-client";
 import { ArchiveClient } from "./archive-client.ts";
 import { ArchivePace } from "./archive-pace.ts";
 import { createOtherArchiveMetrics, type OtherArchiveMetrics } from "./metrics.ts";
-import type { ArchiveAddress, OtherArchives } from "./other-archive.ts";
+import type { ArchiveAddress } from "./other-archive.ts";
 
 export interface OtherArchiveClientsParts {
   /** Read for each call, so that a change has effect at once. */
@@ -11,7 +11,7 @@ export interface OtherArchiveClientsParts {
   readonly registry: Registry;
 }
 
-export class OtherArchiveClients implements OtherArchives {
+export class OtherArchiveClients {
   readonly metrics: OtherArchiveMetrics;
   readonly #addresses: () => readonly ArchiveAddress[];
   /** By their whole address. */
@@ -24,6 +24,7 @@ export class OtherArchiveClients implements OtherArchives {
     this.metrics = createOtherArchiveMetrics(registry, () => this.all());
   }
 
+  /** Those that are switched on now. */
   all(): readonly ArchiveClient[] {
     const wanted = new Map(this.#addresses().map((address) => [JSON.stringify(address), address]));
     for (const [key, client] of this.#clients) {

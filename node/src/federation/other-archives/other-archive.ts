@@ -81,9 +81,3 @@ export interface OtherArchive {
   /** Looks up `http://example.com/`, unless the archive is paused, and returns the health afterwards. */
   check(signal: AbortSignal): Promise<ArchiveHealth>;
 }
-
-export interface OtherArchives {
-  /** Those that are switched on now. */
-  all(): readonly OtherArchive[];
-  get(id: string): OtherArchive | undefined;
-}

@@ -1,4 +1,5 @@
 /** Lists, adds, changes and removes archives that speak Memento or CDX, for commands and their page. */
+
 import type { Entry, Settings } from "../../archive/settings/settings.ts";
 import { PUBLIC_ARCHIVES } from "../../contract/public-archives.ts";
 import { entryProblem } from "../../contract/settings/accept-entries.ts";
@@ -10,7 +11,8 @@ import {
   type OtherArchiveSetting,
   otherArchiveName,
 } from "../../contract/settings/other-archives.ts";
-import type { ArchiveHealth, OtherArchives } from "../other-archives/other-archive.ts";
+import type { OtherArchiveClients } from "../other-archives/clients.ts";
+import type { ArchiveHealth } from "../other-archives/other-archive.ts";
 import { PeerSettingsError } from "./errors.ts";
 import type { FederationSettings } from "./federation-settings.ts";
 
@@ -40,7 +42,7 @@ export class OtherArchiveEditor {
   }
 
   /** @param clients - absent if no node runs */
-  list(clients: Pick<OtherArchives, "get"> | undefined): readonly OtherArchiveRow[] {
+  list(clients: Pick<OtherArchiveClients, "get"> | undefined): readonly OtherArchiveRow[] {
     return this.#federation.otherArchives.map(({ value: entry, owner }) => {
       const { state = "unknown", problem } = clients?.get(entry.id)?.health() ?? {};
       const health = entry.suspend === true ? { state: "suspended" as const } : { state, ...(problem && { problem }) };
@@ -49,14 +51,14 @@ export class OtherArchiveEditor {
   }
 
   /** @throws {PeerSettingsError} `PEER_UNKNOWN` */
-  get(id: string, clients: Pick<OtherArchives, "get"> | undefined): OtherArchiveRow {
+  get(id: string, clients: Pick<OtherArchiveClients, "get"> | undefined): OtherArchiveRow {
     const row = this.list(clients).find(({ entry }) => entry.id === id);
     if (row === undefined) throw new PeerSettingsError("PEER_UNKNOWN", { nodeId: id });
     return row;
   }
 
   /** Sends one request, unless the archive is suspended or has asked for a pause. @throws {PeerSettingsError} */
-  async check(id: string, clients: Pick<OtherArchives, "get">, signal: AbortSignal): Promise<OtherArchiveRow> {
+  async check(id: string, clients: Pick<OtherArchiveClients, "get">, signal: AbortSignal): Promise<OtherArchiveRow> {
     const limit = AbortSignal.timeout(CHECK_MS);
     let isLate = false;
     try {

@@ -7,7 +7,7 @@ import { type AccessScope, hiddenRangesOf, scopeOf } from "../../archive/catalog
 import type { CatalogBlob } from "../../archive/catalog/blob-row.ts";
 import type { FilesWithCapturesInput } from "../../archive/catalog/files-with-captures.ts";
 import { ruleSetOf } from "../../archive/catalog/rule-set.ts";
-import type { ChecksumService } from "../../archive/checksums/checksums.ts";
+import type { ChecksumThread } from "../../archive/checksums/checksums.ts";
 import type { CollectionList } from "../../archive/collections/collection-list.ts";
 import { createTotals } from "../../archive/collections/collection-totals.ts";
 import type { MirrorStates } from "../../archive/collections/mirror-states.ts";
@@ -57,7 +57,7 @@ import { sharedJournal } from "./shared-journal.ts";
 export interface Engines extends FileEngines {
   readonly fileEvents: FileEvents;
   readonly lost: LostObjects;
-  readonly checksums: ChecksumService;
+  readonly checksums: ChecksumThread;
   readonly edits: Edits;
   readonly tags: Tags;
   readonly siteList: ArchiveServices["siteList"];

@@ -1,6 +1,8 @@
 /** Describes the operator's crawls and campaigns for the admin port. */
+
 import type { SettingProblem, SettingsView } from "../../archive/settings/settings.ts";
-import type { CrawlService, CrawlStatus } from "../../collect/crawl/crawl-service.ts";
+import type { CrawlStatus } from "../../collect/crawl/crawl-service.ts";
+import type { CrawlLifecycle } from "../../collect/crawl/lifecycle/crawl-lifecycle.ts";
 import { obstacleText } from "../../collect/crawl/lifecycle/obstacle-text.ts";
 import type { CampaignProgress, CampaignViews, ParticipantState } from "../../contract/campaign-view.ts";
 import { hasFailed } from "../../contract/crawl-requests.ts";
@@ -16,7 +18,7 @@ import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 
 interface Parts {
   readonly state: Pick<NodeState, "phase">;
-  readonly crawls: Pick<CrawlService, "all">;
+  readonly crawls: Pick<CrawlLifecycle, "all">;
   readonly campaigns?: { readonly list: () => readonly ListedCampaign[] } & Pick<CampaignViews, "progress" | "sites">;
   readonly settings: Pick<SettingsView, "problems">;
   /** Of the declared entries, by name. Another object after every change. */

@@ -1,8 +1,10 @@
 /** Tells the operator which of its Memento and CDX archives apply, and tests them, so that their status is evidence. */
+
 import type { Settings } from "../../archive/settings/settings.ts";
 import type { AdminOtherArchive } from "../../contract/admin-api.ts";
 import { documentDigest } from "../../contract/sequenced-documents.ts";
-import type { OtherArchive, OtherArchives } from "../../federation/other-archives/other-archive.ts";
+import type { OtherArchiveClients } from "../../federation/other-archives/clients.ts";
+import type { OtherArchive } from "../../federation/other-archives/other-archive.ts";
 
 /** An archive is tested only while the operator asks, and only if no other request has shown its state. */
 const CHECK_MS = { reachable: 3_600_000, other: 60_000, limit: 40_000 } as const;
@@ -10,7 +12,7 @@ const PROBLEM_CHARS = 512;
 
 export function createOtherArchivesReport(
   settings: Pick<Settings, "of">,
-  archives: Pick<OtherArchives, "get">,
+  archives: Pick<OtherArchiveClients, "get">,
   draining: AbortSignal,
 ): () => AdminOtherArchive[] {
   const checkedAtMs = new WeakMap<OtherArchive, number>();

@@ -6,9 +6,10 @@
  * what the node's own trust document holds, except what the node's other lists contain. So a lost list does not lock
  * out every peer, and an entry removed from an intact list is not kept because another list is lost.
  */
+
 import type { ArchiveNode } from "@archivestream/crds";
 import { keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
-import type { NamedWatch } from "../../cluster/named-watch.ts";
+import type { NamedObjectWatch } from "../../cluster/named-watch.ts";
 import type { SourceProblem } from "../../model/authorities.ts";
 
 export interface NamedList {
@@ -16,7 +17,7 @@ export interface NamedList {
   readonly id: string;
   /** The object that holds it. */
   readonly key: ObjectKey;
-  readonly watch: Pick<NamedWatch, "version" | "isLive">;
+  readonly watch: Pick<NamedObjectWatch, "version" | "isLive">;
   /** @param before - what this process read there last */
   readonly read: (signal: AbortSignal, before: ListState | undefined) => Promise<ReadList>;
 }

@@ -1,7 +1,7 @@
 /** Summarises sites in a thread of its own, so that a long list does not delay the look-ups of readers. */
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import { ThreadPool } from "../../../platform/threads/thread-pool.ts";
-import type { SiteSummaries, SiteSummary, SiteSummaryRequest } from "../../services/site-summaries.ts";
+import type { SiteSummary, SiteSummaryRequest } from "../../services/site-summaries.ts";
 import type { Audience } from "../../services/view.ts";
 import type { PageWithdrawalService } from "../../services/withdrawal-service.ts";
 import type { HiddenCaptures } from "../../withdrawals/hidden-captures.ts";
@@ -33,7 +33,7 @@ const THREAD = { name: "site summaries", threads: 1, queue: 16, idleMs: 30_000 }
 const LIMIT_MS = 30_000;
 
 /** Its methods throw `ThreadError` and `StorageError`. */
-export class SiteReader implements SiteSummaries {
+export class SiteReader {
   readonly #deps: SiteReaderDeps;
   readonly #thread: ThreadPool<SiteCalls>;
 
@@ -43,6 +43,7 @@ export class SiteReader implements SiteSummaries {
     this.#thread = new ThreadPool({ ...THREAD, url, workerData: deps.database });
   }
 
+  /** Of the first sites, at least one: as many as fit into the time and size of one call. */
   of({ collections: names, ...request }: SiteSummaryRequest, signal: AbortSignal): Promise<readonly SiteSummary[]> {
     // An index preserves nothing, so it does not make a site archived.
     const collections = this.#deps
@@ -52,6 +53,7 @@ export class SiteReader implements SiteSummaries {
     return this.#thread.run("summaries", { ...request, collections }, { signal, limitMs: LIMIT_MS });
   }
 
+  /** For each site, whether this archive may withhold captures of peers from the audience (`withheld.ts`). */
   restricted(keys: readonly string[], audience: Audience, signal: AbortSignal): Promise<readonly boolean[]> {
     const all = this.#deps.collections();
     const now = new Date();

@@ -2,6 +2,7 @@
  * Keeps a record for each crawl of the settings model, whoever owns it. Applies commands, changed definitions, schedules
  * and progress to the records, and tells the crawl thread what to do.
  */
+
 import { isDeepStrictEqual } from "node:util";
 import { SettingsError } from "../../../archive/errors.ts";
 import type { Entry, Settings } from "../../../archive/settings/settings.ts";
@@ -9,18 +10,12 @@ import { isSinglePage, REQUEST_LIMITS } from "../../../contract/crawl-requests.t
 import { crawlObjectOf } from "../../../contract/crawls-report.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import type { SavedSessions } from "../../sessions/saved-sessions.ts";
-import type {
-  CrawlChange,
-  CrawlObstacle,
-  CrawlRequest,
-  CrawlService,
-  CrawlSettings,
-  CrawlStatus,
-} from "../crawl-service.ts";
+import type { CrawlChange, CrawlObstacle, CrawlRequest, CrawlSettings, CrawlStatus } from "../crawl-service.ts";
 import { CrawlError } from "../errors.ts";
 import type { CrawlUrls } from "../frontier/crawl-urls.ts";
 import { firstSeedUrls } from "../frontier/seed-list.ts";
 import type { CrawlProgress, CrawlTask } from "../run/crawl-calls.ts";
+import type { SeedPreview } from "../scope/scope-preview.ts";
 import type { ScopePreviews } from "../scope/scope-previews.ts";
 import { type CrawlDefinition, isOrdinaryCrawl, readDefinition } from "./crawl-definitions.ts";
 import { type CrawlPasswords, enteredProxy } from "./crawl-passwords.ts";
@@ -40,6 +35,7 @@ import {
 import { generatedName, settingsOf, withExclusions, withKeptLimits, withSchedule } from "./crawl-settings.ts";
 import type { CrawlStore } from "./crawl-store.ts";
 import { type Crawl, CrawlTasks, type CrawlTasksParts, type CrawlWork } from "./crawl-tasks.ts";
+import type { RunSummary } from "./run-summary.ts";
 
 /** Number of ended, unscheduled crawls of users that are kept. */
 const KEPT = 100;
@@ -62,7 +58,8 @@ export interface CrawlLifecycleParts extends CrawlTasksParts {
   readonly changed: () => void;
 }
 
-export class CrawlLifecycle implements CrawlService {
+export class CrawlLifecycle {
+  /** Logins that crawls can use. */
   readonly sessions: SavedSessions;
   readonly #parts: CrawlLifecycleParts;
   readonly #tasks: CrawlTasks;
@@ -82,37 +79,47 @@ export class CrawlLifecycle implements CrawlService {
     this.#tasks = new CrawlTasks(parts, "crawls");
   }
 
+  /**
+   * @returns the id of the crawl
+   * @throws {CrawlError} `SEED_UNUSABLE`, `SETTING_INVALID`, `COLLECTION_UNKNOWN`, `BROWSER_MISSING`, `SESSION_UNKNOWN`, `SESSION_UNUSABLE`
+   */
   async start(request: CrawlRequest, author = ""): Promise<string> {
     const settings = await this.#validated(request, generatedName());
     await this.#update(async () => this.#define(await this.#withPasswords(settings, request), author));
     return settings.name;
   }
 
-  readonly preview: CrawlService["preview"] = async (request, signal, editedId = "") => {
+  /** Fetches the first seeds and classifies their links. Nothing is stored. @throws {CrawlError} as `start`, and `PREVIEWS_BUSY` */
+  async preview(request: CrawlRequest, signal: AbortSignal, editedId = ""): Promise<readonly SeedPreview[]> {
     const { previews, passwords, settings } = this.#parts;
     const validated = await this.#validated(request, generatedName());
     if (request.proxy === undefined) return previews.of(validated, signal);
     const { proxy, password } = enteredProxy(request.proxy, settings.get("crawls", editedId)?.value.proxy);
     return previews.of({ ...validated, proxy, proxyPassword: password ?? (await passwords.of(proxy)) }, signal);
-  };
+  }
 
-  readonly urls: CrawlService["urls"] = (name, query, signal) => this.#parts.urls.list(name, query, signal);
+  /** URLs of the current or last run. @returns `undefined` when this volume has no list, as after a restore */
+  readonly urls: CrawlUrls["list"] = (name, query, signal) => this.#parts.urls.list(name, query, signal);
 
-  readonly seeds: CrawlService["seeds"] = (name, query, signal) => this.#parts.urls.seeds(name, query, signal);
+  /** The result of each seed of a run. @returns `undefined` when this volume does not have them */
+  readonly seeds: CrawlUrls["seeds"] = (name, query, signal) => this.#parts.urls.seeds(name, query, signal);
 
-  readonly runs: CrawlService["runs"] = async (name) => {
+  /** The last runs that have ended, the newest first. */
+  async runs(name: string): Promise<readonly RunSummary[]> {
     const [stored, status] = await Promise.all([this.#parts.store.runs(name), this.status(name)]);
     // Released versions stored no history.
     const last = status?.lastRun;
     return last === undefined || stored.some(({ round }) => round === last.round) ? stored : [last, ...stored];
-  };
+  }
 
+  /** @returns `undefined` when there is none, or it ended long ago */
   async status(id: string): Promise<CrawlStatus | undefined> {
     await this.#load();
     const entry = this.#entry(id);
     return entry && this.#statusOf(entry);
   }
 
+  /** Those of users, the newest first, and then the configured ones. */
   async all(isWanted: (entry: Entry<CrawlSettings>) => boolean = () => true): Promise<readonly CrawlStatus[]> {
     await this.#load();
     const newestFirst = [...this.#records.keys()].reverse().flatMap((name) => this.#entry(name) ?? []);
@@ -120,6 +127,12 @@ export class CrawlLifecycle implements CrawlService {
     return [...newestFirst.filter(isOfUser), ...configured].filter(isWanted).map((entry) => this.#statusOf(entry));
   }
 
+  /**
+   * What was fetched always stays in the archive.
+   *
+   * @returns false when there is no crawl with this id
+   * @throws {CrawlError} `SETTING_INVALID`, `CHANGE_REFUSED`
+   */
   change(id: string, change: CrawlChange, author: string): Promise<boolean> {
     return this.#update(async () => {
       const entry = this.#entry(id);
@@ -128,6 +141,7 @@ export class CrawlLifecycle implements CrawlService {
     });
   }
 
+  /** Ends the current run, for the command line. @returns false when there is no crawl with this id */
   stop(id: string): Promise<boolean> {
     return this.change(id, { action: "stop" }, "");
   }

@@ -1,7 +1,8 @@
 /** Lets the participants of a campaign connect to each other, although each trusts only its owner. */
+
 import { isDeepStrictEqual } from "node:util";
 import { background, type Timer } from "../../../platform/scheduling/background.ts";
-import type { CampaignDefinitions } from "./interfaces.ts";
+import type { HeldCampaigns } from "./held-campaigns.ts";
 
 type Addresses = ReadonlyMap<string, readonly string[]>;
 
@@ -13,7 +14,7 @@ const LINGER_MS = 30_000;
  * @returns a function that ends it
  */
 export function followGuests(
-  campaigns: Pick<CampaignDefinitions, "all" | "onChange">,
+  campaigns: Pick<HeldCampaigns, "all" | "onChange">,
   current: (nodeId: string) => string,
   admit: (guests: Addresses) => void,
 ): () => void {

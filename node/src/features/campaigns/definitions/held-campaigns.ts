@@ -4,7 +4,7 @@ import type { Entry, SettingsView } from "../../../archive/settings/settings.ts"
 import { patternsProblem } from "../../../contract/settings/crawl-patterns.ts";
 import type { Participation } from "../../../contract/settings/participations.ts";
 import { scheduleProblem } from "../../../platform/scheduling/schedule.ts";
-import type { CampaignDefinition, CampaignRef } from "../../../protocol/campaign.ts";
+import type { CampaignDefinition } from "../../../protocol/campaign.ts";
 import { seedLines } from "../../../protocol/campaign-seeds.ts";
 import { hasUnknownTerms } from "../../../protocol/campaign-terms.ts";
 import type { ListedSeed } from "../campaign-service.ts";
@@ -12,7 +12,7 @@ import { CampaignError } from "../errors.ts";
 import type { CampaignPeers } from "./campaign-peers.ts";
 import { type DefinitionStore, ownRef, type StoredCampaign } from "./definition-store.ts";
 import { refOf } from "./follower.ts";
-import type { CampaignDefinitions, CampaignSeed, HeldCampaign } from "./interfaces.ts";
+import type { CampaignSeed, HeldCampaign } from "./interfaces.ts";
 
 interface HeldParts {
   readonly settings: SettingsView;
@@ -24,7 +24,8 @@ interface HeldParts {
 
 const EVERYTHING = Number.MAX_SAFE_INTEGER;
 
-export class HeldCampaigns implements CampaignDefinitions {
+/** In the journal, so they survive a restore and a failover. Only on the primary. */
+export class HeldCampaigns {
   readonly #parts: HeldParts;
   readonly #listeners = new Set<() => void>();
   #all: readonly HeldCampaign[] = [];
@@ -36,22 +37,19 @@ export class HeldCampaigns implements CampaignDefinitions {
     parts.settings.onChange("participations", this.refresh);
   }
 
+  /** The same array until one of them changes. Empty until the component has started. */
   readonly all = (): readonly HeldCampaign[] => this.#all;
 
+  /** By local name. */
   readonly get = (name: string): HeldCampaign | undefined => this.#all.find((one) => one.name === name);
 
-  readonly admitting = ({ owner, campaign }: CampaignRef, caller: string): HeldCampaign | undefined => {
-    const present = this.#parts.peers.current(owner);
-    const held = this.#all.find(({ ref }) => ref.owner === present && ref.campaign === campaign);
-    const isOut = held?.ended === "uninvited" || held?.ended === "owner-untrusted";
-    return held?.members.includes(caller) === true && !isOut ? held : undefined;
-  };
-
+  /** Called synchronously after any campaign has changed, appeared or gone. @returns unsubscribes */
   readonly onChange = (listener: () => void): (() => void) => {
     this.#listeners.add(listener);
     return () => void this.#listeners.delete(listener);
   };
 
+  /** The current seeds of a site that this archive has approved: the only ones that it may fetch. */
   readonly seedsOf = async (name: string, site: string, signal: AbortSignal): Promise<readonly CampaignSeed[]> => {
     const held = this.get(name);
     const stored = this.storedOf(name);

@@ -48,17 +48,3 @@ export type HeldCampaign = CampaignRole & {
   /** Why this archive must fetch nothing for it. `unsupported`: the definition has something unknown or invalid. */
   readonly ended?: "deleted" | "uninvited" | "owner-untrusted" | "unsupported";
 };
-
-/** In the journal, so they survive a restore and a failover. Only on the primary. */
-export interface CampaignDefinitions {
-  /** The same array until one of them changes. Empty until the component has started. */
-  readonly all: () => readonly HeldCampaign[];
-  /** By local name. */
-  readonly get: (name: string) => HeldCampaign | undefined;
-  /** For routes. @returns `undefined` if there is no such campaign, or the caller is not one of its `members` */
-  readonly admitting: (ref: CampaignRef, caller: string) => HeldCampaign | undefined;
-  /** Called synchronously after any campaign has changed, appeared or gone. @returns unsubscribes */
-  readonly onChange: (listener: () => void) => () => void;
-  /** The current seeds of a site that this archive has approved: the only ones that it may fetch. */
-  readonly seedsOf: (name: string, site: string, signal: AbortSignal) => Promise<readonly CampaignSeed[]>;
-}

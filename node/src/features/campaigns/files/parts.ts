@@ -1,15 +1,16 @@
 /** What the files of campaigns need from the rest of the node. */
+
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { FollowedMirrors } from "../../../federation/mirrors/follow/mirrors.ts";
 import type { CollectionRecords } from "../../../federation/mirrors/records/interfaces.ts";
 import type { Sync } from "../../../federation/sync/sync.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
-import type { CampaignDefinitions } from "../definitions/interfaces.ts";
+import type { HeldCampaigns } from "../definitions/held-campaigns.ts";
 import type { CampaignFiles } from "../progress/campaign-files.ts";
 
 export interface ContributionParts {
   readonly services: Pick<ArchiveServices, "settings" | "mirrorStates" | "holdings" | "fileCaptures" | "fileSelection">;
-  readonly definitions: Pick<CampaignDefinitions, "all" | "get" | "onChange">;
+  readonly definitions: Pick<HeldCampaigns, "all" | "get" | "onChange">;
   readonly reports: CampaignFiles;
   readonly mirrors: Pick<FollowedMirrors, "get" | "onChange">;
   readonly records: Pick<CollectionRecords, "get">;

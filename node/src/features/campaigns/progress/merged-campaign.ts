@@ -1,12 +1,14 @@
 /** One campaign as its definition and the reports of all members describe it. It reads only what is new in them. */
+
 import type { CampaignProgress } from "../../../contract/campaign-view.ts";
 import { isApproved } from "../../../protocol/campaign.ts";
 import { keptRuns } from "../../../protocol/campaign-reports.ts";
 import type { HeldCampaign } from "../definitions/interfaces.ts";
+import type { HeldReports } from "../reports/held-reports.ts";
 import type { CampaignFile } from "./campaign-files.ts";
 import { EarlierRun } from "./earlier-run.ts";
 import type { Member } from "./facts.ts";
-import type { CampaignReports, HeardStatus } from "./reports.ts";
+import type { HeardStatus } from "./reports.ts";
 import { RunLedger } from "./run-ledger.ts";
 import { RunReader } from "./run-reader.ts";
 import { type BegunRun, isCalledFor, isStopped, latestRun, mayBeginRun, nextDueMs } from "./runs.ts";
@@ -14,7 +16,7 @@ import { type BoardFacts, SiteBoard } from "./site-board.ts";
 import { campaignState, participantState } from "./summary.ts";
 
 export interface MergedParts {
-  readonly reports: Pick<CampaignReports, "statuses" | "runs" | "logs">;
+  readonly reports: Pick<HeldReports, "statuses" | "runs" | "logs">;
   readonly nodeId: () => string;
   /** Follows changes of identity. */
   readonly presentId: (nodeId: string) => string;

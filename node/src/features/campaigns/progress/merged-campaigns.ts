@@ -1,16 +1,18 @@
 /** The merged views of all campaigns, for pages, reports, files and the work. Each is updated when it is next read. */
+
 import type { CampaignViews } from "../../../contract/campaign-view.ts";
 import type { Measured } from "../../../protocol/campaign-messages.ts";
 import type { Campaigns } from "../campaign-service.ts";
-import type { CampaignDefinitions, HeldCampaign } from "../definitions/interfaces.ts";
+import type { HeldCampaigns } from "../definitions/held-campaigns.ts";
+import type { HeldCampaign } from "../definitions/interfaces.ts";
+import type { HeldReports } from "../reports/held-reports.ts";
 import type { CampaignFiles } from "./campaign-files.ts";
 import { isLive } from "./facts.ts";
 import { MergedCampaign, type MergedParts } from "./merged-campaign.ts";
-import type { CampaignReports } from "./reports.ts";
 
 export interface MergedCampaignsParts extends MergedParts {
-  readonly definitions: Pick<CampaignDefinitions, "all" | "get" | "onChange">;
-  readonly reports: MergedParts["reports"] & Pick<CampaignReports, "onChange">;
+  readonly definitions: Pick<HeldCampaigns, "all" | "get" | "onChange">;
+  readonly reports: MergedParts["reports"] & Pick<HeldReports, "onChange">;
   readonly seeds: Campaigns["seeds"];
 }
 

@@ -6,7 +6,6 @@ import type { Component } from "../../../platform/lifecycle/component.ts";
 import type { NodeState } from "../../../platform/lifecycle/node-state.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import type { createCampaigns } from "../definitions/create-definitions.ts";
-import type { CampaignReports } from "../progress/reports.ts";
 import { HeldReports } from "./held-reports.ts";
 import { reportCalls } from "./report-calls.ts";
 
@@ -47,6 +46,6 @@ export function createCampaignReports({ campaigns, services, identity, peers, st
     start: async () => reports.follow(true),
     stop: async () => reports.follow(false),
   };
-  const service: CampaignReports = reports;
+  const service: HeldReports = reports;
   return { service, stored, component, routes: { server: reports.server, draining: state.draining } };
 }

@@ -1,12 +1,14 @@
 /** Keeps an exchange of reports for each campaign that is held here, and deletes the reports of those that are gone. */
+
 import { PeerWatches } from "../../../federation/mirrors/records/peer-watches.ts";
 import { background, type Timer } from "../../../platform/scheduling/background.ts";
 import type { LogEntry, MemberStatus } from "../../../protocol/campaign-reports.ts";
 import { type DefinitionStore, isOwn, keyOf, ownRef } from "../definitions/definition-store.ts";
 import { refOf } from "../definitions/follower.ts";
-import type { CampaignDefinitions, HeldCampaign } from "../definitions/interfaces.ts";
+import type { HeldCampaigns } from "../definitions/held-campaigns.ts";
+import type { HeldCampaign } from "../definitions/interfaces.ts";
 import { CampaignError } from "../errors.ts";
-import type { CampaignReports } from "../progress/reports.ts";
+import type { HeardStatus } from "../progress/reports.ts";
 import { CampaignExchange, type ExchangeParts } from "./campaign-exchange.ts";
 import type { ReportCalls } from "./report-calls.ts";
 import { ReportServer } from "./report-server.ts";
@@ -14,7 +16,7 @@ import { type ReportEdits, ReportStore, storedReportKeys } from "./report-store.
 
 export interface ReportsParts
   extends Pick<ExchangeParts, "keys" | "current" | "failed" | "rejected" | "refused" | "unreachable"> {
-  readonly definitions: Pick<CampaignDefinitions, "all" | "onChange">;
+  readonly definitions: Pick<HeldCampaigns, "all" | "onChange">;
   /** Reports are kept for as long as their definition is, even while its entry has no effect. */
   readonly stored: Pick<DefinitionStore, "get" | "wasStored">;
   readonly edits: ReportEdits;
@@ -35,7 +37,8 @@ const RELOAD_MS = 10_000;
 const storageKey = (held: HeldCampaign): string =>
   `${keyOf(held.role === "owner" ? ownRef(held.name) : refOf(held.participation))}/${held.definition.id}`;
 
-export class HeldReports implements CampaignReports {
+/** Only on the primary. Reading is cheap: everything is in memory. Members are named by their present node ids. */
+export class HeldReports {
   readonly server: ReportServer;
   readonly #parts: ReportsParts;
   readonly #watches: PeerWatches;
@@ -78,19 +81,41 @@ export class HeldReports implements CampaignReports {
     await this.#storage;
   }
 
-  readonly statuses: CampaignReports["statuses"] = (name) => this.#named(name)?.exchange.heard() ?? new Map();
+  /** Of the present members that have published one, including this archive. */
+  readonly statuses = (name: string): ReadonlyMap<string, HeardStatus> =>
+    this.#named(name)?.exchange.heard() ?? new Map();
+  /** The runs that have entries, the oldest first. A member chooses its runs freely, so check them. */
   readonly runs = (name: string): readonly number[] => this.#named(name)?.exchange.logs.runs() ?? [];
-  readonly logs: CampaignReports["logs"] = (name, run) => this.#named(name)?.exchange.logs.entries(run) ?? new Map();
+  /** By member, also of former members. Each array only grows. When a log is replaced, it is another array. */
+  readonly logs = (name: string, run: number): ReadonlyMap<string, readonly LogEntry[]> =>
+    this.#named(name)?.exchange.logs.entries(run) ?? new Map();
+  /** Every member has been asked for its reports since the start or since joining, and has responded or failed to. */
   readonly isCaughtUp = (name: string): boolean => this.#named(name)?.exchange.isCaughtUp === true;
+  /**
+   * Whether every live member that can be reached has the claims that this archive has published, and this archive has
+   * the claims that they had then. Of two members that claim a site at once, at least one thus knows of the other.
+   */
   readonly isAcknowledged = (name: string): boolean => this.#named(name)?.exchange.isAcknowledged === true;
 
+  /** Called after any of the above has changed, also when a lease expires. @returns unsubscribes */
   readonly onChange = (listener: (name: string) => void): (() => void) => {
     this.#listeners.add(listener);
     return () => void this.#listeners.delete(listener);
   };
 
+  /**
+   * Sets this archive's status, which `statuses` shows at once. Call it as often as you like: an equal status is ignored,
+   * and one that differs only in the numbers of its claims is sent later. Leases are renewed without it. When the
+   * campaign is no longer held, the state `left` is published.
+   */
   readonly publish = (name: string, status: MemberStatus): void => this.#named(name)?.exchange.publish(status);
 
+  /**
+   * Resolves when the entries are durable and in `logs`. A `detail` is shortened, and a long list of hashes is divided.
+   * A restored archive gets its lost entries back from the others, also those of files that it no longer has.
+   *
+   * @throws {CampaignError} `CAMPAIGN_INVALID` if an entry or the log exceeds `REPORT_LIMITS`
+   */
   readonly append = async (name: string, run: number, entries: readonly LogEntry[]): Promise<void> => {
     const open = this.#named(name);
     if (open?.exchange.isLoaded === false) await open.loaded;
@@ -98,6 +123,7 @@ export class HeldReports implements CampaignReports {
     await open.exchange.own.append(run, entries);
   };
 
+  /** Deletes the logs of the runs before this one, and does not fetch them again. */
   readonly keepFrom = (name: string, run: number): void => {
     const open = this.#named(name);
     open?.loaded.then(() => open.exchange.keepFrom(run)).catch(this.#parts.failed);

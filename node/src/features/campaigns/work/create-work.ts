@@ -1,7 +1,8 @@
 /** Connects the progress of campaigns, their files and this archive's share of the work. */
+
 import type { Registry } from "prom-client";
 import type { Campaigns } from "../campaign-service.ts";
-import type { CampaignDefinitions } from "../definitions/interfaces.ts";
+import type { HeldCampaigns } from "../definitions/held-campaigns.ts";
 import { connectContributions } from "../files/connect-contributions.ts";
 import { MergedCampaigns } from "../progress/merged-campaigns.ts";
 import { CampaignWork } from "./campaign-work.ts";
@@ -11,7 +12,7 @@ import type { WorkParts } from "./parts.ts";
 interface Parts
   extends Omit<Parameters<typeof connectContributions>[0], "definitions" | "reports">,
     Pick<WorkParts, "reports" | "browsers"> {
-  readonly campaigns: { readonly definitions: CampaignDefinitions; readonly service: Pick<Campaigns, "seeds"> };
+  readonly campaigns: { readonly definitions: HeldCampaigns; readonly service: Pick<Campaigns, "seeds"> };
   readonly registry: Registry;
 }
 

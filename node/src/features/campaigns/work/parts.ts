@@ -2,14 +2,14 @@
 
 import type { BrowserLimit } from "../../../collect/browser/browser-limit.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
-import type { CampaignDefinitions } from "../definitions/interfaces.ts";
+import type { HeldCampaigns } from "../definitions/held-campaigns.ts";
 import type { Contributions } from "../files/contributions.ts";
 import type { MergedCampaigns } from "../progress/merged-campaigns.ts";
-import type { CampaignReports } from "../progress/reports.ts";
+import type { HeldReports } from "../reports/held-reports.ts";
 
 export interface WorkParts {
-  readonly definitions: Pick<CampaignDefinitions, "all" | "get" | "seedsOf">;
-  readonly reports: CampaignReports;
+  readonly definitions: Pick<HeldCampaigns, "all" | "get" | "seedsOf">;
+  readonly reports: HeldReports;
   readonly merged: Pick<MergedCampaigns, "get" | "outdate" | "onChange">;
   readonly contributions: Contributions;
   readonly browsers: Pick<BrowserLimit, "canGetBrowser" | "onChange">;

@@ -1,9 +1,10 @@
 /** Reads the ConfigMaps of a Crawl and joins them to one list. Only their key `seeds` is read, and nothing quotes it. */
+
 import { hash } from "node:crypto";
 import { gzipSync } from "node:zlib";
 import type { Crawl } from "@archivestream/crds";
 import type { ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
-import type { NamedWatch } from "../../../cluster/named-watch.ts";
+import type { NamedObjectWatch } from "../../../cluster/named-watch.ts";
 import type { CrawlRefusal } from "../../../model/crawl-placement.ts";
 import type { KeyedObject } from "../references/pod-references.ts";
 import { SecretFindings } from "../references/secret-findings.ts";
@@ -31,7 +32,7 @@ export class CrawlSeedLists {
   readonly #read: ReadConfigMap;
   readonly #findings: SecretFindings<CrawlSeeds>;
 
-  constructor(read: ReadConfigMap, watch: NamedWatch) {
+  constructor(read: ReadConfigMap, watch: NamedObjectWatch) {
     this.#read = read;
     this.#findings = new SecretFindings(watch);
   }

@@ -2,12 +2,13 @@
  * Reads the Secrets with the URL and the CA of a node's Redis, each only when it changed. The pods mount the Secrets
  * directly. The operator needs the port, for the NetworkPolicy, and reports problems with them.
  */
+
 import type { ArchiveNode } from "@archivestream/crds";
 import type { ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import type { SecretObject } from "@archivestream/kube-runtime/client/secret-object.ts";
 import { redisAddress } from "@archivestream/node/contract";
 import type { CalledServer } from "../../../cluster/called-server.ts";
-import type { NamedWatch } from "../../../cluster/named-watch.ts";
+import type { NamedObjectWatch } from "../../../cluster/named-watch.ts";
 import type { SourceProblem } from "../../../model/authorities.ts";
 import { SecretFindings } from "./secret-findings.ts";
 
@@ -32,7 +33,7 @@ export interface RedisFinding {
 
 export interface RedisSecretsDeps {
   readonly read: (key: ObjectKey, signal: AbortSignal) => Promise<Pick<SecretObject, "data"> | undefined>;
-  readonly watch: NamedWatch;
+  readonly watch: NamedObjectWatch;
 }
 
 export class RedisSecrets {
