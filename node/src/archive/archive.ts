@@ -4,11 +4,11 @@
  * aborts.
  */
 
-import type { FileOrigin } from "../contract/file-origin.ts";
 import type { OriginService } from "./captures/captured-origins.ts";
 import type { CatalogBlob, DigestCounts } from "./catalog/blob-row.ts";
 import type { CaptureOfPeer, HeldFile, LocalCapture, SameName } from "./catalog/calls.ts";
 import type { FilesInput } from "./catalog/files-by-time.ts";
+import type { CatalogInventory } from "./catalog/inventory.ts";
 import type { ChecksumThread } from "./checksums/checksums.ts";
 import type { CollectionList } from "./collections/collection-list.ts";
 import type { TotalsService } from "./collections/collection-totals.ts";
@@ -18,7 +18,7 @@ import type { SiteNoteService } from "./collections/site-notes.ts";
 import type { EditService } from "./edits/edits.ts";
 import type { Tags } from "./edits/tags.ts";
 import type { InPlaceReceipt, InPlaceRequest } from "./ingest/ingest-in-place.ts";
-import type { FinishedFile } from "./ingest/ingest-service.ts";
+import type { FinishedFile, IngestReceipt, IngestRequest } from "./ingest/ingest-service.ts";
 import type { SmallFile, SmallFilesRequest, SmallOutcome } from "./ingest/ingest-small-files.ts";
 import type { WaczReceipt } from "./ingest/ingest-wacz.ts";
 import type { FileFault } from "./integrity/damaged-files.ts";
@@ -49,32 +49,8 @@ import type { AppearanceService } from "./settings/appearance-fields.ts";
 import type { InvitationStore } from "./settings/invitation-store.ts";
 import type { PeerMarks } from "./settings/peer-marks.ts";
 import type { Settings } from "./settings/settings.ts";
-import type { DamagedRange } from "./warc/record.ts";
 
-export interface UploadOptions {
-  readonly collection: string;
-  /** Name given by the client, for `filename` in CDX results; never used as a path. */
-  readonly filename: string | undefined;
-  /** Declared length, bytes, when the client sent one. */
-  readonly sizeBytes: number | undefined;
-  /** Digest declared by the client; a mismatch fails with `DIGEST_MISMATCH`. */
-  readonly sha256: string | undefined;
-  /** Accept the file even if it was withdrawn from the collection. Otherwise that fails with `WITHDRAWN`. */
-  readonly again: boolean;
-  /** Recorded if the collection does not have the file yet. */
-  readonly origin?: FileOrigin | undefined;
-}
-
-export interface UploadReceipt {
-  readonly hash: string;
-  readonly size: number;
-  readonly records: number;
-  readonly captures: number;
-  readonly damaged: readonly DamagedRange[];
-  readonly digests: DigestCounts | undefined;
-  /** False when the node already held these bytes in this collection. */
-  readonly created: boolean;
-}
+export type UploadOptions = Omit<IngestRequest, "onlySound" | "sameName">;
 
 export type { DigestCounts, WaczReceipt };
 
@@ -103,7 +79,7 @@ export interface UploadService {
     body: AsyncIterable<Uint8Array>,
     options: UploadOptions,
     signal: AbortSignal,
-  ) => Promise<UploadReceipt | WaczReceipt>;
+  ) => Promise<IngestReceipt | WaczReceipt>;
 }
 
 /** The same write path for files that are on the volume already. */
@@ -123,7 +99,7 @@ export interface IntakeService {
         /** Accept the file even if it was withdrawn from the collection. Otherwise that fails with `WITHDRAWN`. */
         readonly again?: boolean;
       },
-  ): Promise<UploadReceipt>;
+  ): Promise<IngestReceipt>;
   /** Stores the archive files inside a WACZ file on the volume, and leaves that file in place. Throws like `upload`. */
   ingestWacz(file: FinishedFile, options: UploadOptions, signal: AbortSignal): Promise<WaczReceipt>;
   /** Indexes a file of a source, which stays where it is. Throws like `upload`. */
@@ -191,20 +167,6 @@ export type * from "./services/search-services.ts";
 export type * from "./services/view.ts";
 export type { CaptureOfPeer, HeldFile, OffloadService, SmallOutcome, StoredFiles, WithdrawalService };
 
-/** A compact listing of part of a collection's files, for comparing whole collections with a peer. */
-export interface Inventory {
-  readonly epoch: string;
-  /** The last sequence covered, after which the next part starts. */
-  readonly through: number;
-  readonly more: boolean;
-  /** When the content of each file was created, in epoch seconds; 0 if unknown. */
-  readonly times: Float64Array;
-  /** Their hashes, 32 bytes each. */
-  readonly ids: Uint8Array;
-  /** Hashes of files that are no longer held. */
-  readonly withdrawn: readonly string[];
-}
-
 /** What the archive holds, for nodes that copy it. `changes`, `inventory` and `heldOf` omit missing and damaged files. */
 export interface HoldingQueries {
   /**
@@ -226,7 +188,7 @@ export interface HoldingQueries {
   /** Resolves when the next file is committed, withdrawn, lost or repaired. */
   nextChange(): Promise<void>;
   /** The files added and withdrawn after a sequence. */
-  inventory(collection: string, after: number, signal: AbortSignal): Promise<Inventory>;
+  inventory(collection: string, after: number, signal: AbortSignal): Promise<CatalogInventory>;
   /** The files of these hashes, one entry for each collection that holds one. */
   filesOf(hashes: readonly string[], signal: AbortSignal): Promise<readonly HeldFile[]>;
   /** One entry for each collection that holds the file. */

@@ -1,6 +1,8 @@
 /** Copies of a page or a site from an archive that speaks Memento or CDX: what is asked for, and the progress. */
+
 import Type, { type Static } from "typebox";
 import { MAX_DATE_CHARS } from "./date-input.ts";
+import { count } from "./schema-fields.ts";
 
 export const COPY_SCOPES = ["page", "site"] as const;
 export const COPY_VERSIONS = ["latest", "all"] as const;
@@ -10,7 +12,6 @@ export const COPY_LIMITS = {
 } as const;
 
 const date = (description: string) => Type.Optional(Type.String({ maxLength: MAX_DATE_CHARS, description }));
-const count = (description: string) => Type.Integer({ minimum: 0, description });
 
 export const CopyRequestSchema = Type.Object({
   archive: Type.String({ minLength: 1, maxLength: 128, description: "Id of the other archive" }),

@@ -2,7 +2,9 @@
  * The copy map: how many verified copies the files of a collection have, and which archives hold them. A copy counts if
  * its holder is trusted, responds, and has checked the bytes against the hash recently.
  */
+
 import Type, { type Static } from "typebox";
+import { count, flag, list, optionalText, text, type ValueOf } from "./schema-fields.ts";
 
 /** A copy counts for this long after its holder has verified it: the scrub period, and time to finish a pass. */
 export const VERIFICATION_VALID_DAYS = 45;
@@ -17,27 +19,30 @@ export const COPY_STATES = {
 } as const;
 export type CopyState = keyof typeof COPY_STATES;
 
-const Count = Type.Integer({ minimum: 0 });
+const time = (description: string) => optionalText(`${description}, RFC 3339`);
+const FILE_COUNT = { files: count("Number of files"), bytes: count("Their size") };
+const fileCount = (description: string) => Type.Object(FILE_COUNT, { description });
 
-/** For status documents and metrics. It has no times, so it is constant while nothing changes. */
+function stateOf<State extends string>(meanings: Readonly<Record<State, string>>) {
+  const description = Object.entries<string>(meanings).map(([state, meaning]) => `\`${state}\`: ${meaning}`);
+  return Type.Unsafe<State>({ type: "string", enum: Object.keys(meanings), description: description.join(". ") });
+}
+
+/** Also for status documents and metrics. It has no times, so it is constant while nothing changes. */
 export const CopySummarySchema = Type.Object({
-  /** The local name. */
-  collection: Type.String({ maxLength: 63 }),
+  collection: Type.String({ maxLength: 63, description: "Its name in this archive" }),
   /** `Unattainable` takes precedence over `TooFew`. The counts below are absent until they are known. */
-  state: Type.Unsafe<CopyState>({ type: "string", enum: Object.keys(COPY_STATES) }),
-  /** The collection is a mirror. Too few copies are then reported by its owner, not by this archive. */
-  isMirror: Type.Boolean(),
-  minCopies: Type.Optional(Count),
-  targetCopies: Type.Optional(Count),
-  /** Trusted archives that keep the collection, including this one and those that do not respond. */
-  holders: Type.Optional(Count),
-  files: Type.Optional(Count),
-  bytes: Type.Optional(Count),
-  /** The number of verified copies that every file has. Absent if there are no files. */
-  fewestCopies: Type.Optional(Count),
-  /** Files with fewer verified copies than `minCopies`; without that setting, files with none. */
-  filesAtRisk: Type.Optional(Count),
-  bytesAtRisk: Type.Optional(Count),
+  state: stateOf(COPY_STATES),
+  /** Too few copies of a mirror are reported by its owner, not by this archive. */
+  isMirror: flag("It mirrors the collection of another archive"),
+  minCopies: Type.Optional(count("Copies that every file must have")),
+  targetCopies: Type.Optional(count("Copies that the holders aim for")),
+  holders: Type.Optional(count("Trusted archives that keep it, including this one and those that do not respond")),
+  files: Type.Optional(FILE_COUNT.files),
+  bytes: Type.Optional(FILE_COUNT.bytes),
+  fewestCopies: Type.Optional(count("Verified copies that every file has")),
+  filesAtRisk: Type.Optional(count("Files with fewer verified copies than `minCopies`, or with none")),
+  bytesAtRisk: Type.Optional(FILE_COUNT.bytes),
 });
 export type CopySummary = Static<typeof CopySummarySchema>;
 
@@ -47,9 +52,8 @@ export interface FileCount {
 }
 
 /** The files that have exactly this number of copies. */
-export interface CopyLevel extends FileCount {
-  readonly copies: number;
-}
+const Level = Type.Object({ copies: count("Number of copies"), ...FILE_COUNT });
+export type CopyLevel = ValueOf<typeof Level>;
 
 export const HOLDER_STATES = {
   current: "its list is up to date, and its verified copies count",
@@ -63,56 +67,55 @@ export const HOLDER_STATES = {
 } as const;
 export type HolderState = keyof typeof HOLDER_STATES;
 
-/** The latest run of "Verify now" at one holder. Times are RFC 3339. */
-export interface VerificationProgress {
-  /** `waiting`: the holder verifies another collection, or limits how often peers can start a run. */
-  readonly state: "waiting" | "running" | "done" | "failed";
-  readonly requestedAt: string;
-  /** While it is `waiting` because of the limit. */
-  readonly startsAt?: string | undefined;
-  readonly finishedAt?: string | undefined;
-  readonly checked: FileCount;
-  readonly total: FileCount;
-  /** Files that this run found missing or damaged. They may have been repaired since. */
-  readonly damagedFiles: number;
-}
+/** The latest run of "Verify now" at one holder. It waits while the holder verifies another collection, or limits runs. */
+const Verification = Type.Object(
+  {
+    state: stateOf({
+      waiting: "it has not started yet",
+      running: "the holder is reading its files",
+      done: "it has ended",
+      failed: "the holder could not complete it",
+    }),
+    requestedAt: text("When it was requested, RFC 3339"),
+    startsAt: time("When a waiting run starts"),
+    finishedAt: time("When it ended"),
+    checked: fileCount("Checked so far"),
+    total: fileCount("To be checked in all"),
+    damagedFiles: count("Files that it found missing or damaged"),
+  },
+  { description: "The latest verification on request" },
+);
+export type VerificationProgress = ValueOf<typeof Verification>;
 
-/** Random samples of the collection's files, for which this archive asked the holder to prove that it has the bytes. */
-export interface HolderAudits {
-  /** Files whose last audit passed, within `VERIFICATION_VALID_DAYS`. */
-  readonly confirmed: FileCount;
-  /** Files whose last audit failed. They do not count as copies. */
-  readonly failedFiles: number;
-  readonly lastAuditAt?: string | undefined;
-}
+/** Audits count for `VERIFICATION_VALID_DAYS`. Files whose last audit failed do not count as copies. */
+const Audits = Type.Object(
+  {
+    confirmed: fileCount("Files whose last audit passed"),
+    failedFiles: count("Files whose last audit failed"),
+    lastAuditAt: time("The last audit"),
+  },
+  { description: "Samples for which this archive asked for proof" },
+);
+export type HolderAudits = ValueOf<typeof Audits>;
 
-/** Counts are the last known ones, whatever the state. Times are RFC 3339. */
-export interface CopyHolder {
-  readonly nodeId: string;
-  /** For display. It may come from the peer. */
-  readonly name: string;
-  readonly isSelf: boolean;
-  /** It owns the collection, which the others mirror. */
-  readonly isOwner: boolean;
-  /** Its own name for the collection, once known. */
-  readonly collection?: string | undefined;
-  readonly state: HolderState;
-  /** The files that it says it holds. */
-  readonly claimed: FileCount;
-  /** Those of them that it has verified within `VERIFICATION_VALID_DAYS`. */
-  readonly verified: FileCount;
-  /** Files that it should have, and found missing or damaged. */
-  readonly damaged: FileCount;
-  /** Absent for this archive. */
-  readonly audits?: HolderAudits | undefined;
-  /** Absent for this archive, and before the first response. */
-  readonly lastContactAt?: string | undefined;
-  /** When it last verified any file. */
-  readonly lastVerifiedAt?: string | undefined;
-  /** It has verified every file that it holds at or after this time. */
-  readonly allVerifiedSince?: string | undefined;
-  readonly verification?: VerificationProgress | undefined;
-}
+/** Counts are the last known ones, whatever the state. The name may come from the peer. */
+const Holder = Type.Object({
+  nodeId: text("Its node id"),
+  name: text("Its name, for display"),
+  isSelf: flag("It is this archive"),
+  isOwner: flag("It owns the collection"),
+  collection: Type.Optional(text("Its name for the collection")),
+  state: stateOf(HOLDER_STATES),
+  claimed: fileCount("What it says it holds"),
+  verified: fileCount(`What it says it has verified within ${VERIFICATION_VALID_DAYS} days`),
+  damaged: fileCount("What it found missing or damaged"),
+  audits: Type.Optional(Audits),
+  lastContactAt: time("Its last response"),
+  lastVerifiedAt: time("When it last verified a file"),
+  allVerifiedSince: time("It has verified all its files since this time"),
+  verification: Type.Optional(Verification),
+});
+export type CopyHolder = ValueOf<typeof Holder>;
 
 /** Whether its verification is still to end. The progress of a holder that does not respond is unknown. */
 export function isVerifying({ state, verification }: CopyHolder): boolean {
@@ -128,31 +131,31 @@ export interface IndexProgress {
 }
 
 /** An archive with an index-only mirror. It has no copy. The counts are its own, and absent while it has none. */
-export interface CopyIndex extends Partial<IndexProgress> {
-  readonly nodeId: string;
-  /** For display. It may come from the peer. */
-  readonly name: string;
-  readonly isSelf: boolean;
-  /** Its own name for the collection. */
-  readonly collection: string;
-  readonly isReachable: boolean;
-}
+const Index = Type.Object({
+  nodeId: text("Its node id"),
+  name: text("Its name, for display"),
+  isSelf: flag("It is this archive"),
+  collection: text("Its name for the collection"),
+  isReachable: flag("It responds"),
+  version: Type.Optional(count("The version of the owner's record that the counts refer to")),
+  files: Type.Optional(count("Files whose index it has")),
+  missingFiles: Type.Optional(count("Files whose index it has yet to fetch")),
+});
+export type CopyIndex = ValueOf<typeof Index>;
 
-export interface CopyMap {
-  readonly summary: CopySummary;
-  /** RFC 3339. */
-  readonly computedAt: string;
-  /** For a mirror: the owner's node id, and its name for the collection. */
-  readonly mirrorOf?: { readonly owner: string; readonly collection: string } | undefined;
-  /** By the number of copies that count, ascending, without empty levels. Empty while the state is `Unknown`. */
-  readonly verified: readonly CopyLevel[];
-  /** The same, including copies that responding holders claim but have not verified. */
-  readonly claimed: readonly CopyLevel[];
-  /** This archive first, unless it has only an index. */
-  readonly holders: readonly CopyHolder[];
-  /** Absent if there are none. */
-  readonly indexes?: readonly CopyIndex[];
-}
+/** `verified` and `claimed` have no empty levels, and none while the state is `Unknown`. */
+export const CopyMapSchema = Type.Object({
+  summary: CopySummarySchema,
+  computedAt: text("When the copies were counted, RFC 3339"),
+  mirrorOf: Type.Optional(
+    Type.Object({ owner: text("Node id of the owner"), collection: text("Its name for the collection") }),
+  ),
+  verified: list(Level, "Files by the number of their verified copies, ascending"),
+  claimed: list(Level, "The same, including copies that holders claim but have not verified"),
+  holders: list(Holder, "This archive first, unless it has only an index"),
+  indexes: Type.Optional(list(Index, "Archives with an index-only mirror, which is not a copy")),
+});
+export type CopyMap = ValueOf<typeof CopyMapSchema> & { readonly summary: CopySummary };
 
 /** One file. The lists contain node ids. */
 export interface FileCopies {

@@ -1,7 +1,7 @@
 /** What a source whose files stay in place reports about them. */
-import Type, { type Static } from "typebox";
 
-const count = (description: string) => Type.Integer({ minimum: 0, description });
+import Type, { type Static } from "typebox";
+import { count } from "./schema-fields.ts";
 
 export const InPlaceStatusSchema = Type.Object(
   {

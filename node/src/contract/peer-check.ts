@@ -1,6 +1,3 @@
-/** The result of `archive-node peer check`, and the problems that it can find. Add codes, never rename them. */
-import type { PeerRoute } from "./federation-reports.ts";
-
 export const CHECK_STEPS = {
   resolve: "name resolution",
   proxy: "proxy",
@@ -75,43 +72,3 @@ export const CHECK_REMEDIES = {
     "The peer cannot search or copy from this archive. Correct --public-url or --advertise, or open the port.",
 } as const;
 export type CheckProblemCode = keyof typeof CHECK_REMEDIES;
-
-export interface PassedStep {
-  readonly step: CheckStep;
-  readonly result: "ok";
-  /** In English. It may quote the peer, without control characters. */
-  readonly detail: string;
-}
-
-export interface CheckProblem extends Omit<PassedStep, "result"> {
-  /** A warning does not prevent calls to the peer. */
-  readonly result: "failed" | "warning";
-  readonly code: CheckProblemCode;
-  readonly side: CheckSide;
-  readonly remedy: string;
-}
-
-export type StepResult = PassedStep | CheckProblem;
-
-export interface RouteCheck {
-  readonly route: PeerRoute;
-  /** Absent for the reverse direction and relays. */
-  readonly endpoint?: string;
-  /** Up to the first that failed. */
-  readonly steps: readonly StepResult[];
-}
-
-export interface PeerCheck {
-  /** Null for an address at which no archive was identified. */
-  readonly node_id: string | null;
-  readonly name: string;
-  /** Whether this archive can call the peer. */
-  readonly ok: boolean;
-  /** The best route that works. */
-  readonly route?: PeerRoute;
-  /** What needs attention: the failure that prevents calls, or the warnings. */
-  readonly problems: readonly CheckProblem[];
-  readonly routes: readonly RouteCheck[];
-  /** The steps that do not depend on the route. */
-  readonly steps: readonly StepResult[];
-}

@@ -1,7 +1,7 @@
 /** The progress of the transfers that a policy or a mirror is running for one collection. */
-import Type, { type Static } from "typebox";
 
-const count = (description: string) => Type.Integer({ minimum: 0, description });
+import Type, { type Static } from "typebox";
+import { count } from "./schema-fields.ts";
 
 /** Counts start when the transfers start, after a time without any. A file that several peers have counts once. */
 export const TransferProgressSchema = Type.Object({

@@ -2,9 +2,11 @@
  * How a management task is declared. The control socket, the HTTP API, its OpenAPI document and the client derive from
  * these declarations; forms and commands call them. `docs/internals/add-an-operation.md` has an example.
  */
+
 import type { Static, TObject, TSchema } from "typebox";
 import type { Caller, Role } from "../archive/caller.ts";
 import type { ChangeDetails } from "../archive/edits/audit-log.ts";
+import type { Accepted } from "../contract/schema-fields.ts";
 
 /** Who runs an operation, and for how long. */
 export interface Call {
@@ -79,13 +81,6 @@ export interface Operation<Needs = never, Input extends TObject = TObject, Resul
   readonly version?: (needs: Needs, input: Accepted<Static<Input>>) => unknown;
   readonly run: (needs: Needs, input: Static<Input>, call: Call) => Promise<Result>;
 }
-
-/** A schema's type, widened to the read-only arrays and explicit `undefined` that services use. */
-export type Accepted<T> = T extends readonly (infer Item)[]
-  ? readonly Accepted<Item>[]
-  : T extends object
-    ? { readonly [K in keyof T]: Accepted<T[K]> | (undefined extends T[K] ? undefined : never) }
-    : T;
 
 // biome-ignore lint/suspicious/noExplicitAny: inputs and results appear in parameters, so `unknown` would accept no operation
 export type AnyOperation<Needs = never> = Operation<Needs, any, any>;

@@ -1,11 +1,13 @@
 /** Declares the four operations that every kind of setting has: list, show, save and remove. */
+
 import Type, { type Static, type TObject, type TSchema } from "typebox";
 import type { ChangeAction, ChangeDetails } from "../archive/edits/audit-log.ts";
 import { SettingsError } from "../archive/errors.ts";
 import type { Entry, Settings } from "../archive/settings/settings.ts";
+import type { Accepted } from "../contract/schema-fields.ts";
 import { SETTING_OWNERS, type SettingKind, type SettingValue } from "../contract/settings/kinds.ts";
 import { ControlError } from "./errors.ts";
-import type { Accepted, Call, Operation } from "./operation.ts";
+import type { Call, Operation } from "./operation.ts";
 
 /** Each entry has a task or a connection. */
 export const MAX_ENTRIES = 256;

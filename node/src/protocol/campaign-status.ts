@@ -55,7 +55,7 @@ export const CampaignStatusSchema = Type.Object({
 });
 export type CampaignStatus = Static<typeof CampaignStatusSchema>;
 
-const OfferSchema = Type.Object({
+export const OfferSchema = Type.Object({
   owner: NodeIdSchema,
   campaign: Type.String(),
   terms: Terms,

@@ -4,6 +4,7 @@
  */
 
 import type { LeafQuery, LeafSearchService } from "../archive/archive.ts";
+import type { Facet } from "../archive/services/search-services.ts";
 import { timestampText } from "../contract/timestamp.ts";
 import { lazyValidator } from "../platform/lazy-validator.ts";
 import { type Clock, Deadline } from "../platform/lifecycle/deadline.ts";
@@ -27,7 +28,6 @@ import {
   type Candidate,
   type CandidateResult,
   type CollectionScope,
-  type FacetCount,
   type IndexQuery,
   type PresentedDocument,
   SCORING_SHARE,
@@ -260,7 +260,7 @@ function statsOf({ statistics, pageHashes = "" }: CandidateResult): StatsMessage
 const BELOW_ESTIMATE = 0.9;
 
 /** The pages of one collection have different URLs. */
-function urlsAmong(total: number, collections: readonly FacetCount[]): number {
+function urlsAmong(total: number, collections: readonly Facet[]): number {
   if (collections.length <= 1) return total;
   return Math.max(
     ...collections.map(({ count, isEstimate }) => (isEstimate === true ? Math.floor(count * BELOW_ESTIMATE) : count)),
@@ -281,7 +281,7 @@ function toLevel({
   facets,
   isDistinct,
 }: CandidateResult["levels"][number]): LevelMessage {
-  const short = (values: readonly FacetCount[]) =>
+  const short = (values: readonly Facet[]) =>
     values.flatMap(({ value, count }) => (value.length <= SEARCH_LIMITS.valueChars ? { value, count } : []));
   return {
     level,

@@ -6,7 +6,7 @@ import { type AddressInfo, connect } from "node:net";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { peerChecks } from "../../../kubectl/src/peer-check.ts";
 import { NO_ADDRESS } from "../../../node/src/contract/federation-url.ts";
-import type { PeerCheck } from "../../../node/src/contract/peer-check.ts";
+import type { PeerCheck } from "../../../node/src/contract/peer-check-result.ts";
 import { testAuthority } from "../../testkit/certificate-authority.ts";
 import { freePort } from "../../testkit/free-port.ts";
 import { runCommandInProcess } from "../../testkit/node-command.ts";

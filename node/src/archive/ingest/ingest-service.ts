@@ -27,14 +27,18 @@ import { WithdrawnNames } from "./withdrawn-names.ts";
 
 export interface IngestRequest {
   readonly collection: string;
+  /** Name given by the client, for `filename` in CDX results; never used as a path. */
   readonly filename: string | undefined;
+  /** Declared length, bytes, when the client sent one. */
   readonly sizeBytes: number | undefined;
+  /** Digest declared by the client; a mismatch fails with `DIGEST_MISMATCH`. */
   readonly sha256: string | undefined;
-  /** Accept the file even if it was withdrawn from the collection. */
+  /** Accept the file even if it was withdrawn from the collection. Otherwise that fails with `WITHDRAWN`. */
   readonly again: boolean;
   /** Refuse the file with `UNSOUND` when a record is damaged or does not match a digest that it states. */
   readonly onlySound?: boolean | undefined;
   readonly sameName?: SameName | undefined;
+  /** Recorded if the collection does not have the file yet. */
   readonly origin?: FileOrigin | undefined;
 }
 
@@ -45,6 +49,7 @@ export interface IngestReceipt {
   readonly captures: number;
   readonly damaged: readonly DamagedRange[];
   readonly digests: ParseResult["digests"];
+  /** False when the node already held these bytes in this collection. */
   readonly created: boolean;
 }
 

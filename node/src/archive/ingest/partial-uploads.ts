@@ -12,11 +12,12 @@ import { writeDurably } from "../../platform/files/durable-file.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { Scheduler } from "../../platform/scheduling/scheduler.ts";
-import type { IntakeService, UploadOptions, UploadReceipt, WaczReceipt } from "../archive.ts";
+import type { IntakeService, UploadOptions, WaczReceipt } from "../archive.ts";
 import type { AuditLogService } from "../edits/audit-log.ts";
 import { storageErrorOf } from "../storage/errors.ts";
 import { PartFile } from "../storage/part-file.ts";
 import { IngestError } from "./errors.ts";
+import type { IngestReceipt } from "./ingest-service.ts";
 import { isZipFile } from "./uploads.ts";
 
 export interface PartialUpload extends Pick<UploadOptions, "collection" | "filename" | "again"> {
@@ -39,7 +40,7 @@ interface Entry {
   transfer: { readonly abort: AbortController; readonly ended: Promise<void> } | undefined;
   /** The ingest, started once all bytes have arrived. */
   ingesting: Promise<void> | undefined;
-  receipt?: UploadReceipt | WaczReceipt;
+  receipt?: IngestReceipt | WaczReceipt;
 }
 
 export interface PartialUploadsParts {
@@ -153,7 +154,7 @@ export class PartialUploads implements Component {
   }
 
   /** What was stored, once the file is ingested. It is kept for at least an hour, but not across a restart. */
-  receiptOf(collection: string, id: string): UploadReceipt | WaczReceipt | undefined {
+  receiptOf(collection: string, id: string): IngestReceipt | WaczReceipt | undefined {
     return this.#find(collection, id)?.receipt;
   }
 
@@ -286,7 +287,7 @@ export class PartialUploads implements Component {
     await this.#parts.changes.record(author, { action: "upload", collection, subject: filename });
   }
 
-  async #store(id: string, entry: Entry): Promise<UploadReceipt | WaczReceipt> {
+  async #store(id: string, entry: Entry): Promise<IngestReceipt | WaczReceipt> {
     const { intake } = this.#parts;
     // Checked first, because ingest deletes a file that it has no space to index.
     await intake.checkRoom(0);

@@ -3,15 +3,16 @@
  * files. An upload may be an archive file or a WACZ file. Its first bytes decide, because clients often send no content
  * type or a wrong one: `curl`, for example, labels every body as a form.
  */
+
 import { open } from "node:fs/promises";
 import type { Logger } from "../../platform/observability/logging.ts";
-import type { IntakeService, UploadReceipt, UploadService } from "../archive.ts";
+import type { IntakeService, UploadService } from "../archive.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
 import type { BlobStore } from "../storage/blob-store.ts";
 import { isZip } from "../warc/foreign-file.ts";
 import { peek } from "../warc/peek.ts";
 import { type InPlaceDeps, ingestInPlace } from "./ingest-in-place.ts";
-import type { IngestService } from "./ingest-service.ts";
+import type { IngestReceipt, IngestService } from "./ingest-service.ts";
 import { type IngestWaczDeps, ingestWacz, ingestWaczFile } from "./ingest-wacz.ts";
 import type { VolumeWatch } from "./volume-watch.ts";
 
@@ -29,7 +30,7 @@ const LOGGED_RANGES = 100;
 
 export function createUploads(deps: UploadDeps): { readonly uploads: UploadService; readonly intake: IntakeService } {
   const { blobs, ingest } = deps;
-  const store = async (work: () => Promise<UploadReceipt>): Promise<UploadReceipt> => {
+  const store = async (work: () => Promise<IngestReceipt>): Promise<IngestReceipt> => {
     const receipt = await guardWrite(deps, work);
     if (receipt.created) logDamage(deps, receipt);
     return receipt;
@@ -73,7 +74,7 @@ export async function guardWrite<T>(
   return volume.watch(change);
 }
 
-function logDamage({ logger }: UploadDeps, { hash, damaged, digests }: UploadReceipt): void {
+function logDamage({ logger }: UploadDeps, { hash, damaged, digests }: IngestReceipt): void {
   if (damaged.length > 0) {
     logger.warn({ hash, damaged: damaged.slice(0, LOGGED_RANGES) }, "stored file has damaged ranges");
   }

@@ -1,16 +1,10 @@
 /** The interface to exports of captures, texts and links as rows. Types only. `docs/guides/export.md` describes them. */
+import type { NamedCapture } from "./raw-capture-service.ts";
 import type { SearchRequest } from "./search-services.ts";
 
 export type ExportContent = "captures" | "texts" | "links";
 
-interface OfCapture {
-  readonly collection: string;
-  readonly url: string;
-  /** 14 digits, UTC. */
-  readonly timestamp: string;
-}
-
-interface CaptureRow extends OfCapture {
+interface CaptureRow extends NamedCapture {
   readonly kind: "capture";
   readonly urlkey: string;
   readonly record: string;
@@ -23,7 +17,7 @@ interface CaptureRow extends OfCapture {
   readonly offset: number;
 }
 
-interface TextRow extends OfCapture {
+interface TextRow extends NamedCapture {
   readonly kind: "text";
   readonly status: number;
   readonly mime: string;
@@ -34,7 +28,7 @@ interface TextRow extends OfCapture {
   readonly hiddenText: string;
 }
 
-interface LinkRow extends OfCapture {
+interface LinkRow extends NamedCapture {
   readonly kind: "link";
   readonly relation: "page" | "resource" | "redirect";
   readonly target: string;
@@ -43,7 +37,7 @@ interface LinkRow extends OfCapture {
 export type GapReason = "truncated" | "too-large" | "original-missing" | "index-only" | "damaged" | "unreadable";
 
 /** A capture whose text or links are missing from the export, wholly or in part. */
-interface GapRow extends OfCapture {
+interface GapRow extends NamedCapture {
   readonly kind: "gap";
   readonly reason: GapReason;
 }

@@ -2,41 +2,45 @@
  * The interface for listing the sites of a collection: the hosts of which it shows pages. Results describe only visible
  * captures, and are the same for everyone who may read the collection. Callers check that permission.
  */
+
+import Type from "typebox";
+import type { ValueOf } from "../../contract/schema-fields.ts";
 import type { SiteOrder } from "../../contract/site-orders.ts";
 
-export interface SitePage {
-  readonly url: string;
-  /** 14 digits. */
-  readonly timestamp: string;
-}
+const time = (description: string) => Type.String({ description: `${description}, 14 digits` });
 
-export interface ListedSite {
-  /** With the port, if the URL has one. */
-  readonly host: string;
-  /** The curator's, or that of the front page; empty if there is neither. */
-  readonly title: string;
-  /** The curator's. */
-  readonly description: string;
-  readonly featured: boolean;
-  /** The latest full capture of the page that is nearest to the root. */
-  readonly front: SitePage;
-  /** Times of the first and last capture of a page, 14 digits. */
-  readonly first: string;
-  readonly last: string;
-  /** Distinct URLs of HTML pages and PDF files. */
-  readonly pages: number;
-  /** Successful captures of these pages. */
-  readonly captures: number;
-}
+const Page = Type.Object({
+  url: Type.String({ description: "As it was captured" }),
+  timestamp: time("Time of the capture"),
+});
+export type SitePage = ValueOf<typeof Page>;
 
-export interface SiteDetails {
-  /** Ascending; only years with captures. */
-  readonly years: readonly { readonly year: number; readonly captures: number }[];
-  /** Captures of the front page with different content, spread over its period; oldest first. */
-  readonly versions: readonly SitePage[];
-  /** The latest full captures of the pages that are nearest to the root. A title is empty if it is unknown. */
-  readonly mainPages: readonly (SitePage & { readonly title: string; readonly captures: number })[];
-}
+export const ListedSiteSchema = Type.Object({
+  host: Type.String({ description: "With the port, if its URLs have one" }),
+  title: Type.String({ description: "The curator's, or that of the front page. It can be empty" }),
+  description: Type.String({ description: "The curator's. It can be empty" }),
+  featured: Type.Boolean({ description: "Whether curators feature it" }),
+  front: Type.Object(Page.properties, { description: "The latest full capture of its front page" }),
+  first: time("Time of the first capture of a page"),
+  last: time("Time of the last one"),
+  pages: Type.Integer({ description: "Distinct URLs of HTML pages and PDF files" }),
+  captures: Type.Integer({ description: "Successful captures of these pages" }),
+});
+export type ListedSite = ValueOf<typeof ListedSiteSchema>;
+
+const captures = Type.Integer({ description: "Successful captures" });
+const title = Type.String({ description: "Empty if the page has none, or could not be read in time" });
+/** Years and versions are ascending. Versions are spread over the period of the front page. */
+export const SiteDetailsSchema = Type.Object({
+  years: Type.Array(Type.Object({ year: Type.Integer({ description: "In UTC" }), captures }), {
+    description: "The years with captures",
+  }),
+  versions: Type.Array(Page, { description: "Up to 12 different captures of the front page" }),
+  mainPages: Type.Array(Type.Object({ ...Page.properties, title, captures }), {
+    description: "Up to 12 pages, from the root down",
+  }),
+});
+export type SiteDetails = ValueOf<typeof SiteDetailsSchema>;
 
 export interface SiteQuery {
   /** Default: `featured`, which lists the other sites by their number of captures. */

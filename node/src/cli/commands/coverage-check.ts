@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { CheckScope, SiteFilter } from "../../contract/coverage.ts";
-import type { CheckedArchive, CheckStatus, SiteResult } from "../../features/coverage/coverage-service.ts";
+import type { CheckedArchive, CheckStatus, SiteResult } from "../../features/coverage/schemas.ts";
 import type { ListedSite, SiteList } from "../../features/coverage/site-list.ts";
 import type { Call } from "../../features/operations.ts";
 import { ControlError } from "../../operations/errors.ts";

@@ -4,7 +4,6 @@ import { firstMoment } from "../../contract/address-in-time.ts";
 import { CHECK_SCOPES, SITE_FILTERS, START_PAGES } from "../../contract/coverage.ts";
 import { dateProblemText, parseDate } from "../../contract/date-input.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
-import type { CheckedArchive, CheckStatus } from "../../features/coverage/coverage-service.ts";
 import { CoverageError } from "../../features/coverage/errors.ts";
 import {
   CSV_HEADER,
@@ -14,6 +13,7 @@ import {
   seedLineOf,
   siteMessage,
 } from "../../features/coverage/exports.ts";
+import type { CheckedArchive, CheckStatus } from "../../features/coverage/schemas.ts";
 import { readSiteList, type SiteList } from "../../features/coverage/site-list.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { skippedText } from "../../platform/url-lists/url-list.ts";

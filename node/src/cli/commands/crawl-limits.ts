@@ -1,13 +1,13 @@
 /** Reads the options of `archive-node crawl` that limit it, with units as people type them. Pure. */
 
+import type { CrawlRequest } from "../../collect/crawl/crawl-service.ts";
 import { parseDurationMs } from "../../contract/duration-input.ts";
 import { parseBytes } from "../../contract/size-input.ts";
-import type { CrawlInput } from "../../features/crawls/schemas.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 
 type Option = "depth" | "maxPages" | "maxSize" | "maxTime" | "maxHostPages" | "maxHostSize" | "delay" | "perHost";
 export type TypedLimits = Partial<Record<Option, string | undefined>>;
-type Limits = Pick<CrawlInput, "depth" | "limits" | "hostLimits" | "delayMs" | "perHost">;
+type Limits = Pick<CrawlRequest, "depth" | "limits" | "hostLimits" | "delayMs" | "perHost">;
 
 interface Kind {
   readonly parse: (typed: string) => number | undefined;

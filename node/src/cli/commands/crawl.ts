@@ -3,12 +3,11 @@
 import { resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { isStartFailure } from "../../collect/browser/start-failure.ts";
-import type { CrawlStatus } from "../../collect/crawl/crawl-service.ts";
+import type { CrawlRequest, CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import { CrawlError } from "../../collect/crawl/errors.ts";
 import { reportLines } from "../../collect/crawl/report/crawl-report.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { archivedPath } from "../../contract/replay-path.ts";
-import type { CrawlInput } from "../../features/crawls/schemas.ts";
 import { badUsage, StartError } from "../../platform/config/errors.ts";
 import {
   AS_SEEDS,
@@ -185,7 +184,7 @@ function sourceOf({ url, list }: Input<typeof CRAWL>): SeedSource {
   throw badUsage(`${reason}; see archive-node help`);
 }
 
-function settingsOf(input: Input<typeof CRAWL>): Omit<CrawlInput, "seed"> {
+function settingsOf(input: Input<typeof CRAWL>): Omit<CrawlRequest, "seed"> {
   const { scope = "page", browser, collection, session } = input;
   return {
     scope: scopeOf(scope),
@@ -197,7 +196,7 @@ function settingsOf(input: Input<typeof CRAWL>): Omit<CrawlInput, "seed"> {
   };
 }
 
-function proxyOf({ proxy: url, proxyCredentials }: Input<typeof CRAWL>): Pick<CrawlInput, "proxy"> {
+function proxyOf({ proxy: url, proxyCredentials }: Input<typeof CRAWL>): Pick<CrawlRequest, "proxy"> {
   if (proxyCredentials === undefined) return url === undefined ? {} : { proxy: { url } };
   if (url === undefined) throw badUsage("--proxy-credentials needs --proxy");
   return { proxy: { url, credentials: resolve(proxyCredentials) } };
@@ -228,7 +227,7 @@ function summaryOf({ state, pages, bytes, excluded, failed, trouble }: CrawlStat
 
 async function startOnNode(
   { callIfRunning }: ArchiveIo,
-  request: CrawlInput,
+  request: CrawlRequest,
 ): Promise<{ readonly result: StartedCrawl } | undefined> {
   const response = await callIfRunning("crawl-start", request);
   if (response === undefined) return undefined;

@@ -2,7 +2,8 @@
 
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { federationUrl } from "../../contract/federation-url.ts";
-import { CHECK_SIDES, CHECK_STEPS, type PeerCheck, type StepResult } from "../../contract/peer-check.ts";
+import { CHECK_SIDES, CHECK_STEPS } from "../../contract/peer-check.ts";
+import type { PeerCheck, StepResult } from "../../contract/peer-check-result.ts";
 import type { OperationInput } from "../../features/operations.ts";
 import { findPeer } from "../../federation/names/find-peer.ts";
 import type { PeerRow } from "../../federation/settings/peer-rows.ts";

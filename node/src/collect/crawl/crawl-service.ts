@@ -1,20 +1,14 @@
 /** The requests and the status of crawls, as pages and commands use them. */
 
+import Type, { type Static } from "typebox";
 import type { CrawlProxy } from "../../contract/outgoing-proxy.ts";
+import { count, flag, optionalText, type ValueOf } from "../../contract/schema-fields.ts";
 import type { CrawlConfig } from "../../contract/settings/crawls.ts";
+import { CrawlConfigSchema } from "../../contract/settings/crawls.ts";
 import type { SettingOwner } from "../../contract/settings/kinds.ts";
-import type { RunSummary } from "./lifecycle/run-summary.ts";
-import type { CrawlReport } from "./report/crawl-report.ts";
-import type { CrawlProgress, CrawlState } from "./run/crawl-calls.ts";
-
-export interface ProxyRequest {
-  /** May contain the user name and the password. */
-  readonly url: string;
-  readonly username?: string | undefined;
-  readonly password?: string | undefined;
-  /** Folder with the files `username` and `password`. Only for users with access to the machine. */
-  readonly credentials?: string | undefined;
-}
+import { RunSummarySchema } from "./lifecycle/run-summary.ts";
+import { CrawlReportSchema } from "./report/crawl-report.ts";
+import type { CrawlState } from "./run/crawl-calls.ts";
 
 /** Only the crawls of users have a user name and the id of a saved password. */
 export interface ProxySetting extends CrawlProxy {
@@ -22,37 +16,62 @@ export interface ProxySetting extends CrawlProxy {
   readonly passwordSecret?: string;
 }
 
-export interface CrawlRequest {
-  /** Start URL. Without a scheme, HTTPS is tried and then HTTP. */
-  readonly seed: string;
-  readonly moreSeeds?: readonly string[] | undefined;
-  /** For the origins of the seeds, whose URLs must not contain them. An edit keeps those that it does not replace. */
-  readonly credentials?: CrawlConfig["credentials"] | undefined;
-  /** Which links are followed; defaults to `Page` (none). */
-  readonly scope?: CrawlConfig["scope"] | undefined;
-  readonly depth?: number | undefined;
-  /** Regular expressions of RE2. */
-  readonly exclude?: readonly string[] | undefined;
-  /** Cron with five fields, UTC. Absent: it runs once, now. */
-  readonly schedule?: string | undefined;
-  /** Defaults to the node's first collection. */
-  readonly collection?: string | undefined;
-  /** Open pages in Chromium. */
-  readonly browser?: boolean | undefined;
-  /** Try the controls of pages in the browser. Defaults to true. */
-  readonly interact?: boolean | undefined;
-  /** Name of a saved session. */
-  readonly session?: string | undefined;
-  /** Networks that the seeds may be in. Absent: any that the node can reach, for users with access to its machine. */
+const limit = (description: string) => Type.Optional(Type.Integer({ minimum: 1, description }));
+const Seed = Type.String({ maxLength: 2048, description: "Without a scheme, HTTPS is tried and then HTTP" });
+export const Patterns = Type.Array(Type.String(), { description: "URLs that match one of these (RE2) are excluded" });
+export const Schedule = Type.Optional(Type.String({ maxLength: 128, description: "Cron with five fields, in UTC" }));
+
+/**
+ * It declares no defaults, because they depend on the other fields and on the caller: a single page is fetched at the
+ * pace of a browser, and a local user may crawl any network. An edit keeps the `credentials` that it does not replace.
+ */
+export const CrawlRequestSchema = Type.Object({
+  seed: Seed,
+  moreSeeds: Type.Optional(Type.Array(Seed)),
+  ...Type.Pick(CrawlConfigSchema, ["credentials", "depth", "browser", "interact", "hostLimits"]).properties,
+  scope: Type.Optional(
+    Type.Enum(["Page", "Prefix", "Host", "Domain"], {
+      description: "Which links are followed. Default: none (`Page`)",
+    }),
+  ),
+  collection: Type.Optional(
+    Type.String({ minLength: 1, maxLength: 63, description: "Default: the first that the caller may write to" }),
+  ),
+  session: optionalText("Name of a saved login. It needs the role `contributor` in the whole archive"),
+  exclude: Type.Optional(Patterns),
+  schedule: Schedule,
+  networks: Type.Optional(
+    Type.Enum(["public", "private"], {
+      description: "Where the seeds may be. Default over HTTP: `public`. Only administrators can choose `private`",
+    }),
+  ),
+  limits: Type.Optional(Type.Object({ pages: limit("Pages"), bytes: limit("Bytes"), seconds: limit("Duration") })),
+  delayMs: Type.Optional(count("Between two requests to a host. Over HTTP at least 1000")),
+  perHost: Type.Optional(
+    Type.Integer({ minimum: 1, maximum: 16, description: "Concurrent requests per host. Over HTTP only 1" }),
+  ),
+  proxy: Type.Optional(
+    Type.Object(
+      {
+        url: Type.String({ maxLength: 2048 }),
+        username: Type.Optional(Type.String({ maxLength: 256 })),
+        password: Type.Optional(
+          Type.String({ maxLength: 1024, description: "An edit without it keeps the saved one" }),
+        ),
+        credentials: Type.Optional(
+          Type.String({ minLength: 1, maxLength: 4096, description: "A local folder. Refused over HTTP" }),
+        ),
+      },
+      { description: "Replaces the proxy of the node. Only for administrators" },
+    ),
+  ),
+});
+export interface CrawlRequest extends Omit<ValueOf<typeof CrawlRequestSchema>, "networks"> {
   readonly networks?: CrawlConfig["networks"] | undefined;
-  /** Replaces the proxy of the node. */
-  readonly proxy?: ProxyRequest | undefined;
-  readonly limits?: Partial<CrawlConfig["limits"]> | undefined;
-  readonly hostLimits?: CrawlConfig["hostLimits"] | undefined;
-  /** These two default to what a browser does for a single page, and to the defaults of entries otherwise. */
-  readonly delayMs?: number | undefined;
-  readonly perHost?: number | undefined;
 }
+
+/** Its URL may contain the user name and the password. */
+export type ProxyRequest = NonNullable<CrawlRequest["proxy"]>;
 
 /** The definition of a crawl. */
 export interface CrawlSettings extends CrawlConfig {
@@ -82,9 +101,30 @@ export interface CrawlObstacle {
   readonly subject: string;
 }
 
+const time = (description: string) => Type.Optional(Type.Number({ description: `${description}, epoch milliseconds` }));
+/** A paused run still has the state `running` while it finishes its file. */
+export const RunFiguresSchema = Type.Object({
+  isCurrent: flag("Otherwise the settings have just changed, and the other members describe the previous ones"),
+  isOver: flag("No run is in progress or requested, and all that was fetched can be read"),
+  isPaused: flag("The run and the schedule are suspended"),
+  round: count("Counts its runs"),
+  pages: count("Pages fetched, without their resources"),
+  bytes: count("Bytes received"),
+  excluded: count("URLs that robots.txt or the settings exclude"),
+  failed: count("URLs that could not be fetched"),
+  seeds: Type.Optional(count("Seeds of the run")),
+  sitesLeft: Type.Optional(count("Sites of a shared crawl that no node has stored yet")),
+  trouble: optionalText("Why the browser last failed to render a page"),
+  begunMs: time("Start of the run"),
+  endedMs: time("End of the run"),
+  nextMs: time("Start of the next scheduled run"),
+  timestamp: optionalText("Of the first seed's capture, 14 digits"),
+  lastRun: Type.Optional(RunSummarySchema),
+  report: Type.Optional(CrawlReportSchema),
+});
+
 /** A crawl with the figures of its current or last run. */
-export interface CrawlStatus
-  extends Pick<CrawlProgress, "pages" | "bytes" | "excluded" | "failed" | "trouble" | "seeds" | "sitesLeft"> {
+export interface CrawlStatus extends Readonly<Static<typeof RunFiguresSchema>> {
   readonly id: string;
   /** Only the owner can change the definition. */
   readonly owner: SettingOwner;
@@ -93,24 +133,5 @@ export interface CrawlStatus
   readonly seed: string;
   readonly collection: string;
   readonly settings: CrawlSettings;
-  /** Otherwise `settings` have just changed, and all other members still describe the previous ones. */
-  readonly isCurrent: boolean;
-  /** Counts its runs. */
-  readonly round: number;
-  /** The last run that has ended, also while the next one runs. */
-  readonly lastRun?: RunSummary;
   readonly state: CrawlState;
-  /** No run is in progress or requested, and all that was fetched can be read in the archive. */
-  readonly isOver: boolean;
-  /** The run and the schedule are suspended. A run still has the state `running` while it finishes its file. */
-  readonly isPaused: boolean;
-  /** Epoch milliseconds; absent until the run has begun, and ended. */
-  readonly begunMs?: number;
-  readonly endedMs?: number;
-  /** When the schedule starts the next run, epoch milliseconds. */
-  readonly nextMs?: number;
-  /** Timestamp of the first seed's capture, as used in replay URLs; absent until then, or if it failed. */
-  readonly timestamp?: string;
-  /** Absent until the crawl has started. */
-  readonly report?: CrawlReport;
 }

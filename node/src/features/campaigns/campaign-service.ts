@@ -1,21 +1,18 @@
 /** The operations on campaigns that pages, commands and the admin API use. Progress has a service of its own. */
 
 import type { CrawlCommand, CrawlRequest } from "../../collect/crawl/crawl-service.ts";
+import type { SeedChangeSchema } from "../../contract/campaign-requests.ts";
+import type { ValueOf } from "../../contract/schema-fields.ts";
 import type { SettingOwner } from "../../contract/settings/kinds.ts";
 import type { Participation } from "../../contract/settings/participations.ts";
 import type { CampaignRef, CampaignTerms } from "../../protocol/campaign.ts";
+import type { OfferSchema } from "../../protocol/campaign-status.ts";
 import type { HeldCampaign } from "./definitions/interfaces.ts";
 
 /** One URL in each item, or the bytes of a list as people save it (text, CSV, bookmarks, gzip), read in a thread. */
 export type SeedInput = readonly string[] | Uint8Array;
 
-export interface SeedChange {
-  readonly added: number;
-  readonly removed: number;
-  /** Entries that are not web URLs, and the first of them in words. */
-  readonly skipped: number;
-  readonly skippedExamples: readonly string[];
-}
+export type SeedChange = ValueOf<typeof SeedChangeSchema>;
 
 type CrawlFields =
   | "scope"
@@ -58,28 +55,10 @@ export type CampaignChange =
   | { readonly action: "edit"; readonly options: CampaignOptions };
 
 /** Always shown as an estimate, with its basis. */
-export interface SizeEstimate {
-  readonly pages: number;
-  readonly bytes: number;
-  /** `measured`: extrapolated from `measuredSites` finished sites. `assumed`: from typical sizes of sites and pages. */
-  readonly basis: "measured" | "assumed";
-  readonly measuredSites?: number;
-}
+export type SizeEstimate = CampaignOffer["estimate"];
 
-export interface CampaignOffer extends CampaignRef {
-  readonly terms: CampaignTerms;
-  readonly seeds: number;
-  readonly sites: number;
-  /** Sites that need a browser. */
-  readonly browserSites: number;
-  /** Node ids. */
-  readonly invited: readonly string[];
-  readonly estimate: SizeEstimate;
-  /** Identifies the seeds and terms. Pass it to `accept`, so that only what was shown is approved. */
-  readonly digest: string;
-  /** The local name, if this archive takes part already. */
-  readonly local?: string;
-}
+/** Pass its `digest` to `accept`, so that only what was shown is approved. */
+export type CampaignOffer = Omit<ValueOf<typeof OfferSchema>, "terms"> & { readonly terms: CampaignTerms };
 
 export interface CampaignOffers {
   readonly offers: readonly CampaignOffer[];

@@ -1,8 +1,9 @@
 /** The input and the results of the operations that check pages. */
+
 import Type from "typebox";
 import { REPLAY_MODES } from "../../contract/replay-mode.ts";
+import { optionalText } from "../../contract/schema-fields.ts";
 
-const text = (description: string) => Type.Optional(Type.String({ description }));
 const Timestamp = Type.String({ pattern: "^\\d{14}$", description: "When it was captured, 14 digits" });
 
 export const PageSchema = Type.Object({
@@ -19,13 +20,13 @@ const Missing = Type.Object({
   ...Resource,
   namedBy: Type.String({ description: "The page, style or frame that references it" }),
   isRequested: Type.Optional(Type.Boolean({ description: "It was requested when the page ran in a browser" })),
-  method: text("Of that request, unless it is `GET` or `HEAD`"),
+  method: optionalText("Of that request, unless it is `GET` or `HEAD`"),
 });
 const Outcome = Type.Object({
   kind: Type.Enum(["waiting", "found", "not-found"]),
-  heldBy: text("Id of the archive that had it. Absent: the live site"),
+  heldBy: optionalText("Id of the archive that had it. Absent: the live site"),
   timestamp: Type.Optional(Timestamp),
-  reason: text("Why it was not found"),
+  reason: optionalText("Why it was not found"),
 });
 
 export const CheckResultSchema = Type.Object({
@@ -47,7 +48,7 @@ export const CheckResultSchema = Type.Object({
           { description: "From what the crawl saw. 0: none, 1: completely different" },
         ),
       ),
-      trouble: text("Why the page could not be compared"),
+      trouble: optionalText("Why the page could not be compared"),
       comparedAt: Type.String({ description: "RFC 3339" }),
     }),
   ),
@@ -55,7 +56,7 @@ export const CheckResultSchema = Type.Object({
     Type.Object(
       {
         resources: Type.Array(Type.Object({ ...Missing.properties, outcome: Outcome })),
-        error: text("Why it ended early"),
+        error: optionalText("Why it ended early"),
       },
       { description: "The last fetch of missing resources, if it was recent" },
     ),

@@ -1,7 +1,8 @@
 /** The copies that this archive deleted because peers keep the files, as `freed --json` prints them. Pure. */
+
 import Type, { type Static } from "typebox";
+import type { Accepted } from "../../contract/schema-fields.ts";
 import type { FreedCopy } from "../../federation/sync/wanted/calls.ts";
-import type { Accepted } from "../../operations/operation.ts";
 import { CollectionName, Hash } from "../../web/responses/schemas.ts";
 
 export const FreedRowSchema = Type.Object({

@@ -1,6 +1,8 @@
 /** The operations on the copy map, and those that verify or free the copies of this archive. */
+
 import Type from "typebox";
 import type { Verification } from "../../archive/integrity/verify-all.ts";
+import { CopySummarySchema } from "../../contract/copy-map.ts";
 import { ControlError } from "../../operations/errors.ts";
 import { operationsWith } from "../../operations/operation.ts";
 import { NoInput } from "../../operations/setting-operations.ts";
@@ -9,7 +11,7 @@ import { ReportId, readReport } from "../exports/report-parts.ts";
 import type { FeatureOptions } from "../options.ts";
 import { FreedRowSchema, freedRows } from "./freed-rows.ts";
 import { found, overseenSummaries } from "./oversight.ts";
-import { CopiesSchema, Cursor, FilesSchema, ReceiptSchema, StoredFilesCheck, SummarySchema } from "./schemas.ts";
+import { CopiesSchema, Cursor, FilesSchema, ReceiptSchema, StoredFilesCheck } from "./schemas.ts";
 
 const operation = operationsWith<Pick<FeatureOptions, "access" | "copies" | "free" | "freed" | "readers" | "verify">>();
 
@@ -28,7 +30,7 @@ export const COPY_OPERATIONS = {
     summary: "The state of the copies of all collections",
     description: "Lists the collections that the caller administers.",
     input: NoInput,
-    output: Type.Array(SummarySchema),
+    output: Type.Array(CopySummarySchema),
     ...OF_ANY,
     run: async (needs, _input, { caller }) => overseenSummaries(needs, caller),
     audit: "read-only",

@@ -1,4 +1,5 @@
 /** Starts coverage checks, and keeps their results for a while. Nothing is written to the volume. */
+
 import { randomBytes } from "node:crypto";
 import { type AccessPolicy, audienceOf } from "../../archive/access.ts";
 import { type Caller, identityOf } from "../../archive/caller.ts";
@@ -8,8 +9,9 @@ import { ThreadPool } from "../../platform/threads/thread-pool.ts";
 import { Answers } from "./answers.ts";
 import { Asking, type AskingDeps, type Question } from "./ask-archives.ts";
 import { askOtherArchive, type OtherAskingDeps } from "./ask-other-archive.ts";
-import type { CheckResults, CheckStatus, Recipients } from "./coverage-service.ts";
+import type { CheckResults, Recipients } from "./coverage-service.ts";
 import { CoverageError } from "./errors.ts";
+import type { CheckStatus } from "./schemas.ts";
 import type { readSiteList, SiteList } from "./site-list.ts";
 import { siteResults } from "./site-results.ts";
 

@@ -3,8 +3,7 @@
 import type { Static } from "typebox";
 import { skippedText } from "../../platform/url-lists/url-list.ts";
 import { csvLine } from "../../web/responses/csv.ts";
-import type { CheckStatus, SiteResult } from "./coverage-service.ts";
-import type { CheckSchema, SiteSchema } from "./schemas.ts";
+import type { CheckSchema, CheckStatus, SiteResult, SiteSchema } from "./schemas.ts";
 
 export type CheckMessage = Static<typeof CheckSchema>;
 

@@ -12,9 +12,9 @@ import { LIVE_SCRIPT, pageOf } from "../../web/ui/layout.ts";
 import { CAMPAIGN_PATHS, calendarPath } from "../../web/ui/paths.ts";
 import { meter, note, stackedTable } from "../copies/map-items.ts";
 import { CRAWL_TEXTS } from "../crawls/pages.ts";
-import type { CheckedArchive, CheckStatus, Holding, SitePage, SiteResult } from "./coverage-service.ts";
 import type { Filter } from "./downloads.ts";
 import { COVERAGE_PATHS, COVERAGE_TEXTS, resultsPath } from "./pages.ts";
+import type { CheckedArchive, CheckStatus, Holding, SitePage, SiteResult } from "./schemas.ts";
 
 export const SITES_PER_PAGE = 100;
 

@@ -1,11 +1,13 @@
 /** The results of coverage checks. Routes and exports name their members in snake case, and operations in camel case. */
-import Type from "typebox";
+
+import Type, { type Static } from "typebox";
 import { ARCHIVE_STATES, CHECK_SCOPES, SITE_STATES } from "../../contract/coverage.ts";
+import type { ValueOf } from "../../contract/schema-fields.ts";
+import { count } from "../../contract/schema-fields.ts";
 import { OTHER_PROTOCOLS } from "../../contract/settings/other-archives.ts";
+import type { Skipped } from "../../platform/url-lists/url-list.ts";
 
 export const CheckId = Type.String({ maxLength: 64, description: "Id of the check" });
-
-const count = (description: string) => Type.Integer({ minimum: 0, description });
 
 const ArchiveSchema = Type.Object({
   node_id: Type.String(),
@@ -65,18 +67,34 @@ const { node_id, ...ofArchive } = ArchiveSchema.properties;
 const { node_id: _holder, at_least, ...ofHolding } = HoldingSchema.properties;
 const { held_by: _holders, ...ofSite } = SiteSchema.properties;
 
+const CheckedArchiveSchema = Type.Object({ nodeId: node_id, ...ofArchive });
+export type CheckedArchive = Readonly<Static<typeof CheckedArchiveSchema>>;
+
 export const CheckStatusSchema = Type.Object({
   ...ofCheck,
   startedAt: started_at,
   otherPeers: other_peers,
-  archives: Type.Array(Type.Object({ nodeId: node_id, ...ofArchive }), { description: "This archive first" }),
+  archives: Type.Array(CheckedArchiveSchema, { description: "This archive first" }),
   skippedExamples: Type.Array(
-    Type.Object({ line: Type.Optional(Type.Integer()), text: Type.String(), reason: Type.String() }),
+    Type.Object({
+      line: Type.Optional(Type.Integer()),
+      text: Type.String(),
+      reason: Type.String(),
+    }),
   ),
 });
+export interface CheckStatus extends ValueOf<typeof CheckStatusSchema> {
+  readonly archives: readonly CheckedArchive[];
+  readonly skippedExamples: readonly Skipped[];
+}
 
 const Holdings = Type.Array(Type.Object({ nodeId: node_id, ...ofHolding, isAtLeast: at_least }));
+const SiteResultSchema = Type.Object({ ...ofSite, holdings: Holdings });
+export type SiteResult = ValueOf<typeof SiteResultSchema>;
+export type Holding = SiteResult["holdings"][number];
+
 export const SitePageSchema = Type.Object({
-  sites: Type.Array(Type.Object({ ...ofSite, holdings: Holdings }), { description: "In the order of the list" }),
+  sites: Type.Array(SiteResultSchema, { description: "In the order of the list" }),
   matching: count("All sites that match the filter"),
 });
+export type SitePage = ValueOf<typeof SitePageSchema>;

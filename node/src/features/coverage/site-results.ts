@@ -3,7 +3,8 @@
 import { SITE_STATES, type SiteFilter, type SiteState } from "../../contract/coverage.ts";
 import { timestampText } from "../../contract/timestamp.ts";
 import type { Answers } from "./answers.ts";
-import type { CheckResults, CheckStatus, SiteQuery, SiteResult } from "./coverage-service.ts";
+import type { CheckResults, SiteQuery } from "./coverage-service.ts";
+import type { CheckStatus, SiteResult } from "./schemas.ts";
 import type { ListedSite } from "./site-list.ts";
 
 const BATCH = 500;

@@ -28,7 +28,6 @@ import { CRAWL_OPERATIONS } from "./operations.ts";
 import { CRAWLING, type CrawlPagesOptions, crawlRefusal, linesOf, ScheduleFields, scheduleOf } from "./options.ts";
 import { crawlPath } from "./pages.ts";
 import { changeableCrawl, HIGHEST, LOGIN_ROLE, requireRoleFor } from "./permissions.ts";
-import type { CrawlInput } from "./schemas.ts";
 
 const SAVE_PATH = "/save/";
 const NEW_PATH = "/crawls/new";
@@ -70,7 +69,7 @@ const NewCrawl = Type.Object({
 });
 
 /** The forms cannot list networks. */
-type FormRequest = CrawlRequest & Pick<CrawlInput, "networks">;
+type FormRequest = CrawlRequest & Pick<CrawlRequest, "networks">;
 type Render = (form: CrawlForm, language: Language) => string;
 
 export const newCrawlRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = async (app, options) => {

@@ -1,4 +1,5 @@
 /** The operations on crawls. */
+
 import Type from "typebox";
 import { hasRole } from "../../archive/caller.ts";
 import type { ChangeAction, ChangeDetails } from "../../archive/edits/audit-log.ts";
@@ -10,13 +11,14 @@ import type {
   CrawlStatus,
   RetryCommand,
 } from "../../collect/crawl/crawl-service.ts";
+import { CrawlRequestSchema, Patterns, Schedule } from "../../collect/crawl/crawl-service.ts";
 import { crawlName } from "../../contract/crawl-requests.ts";
 import { ControlError } from "../../operations/errors.ts";
 import { type Call, operationsWith } from "../../operations/operation.ts";
 import { NoInput } from "../../operations/setting-operations.ts";
 import type { FeatureOptions } from "../options.ts";
 import { authorizedRequest, changeableCrawl, OF_CONTRIBUTORS, visibleCrawl, visibleCrawls } from "./permissions.ts";
-import { CrawlId, CrawlRequestSchema, CrawlStatusSchema, Patterns, Schedule, SHOWN_SETTINGS } from "./schemas.ts";
+import { CrawlId, CrawlStatusSchema, SHOWN_SETTINGS } from "./schemas.ts";
 
 export type CrawlNeeds = Pick<FeatureOptions, "access" | "crawls" | "webUrl"> & {
   readonly settings: Pick<FeatureOptions["settings"], "get">;

@@ -8,13 +8,14 @@ import type { FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
 import { hidesCaptures } from "../../contract/collection-rules.ts";
 import { FEDERATION_PATH } from "../../contract/federation-url.ts";
+import type { PartialFile } from "../../federation/sync/pieces/partial-files.ts";
 import { AvailabilitySchema, availabilityOf } from "../../protocol/availability.ts";
 import { parseRange } from "../../web/requests/byte-range.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
 import { Hash, ProblemReplies } from "../../web/responses/schemas.ts";
 import { sendBytes } from "../../web/responses/stream-reply.ts";
-import type { PartialFile, SyncRoutesOptions } from "./sync-options.ts";
+import type { SyncRoutesOptions } from "./sync-options.ts";
 
 export const availabilityRoute: FastifyPluginAsyncTypebox<SyncRoutesOptions> = async (app, options) => {
   app.get(

@@ -1,4 +1,5 @@
 /** The services that the routes for copying files need. */
+
 import type { FastifyInstance } from "fastify";
 import type { AccessPolicy } from "../../archive/access.ts";
 import type { BlobContents, HoldingQueries } from "../../archive/archive.ts";
@@ -6,6 +7,7 @@ import type { Caller } from "../../archive/caller.ts";
 import type { FileIndexService } from "../../archive/services/file-index.ts";
 import type { FileSelectionService } from "../../archive/services/file-selection.ts";
 import type { PageWithdrawalService, WithdrawalService } from "../../archive/services/withdrawal-service.ts";
+import type { PartialFile } from "../../federation/sync/pieces/partial-files.ts";
 import type { SignedPieceList } from "../../protocol/piece-list.ts";
 import type { UntrustedLimits } from "../../web/limits/untrusted-slots.ts";
 import type { CallerOf } from "../../web/requests/authenticate.ts";
@@ -39,16 +41,6 @@ export interface ReconcileService {
 export interface PieceListSigner {
   /** @returns `damaged`: the stored file no longer matches its hash; `busy`: the list is not ready yet */
   pieceList(file: { readonly hash: string; readonly size: number }): Promise<SignedPieceList | "damaged" | "busy">;
-}
-
-/** A file that this node is fetching. */
-export interface PartialFile {
-  readonly collection: string;
-  readonly size: number;
-  /** 1 for each piece that is here. */
-  readonly here: Uint8Array;
-  /** Inclusive offsets. @returns `undefined` when some of it is not here */
-  readonly read: (start: number, end: number) => AsyncIterable<Uint8Array> | undefined;
 }
 
 /** Knows which peers the restrictions of this archive keep from copying. */

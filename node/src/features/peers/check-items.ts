@@ -1,5 +1,5 @@
 /** The part of a peer's page that tests the connection. Pure. */
-import type { CheckProblem, PeerCheck, StepResult } from "../../contract/peer-check.ts";
+import type { CheckProblem, PeerCheck, StepResult } from "../../contract/peer-check-result.ts";
 import { formTokenField, urlText } from "../../web/ui/elements.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import { type Catalog, inEnglish, type Language } from "../../web/ui/language.ts";

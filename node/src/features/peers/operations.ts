@@ -1,23 +1,19 @@
 /** The operations on peers. */
+
 import Type, { type Static } from "typebox";
 import type { ChangeAction } from "../../archive/edits/audit-log.ts";
 import { messageOf } from "../../contract/coded-error.ts";
 import { shownAddress, typedAddress } from "../../contract/federation-url.ts";
+import { PeerCheckSchema } from "../../contract/peer-check-result.ts";
+import type { Accepted } from "../../contract/schema-fields.ts";
 import type { FederationEditors } from "../../federation/settings/editors.ts";
 import { PeerSettingsError } from "../../federation/settings/errors.ts";
 import { type PeerRow, PeerRowSchema } from "../../federation/settings/peer-rows.ts";
 import { ControlError } from "../../operations/errors.ts";
-import { type Accepted, type Call, operationsWith } from "../../operations/operation.ts";
+import { type Call, operationsWith } from "../../operations/operation.ts";
 import { NoInput } from "../../operations/setting-operations.ts";
 import type { FeatureOptions } from "../options.ts";
-import {
-  ChangedPeerSchema,
-  OfPeer,
-  PeerCheckSchema,
-  PeerFieldsSchema,
-  PeerViewSchema,
-  SavedPeerSchema,
-} from "./schemas.ts";
+import { ChangedPeerSchema, OfPeer, PeerFieldsSchema, PeerViewSchema, SavedPeerSchema } from "./schemas.ts";
 
 /** A stopped node has these too. */
 interface Needs extends Pick<FeatureOptions, "nodeId"> {

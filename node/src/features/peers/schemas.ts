@@ -1,8 +1,6 @@
 /** Inputs and results of the operations on peers. */
 import Type, { type TObject, type TOptional, type TString } from "typebox";
 import { FederationPeerEntrySchema, NodeIdSchema, PeerNameSchema } from "../../contract/documents.ts";
-import { PeerRouteSchema } from "../../contract/federation-reports.ts";
-import { CHECK_REMEDIES, CHECK_SIDES, CHECK_STEPS } from "../../contract/peer-check.ts";
 import { PeerRowSchema } from "../../federation/settings/peer-rows.ts";
 import { OwnerSchema } from "../../operations/setting-operations.ts";
 
@@ -47,27 +45,4 @@ export const PeerViewSchema = Type.Object({
 
 export const ChangedPeerSchema = Type.Object({
   peer: Type.String({ description: "Its node id, with the name that it had before the change" }),
-});
-
-const keysOf = <Key extends string>(texts: Readonly<Record<Key, string>>, description: string) =>
-  Type.Unsafe<Key>({ type: "string", enum: Object.keys(texts), description });
-
-const STEP = { step: keysOf(CHECK_STEPS, "What was tested"), detail: Type.String({ description: "In English" }) };
-const Problem = Type.Object({
-  ...STEP,
-  result: Type.Enum(["failed", "warning"], { description: "A warning does not prevent calls to the peer" }),
-  code: keysOf(CHECK_REMEDIES, "The cause"),
-  side: keysOf(CHECK_SIDES, "Who has to act"),
-  remedy: Type.String(),
-});
-const Steps = Type.Array(Type.Union([Type.Object({ ...STEP, result: Type.Literal("ok") }), Problem]));
-
-export const PeerCheckSchema = Type.Object({
-  node_id: Type.Union([Type.String(), Type.Null()], { description: "Null if no archive was identified" }),
-  name: Type.String(),
-  ok: Type.Boolean({ description: "Whether this archive can call the peer" }),
-  route: Type.Optional(PeerRouteSchema),
-  problems: Type.Array(Problem, { description: "The failure that prevents calls, or the warnings" }),
-  routes: Type.Array(Type.Object({ route: PeerRouteSchema, endpoint: Type.Optional(Type.String()), steps: Steps })),
-  steps: Steps,
 });

@@ -1,8 +1,10 @@
 /** The operations on relaying for peers that cannot reach each other. */
+
 import Type from "typebox";
 import type { ChangeDetails } from "../../archive/edits/audit-log.ts";
 import { RelaySchema } from "../../contract/settings/relay.ts";
 import { sizeText } from "../../contract/size-input.ts";
+import { RelayedPeerSchema } from "../../federation/reverse/relay.ts";
 import type { FederationEditors } from "../../federation/settings/editors.ts";
 import type { RelayFields, RelayState } from "../../federation/settings/relay-editor.ts";
 import { type Call, operationsWith } from "../../operations/operation.ts";
@@ -16,12 +18,6 @@ interface Needs extends Partial<Pick<FeatureOptions, "relayedPeers">> {
 
 const operation = operationsWith<Needs>();
 const RelayStateSchema = Type.Object({ ...Type.Required(RelaySchema).properties, owner: OwnerSchema });
-const RelayedPeerSchema = Type.Object({
-  nodeId: Type.String(),
-  name: Type.String(),
-  connections: Type.Integer({ description: "Open relayed connections from or to the peer" }),
-  sentBytes: Type.Integer({ description: "What the peer has sent through the relay since this node started" }),
-});
 const Bandwidth = Type.Object({
   bandwidth: Type.Optional(
     Type.String({ maxLength: 64, description: "Per second, such as `20Mi`. Absent: unchanged. Empty: the default" }),

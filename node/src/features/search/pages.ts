@@ -1,4 +1,5 @@
 /** The page of search results: hits, filters and coverage. Pure. */
+import type { NamedCapture } from "../../archive/services/raw-capture-service.ts";
 import type { ArchiveReport, Facet, FederatedHit, FederatedResponse } from "../../archive/services/search-services.ts";
 import { ALL_ARCHIVES } from "../../contract/replay-path.ts";
 import { MAX_PAGED_HITS } from "../../contract/search-results.ts";
@@ -18,20 +19,12 @@ import { yearChart } from "./year-chart-items.ts";
 /** Hits per page. */
 export const HITS = 20;
 
-/** A page of this archive whose URL was entered as the query. */
-export interface AddressFound {
-  readonly collection: string;
-  readonly url: string;
-  /** The latest capture. */
-  readonly timestamp: string;
-}
-
 export interface SearchPage {
   readonly link: SearchLink;
   /** Absent for an invalid query; `refusal` then gives the reason. */
   readonly answer: FederatedResponse | undefined;
   readonly refusal?: string | undefined;
-  readonly addresses: readonly AddressFound[];
+  readonly addresses: readonly NamedCapture[];
   /** For a query that is a single tag. */
   readonly files: readonly TaggedFile[];
   /** Number of further files with that tag. */

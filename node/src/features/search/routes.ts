@@ -4,6 +4,7 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import type { Facet, FederatedRequest, FederatedResponse } from "../../archive/archive.ts";
 import type { Caller } from "../../archive/caller.ts";
+import type { NamedCapture } from "../../archive/services/raw-capture-service.ts";
 import { withoutYears, yearsIn } from "../../contract/year-filter.ts";
 import { canonicalQuery } from "../../protocol/canonical-query.ts";
 import { COSTLY } from "../../web/limits/limit-untrusted.ts";
@@ -18,7 +19,7 @@ import { sendPage } from "../../web/responses/send-page.ts";
 import { rowLimitOf } from "../exports/row-limit.ts";
 import type { ConsoleRoutesOptions } from "../options.ts";
 import { taggedFiles } from "../tags/tagged-files.ts";
-import { type AddressFound, HITS, type SearchPage, searchPage } from "./pages.ts";
+import { HITS, type SearchPage, searchPage } from "./pages.ts";
 
 /** An empty field is not an error, and external links may have additional parameters. */
 const Query = Type.Object({ ...SearchQuery.properties, q: Type.String({ maxLength: 1024, default: "" }) });
@@ -96,7 +97,7 @@ async function addressesOf(
   { q, collections }: FederatedRequest,
   { services }: ConsoleRoutesOptions,
   signal: AbortSignal,
-): Promise<readonly AddressFound[]> {
+): Promise<readonly NamedCapture[]> {
   if (!ADDRESS.test(q.trim())) return [];
   const query = {
     url: withScheme(q.trim()),

@@ -1,6 +1,8 @@
 /** One check of a source: lists its files, and stores the new ones one by one. */
+
 import { join } from "node:path";
-import type { IntakeService, UploadReceipt, WaczReceipt } from "../../archive/archive.ts";
+import type { IntakeService, WaczReceipt } from "../../archive/archive.ts";
+import type { IngestReceipt } from "../../archive/ingest/ingest-service.ts";
 import { isZipFile } from "../../archive/ingest/uploads.ts";
 import { StorageError } from "../../archive/storage/errors.ts";
 import { CodedError } from "../../contract/coded-error.ts";
@@ -127,7 +129,7 @@ async function importFile(
   const { filename, sizeBytes, sha256 } = file;
   const origin = { kind: "source", source: name } as const;
   const declared = { collection, filename, sizeBytes, sha256, again: false, origin };
-  const take = async (): Promise<UploadReceipt | WaczReceipt> => {
+  const take = async (): Promise<IngestReceipt | WaczReceipt> => {
     try {
       const whole = await fetched.fetch(file, signal);
       signal.throwIfAborted();

@@ -1,12 +1,14 @@
 /** Counts, logs and describes what the archive did with a file of a source. */
-import type { UploadReceipt, WaczReceipt } from "../../archive/archive.ts";
+
+import type { WaczReceipt } from "../../archive/archive.ts";
+import type { IngestReceipt } from "../../archive/ingest/ingest-service.ts";
 import { CodedError } from "../../contract/coded-error.ts";
 import { warningsOf } from "../../contract/upload-warnings.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { NOT_STORED } from "./imported-files.ts";
 import type { SourceMetrics } from "./metrics.ts";
 
-type Receipt = UploadReceipt | Omit<WaczReceipt, "hash" | "size">;
+type Receipt = IngestReceipt | Omit<WaczReceipt, "hash" | "size">;
 
 export interface OutcomeParts {
   readonly metrics: SourceMetrics;

@@ -6,8 +6,8 @@ import { settingsInMemory } from "../../../../test/testkit/settings-in-memory.ts
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { waitUntil } from "../../../../test/testkit/wait-until.ts";
 import { type SiteHandler, startWebsite } from "../../../../test/testkit/website.ts";
-import type { UploadReceipt } from "../../archive/archive.ts";
 import { IngestError } from "../../archive/ingest/errors.ts";
+import type { IngestReceipt } from "../../archive/ingest/ingest-service.ts";
 import { DamagedFiles } from "../../archive/integrity/damaged-files.ts";
 import { InPlaceFiles } from "../../archive/locations/in-place/in-place-files.ts";
 import { SecretStore } from "../../archive/secrets/secret-store.ts";
@@ -18,7 +18,7 @@ import { createLogger } from "../../platform/observability/logging.ts";
 import { ImportedFiles } from "./imported-files.ts";
 import { createSources } from "./sources.ts";
 
-const RECEIPT: UploadReceipt = {
+const RECEIPT: IngestReceipt = {
   hash: "a".repeat(64),
   size: 1,
   records: 1,
@@ -117,7 +117,7 @@ test("files that were stored in part or rejected are reported, also after a rest
   const offered = join(folder.path, "offered");
   await mkdir(offered);
   for (const name of ["cut", "notes", "withdrawn", "whole"]) await writeSettled(join(offered, `${name}.warc`), name);
-  const take = async (_file: unknown, { filename }: { readonly filename: string }): Promise<UploadReceipt> => {
+  const take = async (_file: unknown, { filename }: { readonly filename: string }): Promise<IngestReceipt> => {
     if (filename === "notes.warc") throw new IngestError("NOT_AN_ARCHIVE", { size: 5 });
     if (filename === "withdrawn.warc")
       throw new IngestError("WITHDRAWN", { hash: "", collection: "", withdrawnAt: "" });

@@ -1,16 +1,12 @@
 /** Partial downloads from a source. They survive a broken connection or a restart, and the next poll resumes them. */
+
 import { mkdir, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
+import type { FinishedFile } from "../../archive/ingest/ingest-service.ts";
 import { StorageError, storageErrorOf } from "../../archive/storage/errors.ts";
 import { PartFile } from "../../archive/storage/part-file.ts";
 import { keyDigest } from "./imported-files.ts";
 import type { SourceFile } from "./source-file.ts";
-
-export interface FetchedFile {
-  readonly path: string;
-  readonly hash: string;
-  readonly size: number;
-}
 
 export class PartFiles {
   readonly #folder: string;
@@ -35,7 +31,7 @@ export class PartFiles {
    *
    * @throws {StorageError} after removing the partial file; what the source throws; the signal's reason
    */
-  async fetch({ key, sizeBytes, open }: SourceFile, signal: AbortSignal): Promise<FetchedFile> {
+  async fetch({ key, sizeBytes, open }: SourceFile, signal: AbortSignal): Promise<FinishedFile> {
     const name = keyDigest(key);
     this.#stale.delete(name);
     const path = join(this.#folder, name);

@@ -1,6 +1,7 @@
 /** JSON schemas of the archive's status in the API. */
+
 import Type, { type Static } from "typebox";
-import type { Accepted } from "../../operations/operation.ts";
+import type { Accepted } from "../../contract/schema-fields.ts";
 
 const count = (description: string) => Type.Integer({ minimum: 0, description });
 const text = (description: string) => Type.String({ description });

@@ -1,9 +1,12 @@
 /** The operations on personal tokens and logins. */
+
 import Type, { type Static } from "typebox";
 import { requireRole } from "../../archive/access.ts";
 import { grantsOf, hasRole, identityOf, ROLES } from "../../archive/caller.ts";
+import type { ValueOf } from "../../contract/schema-fields.ts";
+import { text } from "../../contract/schema-fields.ts";
 import { ControlError } from "../../operations/errors.ts";
-import { type Accepted, type Call, operationsWith } from "../../operations/operation.ts";
+import { type Call, operationsWith } from "../../operations/operation.ts";
 import { NoInput, NoResult } from "../../operations/setting-operations.ts";
 import type { PersonalToken } from "../../web/login/personal-tokens.ts";
 import type { FeatureOptions } from "../options.ts";
@@ -12,7 +15,6 @@ import { credentialOf, issuableRoles, mayManage } from "./permissions.ts";
 type Needs = Pick<FeatureOptions, "logins">;
 const operation = operationsWith<Needs>();
 
-const text = (description: string) => Type.String({ description });
 const RoleSchema = Type.Enum([...ROLES]);
 const Id = Type.Object({ id: Type.String({ minLength: 1, maxLength: 64, description: "Id of the token" }) });
 const Secret = text("The token. It cannot be shown again");
@@ -34,7 +36,7 @@ const TokenSchema = Type.Object({
   expiresAt: text("RFC 3339"),
   isSuspended: Type.Optional(Type.Boolean({ description: "Present if it does not work although it has not expired" })),
 });
-type TokenView = Accepted<Static<typeof TokenSchema>>;
+type TokenView = ValueOf<typeof TokenSchema>;
 
 const USERS = { role: "reader", in: "any-collection" } as const;
 const CREATING = {
@@ -42,7 +44,7 @@ const CREATING = {
   description:
     "It has at most the caller's role. A personal token creates others only where it is an administrator, and they end with it.",
   input: NewToken,
-  audit: ({ name, role, collection, days }: Accepted<Static<typeof NewToken>>) =>
+  audit: ({ name, role, collection, days }: ValueOf<typeof NewToken>) =>
     ({ action: "create-token", collection, subject: `${name} (${role}, ${days} days)` }) as const,
 };
 

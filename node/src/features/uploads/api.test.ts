@@ -4,7 +4,7 @@ import { Registry } from "prom-client";
 import { expect, test } from "vitest";
 import { waitUntil } from "../../../../test/testkit/wait-until.ts";
 import { AccessPolicy } from "../../archive/access.ts";
-import type { UploadReceipt } from "../../archive/archive.ts";
+import type { IngestReceipt } from "../../archive/ingest/ingest-service.ts";
 import { RunningWork } from "../../platform/lifecycle/running-work.ts";
 import { createLogger } from "../../platform/observability/logging.ts";
 import { createApp } from "../../web/app.ts";
@@ -42,7 +42,7 @@ test("an idle connection is closed, but not while its upload is being stored", a
     idleMs: IDLE_MS,
   });
   const begun: string[] = [];
-  const stored = Promise.withResolvers<UploadReceipt>();
+  const stored = Promise.withResolvers<IngestReceipt>();
   await app.register(
     uploadRoutes,
     optionsOf(async (body) => {

@@ -1,12 +1,14 @@
 /** `POST /api/v1/collections/{name}/warcs` and `.../wacz`: uploads. `ingest` stores the received files. */
+
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import { parse } from "content-disposition";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type, { type Static } from "typebox";
 import type { AccessPolicy } from "../../archive/access.ts";
-import type { UploadReceipt, UploadService, WaczReceipt } from "../../archive/archive.ts";
+import type { UploadService, WaczReceipt } from "../../archive/archive.ts";
 import { authorOf } from "../../archive/caller.ts";
 import type { AuditLogService } from "../../archive/edits/audit-log.ts";
+import type { IngestReceipt } from "../../archive/ingest/ingest-service.ts";
 import { uploadedBy } from "../../contract/file-origin.ts";
 import type { UploadSlots } from "../../web/limits/upload-slots.ts";
 import type { CallerOf } from "../../web/requests/authenticate.ts";
@@ -117,7 +119,7 @@ async function storeBody(
   request: UploadRequest,
   reply: FastifyReply,
   options: UploadRoutesOptions,
-): Promise<UploadReceipt | WaczReceipt> {
+): Promise<IngestReceipt | WaczReceipt> {
   const { again } = request.query;
   const { name } = options.access.uploadable(options.callerOf(request), request.params.name, again);
   checkUpload(request, options);
@@ -149,12 +151,12 @@ function nameOf({ query, headers }: UploadRequest): string | undefined {
   return query.filename ?? offeredName(headers["content-disposition"]);
 }
 
-function statusOf(files: readonly Pick<UploadReceipt, "created">[]): 200 | 201 {
+function statusOf(files: readonly Pick<IngestReceipt, "created">[]): 200 | 201 {
   return files.some(({ created }) => created) ? 201 : 200;
 }
 
 /** The receipt for a plain archive file that was sent to the WACZ route. */
-function asPackage(receipt: UploadReceipt, request: UploadRequest): WaczReceipt {
+function asPackage(receipt: IngestReceipt, request: UploadRequest): WaczReceipt {
   const { hash, size } = receipt;
   return { hash, size, files: [{ ...receipt, filename: nameOf(request) ?? hash }], refused: [] };
 }

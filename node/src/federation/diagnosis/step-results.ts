@@ -1,16 +1,10 @@
 /** Builds the results of single steps. Pure. */
-import {
-  CHECK_REMEDIES,
-  type CheckProblem,
-  type CheckProblemCode,
-  type CheckSide,
-  type CheckStep,
-  type PassedStep,
-  type StepResult,
-} from "../../contract/peer-check.ts";
+
+import { CHECK_REMEDIES, type CheckProblemCode, type CheckSide, type CheckStep } from "../../contract/peer-check.ts";
+import type { CheckProblem, StepResult } from "../../contract/peer-check-result.ts";
 import { peerText } from "../../platform/outgoing/errors.ts";
 
-export function passed(step: CheckStep, detail: string): PassedStep {
+export function passed(step: CheckStep, detail: string): StepResult {
   return { step, result: "ok", detail: peerText(detail) };
 }
 

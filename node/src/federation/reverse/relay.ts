@@ -1,6 +1,9 @@
 /** Joins the connections of two peers. It copies the bytes of their TLS connection, which it cannot read. */
+
 import type { Duplex } from "node:stream";
 import { pipeline } from "node:stream/promises";
+import Type from "typebox";
+import type { ValueOf } from "../../contract/schema-fields.ts";
 import { RELAY_BYTES_PER_SECOND, type RelaySetting } from "../../contract/settings/relay.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import { Throttle } from "../../platform/limits/throttle.ts";
@@ -19,14 +22,13 @@ export interface RelayParts {
   readonly relayed: (bytes: number) => void;
 }
 
-export interface RelayedPeer {
-  readonly nodeId: string;
-  readonly name: string;
-  /** Open relayed connections from or to the peer. */
-  readonly connections: number;
-  /** What the peer has sent through the relay since this node started. */
-  readonly sentBytes: number;
-}
+export const RelayedPeerSchema = Type.Object({
+  nodeId: Type.String(),
+  name: Type.String(),
+  connections: Type.Integer({ description: "Open relayed connections from or to the peer" }),
+  sentBytes: Type.Integer({ description: "What the peer has sent through the relay since this node started" }),
+});
+export type RelayedPeer = ValueOf<typeof RelayedPeerSchema>;
 
 interface Joined {
   readonly peers: readonly string[];

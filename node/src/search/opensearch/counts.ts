@@ -1,7 +1,8 @@
 /** Counts the matching pages and their facets, with aggregations. Pure. */
+import type { Facet } from "../../archive/services/search-services.ts";
 import { YEAR_UNIT, yearOf } from "../query/capture-years.ts";
 import { commonest, SHOWN_YEARS } from "../query/facets.ts";
-import type { FacetCount, MatchCounts } from "../query/index-query.ts";
+import type { MatchCounts } from "../query/index-query.ts";
 import { type Bounds, dependsOnTime, LAST_TIME, partlyHidden, type Span, visibleTimes } from "./filters.ts";
 import { all, type Buckets, type Hit, MAX_LISTED, type SearchResponse } from "./requests.ts";
 
@@ -13,7 +14,7 @@ const BELOW_ESTIMATE = 0.99;
 const VALUES_PER_SHARD = 1_000;
 const FIELDS = { host: "host", type: "mime", language: "language", collection: "collection" } as const;
 
-type Facet = Buckets<{ readonly pages?: { readonly value: number } }>;
+type FacetBuckets = Buckets<{ readonly pages?: { readonly value: number } }>;
 export interface TimeFields {
   readonly page: readonly [number];
   readonly collection: readonly [string];
@@ -22,12 +23,12 @@ export interface TimeFields {
   readonly times: readonly number[];
 }
 
-export interface CountAggregations extends Readonly<Record<keyof typeof FIELDS, Facet>> {
+export interface CountAggregations extends Readonly<Record<keyof typeof FIELDS, FacetBuckets>> {
   readonly matching: { readonly doc_count: number };
   readonly repeats: { readonly doc_count: number };
   readonly pages?: { readonly value: number };
   /** One member for each of `periodsOf`. */
-  readonly years: Readonly<Record<number, { readonly whole: Facet; readonly ends: Facet }>>;
+  readonly years: Readonly<Record<number, { readonly whole: FacetBuckets; readonly ends: FacetBuckets }>>;
   /** Documents with hidden captures between visible ones, whose years are found from their times. */
   readonly partly?: { readonly listed: { readonly hits: { readonly hits: readonly Hit<never, TimeFields>[] } } };
 }
@@ -89,7 +90,7 @@ function endsOf([from, to]: Span): readonly object[] {
 }
 
 /** Buckets by year. Those of different periods are of different collections, so they can be added. */
-function yearBuckets({ years }: CountAggregations, bounds: Bounds): Facet["buckets"] {
+function yearBuckets({ years }: CountAggregations, bounds: Bounds): FacetBuckets["buckets"] {
   return periodsOf(bounds).flatMap(({ period: [from, to] }, at) => {
     const whole = (years[at]?.whole.buckets ?? []).map((bucket) => ({ ...bucket, key: yearOf(Number(bucket.key)) }));
     const ends = (years[at]?.ends.buckets ?? []).filter(({ doc_count }) => doc_count > 0);
@@ -104,9 +105,9 @@ export function countsOf(
   const isOneEach = aggregations.repeats.doc_count === 0;
   const pagesIn = (documents: number, pages: { readonly value: number } | undefined): number =>
     isOneEach ? documents : Math.min(documents, pages?.value ?? documents);
-  const facetOf = (value: string, count: number, isCut = false): FacetCount =>
+  const facetOf = (value: string, count: number, isCut = false): Facet =>
     isCut || (!isOneEach && count > PRECISE_FACET_PAGES) ? { value, count, isEstimate: true } : { value, count };
-  const counts = ({ buckets }: Facet): FacetCount[] =>
+  const counts = ({ buckets }: FacetBuckets): Facet[] =>
     buckets.flatMap(({ key, doc_count, pages }) => (key === "" ? [] : facetOf(String(key), pagesIn(doc_count, pages))));
   const total = pagesIn(aggregations.matching.doc_count, aggregations.pages);
   const isEstimate = !isOneEach && total > PRECISE_PAGES;
@@ -135,7 +136,7 @@ export function countsOf(
 }
 
 /** Each listed page once for each year in which it has a visible capture. */
-function listedYears({ partly }: CountAggregations, bounds: Bounds): readonly FacetCount[] {
+function listedYears({ partly }: CountAggregations, bounds: Bounds): readonly Facet[] {
   const pages = Map.groupBy(partly?.listed.hits.hits ?? [], ({ fields }) => fields.page[0]);
   return [...pages.values()].flatMap((texts) => {
     const times = texts.flatMap(({ fields }) => shownTimes(fields, bounds));

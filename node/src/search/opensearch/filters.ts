@@ -1,18 +1,19 @@
 /** Turns access rules and the filters of a query into queries of OpenSearch, and applies the same rules to capture times. Pure. */
+import type { HiddenCaptures } from "../../archive/withdrawals/hidden-captures.ts";
 import { domainOf, withoutWww } from "../query/doc-filter.ts";
-import type { CollectionScope, FacetFilter, HiddenRange, IndexQuery } from "../query/index-query.ts";
+import type { CollectionScope, FacetFilter, IndexQuery } from "../query/index-query.ts";
 import { FORM_MARK, KEY_CHARS, keyOf, keywordOf, PAYLOAD_MARK, payloadAt } from "./documents.ts";
 import { all, any, type Query } from "./requests.ts";
 
 export type Bounds = Pick<IndexQuery, "scopes" | "from" | "to">;
 /** Inclusive, 14 digits as numbers. */
 export type Span = readonly [from: number, to: number];
-type KeyRange = Pick<HiddenRange, "keyFrom" | "keyTo">;
+type KeyRange = Pick<HiddenCaptures, "keyFrom" | "keyTo">;
 
 export const LAST_TIME = 99_999_999_999_999;
 
-const spanOf = ({ timeFrom, timeTo }: HiddenRange): Span => [Number(timeFrom), Number(timeTo)];
-const isAlways = (range: HiddenRange): boolean => Number(range.timeFrom) <= 0 && Number(range.timeTo) >= LAST_TIME;
+const spanOf = ({ timeFrom, timeTo }: HiddenCaptures): Span => [Number(timeFrom), Number(timeTo)];
+const isAlways = (range: HiddenCaptures): boolean => Number(range.timeFrom) <= 0 && Number(range.timeTo) >= LAST_TIME;
 const covers = ({ keyFrom, keyTo }: KeyRange, key: string): boolean => key >= keyFrom && key < keyTo;
 
 /** Whether a document can have both visible and hidden captures. */
@@ -84,7 +85,9 @@ function keyQueries(ranges: readonly KeyRange[]): readonly Query[] {
 }
 
 /** Splits rules that overlap, so that each key is in one group, with all times that are hidden for it. */
-function disjoint(ranges: readonly HiddenRange[]): readonly { keys: readonly KeyRange[]; hidden: readonly Span[] }[] {
+function disjoint(
+  ranges: readonly HiddenCaptures[],
+): readonly { keys: readonly KeyRange[]; hidden: readonly Span[] }[] {
   const points = [...new Set(ranges.flatMap(({ keyFrom, keyTo }) => [keyFrom, keyTo]))].sort();
   const parts = points.slice(1).flatMap((keyTo, at) => {
     const keyFrom = points[at] ?? "";
@@ -115,7 +118,8 @@ export function visibleTimes(
 ): (time: number) => boolean {
   const scope = scopes.find(({ name }) => name === page.collection);
   if (scope === undefined) return () => false;
-  const applies = (range: HiddenRange) => page.keys.some((key) => covers(range, key) || key === keyOf(range.keyFrom));
+  const applies = (range: HiddenCaptures) =>
+    page.keys.some((key) => covers(range, key) || key === keyOf(range.keyFrom));
   const spans = without(
     [from, Math.min(to, scope.cutoff ?? LAST_TIME)],
     (scope.hidden ?? []).filter(applies).map(spanOf),

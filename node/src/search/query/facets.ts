@@ -1,7 +1,8 @@
 /** Counts the distinct pages and the facets of a list of matches. Pure over the columns. */
+import type { Facet } from "../../archive/services/search-services.ts";
 import { YEAR_UNIT } from "./capture-years.ts";
 import type { Dictionary, DocColumns } from "./doc-columns.ts";
-import type { FacetCount, MatchResult } from "./index-query.ts";
+import type { MatchResult } from "./index-query.ts";
 import type { Visibility } from "./visibility.ts";
 
 /** Facet values shown to the user. */
@@ -18,7 +19,7 @@ interface FoundDocs {
   readonly newest: Float64Array | undefined;
 }
 
-export function commonest<F extends FacetCount>(counts: readonly F[], max: number): F[] {
+export function commonest<F extends Facet>(counts: readonly F[], max: number): F[] {
   return counts.toSorted((a, b) => b.count - a.count || (a.value < b.value ? -1 : 1)).slice(0, max);
 }
 
@@ -26,8 +27,8 @@ export function commonest<F extends FacetCount>(counts: readonly F[], max: numbe
  * @param counts - how often each number occurred
  * @param max - maximum number of values; the commonest are kept
  */
-function top(counts: Uint32Array, name: (key: number) => string, max: number): FacetCount[] {
-  const found: FacetCount[] = [];
+function top(counts: Uint32Array, name: (key: number) => string, max: number): Facet[] {
+  const found: Facet[] = [];
   for (let key = 0; key < counts.length; key += 1) {
     const count = counts[key] ?? 0;
     if (count > 0 && name(key) !== "") found.push({ value: name(key), count });
@@ -173,7 +174,7 @@ export function countFacets(
   values = SHOWN_VALUES,
 ): { total: number; facets: MatchResult["facets"] } {
   const docs = columns.isOneEach ? found.docs : newestOfPages(found.docs, columns);
-  const topOf = (ids: Uint32Array, names: Dictionary): FacetCount[] =>
+  const topOf = (ids: Uint32Array, names: Dictionary): Facet[] =>
     top(countBy(docs, ids, names.size), (id) => names.value(id), values);
   return {
     total: docs.length,

@@ -1,16 +1,11 @@
 /** Queries and results of a full-text index. They are plain data, because they are sent between threads. */
+
 import type { ParsedQuery } from "../../archive/archive.ts";
+import type { Facet } from "../../archive/services/search-services.ts";
+import type { HiddenCaptures } from "../../archive/withdrawals/hidden-captures.ts";
 import type { PositionFeatures } from "./ranking.ts";
 
 export type { Clause, FacetFilter } from "../../archive/archive.ts";
-
-/** Captures of a collection that are hidden: keys from the first to before the second, and times as 14 digits, both inclusive. */
-export interface HiddenRange {
-  readonly keyFrom: string;
-  readonly keyTo: string;
-  readonly timeFrom: string;
-  readonly timeTo: string;
-}
 
 /** The visibility rules of one collection. */
 export interface CollectionScope {
@@ -18,7 +13,7 @@ export interface CollectionScope {
   /** Captures after this are under embargo; 14 digits as a number. Absent: no embargo. */
   readonly cutoff: number | undefined;
   /** Captures that rules exclude, or that were withdrawn by their address. */
-  readonly hidden?: readonly HiddenRange[];
+  readonly hidden?: readonly HiddenCaptures[];
   /** Hashes of withdrawn files whose text OpenSearch may still have. The embedded index needs none: it removes text at once. */
   readonly withdrawnFiles?: readonly string[];
   /** Of an index-only mirror: the node id of its owner. */
@@ -44,18 +39,12 @@ export interface RankedDocument {
   readonly simhash: readonly [number, number];
 }
 
-export interface FacetCount {
-  readonly value: string;
-  readonly count: number;
-  readonly isEstimate?: boolean;
-}
-
 export interface Facets {
-  readonly host: readonly FacetCount[];
-  readonly type: readonly FacetCount[];
-  readonly language: readonly FacetCount[];
-  readonly year: readonly FacetCount[];
-  readonly collection: readonly FacetCount[];
+  readonly host: readonly Facet[];
+  readonly type: readonly Facet[];
+  readonly language: readonly Facet[];
+  readonly year: readonly Facet[];
+  readonly collection: readonly Facet[];
 }
 
 /** 0: the whole query matches. 1: all plain words but one. 2: any plain word. Phrases, prefixes and fields always match. */

@@ -2,13 +2,15 @@
  * Decides which captures a query may see, by hidden ranges, embargo and capture time. Excluded pages are found
  * once for each query, by ranges of their keys, so that hidden pages are not even counted.
  */
+
 import type { DatabaseSync, StatementSync } from "node:sqlite";
 import { surt } from "../../archive/captures/surt.ts";
 import { prepared } from "../../archive/storage/database.ts";
+import type { HiddenCaptures } from "../../archive/withdrawals/hidden-captures.ts";
 import { hasBorrowedTexts } from "../index/schema.ts";
 import { yearOf } from "./capture-years.ts";
 import type { DocColumns } from "./doc-columns.ts";
-import type { CollectionScope, HiddenRange, IndexQuery } from "./index-query.ts";
+import type { CollectionScope, IndexQuery } from "./index-query.ts";
 
 /** Maximum look-ups per query for documents whose first and last capture do not decide visibility; 5 µs each. */
 const MAX_LOOK_UPS = 10_000;
@@ -100,7 +102,7 @@ export class ExcludedPages {
   }
 
   /** Hides the revisits of other URLs whose originals are in these ranges. */
-  #hideRevisits(hidden: Hiding, collection: string, ranges: readonly HiddenRange[]): void {
+  #hideRevisits(hidden: Hiding, collection: string, ranges: readonly HiddenCaptures[]): void {
     if (!hasBorrowedTexts(this.#database)) return;
     const borrowed = this.#database.prepare(BORROWED_FROM_RANGE);
     for (const { keyFrom, keyTo, timeFrom, timeTo } of ranges) {
@@ -122,7 +124,7 @@ export class ExcludedPages {
   *#formsIn(
     collection: string,
     path: string,
-    { keyFrom, keyTo }: Pick<HiddenRange, "keyFrom" | "keyTo">,
+    { keyFrom, keyTo }: Pick<HiddenCaptures, "keyFrom" | "keyTo">,
   ): Generator<number, void> {
     const range = { collection, keyFrom: path, keyTo: `${path}${LAST}` };
     for (const row of prepared(this.#database, FORMS_IN_RANGE).iterate(range)) {

@@ -1,9 +1,10 @@
 /** Creates the services that read stored files and list them for peers. Missing and damaged files do not count as held. */
 
-import type { BlobContents, BlobInfo, HoldingQueries, Inventory } from "../../archive/archive.ts";
+import type { BlobContents, BlobInfo, HoldingQueries } from "../../archive/archive.ts";
 import type { CatalogBlob } from "../../archive/catalog/blob-row.ts";
 import type { CaptureIndex } from "../../archive/catalog/capture-index.ts";
 import type { FeedEpochs } from "../../archive/catalog/feed-epochs.ts";
+import type { CatalogInventory } from "../../archive/catalog/inventory.ts";
 import type { CountedTotals } from "../../archive/collections/collection-totals.ts";
 import type { IngestService } from "../../archive/ingest/ingest-service.ts";
 import type { VolumeWatch } from "../../archive/ingest/volume-watch.ts";
@@ -139,7 +140,7 @@ export function heldFileQueries(engines: FileEngines): Pick<HoldingQueries, "cha
   };
 }
 
-function without(inventory: Inventory, omitted: ReadonlySet<string>): Inventory {
+function without(inventory: CatalogInventory, omitted: ReadonlySet<string>): CatalogInventory {
   if (omitted.size === 0) return inventory;
   const all = Buffer.from(inventory.ids);
   const idAt = (at: number): Buffer => all.subarray(at * ID_BYTES, (at + 1) * ID_BYTES);

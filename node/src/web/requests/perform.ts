@@ -1,8 +1,10 @@
 /** Runs an operation for the sender of a request. Forms and hand-written API routes change the archive only this way. */
+
 import type { FastifyRequest } from "fastify";
 import type { Static, TObject } from "typebox";
+import type { Accepted } from "../../contract/schema-fields.ts";
 import { type Invocation, type InvokeServices, invoke } from "../../operations/invoke.ts";
-import type { Accepted, Operation } from "../../operations/operation.ts";
+import type { Operation } from "../../operations/operation.ts";
 import { originOf } from "../links.ts";
 import type { CallerOf } from "./authenticate.ts";
 import { withoutIdleLimit } from "./idle-limit.ts";

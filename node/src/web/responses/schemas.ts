@@ -1,6 +1,8 @@
 /** JSON schemas of `/api/v1`. The OpenAPI document and `docs/reference/http-api.md` are generated from them, too. */
+
 import Type from "typebox";
 import { FileOriginSchema } from "../../contract/file-origin-schema.ts";
+import { count } from "../../contract/schema-fields.ts";
 import { PROBLEM_TYPE, PROBLEMS } from "./problem.ts";
 
 export const COLLECTION_NAME_PATTERN = "^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$";
@@ -25,7 +27,6 @@ const DamagedRangeSchema = Type.Object({
   reason: Type.String({ description: "Description of the damage" }),
 });
 
-const count = (description: string) => Type.Integer({ minimum: 0, description });
 const Size = count("Size of the file in bytes");
 const Records = count("Records in the file");
 const Captures = count("Captures that were indexed");

@@ -1,6 +1,8 @@
 /** The response to an accepted upload, in one request or resumable. Pure. */
+
 import Type from "typebox";
-import type { UploadReceipt, WaczReceipt } from "../../archive/archive.ts";
+import type { WaczReceipt } from "../../archive/archive.ts";
+import type { IngestReceipt } from "../../archive/ingest/ingest-service.ts";
 import { warningsOf } from "../../contract/upload-warnings.ts";
 import { UploadReceiptSchema } from "./schemas.ts";
 
@@ -47,10 +49,10 @@ export const StoredSchema = Type.Object({
   ...Type.Partial(WaczReceiptSchema).properties,
 });
 
-export function storedReply(stored: UploadReceipt | WaczReceipt) {
+export function storedReply(stored: IngestReceipt | WaczReceipt) {
   if (!("files" in stored)) return { ...receiptReply(stored), ...warningsReply(stored) };
   const { hash, size, files } = stored;
-  const sumOf = (count: (file: UploadReceipt) => number) => files.reduce((sum, file) => sum + count(file), 0);
+  const sumOf = (count: (file: IngestReceipt) => number) => files.reduce((sum, file) => sum + count(file), 0);
   return {
     hash,
     size,
@@ -72,11 +74,11 @@ export function packageReply(stored: WaczReceipt) {
   };
 }
 
-function warningsReply(stored: UploadReceipt | WaczReceipt) {
+function warningsReply(stored: IngestReceipt | WaczReceipt) {
   const { isComplete, warnings } = warningsOf(stored);
   return warnings.length === 0 ? {} : { complete: isComplete, warnings: [...warnings] };
 }
 
-function receiptReply({ hash, size, records, captures, damaged, digests }: UploadReceipt) {
+function receiptReply({ hash, size, records, captures, damaged, digests }: IngestReceipt) {
   return { hash, size, records, captures, damaged: [...damaged], ...(digests && { digests }) };
 }

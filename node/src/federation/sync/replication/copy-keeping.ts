@@ -6,10 +6,10 @@ import type {
   BlobContents,
   HoldingQueries,
   StoredFiles,
-  UploadReceipt,
   WaczReceipt,
   WithdrawalService,
 } from "../../../archive/archive.ts";
+import type { IngestReceipt } from "../../../archive/ingest/ingest-service.ts";
 import { isFreed, recordFreed, revokeFreed } from "../../../archive/withdrawals/freed-copies.ts";
 import type { LeftToPeers } from "../../../archive/withdrawals/withheld.ts";
 import { unlessAborted } from "../../../platform/lifecycle/unless-aborted.ts";
@@ -196,9 +196,9 @@ export class CopyKeeping {
     };
   }
 
-  async #own<R extends UploadReceipt | Pick<WaczReceipt, "files">>(collection: string, receipt: R): Promise<R> {
+  async #own<R extends IngestReceipt | Pick<WaczReceipt, "files">>(collection: string, receipt: R): Promise<R> {
     const { store } = this.#parts;
-    const files: readonly UploadReceipt[] = "files" in receipt ? receipt.files : [receipt];
+    const files: readonly IngestReceipt[] = "files" in receipt ? receipt.files : [receipt];
     // Only files that already existed can be known to policies.
     const hashes = files.flatMap(({ hash, created }) => (created ? [] : hash));
     if (hashes.length > 0 && store.exists) await store.call("own", { collection, hashes });
