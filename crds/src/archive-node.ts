@@ -57,7 +57,6 @@ const SPEC_RULES: readonly CelRule[] = [
     message:
       "endpoint.termination Proxy needs a certificate that the proxy also presents: set tls.secretRef or tls.certManager",
     fieldPath: ".endpoint.termination",
-    reason: "FieldValueInvalid",
   }),
   immutableOnceSet("storage", "className"),
   immutableOnceSet("storage", "accessMode"),
@@ -169,7 +168,6 @@ export const ArchiveNodeSpecSchema = object(
                   id: "deletion-announce-maximum",
                   rule: "duration(self) <= duration('10m')",
                   message: "deletion.announce must be at most 10m",
-                  reason: "FieldValueInvalid",
                 }),
               ],
             }),
@@ -187,13 +185,11 @@ const ROOT_RULES: readonly CelRule[] = [
     rule: "self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",
     message:
       "metadata.name must consist of lower-case letters, digits and -, begin with a letter and end with a letter or digit",
-    reason: "FieldValueInvalid",
   }),
   cel({
     id: "node-name-length",
     rule: "self.metadata.name.size() <= 40",
     message: "metadata.name must have at most 40 characters, so that names of Services and pods stay valid",
-    reason: "FieldValueInvalid",
   }),
 ];
 

@@ -40,7 +40,6 @@ const SPEC_RULES: readonly CelRule[] = [
     id: "crawl-object-nodes",
     rule: "has(self.nodes) != has(self.nodeSelector)",
     message: "exactly one of nodes and nodeSelector must be set",
-    reason: "FieldValueInvalid",
   }),
   cel({
     id: "crawl-object-seeds",
@@ -101,7 +100,6 @@ const assign = mapList(
           id: "crawl-object-assign-one-of",
           rule: "has(self.node) != has(self.peer)",
           message: "each item of assign must have exactly one of node and peer",
-          reason: "FieldValueInvalid",
         }),
       ],
     },
@@ -232,7 +230,6 @@ const ROOT_RULES: readonly CelRule[] = [
     id: "crawl-object-name",
     rule: "self.metadata.name.size() <= 50 && !self.metadata.name.contains('.')",
     message: "metadata.name must have at most 50 characters and no dot, because it is part of the name in the archive",
-    reason: "FieldValueInvalid",
   }),
 ];
 

@@ -42,7 +42,6 @@ const SPEC_RULES: readonly CelRule[] = [
     rule: "!(has(self.nodeID) && has(self.nodeRef))",
     message:
       "a peer must not have two identities: remove nodeRef (remote node) or nodeID (ArchiveNode of this cluster)",
-    reason: "FieldValueInvalid",
   }),
   cel({
     id: "peer-ref-has-no-endpoints",
@@ -143,7 +142,6 @@ const baseUrl = (id: string, field: string, docs: { readonly description: string
         id,
         rule: "self.matches('^https?://[^/?#@ ]+(/[^?# ]*)?$')",
         message: `${field} must be an http or https URL without user, query, fragment or space`,
-        reason: "FieldValueInvalid",
       }),
     ],
   });
@@ -239,7 +237,6 @@ const trust = object(
                 id: "peer-pin-form",
                 rule: "self.matches('^sha256:[0-9a-f]{64}$')",
                 message: "trust.pins[] must be sha256: followed by 64 lower-case hexadecimal digits",
-                reason: "FieldValueInvalid",
               }),
             ],
           },

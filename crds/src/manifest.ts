@@ -108,6 +108,6 @@ function validations(rules: readonly CelRule[] | undefined): object {
 }
 
 /** Without its id, which the API server does not know. */
-function emittedRule(rule: CelRule): object {
-  return Object.fromEntries(Object.entries(rule).filter(([keyword]) => keyword !== "id"));
+function emittedRule({ id: _id, reason = "FieldValueInvalid", ...rule }: CelRule): object {
+  return { ...rule, reason };
 }

@@ -28,7 +28,6 @@ const SPEC_RULES: readonly CelRule[] = [
     id: "policy-schedule-or-interval",
     rule: "has(self.schedule) != has(self.interval) || has(self.mirror)",
     message: "exactly one of schedule and interval must be set",
-    reason: "FieldValueInvalid",
   }),
   ...MIRROR_RULES,
 ];

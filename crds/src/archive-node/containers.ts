@@ -26,7 +26,6 @@ const environmentVariable = (id: string, field: string) =>
           id: `${id}-value-or-source`,
           rule: "!(has(self.value) && has(self.valueFrom))",
           message: `${field}[] must not have two values: remove value or valueFrom`,
-          reason: "FieldValueInvalid",
         }),
       ],
     },
@@ -47,7 +46,6 @@ const environmentVariable = (id: string, field: string) =>
                 id: `${id}-one-source`,
                 rule: "has(self.secretKeyRef) != has(self.configMapKeyRef)",
                 message: `${field}[].valueFrom must have exactly one source: set secretKeyRef or configMapKeyRef`,
-                reason: "FieldValueInvalid",
               }),
             ],
           },
@@ -88,14 +86,12 @@ const volume = object(
         rule: "[has(self.emptyDir), has(self.configMap), has(self.secret), has(self.persistentVolumeClaim), has(self.csi)].exists_one(isSet, isSet)",
         message:
           "podTemplate.volumes[] must have exactly one source: set emptyDir, configMap, secret, persistentVolumeClaim or csi. Host paths and projected tokens are not allowed",
-        reason: "FieldValueInvalid",
       }),
       cel({
         id: "volume-not-data",
         rule: "self.name != 'data'",
         message: "podTemplate.volumes[].name must not be data, which is the archive's own volume: choose another name",
         fieldPath: ".name",
-        reason: "FieldValueInvalid",
       }),
       cel({
         id: "volume-no-token",
@@ -183,7 +179,6 @@ export const volumeMounts = mapList(
           message:
             "podTemplate.volumeMounts[].mountPath must not cover the archive's own folders: use a path such as /mnt/NAME",
           fieldPath: ".mountPath",
-          reason: "FieldValueInvalid",
         }),
       ],
     },
@@ -208,7 +203,6 @@ const sidecar = object(
         rule: "self.name != 'archive-node'",
         message: "podTemplate.sidecars[].name must not be that of the archive's container: choose another name",
         fieldPath: ".name",
-        reason: "FieldValueInvalid",
       }),
       cel({
         id: "sidecar-no-token",

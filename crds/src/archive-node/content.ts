@@ -48,13 +48,11 @@ export const collectionName = (id: string, field: string, description: string) =
           id: `${id}-name-form`,
           rule: "self.matches('^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$')",
           message: `${field} must consist of lower-case letters, digits, - and _, and begin and end with a letter or digit`,
-          reason: "FieldValueInvalid",
         }),
         cel({
           id: `${id}-name-reserved`,
           rule: `!(self in [${reserved}])`,
           message: `${field} must not be one of ${RESERVED_COLLECTION_NAMES.join(" ")}: the node serves those paths itself`,
-          reason: "FieldValueInvalid",
         }),
       ],
     },
@@ -220,7 +218,6 @@ export const ingest = mapList(
           id: "ingest-one-source",
           rule: "[has(self.s3), has(self.volume), has(self.wasapi), has(self.http)].exists_one(one, one) || has(self.azure)",
           message: "each item of ingest must have one source: set exactly one of s3, azure, volume, wasapi, http",
-          reason: "FieldValueInvalid",
         }),
         // A rule of its own, so that the compatibility check sees that the released one only gained an alternative.
         cel({
@@ -228,19 +225,16 @@ export const ingest = mapList(
           rule: "!has(self.azure) || !(has(self.s3) || has(self.volume) || has(self.wasapi) || has(self.http))",
           message:
             "an item of ingest with azure can have no other source: move s3, volume, wasapi or http to another item",
-          reason: "FieldValueInvalid",
         }),
         cel({
           id: "ingest-in-place-location",
           rule: "!has(self.inPlace) || !self.inPlace || !has(self.wasapi)",
           message: "an item of ingest with wasapi cannot have inPlace: remove inPlace, so that the files are copied",
-          reason: "FieldValueInvalid",
         }),
         cel({
           id: "ingest-copy-in-place",
           rule: "!has(self.copy) || !self.copy || (has(self.inPlace) && self.inPlace)",
           message: "an item of ingest without inPlace copies its files anyway: remove copy, or set inPlace",
-          reason: "FieldValueInvalid",
         }),
       ],
     },

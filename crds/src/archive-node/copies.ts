@@ -14,7 +14,6 @@ const archives = (field: string, docs: Docs) =>
             id: `collection-${field}-one-of`,
             rule: "has(self.peerRef) != has(self.nodeID)",
             message: `each item of collections[].${field} must have exactly one of peerRef and nodeID`,
-            reason: "FieldValueInvalid",
           }),
         ],
       },

@@ -14,7 +14,6 @@ const mtls = object(
         rule: "!has(self.advertised) || (has(self.mode) && self.mode == 'Enabled')",
         message: "endpoint.mtls.advertised points to a closed port: set endpoint.mtls.mode to Enabled, or remove it",
         fieldPath: ".advertised",
-        reason: "FieldValueInvalid",
       }),
     ],
   },
@@ -45,7 +44,6 @@ const publicURL = string(
         rule: "self.matches('^https?://[^/?#@* ]+(/[-A-Za-z0-9_][-A-Za-z0-9_.~]*)*/?$')",
         message:
           "endpoint.publicURL must consist of https:// or http://, a host, and optionally a port and a path of letters, digits and -._~",
-        reason: "FieldValueInvalid",
       }),
     ],
   },
@@ -58,7 +56,6 @@ const needsBalancer = (id: string, field: string) =>
     rule: `!has(self.${field}) || (has(self.type) && self.type == 'LoadBalancer')`,
     message: `endpoint.service.${field} needs a load balancer: set endpoint.service.type to LoadBalancer, or remove it`,
     fieldPath: `.${field}`,
-    reason: "FieldValueInvalid",
   });
 
 export const endpoint = object(
@@ -71,7 +68,6 @@ export const endpoint = object(
         rule: "!has(self.replayHost) || (has(self.publicURL) && self.publicURL.startsWith('https://'))",
         message: "endpoint.replayHost needs the archive's own address: set endpoint.publicURL to an https URL",
         fieldPath: ".replayHost",
-        reason: "FieldValueInvalid",
       }),
       cel({
         id: "endpoint-mtls-own-address",
@@ -79,7 +75,6 @@ export const endpoint = object(
         message:
           "endpoint.mtls.advertised must point to port 8445 of the node, and endpoint.advertised to 8443: use two different addresses",
         fieldPath: ".mtls.advertised",
-        reason: "FieldValueInvalid",
       }),
     ],
   },
@@ -120,7 +115,6 @@ export const endpoint = object(
               message:
                 "endpoint.service.externalTrafficPolicy needs external traffic: set endpoint.service.type to NodePort or LoadBalancer, or remove it",
               fieldPath: ".externalTrafficPolicy",
-              reason: "FieldValueInvalid",
             }),
             needsBalancer("service-balancer-class", "loadBalancerClass"),
             needsBalancer("service-balancer-ranges", "loadBalancerSourceRanges"),
@@ -130,7 +124,6 @@ export const endpoint = object(
               message:
                 "endpoint.service.loadBalancerClass cannot change while the load balancer exists: set endpoint.service.type to NodePort first",
               fieldPath: ".loadBalancerClass",
-              reason: "FieldValueInvalid",
             }),
           ],
         },

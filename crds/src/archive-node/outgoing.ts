@@ -11,7 +11,6 @@ function proxyUrl(id: string, field: string) {
           id,
           rule: "self.matches('^https?://[^/?#@* ]+/?$')",
           message: `${field}.url must consist of http:// or https://, a host, and optionally a port; put credentials into the Secret of credentialsRef`,
-          reason: "FieldValueInvalid",
         }),
       ],
     },

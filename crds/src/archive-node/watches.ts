@@ -11,7 +11,6 @@ const watch = object(
         id: "watch-one-subject",
         rule: "has(self.url) != has(self.query)",
         message: "each item of watches must have one subject: set url or query, not both",
-        reason: "FieldValueInvalid",
       }),
     ],
   },

@@ -13,7 +13,6 @@ export const image = object(
         id: "image-digest-or-tag",
         rule: "!(has(self.digest) && has(self.tag))",
         message: "image must not have both a tag and a digest: remove image.tag (or image.digest)",
-        reason: "FieldValueInvalid",
       }),
     ],
   },
@@ -141,7 +140,6 @@ export const scheduling = object(
               message:
                 "scheduling.topologySpread.constraints and mode Custom require each other: set both, or remove the constraints and use Auto or Disabled",
               fieldPath: ".constraints",
-              reason: "FieldValueInvalid",
             }),
           ],
         },
@@ -278,7 +276,6 @@ export const podTemplate = object(
         rule: "!has(self.volumeMounts) || self.volumeMounts.all(m, has(self.volumes) && self.volumes.exists(v, v.name == m.name))",
         message: "podTemplate.volumeMounts[] must name one of podTemplate.volumes: add the volume, or correct the name",
         fieldPath: ".volumeMounts",
-        reason: "FieldValueInvalid",
       }),
       cel({
         id: "sidecar-mounts-known",
@@ -286,7 +283,6 @@ export const podTemplate = object(
         message:
           "podTemplate.sidecars[].volumeMounts[] must name data or one of podTemplate.volumes: add the volume, or correct the name",
         fieldPath: ".sidecars",
-        reason: "FieldValueInvalid",
       }),
     ],
   },

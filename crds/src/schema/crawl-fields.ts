@@ -68,7 +68,6 @@ const step = (id: string, field: string) =>
           id,
           rule: "[has(self.click), has(self.type), has(self.wait)].exists_one(one, one) && has(self.type) == has(self.into)",
           message: `each item of ${field}[].do must have one action: set click, or type with into, or wait`,
-          reason: "FieldValueInvalid",
         }),
       ],
     },

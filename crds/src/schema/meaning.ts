@@ -34,7 +34,6 @@ export function cronRule(id: string, field: string): CelRule {
     id,
     rule: `self.matches('${CRON}')`,
     message: `${field} must have minute (0-59), hour (0-23), day of month (1-31), month (1-12) and day of week (0-7), as in 30 2 * * *, or one of @hourly @daily @weekly @monthly @yearly`,
-    reason: "FieldValueInvalid",
   });
 }
 
@@ -44,7 +43,6 @@ export function timeZoneRule(id: string, field: string): CelRule {
     id,
     rule: "self != 'Local' && timestamp('2026-01-01T00:00:00Z').getHours(self) >= 0",
     message: `${field} must be an IANA time zone name, such as Europe/Berlin or UTC`,
-    reason: "FieldValueInvalid",
   });
 }
 
@@ -59,13 +57,11 @@ export function peerAddressRules(id: string, field: string): readonly CelRule[] 
       id: `${id}-https`,
       rule: "self.startsWith('https://')",
       message: `${field} must start with https://: nodes support TLS 1.3 only`,
-      reason: "FieldValueInvalid",
     }),
     cel({
       id: `${id}-form`,
       rule: `!self.startsWith('https://') || self.matches('${PEER_ADDRESS}')`,
       message: `${field} must consist of https://, a host, and a port if it is not 443: no user, query, fragment or space`,
-      reason: "FieldValueInvalid",
     }),
   ];
 }
@@ -77,7 +73,6 @@ export function selectorRule(id: string, field: string): CelRule {
     id,
     rule: `!has(self.matchExpressions) || self.matchExpressions.all(one, one.key.matches('${key}') && (one.operator in ['In', 'NotIn']) == (has(one.values) && one.values.size() > 0))`,
     message: `${field}.matchExpressions[] must have a valid label key; values are required with In and NotIn, and not allowed with Exists and DoesNotExist`,
-    reason: "FieldValueInvalid",
   });
 }
 
@@ -87,7 +82,6 @@ export function wholeBytesRule(id: string, field: string): CelRule {
     id,
     rule: "!string(self).matches('[num]$')",
     message: `${field} is a number of bytes, and the suffixes n, u and m mean fractions of a byte: use M or Mi for megabytes`,
-    reason: "FieldValueInvalid",
   });
 }
 
@@ -111,6 +105,5 @@ export function durationRangeRule(id: string, field: string, range: { min?: stri
     id,
     rule: bounds.map(({ rule }) => rule).join(" && "),
     message: `${field} must be ${bounds.map(({ text }) => text).join(" and ")}`,
-    reason: "FieldValueInvalid",
   });
 }

@@ -20,6 +20,7 @@ export interface CelRule {
   readonly message: string;
   /** Path below the schema that carries the rule, e.g. `.storage.className`. */
   readonly fieldPath?: string;
+  /** Default: `FieldValueInvalid`. */
   readonly reason?: CelReason;
 }
 

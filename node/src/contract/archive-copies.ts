@@ -1,5 +1,4 @@
 /** Copies of a page or a site from an archive that speaks Memento or CDX: what is asked for, and the progress. */
-
 import Type, { type Static } from "typebox";
 import { MAX_DATE_CHARS } from "./date-input.ts";
 import { count } from "./schema-fields.ts";

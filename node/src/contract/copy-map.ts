@@ -2,7 +2,6 @@
  * The copy map: how many verified copies the files of a collection have, and which archives hold them. A copy counts if
  * its holder is trusted, responds, and has checked the bytes against the hash recently.
  */
-
 import Type, { type Static } from "typebox";
 import { count, flag, list, optionalText, text, type ValueOf } from "./schema-fields.ts";
 

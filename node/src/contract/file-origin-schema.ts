@@ -1,5 +1,4 @@
 /** The origin of a file in the API. It has its own module, so that the threads of the catalog do not load TypeBox. */
-
 import Type, { type TSchema } from "typebox";
 import { type FileOrigin, ORIGIN_KINDS, ORIGIN_WAYS } from "./file-origin.ts";
 import { optionalText } from "./schema-fields.ts";

@@ -1,5 +1,4 @@
 /** What a source whose files stay in place reports about them. */
-
 import Type, { type Static } from "typebox";
 import { count } from "./schema-fields.ts";
 

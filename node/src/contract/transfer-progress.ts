@@ -1,5 +1,4 @@
 /** The progress of the transfers that a policy or a mirror is running for one collection. */
-
 import Type, { type Static } from "typebox";
 import { count } from "./schema-fields.ts";
 

@@ -2,7 +2,6 @@
  * How a management task is declared. The control socket, the HTTP API, its OpenAPI document and the client derive from
  * these declarations; forms and commands call them. `docs/internals/add-an-operation.md` has an example.
  */
-
 import type { Static, TObject, TSchema } from "typebox";
 import type { Caller, Role } from "../archive/caller.ts";
 import type { ChangeDetails } from "../archive/edits/audit-log.ts";

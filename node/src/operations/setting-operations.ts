@@ -1,5 +1,4 @@
 /** Declares the four operations that every kind of setting has: list, show, save and remove. */
-
 import Type, { type Static, type TObject, type TSchema } from "typebox";
 import type { ChangeAction, ChangeDetails } from "../archive/edits/audit-log.ts";
 import { SettingsError } from "../archive/errors.ts";

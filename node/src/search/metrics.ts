@@ -1,5 +1,6 @@
 /** Metrics of searches of the local index. */
-import { Counter, Histogram, type Registry } from "prom-client";
+import { Histogram, type Registry } from "prom-client";
+import { addCounter } from "../platform/observability/metric-kinds.ts";
 
 export type SearchOutcome = "ok" | "bad_query" | "deadline_exceeded" | "overloaded" | "failed";
 const OUTCOMES: readonly SearchOutcome[] = ["ok", "bad_query", "deadline_exceeded", "overloaded", "failed"];
@@ -15,13 +16,11 @@ export function createSearchMetrics(registry: Registry): SearchMetrics {
     buckets: [0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2],
     registers: [registry],
   });
-  const searches = new Counter({
+  const searches = addCounter(registry, {
     name: "archivestream_search_local_total",
     help: "Searches of the local index by outcome",
-    labelNames: ["outcome"],
-    registers: [registry],
+    labels: { outcome: OUTCOMES },
   });
-  for (const outcome of OUTCOMES) searches.inc({ outcome }, 0);
   return {
     observe: (outcome, seconds) => {
       searches.inc({ outcome });

@@ -2,7 +2,6 @@
  * Creates `archive-node serve`: every part of the node, in the order in which the parts depend on each other. A read replica is
  * created in `replica.ts`.
  */
-
 import { CollectionUpkeep } from "../archive/collections/collection-upkeep.ts";
 import { AuditLog } from "../archive/edits/audit-log.ts";
 import { exceptIntoMirrors } from "../archive/ingest/except-into-mirrors.ts";

@@ -1,5 +1,6 @@
 /** Metrics of received files. */
-import { Counter, Histogram, type Registry } from "prom-client";
+import { Histogram, type Registry } from "prom-client";
+import { addCounter } from "../../platform/observability/metric-kinds.ts";
 import type { Commit } from "../catalog/calls.ts";
 
 export type IngestOutcome = "stored" | "held" | "refused" | "failed";
@@ -14,29 +15,24 @@ export interface IngestMetrics {
 
 export function createIngestMetrics(registry: Registry): IngestMetrics {
   const registers = [registry];
-  const files = new Counter({
+  const files = addCounter(registry, {
     name: "archivestream_ingest_files_total",
     help: "Files offered, by outcome",
-    labelNames: ["outcome"],
-    registers,
+    labels: { outcome: OUTCOMES },
   });
-  for (const outcome of OUTCOMES) files.inc({ outcome }, 0);
-  const bytes = new Counter({ name: "archivestream_ingest_bytes_total", help: "Bytes of stored files", registers });
-  const captures = new Counter({ name: "archivestream_ingest_captures_total", help: "Captures indexed", registers });
-  const damaged = new Counter({
+  const bytes = addCounter(registry, { name: "archivestream_ingest_bytes_total", help: "Bytes of stored files" });
+  const captures = addCounter(registry, { name: "archivestream_ingest_captures_total", help: "Captures indexed" });
+  const damaged = addCounter(registry, {
     name: "archivestream_ingest_damaged_ranges_total",
     help: "Byte ranges of stored files that could not be read",
-    registers,
   });
-  const lost = new Counter({
+  const lost = addCounter(registry, {
     name: "archivestream_ingest_damaged_bytes_total",
     help: "Bytes in the ranges of stored files that could not be read",
-    registers,
   });
-  const mismatched = new Counter({
+  const mismatched = addCounter(registry, {
     name: "archivestream_ingest_digest_mismatches_total",
     help: "Digests in records of stored files that do not match the record",
-    registers,
   });
   const lag = new Histogram({
     name: "archivestream_ingest_index_seconds",

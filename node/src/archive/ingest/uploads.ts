@@ -3,7 +3,6 @@
  * files. An upload may be an archive file or a WACZ file. Its first bytes decide, because clients often send no content
  * type or a wrong one: `curl`, for example, labels every body as a form.
  */
-
 import { open } from "node:fs/promises";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { IntakeService, UploadService } from "../archive.ts";

@@ -1,5 +1,6 @@
 /** Metrics of read replicas. */
-import { Counter, Gauge, type Registry } from "prom-client";
+import type { Registry } from "prom-client";
+import { addCounter, addReading } from "../../platform/observability/metric-kinds.ts";
 
 export interface LagSource {
   readonly files: () => number;
@@ -7,22 +8,15 @@ export interface LagSource {
 }
 
 export function createReplicaMetrics(registry: Registry, lag: LagSource): void {
-  const registers = [registry];
-  new Gauge({
+  addReading(registry, {
     name: "archivestream_replica_lag_files",
     help: "Files and withdrawals of the primary that this read replica has not applied yet; an estimate above a few hundred",
-    registers,
-    collect() {
-      this.set(lag.files());
-    },
+    read: () => lag.files(),
   });
-  new Gauge({
+  addReading(registry, {
     name: "archivestream_replica_lag_seconds",
     help: "Time since this read replica was last up to date; 0 while it is",
-    registers,
-    collect() {
-      this.set(lag.seconds());
-    },
+    read: () => lag.seconds(),
   });
 }
 
@@ -35,19 +29,15 @@ export interface PeerReadMetrics {
 }
 
 export function createPeerReadMetrics(registry: Registry): PeerReadMetrics {
-  const registers = [registry];
-  const answered = new Counter({
+  const answered = addCounter(registry, {
     name: "archivestream_peer_reads_total",
     help: "Requests of peers that this primary or read replica answered from its own indexes: search, list, lookup or index",
-    labelNames: ["kind"],
-    registers,
+    labels: { kind: [] },
   });
-  const fallbacks = new Counter({
+  const fallbacks = addCounter(registry, {
     name: "archivestream_peer_read_fallbacks_total",
     help: "Requests of peers that the primary sent to a read replica and then answered itself: behind, failed or slow",
-    labelNames: ["reason"],
-    registers,
+    labels: { reason: FALLBACK_REASONS },
   });
-  for (const reason of FALLBACK_REASONS) fallbacks.inc({ reason }, 0);
   return { answered: (kind) => answered.inc({ kind }), fellBack: (reason) => fallbacks.inc({ reason }) };
 }

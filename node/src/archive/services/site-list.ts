@@ -2,7 +2,6 @@
  * The interface for listing the sites of a collection: the hosts of which it shows pages. Results describe only visible
  * captures, and are the same for everyone who may read the collection. Callers check that permission.
  */
-
 import Type from "typebox";
 import type { ValueOf } from "../../contract/schema-fields.ts";
 import type { SiteOrder } from "../../contract/site-orders.ts";

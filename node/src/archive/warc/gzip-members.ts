@@ -123,6 +123,6 @@ function asDamage(error: unknown): unknown {
   return code.startsWith("Z_") ? new MemberDamage(DAMAGED) : error;
 }
 
-function errorCode(error: unknown): string {
+export function errorCode(error: unknown): string {
   return error instanceof Error && "code" in error ? String(error.code) : "";
 }

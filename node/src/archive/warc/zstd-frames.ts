@@ -8,6 +8,7 @@
 import { Readable } from "node:stream";
 import { constants, createZstdDecompress, type ZstdDecompress, zstdDecompressSync } from "node:zlib";
 import { chunksFrom, type SourceWindow, STREAM_BYTES } from "./byte-source.ts";
+import { errorCode } from "./gzip-members.ts";
 import { type MemberCodec, MemberDamage, type MemberOutcome, MemberTruncated, type MemoryLimits } from "./members.ts";
 
 /** 2^25 = 32 MiB: four times what decoders must support (RFC 8878, 3.1.1.1.2), a quarter of what `--ultra` asks for. */
@@ -138,8 +139,4 @@ function streamFrame(
 function reasonOf(code: string): string {
   if (code === "ZSTD_error_frameParameter_windowTooLarge") return "zstd window too large";
   return code === "ZSTD_error_dictionary_wrong" ? "zstd dictionary missing" : DAMAGED;
-}
-
-function errorCode(error: unknown): string {
-  return error instanceof Error && "code" in error ? String(error.code) : "";
 }

@@ -1,5 +1,6 @@
 /** Metrics of backups. */
-import { Counter, Gauge, type Registry } from "prom-client";
+import { Gauge, type Registry } from "prom-client";
+import { addCounter } from "../../platform/observability/metric-kinds.ts";
 
 export interface BackupMetrics {
   readonly sent: (bytes: number) => void;
@@ -9,10 +10,9 @@ export interface BackupMetrics {
 
 export function createBackupMetrics(registry: Registry): BackupMetrics {
   const registers = [registry];
-  const sent = new Counter({
+  const sent = addCounter(registry, {
     name: "archivestream_backup_sent_bytes_total",
     help: "Bytes of archived files that were sent to the bucket of backups",
-    registers,
   });
   const up = new Gauge({
     name: "archivestream_backup_up",

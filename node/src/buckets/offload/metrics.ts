@@ -1,5 +1,6 @@
 /** Metrics of the bucket that holds the archive's files. */
-import { Counter, Gauge, type Registry } from "prom-client";
+import { Gauge, type Registry } from "prom-client";
+import { addCounter } from "../../platform/observability/metric-kinds.ts";
 
 export interface OffloadMetrics {
   readonly sent: (bytes: number) => void;
@@ -9,15 +10,13 @@ export interface OffloadMetrics {
 
 export function createOffloadMetrics(registry: Registry): OffloadMetrics {
   const registers = [registry];
-  const sent = new Counter({
+  const sent = addCounter(registry, {
     name: "archivestream_object_store_sent_bytes_total",
     help: "Bytes of archived files that were sent to the bucket of the object store",
-    registers,
   });
-  const freed = new Counter({
+  const freed = addCounter(registry, {
     name: "archivestream_object_store_freed_bytes_total",
     help: "Bytes of archived files that were removed from the volume because the bucket of the object store has them",
-    registers,
   });
   const up = new Gauge({
     name: "archivestream_object_store_up",

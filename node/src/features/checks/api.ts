@@ -1,5 +1,4 @@
 /** `GET /api/v1/collections/{collection}/checks`: the check results of crawled pages, as JSON. */
-
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { requestSignal } from "../../web/requests/request-signal.ts";

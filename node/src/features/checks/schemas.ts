@@ -1,5 +1,4 @@
 /** The input and the results of the operations that check pages. */
-
 import Type from "typebox";
 import { REPLAY_MODES } from "../../contract/replay-mode.ts";
 import { optionalText } from "../../contract/schema-fields.ts";

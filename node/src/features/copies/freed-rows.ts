@@ -1,5 +1,4 @@
 /** The copies that this archive deleted because peers keep the files, as `freed --json` prints them. Pure. */
-
 import Type, { type Static } from "typebox";
 import type { Accepted } from "../../contract/schema-fields.ts";
 import type { FreedCopy } from "../../federation/sync/wanted/calls.ts";

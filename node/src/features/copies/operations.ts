@@ -1,5 +1,4 @@
 /** The operations on the copy map, and those that verify or free the copies of this archive. */
-
 import Type from "typebox";
 import type { Verification } from "../../archive/integrity/verify-all.ts";
 import { CopySummarySchema } from "../../contract/copy-map.ts";

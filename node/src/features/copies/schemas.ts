@@ -1,5 +1,4 @@
 /** JSON schemas of the copy map in the API. */
-
 import Type from "typebox";
 import { CopyMapSchema } from "../../contract/copy-map.ts";
 import { count, list, text } from "../../contract/schema-fields.ts";

@@ -1,5 +1,4 @@
 /** What the pages and the API of coverage checks have in common: the filter of a request, and results as files. */
-
 import type { FastifyReply } from "fastify";
 import Type, { type Static, type TObject } from "typebox";
 import type { Caller } from "../../archive/caller.ts";

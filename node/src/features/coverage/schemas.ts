@@ -1,5 +1,4 @@
 /** The results of coverage checks. Routes and exports name their members in snake case, and operations in camel case. */
-
 import Type, { type Static } from "typebox";
 import { ARCHIVE_STATES, CHECK_SCOPES, SITE_STATES } from "../../contract/coverage.ts";
 import type { ValueOf } from "../../contract/schema-fields.ts";

@@ -1,5 +1,4 @@
 /** The operations on the logins that crawls use. No result contains a cookie. */
-
 import Type from "typebox";
 import { CrawlError } from "../../collect/crawl/errors.ts";
 import type { SavedSessions } from "../../collect/sessions/saved-sessions.ts";

@@ -1,5 +1,4 @@
 /** The operations on crawls. */
-
 import Type from "typebox";
 import { hasRole } from "../../archive/caller.ts";
 import type { ChangeAction, ChangeDetails } from "../../archive/edits/audit-log.ts";

@@ -1,5 +1,4 @@
 /** Who may see, start and change a crawl. */
-
 import { requireRole } from "../../archive/access.ts";
 import { type Caller, hasRole, type Role } from "../../archive/caller.ts";
 import type {

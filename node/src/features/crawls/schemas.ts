@@ -1,5 +1,4 @@
 /** The input and the results of the operations on crawls. */
-
 import Type from "typebox";
 import { RunFiguresSchema } from "../../collect/crawl/crawl-service.ts";
 import { optionalText } from "../../contract/schema-fields.ts";

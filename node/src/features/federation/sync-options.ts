@@ -1,5 +1,4 @@
 /** The services that the routes for copying files need. */
-
 import type { FastifyInstance } from "fastify";
 import type { AccessPolicy } from "../../archive/access.ts";
 import type { BlobContents, HoldingQueries } from "../../archive/archive.ts";

@@ -1,5 +1,4 @@
 /** The operations on peers. */
-
 import Type, { type Static } from "typebox";
 import type { ChangeAction } from "../../archive/edits/audit-log.ts";
 import { messageOf } from "../../contract/coded-error.ts";

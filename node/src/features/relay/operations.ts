@@ -1,5 +1,4 @@
 /** The operations on relaying for peers that cannot reach each other. */
-
 import Type from "typebox";
 import type { ChangeDetails } from "../../archive/edits/audit-log.ts";
 import { RelaySchema } from "../../contract/settings/relay.ts";

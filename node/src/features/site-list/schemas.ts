@@ -1,5 +1,4 @@
 /** The schemas of the routes and operations on sites. */
-
 import Type from "typebox";
 import { ListedSiteSchema, SiteDetailsSchema } from "../../archive/services/site-list.ts";
 import { SITE_HOST, SITE_LIMITS } from "../../contract/settings/sites.ts";

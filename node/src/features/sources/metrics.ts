@@ -1,6 +1,8 @@
 /** Metrics of sources. */
-import { Counter, Gauge, type Registry } from "prom-client";
+
+import { Gauge, type Registry } from "prom-client";
 import type { InPlaceStatus } from "../../contract/in-place-status.ts";
+import { addCounter } from "../../platform/observability/metric-kinds.ts";
 
 export interface SourceMetrics {
   readonly countFile: (source: string, outcome: "stored" | "held" | "refused") => void;
@@ -13,11 +15,10 @@ export interface SourceMetrics {
 
 export function createSourceMetrics(registry: Registry): SourceMetrics {
   const registers = [registry];
-  const files = new Counter({
+  const files = addCounter(registry, {
     name: "archivestream_source_files_total",
     help: "Files imported from a source: stored, already held, or refused because they are not archive files or were withdrawn",
-    labelNames: ["source", "outcome"],
-    registers,
+    labels: { source: [], outcome: [] },
   });
   const up = new Gauge({
     name: "archivestream_source_up",

@@ -1,5 +1,4 @@
 /** JSON schemas of the archive's status in the API. */
-
 import Type, { type Static } from "typebox";
 import type { Accepted } from "../../contract/schema-fields.ts";
 

@@ -1,5 +1,6 @@
 /** Metrics of thumbnails. */
-import { Counter, Gauge, type Registry } from "prom-client";
+import type { Registry } from "prom-client";
+import { addCounter, addReading } from "../../platform/observability/metric-kinds.ts";
 
 /** `recorded`: scaled from a screenshot of a crawl. */
 export type ThumbnailSource = "recorded" | "rendered";
@@ -12,28 +13,20 @@ export function createThumbnailMetrics(
   registry: Registry,
   read: { readonly waiting: () => number; readonly storedBytes: () => number },
 ): ThumbnailMetrics {
-  const registers = [registry];
-  const made = new Counter({
+  const made = addCounter(registry, {
     name: "archivestream_thumbnails_total",
     help: "Thumbnails that were made or failed, by source: recorded (a screenshot of a crawl) or rendered",
-    labelNames: ["source", "outcome"],
-    registers,
+    labels: { source: [], outcome: [] },
   });
-  new Gauge({
+  addReading(registry, {
     name: "archivestream_thumbnails_waiting",
     help: "Pages whose thumbnail waits to be rendered",
-    registers,
-    collect() {
-      this.set(read.waiting());
-    },
+    read: () => read.waiting(),
   });
-  new Gauge({
+  addReading(registry, {
     name: "archivestream_thumbnails_bytes",
     help: "Size of the stored thumbnails",
-    registers,
-    collect() {
-      this.set(read.storedBytes());
-    },
+    read: () => read.storedBytes(),
   });
   return { count: (source, outcome) => made.inc({ source, outcome }) };
 }

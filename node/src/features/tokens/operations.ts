@@ -1,5 +1,4 @@
 /** The operations on personal tokens and logins. */
-
 import Type, { type Static } from "typebox";
 import { requireRole } from "../../archive/access.ts";
 import { grantsOf, hasRole, identityOf, ROLES } from "../../archive/caller.ts";

@@ -1,5 +1,4 @@
 /** `POST /api/v1/collections/{name}/warcs` and `.../wacz`: uploads. `ingest` stores the received files. */
-
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import { parse } from "content-disposition";
 import type { FastifyReply, FastifyRequest } from "fastify";

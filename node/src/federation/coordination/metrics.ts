@@ -1,5 +1,6 @@
 /** Metrics of calls to Redis. A node without Redis has none of them. */
-import { Counter, Gauge, Histogram, type Registry } from "prom-client";
+import { Histogram, type Registry } from "prom-client";
+import { addCounter, addReading } from "../../platform/observability/metric-kinds.ts";
 
 const CALLS = ["use_once", "keep", "recall", "count"] as const;
 
@@ -18,18 +19,14 @@ export function createCoordinationMetrics(registry: Registry, isConnected: () =>
     registers: [registry],
   });
   for (const call of CALLS) for (const result of ["ok", "failed"]) duration.zero({ call, result });
-  new Gauge({
+  addReading(registry, {
     name: "archivestream_redis_connected",
     help: "1 while Redis can be used, else 0",
-    registers: [registry],
-    collect() {
-      this.set(isConnected() ? 1 : 0);
-    },
+    read: () => (isConnected() ? 1 : 0),
   });
-  const losses = new Counter({
+  const losses = addCounter(registry, {
     name: "archivestream_redis_data_losses_total",
     help: "Times that Redis was found to have lost the data of this archive",
-    registers: [registry],
   });
   return {
     dataLost: () => losses.inc(),

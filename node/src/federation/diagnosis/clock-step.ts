@@ -1,5 +1,4 @@
 /** Compares the clocks of two archives. Other peers show which of them is wrong. Pure. */
-
 import type { CheckSide } from "../../contract/peer-check.ts";
 import type { CheckProblem, StepResult } from "../../contract/peer-check-result.ts";
 import { ASFP_LIMITS } from "../../protocol/limits.ts";

@@ -1,5 +1,4 @@
 /** Decides at which step a handshake failed, and on whose side. Pure. */
-
 import type { CheckSide } from "../../contract/peer-check.ts";
 import type { CheckProblem } from "../../contract/peer-check-result.ts";
 import { isPeerError, PeerError } from "../../platform/outgoing/errors.ts";

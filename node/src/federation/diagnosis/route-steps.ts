@@ -1,5 +1,4 @@
 /** Converts what was observed during one handshake to a list of steps. Pure. */
-
 import type { CheckStep } from "../../contract/peer-check.ts";
 import type { RouteCheck, StepResult } from "../../contract/peer-check-result.ts";
 import { peerText } from "../../platform/outgoing/errors.ts";

@@ -1,5 +1,4 @@
 /** Builds the results of single steps. Pure. */
-
 import { CHECK_REMEDIES, type CheckProblemCode, type CheckSide, type CheckStep } from "../../contract/peer-check.ts";
 import type { CheckProblem, StepResult } from "../../contract/peer-check-result.ts";
 import { peerText } from "../../platform/outgoing/errors.ts";

@@ -1,6 +1,7 @@
 /** Metrics of gossip: peers by state, rounds and probes by result. */
-import { Counter, Gauge, type Registry } from "prom-client";
+import type { Registry } from "prom-client";
 import type { PeerState } from "../../contract/federation-reports.ts";
+import { addCounter, addReading, addReadings } from "../../platform/observability/metric-kinds.ts";
 import { PULL_RESULTS, type PullResult } from "./exchange.ts";
 import { SUSPICION_KINDS, type SuspicionKind } from "./piggyback.ts";
 import { PROBE_RESULTS, type ProbeResult } from "./prober.ts";
@@ -15,13 +16,10 @@ export interface GossipMetrics {
 
 /** @param count - the number of peers awaiting approval; in mode `Observe`, this metric is their only trace */
 export function countDiscoveries(registry: Registry, count: () => number): void {
-  new Gauge({
+  addReading(registry, {
     name: "archivestream_discovered_peers",
     help: "Peers that proved their key and await approval, up to the number that the node may propose",
-    registers: [registry],
-    collect() {
-      this.set(count());
-    },
+    read: count,
   });
 }
 
@@ -29,41 +27,31 @@ export function createGossipMetrics(
   registry: Registry,
   counts: () => Readonly<Record<PeerState, number>>,
 ): GossipMetrics {
-  new Gauge({
+  addReadings(registry, {
     name: "archivestream_gossip_peers",
     help: "Peers by liveness state, as probed by this node",
-    labelNames: ["state"],
-    registers: [registry],
-    collect() {
-      for (const [state, count] of Object.entries(counts())) this.set({ state }, count);
-    },
+    label: "state",
+    read: counts,
   });
-  const rounds = new Counter({
+  const rounds = addCounter(registry, {
     name: "archivestream_gossip_rounds_total",
     help: "Gossip rounds, each of which requests the lists of up to three peers",
-    registers: [registry],
   });
-  const pulls = new Counter({
+  const pulls = addCounter(registry, {
     name: "archivestream_gossip_pulls_total",
     help: "Peer lists requested in gossip rounds, by result",
-    labelNames: ["result"],
-    registers: [registry],
+    labels: { result: PULL_RESULTS },
   });
-  const probes = new Counter({
+  const probes = addCounter(registry, {
     name: "archivestream_peer_probes_total",
     help: "Probes of peers: answered, vouched (other peers can reach it), or missed",
-    labelNames: ["result"],
-    registers: [registry],
+    labels: { result: PROBE_RESULTS },
   });
-  const suspicions = new Counter({
+  const suspicions = addCounter(registry, {
     name: "archivestream_peer_suspicions_total",
     help: "Signed statements that a node cannot be reached: made by this node, heard from peers, or refuted because they were about this node",
-    labelNames: ["kind"],
-    registers: [registry],
+    labels: { kind: SUSPICION_KINDS },
   });
-  for (const kind of SUSPICION_KINDS) suspicions.inc({ kind }, 0);
-  for (const result of PULL_RESULTS) pulls.inc({ result }, 0);
-  for (const result of PROBE_RESULTS) probes.inc({ result }, 0);
   return {
     round: () => rounds.inc(),
     pulled: (result) => pulls.inc({ result }),

@@ -1,5 +1,6 @@
 /** Metrics of requests to archives that do not speak ASFP. */
-import { Counter, Gauge, type Registry } from "prom-client";
+import { Gauge, type Registry } from "prom-client";
+import { addCounter } from "../../platform/observability/metric-kinds.ts";
 import type { OtherArchive } from "./other-archive.ts";
 
 export type OtherArchiveMetrics = ReturnType<typeof createOtherArchiveMetrics>;
@@ -18,17 +19,15 @@ export function createOtherArchiveMetrics(registry: Registry, all: () => readonl
     },
   });
   return {
-    requests: new Counter({
+    requests: addCounter(registry, {
       name: "archivestream_other_archive_requests_total",
       help: "Requests to Memento and CDX archives by kind (index, capture) and outcome (answered, throttled, failed)",
-      labelNames: ["archive", "kind", "outcome"],
-      registers: [registry],
+      labels: { archive: [], kind: [], outcome: [] },
     }),
-    lookups: new Counter({
+    lookups: addCounter(registry, {
       name: "archivestream_other_archive_lookups_total",
       help: "Look-ups of readers in Memento and CDX archives by result: cached, answered, or unanswered in time",
-      labelNames: ["archive", "result"],
-      registers: [registry],
+      labels: { archive: [], result: [] },
     }),
   };
 }

@@ -1,5 +1,6 @@
 /** Metrics of handshakes, breakers and peers. Node ids are never labels: there may be thousands. */
-import { Counter, Gauge, type Registry } from "prom-client";
+import { Gauge, type Registry } from "prom-client";
+import { addCounter, addReading, addReadings } from "../../platform/observability/metric-kinds.ts";
 import type { TRUST_LEVELS } from "./peer-table.ts";
 
 const DIRECTIONS = ["in", "out"] as const;
@@ -24,32 +25,25 @@ export interface PeerCounts {
 }
 
 export function createPeerMetrics(registry: Registry, counts: PeerCounts): PeerMetrics {
-  const handshakes = new Counter({
+  const handshakes = addCounter(registry, {
     name: "archivestream_handshakes_total",
     help: "Handshakes by direction and result; first rounds of incoming handshakes are not counted",
-    labelNames: ["direction", "result"],
-    registers: [registry],
+    labels: { direction: [], result: [] },
   });
   for (const direction of DIRECTIONS) handshakes.inc({ direction, result: "accepted" }, 0);
   // An alert watches these, and Prometheus sees no increase in the first sample of a series.
   for (const result of ["identity_mismatch", "pin_mismatch"]) handshakes.inc({ direction: "out", result }, 0);
-  new Gauge({
+  addReadings(registry, {
     name: "archivestream_peer_breakers",
     help: "Circuit breakers of connections to peers: closed, open (not tried for a while), or half_open (one trial call)",
-    labelNames: ["state"],
-    registers: [registry],
-    collect() {
-      for (const [state, count] of Object.entries(counts.breakers())) this.set({ state }, count);
-    },
+    label: "state",
+    read: counts.breakers,
   });
-  new Gauge({
+  addReadings(registry, {
     name: "archivestream_peers_connected",
     help: "Peers with an outgoing session, by authentication method: mtls (this node's certificate) or token",
-    labelNames: ["profile"],
-    registers: [registry],
-    collect() {
-      for (const [profile, count] of Object.entries(counts.profiles())) this.set({ profile }, count);
-    },
+    label: "profile",
+    read: counts.profiles,
   });
   new Gauge({
     name: "archivestream_peer_routes",
@@ -60,22 +54,16 @@ export function createPeerMetrics(registry: Registry, counts: PeerCounts): PeerM
       for (const [route, count] of counts.routes()) this.set({ route }, count);
     },
   });
-  new Gauge({
+  addReading(registry, {
     name: "archivestream_trust_document_sequence",
     help: "Sequence of the trust document that the node enforces; under an operator compare archivestream_trust_sequence",
-    registers: [registry],
-    collect() {
-      this.set(counts.trustSequence());
-    },
+    read: counts.trustSequence,
   });
-  new Gauge({
+  addReadings(registry, {
     name: "archivestream_peers_known",
     help: "Known peers by verification level",
-    labelNames: ["trust"],
-    registers: [registry],
-    collect() {
-      for (const [trust, count] of Object.entries(counts.levels())) this.set({ trust }, count);
-    },
+    label: "trust",
+    read: counts.levels,
   });
   return { handshake: (direction, result) => handshakes.inc({ direction, result }) };
 }

@@ -1,5 +1,6 @@
 /** Metrics of control connections and of the relay. */
-import { Counter, Gauge, type Registry } from "prom-client";
+import type { Registry } from "prom-client";
+import { addCounter, addReading, addReadings } from "../../platform/observability/metric-kinds.ts";
 
 /** Read when metrics are scraped. */
 export interface ReverseCounts {
@@ -8,27 +9,20 @@ export interface ReverseCounts {
 }
 
 export function createReverseMetrics(registry: Registry, counts: ReverseCounts) {
-  new Gauge({
+  addReadings(registry, {
     name: "archivestream_control_connections",
     help: "Control connections by direction: in (peers that this node can call back) or out (peers that can call it back)",
-    labelNames: ["direction"],
-    registers: [registry],
-    collect() {
-      for (const [direction, count] of Object.entries(counts.controls())) this.set({ direction }, count);
-    },
+    label: "direction",
+    read: () => counts.controls(),
   });
-  new Gauge({
+  addReading(registry, {
     name: "archivestream_relay_connections",
     help: "Connections that this node is relaying between two peers",
-    registers: [registry],
-    collect() {
-      this.set(counts.relayed());
-    },
+    read: () => counts.relayed(),
   });
-  const bytes = new Counter({
+  const bytes = addCounter(registry, {
     name: "archivestream_relay_bytes_total",
     help: "Bytes that this node has relayed between peers, in both directions",
-    registers: [registry],
   });
   return { relayed: (count: number) => bytes.inc(count) };
 }

@@ -1,5 +1,4 @@
 /** Joins the connections of two peers. It copies the bytes of their TLS connection, which it cannot read. */
-
 import type { Duplex } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import Type from "typebox";

@@ -1,6 +1,7 @@
 /** Metrics of searches that also query peers. */
-import { Counter, Gauge, Histogram, type Registry } from "prom-client";
+import { Histogram, type Registry } from "prom-client";
 import type { FederatedResponse } from "../../archive/archive.ts";
+import { addCounter, addReading } from "../../platform/observability/metric-kinds.ts";
 import type { PeerSearchStatus } from "./peer-selection.ts";
 
 /** `local` means that no peer was queried. */
@@ -46,21 +47,16 @@ export function createFederatedMetrics(registry: Registry, openBreakers: () => n
     registers: [registry],
   });
   for (const outcome of FEDERATED_OUTCOMES) duration.zero({ outcome });
-  const queried = new Counter({
+  const queried = addCounter(registry, {
     name: "archivestream_search_peers_asked_total",
     help: "Searches sent to peers, by result",
-    labelNames: ["status"],
-    registers: [registry],
+    labels: { status: STATUSES },
   });
-  for (const status of STATUSES) queried.inc({ status }, 0);
-  new Gauge({
+  addReading(registry, {
     name: "archivestream_search_breakers_open",
     help: "Peers that are temporarily not queried because they failed",
-    registers: [registry],
-    collect(): void {
-      this.set(openBreakers());
-    },
-  }).set(0);
+    read: openBreakers,
+  });
   return {
     observe: (outcome, seconds) => duration.observe({ outcome }, seconds),
     asked: (status) => queried.inc({ status }),
@@ -69,27 +65,21 @@ export function createFederatedMetrics(registry: Registry, openBreakers: () => n
 }
 
 function responseMetrics(registry: Registry): Pick<FederatedMetrics, "cache" | "checked" | "answered"> {
-  const cache = new Counter({
+  const cache = addCounter(registry, {
     name: "archivestream_search_cache_total",
     help: "Look-ups in the cache of search responses, by result; nothing is counted while the cache is disabled",
-    labelNames: ["result"],
-    registers: [registry],
+    labels: { result: CACHE_RESULTS },
   });
-  for (const result of CACHE_RESULTS) cache.inc({ result }, 0);
-  const checks = new Counter({
+  const checks = addCounter(registry, {
     name: "archivestream_search_checked_hits_total",
     help: "Spot checks of hits from peers, by result: true, false, withheld (the peer did not serve the page), or failed",
-    labelNames: ["result"],
-    registers: [registry],
+    labels: { result: CHECK_RESULTS },
   });
-  for (const result of CHECK_RESULTS) checks.inc({ result }, 0);
-  const rankings = new Counter({
+  const rankings = addCounter(registry, {
     name: "archivestream_search_ranking_total",
     help: "Responses whose order is that of a single index over all archives (exact), or may differ from it (approximate)",
-    labelNames: ["ranking"],
-    registers: [registry],
+    labels: { ranking: RANKINGS },
   });
-  for (const ranking of RANKINGS) rankings.inc({ ranking }, 0);
   const coverage = new Histogram({
     name: "archivestream_search_coverage_ratio",
     help: "Share of all known documents that is held by the archives that responded",

@@ -1,5 +1,4 @@
 /** Lists, adds, changes and removes archives that speak Memento or CDX, for commands and their page. */
-
 import type { Entry, Settings } from "../../archive/settings/settings.ts";
 import { PUBLIC_ARCHIVES } from "../../contract/public-archives.ts";
 import { entryProblem } from "../../contract/settings/accept-entries.ts";

@@ -1,6 +1,7 @@
 /** Metrics of copying files between archives. */
-import { Counter, Gauge, type Registry } from "prom-client";
+import { type Counter, Gauge, type Registry } from "prom-client";
 import { MISSING_REASONS, type MissingReason } from "../../contract/federation-reports.ts";
+import { addCounter } from "../../platform/observability/metric-kinds.ts";
 import { FAULTS, type Fault } from "./pieces/verdict.ts";
 import type { AuditOutcome } from "./replication/audit-peer.ts";
 import type { DiscoveryMethod } from "./target/read-list.ts";
@@ -129,12 +130,12 @@ function collectedGauge(registry: Registry, name: string, help: string) {
 
 /** Creates counters with every label value initialised to zero. */
 function counters(registry: Registry) {
-  return (name: string, help: string, label?: string, values: readonly string[] = []): Counter => {
-    const labelNames = label === undefined ? [] : [label];
-    const counter = new Counter({ name: `archivestream_${name}`, help, labelNames, registers: [registry] });
-    for (const value of values) counter.inc({ [String(label)]: value }, 0);
-    return counter;
-  };
+  return (name: string, help: string, label?: string, values: readonly string[] = []): Counter =>
+    addCounter(registry, {
+      name: `archivestream_${name}`,
+      help,
+      labels: label === undefined ? {} : { [label]: values },
+    });
 }
 
 function audits(registry: Registry): SyncMetrics["audited"] {

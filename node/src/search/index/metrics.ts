@@ -2,7 +2,8 @@
  * Metrics of the full-text index: its lag behind the archive, what could not be indexed, and how often its thread
  * failed.
  */
-import { Counter, Gauge, Histogram, type Registry } from "prom-client";
+import { Histogram, type Registry } from "prom-client";
+import { addCounter, addReading } from "../../platform/observability/metric-kinds.ts";
 import type { IndexerEvent } from "./indexer.ts";
 
 export interface FullTextMetrics {
@@ -30,40 +31,30 @@ export function createFullTextMetrics(registry: Registry, nowMs: () => number): 
     buckets: [0.1, 0.25, 0.5, 1, 2, 5, 10, 30, 60, 300, 1_800, 7_200],
     registers,
   });
-  const blobs = new Counter({
+  const blobs = addCounter(registry, {
     name: "archivestream_index_files_total",
     help: "Files whose pages were added to the full-text index, by outcome",
-    labelNames: ["outcome"],
-    registers,
+    labels: { outcome: ["indexed", "failed"] },
   });
-  for (const outcome of ["indexed", "failed"]) blobs.inc({ outcome }, 0);
-  const restarts = new Counter({
+  const restarts = addCounter(registry, {
     name: "archivestream_index_restarts_total",
     help: "Restarts of the indexer's thread after it exited unexpectedly",
-    registers,
   });
-  const unread = new Counter({
+  const unread = addCounter(registry, {
     name: "archivestream_index_unread_documents_total",
     help: "PDFs and office files without readable text: they are found only by the words of their URL",
-    registers,
   });
   const pending = new Map<number, number>();
-  new Gauge({
+  addReading(registry, {
     name: "archivestream_index_pending_files",
     help: "Files stored since this start whose text is not searchable yet",
-    registers,
-    collect() {
-      this.set(pending.size);
-    },
+    read: () => pending.size,
   });
   let setAside = 0;
-  new Gauge({
+  addReading(registry, {
     name: "archivestream_index_set_aside_files",
     help: "Files that are not fully searchable, because reading them failed or crashed the indexer's thread",
-    registers,
-    collect() {
-      this.set(setAside);
-    },
+    read: () => setAside,
   });
   return {
     committed: (sequence) => {

@@ -1,6 +1,7 @@
 /** Metrics of the full-text index in OpenSearch. Without OpenSearch they have no series. */
-import { Counter, Gauge, type Registry } from "prom-client";
+import { Gauge, type Registry } from "prom-client";
 import { type AdminOpenSearch, OPENSEARCH_FAULTS } from "../../contract/opensearch.ts";
+import { addCounter } from "../../platform/observability/metric-kinds.ts";
 
 export type SearchEngine = "opensearch" | "embedded";
 
@@ -35,11 +36,10 @@ export function createOpenSearchMetrics(
       for (const phase of ["Copying", "Verifying", "Serving"]) this.set({ phase }, Number(now.phase === phase));
     },
   });
-  const searches = new Counter({
+  const searches = addCounter(registry, {
     name: "archivestream_opensearch_searches_total",
     help: "Searches of an archive with OpenSearch, by the engine that answered: opensearch or embedded",
-    labelNames: ["engine"],
-    registers,
+    labels: { engine: [] },
   });
   return { searched: (engine) => searches.inc({ engine }) };
 }

@@ -1,5 +1,4 @@
 /** Queries and results of a full-text index. They are plain data, because they are sent between threads. */
-
 import type { ParsedQuery } from "../../archive/archive.ts";
 import type { Facet } from "../../archive/services/search-services.ts";
 import type { HiddenCaptures } from "../../archive/withdrawals/hidden-captures.ts";

@@ -2,7 +2,6 @@
  * Decides which captures a query may see, by hidden ranges, embargo and capture time. Excluded pages are found
  * once for each query, by ranges of their keys, so that hidden pages are not even counted.
  */
-
 import type { DatabaseSync, StatementSync } from "node:sqlite";
 import { surt } from "../../archive/captures/surt.ts";
 import { prepared } from "../../archive/storage/database.ts";

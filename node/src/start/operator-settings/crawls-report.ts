@@ -1,5 +1,4 @@
 /** Describes the operator's crawls and campaigns for the admin port. */
-
 import type { SettingProblem, SettingsView } from "../../archive/settings/settings.ts";
 import type { CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import type { CrawlLifecycle } from "../../collect/crawl/lifecycle/crawl-lifecycle.ts";

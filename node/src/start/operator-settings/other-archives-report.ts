@@ -1,5 +1,4 @@
 /** Tells the operator which of its Memento and CDX archives apply, and tests them, so that their status is evidence. */
-
 import type { Settings } from "../../archive/settings/settings.ts";
 import type { AdminOtherArchive } from "../../contract/admin-api.ts";
 import { documentDigest } from "../../contract/sequenced-documents.ts";

@@ -1,5 +1,4 @@
 /** The response to an accepted upload, in one request or resumable. Pure. */
-
 import Type from "typebox";
 import type { WaczReceipt } from "../../archive/archive.ts";
 import type { IngestReceipt } from "../../archive/ingest/ingest-service.ts";

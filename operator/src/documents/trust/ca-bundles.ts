@@ -2,7 +2,6 @@
  * Reads the CA bundles that an ArchiveNode and its peers reference. The last content of a lost bundle still applies:
  * see `referenced-lists.ts`.
  */
-
 import type { ArchiveNode } from "@archivestream/crds";
 import { keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import type { NamedObjectWatch } from "../../cluster/named-watch.ts";

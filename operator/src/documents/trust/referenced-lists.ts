@@ -6,7 +6,6 @@
  * what the node's own trust document holds, except what the node's other lists contain. So a lost list does not lock
  * out every peer, and an entry removed from an intact list is not kept because another list is lost.
  */
-
 import type { ArchiveNode } from "@archivestream/crds";
 import { keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import type { NamedObjectWatch } from "../../cluster/named-watch.ts";

@@ -2,7 +2,6 @@
  * Keeps a record for each crawl of the settings model, whoever owns it. Applies commands, changed definitions, schedules
  * and progress to the records, and tells the crawl thread what to do.
  */
-
 import { isDeepStrictEqual } from "node:util";
 import { SettingsError } from "../../../archive/errors.ts";
 import type { Entry, Settings } from "../../../archive/settings/settings.ts";

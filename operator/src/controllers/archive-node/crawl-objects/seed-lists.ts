@@ -1,5 +1,4 @@
 /** Reads the ConfigMaps of a Crawl and joins them to one list. Only their key `seeds` is read, and nothing quotes it. */
-
 import { hash } from "node:crypto";
 import { gzipSync } from "node:zlib";
 import type { Crawl } from "@archivestream/crds";

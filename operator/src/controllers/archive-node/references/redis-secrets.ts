@@ -2,7 +2,6 @@
  * Reads the Secrets with the URL and the CA of a node's Redis, each only when it changed. The pods mount the Secrets
  * directly. The operator needs the port, for the NetworkPolicy, and reports problems with them.
  */
-
 import type { ArchiveNode } from "@archivestream/crds";
 import type { ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import type { SecretObject } from "@archivestream/kube-runtime/client/secret-object.ts";

@@ -1,5 +1,4 @@
 /** Caches the findings from the Secrets that a node's spec references, and rereads them only when one has changed. */
-
 import { keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import type { NamedObjectWatch } from "../../../cluster/named-watch.ts";
 
