@@ -55,7 +55,7 @@ export const CampaignStatusSchema = Type.Object({
 });
 export type CampaignStatus = Static<typeof CampaignStatusSchema>;
 
-export const OfferSchema = Type.Object({
+const OfferSchema = Type.Object({
   owner: NodeIdSchema,
   campaign: Type.String(),
   terms: Terms,

@@ -3,7 +3,7 @@
 import { resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { isStartFailure } from "../../collect/browser/start-failure.ts";
-import type { CrawlRequest, CrawlStatus } from "../../collect/crawl/crawl-service.ts";
+import type { CrawlInput, CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import { CrawlError } from "../../collect/crawl/errors.ts";
 import { reportLines } from "../../collect/crawl/report/crawl-report.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
@@ -184,7 +184,7 @@ function sourceOf({ url, list }: Input<typeof CRAWL>): SeedSource {
   throw badUsage(`${reason}; see archive-node help`);
 }
 
-function settingsOf(input: Input<typeof CRAWL>): Omit<CrawlRequest, "seed"> {
+function settingsOf(input: Input<typeof CRAWL>): Omit<CrawlInput, "seed"> {
   const { scope = "page", browser, collection, session } = input;
   return {
     scope: scopeOf(scope),
@@ -196,7 +196,7 @@ function settingsOf(input: Input<typeof CRAWL>): Omit<CrawlRequest, "seed"> {
   };
 }
 
-function proxyOf({ proxy: url, proxyCredentials }: Input<typeof CRAWL>): Pick<CrawlRequest, "proxy"> {
+function proxyOf({ proxy: url, proxyCredentials }: Input<typeof CRAWL>): Pick<CrawlInput, "proxy"> {
   if (proxyCredentials === undefined) return url === undefined ? {} : { proxy: { url } };
   if (url === undefined) throw badUsage("--proxy-credentials needs --proxy");
   return { proxy: { url, credentials: resolve(proxyCredentials) } };
@@ -227,7 +227,7 @@ function summaryOf({ state, pages, bytes, excluded, failed, trouble }: CrawlStat
 
 async function startOnNode(
   { callIfRunning }: ArchiveIo,
-  request: CrawlRequest,
+  request: CrawlInput,
 ): Promise<{ readonly result: StartedCrawl } | undefined> {
   const response = await callIfRunning("crawl-start", request);
   if (response === undefined) return undefined;

@@ -66,8 +66,13 @@ export const CrawlRequestSchema = Type.Object({
     ),
   ),
 });
-export interface CrawlRequest extends Omit<ValueOf<typeof CrawlRequestSchema>, "networks"> {
+export type CrawlInput = ValueOf<typeof CrawlRequestSchema>;
+
+/** Within the node, it may also list networks. */
+export interface CrawlRequest extends Omit<CrawlInput, "networks" | "limits" | "hostLimits"> {
   readonly networks?: CrawlConfig["networks"] | undefined;
+  readonly limits?: Partial<CrawlConfig["limits"]> | undefined;
+  readonly hostLimits?: CrawlConfig["hostLimits"] | undefined;
 }
 
 /** Its URL may contain the user name and the password. */

@@ -6,7 +6,7 @@ import type { ValueOf } from "../../contract/schema-fields.ts";
 import type { SettingOwner } from "../../contract/settings/kinds.ts";
 import type { Participation } from "../../contract/settings/participations.ts";
 import type { CampaignRef, CampaignTerms } from "../../protocol/campaign.ts";
-import type { OfferSchema } from "../../protocol/campaign-status.ts";
+import type { Offer } from "../../protocol/campaign-status.ts";
 import type { HeldCampaign } from "./definitions/interfaces.ts";
 
 /** One URL in each item, or the bytes of a list as people save it (text, CSV, bookmarks, gzip), read in a thread. */
@@ -58,7 +58,10 @@ export type CampaignChange =
 export type SizeEstimate = CampaignOffer["estimate"];
 
 /** Pass its `digest` to `accept`, so that only what was shown is approved. */
-export type CampaignOffer = Omit<ValueOf<typeof OfferSchema>, "terms"> & { readonly terms: CampaignTerms };
+export interface CampaignOffer extends Readonly<Omit<Offer, "terms" | "invited">> {
+  readonly terms: CampaignTerms;
+  readonly invited: readonly string[];
+}
 
 export interface CampaignOffers {
   readonly offers: readonly CampaignOffer[];

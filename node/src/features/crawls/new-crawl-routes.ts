@@ -7,7 +7,7 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type, { type Static, type TObject } from "typebox";
 import { hasRole } from "../../archive/caller.ts";
-import type { CrawlRequest, CrawlSettings, CrawlStatus } from "../../collect/crawl/crawl-service.ts";
+import type { CrawlInput, CrawlRequest, CrawlSettings, CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import { CrawlError } from "../../collect/crawl/errors.ts";
 import { splitCredentials } from "../../contract/seed-credentials.ts";
 import { DEFAULT_CRAWL_LIMITS } from "../../contract/settings/crawls.ts";
@@ -69,7 +69,7 @@ const NewCrawl = Type.Object({
 });
 
 /** The forms cannot list networks. */
-type FormRequest = CrawlRequest & Pick<CrawlRequest, "networks">;
+type FormRequest = CrawlRequest & Pick<CrawlInput, "networks">;
 type Render = (form: CrawlForm, language: Language) => string;
 
 export const newCrawlRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = async (app, options) => {
