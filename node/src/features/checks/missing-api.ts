@@ -115,7 +115,7 @@ export const missingResourcesRoutes: FastifyPluginAsyncTypebox<MissingResourcesO
   );
 };
 
-export function resourcesMessage({
+function resourcesMessage({
   url,
   timestamp,
   resources,
