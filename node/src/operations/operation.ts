@@ -91,6 +91,8 @@ export interface Operation<Needs = never, Input extends TObject = TObject, Resul
 /** Members that are left out are zero or empty. */
 export type Previewed = Partial<Accepted<Effects>> & Pick<Effects, "canUndo">;
 
+// biome-ignore lint/suspicious/noExplicitAny: inputs and results appear in parameters, so `unknown` would accept no operation
+export type AnyOperation<Needs = never, PreviewNeeds = Needs> = Operation<Needs, any, any, PreviewNeeds>;
 export type InputOf<O extends { readonly input: TSchema }> = Accepted<Static<O["input"]>>;
 export type ResultOf<O extends { readonly run: (...args: never[]) => unknown }> = Awaited<ReturnType<O["run"]>>;
 

@@ -66,13 +66,16 @@ export const CrawlRequestSchema = Type.Object({
     ),
   ),
 });
-export type CrawlInput = ValueOf<typeof CrawlRequestSchema>;
 
-/** Within the node, it may also list networks. */
-export interface CrawlRequest extends Omit<CrawlInput, "networks" | "limits" | "hostLimits"> {
-  readonly networks?: CrawlConfig["networks"] | undefined;
+/** The members of limits are never `undefined`, because they are spread over the defaults. */
+export interface CrawlInput extends Omit<ValueOf<typeof CrawlRequestSchema>, "limits" | "hostLimits"> {
   readonly limits?: Partial<CrawlConfig["limits"]> | undefined;
   readonly hostLimits?: CrawlConfig["hostLimits"] | undefined;
+}
+
+/** Within the node, it may also list networks. */
+export interface CrawlRequest extends Omit<CrawlInput, "networks"> {
+  readonly networks?: CrawlConfig["networks"] | undefined;
 }
 
 /** Its URL may contain the user name and the password. */

@@ -24,7 +24,7 @@ export function siteMessage({ site, state, holdings, incomplete }: SiteResult): 
 }
 
 /** @param timestamp - 14 digits */
-export const dayOf = (timestamp: string): string => timestamp.replace(/^(\d{4})(\d\d)(\d\d).*/, "$1-$2-$3");
+const dayOf = (timestamp: string): string => timestamp.replace(/^(\d{4})(\d\d)(\d\d).*/, "$1-$2-$3");
 
 export const CSV_HEADER = csvLine([
   "site",
