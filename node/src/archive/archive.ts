@@ -49,6 +49,7 @@ import type { AppearanceService } from "./settings/appearance-fields.ts";
 import type { InvitationStore } from "./settings/invitation-store.ts";
 import type { PeerMarks } from "./settings/peer-marks.ts";
 import type { Settings } from "./settings/settings.ts";
+import type { Trash } from "./trash/trash.ts";
 
 export type UploadOptions = Omit<IngestRequest, "onlySound" | "sameName">;
 
@@ -263,6 +264,7 @@ export interface ArchiveServices extends CaptureServices {
   readonly offloads: OffloadService;
   readonly tags: Tags;
   readonly withdrawals: WithdrawalService;
+  readonly trash: Trash;
   readonly withdrawnPages: PageWithdrawalService;
   readonly journal: JournalService;
   /** `undefined` while it is unknown. */

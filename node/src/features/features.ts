@@ -60,6 +60,7 @@ import { statePageRoutes } from "./status/routes.ts";
 import { tagPageRoutes } from "./tags/routes.ts";
 import { THUMBNAILS } from "./thumbnails/index.ts";
 import { tokenPageRoutes } from "./tokens/routes.ts";
+import { trashRoutes } from "./trash/routes.ts";
 import { uploadRoutes } from "./uploads/api.ts";
 import { uploadPageRoutes } from "./uploads/routes.ts";
 import { partialUploadRoutes } from "./uploads/tus-api.ts";
@@ -105,6 +106,7 @@ const PAGES: readonly Routes[] = [
   copyPageRoutes,
   statePageRoutes,
   withdrawPageRoutes,
+  trashRoutes,
   withdrawnPagesRoutes,
   withdrawalRequestPageRoutes,
   appearancePageRoutes,

@@ -4,6 +4,7 @@
  */
 import { CollectionUpkeep } from "../archive/collections/collection-upkeep.ts";
 import { createMemberRepair } from "../archive/replica/repair-from-member.ts";
+import { TrashExpiry } from "../archive/trash/trash-expiry.ts";
 import { createRestore } from "../buckets/backup/backups.ts";
 import { createMissingFileCheck } from "../buckets/backup/missing-files.ts";
 import { recoveryJournal } from "../buckets/offload/readers/bucket-journal.ts";
@@ -120,6 +121,7 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
       withdraw: sync.keeping.withdraw,
       report: state.reporter("collection-change-failed"),
     }),
+    new TrashExpiry({ services, changes: node.changes, report: state.reporter("trash-overdue") }),
     node.withdrawalRequests.sent,
     features.checks.services.comparisons,
     ...features.thumbnails.components,

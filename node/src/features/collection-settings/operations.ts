@@ -10,6 +10,7 @@ import { ControlError } from "../../operations/errors.ts";
 import { type Call, operationsWith } from "../../operations/operation.ts";
 import { entryRemoved } from "../../operations/preview.ts";
 import { entryOf, NoInput, NoResult } from "../../operations/setting-operations.ts";
+import { INTO_TRASH, withTrash } from "../trash/deletions.ts";
 import {
   type CollectionNeeds,
   changeCollection,
@@ -81,6 +82,11 @@ function changeIn({ name, access, fullText, featured }: CollectionChange & { fea
     ...(fullText !== undefined && { fullText }),
     ...(featured !== undefined && { description: { isFeatured: featured } }),
   };
+}
+
+/** A collection in the trash can still be erased. */
+function isDone({ collectionList }: CollectionNeeds, name: string, trash: boolean): boolean {
+  return collectionList.isTrashed(name) ? trash : collectionList.deleted().includes(name);
 }
 
 function checkDeletable({ access, collectionList }: CollectionNeeds, name: string, { caller }: Call): void {
@@ -185,24 +191,29 @@ export const COLLECTION_OPERATIONS = {
   }),
   "collection-remove": operation({
     summary: "Delete a collection, with its files, tags and description",
-    description: "This cannot be undone, and the name cannot be used again. The last collection cannot be deleted.",
-    input: OfCollection,
+    description:
+      "Without `trash`, this cannot be undone. The name cannot be used again. The last collection cannot be deleted.",
+    input: Type.Object({ name: TypedName, trash: Type.Optional(INTO_TRASH) }),
     output: Type.Boolean({ description: "`false`: it had been deleted before" }),
     role: "administrator",
     version,
-    run: async (needs, { name }, call) => {
-      if (needs.collectionList.deleted().includes(name)) return false;
-      checkDeletable(needs, name, call);
-      await needs.settings.remove("collections", name, call.author);
+    run: async (needs, { name, trash = false }, call) => {
+      const { collectionList } = needs;
+      if (isDone(needs, name, trash)) return false;
+      if (!collectionList.deleted().includes(name)) checkDeletable(needs, name, call);
+      if (trash) await collectionList.moveToTrash(needs.access.manageable(call.caller, name), call.author);
+      else await collectionList.erase(name, call.author);
       return true;
     },
-    preview: async (needs, { name }, call) => {
-      if (needs.collectionList.deleted().includes(name)) return { canUndo: false };
-      checkDeletable(needs, name, call);
-      return deletionEffects(needs, name);
+    preview: async (needs, { name, trash = false }, call) => {
+      if (isDone(needs, name, trash)) return { canUndo: needs.collectionList.isTrashed(name) };
+      if (!needs.collectionList.deleted().includes(name)) checkDeletable(needs, name, call);
+      return withTrash(await deletionEffects(needs, name), trash);
     },
-    audit: ({ name }, isDeleted) =>
-      isDeleted ? { action: "delete-collection", collection: name, subject: name } : undefined,
+    audit: ({ name, trash }, isDeleted) =>
+      isDeleted
+        ? { action: trash === true ? "trash" : "delete-collection", collection: name, subject: name }
+        : undefined,
     http: { route: `DELETE ${PATH}`, status: 204 },
   }),
   "collection-image-save": operation({

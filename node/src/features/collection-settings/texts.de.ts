@@ -111,7 +111,7 @@ export const de: typeof en = {
     heading: (collection) => html`${collection} löschen?`,
     confirm: (name) => `Geben Sie zur Bestätigung „${name}“ ein`,
     mistyped: "Der Name stimmt nicht überein. Es wurde nichts gelöscht.",
-    submit: "Sammlung endgültig löschen",
+    submit: "Sammlung löschen",
     back: "Zurück zu den Einstellungen",
     obstacles: {
       declared: "Diese Sammlung gehört zur Konfiguration. Entfernen Sie sie dort.",

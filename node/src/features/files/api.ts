@@ -29,6 +29,7 @@ import {
 import { sendBlob } from "../../web/responses/send-blob.ts";
 import { sendHeadOnly, sendStream } from "../../web/responses/stream-reply.ts";
 import type { FeatureOptions } from "../options.ts";
+import { INTO_TRASH } from "../trash/deletions.ts";
 import { FILE_OPERATIONS } from "./operations.ts";
 
 const WACZ_TYPE = "application/wacz";
@@ -184,6 +185,7 @@ const withdrawRoute: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, opt
           "place are not deleted: the header `Archive-Remains-At` names its source.",
         security: [{ token: [] }],
         params: BlobParams,
+        querystring: Type.Object({ trash: Type.Optional(INTO_TRASH) }),
         response: {
           202: Withdrawn,
           204: { description: "The file is withdrawn", type: "null" },
@@ -198,6 +200,7 @@ const withdrawRoute: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, opt
       const { stillIn, ...withdrawn } = await perform(options, request, FILE_OPERATIONS.withdraw, {
         collection: name,
         hash,
+        trash: request.query.trash,
       });
       if (stillIn.length > 0) reply.header("archive-still-in", stillIn.join(", "));
       if (withdrawn.remainsAt !== undefined) reply.header("archive-remains-at", withdrawn.remainsAt);

@@ -9,6 +9,7 @@ import { pageOf } from "../../web/ui/layout.ts";
 import { viewLink } from "../../web/ui/paths.ts";
 import { originText } from "../collections/origin-items.ts";
 import { effectsSection, type ShownEffects } from "../previews/effect-items.ts";
+import { trashChoice } from "../trash/pages.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
 
@@ -36,6 +37,7 @@ ${effectsSection(effects, language)}
 <form class="fields" method="post" action="/withdraw">${formTokenField(formToken)}
 <input type="hidden" name="collection" value="${collection}"><input type="hidden" name="hash" value="${hash}">
 ${reasonField(t.file.reasonHint, language)}
+${trashChoice(language)}
 ${mayAskPeers ? askPeersField(language) : undefined}
 <button class="danger">${t.submit}</button></form>`;
   return pageOf({ language, title: t.file.title, main, query: "" });

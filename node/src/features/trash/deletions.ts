@@ -1,0 +1,16 @@
+/** What the operations that delete files and collections need to offer the trash. */
+import Type from "typebox";
+import type { Previewed } from "../../operations/operation.ts";
+
+export const INTO_TRASH = Type.Boolean({
+  description: "Hide it at once, and keep it in the trash for 30 days. Default: erase it at once, also from the trash",
+});
+
+/** @param effects - of erasing it at once */
+export function withTrash(effects: Previewed, trash: boolean | undefined): Previewed {
+  if (trash !== true) return effects;
+  return { ...effects, notes: [{ code: "kept-in-trash" }, ...(effects.notes ?? [])], canUndo: true };
+}
+
+/** It is hidden already, so only its bytes are lost. */
+export const ERASED_FROM_TRASH: Previewed = { notes: [{ code: "bytes-erased" }], canUndo: false };
