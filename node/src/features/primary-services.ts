@@ -71,7 +71,10 @@ export interface PrimaryServices {
   readonly problems: Pick<ProblemList, "read">;
   readonly readers: ReportReaders;
   readonly recovery: Pick<Recovery, "restoreFrom" | "status" | "end" | "reopen">;
-  readonly collectionHolders: Pick<Holders, "report" | "admit" | "known" | "custodyNeed" | "admittedUnder">;
+  readonly collectionHolders: Pick<
+    Holders,
+    "report" | "admit" | "known" | "hasWithdrawals" | "custodyNeed" | "admittedUnder"
+  >;
   readonly relayedPeers: () => readonly RelayedPeer[];
   readonly restores: Pick<Restores, "begin" | "cancel" | "manual">;
   readonly reviews: Reviews;

@@ -112,6 +112,9 @@ test("so does a file withdrawal, except for revisits that have a second original
   const { b, hash, size, measure } = await deduplicated("file");
   const input = { collection: "file", hash };
   expect(await preview("withdraw", input)).toMatchObject({ captures: 2, revisits: 3, files: 1, bytes: size });
+  expect(await preview("withdraw", { ...input, trash: true })).toMatchObject({ captures: 2, canUndo: true });
+  expect(await preview("collection-remove", { name: "file", trash: true })).toMatchObject({ canUndo: true });
+  expect(await preview("collection-remove", { name: "file" })).toMatchObject({ canUndo: false });
   await owner.api.upload(gzipEach([original(b, 2011)]), "file");
   const effects = await preview("withdraw", input);
   await owner.place.ask("withdraw", input);
@@ -154,6 +157,13 @@ test("a mirror does what the preview expects of it", async () => {
   const deletion = await preview("mirror-remove", { name: "town", files: "delete" }, holder);
   expect(deletion).toMatchObject({ captures: 3, files: 1, bytes: bytes.length, canUndo: false });
   expect(effectsAt(owner, deletion)).toEqual(["loses-copy"]);
+
+  const second = sampleFile({ name: "second", pages: 1 });
+  await owner.upload("town", second);
+  await holder.untilShown("town", second.urls[0]);
+  await owner.place.ask("withdraw", { collection: "town", hash: second.sha256 });
+  await holder.until("the file to be hidden", async () => !(await holder.shows("town", second.urls[0])));
+  expect(effectsAt(holder, await preview("peer-remove", { nodeId: holder.id }))).toEqual(["closes town"]);
 
   const narrowed = { name: "town", holders: [] };
   expect(effectsAt(holder, await preview("collection-save", narrowed))).toEqual(["closes town"]);
