@@ -11,7 +11,7 @@ import type { AuditLogService } from "../archive/edits/audit-log.ts";
 import type { SecretStore } from "../archive/secrets/secret-store.ts";
 import type { Withheld } from "../archive/withdrawals/withheld.ts";
 import type { BrowserLimit } from "../collect/browser/browser-limit.ts";
-import type { CrawlService } from "../collect/crawl/crawl-service.ts";
+import type { CrawlLifecycle } from "../collect/crawl/lifecycle/crawl-lifecycle.ts";
 import type { NodeConfig } from "../contract/config-schema.ts";
 import type { GossipComponents } from "../federation/create-gossip.ts";
 import type { Peering } from "../federation/create-peering.ts";
@@ -70,5 +70,5 @@ export interface Core {
 
   readonly browsers: BrowserLimit;
   /** Not for `create` itself, because the crawler is created after the features that it calls. */
-  readonly allCrawls: CrawlService["all"];
+  readonly allCrawls: CrawlLifecycle["all"];
 }

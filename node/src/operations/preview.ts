@@ -1,9 +1,11 @@
 /** Derives the preview of an operation: an operation with the same role and input, which changes nothing. */
+
 import type { TObject } from "typebox";
 import { type Effects, EffectsSchema, NO_EFFECTS } from "../contract/effects.ts";
 import { PREVIEW_SUFFIX } from "../contract/operation-calls.ts";
+import type { Accepted } from "../contract/schema-fields.ts";
 import { ControlError } from "./errors.ts";
-import type { Accepted, AnyOperation, Operation, Previewed } from "./operation.ts";
+import type { AnyOperation, Operation, Previewed } from "./operation.ts";
 
 export function previewOf<Needs, Input extends TObject, Result, PreviewNeeds>(
   operation: Operation<Needs, Input, Result, PreviewNeeds>,

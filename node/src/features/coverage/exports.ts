@@ -3,8 +3,7 @@
 import type { Static } from "typebox";
 import { skippedText } from "../../platform/url-lists/url-list.ts";
 import { csvLine } from "../../web/responses/csv.ts";
-import type { CheckStatus, SiteResult } from "./coverage-service.ts";
-import type { CheckSchema, SiteSchema } from "./schemas.ts";
+import type { CheckSchema, CheckStatus, SiteResult, SiteSchema } from "./schemas.ts";
 
 export type CheckMessage = Static<typeof CheckSchema>;
 
@@ -25,7 +24,7 @@ export function siteMessage({ site, state, holdings, incomplete }: SiteResult): 
 }
 
 /** @param timestamp - 14 digits */
-export const dayOf = (timestamp: string): string => timestamp.replace(/^(\d{4})(\d\d)(\d\d).*/, "$1-$2-$3");
+const dayOf = (timestamp: string): string => timestamp.replace(/^(\d{4})(\d\d)(\d\d).*/, "$1-$2-$3");
 
 export const CSV_HEADER = csvLine([
   "site",

@@ -1,7 +1,7 @@
 /** The fourth stage of a primary: the crawler and the outer features. */
 
-import type { CrawlService } from "../../collect/crawl/crawl-service.ts";
 import { createCrawls } from "../../collect/crawl/crawls.ts";
+import type { CrawlLifecycle } from "../../collect/crawl/lifecycle/crawl-lifecycle.ts";
 import { createCrawlMetrics } from "../../collect/crawl/lifecycle/metrics.ts";
 import { SharedCrawls } from "../../collect/crawl/sharing/shared-crawls.ts";
 import { ARCHIVE_COPIES } from "../../features/archive-copies/index.ts";
@@ -33,7 +33,7 @@ export function addFeatures(node: WithCopies, routes: () => Omit<PublicAppOption
   const admitted = admission(config, node.work, { ...services, presentId: node.presentId }, node.shared.counter);
   const browsers = createBrowsers(delivered, config.files.keys);
   const { intake } = node.owned;
-  const allCrawls: CrawlService["all"] = () => crawls.service.all();
+  const allCrawls: CrawlLifecycle["all"] = () => crawls.service.all();
   const core: Core = { ...node, access: admitted.access, mirrors: node.mirrors.service, intake, browsers, allCrawls };
 
   const campaigns = CAMPAIGNS.create(core, () => (delivered?.missingSeedLists.length ?? 0) === 0);

@@ -48,7 +48,7 @@ export interface SitePagesInput {
   readonly withCaptures: boolean;
 }
 
-/** See `SiteSummaries.of`. */
+/** See `SiteReader.of`. */
 export function siteSummaries(database: DatabaseSync, { scopes, keys, withCaptures }: SitePagesInput): SiteSummary[] {
   const endMs = performance.now() + CALL_MS;
   const sources = scopes.flatMap((scope): Source[] => {

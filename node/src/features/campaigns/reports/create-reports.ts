@@ -1,6 +1,5 @@
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import type { createDefinitions, DefinitionNeeds } from "../definitions/create-definitions.ts";
-import type { CampaignReports } from "../progress/reports.ts";
 import { HeldReports } from "./held-reports.ts";
 import { reportCalls } from "./report-calls.ts";
 
@@ -35,6 +34,5 @@ export function createReports(
     start: async () => reports.follow(true),
     stop: async () => reports.follow(false),
   };
-  const service: CampaignReports = reports;
-  return { service, stored, component, server: reports.server };
+  return { service: reports, stored, component, server: reports.server };
 }

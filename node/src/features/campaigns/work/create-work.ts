@@ -1,10 +1,11 @@
 /** Connects the progress of campaigns, their files and this archive's share of the work. */
+
 import type { Core } from "../../feature.ts";
 import type { Campaigns } from "../campaign-service.ts";
-import type { CampaignDefinitions } from "../definitions/interfaces.ts";
+import type { HeldCampaigns } from "../definitions/held-campaigns.ts";
 import { createContributions } from "../files/create-contributions.ts";
 import { MergedCampaigns } from "../progress/merged-campaigns.ts";
-import type { CampaignReports } from "../progress/reports.ts";
+import type { HeldReports } from "../reports/held-reports.ts";
 import { CampaignWork } from "./campaign-work.ts";
 import { createCampaignMetrics } from "./metrics.ts";
 
@@ -25,8 +26,8 @@ export type WorkNeeds = Pick<
 
 export function createWork(
   { config, services, nodeId, peers, sync, mirrors, records, browsers, registry, state, logger }: WorkNeeds,
-  { definitions, service }: { readonly definitions: CampaignDefinitions; readonly service: Pick<Campaigns, "seeds"> },
-  reports: CampaignReports,
+  { definitions, service }: { readonly definitions: HeldCampaigns; readonly service: Pick<Campaigns, "seeds"> },
+  reports: HeldReports,
 ) {
   const common = { definitions, reports, nodeId, nowMs: () => Date.now() };
   const presentId = (id: string) => peers.successions.current(id);
