@@ -7,6 +7,7 @@ import type { Static, TObject, TSchema } from "typebox";
 import type { Caller, Role } from "../archive/caller.ts";
 import type { ChangeDetails } from "../archive/edits/audit-log.ts";
 import type { Effects } from "../contract/effects.ts";
+import type { Accepted } from "../contract/schema-fields.ts";
 
 /** Who runs an operation, and for how long. */
 export interface Call {
@@ -89,13 +90,6 @@ export interface Operation<Needs = never, Input extends TObject = TObject, Resul
 
 /** Members that are left out are zero or empty. */
 export type Previewed = Partial<Accepted<Effects>> & Pick<Effects, "canUndo">;
-
-/** A schema's type, widened to the read-only arrays and explicit `undefined` that services use. */
-export type Accepted<T> = T extends readonly (infer Item)[]
-  ? readonly Accepted<Item>[]
-  : T extends object
-    ? { readonly [K in keyof T]: Accepted<T[K]> | (undefined extends T[K] ? undefined : never) }
-    : T;
 
 // biome-ignore lint/suspicious/noExplicitAny: inputs and results appear in parameters, so `unknown` would accept no operation
 export type AnyOperation<Needs = never, PreviewNeeds = Needs> = Operation<Needs, any, any, PreviewNeeds>;

@@ -16,10 +16,10 @@ import { periodIn, typedDate } from "../../web/requests/typed-date.ts";
 import { type LookUpOptions, lookUpMissing } from "../../web/responses/look-up-missing.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
 import { CollectionName, ProblemReplies } from "../../web/responses/schemas.ts";
-import type { ComparisonService } from "./comparisons.ts";
+import type { Comparisons } from "./comparisons.ts";
 
 export interface MissingResourcesOptions extends LookUpOptions, ViewOptions {
-  readonly comparisons: ComparisonService;
+  readonly comparisons: Comparisons;
 }
 
 const Query = Type.Object({
@@ -114,7 +114,7 @@ export const missingResourcesRoutes: FastifyPluginAsyncTypebox<MissingResourcesO
   );
 };
 
-export function resourcesMessage({
+function resourcesMessage({
   url,
   timestamp,
   resources,

@@ -8,7 +8,8 @@ import { periodIn, typedDate } from "../../web/requests/typed-date.ts";
 import { csvStart } from "../../web/responses/csv.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
 import { sendText } from "../../web/responses/stream-reply.ts";
-import type { CheckResults, CoverageService, SiteQuery } from "./coverage-service.ts";
+import type { CoverageChecks } from "./coverage-checks.ts";
+import type { CheckResults, SiteQuery } from "./coverage-service.ts";
 import { CSV_HEADER, csvLineOf, seedLineOf } from "./exports.ts";
 
 /** A check makes work for all peers, and its purpose is a crawl. */
@@ -37,7 +38,7 @@ export function requireResults(results: CheckResults): CheckResults {
 
 /** The seeds for a campaign, from the form of the results page. @throws {HttpProblem} @throws {CoverageError} */
 export function gapsOf(
-  coverage: CoverageService,
+  coverage: CoverageChecks,
   caller: Caller,
   { coverage: id = "", since, show }: Readonly<Record<string, string | undefined>>,
 ): string {
