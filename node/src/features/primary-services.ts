@@ -34,63 +34,6 @@ import type { Thumbnails } from "./thumbnails/thumbnails.ts";
 import type { Watches } from "./watches/service.ts";
 import type { WithdrawalRequestPagesOptions } from "./withdrawal-requests/routes.ts";
 
-export interface PrimaryServices {
-  readonly archiveCopies: ArchiveCopies;
-  readonly archiveState: () => ArchiveState;
-  /** Absent if no destination is configured. */
-  readonly backups: BackupsOnDemand | undefined;
-  readonly campaigns: CampaignConsole;
-  readonly changes: AuditLogService & Pick<AuditLog, "page">;
-  readonly comparisons: Comparisons;
-  readonly copies: CopyService;
-  readonly coverage: CoverageChecks;
-  readonly crawls: CrawlLifecycle;
-  readonly federation: FederationEditors & {
-    /** The base URL that this archive advertises to peers. */
-    readonly address: () => string;
-    readonly tunnelAddress: () => string | undefined;
-    readonly checkPeer: PeerChecks["check"];
-    /** The node id of the archive at a base URL. @throws {Error} whose message says why there is none */
-    readonly identify: (endpoint: string, signal: AbortSignal) => Promise<string>;
-  };
-  /** Deletes a copy that enough peers keep. Returns those peers, or `undefined` if the collection lacks the file. */
-  readonly free: Sync["keeping"]["free"];
-  readonly freed: Sync["keeping"]["freed"];
-  readonly identityExports: IdentityExports;
-  readonly invitations: Invitations;
-  readonly isTrusted: (nodeId: string) => boolean;
-  readonly mirrorFiles: Sync["mirrors"]["filesOf"];
-  readonly mirrors: Mirrors;
-  readonly missingFetches: MissingFetches;
-  readonly nameConflictOf: NameCheck;
-  readonly notifications: NotificationService;
-  readonly otherArchives: OtherArchiveClients;
-  readonly owner: CollectionOwner;
-  readonly partialUploads: PartialUploads;
-  readonly policyProgress: Pick<Sync, "list" | "policies" | "stopped" | "transfers">;
-  readonly problems: Pick<ProblemList, "read">;
-  readonly readers: ReportReaders;
-  readonly recovery: Pick<
-    Recovery,
-    "restoreFrom" | "status" | "end" | "reopen" | "recover" | "recoverable" | "prepareDeletion"
-  >;
-  readonly collectionHolders: Pick<
-    Holders,
-    "report" | "admit" | "known" | "hasWithdrawals" | "custodyNeed" | "admittedUnder"
-  >;
-  readonly relayedPeers: () => readonly RelayedPeer[];
-  readonly restores: Pick<Restores, "begin" | "cancel" | "manual">;
-  readonly reviews: Reviews;
-  readonly sources: SourceService;
-  readonly staffWatches: Watches;
-  readonly thumbnails: Thumbnails;
-  /** Reads all stored files. */
-  readonly verify: (signal: AbortSignal) => Promise<Verification>;
-  /** The URL of this archive's web pages. */
-  readonly webUrl: () => string;
-  readonly withdrawalRequests: WithdrawalRequestPagesOptions["withdrawalRequests"];
-}
-
 /** Has every member, and throws when it is called. */
 const absent = new Proxy(() => {}, {
   get: (): unknown => absent,
@@ -99,43 +42,64 @@ const absent = new Proxy(() => {}, {
   },
 }) as never;
 
-/** A read replica registers all routes, because their declarations say which requests it forwards. */
-export const ON_REPLICA: PrimaryServices = {
-  archiveCopies: absent,
-  archiveState: absent,
-  backups: absent,
-  campaigns: absent,
-  changes: absent,
-  collectionHolders: absent,
-  comparisons: absent,
-  copies: absent,
-  coverage: absent,
-  crawls: absent,
-  federation: absent,
-  free: absent,
-  freed: absent,
-  identityExports: absent,
-  invitations: absent,
-  isTrusted: absent,
-  mirrorFiles: absent,
-  mirrors: absent,
-  missingFetches: absent,
-  nameConflictOf: absent,
-  notifications: absent,
-  otherArchives: absent,
-  owner: absent,
-  partialUploads: absent,
-  policyProgress: absent,
-  problems: absent,
-  readers: absent,
-  recovery: absent,
-  relayedPeers: absent,
-  restores: absent,
-  reviews: absent,
-  sources: absent,
-  staffWatches: absent,
-  thumbnails: absent,
-  verify: absent,
-  webUrl: absent,
-  withdrawalRequests: absent,
+const service = <Service>(): Service => absent;
+
+export type PrimaryServices = Readonly<typeof ON_REPLICA>;
+
+/** A read replica registers all routes with these placeholders, because the routes say which requests it forwards. */
+export const ON_REPLICA = {
+  archiveCopies: service<ArchiveCopies>(),
+  archiveState: service<() => ArchiveState>(),
+  /** Absent if no destination is configured. */
+  backups: service<BackupsOnDemand | undefined>(),
+  campaigns: service<CampaignConsole>(),
+  changes: service<AuditLogService & Pick<AuditLog, "page">>(),
+  comparisons: service<Comparisons>(),
+  copies: service<CopyService>(),
+  coverage: service<CoverageChecks>(),
+  crawls: service<CrawlLifecycle>(),
+  federation: service<
+    FederationEditors & {
+      /** The base URL that this archive advertises to peers. */
+      readonly address: () => string;
+      readonly tunnelAddress: () => string | undefined;
+      readonly checkPeer: PeerChecks["check"];
+      /** The node id of the archive at a base URL. @throws {Error} whose message says why there is none */
+      readonly identify: (endpoint: string, signal: AbortSignal) => Promise<string>;
+    }
+  >(),
+  /** Deletes a copy that enough peers keep. Returns those peers, or `undefined` if the collection lacks the file. */
+  free: service<Sync["keeping"]["free"]>(),
+  freed: service<Sync["keeping"]["freed"]>(),
+  identityExports: service<IdentityExports>(),
+  invitations: service<Invitations>(),
+  isTrusted: service<(nodeId: string) => boolean>(),
+  mirrorFiles: service<Sync["mirrors"]["filesOf"]>(),
+  mirrors: service<Mirrors>(),
+  missingFetches: service<MissingFetches>(),
+  nameConflictOf: service<NameCheck>(),
+  notifications: service<NotificationService>(),
+  otherArchives: service<OtherArchiveClients>(),
+  owner: service<CollectionOwner>(),
+  partialUploads: service<PartialUploads>(),
+  policyProgress: service<Pick<Sync, "list" | "policies" | "stopped" | "transfers">>(),
+  problems: service<Pick<ProblemList, "read">>(),
+  readers: service<ReportReaders>(),
+  recovery:
+    service<
+      Pick<Recovery, "restoreFrom" | "status" | "end" | "reopen" | "recover" | "recoverable" | "prepareDeletion">
+    >(),
+  collectionHolders:
+    service<Pick<Holders, "report" | "admit" | "known" | "hasWithdrawals" | "custodyNeed" | "admittedUnder">>(),
+  relayedPeers: service<() => readonly RelayedPeer[]>(),
+  restores: service<Pick<Restores, "begin" | "cancel" | "manual">>(),
+  reviews: service<Reviews>(),
+  sources: service<SourceService>(),
+  staffWatches: service<Watches>(),
+  thumbnails: service<Thumbnails>(),
+  /** Reads all stored files. */
+  verify: service<(signal: AbortSignal) => Promise<Verification>>(),
+  /** The URL of this archive's web pages. */
+  webUrl: service<() => string>(),
+  withdrawalRequests: service<WithdrawalRequestPagesOptions["withdrawalRequests"]>(),
 };
