@@ -96,7 +96,7 @@ export const ON_REPLICA = {
   reviews: service<Reviews>(),
   sources: service<SourceService>(),
   staffWatches: service<Watches>(),
-  thumbnails: service<Thumbnails>(),
+  thumbnails: service<Pick<Thumbnails, "of">>(),
   /** Reads all stored files. */
   verify: service<(signal: AbortSignal) => Promise<Verification>>(),
   /** The URL of this archive's web pages. */
