@@ -45,7 +45,7 @@ export const PROBLEM_KINDS = {
   "file-damaged": error("storage", "a stored file is missing or damaged", "Upload or restore an intact copy."),
   "files-lost": error("storage", "the archive lacks files that it once had", "Upload or restore them."),
 
-  "collection-undeclared": error("collections", "files are in no declared collection", "Declare it again."),
+  "collection-undeclared": error("collections", "files are in no declared collection", "Declare the collection."),
   "collection-change-failed": error("collections", "a change of collections is not in effect", SEE_LOG),
   "collection-rules": warning("collections", "a collection differs from its settings", "Review its settings."),
   "trash-overdue": warning("collections", "the trash is not emptied", "Check the clock, and review the trash."),

@@ -21,7 +21,7 @@ export interface Problem extends Pick<StateItem, "state" | "facts" | "path" | "c
   readonly sharedCause?: string;
 }
 
-export interface ProblemQuery {
+interface ProblemQuery {
   readonly language: Language;
   readonly signal: AbortSignal;
   /** Read once for all sources. */

@@ -5,7 +5,7 @@ import type { CollectionOwner } from "../collection-settings/pages.ts";
 import type { CopyService } from "../copies/service.ts";
 import type { ArchiveState, Damage, DamagedFile, FederationState } from "./archive-state.ts";
 
-export interface StateNeeds {
+interface StateNeeds {
   readonly services: Pick<ArchiveServices, "blobs" | "holdings" | "collectionList">;
   readonly copies: Pick<CopyService, "summaries">;
   readonly policyProgress: Pick<Sync, "list" | "transfers">;
