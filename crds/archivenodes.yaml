@@ -5433,7 +5433,7 @@ spec:
                         type: string
                         minLength: 1
                         maxLength: 316
-                        description: One of Accepted, Ready, Reconciling, Stalled, Available, ReplicasSynced, Promoted, CertificateValid, TrustSynced, ConfigSynced, StorageReady, PeersReachable, ObjectStoreHealthy, RedisHealthy, OpenSearchHealthy, IndexMigrated, BackupHealthy, BackupRestored, FilesDamaged, SourcesAvailable, SourcesLoaded, CopiesSufficient, CopyingStopped, ConsentPending, IdentityNotExported, CrawlsFailed, Restored, DiscoveryLimited, Suspended.
+                        description: One of Accepted, Ready, Reconciling, Stalled, Available, ReplicasSynced, Promoted, CertificateValid, TrustSynced, ConfigSynced, StorageReady, PeersReachable, ObjectStoreHealthy, RedisHealthy, OpenSearchHealthy, IndexMigrated, BackupHealthy, BackupRestored, FilesDamaged, SourcesAvailable, SourcesLoaded, CopiesSufficient, CopyingStopped, ConsentPending, IdentityNotExported, CrawlsFailed, ProblemFree, Restored, DiscoveryLimited, Suspended.
                       status:
                         type: string
                         enum:

@@ -6,12 +6,14 @@ export type Operations = {
   "appearance-show": { input: Record<string, never>; result: ReadonlyArray<{ field: "name" | "germanName" | "introduction" | "germanIntroduction" | "logo" | "accentColor" | "websiteUrl" | "contactUrl" | "imprintUrl" | "privacyUrl" | "accessibilityUrl" | "termsUrl" | "searchEngines" | "renderThumbnails" | "cacheLifetime"; value: string; owner: "operator" | "file" | "peer" | "user" }> };
   /** Who changed what, newest first. */
   "audit-list": { input: { limit?: number; after?: string }; result: { changes: ReadonlyArray<{ at: string; author: string; action: string; collection?: string; subject: string }>; next?: string } };
+  /** Cancel the running backup. */
+  "backup-cancel": { input: Record<string, never>; result: { wasRunning: boolean } };
   /** The backups of this archive. */
   "backup-list": { input: Record<string, never>; result: ReadonlyArray<{ backup: string; archive: string; files: number; leftAtSources?: number; isDefault: boolean; isUncontinued: boolean }> };
   /** Start a backup, or queue one after the running one. */
   "backup-start": { input: Record<string, never>; result: number };
-  /** The result of the last backup. */
-  "backup-status": { input: Record<string, never>; result: { ended: number; last: { begun?: string; result?: "Succeeded" | "Failed"; lastSuccess?: string; message?: string; leftAtSources?: number; problem?: string; check?: "Pending" | "Rejected" | "Failed"; lastUnchecked?: string; backups?: ReadonlyArray<{ backup: string; archive: string; files: number; leftAtSources?: number }>; uncontinued?: ReadonlyArray<{ backup: string; archive: string; files: number; leftAtSources?: number }>; available?: ReadonlyArray<string>; requested?: { request: string; state: "Running" | "Succeeded" | "Failed"; backup?: string } } } };
+  /** The result of the last backup, and the progress of the running one. */
+  "backup-status": { input: Record<string, never>; result: { ended: number; last: { begun?: string; result?: "Succeeded" | "Failed"; lastSuccess?: string; message?: string; leftAtSources?: number; problem?: string; check?: "Pending" | "Rejected" | "Failed"; lastUnchecked?: string; backups?: ReadonlyArray<{ backup: string; archive: string; files: number; leftAtSources?: number }>; uncontinued?: ReadonlyArray<{ backup: string; archive: string; files: number; leftAtSources?: number }>; available?: ReadonlyArray<string>; requested?: { request: string; state: "Running" | "Succeeded" | "Failed"; backup?: string } }; running?: { begun: string; sentBytes: number } } };
   /** Take part in an offered campaign. */
   "campaign-accept": { input: { peer: string; campaign: string; acceptance: { name?: string; collection?: string; digest?: string; capacity?: number; limits?: { pages?: number; bytes?: number; seconds?: number }; acceptChanges?: boolean; networks?: ReadonlyArray<string>; browser?: boolean; keepAll?: boolean; minDelayMs?: number; session?: string; suspend?: boolean } }; result: string };
   /** Add seeds to a campaign. */
@@ -74,8 +76,12 @@ export type Operations = {
   "collection-image-save": { input: { name: string; image: string }; result: null };
   /** All collections and mirrors, with the settings that apply to them. */
   "collection-list": { input: Record<string, never>; result: ReadonlyArray<{ key: string; owner: "operator" | "file" | "peer" | "user"; value: { name: string; access: "Public" | "Federation" | "Private"; embargoSeconds: number; exclude: ReadonlyArray<string>; visibilityRules?: ReadonlyArray<string>; networks?: ReadonlyArray<string>; custodians?: ReadonlyArray<string>; holders?: ReadonlyArray<string>; copies?: { minCopies?: number; targetCopies?: number; maxCopies?: number }; fullText?: boolean; aliases?: ReadonlyArray<string>; shortTimestamps?: "Start" | "End"; description?: { title?: string; text?: string; featured?: boolean; silent?: boolean }; mirror?: { owner: string; collection: string } } }> };
+  /** Get a deleted collection, or withdrawn files, back from the mirrors. */
+  "collection-recover": { input: { name: string; files?: ReadonlyArray<string> }; result: { withdrawnFiles: number } };
+  /** The deleted collections and withdrawn files that mirrors may still keep. */
+  "collection-recoverable": { input: Record<string, never>; result: ReadonlyArray<{ collection: string; isDeleted: boolean; isGivenUp: boolean; holders: ReadonlyArray<{ nodeId: string; name: string; files: number }>; files: ReadonlyArray<{ hash: string; filename?: string; withdrawnAt?: string }> }> };
   /** Delete a collection, with its files, tags and description. */
-  "collection-remove": { input: { name: string }; result: boolean };
+  "collection-remove": { input: { name: string; trash?: boolean }; result: boolean };
   /** Apply the present settings of a closed collection, without the record that may be lost. */
   "collection-reopen": { input: { name: string }; result: boolean };
   /** Trust a mirror, and restore the collections that it keeps for this archive. */
@@ -301,7 +307,7 @@ export type Operations = {
   /** The status of a source, with the progress of a load. */
   "source-show": { input: { name: string }; result: { name: string; collection: string; location: string; managedBy: string; state: "checking" | "current" | "incomplete" | "failed" | "waiting"; checkedAt?: string; nextCheckAt?: string; importedFiles?: number; problems: ReadonlyArray<string>; inPlace?: { files: number; bytes: number; pendingFiles: number; pendingBytes: number; remainingSeconds?: number; growingFiles: number; changedFiles: number; missingFiles: number; unreachable?: string; copy?: { remainingSeconds?: number; problem?: string } } } };
   /** The size and the problems of the archive. */
-  "status": { input: Record<string, never>; result: { name: string; nodeId: string; version: string; phase: "Starting" | "Serving" | "Draining" | "Degraded"; collections: number; files: number; captures: number; bytes: number; peers: { total: number; alive: number }; lastBackupAt?: string; problems: ReadonlyArray<{ severity: "error" | "warning"; subject: string; message: string; nextStep?: string; command?: string; path?: string }> } };
+  "status": { input: Record<string, never>; result: { name: string; nodeId: string; version: string; phase: "Starting" | "Serving" | "Draining" | "Degraded"; collections: number; files: number; captures: number; bytes: number; peers: { total: number; alive: number }; lastBackupAt?: string; problems: ReadonlyArray<{ code: string; severity: "error" | "warning"; subject: string; message: string; remedy: string; command?: string; path?: string }> } };
   /** Replace the tags of a page or a file. */
   "tag-save": { input: { collection: string; url?: string; file?: string; tags: ReadonlyArray<string> }; result: { tags: ReadonlyArray<string> } };
   /** The tags of a page or a file. */
@@ -316,6 +322,16 @@ export type Operations = {
   "token-revoke": { input: { id: string }; result: { id: string; name: string; grants: { archive?: "reader" | "contributor" | "administrator"; collections?: Record<string, "reader" | "contributor" | "administrator"> }; author: string; createdAt: string; expiresAt: string; isSuspended?: boolean } };
   /** One personal token, without its secret. */
   "token-show": { input: { id: string }; result: { id: string; name: string; grants: { archive?: "reader" | "contributor" | "administrator"; collections?: Record<string, "reader" | "contributor" | "administrator"> }; author: string; createdAt: string; expiresAt: string; isSuspended?: boolean } };
+  /** Erase a collection that is in the trash. */
+  "trash-erase-collection": { input: { collection: string }; result: boolean };
+  /** Erase a file that is in the trash, or in a collection that is. */
+  "trash-erase-file": { input: { collection: string; hash: string }; result: boolean };
+  /** The deleted files and collections that can be restored. */
+  "trash-list": { input: Record<string, never>; result: ReadonlyArray<{ collection: string; hash?: string; filename?: string; files: number; bytes: number; deletedAt: string; eraseAt: string }> };
+  /** Restore a collection from the trash, with its rules, tags and settings. */
+  "trash-restore-collection": { input: { collection: string }; result: boolean };
+  /** Return a file from the trash to its collection. */
+  "trash-restore-file": { input: { collection: string; hash: string }; result: boolean };
   /** Create a watch, and check it for the first time. */
   "watch-add": { input: { name: string; url?: string; query?: string; collections?: ReadonlyArray<string>; destinations?: ReadonlyArray<string>; pauseMinutes?: number }; result: { name: string; url?: string; query?: string; collections?: ReadonlyArray<string>; destinations?: ReadonlyArray<string>; pauseMinutes?: number; owner: "operator" | "file" | "peer" | "user"; checkedMs?: number; sentMs?: number; isWaiting: boolean; problems: ReadonlyArray<string> } };
   /** Check a watch now, and send what its pause allows. */
@@ -329,7 +345,7 @@ export type Operations = {
   /** One watch, with its status. */
   "watch-show": { input: { name: string }; result: { name: string; url?: string; query?: string; collections?: ReadonlyArray<string>; destinations?: ReadonlyArray<string>; pauseMinutes?: number; owner: "operator" | "file" | "peer" | "user"; checkedMs?: number; sentMs?: number; isWaiting: boolean; problems: ReadonlyArray<string> } };
   /** Withdraw a file from a collection. */
-  "withdraw": { input: { collection: string; hash: string; reason?: string; askPeers?: boolean }; result: { withdrawnAt: string; isTextOut: boolean; remainsAt?: string; stillIn: ReadonlyArray<string> } };
+  "withdraw": { input: { collection: string; hash: string; reason?: string; trash?: boolean; askPeers?: boolean }; result: { withdrawnAt: string; isTextOut: boolean; remainsAt?: string; stillIn: ReadonlyArray<string> } };
   /** Withdraw a page. */
   "withdraw-page": { input: { collection: string; address: string; from?: string; to?: string; reason: string; tellReaders?: boolean; askPeers?: boolean }; result: { id: string; address: string; from?: string; to?: string; reason: string; tellReaders: boolean; author: string; withdrawnAt: string; problem?: string; captures: number; isCut: boolean; stillIn: ReadonlyArray<string> } };
   /** Accept or reject the withdrawal request of a peer. */
