@@ -1,7 +1,6 @@
 /** What a source whose files stay in place reports about them. */
 import Type, { type Static } from "typebox";
-
-const count = (description: string) => Type.Integer({ minimum: 0, description });
+import { count } from "./schema-fields.ts";
 
 export const InPlaceStatusSchema = Type.Object(
   {

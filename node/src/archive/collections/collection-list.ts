@@ -25,6 +25,7 @@ import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { COLLECTIONS, DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
+import { Semaphore } from "../../platform/limits/semaphore.ts";
 import { surt } from "../captures/surt.ts";
 import { type Explanation, explainVisibility } from "../catalog/access.ts";
 import { ruleSetOf } from "../catalog/rule-set.ts";
@@ -53,6 +54,8 @@ interface TrashedCollection {
 export class CollectionList {
   readonly images: CollectionImages;
   readonly overrides: CollectionOverrides;
+  /** By name. Held while a part of a deleted collection is erased, and while its deletion is undone. */
+  readonly erasing = new Semaphore();
   readonly #settings: Settings;
   readonly #edits: Pick<EditService, "write">;
   readonly #descriptions: CachedEdits;
@@ -124,6 +127,11 @@ export class CollectionList {
   /** The names of deleted collections, also of those in the trash. No other collection can have them. */
   deleted(): readonly string[] {
     return [...this.#settings.reserved("collections")];
+  }
+
+  /** Whether it is deleted, and not in the trash. */
+  isErased(name: string): boolean {
+    return this.#settings.reserved("collections").has(name) && !this.isTrashed(name);
   }
 
   trashed(): readonly TrashedCollection[] {

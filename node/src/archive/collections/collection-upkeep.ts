@@ -36,6 +36,10 @@ export class CollectionUpkeep implements Component {
   }
 
   async start(): Promise<void> {
+    const { settings } = this.#parts.services;
+    settings.onChange("collections", () => {
+      for (const name of this.#cleared) if (!settings.reserved("collections").has(name)) this.#cleared.delete(name);
+    });
     this.#running = this.#run(this.#lifetime.signal);
   }
 
@@ -76,10 +80,23 @@ export class CollectionUpkeep implements Component {
 
   async #empty(name: string, signal: AbortSignal): Promise<void> {
     for (const from of [name, trashOf(name)]) {
-      for (let files = await this.#filesOf(from, signal); files.length > 0; files = await this.#filesOf(from, signal)) {
-        for (const hash of files) await this.#withdraw(from, hash, signal);
-      }
+      let hasFiles = true;
+      while (hasFiles) hasFiles = await this.#erasePage(name, from, signal);
     }
+    using _held = await this.#parts.services.collectionList.erasing.acquire(name, signal);
+    if (this.#parts.services.collectionList.isErased(name)) await this.#clear(name, signal);
+  }
+
+  /** @returns false if no file was left, or the deletion has been undone */
+  async #erasePage(name: string, from: string, signal: AbortSignal): Promise<boolean> {
+    const { collectionList } = this.#parts.services;
+    using _held = await collectionList.erasing.acquire(name, signal);
+    const files = collectionList.isErased(name) ? await this.#filesOf(from, signal) : [];
+    for (const hash of files) await this.#withdraw(from, hash, signal);
+    return files.length > 0;
+  }
+
+  async #clear(name: string, signal: AbortSignal): Promise<void> {
     if (this.#cleared.has(name)) return;
     await this.#withdrawFreed(name, signal);
     const { tags, collectionList, settings } = this.#parts.services;

@@ -12,11 +12,12 @@ import { writeDurably } from "../../platform/files/durable-file.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { Scheduler } from "../../platform/scheduling/scheduler.ts";
-import type { IntakeService, UploadOptions, UploadReceipt, WaczReceipt } from "../archive.ts";
+import type { IntakeService, UploadOptions, WaczReceipt } from "../archive.ts";
 import type { AuditLogService } from "../edits/audit-log.ts";
 import { storageErrorOf } from "../storage/errors.ts";
 import { PartFile } from "../storage/part-file.ts";
 import { IngestError } from "./errors.ts";
+import type { IngestReceipt } from "./ingest-service.ts";
 import { isZipFile } from "./uploads.ts";
 
 export interface PartialUpload extends Pick<UploadOptions, "collection" | "filename" | "again"> {
@@ -26,37 +27,6 @@ export interface PartialUpload extends Pick<UploadOptions, "collection" | "filen
   readonly author: string;
   /** The client's description of the file, which is returned to it unchanged. */
   readonly metadata?: string | undefined;
-}
-
-export interface PartialUploadService {
-  /**
-   * @returns the id of the upload. @throws {StorageError} the volume has no space for it in addition to other active
-   * uploads
-   */
-  create(upload: PartialUpload): Promise<string>;
-  /**
-   * Aborts any running transfer of this upload, whose client has evidently lost the connection.
-   *
-   * @returns the bytes received; if that is all of them, the file is ingested. `undefined` if there is no such upload
-   * @throws {IngestError} the complete file was rejected
-   */
-  status(collection: string, id: string): Promise<{ readonly offset: number; readonly sizeBytes: number } | undefined>;
-  /**
-   * Appends to the upload. After the last byte, it returns once the file is ingested.
-   *
-   * @returns the bytes received; `undefined` if there is no such upload
-   * @throws {IngestError} `OFFSET_MISMATCH`, or why the file is rejected
-   * @throws whatever the body throws; the bytes received so far are kept
-   */
-  append(
-    upload: { readonly collection: string; readonly id: string; readonly offset: number },
-    body: AsyncIterable<Uint8Array>,
-    signal: AbortSignal,
-  ): Promise<number | undefined>;
-  /** What was stored, once the file is ingested. It is kept for at least an hour, but not across a restart. */
-  receiptOf(collection: string, id: string): UploadReceipt | WaczReceipt | undefined;
-  remove(collection: string, id: string): Promise<boolean>;
-  metadataOf(collection: string, id: string): string | undefined;
 }
 
 interface Entry {
@@ -70,7 +40,7 @@ interface Entry {
   transfer: { readonly abort: AbortController; readonly ended: Promise<void> } | undefined;
   /** The ingest, started once all bytes have arrived. */
   ingesting: Promise<void> | undefined;
-  receipt?: UploadReceipt | WaczReceipt;
+  receipt?: IngestReceipt | WaczReceipt;
 }
 
 export interface PartialUploadsParts {
@@ -86,7 +56,7 @@ const SWEEP_MS = 3_600_000;
 const ACTIVE_MS = 15 * 60_000;
 const FILE = /^([0-9a-f-]{36})\./;
 
-export class PartialUploads implements Component, PartialUploadService {
+export class PartialUploads implements Component {
   readonly name = "partial uploads";
   readonly #parts: PartialUploadsParts;
   readonly #entries = new Map<string, Entry>();
@@ -129,6 +99,10 @@ export class PartialUploads implements Component, PartialUploadService {
     }
   }
 
+  /**
+   * @returns the id of the upload. @throws {StorageError} the volume has no space for it in addition to other active
+   * uploads
+   */
   async create(upload: PartialUpload): Promise<string> {
     await this.#parts.intake.checkRoom(upload.sizeBytes + this.#reservedBytes());
     await mkdir(this.#parts.folder, { recursive: true });
@@ -138,6 +112,12 @@ export class PartialUploads implements Component, PartialUploadService {
     return id;
   }
 
+  /**
+   * Aborts any running transfer of this upload, whose client has evidently lost the connection.
+   *
+   * @returns the bytes received; if that is all of them, the file is ingested. `undefined` if there is no such upload
+   * @throws {IngestError} the complete file was rejected
+   */
   async status(collection: string, id: string) {
     const entry = this.#find(collection, id);
     if (entry === undefined) return undefined;
@@ -145,6 +125,13 @@ export class PartialUploads implements Component, PartialUploadService {
     return { offset, sizeBytes: entry.upload.sizeBytes };
   }
 
+  /**
+   * Appends to the upload. After the last byte, it returns once the file is ingested.
+   *
+   * @returns the bytes received; `undefined` if there is no such upload
+   * @throws {IngestError} `OFFSET_MISMATCH`, or why the file is rejected
+   * @throws whatever the body throws; the bytes received so far are kept
+   */
   async append(
     { collection, id, offset }: { readonly collection: string; readonly id: string; readonly offset: number },
     body: AsyncIterable<Uint8Array>,
@@ -166,7 +153,8 @@ export class PartialUploads implements Component, PartialUploadService {
     });
   }
 
-  receiptOf(collection: string, id: string): UploadReceipt | WaczReceipt | undefined {
+  /** What was stored, once the file is ingested. It is kept for at least an hour, but not across a restart. */
+  receiptOf(collection: string, id: string): IngestReceipt | WaczReceipt | undefined {
     return this.#find(collection, id)?.receipt;
   }
 
@@ -299,7 +287,7 @@ export class PartialUploads implements Component, PartialUploadService {
     await this.#parts.changes.record(author, { action: "upload", collection, subject: filename });
   }
 
-  async #store(id: string, entry: Entry): Promise<UploadReceipt | WaczReceipt> {
+  async #store(id: string, entry: Entry): Promise<IngestReceipt | WaczReceipt> {
     const { intake } = this.#parts;
     // Checked first, because ingest deletes a file that it has no space to index.
     await intake.checkRoom(0);

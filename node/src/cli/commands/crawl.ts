@@ -3,12 +3,11 @@
 import { resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { isStartFailure } from "../../collect/browser/start-failure.ts";
-import type { CrawlStatus } from "../../collect/crawl/crawl-service.ts";
+import type { CrawlInput, CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import { CrawlError } from "../../collect/crawl/errors.ts";
 import { reportLines } from "../../collect/crawl/report/crawl-report.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { archivedPath } from "../../contract/replay-path.ts";
-import type { CrawlInput } from "../../features/crawls/schemas.ts";
 import { badUsage, StartError } from "../../platform/config/errors.ts";
 import {
   AS_SEEDS,

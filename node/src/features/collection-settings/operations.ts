@@ -10,6 +10,7 @@ import { ControlError } from "../../operations/errors.ts";
 import { type Call, operationsWith } from "../../operations/operation.ts";
 import { entryRemoved } from "../../operations/preview.ts";
 import { entryOf, NoInput, NoResult } from "../../operations/setting-operations.ts";
+import type { FeatureOptions } from "../options.ts";
 import { INTO_TRASH, withTrash } from "../trash/deletions.ts";
 import {
   type CollectionNeeds,
@@ -29,7 +30,8 @@ import {
   TypedName,
 } from "./schemas.ts";
 
-const operation = operationsWith<CollectionNeeds, CollectionNeeds & EffectNeeds>();
+type Needs = CollectionNeeds & Pick<FeatureOptions, "recovery">;
+const operation = operationsWith<Needs, Needs & EffectNeeds>();
 
 const PATH = "/api/v1/collections/:name";
 const OfCollection = Type.Object({ name: TypedName });
@@ -192,7 +194,7 @@ export const COLLECTION_OPERATIONS = {
   "collection-remove": operation({
     summary: "Delete a collection, with its files, tags and description",
     description:
-      "Without `trash`, this cannot be undone. The name cannot be used again. The last collection cannot be deleted.",
+      "Without `trash`, only its mirrors can give it back. The name cannot be used again. The last collection cannot be deleted.",
     input: Type.Object({ name: TypedName, trash: Type.Optional(INTO_TRASH) }),
     output: Type.Boolean({ description: "`false`: it had been deleted before" }),
     role: "administrator",
@@ -201,6 +203,7 @@ export const COLLECTION_OPERATIONS = {
       const { collectionList } = needs;
       if (isDone(needs, name, trash)) return false;
       if (!collectionList.deleted().includes(name)) checkDeletable(needs, name, call);
+      await needs.recovery.prepareDeletion(name);
       if (trash) await collectionList.moveToTrash(needs.access.manageable(call.caller, name), call.author);
       else await collectionList.erase(name, call.author);
       return true;

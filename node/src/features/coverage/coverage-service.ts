@@ -1,64 +1,13 @@
-/** The interface of coverage checks, which find out which archives hold the sites of a list. */
-import type { Caller } from "../../archive/caller.ts";
-import type { ArchiveState, CheckScope, SiteFilter, SiteState } from "../../contract/coverage.ts";
-import type { OtherProtocol } from "../../contract/settings/other-archives.ts";
-import type { Skipped } from "../../platform/url-lists/url-list.ts";
+/** The requests and results of coverage checks, which find out which archives hold the sites of a list. */
 
-export interface CheckedArchive {
-  readonly nodeId: string;
-  readonly name: string;
-  readonly trust: "self" | "trusted" | "untrusted";
-  /** Of an archive that does not speak ASFP. `nodeId` is then the id of its entry. */
-  readonly protocol?: OtherProtocol;
-  readonly state: ArchiveState;
-  /** Sites for which it has answered, and those of them that it holds. */
-  readonly answered: number;
-  readonly held: number;
-  /** In English: why it failed. */
-  readonly problem?: string;
-}
-
-export interface CheckStatus {
-  readonly id: string;
-  /** `outdated`: this archive now shows the caller less than when the check began, so it has no results any more. */
-  readonly state: "running" | "finished" | "outdated";
-  /** RFC 3339. */
-  readonly startedAt: string;
-  readonly scope: CheckScope;
-  readonly sites: number;
-  readonly skipped: number;
-  readonly skippedExamples: readonly Skipped[];
-  /** This archive first. */
-  readonly archives: readonly CheckedArchive[];
-  /** Known peers that are outside the scope, or are not used for searches. They make no site `unknown`. */
-  readonly otherPeers: number;
-  readonly totals: Readonly<Record<SiteState, number>>;
-}
+import type { CheckScope, SiteFilter } from "../../contract/coverage.ts";
+import type { CheckStatus, SitePage, SiteResult } from "./schemas.ts";
 
 /** Who gets the list besides this archive. */
 export interface Recipients {
   readonly scope: CheckScope;
   /** Ids of archives that speak Memento or CDX. No scope includes them. */
   readonly archives?: readonly string[] | undefined;
-}
-
-export interface Holding {
-  readonly nodeId: string;
-  readonly name: string;
-  readonly pages: number;
-  /** 14 digits. */
-  readonly newest: string;
-  /** There may be more pages, and newer ones. */
-  readonly isAtLeast: boolean;
-}
-
-export interface SiteResult {
-  readonly site: string;
-  readonly state: SiteState;
-  /** The most recent first. */
-  readonly holdings: readonly Holding[];
-  /** How many archives have not given a complete answer. */
-  readonly incomplete: number;
 }
 
 export interface SiteQuery {
@@ -69,29 +18,10 @@ export interface SiteQuery {
   readonly text?: string | undefined;
 }
 
-export interface SitePage {
-  readonly sites: readonly SiteResult[];
-  /** How many sites match the query. */
-  readonly matching: number;
-}
-
 export interface CheckResults {
   readonly status: (since?: string) => CheckStatus;
   /** In the order of the list. */
   readonly page: (query: SiteQuery, offset: number, limit: number) => SitePage;
   /** All that match, in batches. */
   readonly all: (query: SiteQuery) => Iterable<readonly SiteResult[]>;
-}
-
-/** Checks are kept in memory, and only whoever started one can use it. All methods throw `CoverageError`. */
-export interface CoverageService {
-  /** @returns the id of the check, as soon as the list is read */
-  readonly start: (list: Uint8Array, recipients: Recipients, caller: Caller, signal: AbortSignal) => Promise<string>;
-  /** Replaces a check by a new one of the same list. @returns its id */
-  readonly repeat: (id: string, caller: Caller) => string;
-  readonly results: (id: string, caller: Caller) => CheckResults;
-  /** Keeps the answers that have arrived. */
-  readonly stop: (id: string, caller: Caller) => Promise<void>;
-  /** Also stops it. */
-  readonly remove: (id: string, caller: Caller) => void;
 }

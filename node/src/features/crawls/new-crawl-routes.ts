@@ -7,7 +7,7 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type, { type Static, type TObject } from "typebox";
 import { hasRole } from "../../archive/caller.ts";
-import type { CrawlRequest, CrawlSettings, CrawlStatus } from "../../collect/crawl/crawl-service.ts";
+import type { CrawlInput, CrawlRequest, CrawlSettings, CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import { CrawlError } from "../../collect/crawl/errors.ts";
 import { splitCredentials } from "../../contract/seed-credentials.ts";
 import { DEFAULT_CRAWL_LIMITS } from "../../contract/settings/crawls.ts";
@@ -28,7 +28,6 @@ import { CRAWL_OPERATIONS } from "./operations.ts";
 import { CRAWLING, type CrawlPagesOptions, crawlRefusal, linesOf, ScheduleFields, scheduleOf } from "./options.ts";
 import { crawlPath } from "./pages.ts";
 import { changeableCrawl, HIGHEST, LOGIN_ROLE, requireRoleFor } from "./permissions.ts";
-import type { CrawlInput } from "./schemas.ts";
 
 const SAVE_PATH = "/save/";
 const NEW_PATH = "/crawls/new";

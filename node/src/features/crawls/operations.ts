@@ -11,6 +11,7 @@ import type {
   CrawlStatus,
   RetryCommand,
 } from "../../collect/crawl/crawl-service.ts";
+import { CrawlRequestSchema, Patterns, Schedule } from "../../collect/crawl/crawl-service.ts";
 import { checkDeletable } from "../../collect/crawl/errors.ts";
 import { crawlName } from "../../contract/crawl-requests.ts";
 import { ControlError } from "../../operations/errors.ts";
@@ -19,7 +20,7 @@ import { entryRemoved } from "../../operations/preview.ts";
 import { NoInput } from "../../operations/setting-operations.ts";
 import type { FeatureOptions } from "../options.ts";
 import { authorizedRequest, changeableCrawl, OF_CONTRIBUTORS, visibleCrawl, visibleCrawls } from "./permissions.ts";
-import { CrawlId, CrawlRequestSchema, CrawlStatusSchema, Patterns, Schedule, SHOWN_SETTINGS } from "./schemas.ts";
+import { CrawlId, CrawlStatusSchema, SHOWN_SETTINGS } from "./schemas.ts";
 
 export type CrawlNeeds = Pick<FeatureOptions, "access" | "crawls" | "webUrl"> & {
   readonly settings: Pick<FeatureOptions["settings"], "get">;

@@ -1,12 +1,12 @@
 /** Crawls that captured nothing, and site logins that no longer work. */
-import type { CrawlService } from "../../collect/crawl/crawl-service.ts";
+import type { CrawlLifecycle } from "../../collect/crawl/lifecycle/crawl-lifecycle.ts";
 import { failureCause } from "../../collect/crawl/lifecycle/failed-crawls.ts";
 import { crawlName, hasFailed, isUnattended } from "../../contract/crawl-requests.ts";
 import { inEnglish } from "../../web/ui/language.ts";
 import { STATE_TEXTS, type StateItem, stepAt } from "../status/archive-state.ts";
 import type { ProblemSource } from "../status/problems.ts";
 
-export const crawlProblems: ProblemSource<{ readonly crawls: CrawlService }> = async ({ crawls }, { language }) => {
+export const crawlProblems: ProblemSource<{ readonly crawls: CrawlLifecycle }> = async ({ crawls }, { language }) => {
   const t = STATE_TEXTS[language].tasks;
   const [all, sessions] = await Promise.all([crawls.all(), crawls.sessions.list()]);
   const failed = all.filter(hasFailed).map((crawl): StateItem => {

@@ -4,22 +4,17 @@ import Type, { type Static } from "typebox";
 import type { ChangeAction } from "../../archive/edits/audit-log.ts";
 import { messageOf } from "../../contract/coded-error.ts";
 import { shownAddress, typedAddress } from "../../contract/federation-url.ts";
+import { PeerCheckSchema } from "../../contract/peer-check-result.ts";
+import type { Accepted } from "../../contract/schema-fields.ts";
 import type { FederationEditors } from "../../federation/settings/editors.ts";
 import { PeerSettingsError } from "../../federation/settings/errors.ts";
 import { type PeerRow, PeerRowSchema } from "../../federation/settings/peer-rows.ts";
 import { ControlError } from "../../operations/errors.ts";
-import { type Accepted, type Call, operationsWith } from "../../operations/operation.ts";
+import { type Call, operationsWith } from "../../operations/operation.ts";
 import { NoInput } from "../../operations/setting-operations.ts";
 import type { FeatureOptions } from "../options.ts";
 import { type PeerEffectNeeds, peerEffects } from "./effects.ts";
-import {
-  ChangedPeerSchema,
-  OfPeer,
-  PeerCheckSchema,
-  PeerFieldsSchema,
-  PeerViewSchema,
-  SavedPeerSchema,
-} from "./schemas.ts";
+import { ChangedPeerSchema, OfPeer, PeerFieldsSchema, PeerViewSchema, SavedPeerSchema } from "./schemas.ts";
 
 /** A stopped node has these too. */
 interface Needs extends Pick<FeatureOptions, "nodeId"> {
@@ -133,7 +128,7 @@ export const PEER_OPERATIONS = {
   "peer-remove": operation({
     ...decision("remove", "remove-peer"),
     summary: "Remove a peer, with its name and its block",
-    preview: (needs, { nodeId }) => peerEffects(needs, "remove", nodeId),
+    preview: (needs, { nodeId }, { signal }) => peerEffects(needs, "remove", nodeId, signal),
     http: { route: "DELETE /api/v1/peers/:nodeId", status: 204 },
   }),
   "peer-approve": operation({
@@ -145,7 +140,7 @@ export const PEER_OPERATIONS = {
     ...decision("block", "block-peer"),
     summary: "Refuse an archive, and close its sessions and transfers",
     description: "The archive need not be known here.",
-    preview: (needs, { nodeId }) => peerEffects(needs, "block", nodeId),
+    preview: (needs, { nodeId }, { signal }) => peerEffects(needs, "block", nodeId, signal),
     http: { route: "PUT /api/v1/peers/:nodeId/block", status: 204 },
   }),
   "peer-unblock": operation({

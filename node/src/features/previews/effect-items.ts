@@ -1,6 +1,7 @@
 /** Says what a change will do, on a page and on the command line. Pure. */
+
 import type { Effects } from "../../contract/effects.ts";
-import type { Accepted } from "../../operations/operation.ts";
+import type { Accepted } from "../../contract/schema-fields.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Catalog, Language } from "../../web/ui/language.ts";

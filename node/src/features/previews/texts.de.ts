@@ -16,13 +16,13 @@ export const de: typeof en = {
   notes: {
     "withdrawn-from": (name) => `Es wird aus der Sammlung ${name} zurückgezogen.`,
     "still-in": (name) => `Die Sammlung ${name} enthält es weiterhin, bis Sie es auch dort zurückziehen.`,
-    "future-captures": () => "Auch später hinzukommende Aufnahmen werden ausgeblendet.",
+    "future-captures": () => "Auch später hinzukommende passende Aufnahmen werden ausgeblendet.",
     "files-restricted": () =>
       "Die gespeicherten Dateien enthalten ausgeblendete Aufnahmen weiterhin. Nur angemeldete Personen können diese Dateien herunterladen, und nur Verwahrer können sie kopieren.",
     "other-copies": () =>
       "Spiegel bei Archiven, denen Sie nicht vertrauen, werden unter Umständen geschlossen. Kopien außerhalb von Spiegeln bleiben bestehen.",
     "kept-in-trash": () =>
-      "Der Inhalt bleibt 30 Tage im Papierkorb und lässt sich wiederherstellen. Vorher wird hier nichts endgültig gelöscht.",
+      "Der Inhalt lässt sich 30 Tage lang aus dem Papierkorb wiederherstellen und wird erst dann endgültig gelöscht. Sicherungen enthalten die Dateien, bis sie ablaufen.",
     "bytes-erased": () =>
       "Die Dateien werden gelöscht, sofern keine andere Sammlung sie enthält und sie nicht in einer Quelle belassen sind. Sicherungen enthalten sie, bis sie ablaufen.",
     "bytes-remain": (source) =>

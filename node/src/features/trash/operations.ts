@@ -12,7 +12,10 @@ import { CollectionName, Hash } from "../../web/responses/schemas.ts";
 import type { FeatureOptions } from "../options.ts";
 import { ERASED_FROM_TRASH } from "./deletions.ts";
 
-type Needs = Pick<FeatureOptions, "trash" | "edits" | "collectionList" | "withdrawals" | "blobs" | "changes">;
+type Needs = Pick<
+  FeatureOptions,
+  "trash" | "edits" | "collectionList" | "withdrawals" | "blobs" | "changes" | "recovery"
+>;
 const operation = operationsWith<Needs>();
 
 const COLLECTION_PATH = "/api/v1/trash/:collection";
@@ -142,6 +145,7 @@ export const TRASH_OPERATIONS = {
     role: "administrator",
     run: async (needs, { collection }, { author }) => {
       if (!isErasable(needs, collection)) return false;
+      await needs.recovery.prepareDeletion(collection);
       await needs.collectionList.erase(collection, author);
       return true;
     },

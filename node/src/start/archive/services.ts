@@ -6,7 +6,7 @@ import { surt } from "../../archive/captures/surt.ts";
 import { type AccessScope, hiddenRangesOf, scopeOf } from "../../archive/catalog/access.ts";
 import type { CatalogBlob } from "../../archive/catalog/blob-row.ts";
 import type { FilesWithCapturesInput } from "../../archive/catalog/files-with-captures.ts";
-import type { ChecksumService } from "../../archive/checksums/checksums.ts";
+import type { ChecksumThread } from "../../archive/checksums/checksums.ts";
 import type { CollectionList } from "../../archive/collections/collection-list.ts";
 import { createTotals } from "../../archive/collections/collection-totals.ts";
 import type { MirrorStates } from "../../archive/collections/mirror-states.ts";
@@ -59,7 +59,7 @@ import { sharedJournal } from "./shared-journal.ts";
 export interface Engines extends FileEngines {
   readonly fileEvents: FileEvents;
   readonly lost: LostObjects;
-  readonly checksums: ChecksumService;
+  readonly checksums: ChecksumThread;
   readonly edits: Edits;
   readonly tags: Tags;
   readonly siteList: ArchiveServices["siteList"];
@@ -190,6 +190,7 @@ function withdrawalService(engines: Engines, others: OtherCollections, trash: Tr
         const { sequence, withdrawnAt } = withdrawn;
         return { withdrawnAt, isTextOut: await isTextOut(fullText, sequence, signal), ...(remainsAt && { remainsAt }) };
       }),
+    namesIn: (collection) => engines.ingest.withdrawnNamesIn(collection),
     countsIn: engines.withdrawalCounts.of,
     stillHeldIn: others.holding,
     textRemovedUpTo: () => fullText.textRemovedUpTo(),

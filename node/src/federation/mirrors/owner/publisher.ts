@@ -15,6 +15,7 @@ import { type Permit, Semaphore } from "../../../platform/limits/semaphore.ts";
 import { background } from "../../../platform/scheduling/background.ts";
 import { blocksOf, type FeedBlock, type FeedEntry, mergedEntries } from "../../../protocol/collection-feed.ts";
 import {
+  beforeDeletion,
   type CollectionRecord,
   type KnownMirror,
   needsCustody,
@@ -34,6 +35,7 @@ import {
   type OwnerPeers,
   type RecordContent,
   recordContent,
+  trashedContent,
 } from "./record-content.ts";
 
 export interface PublisherParts extends TrackerParts {
@@ -190,9 +192,11 @@ export class Publisher implements Component {
     const { mirror } = options;
     const { services, store, peers } = this.#parts;
     const { settings, collectionList } = services;
-    const before = store.own(name);
-    if (isErased(services, name)) return before && deletedContent(before);
+    const last = store.own(name);
+    if (collectionList.isErased(name)) return last && deletedContent(last);
     // In the trash it is only closed, because some mirrors have consented in advance to a deletion.
+    const isTrashed = collectionList.isTrashed(name);
+    const before = last && !isTrashed ? beforeDeletion(last) : last;
     const entry = collectionList.withTrashed().find((one) => one.name === name);
     if (entry === undefined || entry.mirror !== undefined) return undefined;
     if (collectionList.overrides.isClosed(name)) return undefined;
@@ -210,14 +214,14 @@ export class Publisher implements Component {
       hasWithdrawnPages: services.withdrawnPages.of(name).length > 0,
       mirrors: mirror === undefined ? mirrors : [...mirrors, { ...mirror, addresses }],
     };
-    return recordContent(state, peers);
+    return { ...recordContent(state, peers), ...(isTrashed && trashedContent(last)) };
   }
 
   async #extendFeed(name: string, signal: AbortSignal): Promise<ExtendedFeed> {
     const { store, services } = this.#parts;
     const before = store.own(name)?.feed;
     // Deleting a collection withdraws its files here. The mirrors must not be asked to delete theirs.
-    const isDeleted = () => isErased(services, name);
+    const isDeleted = () => services.collectionList.isErased(name);
     if (isDeleted()) return { feed: before, hasWithdrawals: false };
     const feed = await store.feed(ownRef(name), signal);
     const published = this.#active.get(name) ?? {
@@ -255,10 +259,6 @@ export class Publisher implements Component {
     const head = blocks.at(-1)?.hash;
     return head === undefined ? feed : { head, blocks: (feed?.blocks ?? 0) + blocks.length };
   }
-}
-
-function isErased({ collectionList }: Pick<ArchiveServices, "collectionList">, name: string): boolean {
-  return collectionList.deleted().includes(name) && !collectionList.isTrashed(name);
 }
 
 /** A restricted collection gets a new enforcer only from an administrator. One that was downgraded loses its place. */

@@ -9,4 +9,8 @@ export const RecordError = errorKind("RecordError", {
   RECORD_NOT_READY: ({ collection }: { collection: string }) =>
     `a mirror has a record of "${collection}" that this archive has not restored yet: try again later`,
   RESTORE_REFUSED: ({ reason }: { reason: string }) => `cannot restore from this mirror: ${reason}`,
+  RESTORE_INCOMPLETE: ({ restored, problems }: { restored: readonly string[]; problems: readonly string[] }) =>
+    `${restored.length === 0 ? "nothing was restored" : `only ${restored.join(", ")} can be restored`}: ${problems.join("; ")}`,
+  RECOVERY_REFUSED: ({ collection, reason }: { collection: string; reason: string }) =>
+    `nothing of "${collection}" was recovered: ${reason}`,
 });
