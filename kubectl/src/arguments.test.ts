@@ -21,6 +21,10 @@ test.each([
   ["upload library -cnews a.warc", "", "upload --collection=news a.warc"],
   ["invite --name town library", "", "peer invite --name town"],
   ["search library -- -n", "", "search -- -n"],
+  ["logs library -fn web", "--namespace=web", "logs -fn web"],
+  ["withdraw library abc -n", "", "withdraw abc -n"],
+  ["withdraw library abc -dryrun", "", "withdraw abc -dryrun"],
+  ["withdraw library abc --token-file --dry-run", "", "withdraw abc --token-file --dry-run"],
 ])("%s", (typed, clusterOptions, args) => {
   const line = commandLineOf(typed.split(" "));
   expect([line.archive, line.clusterOptions.join(" "), nodeArguments(line).join(" ")]).toEqual([

@@ -43,12 +43,15 @@ export function commandLineOf(args: readonly string[]): CommandLine {
   const { tokens } = parseArgs({ args: [...args], options: OPTIONS, strict: false, tokens: true });
   const [word, archive, ...operands] = tokens.filter((token) => token.kind === "positional");
   const options = tokens.filter((token) => token.kind === "option");
-  const forCluster = options.filter(({ name }) => Object.hasOwn(CLUSTER_OPTIONS, name));
-  const tokenFiles = options.filter(({ name }) => name === "token-file");
-  const taken = [...forCluster, ...tokenFiles].flatMap(({ index, inlineValue }) => [
-    index,
-    inlineValue ? index : index + 1,
-  ]);
+  // What is not taken here reaches the command, which refuses it. So `-n`, `-dryrun` and `-n --dry-run` change nothing.
+  const withValue = options.filter(
+    ({ value, inlineValue }) => value !== undefined && (inlineValue || !/^-./.test(value)),
+  );
+  const forCluster = withValue.filter(({ name }) => Object.hasOwn(CLUSTER_OPTIONS, name));
+  const tokenFiles = withValue.filter(({ name }) => name === "token-file");
+  const taken = [...forCluster, ...tokenFiles]
+    .filter(({ index, rawName }) => args[index]?.startsWith(rawName))
+    .flatMap(({ index, inlineValue }) => [index, inlineValue ? index : index + 1]);
   const used = new Set([word?.index, archive?.index, ...taken]);
   const short = new Set(options.filter(({ rawName }) => rawName === "-c").map(({ index }) => index));
   const spelt = args.map((arg, index) =>

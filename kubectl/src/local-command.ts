@@ -111,7 +111,7 @@ async function runThrough(forward: PortForward, cluster: Cluster, task: LocalTas
     return await runDeclared(command, { ...input, ...defaults }, ioOf, connection.server);
   } catch (error) {
     // An earlier request may have changed something, and standard input cannot be read twice.
-    const isRepeatable = connection.requests() === 1 && !task.args.includes("-");
+    const isRepeatable = connection.requests() === 1 && !task.args.some((arg) => /^(--[a-z-]+=)?-$/.test(arg));
     if (!isRepeatable || !(error instanceof ArchiveError) || error.code !== "local-only") throw error;
     return { reason: `the archive does not allow this ${name} over its API` };
   }

@@ -78,10 +78,12 @@ const OWN_WORDS = [...Object.keys(CLUSTER_COMMANDS), ...INVITATION_WORDS, "impor
 const MIN_ARGUMENTS: Readonly<Record<string, number>> = { status: 0, upload: 2, revoke: 2, identity: 3 };
 
 /** `status` and `crawl` are commands of an archive too. */
-async function isClusterCommand(cluster: Cluster, { word, archive, rest }: CommandLine): Promise<boolean> {
+async function isClusterCommand(cluster: Cluster, { word, archive, rest, operands }: CommandLine): Promise<boolean> {
   if (word === "status") return archive === "";
   if (word !== "crawl" || rest.length === 0 || !/^[a-z][a-z\d-]*$/.test(archive))
     return Object.hasOwn(CLUSTER_COMMANDS, word);
+  // After a mistyped archive, the words of `crawl ARCHIVE stop ID` would be crawled as hosts.
+  if (/^(list|show|pause|resume|stop|repeat|retry|delete)$/.test(operands[0] ?? "")) return false;
   const named = await cluster.find("archivenode", archive).catch((error: unknown) => {
     if (!isOutOfReach(error)) throw error;
   });

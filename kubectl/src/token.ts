@@ -11,16 +11,19 @@ export interface Token {
 }
 
 /** In the order of the command line, and then from the access Secret. @throws {UserError} */
-export async function tokenFor(cluster: Cluster, { metadata }: KubeObject): Promise<Token> {
+export async function tokenFor(cluster: Cluster, { metadata, spec }: KubeObject): Promise<Token> {
   // biome-ignore lint/style/noProcessEnv: these are the only variables of the plugin
-  const { ARCHIVE_TOKEN: variable, ARCHIVE_TOKEN_FILE: named } = process.env;
+  const { ARCHIVE_SERVER: server, ARCHIVE_TOKEN, ARCHIVE_TOKEN_FILE } = process.env;
+  const { publicURL = "" } = (spec?.["endpoint"] ?? {}) as { readonly publicURL?: string };
+  // With ARCHIVE_SERVER, the variables hold the token of that server, which no other archive may get.
+  const [variable, named] = !server || isSameUrl(server, publicURL) ? [ARCHIVE_TOKEN, ARCHIVE_TOKEN_FILE] : [];
   if (cluster.tokenFile === undefined && variable) return { token: variable.trim(), isFromSecret: false };
   const file = cluster.tokenFile ?? named;
   if (file) return { token: (await contentOf(file)).trim(), isFromSecret: false };
   const secret = `${metadata.name}-access`;
   const { data } = await cluster.get("secret", secret).catch((error: unknown) => {
     if (!isOutOfReach(error)) throw error;
-    const message = `you may not read the Secret ${secret}: set ARCHIVE_TOKEN, or give --token-file FILE`;
+    const message = `you may not read the Secret ${secret}: ${server ? "" : "set ARCHIVE_TOKEN, or "}give --token-file FILE`;
     throw new UserError(message, { code: "forbidden" });
   });
   return {
@@ -29,6 +32,11 @@ export async function tokenFor(cluster: Cluster, { metadata }: KubeObject): Prom
       .trim(),
     isFromSecret: true,
   };
+}
+
+function isSameUrl(...urls: readonly [string, string]): boolean {
+  const [one, other] = urls.map((url) => (URL.canParse(url) ? new URL(url).href.replace(/\/+$/, "") : undefined));
+  return one !== undefined && one === other;
 }
 
 function contentOf(file: string): Promise<string> {

@@ -40,6 +40,7 @@ const NoteSchema = Type.Object({
     "copies-kept",
     "mirror-kept",
     "fewer-copies",
+    "needs-promises",
     "in-place-unserved",
     "peer-refused",
     "block-lifted",

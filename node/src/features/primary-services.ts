@@ -70,6 +70,7 @@ export const ON_REPLICA = {
   >(),
   /** Deletes a copy that enough peers keep. Returns those peers, or `undefined` if the collection lacks the file. */
   free: service<Sync["keeping"]["free"]>(),
+  freeableBytes: service<Sync["keeping"]["freeableBytes"]>(),
   freed: service<Sync["keeping"]["freed"]>(),
   identityExports: service<IdentityExports>(),
   invitations: service<Invitations>(),

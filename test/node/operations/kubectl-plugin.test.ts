@@ -112,6 +112,17 @@ test("failures have the exit codes and the JSON of the command line", async () =
   expect(await stopped.calls("exec")).toEqual([]);
 });
 
+test("a token for another server is not sent, and a mistyped archive is not crawled", async () => {
+  const spec = { endpoint: { publicURL: "https://archive.example/" } };
+  const env = (server: string) => ({ ARCHIVE_SERVER: server, ARCHIVE_TOKEN: "wrong" });
+  await using forOther = await pluginAt(node, { spec, env: env("https://other.example") });
+  await printed(forOther, "peer", "library", "list");
+  await using forThis = await pluginAt(node, { spec, env: env("https://archive.example") });
+  expect((await forThis.run("peer", "library", "list", "--json")).stderr).toContain("auth-required");
+  expect((await forOther.run("crawl", "libary", "stop", "abc")).exitCode).toBe(1);
+  expect(await forOther.calls("create")).toEqual([]);
+});
+
 test("invitations keep their short commands", async () => {
   await using plugin = await pluginAt(node, { forbidden: ["exec"] });
   const invitation = await printed(plugin, "invite", "--name", "town", "library");

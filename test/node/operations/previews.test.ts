@@ -89,8 +89,7 @@ test("every operation that takes something away has a preview", () => {
     .filter(([name, { summary }]) =>
       /\b(withdraw|delete|remove|revoke|block|leave|reset)\b/i.test(`${name} ${summary.split(" ")[0]}`),
     );
-  // An unused invitation and a list of seeds give nobody anything yet. `free` depends on promises that it must request.
-  expect(withoutPreview.map(([name]) => name).sort()).toEqual(["campaign-remove-seeds", "free", "peer-revoke"]);
+  expect(withoutPreview.map(([name]) => name)).toEqual([]);
   for (const name of ["collection-save", "collection-set", "mirror-consent", "withdrawal-request-decide"] as const)
     expect(OPERATIONS[name].preview, name).toBeDefined();
   for (const name of LOOKUPS) expect(OPERATIONS[name].audit, name).toBe("read-only");
@@ -164,6 +163,13 @@ test("a mirror does what the preview expects of it", async () => {
   await owner.place.ask("withdraw", { collection: "town", hash: second.sha256 });
   await holder.until("the file to be hidden", async () => !(await holder.shows("town", second.urls[0])));
   expect(effectsAt(holder, await preview("peer-remove", { nodeId: holder.id }))).toEqual(["closes town"]);
+  const { id } = await holder.untilPending("town", { kind: "deletions" });
+  const consent = await preview("mirror-consent", { name: "town", id }, holder);
+  expect(consent).toMatchObject({ files: 1, bytes: second.bytes.length, canUndo: false });
+  expect(await holder.stores(second)).toBe(true);
+  // The plugin then runs it in the pod.
+  const check = clientOf(holder).call("check-start", { collection: "town", url: page.address });
+  await expect(check).rejects.toMatchObject({ code: "local-only" });
 
   const narrowed = { name: "town", holders: [] };
   expect(effectsAt(holder, await preview("collection-save", narrowed))).toEqual(["closes town"]);
@@ -171,17 +177,38 @@ test("a mirror does what the preview expects of it", async () => {
   await holder.until("the mirror to close", async () => !(await holder.shows("town", urls[1])));
 });
 
+test("accepting a withdrawal request is announced as final, also for a file in the trash", async () => {
+  const file = sampleFile({ name: "requested", pages: 2 });
+  const input = { collection: "default", hash: file.sha256 };
+  for (const archive of [owner, holder]) await archive.upload("default", file);
+  await owner.place.ask("withdraw", { ...input, reason: "court", askPeers: true });
+  const received = async () => (await holder.place.ask("withdrawal-request-list", {}))[0];
+  const { request } = await holder.until("the request", received);
+  const decision = { peer: owner.id, id: request.id, decision: "accept" } as const;
+  const accepting = () => preview("withdrawal-request-decide", decision, holder);
+  expect(await accepting()).toMatchObject({ captures: 2, files: 1, canUndo: false });
+  await holder.place.ask("withdraw", { ...input, trash: true });
+  const notes = [{ code: "withdrawn-from", subject: "default" }, { code: "bytes-erased" }];
+  expect(await accepting()).toMatchObject({ notes, canUndo: false });
+  await holder.place.ask("withdrawal-request-decide", decision);
+  expect(await holder.place.ask("trash-list", {})).toEqual([]);
+});
+
 test("a dry run leaves the journal, the files and the audit log untouched", async () => {
   const { urls, sha256 } = await mirrored("dry");
   const { dataDir } = owner.place;
   await owner.place.ask("policy-add", { name: "all", suspend: true, schedule: "0 0 1 1 *" });
+  const creation = { name: "rescue", capacity: 0, invite: [holder.id] };
+  await owner.place.ask("campaign-create", { creation, seeds: ["https://rescue.invalid/"] });
+  const invitation = await owner.place.ask("peer-invite", {});
+  await owner.place.ask("policy-add", { name: "last", suspend: true, schedule: "0 0 1 1 *" });
   const files = dataFiles(dataDir);
   const state = async () => [
     await readFile(files.journal, "utf8"),
     await readdir(files.blobs, { recursive: true }),
     await owner.place.ask("audit-list", {}),
   ];
-  await owner.until("the audit entry", async () => (await readFile(files.journal, "utf8")).includes("save-policy"));
+  await owner.until("the audit entry", async () => (await readFile(files.journal, "utf8")).includes('"subject":"last'));
   const before = await state();
   vi.stubEnv("ARCHIVE_TOKEN", owner.node.token);
   onTestFinished(() => void vi.unstubAllEnvs());
@@ -196,6 +223,10 @@ test("a dry run leaves the journal, the files and the audit log untouched", asyn
       ["(dry): closes its mirror", "peer", "block", holder.id],
       ["can no longer connect", "peer", "remove", holder.id],
       ["This removes all.", "policy", "remove", "all"],
+      ["stops crawling", "campaign", "uninvite", "rescue", holder.id],
+      ["stops crawling", "campaign", "remove-seeds", "rescue", "rescue.invalid"],
+      ["stops crawling", "campaign", "delete", "rescue"],
+      ["This removes the invitation", "peer", "revoke", invitation.id],
     ]) {
       const { exitCode, stdout, stderr } = await run(...command, ...target, "--dry-run");
       expect([exitCode, stderr], command.join(" ")).toEqual([0, ""]);
@@ -205,6 +236,10 @@ test("a dry run leaves the journal, the files and the audit log untouched", asyn
     expect((await run("peer", "unblock", holder.id, ...target, "--dry-run")).exitCode).not.toBe(0);
   }
   await preview("collection-remove", { name: "dry" });
+  const freeing = await run("free", sha256, "--collection", "dry", "--data", dataDir, "--dry-run");
+  expect(freeing.stdout).toMatch(/This hides 3 captures.*promise to keep it/s);
+  const pausing = preview("campaign-change", { name: "rescue", command: { action: "pause" } });
+  await expect(pausing).rejects.toThrow("has no preview");
   await expect(preview("collection-add", { name: "new", access: "Public" })).rejects.toThrow("has no preview");
   expect(await state()).toEqual(before);
 });
@@ -221,6 +256,9 @@ test("a preview refuses what the change would refuse, and names only what the ca
     ["policy-remove", { name: "none" }],
     ["source-remove", { name: "none" }],
     ["watch-remove", { name: "none" }],
+    ["peer-revoke", { id: "0".repeat(16) }],
+    ["campaign-remove-seeds", { name: "none", seeds: ["a.invalid"] }],
+    ["campaign-leave", { name: "none" }],
   ] as const;
   for (const [name, input] of refused) {
     const real = await clientOf(owner)
@@ -278,5 +316,7 @@ test("forms ask before they take something away, and only then", async () => {
   expect(await user.send("/peers", "/peers/decide/review", { nodeId: owner.id, do: "block" })).toBe(400);
   expect(await (await holder.user()).send("/peers", "/mirror/remove/review", { name: "asked" })).toBe(200);
   expect((await holder.place.ask("mirror-show", { name: "asked" })).entry).toBeDefined();
-  expect((await user.get("/collection/delete?name=asked")).text).toContain("closes its mirror");
+  const { text } = await user.get("/collection/delete?name=asked");
+  expect(text).toContain("closes its mirror");
+  expect(text).toMatch(/can be undone[^<]*erase it at once instead, that cannot be undone/);
 });

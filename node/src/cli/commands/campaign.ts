@@ -164,6 +164,7 @@ export const COMMANDS: Commands = {
     },
   }),
   "campaign remove-seeds": archiveCommand({
+    hasPreview: true,
     description: "Removes seeds. The name of a site removes all its seeds. Captures stay in the archive.",
     operands: ["NAME", "[URL...]"],
     options: SEEDS,
@@ -201,6 +202,7 @@ export const COMMANDS: Commands = {
     },
   }),
   "campaign uninvite": archiveCommand({
+    hasPreview: true,
     description: "Ends the invitation of peers. Their unfinished sites go to the others.",
     operands: ["NAME", "PEER..."],
     run: async (input, io) => {

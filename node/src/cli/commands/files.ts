@@ -75,6 +75,7 @@ export const COMMANDS: Commands = {
     },
   }),
   free: archiveCommand({
+    hasPreview: true,
     description:
       "Deletes this node's copy of a file after enough trusted peers have proven that they have it and promised " +
       "to keep it. Needs a running node. A policy copies the file back only if it requires a number of copies " +

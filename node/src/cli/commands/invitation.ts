@@ -91,6 +91,7 @@ export const INVITATION_COMMANDS: Commands = {
     }),
   }),
   "peer revoke": archiveCommand({
+    hasPreview: true,
     description:
       "Revokes an invitation that has not been used. `ID` is from `peer invitations`, or the invitation itself.",
     operands: ["ID"],

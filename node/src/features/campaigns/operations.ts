@@ -15,7 +15,7 @@ import { NodeIdSchema } from "../../contract/documents.ts";
 import type { PartnerEffect } from "../../contract/effects.ts";
 import { COMMAND_BYTES } from "../../contract/member-api.ts";
 import { ControlError } from "../../operations/errors.ts";
-import type { Previewed } from "../../operations/operation.ts";
+import type { Call, Previewed } from "../../operations/operation.ts";
 import { operationsWith } from "../../operations/operation.ts";
 import { NoInput, NoResult } from "../../operations/setting-operations.ts";
 import { CampaignStatusSchema, OffersSchema } from "../../protocol/campaign-status.ts";
@@ -25,7 +25,8 @@ import { seedsText } from "./downloads.ts";
 import { visibleCampaigns } from "./listed.ts";
 import { authorizeChange, authorizedCreation, authorizeOptions, visibleCampaign } from "./permissions.ts";
 
-const operation = operationsWith<Pick<FeatureOptions, "access" | "campaigns" | "readers" | "federation">>();
+type Needs = Pick<FeatureOptions, "access" | "campaigns" | "readers" | "federation">;
+const operation = operationsWith<Needs>();
 
 /** A campaign has up to a million seeds, which are sorted and stored, or fetched from its owner. */
 const SEEDS_MS = 10 * 60_000;
@@ -61,6 +62,7 @@ function seedChange(method: "addSeeds" | "removeSeeds", summary: string) {
       authorizeChange(needs, name, "edit", caller);
       return needs.campaigns.service[method](name, seedsIn(seeds), author);
     },
+    ...(method === "removeSeeds" && { preview: seedRemovalEffects }),
   });
 }
 
@@ -166,6 +168,15 @@ export const CAMPAIGN_OPERATIONS = {
       await needs.campaigns.command(name, command, author);
       return null;
     },
+    preview: async (needs, { name, command: { action, peers = [] } }, { caller }) => {
+      authorizeChange(needs, name, action, caller);
+      if (action !== "uninvite") throw new ControlError("NO_PREVIEW", {});
+      const current = (id: string) => needs.federation.settings.currentId(id);
+      const invited = needs.campaigns.service.checkDeletion(name).map(current);
+      const leaving = invited.filter((id) => peers.map(current).includes(id));
+      if (leaving.length === 0) return { canUndo: true };
+      return { ...ending(needs, `these invitations to ${name}`, leaving, "stops-crawling"), canUndo: true };
+    },
   }),
   "campaign-delete": operation({
     ...CHANGING,
@@ -223,6 +234,12 @@ export const CAMPAIGN_OPERATIONS = {
     preview: async (needs, { name }) => ending(needs, name, [needs.campaigns.service.checkLeaving(name)], "reassigns"),
   }),
 };
+
+async function seedRemovalEffects(needs: Needs, { name }: { name: string }, { caller }: Call): Promise<Previewed> {
+  authorizeChange(needs, name, "edit", caller);
+  const invited = needs.campaigns.service.checkDeletion(name);
+  return { ...ending(needs, `the matching seeds of ${name}`, invited, "stops-crawling"), canUndo: true };
+}
 
 function ending(
   { federation }: Pick<FeatureOptions, "federation">,

@@ -2,7 +2,7 @@
 
 import Type from "typebox";
 import { requireRole } from "../../archive/access.ts";
-import type { Role } from "../../archive/caller.ts";
+import { hasRole, type Role } from "../../archive/caller.ts";
 import type { PageResources } from "../../archive/services/missing-resources.ts";
 import { localView } from "../../archive/services/view.ts";
 import { ControlError } from "../../operations/errors.ts";
@@ -27,6 +27,9 @@ const NEWEST = "99991231235959";
 
 /** A local user may also check the pages of mirrors. */
 function authorize({ access }: Needs, role: Role, collection: string, { caller, isLocal }: Call): void {
+  // With this code, `kubectl archive` runs the check in the pod.
+  if (!isLocal && role === "contributor" && access.isMirror(collection) && hasRole(caller, "administrator"))
+    throw new ControlError("LOCAL_ONLY", { field: undefined });
   if (!isLocal) access.requireRoleIn(caller, role, collection);
   else if (!access.has(collection)) throw new ControlError("COLLECTION_UNKNOWN", { collection });
 }

@@ -12,7 +12,13 @@ import { FreedRowSchema, freedRows } from "./freed-rows.ts";
 import { found, overseenSummaries } from "./oversight.ts";
 import { CopiesSchema, Cursor, FilesSchema, ReceiptSchema, StoredFilesCheck } from "./schemas.ts";
 
-const operation = operationsWith<Pick<FeatureOptions, "access" | "copies" | "free" | "freed" | "readers" | "verify">>();
+const operation =
+  operationsWith<
+    Pick<
+      FeatureOptions,
+      "access" | "copies" | "free" | "freeableBytes" | "freed" | "withdrawnPages" | "readers" | "verify"
+    >
+  >();
 
 const Collection = Type.Object({ collection: CollectionName });
 const File = Type.Object({ collection: CollectionName, hash: Hash });
@@ -126,6 +132,14 @@ export const COPY_OPERATIONS = {
       const holders = await free(collection, hash, signal);
       if (holders === undefined) throw new ControlError("FILE_UNKNOWN", { collection, hash });
       return holders;
+    },
+    preview: async ({ access, freeableBytes, withdrawnPages }, { collection, hash }, { caller, signal }) => {
+      const bytes = await freeableBytes(collection, hash, signal);
+      if (bytes === undefined) throw new ControlError("FILE_UNKNOWN", { collection, hash });
+      // Nobody here may know what a mirror hides, and the count includes captures under an embargo.
+      const isOwn = access.isManageable(caller, collection);
+      const loss = isOwn ? await withdrawnPages.previewLoss(collection, { file: hash }, signal) : {};
+      return { ...loss, files: 1, bytes, notes: [{ code: "needs-promises" }], canUndo: false };
     },
     audit: ({ collection, hash }) => ({ action: "free-copy", collection, subject: hash }),
   }),

@@ -5,6 +5,7 @@ import { readInvitation } from "../../federation/invitations/errors.ts";
 import type { Invitations, NewInvitation } from "../../federation/invitations/invitations.ts";
 import { InvitationRowSchema } from "../../federation/invitations/issued-invitations.ts";
 import { type HttpBinding, operationsWith } from "../../operations/operation.ts";
+import { entryRemoved } from "../../operations/preview.ts";
 import { NoInput } from "../../operations/setting-operations.ts";
 
 const operation = operationsWith<{ readonly invitations: Invitations }>();
@@ -79,6 +80,10 @@ export const INVITATION_OPERATIONS = {
     role: "administrator",
     whenStopped: "invitations",
     run: ({ invitations }, { id }, { author }) => invitations.issued.revoke(id, author),
+    preview: async ({ invitations }, { id }) =>
+      invitations.issued.revocable(id).revokedMs === undefined
+        ? entryRemoved(`the invitation ${id}`)
+        : { canUndo: false },
     audit: "by-service",
     http: { route: "DELETE /api/v1/invitations/:id", status: 204, isReleased: true },
   }),

@@ -39,12 +39,13 @@ function linesOf(effects: ShownEffects, language: Language) {
   const { captures, isCut, revisits, areRevisitsCut, files, notes } = effects;
   const [first, last] = [effects.first, effects.last].map((time) => time && FORMATS[language].day(time));
   const undo = effects.partners.some(({ effect }) => effect === "hides") ? t.needsConsent : t.canUndo;
+  const isTrashed = notes.some(({ code }) => code === "kept-in-trash");
   const facts = [
     (captures > 0 || isCut || notes.some(({ code }) => code === "future-captures")) && t.captures(captures, isCut),
     revisits > 0 ? t.revisits(revisits, areRevisitsCut) : areRevisitsCut && t.revisitsUnknown,
     files > 0 && t.files(files, effects.bytes),
     ...notes.map(({ code, subject = "" }) => (code in t.notes ? t.notes[code](subject) : `${code} ${subject}`)),
-    effects.canUndo ? undo : t.cannotUndo,
+    effects.canUndo ? `${undo}${isTrashed ? ` ${t.unlessErased}` : ""}` : t.cannotUndo,
   ];
   return {
     facts: takesAway(effects) ? facts.filter((fact) => fact !== false) : [t.nothing],

@@ -36,6 +36,8 @@ export const de: typeof en = {
     "mirror-kept": () =>
       "Die Dateien bleiben schreibgeschützt erhalten. Neue Einschränkungen des Eigentümers gelten weiterhin für sie.",
     "fewer-copies": () => "Kopien über die neue Anzahl hinaus können hier gelöscht werden.",
+    "needs-promises": () =>
+      "Gelöscht wird nur, wenn genügend vertrauenswürdige Archive ihre Kopie nachweisen und zusagen, sie zu behalten. Sie wurden noch nicht gefragt.",
     "in-place-unserved": () =>
       "Sie bleiben in der Quelle und sind wieder abrufbar, sobald Sie diese erneut hinzufügen.",
     "peer-refused": (name) => `${name} kann sich nicht mehr verbinden. Sitzungen und Übertragungen werden beendet.`,
@@ -58,6 +60,7 @@ export const de: typeof en = {
   },
   canUndo: "Das lässt sich rückgängig machen.",
   needsConsent: "Das lässt sich hier rückgängig machen. Spiegel zeigen es erst wieder, wenn dort zugestimmt wird.",
+  unlessErased: "Wenn Sie es stattdessen sofort endgültig löschen, lässt sich das nicht rückgängig machen.",
   cannotUndo: "Das lässt sich nicht rückgängig machen.",
   nothing: "Dadurch geht nichts verloren.",
   confirm: "Bestätigen",

@@ -25,6 +25,8 @@ const notes: Readonly<Record<EffectNote["code"], (subject: string) => string>> =
   "copies-kept": () => "What was copied or captured so far stays in this archive.",
   "mirror-kept": () => "The files stay, read-only. The owner's new restrictions still apply to them.",
   "fewer-copies": () => "Copies beyond the new numbers may be deleted here.",
+  "needs-promises": () =>
+    "It is deleted only if enough trusted peers prove that they have it and promise to keep it. They were not asked yet.",
   "in-place-unserved": () => "They stay at the source, and are served again when you add it again.",
   "peer-refused": (name) => `${name} can no longer connect. Its sessions and transfers end.`,
   "block-lifted": (name) => `The block of ${name} is lifted.`,
@@ -59,6 +61,7 @@ export const en = {
   } satisfies Record<PartnerEffect["effect"], string>,
   canUndo: "This can be undone.",
   needsConsent: "This can be undone here. Mirrors show it again only if their administrators consent.",
+  unlessErased: "If you erase it at once instead, that cannot be undone.",
   cannotUndo: "This cannot be undone.",
   nothing: "This takes nothing away.",
   confirm: "Confirm",

@@ -11,6 +11,7 @@ import { operationsWith, type Previewed } from "../../operations/operation.ts";
 import { NoInput, NoResult } from "../../operations/setting-operations.ts";
 import { SignedWithdrawalRequestSchema, WithdrawalResponseSchema } from "../../protocol/withdrawal-request.ts";
 import { type ContentNeeds, combined, fileEffects, pageEffects } from "../previews/content-effects.ts";
+import { ERASED_FROM_TRASH } from "../trash/deletions.ts";
 
 export interface WithdrawalRequestNeeds {
   readonly federation: Pick<FederationEditors, "names">;
@@ -70,11 +71,12 @@ export const WITHDRAWAL_REQUEST_OPERATIONS = {
       if (state !== "received" || input.decision !== "accept") return { canUndo: false };
       const all: Previewed[] = [];
       for (const name of await collectionsWith(request, needs.collectionList.all(), needs, signal)) {
-        const effects = await (request.file === undefined
-          ? pageEffects(needs, name, pageOf(request), signal)
-          : fileEffects(needs, name, request.file, signal));
-        if (effects !== undefined)
-          all.push({ ...effects, notes: [{ code: "withdrawn-from", subject: name }, ...(effects.notes ?? [])] });
+        // A collection that is listed without showing the file has it in the trash.
+        const effects =
+          request.file === undefined
+            ? await pageEffects(needs, name, pageOf(request), signal)
+            : ((await fileEffects(needs, name, request.file, signal)) ?? ERASED_FROM_TRASH);
+        all.push({ ...effects, notes: [{ code: "withdrawn-from", subject: name }, ...(effects.notes ?? [])] });
       }
       return combined(all);
     },

@@ -115,18 +115,24 @@ export class IssuedInvitations {
    */
   async revoke(id: string, author: string): Promise<InvitationRow> {
     const { services, changes, nowMs } = this.#parts;
-    const prefix = id.trim().toLowerCase();
     using _permit = await this.#lock.acquire();
-    const [stored, other] = services.invitationStore.all().filter((one) => one.id.startsWith(prefix));
-    if (stored === undefined || other !== undefined || prefix.length < MIN_PREFIX_CHARS) {
-      throw new InvitationError("NOT_FOUND", {});
-    }
-    if (stored.used !== undefined) throw new InvitationError("ALREADY_USED", { nodeId: stored.used.nodeId });
+    const stored = this.revocable(id);
     if (stored.revokedMs !== undefined) return this.#rowOf(stored);
     const invitation = { ...stored, revokedMs: nowMs() };
     await services.invitationStore.write({ invitation }, author);
     await changes.record(author, { action: "revoke-invitation", subject: subjectOf(stored) });
     return this.#rowOf(invitation);
+  }
+
+  /** Throws what `revoke` would throw. */
+  revocable(id: string): StoredInvitation {
+    const prefix = id.trim().toLowerCase();
+    const [stored, other] = this.#parts.services.invitationStore.all().filter((one) => one.id.startsWith(prefix));
+    if (stored === undefined || other !== undefined || prefix.length < MIN_PREFIX_CHARS) {
+      throw new InvitationError("NOT_FOUND", {});
+    }
+    if (stored.used !== undefined) throw new InvitationError("ALREADY_USED", { nodeId: stored.used.nodeId });
+    return stored;
   }
 
   /** @param inviteeNow - is called under the lock; returns `undefined` if the node must not be trusted */

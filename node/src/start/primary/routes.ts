@@ -78,6 +78,7 @@ export async function createListeners(node: WithFeatures, recovery: ReturnType<t
       crawls: node.crawls.service,
       federation: node.federation,
       free: sync.keeping.free.bind(sync.keeping),
+      freeableBytes: sync.keeping.freeableBytes.bind(sync.keeping),
       freed: sync.keeping.freed.bind(sync.keeping),
       handleCommand: (...command) => handleCommand(...command),
       identityExports: createExports({ ...node, collectionList: services.collectionList }),

@@ -149,15 +149,9 @@ export class CopyKeeping {
   ): Promise<readonly string[] | undefined> {
     const { archive, store, peers, isTrusted, random, nowMs } = this.#parts;
     const minCopies = maxCopies ?? this.#parts.minCopiesOf(collection);
-    const held = (await archive.holdings.holders(hash, signal)).find((one) => one.collection === collection);
-    if (held === undefined) return undefined;
-    const source = await archive.stored.sourceOf(hash);
-    if (source !== undefined) throw new CopyError("IN_PLACE", { hash, source });
+    const size = await this.freeableBytes(collection, hash, signal);
+    if (size === undefined) return undefined;
     const sources = this.#parts.sourcesOf(collection);
-    if (sources && (await store.call("originalsAmong", { collection, hashes: [hash] })).length > 0) {
-      throw new CopyError("HAS_ORIGINALS", { hash });
-    }
-    const { size } = held.blob;
     const parts = {
       promises: this.#promises,
       peers: () => shuffled(sources ?? peers(), random),
@@ -173,6 +167,20 @@ export class CopyKeeping {
       },
     };
     return freeCopy(parts, { hash, minCopies }, signal);
+  }
+
+  /** Throws what `free` throws before it asks peers. @returns `undefined` if the collection does not hold the file */
+  async freeableBytes(collection: string, hash: string, signal: AbortSignal): Promise<number | undefined> {
+    const { archive, store } = this.#parts;
+    const held = (await archive.holdings.holders(hash, signal)).find((one) => one.collection === collection);
+    if (held === undefined) return undefined;
+    const source = await archive.stored.sourceOf(hash);
+    if (source !== undefined) throw new CopyError("IN_PLACE", { hash, source });
+    const sources = this.#parts.sourcesOf(collection);
+    if (sources && (await store.call("originalsAmong", { collection, hashes: [hash] })).length > 0) {
+      throw new CopyError("HAS_ORIGINALS", { hash });
+    }
+    return held.blob.size;
   }
 
   /**
