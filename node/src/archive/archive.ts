@@ -5,7 +5,7 @@
  */
 
 import type { OriginService } from "./captures/captured-origins.ts";
-import type { CatalogBlob, DigestCounts } from "./catalog/blob-row.ts";
+import type { CatalogBlob } from "./catalog/blob-row.ts";
 import type { CaptureOfPeer, HeldFile, LocalCapture, SameName } from "./catalog/calls.ts";
 import type { FilesInput } from "./catalog/files-by-time.ts";
 import type { CatalogInventory } from "./catalog/inventory.ts";
@@ -53,7 +53,7 @@ import type { Trash } from "./trash/trash.ts";
 
 export type UploadOptions = Omit<IngestRequest, "onlySound" | "sameName">;
 
-export type { DigestCounts, WaczReceipt };
+export type { WaczReceipt };
 
 export type BlobState = "captured" | "searchable" | "failed";
 

@@ -17,7 +17,7 @@ export const AccessError = errorKind("AccessError", {
     `"${required}"${collection === undefined ? "" : ` in the collection "${collection}"`}: ask an administrator ` +
     "of the archive",
   /** Whole files of this collection require the token, because they may contain hidden captures. */
-  CONTENT_RESTRICTED: (_: { collection: string }) =>
+  CONTENT_RESTRICTED: (_details: { collection: string }) =>
     `the collection hides captures, which its files may hold: ${TOKEN_FIELD}`,
   COLLECTION_UNKNOWN: ({ collection }: { collection: string }) => `no collection "${collection}" here`,
   /** The collection is a mirror. */

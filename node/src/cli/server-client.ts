@@ -3,8 +3,9 @@ import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import { type IncomingMessage, type ProxyEnv, request as requestHttp } from "node:http";
 import { Agent, request as requestHttps } from "node:https";
+import { isIP } from "node:net";
 import { text } from "node:stream/consumers";
-import { type ConnectionOptions, checkServerIdentity } from "node:tls";
+import { type ConnectionOptions, checkServerIdentity, TLSSocket } from "node:tls";
 import { type Client, createClient } from "../client/client.ts";
 import type { Fetch } from "../client/connection.ts";
 import { parseBoolean } from "../contract/boolean-input.ts";
@@ -13,6 +14,8 @@ import type { Operations } from "../features/operations.ts";
 import { commandVariables, outgoingVariables } from "../platform/config/env.ts";
 import { badUsage } from "../platform/config/errors.ts";
 import { trustedAuthorities } from "../platform/outgoing/authorities.ts";
+import { isLocal, parseNoProxy } from "../platform/outgoing/no-proxy.ts";
+import { parseProxyUrl } from "../platform/outgoing/proxy-address.ts";
 import { readInputText } from "./input-file.ts";
 
 export interface Server {
@@ -36,14 +39,22 @@ export async function clientFor({ url, tokenFile, caFile, allowHttp, client }: S
     server: url,
     token: (await tokenOf(tokenFile)).trim(),
     allowHttp: allowHttp === true || parseBoolean(commandVariables().allowHttp ?? ""),
-    fetch: fetchWith(new Agent({ keepAlive: true, proxyEnv: proxyVariables(), ...(await trustIn(caFile)) })),
+    fetch: fetchWith(new Agent({ keepAlive: true, proxyEnv: proxyFor(url), ...(await trustIn(caFile)) })),
   });
 }
 
-/** A proxy would take a loopback address for its own. */
-function proxyVariables(): ProxyEnv {
+/** Reads the variables as the node does. Node's own parser ignores a URL without a scheme, and quotes passwords in errors. */
+function proxyFor(server: string): ProxyEnv {
   const { httpsProxy, noProxy } = outgoingVariables();
-  return { HTTPS_PROXY: httpsProxy, NO_PROXY: noProxy === "*" ? noProxy : `${noProxy},localhost,127.0.0.1,[::1]` };
+  const url = URL.parse(server);
+  if (httpsProxy === "" || url?.protocol !== "https:") return {};
+  const host = url.hostname.replace(/^\[|\]$/g, "");
+  const destination = { host, port: Number(url.port || 443), addresses: isIP(host) === 0 ? [] : [host] };
+  if (isLocal(destination) || parseNoProxy(noProxy)(destination)) return {};
+  const proxy = parseProxyUrl(httpsProxy);
+  if (proxy === undefined) throw badUsage("HTTPS_PROXY must be a URL such as http://HOST:PORT");
+  const [user = "", ...password] = proxy.userInfo?.split(":").map(encodeURIComponent) ?? [];
+  return { HTTPS_PROXY: Object.assign(new URL(proxy.origin), { username: user, password: password.join(":") }).href };
 }
 
 async function tokenOf(option: string | undefined): Promise<string> {
@@ -82,7 +93,8 @@ export function fetchWith(agent: Agent): Fetch {
     // Emitted when the request has been handed to an established connection.
     request.on("finish", () => request.socket?.setKeepAlive(true, PROBE_AFTER_MS));
     request.on("socket", (socket) => {
-      if (request.reusedSocket) clearTimeout(connecting);
+      // A tunnel through a proxy is complete before the request gets it.
+      if (request.reusedSocket || (socket instanceof TLSSocket && socket.authorized)) clearTimeout(connecting);
       else socket.once(isSecure ? "secureConnect" : "connect", () => clearTimeout(connecting));
     });
     request.on("error", () => undefined).end(body);

@@ -5,9 +5,9 @@ import { FullTextError } from "./index/errors.ts";
 export const SearchError = errorKind("SearchError", {
   /** The query is invalid; `hint` says what to change. */
   BAD_QUERY: ({ hint }: { hint: string }) => hint,
-  DEADLINE_EXCEEDED: (_: { afterMs: number }) => "try a narrower query",
+  DEADLINE_EXCEEDED: (_details: { afterMs: number }) => "try a narrower query",
   /** Too many searches at once. */
-  OVERLOADED: (_: { waiting: number }) => "too many searches at once: try again",
+  OVERLOADED: (_details: { waiting: number }) => "too many searches at once: try again",
 });
 export type SearchError<Code = string> = Extract<typeof SearchError.prototype, { code: Code }>;
 

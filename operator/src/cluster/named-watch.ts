@@ -9,6 +9,17 @@ import { aborted } from "@archivestream/kube-runtime/client/aborted.ts";
 import { type KubeObject, keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import type { Reflector } from "@archivestream/kube-runtime/runtime/reflector.ts";
 
+/** The part of the watch that readers of these objects use. */
+export interface NamedWatch {
+  /** Sets the objects in the node's namespace that trigger its reconcile, replacing the previous set. */
+  want(node: ObjectKey, ...names: readonly string[]): void;
+  forget(node: ObjectKey): void;
+  /** Last seen resource version; empty if the object does not exist or is not known yet. */
+  version(key: ObjectKey): string;
+  /** False while changes could be missed: the watch has not started, is disconnected, or is forbidden. */
+  isLive(namespace: string): boolean;
+}
+
 export interface NamedObjectWatchDeps {
   /** Creates a metadata reflector for one kind and namespace. Secrets are filtered by {@link WATCHED_SECRETS}. */
   readonly reflector: (namespace: string) => Reflector<KubeObject>;
@@ -37,8 +48,7 @@ interface NamespaceWatch {
   ended: Promise<void> | undefined;
 }
 
-/** The part of the watch that readers of these objects use. */
-export class NamedObjectWatch {
+export class NamedObjectWatch implements NamedWatch {
   readonly #deps: NamedObjectWatchDeps;
   readonly #namespaces = new Map<string, NamespaceWatch>();
   /** Joined object names by `namespace/name` of the node. */
@@ -49,7 +59,6 @@ export class NamedObjectWatch {
     this.#deps = deps;
   }
 
-  /** Sets the objects in the node's namespace that trigger its reconcile, replacing the previous set. */
   want(node: ObjectKey, ...names: readonly string[]): void {
     const wanted = names.toSorted().join(SEPARATOR);
     if ((this.#wantedBy.get(keyText(node)) ?? "") === wanted) return;
@@ -85,13 +94,11 @@ export class NamedObjectWatch {
     this.#namespaces.delete(node.namespace);
   }
 
-  /** Last seen resource version; empty if the object does not exist or is not known yet. */
   version({ namespace, name }: ObjectKey): string {
     const found = this.#namespaces.get(namespace)?.reflector.cache.get({ namespace, name });
     return found?.metadata.resourceVersion ?? "";
   }
 
-  /** False while changes could be missed: the watch has not started, is disconnected, or is forbidden. */
   isLive(namespace: string): boolean {
     const reflector = this.#namespaces.get(namespace)?.reflector;
     return reflector?.cache.hasSynced === true && reflector.state === "watching";

@@ -85,8 +85,8 @@ test("the archive's own certificate is trusted only with --ca-file, under any na
 
 test("HTTPS goes through HTTPS_PROXY, except to loopback", async () => {
   const asked: (string | undefined)[] = [];
-  const tunnels = createServer().on("connect", ({ url }, socket) => {
-    asked.push(url);
+  const tunnels = createServer().on("connect", ({ url, headers }, socket) => {
+    asked.push(url, headers["proxy-authorization"]);
     const onward = connect(Number(new URL(node.url).port), "127.0.0.1").on("error", () => socket.destroy());
     onTestFinished(() => void onward.destroy());
     socket.on("error", () => onward.destroy()).write("HTTP/1.1 200 OK\r\n\r\n");
@@ -94,13 +94,13 @@ test("HTTPS goes through HTTPS_PROXY, except to loopback", async () => {
   });
   onTestFinished(() => void tunnels.close());
   await once(tunnels.listen(0, "127.0.0.1"), "listening");
-  vi.stubEnv("https_proxy", `http://127.0.0.1:${(tunnels.address() as AddressInfo).port}`).stubEnv(
+  vi.stubEnv("https_proxy", `ann:p@ss:w@127.0.0.1:${(tunnels.address() as AddressInfo).port}`).stubEnv(
     "no_proxy",
     "a.test",
   );
   for (const url of ["https://archive.test", node.url])
     expect(await run("watch", "list", "--server", url, "--ca-file", node.caFile)).toMatchObject({ exitCode: 0 });
-  expect(asked).toEqual(["archive.test:443"]);
+  expect(asked).toEqual(["archive.test:443", `Basic ${btoa("ann:p@ss:w")}`]);
 });
 
 test("call runs any operation, and refuses a misspelt field in the same way everywhere", async () => {

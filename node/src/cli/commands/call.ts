@@ -1,4 +1,5 @@
 /** `archive-node call`: runs any operation by its name. */
+import type { TObject } from "typebox";
 import { badUsage } from "../../platform/config/errors.ts";
 import { archiveCommand } from "../archive-command.ts";
 import type { Commands } from "../declaration.ts";
@@ -21,7 +22,7 @@ export const COMMANDS: Commands = {
       const operation = operationNamed(name);
       if (operation === undefined) throw badUsage(`there is no operation "${name}"`);
       // The socket ignores unknown fields, because the commands of other releases may send some.
-      const unknown = unknownField(operation.input, input);
+      const unknown = unknownField(operation.input as TObject, input);
       if (unknown !== undefined) throw badUsage(`${unknown}: is unknown`);
       const result: unknown = await call(name as never, input as never);
       return show(result, JSON.stringify(result, undefined, 2));

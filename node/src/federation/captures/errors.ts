@@ -3,7 +3,7 @@ import { errorKind } from "../../contract/coded-error.ts";
 
 export const MementoError = errorKind("MementoError", {
   /** Too many captures of peers are being relayed. */
-  OVERLOADED: (_: { running: number }) => "too many pages are being read from other archives: try again",
+  OVERLOADED: (_details: { running: number }) => "too many pages are being read from other archives: try again",
   /** A holder stopped responding in the middle of a list. */
   HOLDER_FAILED: () => "an archive that keeps a part of this collection stopped responding: try again",
   /** The capture exceeds the size limit for relaying. */

@@ -4,7 +4,7 @@ import { errorKind } from "../../contract/coded-error.ts";
 export const CdxError = errorKind("CdxError", {
   /** `parameter` is invalid; `hint` describes the valid values. */
   BAD_QUERY: ({ parameter, hint }: { parameter: string; hint: string }) => `${parameter}: ${hint}`,
-  COLLECTION_UNKNOWN: (_: { collection: string }) => "no such collection",
+  COLLECTION_UNKNOWN: (_details: { collection: string }) => "no such collection",
 });
 export type CdxError<Code = string> = Extract<typeof CdxError.prototype, { code: Code }>;
 

@@ -17,7 +17,7 @@ export const OpenSearchError = errorKind("OpenSearchError", {
     `the index in OpenSearch is read-only (${reason}): free disk space or remove the block`,
   OVERLOADED: ({ reason }: Reason) => `OpenSearch is overloaded (${reason}): reduce its load or add nodes`,
   INDEX_MISSING: ({ reason }: Reason) => `the index is missing in OpenSearch (${reason}): the primary creates it again`,
-  TOO_MANY_CLAUSES: (_: Reason) =>
+  TOO_MANY_CLAUSES: (_details: Reason) =>
     "the query and the access rules have too many parts for OpenSearch: use fewer words and prefixes, or have indices.query.bool.max_clause_count raised",
   /** The number of copies of a shard must be a multiple of the number of zones. */
   UNBALANCED_ZONES: ({ zones }: { zones: number }) =>

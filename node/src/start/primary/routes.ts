@@ -116,5 +116,5 @@ type FeatureServices = {
   : never;
 
 function servicesOf(features: Features): FeatureServices {
-  return Object.assign({}, ...Object.values(features).map(({ services }) => services));
+  return Object.assign({}, ...Object.values(features).map(({ services }) => services)) as FeatureServices;
 }

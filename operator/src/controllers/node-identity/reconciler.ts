@@ -14,7 +14,7 @@ import { keyText, type ObjectKey } from "@archivestream/kube-runtime/client/obje
 import { awaitAll } from "@archivestream/kube-runtime/runtime/await-all.ts";
 import { DONE, type Reconciler, requeueAfter } from "@archivestream/kube-runtime/runtime/reconciler.ts";
 import { KEY_FILES, tokenProblem } from "@archivestream/node/contract";
-import type { NamedObjectWatch } from "../../cluster/named-watch.ts";
+import type { NamedWatch } from "../../cluster/named-watch.ts";
 import { childNames, podHost } from "../../cluster/names.ts";
 import type { IdentityFact } from "../../model/facts.ts";
 import { forbiddenMessage } from "../../model/kstatus.ts";
@@ -34,7 +34,7 @@ export interface NodeIdentityDeps {
   readonly archiveNodes: { get(key: ObjectKey): ArchiveNode | undefined };
   readonly secrets: SecretStore;
   /** Watch for Secrets without our label. */
-  readonly watch: NamedObjectWatch;
+  readonly watch: NamedWatch;
   /** The operator's CA; undefined until the leader has created or read it. */
   readonly authority: () => OperatorAuthority | undefined;
   /** Called with the CA that a node has instead of ours. @returns whether another operator keeps it there */

@@ -7,14 +7,14 @@ import { type ArchiveNode, SECRET_TYPES } from "@archivestream/crds";
 import { keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import type { SecretObject } from "@archivestream/kube-runtime/client/secret-object.ts";
 import { parseHash } from "@archivestream/node/contract";
-import type { NamedObjectWatch } from "../../cluster/named-watch.ts";
+import type { NamedWatch } from "../../cluster/named-watch.ts";
 import type { AllowedIds } from "../federation-content.ts";
 import { type NamedList, type ReadList, ReferencedLists } from "./referenced-lists.ts";
 import { type ReadSecret, storedTrust } from "./stored-document.ts";
 
 export interface AllowListsDeps {
   readonly read: ReadSecret;
-  readonly watch: NamedObjectWatch;
+  readonly watch: NamedWatch;
 }
 
 export class AllowLists {

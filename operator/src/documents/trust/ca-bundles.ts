@@ -4,7 +4,7 @@
  */
 import type { ArchiveNode } from "@archivestream/crds";
 import { keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
-import type { NamedObjectWatch } from "../../cluster/named-watch.ts";
+import type { NamedWatch } from "../../cluster/named-watch.ts";
 import type { Authorities } from "../../model/authorities.ts";
 import { parseCaBundle } from "./ca-bundle.ts";
 import { type NamedList, type ReadList, ReferencedLists } from "./referenced-lists.ts";
@@ -21,7 +21,7 @@ export interface BundleObject {
 
 export interface CaBundlesDeps {
   readonly read: (kind: BundleKind, key: ObjectKey, signal: AbortSignal) => Promise<BundleObject | undefined>;
-  readonly watches: Readonly<Record<BundleKind, NamedObjectWatch>>;
+  readonly watches: Readonly<Record<BundleKind, NamedWatch>>;
 }
 
 interface Reference {

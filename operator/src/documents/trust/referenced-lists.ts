@@ -8,7 +8,7 @@
  */
 import type { ArchiveNode } from "@archivestream/crds";
 import { keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
-import type { NamedObjectWatch } from "../../cluster/named-watch.ts";
+import type { NamedWatch } from "../../cluster/named-watch.ts";
 import type { SourceProblem } from "../../model/authorities.ts";
 
 export interface NamedList {
@@ -16,7 +16,7 @@ export interface NamedList {
   readonly id: string;
   /** The object that holds it. */
   readonly key: ObjectKey;
-  readonly watch: Pick<NamedObjectWatch, "version" | "isLive">;
+  readonly watch: Pick<NamedWatch, "version" | "isLive">;
   /** @param before - what this process read there last */
   readonly read: (signal: AbortSignal, before: ListState | undefined) => Promise<ReadList>;
 }

@@ -3,7 +3,7 @@ import { hash } from "node:crypto";
 import { gzipSync } from "node:zlib";
 import type { Crawl } from "@archivestream/crds";
 import type { ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
-import type { NamedObjectWatch } from "../../../cluster/named-watch.ts";
+import type { NamedWatch } from "../../../cluster/named-watch.ts";
 import type { CrawlRefusal } from "../../../model/crawl-placement.ts";
 import type { KeyedObject } from "../references/pod-references.ts";
 import { SecretFindings } from "../references/secret-findings.ts";
@@ -31,7 +31,7 @@ export class CrawlSeedLists {
   readonly #read: ReadConfigMap;
   readonly #findings: SecretFindings<CrawlSeeds>;
 
-  constructor(read: ReadConfigMap, watch: NamedObjectWatch) {
+  constructor(read: ReadConfigMap, watch: NamedWatch) {
     this.#read = read;
     this.#findings = new SecretFindings(watch);
   }

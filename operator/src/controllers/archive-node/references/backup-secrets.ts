@@ -7,7 +7,7 @@ import type { ArchiveNode } from "@archivestream/crds";
 import type { ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import type { SecretObject } from "@archivestream/kube-runtime/client/secret-object.ts";
 import { type CalledServer, calledServer } from "../../../cluster/called-server.ts";
-import type { NamedObjectWatch } from "../../../cluster/named-watch.ts";
+import type { NamedWatch } from "../../../cluster/named-watch.ts";
 import type { SourceProblem } from "../../../model/authorities.ts";
 import { LOGIN_KEYS, mayHaveRole, type Provider } from "./bucket-logins.ts";
 import { SecretFindings } from "./secret-findings.ts";
@@ -25,7 +25,7 @@ export interface BackupFinding {
 
 export interface BackupSecretsDeps {
   readonly read: (key: ObjectKey, signal: AbortSignal) => Promise<Pick<SecretObject, "data"> | undefined>;
-  readonly watch: NamedObjectWatch;
+  readonly watch: NamedWatch;
 }
 
 const LOCATION_KEYS = ["endpoint", "bucket"] as const;

@@ -7,7 +7,7 @@
 import { createHash } from "node:crypto";
 import { type ArchiveNode, INVITATION_KEY } from "@archivestream/crds";
 import type { ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
-import type { NamedObjectWatch } from "../../../cluster/named-watch.ts";
+import type { NamedWatch } from "../../../cluster/named-watch.ts";
 import type { SourceProblem } from "../../../model/authorities.ts";
 import { CA_FILE, MAX_CA_BYTES, OUTGOING_FOLDERS, PROXY_KEYS } from "../outgoing.ts";
 import {
@@ -34,7 +34,7 @@ export interface KeyedObject {
 
 export interface PodReferencesDeps {
   readonly read: (kind: Kind, key: ObjectKey, signal: AbortSignal) => Promise<KeyedObject | undefined>;
-  readonly watches: Readonly<Record<Kind, NamedObjectWatch>>;
+  readonly watches: Readonly<Record<Kind, NamedWatch>>;
 }
 
 interface Need {

@@ -7,7 +7,7 @@ import type { ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import type { SecretObject } from "@archivestream/kube-runtime/client/secret-object.ts";
 import { redisAddress } from "@archivestream/node/contract";
 import type { CalledServer } from "../../../cluster/called-server.ts";
-import type { NamedObjectWatch } from "../../../cluster/named-watch.ts";
+import type { NamedWatch } from "../../../cluster/named-watch.ts";
 import type { SourceProblem } from "../../../model/authorities.ts";
 import { SecretFindings } from "./secret-findings.ts";
 
@@ -32,7 +32,7 @@ export interface RedisFinding {
 
 export interface RedisSecretsDeps {
   readonly read: (key: ObjectKey, signal: AbortSignal) => Promise<Pick<SecretObject, "data"> | undefined>;
-  readonly watch: NamedObjectWatch;
+  readonly watch: NamedWatch;
 }
 
 export class RedisSecrets {

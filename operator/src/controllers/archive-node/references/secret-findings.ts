@@ -1,6 +1,6 @@
 /** Caches the findings from the Secrets that a node's spec references, and rereads them only when one has changed. */
 import { keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
-import type { NamedObjectWatch } from "../../../cluster/named-watch.ts";
+import type { NamedWatch } from "../../../cluster/named-watch.ts";
 
 interface Known<F> {
   /** Fingerprint of the spec and the Secrets' versions. */
@@ -9,11 +9,11 @@ interface Known<F> {
 }
 
 export class SecretFindings<F> {
-  readonly #watch: NamedObjectWatch;
+  readonly #watch: NamedWatch;
   /** By `namespace/name` of the node. */
   readonly #known = new Map<string, Known<F>>();
 
-  constructor(watch: NamedObjectWatch) {
+  constructor(watch: NamedWatch) {
     this.#watch = watch;
   }
 
