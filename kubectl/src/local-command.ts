@@ -55,7 +55,9 @@ async function offeredCommands(word?: string): Promise<Commands> {
 
 /** Without the options that name an archive. */
 function asInPlugin(commands: Commands): Commands {
-  return Object.fromEntries(Object.entries(commands).map(([name, { hasTarget: _hasTarget, ...command }]) => [name, command]));
+  return Object.fromEntries(
+    Object.entries(commands).map(([name, { hasTarget: _hasTarget, ...command }]) => [name, command]),
+  );
 }
 
 function inPluginSpelling(text: string): string {

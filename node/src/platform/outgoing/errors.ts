@@ -172,7 +172,8 @@ export const HandshakeError = errorKind("HandshakeError", {
   UNPROVEN_KEY: () => "this node admits only peers that prove their key; handshake with a record and a proof",
   BAD_PROOF: ({ reason }: { reason: string; challenge: string }) =>
     `${reason}; begin the handshake again, on one connection`,
-  CHALLENGE_EXPIRED: (_details: { challenge: string }) => "the challenge is older than a minute; begin the handshake again",
+  CHALLENGE_EXPIRED: (_details: { challenge: string }) =>
+    "the challenge is older than a minute; begin the handshake again",
   VERSION_UNSUPPORTED: ({ versions }: { versions: readonly string[] }) => `this node speaks ${versions.join(", ")}`,
   RATE_LIMITED: (_details: { retryAfterMs: number }) => "too many handshakes; wait as long as Retry-After says",
 });
