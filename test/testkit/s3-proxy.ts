@@ -9,8 +9,8 @@ export interface S3Proxy extends AsyncDisposable {
   readonly requests: readonly string[];
   /** Those that got no response because of `fault`. */
   readonly held: readonly string[];
-  /** `hang`: no response at all. `reject`: 503 `SlowDown`. */
-  fault: (request: string) => "hang" | "reject" | undefined;
+  /** `hang`: no response at all. `mute`: the same, but the service has carried it out. `reject`: 503 `SlowDown`. */
+  fault: (request: string) => "hang" | "mute" | "reject" | undefined;
   /** Ends the faults, and cuts the held requests so that their senders retry. */
   release(): void;
 }
@@ -27,14 +27,17 @@ export async function s3Proxy(service: string): Promise<S3Proxy> {
     const line = `${method} ${decodeURIComponent(path ?? "")}`;
     requests.push(line);
     const fault = proxy.fault(line);
-    if (fault !== undefined) request.resume();
-    if (fault === "hang") {
+    const hold = (): void => {
       held.push(line);
       hanging.add(response);
-    } else if (fault === "reject") response.writeHead(503, { "content-type": "application/xml" }).end(SLOW_DOWN);
+    };
+    if (fault === "hang" || fault === "reject") request.resume();
+    if (fault === "hang") hold();
+    else if (fault === "reject") response.writeHead(503, { "content-type": "application/xml" }).end(SLOW_DOWN);
     else {
       const passed = send({ hostname, port, method, path, headers }, (answer) => {
-        answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers));
+        if (fault === "mute") answer.resume().on("end", hold);
+        else answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers));
       });
       request.pipe(passed.on("error", () => response.destroy()));
     }

@@ -3,14 +3,16 @@
  *
  * @module-tag system
  */
-import { cp, rm } from "node:fs/promises";
+import { cp, readFile, rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { restrictionsKey, secretsKey } from "../../../node/src/buckets/backup/bucket-layout.ts";
+import { fileKey, restrictionsKey, secretsKey } from "../../../node/src/buckets/backup/bucket-layout.ts";
 import { RETURNED_EDITS_PATH } from "../../../node/src/contract/primary-assignment.ts";
 import { logIn } from "../../testkit/logged-in.ts";
 import { type OperatedMember, operatedArchive } from "../../testkit/operated-archive.ts";
 import { peersOf } from "../../testkit/running-node.ts";
 import { type S3Bucket, s3Bucket } from "../../testkit/s3-bucket.ts";
+import { type S3Proxy, s3Proxy } from "../../testkit/s3-proxy.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
@@ -32,11 +34,11 @@ function newArchive(members: number, restores = true) {
 }
 
 /** @returns the key of the object with the restrictions, once it has the block */
-async function block({ place }: OperatedMember): Promise<string> {
-  await place.ask("peer-block", { nodeId: BLOCKED });
+async function block({ place }: OperatedMember, nodeId = BLOCKED): Promise<string> {
+  await place.ask("peer-block", { nodeId });
   const [newest] = await place.ask("backup-list", {});
   const key = restrictionsKey(place.node.nodeId, newest?.backup ?? "");
-  await waitUntil("the block in the bucket", async () => (await s3.get(key)).includes(BLOCKED), SOON);
+  await waitUntil("the block in the bucket", async () => (await s3.get(key)).includes(nodeId), SOON);
   return key;
 }
 
@@ -106,6 +108,193 @@ test("a collection that an archive deletes after it has lost its volume keeps it
   const collections = await member.place.ask("collection-list", {});
   expect(collections.find(({ key }) => key === "news")?.value.access).toBe("Private");
   expect((await restored.content(kept.sha256, "news")).status).toBe(200);
+});
+
+const addNews = ({ place }: OperatedMember) => place.ask("collection-add", { name: "news", access: "Public" });
+const backUpUncontinued = ({ place }: OperatedMember) => expect(place.command("backup")).rejects.toThrow("--supersede");
+
+/** Backs up a file in the collection "news", loses the volume, and adds that collection again. */
+async function lostNews(member: OperatedMember) {
+  const first = await member.start();
+  await addNews(member);
+  await first.upload(kept.bytes, "news");
+  await member.place.command("backup");
+  await loseVolume(member);
+  const api = await member.start();
+  await addNews(member);
+  return api;
+}
+
+async function startRestoring({ place, start }: OperatedMember) {
+  const path = `${place.dataDir}.json`;
+  const config = JSON.parse(await readFile(path, "utf8")) as object;
+  await writeFile(path, JSON.stringify({ ...config, restoreFrom: s3.secrets.all }));
+  return start();
+}
+
+async function expectClosedNews({ place }: OperatedMember): Promise<void> {
+  const collections = await place.ask("collection-list", {});
+  expect(collections.find(({ key }) => key === "news")?.value.access).toBe("Private");
+}
+
+test.each([
+  { trash: false, isLive: false },
+  { trash: true, isLive: true },
+])("a deletion in the backups of a lost volume only closes the collection: %j", async ({ trash, isLive }) => {
+  await using archive = await newArchive(1, false);
+  const [member] = archive.members as [OperatedMember];
+  const { place } = member;
+  const api = await lostNews(member);
+  await backUpUncontinued(member);
+  await place.ask("collection-remove", { name: "news", trash });
+  await api.upload(later.bytes);
+  await block(member);
+  if (isLive) await backUpUncontinued(member);
+  await loseVolume(member);
+  const restored = await (isLive ? member.start() : startRestoring(member));
+  if (isLive) await place.command("restore");
+  await expectClosedNews(member);
+  expect((await restored.content(kept.sha256, "news")).status).toBe(200);
+
+  await place.ask("collection-set", { name: "news", access: "Public", embargoSeconds: 0 });
+  await place.kill();
+  expect(await (await member.start()).cdx(kept.urls[0] ?? "", "news")).toHaveLength(1);
+});
+
+test("a deletion on the empty volume that a restore fills only closes the collection", async () => {
+  await using archive = await newArchive(1, false);
+  const [member] = archive.members as [OperatedMember];
+  await lostNews(member);
+  await member.place.ask("collection-remove", { name: "news" });
+  await member.place.kill();
+  const restored = await startRestoring(member);
+  await expectClosedNews(member);
+  expect((await restored.content(kept.sha256, "news")).status).toBe(200);
+});
+
+test("a collection that a lost archive had in the trash gets its files once it is out, and stays out", async () => {
+  await using archive = await newArchive(1, false);
+  const [member] = archive.members as [OperatedMember];
+  const { place } = member;
+  await (await lostNews(member)).upload(later.bytes);
+  await place.ask("collection-remove", { name: "news", trash: true });
+  await block(member);
+  await expect.soft(place.command("restore")).rejects.toThrow("is in the trash: take it out");
+  await place.ask("trash-restore-collection", { collection: "news" });
+  await place.command("restore");
+  await block(member, DELETED);
+  await place.kill();
+  await member.start();
+  await block(member, JUST_DELETED);
+  await loseVolume(member);
+  const restored = await startRestoring(member);
+  expect(await place.ask("trash-list", {})).toEqual([]);
+  expect((await restored.content(kept.sha256, "news")).status).toBe(200);
+});
+
+test("the restrictions that were added to a backup outlast later backups of a lost volume", async () => {
+  const [address = ""] = kept.urls;
+  await using archive = await newArchive(1, false);
+  const [member] = archive.members as [OperatedMember];
+  const first = await member.start();
+  await first.upload(kept.bytes);
+  await member.place.command("backup");
+  await first.send("POST", "/api/v1/collections/default/withdrawn-pages", { address, reason: "personal data" });
+  await block(member);
+  await loseVolume(member);
+  await member.start();
+  await backUpUncontinued(member);
+  await member.place.kill();
+  const api = await member.start();
+  await api.upload(kept.bytes);
+  await member.place.command("backup");
+  expect.soft([await isBlocked(member), await api.cdx(address)]).toEqual([true, []]);
+
+  // With a new identity, it gets them only by a restore.
+  await block(member, DELETED);
+  await member.place.kill();
+  await using successor = await newArchive(1, false);
+  const [next] = successor.members as [OperatedMember];
+  const nextApi = await next.start();
+  await nextApi.upload(kept.bytes);
+  await nextApi.send("POST", "/api/v1/collections/default/withdrawn-pages", { address, reason: "personal data" });
+  await next.place.ask("peer-block", { nodeId: BLOCKED });
+  await backUpUncontinued(next);
+  await next.place.ask("peer-block", { nodeId: DELETED });
+  await next.place.command("backup");
+});
+
+async function proxied(): Promise<S3Proxy> {
+  const proxy = await s3Proxy(s3.endpoint);
+  await writeFile(join(s3.secrets.all, "endpoint"), proxy.endpoint);
+  return proxy;
+}
+
+/** Starts a backup that hangs when it sends the file `later`. */
+async function hangingBackup({ place }: OperatedMember, proxy: S3Proxy): Promise<void> {
+  proxy.fault = (request) => (request.includes(later.sha256) ? "hang" : undefined);
+  await place.ask("backup-start", {});
+  await waitUntil("the backup to hang", () => proxy.held.length > 0, SOON);
+}
+
+test("a backup has the files that enter or leave the trash while it runs", async () => {
+  await using proxy = await proxied();
+  await using archive = await newArchive(1);
+  const [member] = archive.members as [OperatedMember];
+  const { place } = member;
+  const api = await member.start();
+  for (const { bytes } of [kept, withdrawn]) await api.upload(bytes);
+  await place.ask("withdraw", { collection: "default", hash: kept.sha256, trash: true });
+  await place.command("backup");
+  await api.upload(later.bytes);
+  await hangingBackup(member, proxy);
+  await place.ask("trash-restore-file", { collection: "default", hash: kept.sha256 });
+  await place.ask("withdraw", { collection: "default", hash: withdrawn.sha256, trash: true });
+  proxy.release();
+  await waitUntil("the backup", async () => (await place.ask("backup-status", {})).ended === 2, SOON);
+  expect(await s3.get(fileKey(place.node.nodeId, kept.sha256))).toEqual(kept.bytes);
+  await loseVolume(member);
+  expect(await (await member.start()).hashes()).toEqual([kept.sha256, later.sha256]);
+  expect(await place.ask("trash-list", {})).toMatchObject([{ hash: withdrawn.sha256 }]);
+});
+
+test("a backup that is cancelled after the bucket has stored it gets the later restrictions", async () => {
+  await using proxy = await proxied();
+  await using archive = await newArchive(1);
+  const [member] = archive.members as [OperatedMember];
+  const { place } = member;
+  const api = await member.start();
+  await api.upload(kept.bytes);
+  await place.command("backup");
+  await api.upload(later.bytes);
+  await hangingBackup(member, proxy);
+  await block(member);
+  proxy.release();
+  proxy.fault = (request) => (/^PUT .*journal\.ndjson/.test(request) ? "mute" : undefined);
+  await waitUntil("the journal in the bucket", () => proxy.held.length > 0, SOON);
+  expect(await place.ask("backup-cancel", {})).toEqual({ wasRunning: true });
+  const [newest] = await place.ask("backup-list", {});
+  expect(newest?.files).toBe(2);
+  const key = restrictionsKey(place.node.nodeId, newest?.backup ?? "");
+  await waitUntil("the block in that backup", async () => (await s3.get(key)).includes(BLOCKED), {
+    deadlineMs: 20_000,
+  });
+});
+
+test("a restore that waits for a backup can be cancelled, unless the operator has requested it", async () => {
+  await using proxy = await proxied();
+  await using archive = await newArchive(1);
+  const [member] = archive.members as [OperatedMember];
+  const { place } = member;
+  await (await member.start()).upload(later.bytes);
+  await hangingBackup(member, proxy);
+  await place.ask("restore-start", {});
+  await place.command("restore", "cancel");
+  const isCancelled = async () => (await place.ask("restore-status", {}))?.message === "the restore was cancelled";
+  await waitUntil("the restore to end", isCancelled, { deadlineMs: 20_000 });
+  await archive.publish({ requests: { restore: { request: "incident" } } });
+  await member.until("the requested restore", ({ restore }) => restore?.state === "Running");
+  await expect(place.command("restore", "cancel")).rejects.toThrow("requested in spec.backup.restore");
 });
 
 test("a restored primary still recovers the later files from its replica", async () => {

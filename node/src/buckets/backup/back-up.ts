@@ -3,7 +3,6 @@
  * hash and never change, so each is sent once. Keys and the access token are excluded.
  */
 
-import { stat } from "node:fs/promises";
 import { Readable } from "node:stream";
 import type { StoredFiles } from "../../archive/archive.ts";
 import { FULL_ACCESS } from "../../archive/bucket/access.ts";
@@ -61,7 +60,7 @@ interface MadeBackup extends Omissions {
 
 interface Sending extends BackupParts {
   readonly bucket: Bucket;
-  /** Length of the journal when the backup began. */
+  /** Length of the journal when the backup began. Every file that it listed then was on the volume. */
   readonly end: number;
   /** The secrets at that time. */
   readonly sealed: readonly SealedSecret[];
@@ -73,16 +72,14 @@ export async function backUp(parts: BackupParts, signal: AbortSignal): Promise<M
   const { place, own, collections, supersede, onFindings } = parts;
   const archive = own.nodeId;
   await using bucket = await openBucketOfSecret(place.destination, FULL_ACCESS);
-  // Read first, because every file that the journal lists at this point is on the volume.
-  const end = (await stat(parts.journal)).size;
+  const compared = await compareWithBucket(bucket, parts, signal);
   const sealed = await parts.secrets.all();
-  const compared = await compareWithBucket(bucket, { ...parts, end }, signal);
   onFindings(await findingsOf(compared, archive));
   await addSummaries(bucket, compared, archive, signal);
   const { backups, predecessors, firstBackup } = compared.history;
   const at = nameOf(parts.at, backups.at(-1)?.at);
   const uncontinued = compared.uncontinued.filter((backup) => !supersede.includes(backup.at));
-  const { lastUnchecked } = compared;
+  const { lastUnchecked, end } = compared;
   const origin = {
     name: own.name,
     ...(own.namespace === undefined ? {} : { namespace: own.namespace }),

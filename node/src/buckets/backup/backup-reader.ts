@@ -1,5 +1,5 @@
 /** Reads the backups that one listing of a bucket found. Each summary is read at most once. */
-import type { Readable } from "node:stream";
+import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import type { Bucket } from "../../archive/bucket/bucket.ts";
 import { BucketError } from "../../archive/bucket/errors.ts";
@@ -39,6 +39,15 @@ export async function readBackups(bucket: Pick<Bucket, "list" | "read">, signal:
     summary: async (backup) => (await stored(backup)) ?? computed(backup),
     origin: async (backup) => (await stored(backup))?.origin,
   };
+}
+
+/** The journal of a backup, followed by the restrictions that were made after it. */
+export function withRestrictions(reader: BackupReader, backup: StoredBackup): Readable {
+  async function* chunks(): AsyncGenerator<Buffer, void> {
+    yield* reader.journal(backup) as AsyncIterable<Buffer>;
+    yield Buffer.from(await reader.restrictions(backup));
+  }
+  return Readable.from(chunks(), { objectMode: false });
 }
 
 /** For an object that a running archive may replace at any time. */

@@ -286,9 +286,14 @@ class ScheduledBackups implements Backups {
       destination: place.destination,
       ownIds: this.#parts.ownIds,
     });
-    await this.#restrictions.update(signal);
-    this.#noteRestrictions(undefined);
+    if (await this.#restrictions.update(signal)) this.#noteRestrictions(undefined);
+    else this.#followNewestBackup();
   }
+
+  readonly #followNewestBackup = (): void => {
+    this.#restrictions = undefined;
+    this.#restrictionUpdates.runNow();
+  };
 
   async #attempt(run: Parameters<typeof attempt>[1], signal: AbortSignal): Promise<Outcome> {
     this.#checking?.abort();
@@ -312,19 +317,18 @@ class ScheduledBackups implements Backups {
       this.#metrics.sent(bytes);
     };
     const onFindings = (findings: BucketFindings) => this.#bucket.record(findings);
-    const onComplete = (): void => {
-      this.#restrictions = undefined;
-      this.#restrictionUpdates.runNow();
-    };
     const cancel = new AbortController();
-    const run = { ...this.#inspected, at: begun, supersede, sent, onFindings, onComplete };
+    const run = { ...this.#inspected, at: begun, supersede, sent, onFindings, onComplete: this.#followNewestBackup };
     this.#running = { progress, cancel, outcome: this.#attempt(run, AbortSignal.any([signal, cancel.signal])) };
     const outcome = await this.#running.outcome;
     this.#running = undefined;
     if (signal.aborted) return undefined;
     this.#last = reportAfter(this.#last, { begun, request }, outcome);
-    // The key may have been revoked since the last check.
-    if (outcome.result === "Failed") this.#bucket.expire();
+    if (outcome.result === "Failed") {
+      // The key may have been revoked since the last check, and the bucket may have stored the backup all the same.
+      this.#bucket.expire();
+      this.#followNewestBackup();
+    }
     this.#ended += 1;
     this.#publish();
     const { available } = this.status();

@@ -3,11 +3,14 @@
  * by content, because a restore or a promotion adds the same files with other lines.
  */
 import type { Readable } from "node:stream";
-import type { Edit } from "../../archive/catalog/journal.ts";
-import { editKey, finalState, parsedLines } from "../../archive/catalog/journal-state.ts";
+import type { Edit, JournalEntry } from "../../archive/catalog/journal.ts";
+import { editKey, finalState, type JournalState, parsedLines } from "../../archive/catalog/journal-state.ts";
 import { keyOf } from "../../archive/catalog/superseded-lines.ts";
 import { editStateOf } from "../../archive/edits/edit-states.ts";
+import { withoutTrash } from "../../archive/trash/trashed-files.ts";
 import { withoutFreeing } from "../../archive/withdrawals/freed-copies.ts";
+import { type BackupReader, withRestrictions } from "./backup-reader.ts";
+import type { StoredBackup } from "./bucket-layout.ts";
 
 /** All files and withdrawals that a journal ever had. */
 export type KnownFacts = ReadonlySet<string>;
@@ -26,11 +29,24 @@ export async function knownFacts(journal: Readable): Promise<KnownFacts> {
   return facts;
 }
 
-/** The files and withdrawals that are in effect at the end of a journal. */
-export async function finalFacts(journal: Readable): Promise<readonly string[]> {
-  const { files, withdrawals, edits } = withoutFreeing(await finalState(journal));
+/** The files of a backup, and the withdrawals and blocks that are in effect at its end or were added to it. */
+export async function finalFacts(reader: BackupReader, backup: StoredBackup): Promise<readonly string[]> {
+  const state = await finalState(reader.journal(backup));
+  const facts = [...state.files.keys(), ...restrictionFacts(state)];
+  if (backup.restrictions === undefined) return facts;
+  // Not the files that these lines name: the backup may lack their bytes.
+  return [...facts, ...restrictionFacts(await finalState(withRestrictions(reader, backup)))];
+}
+
+function restrictionFacts(state: JournalState): readonly string[] {
+  const { withdrawals, edits } = withoutFreeing(state);
   const values = [...edits.values()].filter((edit) => isFact(edit) && edit.value !== null);
-  return [...files.keys(), ...[...withdrawals.keys()].map(withdrawalFact), ...values.map(editKey)];
+  return [...[...withdrawals.keys()].map(withdrawalFact), ...values.map(editKey)];
+}
+
+/** The collections of those files that a journal never had. Whoever deleted one there did not mean these files. */
+export function collectionsOfUnknown(files: ReadonlyMap<string, JournalEntry>, known: KnownFacts): ReadonlySet<string> {
+  return new Set([...files].flatMap(([key, { collection }]) => (known.has(key) ? [] : withoutTrash(collection))));
 }
 
 export function continues(known: KnownFacts, earlier: readonly string[]): boolean {

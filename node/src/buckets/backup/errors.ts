@@ -21,6 +21,8 @@ export const BackupError = errorKind("BackupError", {
   LESS_RESTRICTED: ({ collection, rules }: { collection: string; rules: CollectionRules }) =>
     `the collection "${collection}" is less restricted than in the backup: configure it as strictly until it is restored (${rulesText(rules)})`,
   RESTORE_RUNNING: () => "another restore is running: wait until it has ended",
+  RESTORE_REQUESTED: () =>
+    "the running restore was requested in spec.backup.restore, and cannot be cancelled: wait until it has ended",
   NO_SOURCE: () => "no bucket to restore from: set `backup` in the configuration, or use --from",
   /** A file in the backup does not have its original content. */
   NOT_AS_STORED: ({ key }: { key: string }) =>

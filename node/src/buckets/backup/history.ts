@@ -130,7 +130,7 @@ async function compareJournals(
   const heads: StoredBackup[] = [];
   const later: KnownFacts[] = [];
   for (const backup of candidates.toReversed()) {
-    const facts = later.length === 0 ? [] : await finalFacts(reader.journal(backup));
+    const facts = later.length === 0 ? [] : await finalFacts(reader, backup);
     if (later.some((known) => continues(known, facts))) continue;
     heads.unshift(backup);
     const hasEarlier = backup !== candidates[0];
@@ -139,15 +139,14 @@ async function compareJournals(
   return heads;
 }
 
-/** @param known - of the archive's journal */
-export async function uncontinuedBackups(
+/** @returns a function that finds the heads which a journal does not continue */
+export async function readHeads(
   reader: BackupReader,
   { heads }: History,
-  known: KnownFacts,
-): Promise<readonly StoredBackup[]> {
-  const found: StoredBackup[] = [];
-  for (const head of heads) if (!continues(known, await finalFacts(reader.journal(head)))) found.push(head);
-  return found;
+): Promise<(known: KnownFacts) => readonly StoredBackup[]> {
+  const read: { readonly head: StoredBackup; readonly facts: readonly string[] }[] = [];
+  for (const head of heads) read.push({ head, facts: await finalFacts(reader, head) });
+  return (known) => read.flatMap(({ head, facts }) => (continues(known, facts) ? [] : head));
 }
 
 /**

@@ -15,7 +15,7 @@ import { type BackupReader, readBackups } from "./backup-reader.ts";
 import { probeKey, type StoredBackup } from "./bucket-layout.ts";
 import { knownFacts } from "./continuity.ts";
 import { BackupError } from "./errors.ts";
-import { type ArchiveIdentity, type History, lastUncheckedBackup, readHistory, uncontinuedBackups } from "./history.ts";
+import { type ArchiveIdentity, type History, lastUncheckedBackup, readHeads, readHistory } from "./history.ts";
 import { journalUpTo } from "./journal-lines.ts";
 import { selectBackup } from "./select-backup.ts";
 
@@ -45,24 +45,27 @@ export interface Comparison {
   readonly history: History;
   readonly uncontinued: readonly StoredBackup[];
   readonly lastUnchecked: string | undefined;
+  /** Length of the journal that was compared. */
+  readonly end: number;
 }
 
-/** @param end - length of the part of the journal that counts; absent: all of it */
 export async function compareWithBucket(
   bucket: Bucket,
-  { own, journal, end }: Omit<Inspected, "place"> & { readonly end?: number },
+  { own, journal }: Inspected,
   signal: AbortSignal,
 ): Promise<Comparison> {
   const reader = await readBackups(bucket, signal);
   const history = await readHistory(reader, own);
-  const found = { reader, history, lastUnchecked: await lastUncheckedBackup(reader, history) };
-  if (history.heads.length === 0) return { ...found, uncontinued: [] };
-  const known = await knownFacts(journalUpTo(journal, end ?? (await stat(journal)).size));
-  return { ...found, uncontinued: await uncontinuedBackups(reader, history, known) };
+  const lastUnchecked = await lastUncheckedBackup(reader, history);
+  const uncontinuedBy = await readHeads(reader, history);
+  // Only now, because the archive keeps adding restrictions to the newest backup.
+  const end = (await stat(journal)).size;
+  const uncontinued = history.heads.length === 0 ? [] : uncontinuedBy(await knownFacts(journalUpTo(journal, end)));
+  return { reader, history, lastUnchecked, uncontinued, end };
 }
 
 export async function findingsOf(
-  { reader, uncontinued, lastUnchecked }: Omit<Comparison, "history">,
+  { reader, uncontinued, lastUnchecked }: Omit<Comparison, "history" | "end">,
   nodeId: string,
 ): Promise<BucketFindings> {
   const own = reader.backups.filter(({ archive }) => archive === nodeId);

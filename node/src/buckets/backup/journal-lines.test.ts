@@ -1,6 +1,10 @@
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
 import { Readable } from "node:stream";
+import { text } from "node:stream/consumers";
 import { expect, test } from "vitest";
-import { heldFiles, namesFiles } from "./journal-lines.ts";
+import { tempDir } from "../../../../test/testkit/temp-dir.ts";
+import { heldFiles, journalOfBackup, namesFiles } from "./journal-lines.ts";
 
 const first = "a".repeat(64);
 const second = "b".repeat(64);
@@ -17,6 +21,18 @@ test("files are found whatever characters their names have, and wherever the jou
       [second, 7],
     ]);
   }
+});
+
+test("of the lines written during a backup, it has withdrawals and moves, but no new files", async () => {
+  const time = "2026-12-01T00:00:00Z";
+  const added = (collection: string, hash = first) =>
+    `${JSON.stringify({ collection, hash, size: 7, receivedAt: time })}\n`;
+  const withdrawn = (collection: string) => `${JSON.stringify({ collection, hash: first, withdrawnAt: time })}\n`;
+  const moves = added("withdrawn.web") + withdrawn("web") + added("web") + withdrawn("withdrawn.web");
+  await using folder = await tempDir("journal");
+  const path = join(folder.path, "journal.ndjson");
+  await writeFile(path, added("web") + added("web", second) + added("other") + moves + withdrawn("web") + added("web"));
+  expect(await text(journalOfBackup(path, added("web").length))).toBe(added("web") + moves + withdrawn("web"));
 });
 
 test("an archive with nothing but edits has no files to restore", async () => {

@@ -1,10 +1,13 @@
 /**
- * Reads the journal of the archive or of a backup: which files are stored, and which were withdrawn during a backup.
+ * Reads the journal of the archive or of a backup: which files are stored, and which were withdrawn or moved during a backup.
  */
 import { createReadStream } from "node:fs";
 import { Readable } from "node:stream";
 import { type Edit, parseLine } from "../../archive/catalog/journal.ts";
-import { linesOf, parsedLines } from "../../archive/catalog/journal-state.ts";
+import { finalState, linesOf, parsedLines } from "../../archive/catalog/journal-state.ts";
+import { keyOf } from "../../archive/catalog/superseded-lines.ts";
+import { quarantineOf } from "../../archive/collections/mirror-states.ts";
+import { trashOf, withoutTrash } from "../../archive/trash/trashed-files.ts";
 
 interface Held {
   readonly size: number;
@@ -56,12 +59,24 @@ export function journalUpTo(journal: string, end: number): Readable {
 }
 
 /**
- * The journal up to a position, followed by only the later withdrawals: those files may have been deleted before they
- * were copied.
+ * The journal up to a position, followed by the later withdrawals: those files may have been deleted before they were
+ * copied. A move into or out of the trash or a mirror's quarantine ends with a withdrawal, so its entry follows, too.
  */
 export async function* journalOfBackup(journal: string, end: number): AsyncGenerator<Buffer, void> {
+  const held = new Set((await finalState(journalUpTo(journal, end))).files.keys());
   yield* journalUpTo(journal, end) as AsyncIterable<Buffer>;
   for await (const line of linesOf(createReadStream(journal, { start: end }))) {
-    if (parseLine(line).withdrawal !== undefined) yield Buffer.from(`${line}\n`);
+    const { entry, withdrawal } = parseLine(line);
+    const isMove = entry && placesOf(entry.collection).some((collection) => held.has(keyOf({ ...entry, collection })));
+    if (isMove) held.add(keyOf(entry));
+    else if (withdrawal === undefined) continue;
+    else held.delete(keyOf(withdrawal));
+    yield Buffer.from(`${line}\n`);
   }
+}
+
+/** The names under which a collection holds files, given one of them. */
+function placesOf(name: string): readonly string[] {
+  const collection = name.startsWith(quarantineOf("")) ? name.slice(quarantineOf("").length) : withoutTrash(name);
+  return [collection, trashOf(collection), quarantineOf(collection)];
 }

@@ -2,15 +2,17 @@
  * Finds the restrictions that other backups of an archive have and a selected one lacks, so that restoring it publishes
  * nothing that was withdrawn later, and trusts nobody who was removed.
  */
-import { Readable } from "node:stream";
+import type { Readable } from "node:stream";
 import type { Edit, JournalEntry, Withdrawal } from "../../archive/catalog/journal.ts";
 import { editKey, type ParsedLine, parsedLines } from "../../archive/catalog/journal-state.ts";
 import { keyOf } from "../../archive/catalog/superseded-lines.ts";
 import { RESTRICTING_KINDS, restrictedEdits } from "../../archive/edits/merge-edits.ts";
 import { isRestoration, isTrash, withoutTrash } from "../../archive/trash/trashed-files.ts";
 import { freedKey, isFreeing } from "../../archive/withdrawals/freed-copies.ts";
-import type { BackupReader } from "./backup-reader.ts";
+import { type BackupReader, withRestrictions } from "./backup-reader.ts";
 import type { StoredBackup } from "./bucket-layout.ts";
+import { collectionsOfUnknown, type KnownFacts } from "./continuity.ts";
+import { closedInsteadOfDeleted } from "./required-rules.ts";
 import type { SelectedBackup } from "./select-backup.ts";
 
 export interface LaterRestrictions {
@@ -20,15 +22,15 @@ export interface LaterRestrictions {
   readonly edits: readonly Edit[];
 }
 
-type JournalReader = Pick<BackupReader, "journal" | "restrictions">;
-
 interface Restrictions {
   /** The withdrawals, entries of the trash and values that are in effect. */
   readonly current: readonly ParsedLine[];
   /** Lines of those that a later line replaced. */
   readonly lifted: readonly string[];
   /** By `keyOf`. */
-  readonly held: ReadonlySet<string>;
+  readonly held: ReadonlyMap<string, JournalEntry>;
+  /** Includes all files that it ever had. */
+  readonly known: KnownFacts;
 }
 
 /** The backups that may know something that the selected one does not, oldest first. */
@@ -36,16 +38,24 @@ export function laterBackups({ backup, history: { backups, heads } }: SelectedBa
   return backups.filter((one) => one !== backup && (one.at > backup.at || heads.includes(one)));
 }
 
-/** Only a journal that contains a restriction can lift it: that of a volume that was rolled back still lists the file. */
-export async function laterRestrictions(reader: JournalReader, selected: SelectedBackup): Promise<LaterRestrictions> {
+/**
+ * Only a journal that contains a restriction can lift it: that of a volume that was rolled back still lists the file.
+ * And only one that knows the files of a collection can delete it: that of a lost volume closes it instead.
+ */
+export async function laterRestrictions(reader: BackupReader, selected: SelectedBackup): Promise<LaterRestrictions> {
   const others = [...(selected.backup.restrictions === undefined ? [] : [selected.backup]), ...laterBackups(selected)];
   if (others.length === 0) return { withdrawals: "", edits: [] };
   const own = await restrictionsIn(reader.journal(selected.backup));
   const settled = new Set([...own.current.map(textOf), ...own.lifted]);
   const lines = new Map<string, ParsedLine>();
   for (const backup of others) {
-    const found = await restrictionsIn(Readable.from(withRestrictions(reader, backup), { objectMode: false }));
-    for (const line of found.current) lines.set(textOf(line), line);
+    const found = await restrictionsIn(withRestrictions(reader, backup));
+    const spared = collectionsOfUnknown(own.held, found.known);
+    for (const line of found.current) {
+      const edit = line.edit && closedInsteadOfDeleted(line.edit, spared);
+      // If several backups have a deletion, one that knows the files is enough.
+      if (edit === line.edit || !lines.has(textOf(line))) lines.set(textOf(line), { ...line, edit });
+    }
     for (const text of found.lifted) settled.add(text);
   }
   const unseen = [...lines].flatMap(([text, line]) => (settled.has(text) ? [] : line));
@@ -57,29 +67,24 @@ export async function laterRestrictions(reader: JournalReader, selected: Selecte
 }
 
 /** Keeps the bytes of a file that was moved to the trash later, if the backup has them. */
-function trashLines(entry: JournalEntry, held: ReadonlySet<string>): readonly (JournalEntry | Withdrawal)[] {
+function trashLines(entry: JournalEntry, held: Restrictions["held"]): readonly (JournalEntry | Withdrawal)[] {
   const { collection, hash, receivedAt } = entry;
   // The entry of an earlier deletion would expire too soon.
   if (held.has(keyOf(entry))) return [{ collection, hash, withdrawnAt: receivedAt }, entry];
   return held.has(keyOf({ ...entry, collection: withoutTrash(collection) })) ? [entry] : [];
 }
 
-async function* withRestrictions(reader: JournalReader, backup: StoredBackup): AsyncGenerator<Buffer, void> {
-  yield* reader.journal(backup) as AsyncIterable<Buffer>;
-  yield Buffer.from(await reader.restrictions(backup));
-}
-
 async function restrictionsIn(journal: Readable): Promise<Restrictions> {
   const current = new Map<string, ParsedLine>();
   const lifted = new Set<string>();
-  const held = new Set<string>();
+  const held = new Map<string, JournalEntry>();
   for await (const line of parsedLines(journal)) {
     const subject = subjectOf(line);
     if (subject === undefined) continue;
     const before = current.get(subject);
     if (before !== undefined) lifted.add(textOf(before));
     if (line.entry === undefined) held.delete(subject);
-    else held.add(subject);
+    else held.set(subject, line.entry);
     if (line.entry === undefined || isTrash(line.entry.collection)) current.set(subject, line);
     else current.delete(subject);
   }
@@ -90,7 +95,12 @@ async function restrictionsIn(journal: Readable): Promise<Restrictions> {
   const freed = new Set(freeings.map(({ key }) => key));
   const isPermanent = ({ withdrawal }: ParsedLine) =>
     withdrawal === undefined || !(freed.has(freedKey(withdrawal)) || isRestoration(withdrawal, held));
-  return { current: lines.filter(isPermanent), lifted: [...lifted], held };
+  return {
+    current: lines.filter(isPermanent),
+    lifted: [...lifted],
+    held,
+    known: new Set([...held.keys(), ...current.keys()]),
+  };
 }
 
 function editsOf(lines: readonly ParsedLine[]): readonly Edit[] {

@@ -1,6 +1,6 @@
 import { Readable } from "node:stream";
 import { expect, test } from "vitest";
-import { fileKey, journalKey } from "./bucket-layout.ts";
+import { fileKey, journalKey, restrictionsKey } from "./bucket-layout.ts";
 import { oldBackups, type Retention, removeOldBackups } from "./remove-old.ts";
 
 const DAYS = [1, 2, 3, 4].map((day) => ({ at: `2026-12-0${day}T00:00:00Z` }));
@@ -34,10 +34,12 @@ async function leftOf(
     keep: { copies: 1 },
     nowMs: Date.parse(at),
   },
+  restrictionsOfFirst = "",
 ) {
   const files = [LOST, FIRST, LATER].map((hash) => [fileKey(NODE, hash), ""] as const);
   const backups = journals.map((text, day) => [journalKey(NODE, `2026-12-0${day + 1}T00:00:00Z`), text] as const);
   const objects = new Map([...files, ...backups]);
+  if (restrictionsOfFirst !== "") objects.set(restrictionsKey(NODE, "2026-12-01T00:00:00Z"), restrictionsOfFirst);
   const bucket = {
     list: async function* (beginning: string) {
       const keys = [...objects.keys()].filter((key) => key.startsWith(beginning));
@@ -67,6 +69,14 @@ test.each([
   const { backups, files } = await leftOf([journalOf(FIRST, LOST), next, next]);
   expect(backups).toEqual([1, 3]);
   expect(files).toContain(LOST);
+});
+
+test("a backup is kept until the newest has the withdrawals that were added to it", async () => {
+  const withdrawn = `${JSON.stringify({ collection: "default", hash: FIRST, withdrawnAt: "2026-12-02T00:00:00Z" })}\n`;
+  const left = async (newest: string) =>
+    (await leftOf([journalOf(FIRST), newest], undefined, undefined, journalOf(LATER) + withdrawn)).backups;
+  expect(await left(journalOf(FIRST))).toEqual([1, 2]);
+  expect(await left(journalOf(FIRST) + withdrawn)).toEqual([2]);
 });
 
 test("nothing is deleted if the listing lacks the new backup", async () => {

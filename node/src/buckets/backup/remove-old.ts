@@ -6,7 +6,8 @@
 
 import type { Bucket } from "../../archive/bucket/bucket.ts";
 import type { BackupConfig } from "../../contract/config-schema.ts";
-import { filesFolder, journalKey, type StoredBackup, storedBackups } from "./bucket-layout.ts";
+import { type BackupReader, readBackups } from "./backup-reader.ts";
+import { filesFolder, journalKey, type StoredBackup } from "./bucket-layout.ts";
 import { continues, finalFacts, knownFacts } from "./continuity.ts";
 import { heldFiles } from "./journal-lines.ts";
 
@@ -39,11 +40,12 @@ export async function removeOldBackups(
   { bucket, archive, keep, at, nowMs }: Removal,
   signal: AbortSignal,
 ): Promise<void> {
-  const backups = (await storedBackups(bucket, signal)).filter((one) => one.archive === archive);
+  const reader = await readBackups(bucket, signal);
+  const backups = reader.backups.filter((one) => one.archive === archive);
   const newest = backups.at(-1);
   // Without the new backup in the list, the files that only it needs would be unknown.
   if (newest?.at !== at) return;
-  const old = new Set(await continued(oldBackups(backups, keep, nowMs), newest, bucket, signal));
+  const old = new Set(await continued(oldBackups(backups, keep, nowMs), newest, reader));
   if (old.size === 0) return;
   for (const key of [...old].flatMap(keysOf)) await bucket.delete(key, signal);
   const needed = new Set<string>();
@@ -66,12 +68,11 @@ function keysOf({ archive, at, journal, restrictions, secrets, summary }: Stored
 async function continued(
   backups: readonly StoredBackup[],
   newest: StoredBackup,
-  bucket: Pick<Bucket, "read">,
-  signal: AbortSignal,
+  reader: BackupReader,
 ): Promise<readonly StoredBackup[]> {
   if (backups.length === 0) return [];
-  const known = await knownFacts(bucket.read(newest.journal, signal));
+  const known = await knownFacts(reader.journal(newest));
   const found: StoredBackup[] = [];
-  for (const one of backups) if (continues(known, await finalFacts(bucket.read(one.journal, signal)))) found.push(one);
+  for (const one of backups) if (continues(known, await finalFacts(reader, one))) found.push(one);
   return found;
 }

@@ -150,7 +150,7 @@ async function prepare(
   for (const collection of new Set(missing.map((entry) => entry.collection))) {
     const name = withoutTrash(collection);
     const mismatch = mismatched.has(name) ? mismatchMessage(name) : undefined;
-    refusals.set(collection, mismatch ?? (await prepareCollection(parts, name, required)));
+    refusals.set(collection, mismatch ?? (await prepareCollection(parts, name, required, [...edits, ...laterEdits])));
   }
   return {
     missing,

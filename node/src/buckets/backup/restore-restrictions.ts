@@ -13,6 +13,7 @@ import { kindsWhere } from "../../archive/edits/edit-states.ts";
 import { restrictedEdits } from "../../archive/edits/merge-edits.ts";
 import { trashOf } from "../../archive/trash/trashed-files.ts";
 import { isFreed, withoutFreeing } from "../../archive/withdrawals/freed-copies.ts";
+import { trashedIn } from "../../contract/collection-rules.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { knownFacts, withdrawalFact } from "./continuity.ts";
 import { BackupError } from "./errors.ts";
@@ -64,7 +65,7 @@ export async function restoreSettings(
   const isAdded = (edit: Edit) =>
     isUnseen(edit) && addedKinds.has(edit.kind) && edit.value !== null && !keys.has(editKey(edit));
   const added = restored.filter(isAdded).map(withoutDeletion);
-  const unseen = [...restored, ...later].filter(isUnseen).map(withoutDeletion);
+  const unseen = [...restored, ...later].filter(isUnseen).map(withoutDeletion).filter(isUnseen);
   const changes = [...added, ...restrictedEdits([...own, ...added], unseen)];
   // Only the last value of each, so that no collection is open in between.
   const values = new Map(changes.map((edit) => [editKey(edit), edit]));
@@ -144,15 +145,21 @@ async function lostWithdrawals(
 /**
  * Makes a collection as strict as it was in the backup, before files are added to it.
  *
+ * @param edits - of the backup and of later ones
  * @returns why no files may be added; `undefined` if they may
  */
 export async function prepareCollection(
   { services: { collectionList } }: RestoreTarget,
   name: string,
   required: readonly CollectionConfig[],
+  edits: readonly Edit[],
 ): Promise<string | undefined> {
-  // `restoreSettings` has added the restrictions to those that it gets back.
-  if (collectionList.isTrashed(name)) return undefined;
+  if (collectionList.isTrashed(name)) {
+    // `restoreSettings` has added the restrictions to those that it gets back.
+    if (edits.some(({ key, value }) => key === name && trashedIn(value) !== undefined)) return undefined;
+    // The files would be erased with it, although nobody has deleted them.
+    return `the collection "${name}" is in the trash: take it out and restore again`;
+  }
   const current = collectionList.allAsWritten().find((collection) => collection.name === name);
   if (collectionList.deleted().includes(name)) return `the collection "${name}" was deleted, so it is not restored`;
   if (current === undefined) return `the archive has no collection "${name}": add it and restore again`;

@@ -12,7 +12,7 @@ import type { Bucket, StoredObject } from "../../archive/bucket/bucket.ts";
 import { copyConcurrently } from "../../archive/bucket/copy-concurrently.ts";
 import { openBucketOfSecret } from "../../archive/bucket/open-bucket.ts";
 import { optionalSetting } from "../../archive/bucket/secret-files.ts";
-import type { Edit } from "../../archive/catalog/journal.ts";
+import { type Edit, parseLine } from "../../archive/catalog/journal.ts";
 import { type JournalPosition, journalPosition } from "../../archive/catalog/journal-page.ts";
 import { editKey, finalState } from "../../archive/catalog/journal-state.ts";
 import { RESTRICTING_KINDS, restrictedEdits } from "../../archive/edits/merge-edits.ts";
@@ -30,11 +30,12 @@ import { syncFolder } from "../../platform/files/folder-sync.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { type BackupReader, readBackups } from "./backup-reader.ts";
 import { filesFolder } from "./bucket-layout.ts";
+import { collectionsOfUnknown } from "./continuity.ts";
 import { BackupError } from "./errors.ts";
 import { editsIn, heldFiles, namesFiles } from "./journal-lines.ts";
 import { laterBackups, laterRestrictions } from "./later-restrictions.ts";
 import { recordMissingFiles } from "./missing-files.ts";
-import { madeCollections, neededRules, requiredRules } from "./required-rules.ts";
+import { closedInsteadOfDeleted, madeCollections, neededRules, requiredRules } from "./required-rules.ts";
 import { recordRestoredBackup } from "./restored-backup.ts";
 import { restoredSecrets } from "./restored-secrets.ts";
 import { type SelectedBackup, selectBackup } from "./select-backup.ts";
@@ -106,7 +107,7 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
   await blobs.stop();
   await recordMissingFiles(dataDir, [...missing.keys()]);
   await appendFile(draft, defaultRulesLine(edits, required));
-  await keepOwnValues(dataDir, draft, [...later, ...required.map(rulesEdit)]);
+  await keepOwnValues(dataDir, draft, [...later, ...required.map(rulesEdit)], collectionsOfUnknown(files, new Set()));
   await restoreSecrets(parts, reader, selected);
   await writeDurably(dataFiles(dataDir).restoredRestrictions, deferred);
   // The backup may be older than the use of an invitation.
@@ -184,14 +185,25 @@ function rulesEdit({ name, ...rules }: CollectionConfig): Edit {
  * Settings made before the restore take precedence over those in the backup, unless they are less strict.
  *
  * @param later - of later backups, and of the former configuration
+ * @param spared - collections that the archive cannot have meant to delete, because it never had a file
  */
-async function keepOwnValues(dataDir: string, draft: string, later: readonly Edit[]): Promise<void> {
+async function keepOwnValues(
+  dataDir: string,
+  draft: string,
+  later: readonly Edit[],
+  spared: ReadonlySet<string>,
+): Promise<void> {
   const { journal, catalog } = dataFiles(dataDir);
   const edits = () => editsIn(createReadStream(draft), RESTRICTING_KINDS);
   const restored = new Map((await edits()).map((edit) => [editKey(edit), edit]));
-  const own = (await readIfExists(journal)) ?? "";
   // Without a line that a crash left incomplete.
-  await appendFile(draft, own.slice(0, own.lastIndexOf("\n") + 1));
+  const own = ((await readIfExists(journal)) ?? "").split("\n").slice(0, -1);
+  const withoutDeletion = (line: string): string => {
+    const { edit } = parseLine(line);
+    const kept = edit && closedInsteadOfDeleted(edit, spared);
+    return `${kept === edit ? line : JSON.stringify(kept)}\n`;
+  };
+  await appendFile(draft, own.map(withoutDeletion).join(""));
   const stricter = restrictedEdits(await edits(), [...restored.values(), ...later]);
   await appendFile(draft, stricter.map((edit) => `${JSON.stringify(edit)}\n`).join(""), { flush: true });
   // Its values came from a different journal.

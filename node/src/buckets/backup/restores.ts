@@ -10,6 +10,7 @@ import type { NodeConfig } from "../../contract/config-schema.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
+import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { background } from "../../platform/scheduling/background.ts";
 import { BackupError } from "./errors.ts";
@@ -88,8 +89,14 @@ export class Restores implements Component {
     this.#wake.abort();
   }
 
-  /** Ends the restore that `begin` started. The files that it has added stay. @returns false if none runs */
+  /**
+   * Ends the restore that `begin` started. The files that it has added stay.
+   *
+   * @returns false if none runs
+   * @throws {BackupError} `RESTORE_REQUESTED`
+   */
   cancel(): boolean {
+    if (this.#requested?.state === "Running") throw new BackupError("RESTORE_REQUESTED", {});
     this.#cancel.abort(new DOMException("the restore was cancelled", "AbortError"));
     return this.#manual?.state === "Running";
   }
@@ -163,7 +170,7 @@ export class Restores implements Component {
     try {
       const folder = from ?? config.backup?.destination;
       if (folder === undefined) throw new BackupError("NO_SOURCE", {});
-      await backupEnded();
+      await unlessAborted(backupEnded(), signal);
       const { restoreMissing } = await import("./restore-missing.ts");
       const { journal } = dataFiles(config.dataDir);
       const own = { nodeId: nodeId(), name: config.name, namespace: config.namespace };

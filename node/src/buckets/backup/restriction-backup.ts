@@ -15,11 +15,10 @@ import { quarantineOf } from "../../archive/collections/mirror-states.ts";
 import { editStateOf } from "../../archive/edits/edit-states.ts";
 import { mayRestrict } from "../../archive/edits/merge-edits.ts";
 import { isTrash } from "../../archive/trash/trashed-files.ts";
-import { CLOSED_RULES } from "../../contract/collection-rules.ts";
 import { COLLECTIONS } from "../../contract/settings/collections.ts";
 import { readBackups, readCurrent } from "./backup-reader.ts";
-import { restrictionsKey, type StoredBackup } from "./bucket-layout.ts";
-import { knownFacts } from "./continuity.ts";
+import { restrictionsKey, type StoredBackup, storedBackups } from "./bucket-layout.ts";
+import { collectionsOfUnknown, knownFacts } from "./continuity.ts";
 import { namesFiles } from "./journal-lines.ts";
 import { closedInsteadOfDeleted } from "./required-rules.ts";
 
@@ -33,7 +32,8 @@ interface Parts {
 }
 
 /**
- * The lines that were added to the archive's newest backup; `undefined` if the archive has lost its volume since.
+ * The lines that were added to the archive's newest backup, and to those before the loss of its volume if it was made
+ * while the archive was empty. `undefined` if the archive is still empty.
  *
  * @throws {BucketError} {PeerError}
  */
@@ -43,11 +43,19 @@ export async function storedRestrictions(
 ): Promise<string | undefined> {
   await using bucket = await openBucketOfSecret(destination, FULL_ACCESS);
   const reader = await readBackups(bucket, signal);
-  const backup = newestOwnBackup(reader.backups, ownIds());
-  if (backup === undefined) return "";
-  // A lost volume has to stay empty, or neither a restore nor a read replica could fill it.
-  const isLost = !(await namesFiles(createReadStream(journal))) && (await namesFiles(reader.journal(backup)));
-  return isLost ? undefined : await reader.restrictions(backup);
+  const newest = newestOwnBackup(reader.backups, ownIds());
+  if (newest === undefined) return "";
+  const lost = (await namesFiles(reader.journal(newest))) ? [] : ((await reader.origin(newest))?.uncontinued ?? []);
+  const isLost = ({ archive, at }: StoredBackup) =>
+    ownIds().includes(archive) && lost.some((one) => one.archive === archive && one.at === at);
+  const isEmpty = !(await namesFiles(createReadStream(journal)));
+  let lines = "";
+  for (const backup of [...reader.backups.filter(isLost), newest]) {
+    // A lost volume has to stay empty, or neither a restore nor a read replica could fill it.
+    if (isEmpty && (await namesFiles(reader.journal(backup)))) return undefined;
+    lines += await reader.restrictions(backup);
+  }
+  return lines;
 }
 
 /** For one backup. Create another when the archive has made the next. */
@@ -65,39 +73,48 @@ export class RestrictionBackup {
     this.#parts = parts;
   }
 
-  /** Sends what is new. Calls must not overlap. @throws {BucketError} {PeerError} */
-  async update(signal: AbortSignal): Promise<void> {
-    if (this.#backup === null) return;
+  /**
+   * Sends what is new. Calls must not overlap.
+   *
+   * @returns false if the archive turns out to have a newer backup
+   * @throws {BucketError} {PeerError}
+   */
+  async update(signal: AbortSignal): Promise<boolean> {
+    if (this.#backup === null) return true;
     await this.#readJournal();
-    if (this.#unsent.length === 0) return;
+    if (this.#unsent.length === 0) return true;
     this.#backup ??= await this.#compare(signal);
     const backup = this.#backup;
     const waiting = waitingRemovals(this.#unsent, Date.now());
-    if (backup === null || waiting.size === this.#unsent.length) return;
+    if (backup === null || waiting.size === this.#unsent.length) return true;
     await using bucket = await openBucketOfSecret(this.#parts.destination, FULL_ACCESS);
+    // The bucket may complete a backup after the archive has given it up.
+    const newest = newestOwnBackup(await storedBackups(bucket, signal), this.#parts.ownIds());
+    if (newest?.journal.key !== backup.journal.key) return false;
     const due = await this.#sparingUnknownFiles(
       this.#unsent.filter((line) => !waiting.has(line)),
       () => bucket.read(backup.journal, signal),
     );
     const key = restrictionsKey(backup.archive, backup.at);
     // Read each time, because a former primary may have added lines.
-    const stored = await readCurrent(bucket, key, signal);
-    // After a restart, `#compare` does not recognise a deletion that was stored as a closure.
-    const isRepeated = (line: ParsedLine) => line.edit?.value === CLOSED_RULES && stored.includes(textOf(line));
-    const text = stored + due.flatMap((line) => (isRepeated(line) ? [] : textOf(line))).join("");
+    const text = (await readCurrent(bucket, key, signal)) + due.map(textOf).join("");
     await bucket.write(key, inParts(Readable.from([Buffer.from(text)]), PART_BYTES), signal);
     this.#unsent = [...waiting];
+    return true;
   }
 
-  /** Deleting a collection only closes it in the backup if that has files of it that the archive has lost. */
+  /**
+   * A restore takes these lines for the continuation of the backup's journal, which knows all its files. So if the archive
+   * has lost files of a collection, a closure follows its deletion and replaces it. The deletion stays for `#compare`.
+   */
   async #sparingUnknownFiles(lines: readonly ParsedLine[], backedUp: () => Readable): Promise<readonly ParsedLine[]> {
     if (!lines.some(({ edit }) => COLLECTIONS.tombstone?.is(edit?.value))) return lines;
     const known = await knownFacts(createReadStream(this.#parts.journal));
-    const { files } = await finalState(backedUp());
-    const spared = new Set([...files].flatMap(([key, { collection }]) => (known.has(key) ? [] : collection)));
-    return lines.map((line) =>
-      line.edit === undefined ? line : { ...line, edit: closedInsteadOfDeleted(line.edit, spared) },
-    );
+    const spared = collectionsOfUnknown((await finalState(backedUp())).files, known);
+    return lines.flatMap((line) => {
+      const edit = line.edit && closedInsteadOfDeleted(line.edit, spared);
+      return edit === line.edit ? line : [line, { ...line, edit }];
+    });
   }
 
   async #readJournal(): Promise<void> {

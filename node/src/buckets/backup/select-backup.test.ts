@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { readBackups } from "./backup-reader.ts";
 import { journalKey, summaryKey } from "./bucket-layout.ts";
 import { knownFacts } from "./continuity.ts";
-import { lastUncheckedBackup, readHistory, uncontinuedBackups } from "./history.ts";
+import { lastUncheckedBackup, readHeads, readHistory } from "./history.ts";
 import { laterRestrictions } from "./later-restrictions.ts";
 import { type Selection, selectBackup } from "./select-backup.ts";
 
@@ -35,7 +35,7 @@ async function bucketWith(...made: readonly Made[]) {
     objects.set(journalKey(id(letter), time(index + 1)), journal);
     if (name === undefined) continue;
     const history = await readHistory(before, as(letter, name).own);
-    const uncontinued = await uncontinuedBackups(before, history, await knownFacts(streamOf(journal)));
+    const uncontinued = (await readHeads(before, history))(await knownFacts(streamOf(journal)));
     const after = await read();
     const [counts] = await Promise.all(after.backups.slice(-1).map(after.summary));
     const firstBackup = history.firstBackup ?? time(index + 1);

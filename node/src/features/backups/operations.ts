@@ -112,7 +112,13 @@ export const BACKUP_OPERATIONS = {
     output: Cancelled,
     role: "administrator",
     localOnly: true,
-    run: async ({ restores }) => ({ wasRunning: restores.cancel() }),
+    run: async ({ restores }) => {
+      try {
+        return { wasRunning: restores.cancel() };
+      } catch (error) {
+        return refuse(error);
+      }
+    },
     audit: (_input, { wasRunning }, { owner }) =>
       wasRunning ? { action: "cancel-restore", subject: owner.archive } : undefined,
   }),
