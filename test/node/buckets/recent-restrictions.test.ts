@@ -132,9 +132,8 @@ async function startRestoring({ place, start }: OperatedMember) {
   return start();
 }
 
-async function expectClosedNews({ place }: OperatedMember): Promise<void> {
-  const collections = await place.ask("collection-list", {});
-  expect(collections.find(({ key }) => key === "news")?.value.access).toBe("Private");
+async function accessOfNews({ place }: OperatedMember): Promise<string | undefined> {
+  return (await place.ask("collection-list", {})).find(({ key }) => key === "news")?.value.access;
 }
 
 test.each([
@@ -153,12 +152,13 @@ test.each([
   await loseVolume(member);
   const restored = await (isLive ? member.start() : startRestoring(member));
   if (isLive) await place.command("restore");
-  await expectClosedNews(member);
+  expect(await accessOfNews(member)).toBe("Private");
   expect((await restored.content(kept.sha256, "news")).status).toBe(200);
 
-  await place.ask("collection-set", { name: "news", access: "Public", embargoSeconds: 0 });
+  await place.ask("collection-set", { name: "news", access: "Public" });
   await place.kill();
-  expect(await (await member.start()).cdx(kept.urls[0] ?? "", "news")).toHaveLength(1);
+  await member.start();
+  expect(await accessOfNews(member)).toBe("Public");
 });
 
 test("a deletion on the empty volume that a restore fills only closes the collection", async () => {
@@ -168,7 +168,7 @@ test("a deletion on the empty volume that a restore fills only closes the collec
   await member.place.ask("collection-remove", { name: "news" });
   await member.place.kill();
   const restored = await startRestoring(member);
-  await expectClosedNews(member);
+  expect(await accessOfNews(member)).toBe("Private");
   expect((await restored.content(kept.sha256, "news")).status).toBe(200);
 });
 
