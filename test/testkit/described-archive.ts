@@ -61,6 +61,7 @@ function needsOf(archive: DescribedArchive): FeatureOptions {
     mirrorFiles: async () => undefined,
     campaigns: { all: () => [] },
     otherArchives: { all: () => [] },
+    archiveCopies: { all: () => [] },
     identityExports: { state: () => ({ isDue: false }) },
     withdrawalRequests: { received: { all: () => requests } },
     crawls: {

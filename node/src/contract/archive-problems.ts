@@ -39,6 +39,7 @@ const SEE_PAGE = "Fix the cause that its page names.";
 
 export const PROBLEM_KINDS = {
   "storage-unwritable": error("storage", "the volume is full or read-only", "Enlarge or repair the volume."),
+  "volume-low": warning("storage", "the volume is nearly full", "Enlarge it, or free space."),
   "index-damaged": error("storage", "the index of captures is damaged", "Run archive-node rebuild."),
   "bucket-failing": error("storage", "the bucket of the files fails", "Check the bucket and its credentials."),
   "folder-unresponsive": error("storage", "a mounted folder does not respond", "Check the file server."),
@@ -68,6 +69,7 @@ export const PROBLEM_KINDS = {
   "campaign-participant": warning("collecting", "a participant of a campaign does not crawl", "Ask its operators."),
   "campaign-changed": warning("collecting", "changes of a campaign wait for approval", "Review them."),
   "other-archive-failing": warning("collecting", "a Memento or CDX archive fails", "Check its address."),
+  "archive-copy-failed": warning("collecting", "a copy from another archive has failed this week", "Start it again."),
 
   "peer-unreachable": error("federation", "a peer cannot be reached", "Run archive-node peer check."),
   "peer-banned": error("federation", "a peer has sent wrong data", "Ask its operators to check their storage."),
@@ -85,7 +87,7 @@ export const PROBLEM_KINDS = {
   "mirror-not-following": error("federation", "a mirror does not follow its owner", SEE_PAGE),
   "consent-needed": warning("federation", "a mirror needs consent to a change", "Review the change."),
   "record-not-published": error("federation", "mirrors do not get the changes of a collection", SEE_LOG),
-  "recovery-blocked": error("federation", "a collection is not recovered", "See archive-node collection restore."),
+  "recovery-blocked": error("federation", "a collection is not recovered", "See archive-node collection restores."),
 
   "backup-failed": error("backups", "the last backup failed", "Fix the cause, then start a backup."),
   "backup-bucket-unusable": error("backups", "the bucket for backups cannot be used", "Check it and its credentials."),

@@ -4,20 +4,28 @@ import type { Language } from "../web/ui/language.ts";
 import { copyProblems } from "./copies/status-items.ts";
 import { crawlProblems } from "./crawls/problems.ts";
 import { OUTER } from "./features.ts";
-import { mirrorItems, readMirrors } from "./mirrors/status-items.ts";
+import { mirrorProblems } from "./mirrors/status-items.ts";
 import type { FeatureOptions } from "./options.ts";
 import { otherArchiveProblems } from "./other-archives/problems.ts";
 import type { FederationState } from "./status/archive-state.ts";
 import { copyItems, peerItems } from "./status/federation-items.ts";
-import { backupItems, bucketItems, certificateItems, damagedItems, identityItems } from "./status/node-items.ts";
+import {
+  backupItems,
+  bucketItems,
+  certificateItems,
+  damagedItems,
+  identityItems,
+  volumeItems,
+} from "./status/node-items.ts";
 import type { ProblemSource } from "./status/problems.ts";
 import { readDamage, readState } from "./status/read-state.ts";
 import { settingProblems, withdrawalProblems } from "./status/restriction-items.ts";
 
 const SOURCES: Readonly<Record<string, ProblemSource<FeatureOptions>>> = {
+  volume: (_needs, { state, language }) => volumeItems(state(), language),
   bucket: (_needs, { state, language }) => bucketItems(state(), language),
   peers: (_needs, { state, language }) => peerItems(state(), language),
-  mirrors: async (needs, { signal, language }) => mirrorItems(await readMirrors(needs, signal), language),
+  mirrors: mirrorProblems,
   policies: (_needs, { state, language }) => copyItems(state(), language),
   copies: copyProblems,
   files: async (needs, { state, signal, language }) => damagedItems(await readDamage(needs, state(), signal), language),

@@ -73,11 +73,9 @@ export async function runUndoStep(step: UndoStep, members: readonly Member[], mo
     return;
   }
   // A request is refused if no holder can be reached, or if an earlier one was.
-  const isDone = await request(owner, step.kind, step.what).then(
-    () => true,
-    () => false,
-  );
-  console.log(`${JSON.stringify(step)} was ${isDone ? "carried out" : "refused"}`);
+  const refusal = await request(owner, step.kind, step.what).then(() => undefined, String);
+  const isDone = refusal === undefined;
+  console.log(`${JSON.stringify(step)} was ${isDone ? "carried out" : `refused: ${refusal}`}`);
   if (isDone && (step.kind === "undo-trash" || step.kind === "undo-erase")) model.delete(step.what);
   else if (isDone) model.recover(step.what);
 }

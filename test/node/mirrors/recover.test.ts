@@ -212,6 +212,64 @@ test("a rebuilt archive keeps its deletions, also where a new collection has the
   expect(await lost.shows("reused", reused.urls[0])).toBe(true);
 });
 
+test("a lost deletion or move to the trash makes no holder erase by itself", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { lost, eager, keeper } = await MirrorArchive.startAll(stack, "lost", "eager", "keeper");
+  const files = { binned: sample("binned"), erased: sample("erased") };
+  for (const name of Object.keys(files)) await lost.place.ask("collection-add", { name, access: "Public" });
+  const rollBack = await lost.snapshot();
+  await lost.saveCollection("erased", { custodian: keeper.id });
+  await keeper.addMirror("erased", lost);
+  for (const [name, file] of Object.entries(files)) {
+    await lost.upload(name, file);
+    await eager.addMirror(name, lost, { consent: { deletions: true } });
+    await untilStored(eager, file);
+    await lost.place.ask("collection-remove", { name, trash: name === "binned" });
+    await eager.untilMirror(name, { state: "Closed" });
+  }
+  await keeper.untilMirror("erased", { state: "Closed" });
+  await rollBack();
+
+  await untilStored(lost, files.binned);
+  expect(await lost.shows("binned", files.binned.urls[0])).toBe(false);
+  await lost.until("the deletion to wait for a decision", async () =>
+    (await lost.place.ask("collection-restores", {})).some(({ problem }) => problem?.includes("it was deleted in")),
+  );
+  await lost.place.ask("collection-recover", { name: "erased", files: [files.erased.sha256] });
+  await untilStored(lost, files.erased);
+  expect([await eager.stores(files.binned), await eager.stores(files.erased)]).toEqual([true, true]);
+  await lost.place.command("collection", "reopen", "erased");
+  expect(await lost.place.ask("collection-restores", {})).not.toContainEqual(
+    expect.objectContaining({ isClosed: true }),
+  );
+});
+
+test("a recovery outlasts a restore, and giving it up withdraws only what was withdrawn", async () => {
+  const [kept, missed, late] = [sample("there"), sample("missed"), sample("unsent")];
+  await mirrored(owner, holder, "halves", kept);
+  await holder.stop();
+  await owner.upload("halves", missed, late);
+  await remove(owner, "halves", kept, missed, late);
+  await holder.start();
+  await untilReported(owner, "halves", 1);
+  await owner.place.ask("collection-recover", { name: "halves" });
+  await untilStored(owner, kept);
+  await owner.place.ask("collection-recover", { name: "halves", files: [missed.sha256] });
+  await collection(owner, "restore", holder.node.url);
+  const problem = await owner.until("a problem", async () =>
+    (await owner.place.ask("status", {})).problems.find(({ message }) => message.includes("do not come back")),
+  );
+  expect(problem.message, "a condition shows it, so it must not change").not.toMatch(/\d/);
+  await owner.place.command("collection", "end-restore", "halves");
+  const { withdrawnFiles } = await owner.place.ask("collection-recover", { name: "halves", files: [late.sha256] });
+  expect(withdrawnFiles).toBe(0);
+
+  await withdraw(owner, "halves", late);
+  await owner.until("the recovery to count as given up", async () =>
+    (await owner.place.ask("collection-recoverable", {})).some((one) => one.collection === "halves" && one.isGivenUp),
+  );
+});
+
 test("a holder of a release gives a collection back, and a file after its consent", { timeout: 600_000 }, async () => {
   await using stack = new AsyncDisposableStack();
   const program = await releasedProgram("9619e632");

@@ -1,4 +1,6 @@
 /** Problems appear in the status, on the status page and in the metric, and go away again when they are solved. */
+import { statfsSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { ProblemCode } from "../../../node/src/contract/archive-problems.ts";
 import { DeclaredCampaign } from "../../testkit/campaign-archives.ts";
@@ -45,7 +47,9 @@ test("a collection that is removed from the configuration hides its files", asyn
   const collections = [DEFAULT, { name: "dossiers", access: "Private" }];
   await using node = await startWithConfig({ collections }, { metrics: true });
   await node.archive.upload(sampleFile({ name: "secret", pages: 1 }).bytes, "dossiers");
-  expect(await problemsOf(node)).toEqual([]);
+  // That one depends on the machine.
+  const others = async () => (await problemsOf(node)).filter(({ code }) => code !== "volume-low");
+  expect(await others()).toEqual([]);
   await node.configure({ collections: [DEFAULT] });
   const { severity, message } = await appears(node, "collection-undeclared");
   expect([severity, message]).toEqual(["error", expect.stringContaining('"dossiers" (1)')]);
@@ -53,7 +57,7 @@ test("a collection that is removed from the configuration hides its files", asyn
   expect(await metricsOf(node)).not.toMatch(/^archivestream_node_problems.*dossiers/m);
   await node.configure({ collections });
   await clears(node, "collection-undeclared");
-  expect(await node.statusPage()).toContain("Nothing needs your attention");
+  expect(await node.statusPage()).not.toMatch(/data-problem="(?!volume-low)/);
 });
 
 test("a crawl captures nothing, a source cannot be read, and a watch notifies nobody", async () => {
@@ -82,6 +86,17 @@ test("another archive fails", async () => {
   expect(await appears(node, "other-archive-failing")).toMatchObject({ subject: "Old archive" });
   await node.configure({ collections: [DEFAULT] });
   await clears(node, "other-archive-failing");
+});
+
+test("a copy from another archive fails, and the volume is nearly full", async () => {
+  await using site = await startWebsite(() => (_request, response) => response.writeHead(403).end());
+  const otherArchives = [{ id: "old", name: "Old archive", protocol: "cdx", url: `${site.url}/cdx` }];
+  const { bavail, bsize } = statfsSync(tmpdir());
+  const limits = { reserveBytes: Math.floor(0.9 * bavail * bsize) };
+  await using node = await startWithConfig({ collections: [DEFAULT], otherArchives, limits });
+  expect(await appears(node, "volume-low")).toMatchObject({ severity: "warning" });
+  await sendNodeCommand(node.dataDir, "copy-start", { archive: "old", collection: "default", url: site.url });
+  expect((await appears(node, "archive-copy-failed")).subject).toContain(site.url);
 });
 
 test("the copy map of a holder is red", async () => {

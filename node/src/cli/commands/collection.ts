@@ -261,7 +261,8 @@ async function untilRecovered(call: Call, name: string): Promise<void> {
     if (status === undefined || status.state === "Restored") break;
   }
   const left = (await call("collection-recoverable", {})).find(({ collection }) => collection === name);
-  if (left?.isDeleted || left?.isGivenUp) throw failure("it was ended before all files were back");
+  const exists = (await call("collection-list", {})).some(({ key }) => key === name);
+  if (!exists || left?.isGivenUp) throw failure("it was ended before all files were back");
 }
 
 /** On its socket, a running node of an earlier release ignores the option without an error. */

@@ -4,6 +4,7 @@ import type { Core, Feature } from "../feature.ts";
 import { archiveCopyRoutes } from "./api.ts";
 import { ArchiveCopies } from "./archive-copies.ts";
 import { CopyStore } from "./copy-store.ts";
+import { archiveCopyProblems } from "./problems.ts";
 import { archiveCopyPageRoutes } from "./routes.ts";
 
 type Needs = Pick<Core, "config" | "services" | "intake" | "withheld" | "search" | "logger">;
@@ -11,6 +12,7 @@ type Needs = Pick<Core, "config" | "services" | "intake" | "withheld" | "search"
 export const ARCHIVE_COPIES = {
   pages: [archiveCopyPageRoutes],
   apis: [archiveCopyRoutes],
+  problems: { "archive-copies": archiveCopyProblems },
   create({ config, services, intake, withheld, search, logger }: Needs) {
     const files = dataFiles(config.dataDir);
     const archiveCopies = new ArchiveCopies({

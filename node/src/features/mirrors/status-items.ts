@@ -6,6 +6,7 @@ import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { mirrorPath } from "../../web/ui/paths.ts";
 import { isProblem, type MirrorWithFiles, STATE_TEXTS, type StateItem, stepAt } from "../status/archive-state.ts";
 import { copyLevel } from "../status/federation-items.ts";
+import type { ProblemSource } from "../status/problems.ts";
 import { MIRROR_TEXTS } from "./forms.ts";
 
 interface MirrorNeeds {
@@ -16,10 +17,15 @@ interface MirrorNeeds {
 export async function readMirrors(
   { mirrors, mirrorFiles }: MirrorNeeds,
   signal: AbortSignal,
+  isCounted = true,
 ): Promise<MirrorWithFiles[]> {
-  const all = await mirrors.list(signal);
+  const all = await mirrors.list(signal, isCounted);
   return Promise.all(all.map(async ({ status }) => ({ status, files: await mirrorFiles(status.name) })));
 }
+
+/** Without their sizes: a poll that waits for those would be late once a minute, and report that as an error. */
+export const mirrorProblems: ProblemSource<MirrorNeeds> = async (needs, { signal, language }) =>
+  mirrorItems(await readMirrors(needs, signal, false), language).map(({ facts: _facts, ...item }) => item);
 
 export function mirrorItems(mirrors: readonly MirrorWithFiles[], language: Language): readonly StateItem[] {
   const t = MIRROR_TEXTS[language];

@@ -2,11 +2,11 @@
 
 import type { CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import type { ProblemKind } from "../../collect/crawl/report/crawl-report.ts";
-import type { ProblemCode } from "../../contract/archive-problems.ts";
+import { PROBLEM_KINDS, type ProblemCode } from "../../contract/archive-problems.ts";
 import type { CampaignProgress, CampaignRun } from "../../contract/campaign-view.ts";
 import { crawlName, hasFailed } from "../../contract/crawl-requests.ts";
 import type { CopyEvent } from "../copies/copy-alert.ts";
-import { type Problem, summariesOf } from "../status/problems.ts";
+import type { Problem } from "../status/problems.ts";
 
 export interface Notice {
   readonly event:
@@ -116,18 +116,21 @@ const ANNOUNCED_ELSEWHERE: ReadonlySet<ProblemCode> = new Set([
   "copies-unattainable",
 ]);
 
-/** The problems that have their own event, and one notice for each code of the other errors. */
+/**
+ * The problems that have their own event, and one notice for each code of the other errors. These leave out the causes,
+ * which can name the files of private collections, and quote the configuration and other servers.
+ */
 function problemNotices(problems: readonly Problem[]): readonly Notice[] {
   const others = problems.filter(
     ({ code, severity, notice }) => severity === "error" && notice === undefined && !ANNOUNCED_ELSEWHERE.has(code),
   );
   return [
     ...problems.flatMap(({ notice }) => notice ?? []),
-    ...summariesOf(others).map(
-      ({ code, message }): Notice => ({
+    ...[...new Set(others.map(({ code }) => code))].map(
+      (code): Notice => ({
         event: "problem",
         key: `problem ${code}`,
-        text: `Problem ${code}: ${message}`,
+        text: `Problem ${code}: ${PROBLEM_KINDS[code].summary}`,
       }),
     ),
   ];

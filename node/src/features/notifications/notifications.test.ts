@@ -201,6 +201,13 @@ test("any other error is sent once after 15 minutes, without its subject, also i
   expect(posted).toMatchObject([{ event: "problem", text }]);
 });
 
+test("the notice of a problem leaves out its cause", () => {
+  const problems = [reportedProblem({ code: "source-failing", cause: "skipped dossiers/jane-doe.warc" }, "en")];
+  expect(noticesOf({ ...QUIET, problems }, 0)).toMatchObject([
+    { text: "Problem source-failing: a source cannot be read" },
+  ]);
+});
+
 test("the status names a webhook that cannot be reached without its secret URL", async () => {
   await using folder = await tempDir("notifications");
   await using web = createServer((socket) => socket.destroy());

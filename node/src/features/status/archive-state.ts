@@ -21,7 +21,15 @@ export const STATE_TEXTS: Catalog<typeof en> = { en, de };
 export interface ArchiveState {
   readonly status: Pick<
     AdminStatus,
-    "nodeID" | "version" | "phase" | "certificate" | "delegationNotAfter" | "backup" | "objectStore" | "replayMode"
+    | "nodeID"
+    | "version"
+    | "phase"
+    | "certificate"
+    | "delegationNotAfter"
+    | "backup"
+    | "objectStore"
+    | "replayMode"
+    | "lowVolumeBytes"
   >;
   readonly trust: Pick<TrustDocument, "mode" | "revoked"> | undefined;
   readonly federation: Pick<FederationDocument, "peers" | "discovery" | "policies"> | undefined;

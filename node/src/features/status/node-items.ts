@@ -20,6 +20,13 @@ export function nodeItem({ status, owner }: FederationState, language: Language)
   };
 }
 
+export function volumeItems({ status }: FederationState, language: Language): readonly StateItem[] {
+  const { areas, node } = STATE_TEXTS[language];
+  return status.lowVolumeBytes === undefined
+    ? []
+    : [{ name: areas.storage, state: node.nearlyFull, level: "volume-low" }];
+}
+
 export function bucketItems({ status: { objectStore } }: FederationState, language: Language): readonly StateItem[] {
   if (objectStore === undefined) return [];
   const t = STATE_TEXTS[language].node;

@@ -34,6 +34,7 @@ const PASSING: ReadonlySet<string> = new Set<ProblemCode>([
   "mirror-at-risk",
   "campaign-participant",
   "other-archive-failing",
+  "volume-low",
 ]);
 
 export class ProblemList {

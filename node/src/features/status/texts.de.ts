@@ -42,6 +42,7 @@ export const de: typeof en = {
       Draining: "Wird beendet",
       Degraded: "Nur Lesen möglich",
     },
+    nearlyFull: "Das Volume ist fast voll",
     bucket: "Speicher-Bucket",
     available: "Verfügbar",
     unavailable: "Nicht verfügbar",

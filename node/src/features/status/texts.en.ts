@@ -40,6 +40,7 @@ export const en = {
       Draining: "Shutting down",
       Degraded: "Read-only",
     },
+    nearlyFull: "The volume is nearly full",
     bucket: "Storage bucket",
     available: "Available",
     unavailable: "Unavailable",

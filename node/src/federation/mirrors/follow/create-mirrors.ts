@@ -43,7 +43,7 @@ export function createMirrors(given: MirrorsParts): {
   const service: Mirrors = {
     followed: follower,
     indexOf: (name) => indexes.get(name)?.progress,
-    list: () => listMirrors(parts),
+    list: (_signal, isCounted) => listMirrors(parts, isCounted),
     get: async (name) => {
       const found = (await listMirrors(parts)).find(({ status }) => status.name === name);
       if (found === undefined) throw new MirrorError("MIRROR_UNKNOWN", { name });

@@ -22,13 +22,13 @@ export const KIND_IS_FIXED =
   "a mirror cannot change between index-only and copying: remove it with its files, and add another";
 
 /** Entries in their order, then the mirrors whose entry is gone. */
-export async function listMirrors(parts: ReportParts): Promise<readonly ListedMirror[]> {
+export async function listMirrors(parts: ReportParts, isCounted = true): Promise<readonly ListedMirror[]> {
   const { services, keeper } = parts;
   const { settings, mirrorStates } = services;
   if (settings.list("mirrors").length + mirrorStates.all.size === 0) return [];
-  const totals = await services.collections.totals();
+  const totals = isCounted ? await services.collections.totals() : undefined;
   const describe = (name: string, setting: MirrorSetting | undefined, state: MirrorState | undefined) => {
-    const { files = 0, bytes = 0 } = (state && totals.get(name)) ?? {};
+    const { files = 0, bytes = 0 } = (state && totals?.get(name)) ?? {};
     return { ...kindOf(setting, state), ...statusOf(parts, name, setting, state), files, bytes };
   };
   const entered = settings

@@ -52,7 +52,8 @@ export interface Mirrors {
   readonly followed: FollowedMirrors;
   /** Of an index-only mirror whose record is current. */
   readonly indexOf: (name: string) => IndexProgress | undefined;
-  readonly list: (signal: AbortSignal) => Promise<readonly ListedMirror[]>;
+  /** @param isCounted - `false`: files and bytes are 0. Counting them takes seconds in a large archive */
+  readonly list: (signal: AbortSignal, isCounted?: boolean) => Promise<readonly ListedMirror[]>;
   /** @throws {MirrorError} `MIRROR_UNKNOWN` */
   readonly get: (name: string, signal: AbortSignal) => Promise<ListedMirror>;
   /** @throws {MirrorError} `MIRRORS_UNSUPPORTED`, `MIRROR_PEER_UNREACHABLE` */

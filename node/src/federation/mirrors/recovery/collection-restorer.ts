@@ -22,12 +22,13 @@ import type { RecordCalls } from "../records/record-calls.ts";
 import { ownRef, type RecordStore } from "../records/record-store.ts";
 import { absentFiles } from "./absent-files.ts";
 import { type ApplyParts, applyRecord } from "./apply-record.ts";
-import { type Returning, returningEdit } from "./returning-files.ts";
+import { type Returning, type ReturningFiles, returningEdit } from "./returning-files.ts";
 
 export interface RestorerParts extends ApplyParts {
   readonly services: ApplyParts["services"] & Pick<ArchiveServices, "peerMarks" | "holdings">;
   readonly store: RecordStore;
   readonly calls: RecordCalls;
+  readonly returning: ReturningFiles;
   readonly publisher: Pick<Publisher, "publish" | "suspend">;
   readonly peerEditor: Pick<PeerEditor, "add" | "remove" | "entryOf">;
   readonly isTrusted: (nodeId: string) => boolean;
@@ -115,6 +116,12 @@ export class CollectionRestorer {
       // A holder may not have heard yet that a deletion was undone.
       if (isDeleted && !(await isKnownVersion(services.edits, collection, noticed))) deletedIn = noticed;
       await this.#awaitRecord(collection, noticed);
+      const exists = services.settings.get("collections", collection) !== undefined;
+      const { trashed, version } = found[0].signed.record;
+      // Nothing in the trash was to be erased, so its files come back, under the rules of that record, which show nothing.
+      if (exists && trashed === true && version === deletedIn) deletedIn = undefined;
+      // The next record would ask holders to erase the last copies. No record has this version, so an administrator decides.
+      if (exists && deletedIn !== undefined) await this.#awaitRecord(collection, deletedIn + 1);
       const restored = this.#isDeleted(collection) ? 0 : await this.#apply(found, deletedIn, request, signal);
       await services.collectionList.overrides.settle(collection, restored);
     }
@@ -285,8 +292,16 @@ export class CollectionRestorer {
       ...found.map(({ peer, local }) => [peer, local] as const),
     ]);
     const holders = knownHolders(found[0].signed.record);
-    const isNew = this.#parts.store.own(found[0].signed.record.collection) === undefined;
+    const { collection: name } = found[0].signed.record;
+    const isNew = this.#parts.store.own(name) === undefined;
+    // A recovery that is running goes on.
+    const {
+      isUndeleted = false,
+      files = [],
+      withdrawn = [],
+    } = this.#parts.returning.all().find((one) => one.collection === name) ?? {};
     return {
+      ...{ isUndeleted, files, withdrawn },
       sources: [...named].map(([peer, collection]) => ({ peer, collection })),
       awaited: isNew ? holders.filter((id) => !this.#parts.isTrusted(id)) : [],
       isCopying: true,

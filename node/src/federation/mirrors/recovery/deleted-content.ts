@@ -27,11 +27,11 @@ import { ownRef } from "../records/record-store.ts";
 import { absentFiles } from "./absent-files.ts";
 import { applyContent } from "./apply-record.ts";
 import type { CollectionRestorer, Found, RestorerParts } from "./collection-restorer.ts";
-import { type Returning, type ReturningFiles, returningEdit } from "./returning-files.ts";
+import { type Returning, type ReturningParts, returningEdit } from "./returning-files.ts";
 
 export interface DeletedContentParts extends RestorerParts {
   readonly services: RestorerParts["services"] & Pick<ArchiveServices, "collections" | "withdrawals" | "trash">;
-  readonly returning: ReturningFiles;
+  readonly sync: Pick<ReturningParts["sync"], "keeping">;
   /** The peers that are connected and support mirrors. */
   readonly connected: () => readonly string[];
   readonly nameOf: (nodeId: string) => string;
@@ -44,8 +44,8 @@ type Offer = CollectionOffer & { readonly peer: string };
 /** How long holders have to respond, for a list and for a recovery. */
 const ASK_MS = { list: 3_000, recover: 15_000 } as const;
 const MAX_LISTED = 100;
-/** They are one line of the journal. */
-const MAX_NAMED = 2_000;
+/** They are one line of the journal, most of them twice. */
+const MAX_NAMED = 1_000;
 const PRIVATE: CollectionRules = { access: "Private", embargoSeconds: 0, exclude: [] };
 
 const refusal = (collection: string, reason: string) => new RecordError("RECOVERY_REFUSED", { collection, reason });
@@ -176,10 +176,19 @@ export class DeletedContent {
     const files = [...new Set([...before, ...wanted])];
     if (files.length > MAX_NAMED) throw refusal(collection, "too many files are still awaited; try again later");
     const gone = await services.holdings.withdrawnOf(collection, wanted, signal);
+    const freed = await this.#parts.sync.keeping.freedAmong(collection, [...gone]);
+    const withdrawn = [...new Set([...(running?.withdrawn ?? []), ...[...gone].filter((hash) => !freed.has(hash))])];
     const others = running?.sources.filter(({ peer }) => !sources.some((one) => one.peer === peer)) ?? [];
     await services.edits.write(
       ...Array.from(gone, (hash) => freedEdit({ collection, hash })),
-      returningEdit(collection, { sources: [...sources, ...others], awaited, isCopying, isUndeleted, files }),
+      returningEdit(collection, {
+        sources: [...sources, ...others],
+        awaited,
+        isCopying,
+        isUndeleted,
+        files,
+        withdrawn,
+      }),
     );
     for (const hash of wanted) {
       const subject = `the withdrawn file ${hash} of ${collection} from its mirrors`;

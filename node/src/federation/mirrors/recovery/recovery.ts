@@ -13,7 +13,7 @@ import type { Logger } from "../../../platform/observability/logging.ts";
 import { background } from "../../../platform/scheduling/background.ts";
 import { Wakeup } from "../../../platform/scheduling/wakeup.ts";
 import type { CollectionOffer, RecordQuery } from "../../../protocol/collection-messages.ts";
-import { knownHolders } from "../../../protocol/collection-record.ts";
+import { isDeletion, knownHolders } from "../../../protocol/collection-record.ts";
 import { isKnownVersion, versionEdit } from "../owner/known-versions.ts";
 import type { PublishOptions } from "../owner/publisher.ts";
 import { RecordError } from "../records/errors.ts";
@@ -270,6 +270,15 @@ export class Recovery implements Component {
 
   #whyClosed(collection: string): string {
     const { services, rollback, nameOf, ownIds } = this.#parts;
+    const own = this.#parts.store.own(collection);
+    if (
+      own !== undefined &&
+      isDeletion(own) &&
+      services.collectionList.overrides.awaitedVersion(collection) === own.version + 1
+    ) {
+      const remedy = `recover the files that you want back, check its settings, and run archive-node collection reopen ${collection}`;
+      return `it is closed, because it was deleted in a state that this archive has lost; ${remedy}. Holders may then erase the other files`;
+    }
     const awaited = rollback.awaited(collection).map((id) => nameOf(id));
     // A record of a former key is restored only on request, because that key may have been stolen.
     const onRequest =

@@ -24,8 +24,10 @@ const StoredSchema = Type.Object({
   isCopying: Type.Boolean(),
   /** Its deletion was undone, so it also waits for the files that count as freed. */
   isUndeleted: Type.Optional(Type.Boolean()),
-  /** Withdrawn files that an administrator has named, and that are not back yet. */
+  /** Files that an administrator has named, and that are not back yet. */
   files: Type.Optional(Type.Array(Type.String())),
+  /** Those of them that were withdrawn. The others were only lost or freed, and their holders must keep them. */
+  withdrawn: Type.Optional(Type.Array(Type.String())),
 });
 export type Returning = Static<typeof StoredSchema>;
 const isStored = lazyValidator(StoredSchema);
@@ -88,7 +90,7 @@ export class ReturningFiles implements MirrorSource {
       .flatMap(({ key, value }) => (isStored(value) && exists(key) ? { ...value, collection: key } : []));
   }
 
-  /** Whether an administrator has ended its last restore, since this process began. */
+  /** Whether an administrator has ended its last restore or withdrawn a file of it, since this process began. */
   isGivenUp(collection: string): boolean {
     return this.#givenUp.has(collection);
   }
@@ -101,11 +103,11 @@ export class ReturningFiles implements MirrorSource {
     return (copyProblem ?? fetchProblem) && `${copyProblem ?? fetchProblem}; ${remedy}`;
   }
 
-  /** The first such problem of a recovery after a deletion. */
+  /** The first recovery after a deletion that has one. The reasons change with each attempt, so they are left out. */
   problem(): string | undefined {
     const recoveries = this.all().filter(({ isUndeleted, files = [] }) => isUndeleted === true || files.length > 0);
     const name = recoveries.find(({ collection }) => this.problemOf(collection) !== undefined)?.collection;
-    return name && `collection "${name}": ${this.problemOf(name)}`;
+    return name && `collection "${name}": some files do not come back; archive-node collection restores says why`;
   }
 
   /** Such a peer stays in the records. Otherwise a rebuild would close the copies of all holders that it has not met. */
@@ -138,7 +140,7 @@ export class ReturningFiles implements MirrorSource {
     const stored = this.#cached.get(collection)?.value;
     if (stored === undefined) return false;
     this.#givenUp.add(collection);
-    for (const file of (isStored(stored) && stored.files) || [])
+    for (const file of (isStored(stored) && stored.withdrawn) || [])
       await sync.keeping.withdraw(collection, file, WITHOUT_WAITING, { unlessHeld: true });
     await services.edits.write(returningEdit(collection, null));
     return true;
@@ -170,9 +172,17 @@ export class ReturningFiles implements MirrorSource {
     const hasProgress = isCopying !== before.isCopying || files.length !== (before.files?.length ?? 0);
     if ((!hasProgress && awaited.length === before.awaited.length) || this.#cached.get(collection) !== stored) return;
     const areBack = !isCopying && files.length === 0;
-    const after = areBack && awaited.length === 0 ? null : { ...before, awaited, isCopying, files };
-    await services.edits.write(returningEdit(collection, after));
+    const withdrawn = files.filter((hash) => before.withdrawn?.includes(hash));
+    const after = areBack && awaited.length === 0 ? null : { ...before, awaited, isCopying, files, withdrawn };
+    await this.#saveProgress(collection, after);
     if (hasProgress && areBack) await this.#recordEnd(collection, before);
+  }
+
+  /** Unlike a new request, it does not make up for a file that was given up. */
+  async #saveProgress(collection: string, value: Returning | null): Promise<void> {
+    const isGivenUp = this.#givenUp.has(collection);
+    await this.#parts.services.edits.write(returningEdit(collection, value));
+    if (isGivenUp) this.#givenUp.add(collection);
   }
 
   #progressOf(stored: Edit): Progress {
@@ -182,6 +192,7 @@ export class ReturningFiles implements MirrorSource {
   }
 
   async #recordEnd(collection: string, { isCopying }: Returning): Promise<void> {
+    if (this.#givenUp.has(collection)) return;
     const subject = `${isCopying ? "all" : "the recovered"} files of ${collection} are back`;
     await this.#parts.changes.record("", { action: "change-collection", collection, subject });
   }
@@ -194,20 +205,11 @@ export class ReturningFiles implements MirrorSource {
     signal: AbortSignal,
   ): Promise<string[]> {
     if (performance.now() < progress.nextFetchMs) return files;
-    const { sync, nameOf } = this.#parts;
-    const mayStore = () => this.all().some((one) => one.collection === collection);
-    const request = { collection, size: Number.POSITIVE_INFINITY, isRecovered: true, mayStore };
     const problems = new Map<string, string | undefined>();
     for (const hash of files) {
-      const reasons: string[] = [];
-      let kind: FetchOutcome["kind"] = "failed";
-      for (const { peer } of sources) {
-        const outcome = await sync.fetchReported({ ...request, peer, hash }, signal);
-        ({ kind } = outcome);
-        if (outcome.kind !== "failed") break;
-        reasons.push(`${nameOf(peer)}: ${messageOf(outcome.error)}`);
-      }
+      const { kind, reasons } = await this.#fetchFile(collection, hash, sources, signal);
       if (kind === "failed") problems.set(hash, `no holder has sent the file ${hash} (${reasons.join("; ")})`);
+      if (kind === "withdrawn") this.#givenUp.add(collection);
       if (kind === "later") problems.set(hash, undefined);
     }
     const [first] = [...problems.values()].filter((problem) => problem !== undefined);
@@ -215,6 +217,24 @@ export class ReturningFiles implements MirrorSource {
     progress.fetchProblem = first && `files that are not back: ${problems.size}; ${first}; ${advice}`;
     progress.nextFetchMs = performance.now() + STALLED_MS;
     return [...problems.keys()];
+  }
+
+  async #fetchFile(
+    collection: string,
+    hash: string,
+    sources: Returning["sources"],
+    signal: AbortSignal,
+  ): Promise<{ readonly kind: FetchOutcome["kind"]; readonly reasons: readonly string[] }> {
+    const { sync, nameOf } = this.#parts;
+    const mayStore = () => this.all().some((one) => one.collection === collection);
+    const request = { collection, hash, size: Number.POSITIVE_INFINITY, isRecovered: true, mayStore };
+    const reasons: string[] = [];
+    for (const { peer } of sources) {
+      const outcome = await sync.fetchReported({ ...request, peer }, signal);
+      if (outcome.kind !== "failed") return { kind: outcome.kind, reasons };
+      reasons.push(`${nameOf(peer)}: ${messageOf(outcome.error)}`);
+    }
+    return { kind: "failed", reasons };
   }
 
   async #isComplete(
