@@ -1,5 +1,7 @@
 /** Deleted files and collections are hidden at once, can be restored for 30 days, and are erased after that. */
+import { readFile, writeFile } from "node:fs/promises";
 import { expect, test } from "vitest";
+import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { archiveMembers } from "../../testkit/archive-members.ts";
 import { isOnVolume } from "../../testkit/archive-with-bucket.ts";
 import { inPlaceNode } from "../../testkit/in-place-node.ts";
@@ -31,6 +33,9 @@ async function listed(api: NodeArchive): Promise<readonly string[]> {
   const { items } = (await api.get("/api/v1/trash")).json as { items: { collection: string; hash?: string }[] };
   return items.map(({ collection, hash }) => hash ?? collection);
 }
+
+const output = async ({ place }: MirrorArchive, command: string): Promise<string> =>
+  (await runCommandInProcess(command, "--data", place.dataDir)).stdout;
 
 /** The ways in which the holder of the token finds the file. */
 async function waysTo(api: NodeArchive, file: SampleFile, collection: string): Promise<readonly string[]> {
@@ -201,6 +206,135 @@ test("entries are erased after 30 days, but not within a week of a jump of the c
   expect(await command("status")).toContain("clock");
   await pass(2);
   await network.until("the erasure", () => !isOnVolume(dataDir, third), SOON);
+});
+
+test("what was withdrawn elsewhere meanwhile stays hidden in a restored collection, and can be restored too", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { library } = await MirrorArchive.startAll(cleanUp, "library");
+  const { place, api } = library;
+  await place.ask("collection-add", { name: "papers", access: "Public" });
+  for (const name of ["default", "papers"]) await library.upload(name, first, second);
+  await place.ask("collection-remove", { name: "papers", trash: true });
+  expect((await api.withdraw(first.sha256)).headers["archive-still-in"]).toBe("papers");
+  for (const address of [second.urls[0] ?? "", "http://example.org/never"])
+    await place.ask("withdraw-page", { collection: "default", address, reason: "privacy" });
+
+  await place.ask("trash-restore-collection", { collection: "papers" });
+  const shown = () => Promise.all([first.urls[0], ...second.urls].map((url) => library.shows("papers", url)));
+  expect(await shown()).toEqual([false, false, true]);
+  expect((await output(library, "audit")).match(/while this one was in the trash/g)).toHaveLength(2);
+  await restore(api, first, "papers");
+  expect(await shown()).toEqual([true, false, true]);
+});
+
+test("a peer's requests reach the files and pages of collections and files in the trash", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { library, partner } = await MirrorArchive.startAll(cleanUp, "library", "partner");
+  const { place, api } = library;
+  await place.ask("collection-add", { name: "papers", access: "Public" });
+  await library.upload("papers", first, second);
+  await library.upload("default", third);
+  await partner.upload("default", first);
+  await place.ask("collection-remove", { name: "papers", trash: true });
+  await trash(api, third);
+  await partner.until("the library", async () =>
+    (await partner.place.ask("peer-list", {})).some(({ state }) => state === "alive"),
+  );
+  const asking = { collection: "default", reason: "privacy", askPeers: true };
+  await partner.place.ask("withdraw", { ...asking, hash: first.sha256 });
+  for (const { urls } of [second, third])
+    await partner.place.ask("withdraw-page", { ...asking, address: urls[0] ?? "" });
+  const requests = () => place.ask("withdrawal-request-list", {});
+  await library.until("the requests", async () => (await requests()).length === 3);
+  for (const { request } of await requests())
+    await place.ask("withdrawal-request-decide", { peer: request.from, id: request.id, decision: "accept" });
+  expect(await library.stores(first)).toBe(false);
+
+  await place.ask("trash-restore-collection", { collection: "papers" });
+  await restore(api, third);
+  expect(await Promise.all(second.urls.map((url) => library.shows("papers", url)))).toEqual([false, true]);
+  expect(await Promise.all(third.urls.map((url) => library.shows("default", url)))).toEqual([false, true]);
+});
+
+test("of a restore and an erasure at the same moment, exactly one succeeds", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { library } = await MirrorArchive.startAll(cleanUp, "library");
+  const { place, api } = library;
+  for (const [at, file] of [first, second, third, fileOf("fourth")].entries()) {
+    const name = `papers${at}`;
+    await place.ask("collection-add", { name, access: "Public" });
+    await library.upload(name, file);
+    const path = at < 2 ? `/api/v1/trash/${name}` : trashPath(file, name);
+    await (at < 2 ? place.ask("collection-remove", { name, trash: true }) : trash(api, file, name));
+    const restoring = () => api.send("POST", `${path}/restore`);
+    const early = at % 2 === 0 ? restoring() : undefined;
+    const [erased, restored] = await Promise.all([api.send("DELETE", path), early ?? restoring()]);
+    expect([erased.status, restored.status].sort()).toEqual([204, 404]);
+    expect(await library.shows(name, file.urls[0])).toBe(restored.status === 204);
+  }
+});
+
+test("an entry that a rollback brings back is kept for a week, which restarts do not prolong", async () => {
+  await using network = await testNetwork(0);
+  await using cleanUp = new AsyncDisposableStack();
+  const { library } = await MirrorArchive.startAll(cleanUp, "library");
+  const pass = async (days: number) => {
+    for (let left = days; left > 0; left -= 2) await network.skipDays(Math.min(left, 2));
+  };
+  await library.upload("default", first);
+  await trash(library.api, first);
+  await pass(26.9);
+  const rollBack = await library.snapshot();
+  await restore(library.api, first);
+  await pass(2.8);
+  await rollBack();
+  await pass(4);
+  expect(await listed(library.api)).toEqual([first.sha256]);
+  expect(await output(library, "status")).toContain("nothing is erased");
+  await library.restart();
+  await pass(3.1);
+  await network.until("the erasure", async () => !(await library.stores(first)), SOON);
+});
+
+test("a rebuild keeps the trash, also what the journal has lost, and users are asked to review it", async () => {
+  await using network = await testNetwork(0);
+  await using cleanUp = new AsyncDisposableStack();
+  const { library } = await MirrorArchive.startAll(cleanUp, "library");
+  const { dataDir } = library.place;
+  await library.upload("default", first);
+  await trash(library.api, first);
+  await network.skipDays(0.1);
+  await library.restart();
+  await network.idle();
+  expect(await output(library, "status")).not.toContain("nothing is erased");
+  await library.restart(async () => {
+    const { journal } = dataFiles(dataDir);
+    const lines = (await readFile(journal, "utf8")).split("\n");
+    await writeFile(journal, lines.filter((line) => !line.includes(first.sha256)).join("\n"));
+    const rebuild = (name: string) => runCommandInProcess("rebuild", "--data", dataDir, "--adopt", name);
+    expect((await rebuild("trash.default")).stderr).toContain("no such collection");
+    await rebuild("default");
+  });
+  expect([await library.api.hashes(), await listed(library.api)]).toEqual([[], [first.sha256]]);
+  await network.idle();
+  expect(await output(library, "status")).toContain("restore what you want to keep");
+});
+
+test("the later record of a mirror does not empty the trash of an owner that was rolled back", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { owner, holder } = await MirrorArchive.startAll(cleanUp, "owner", "holder");
+  await owner.place.ask("collection-add", { name: "news", access: "Public" });
+  await owner.upload("news", first, second);
+  await holder.addMirror("news", owner);
+  for (const { urls } of [first, second]) await holder.untilShown("news", urls[0]);
+  await trash(owner.api, first, "news");
+  await holder.untilShown("news", first.urls[0], false);
+  const rollBack = await owner.snapshot();
+  await owner.api.withdraw(second.sha256, "news");
+  await holder.untilShown("news", second.urls[0], false);
+  await rollBack();
+  await owner.untilShown("news", second.urls[0], false);
+  await restore(owner.api, first, "news");
 });
 
 test("a read replica hides and restores with its primary", async () => {

@@ -4,6 +4,7 @@
  */
 import type { DatabaseSync, SQLOutputValue } from "node:sqlite";
 import { openForReading } from "../storage/database.ts";
+import { withoutTrash } from "../trash/trashed-files.ts";
 import { originIn, textOf } from "./blob-row.ts";
 import { editsOf } from "./edits.ts";
 import { type Edit, Journal, type JournalEntry } from "./journal.ts";
@@ -43,7 +44,7 @@ export class PreviousCatalog implements Disposable {
   entriesOf(hash: string): readonly JournalEntry[] {
     try {
       const rows = this.#database?.prepare(ENTRIES).all(hash);
-      return (rows ?? []).map(toEntry).filter(({ collection }) => COLLECTION.test(collection));
+      return (rows ?? []).map(toEntry).filter(({ collection }) => COLLECTION.test(withoutTrash(collection)));
     } catch {
       return [];
     }

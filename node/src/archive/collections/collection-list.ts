@@ -47,6 +47,8 @@ interface TrashedCollection {
   readonly name: string;
   /** RFC 3339. */
   readonly deletedAt: string;
+  /** The settings that it gets back. */
+  readonly former: CollectionConfig;
   /** Its settings, with rules that show nothing. */
   readonly closed: CollectionConfig;
 }
@@ -54,7 +56,7 @@ interface TrashedCollection {
 export class CollectionList {
   readonly images: CollectionImages;
   readonly overrides: CollectionOverrides;
-  /** By name. Held while a part of a deleted collection is erased, and while its deletion is undone. */
+  /** By name. Held while a collection or a part of it is erased, and while its deletion is undone. */
   readonly erasing = new Semaphore();
   readonly #settings: Settings;
   readonly #edits: Pick<EditService, "write">;
@@ -153,6 +155,12 @@ export class CollectionList {
     return trashed.length === 0 ? this.all() : [...this.all(), ...trashed.map(({ closed }) => closed)];
   };
 
+  /** For takedowns, which must reach a collection in the trash as if it were restored. It grants nothing. */
+  readonly asIfRestored = (): readonly CollectionConfig[] => [
+    ...this.all(),
+    ...this.trashed().map(({ former }) => former),
+  ];
+
   /** Removes a collection of users from the list, and keeps all that it has. @throws {StorageError} */
   async moveToTrash(collection: CollectionConfig, author: string): Promise<void> {
     const trashed = { deletedAt: wholeSeconds(new Date()), stored: storedRules(this.asWritten(collection)) };
@@ -164,6 +172,7 @@ export class CollectionList {
 
   /** @returns false if it is not in the trash @throws {StorageError} */
   async restore(name: string): Promise<boolean> {
+    using _turn = await this.erasing.acquire(name);
     const trashed = trashedIn(this.#stored.get(name)?.value);
     if (trashed === undefined) return false;
     await this.#edits.write({ ...editOf("collections", name, null, ""), value: trashed.stored });
@@ -171,8 +180,21 @@ export class CollectionList {
   }
 
   /** Deletes a collection of users for good, also from the trash. @throws {SettingsError} {StorageError} */
-  erase(name: string, author: string): Promise<void> {
-    return this.#settings.remove("collections", name, author);
+  async erase(name: string, author: string): Promise<void> {
+    using _turn = await this.erasing.acquire(name);
+    await this.#settings.remove("collections", name, author);
+  }
+
+  /**
+   * @param deletedAt - spares a collection that was restored and deleted again since
+   * @returns false if it is not in the trash @throws {StorageError}
+   */
+  async eraseFromTrash(name: string, author: string, deletedAt?: string): Promise<boolean> {
+    using _turn = await this.erasing.acquire(name);
+    const trashed = trashedIn(this.#stored.get(name)?.value);
+    if (trashed === undefined || (deletedAt ?? trashed.deletedAt) !== trashed.deletedAt) return false;
+    await this.#settings.remove("collections", name, author);
+    return true;
   }
 
   /** Declared collections that would show more if their declaration were removed. */
@@ -257,5 +279,5 @@ function trashedEntry(name: string, value: unknown): TrashedCollection | undefin
   if (trashed === undefined) return undefined;
   const before: CollectionRules & Custody & IndexingSetting = fromStoredRules(trashed.stored) ?? CLOSED_RULES;
   const closed = { name, ...stricterRules(before, CLOSED_RULES), ...custodyOf(before), ...indexingOf(before) };
-  return { name, deletedAt: trashed.deletedAt, closed };
+  return { name, deletedAt: trashed.deletedAt, former: { ...before, name }, closed };
 }

@@ -39,6 +39,8 @@ export interface WithdrawOptions {
   readonly evenIfUnknown?: boolean;
   /** Does nothing, and returns `undefined`, if the collection holds the file. */
   readonly unlessHeld?: boolean;
+  /** Does nothing, and returns `undefined`, if the collection holds the file and is not in the trash itself. */
+  readonly unlessRestored?: boolean;
   /** Keeps the bytes in the trash, as of this time (RFC 3339). Without it and `unlessHeld`, they also leave the trash. */
   readonly trashedAt?: string | undefined;
 }

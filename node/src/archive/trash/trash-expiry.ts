@@ -1,6 +1,8 @@
 /**
  * Erases what has been in the trash for 30 days, on the primary. A wrong clock cannot be told from a long pause, so after
  * either, nothing is erased for a week. That leaves time to correct the clock, or to restore what nobody could meanwhile.
+ *
+ * The same goes for entries that may have come back with an old date, after they were restored in a history that is lost.
  */
 import { messageOf } from "../../contract/coded-error.ts";
 import { membersOf } from "../../contract/settings/accept-entries.ts";
@@ -8,9 +10,10 @@ import { DAY_MS } from "../../contract/time-units.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { background } from "../../platform/scheduling/background.ts";
+import type { ArchiveServices } from "../archive.ts";
 import type { AuditLogService } from "../edits/audit-log.ts";
 import { type EditService, internalEdit } from "../edits/edits.ts";
-import { expiryOf, TRASH_DAYS, type Trash, type TrashItem } from "./trash.ts";
+import { expiryOf, TRASH_DAYS, type TrashItem } from "./trash.ts";
 
 const TRASH_CLOCK = "trash-clock";
 const CHECK_MS = DAY_MS / 24;
@@ -23,17 +26,26 @@ const HOLD_MS = 7 * DAY_MS;
 interface TrashClock {
   readonly checkedMs: number;
   readonly heldUntilMs: number;
+  /** Until then, users are asked to look for entries that have come back. */
+  readonly reviewUntilMs: number;
+  /** The epoch of the catalog. It is another one in a data folder that was filled from a backup or a primary. */
+  readonly epoch: string;
 }
 
 interface ExpiryParts {
-  readonly services: { readonly trash: Trash; readonly edits: Pick<EditService, "get" | "write"> };
+  readonly services: Pick<ArchiveServices, "trash" | "edits" | "offloads">;
   readonly changes: Pick<AuditLogService, "record">;
   readonly report: (problem: string | undefined) => void;
 }
 
 export async function trashClock(edits: Pick<EditService, "get">): Promise<TrashClock> {
-  const { checkedMs, heldUntilMs } = membersOf((await edits.get(TRASH_CLOCK, "primary"))?.value);
-  return { checkedMs: Number(checkedMs) || 0, heldUntilMs: Number(heldUntilMs) || 0 };
+  const { checkedMs, heldUntilMs, reviewUntilMs, epoch } = membersOf((await edits.get(TRASH_CLOCK, "primary"))?.value);
+  return {
+    checkedMs: Number(checkedMs) || 0,
+    heldUntilMs: Number(heldUntilMs) || 0,
+    reviewUntilMs: Number(reviewUntilMs) || 0,
+    epoch: typeof epoch === "string" ? epoch : "",
+  };
 }
 
 /** In epoch milliseconds. */
@@ -43,11 +55,15 @@ export const erasureOf = (item: TrashItem, { heldUntilMs }: TrashClock): number 
 /** Changes only when the time is set, or the machine is suspended. */
 const clockOffsetMs = (): number => Date.now() - performance.now();
 
+const keyOf = ({ collection, hash, deletedAt }: TrashItem): string => `${collection} ${hash} ${deletedAt}`;
+
 export class TrashExpiry implements Component {
   readonly name = "trash expiry";
   readonly #parts: ExpiryParts;
   readonly #lifetime = new AbortController();
   #offsetMs = clockOffsetMs();
+  /** The entries at the last check of this run. */
+  #seen: { readonly keys: ReadonlySet<string>; readonly atMs: number } | undefined;
   #running: Promise<void> = Promise.resolve();
 
   constructor(parts: ExpiryParts) {
@@ -76,14 +92,18 @@ export class TrashExpiry implements Component {
     const { services, changes } = this.#parts;
     const { trash } = services;
     await trash.dropReturned(signal);
+    const atMs = Date.now();
     const items = await trash.list(signal);
-    if (items.length === 0) return undefined;
-    const { checkedMs, heldUntilMs } = await this.#checkClock();
+    const clock = items.length === 0 ? undefined : await this.#checkClock(items, signal);
+    this.#seen = { keys: new Set(items.map(keyOf)), atMs };
+    if (clock === undefined) return undefined;
+    const { checkedMs, heldUntilMs, reviewUntilMs } = clock;
     const due = items.filter((item) => expiryOf(item) <= checkedMs);
-    if (due.length > 0 && checkedMs < heldUntilMs) {
-      const until = wholeSeconds(new Date(heldUntilMs));
-      return `the archive was stopped for days, or its clock has jumped, so nothing is erased from the trash before ${until}: check the clock, and restore or erase the overdue entries`;
-    }
+    const held = `nothing is erased from the trash before ${wholeSeconds(new Date(heldUntilMs))}`;
+    if (checkedMs < reviewUntilMs)
+      return `after a restore, a promotion or a rebuild, the trash may have entries again that users had restored, so ${held}: restore what you want to keep`;
+    if (due.length > 0 && checkedMs < heldUntilMs)
+      return `the archive was stopped or restarted, or its clock has jumped, so ${held}: check the clock, and restore or erase the overdue entries`;
     for (const item of due) {
       signal.throwIfAborted();
       if (!(await trash.expire(item))) continue;
@@ -93,14 +113,27 @@ export class TrashExpiry implements Component {
     return undefined;
   }
 
-  async #checkClock(): Promise<TrashClock> {
-    const { edits } = this.#parts.services;
-    const before = await trashClock(edits);
+  async #checkClock(items: readonly TrashItem[], signal: AbortSignal): Promise<TrashClock> {
+    const { edits, offloads } = this.#parts.services;
+    const seen = this.#seen;
+    const [before, epoch] = await Promise.all([trashClock(edits), offloads.epoch(signal)]);
     const [checkedMs, offsetMs] = [Date.now(), clockOffsetMs()];
     const gapMs = Math.abs(checkedMs - before.checkedMs);
     const hasJumped = gapMs > LONG_PAUSE_MS || Math.abs(offsetMs - this.#offsetMs) > CHECK_MS;
-    const clock = { checkedMs, heldUntilMs: hasJumped ? checkedMs + HOLD_MS : before.heldUntilMs };
-    if (hasJumped || gapMs > RECORD_MS) await edits.write(internalEdit(TRASH_CLOCK, "primary", clock));
+    const haveReturned =
+      seen === undefined
+        ? before.epoch !== "" && before.epoch !== epoch
+        : items.some((item) => !seen.keys.has(keyOf(item)) && Date.parse(item.deletedAt) < seen.atMs - CHECK_MS);
+    // Nothing in a data folder shows that it was rolled back. A hold is not renewed, or daily restarts would keep everything.
+    const mayBeRolledBack =
+      seen === undefined &&
+      before.heldUntilMs <= checkedMs &&
+      items.some((item) => expiryOf(item) < checkedMs + LONG_PAUSE_MS);
+    const isHeld = hasJumped || haveReturned || mayBeRolledBack;
+    const heldUntilMs = isHeld ? checkedMs + HOLD_MS : before.heldUntilMs;
+    const clock = { checkedMs, heldUntilMs, reviewUntilMs: haveReturned ? heldUntilMs : before.reviewUntilMs, epoch };
+    if (isHeld || gapMs > RECORD_MS || epoch !== before.epoch)
+      await edits.write(internalEdit(TRASH_CLOCK, "primary", clock));
     this.#offsetMs = offsetMs;
     return clock;
   }

@@ -4,10 +4,12 @@ import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { CatalogBlob } from "../catalog/blob-row.ts";
 import type { WithdrawnFile } from "../catalog/calls.ts";
-import type { CaptureIndex } from "../catalog/capture-index.ts";
 import type { CollectionList } from "../collections/collection-list.ts";
+import type { ChangeDetails } from "../edits/audit-log.ts";
 import type { IngestService } from "../ingest/ingest-service.ts";
 import type { WithdrawOptions } from "../services/withdrawal-service.ts";
+import type { WithdrawnPages } from "../withdrawals/withdrawn-pages.ts";
+import { type MissedParts, missedFiles, missedPages } from "./missed-withdrawals.ts";
 import { isTrash, trashOf, withoutTrash } from "./trashed-files.ts";
 
 export const TRASH_DAYS = 30;
@@ -28,15 +30,22 @@ interface FileName {
   readonly hash: string;
 }
 
-interface TrashParts {
-  readonly index: Pick<CaptureIndex, "read">;
+type TrashParts = MissedParts & {
   readonly ingest: Pick<IngestService, "addStored" | "withdraw">;
-  readonly collectionList: Pick<CollectionList, "trashed" | "restore" | "erase">;
+  readonly collectionList: Pick<CollectionList, "trashed" | "isTrashed" | "restore" | "eraseFromTrash">;
+  readonly withdrawnPages: Pick<WithdrawnPages, "withdraw">;
   /** Runs a change if the volume and the index can be written. */
   readonly write: <T>(change: () => Promise<T>) => Promise<T>;
+};
+
+interface Restoring {
+  /** Gets what stays hidden in a restored collection, for the audit log. */
+  readonly record: (change: ChangeDetails) => Promise<void>;
+  readonly signal: AbortSignal;
 }
 
 const PAGE = 1_000;
+const MISSED = "withdrawn from another collection while this one was in the trash";
 
 /** In epoch milliseconds. `NaN`, which is never reached, if the time of the deletion cannot be read. */
 export const expiryOf = ({ deletedAt }: TrashItem): number => Date.parse(deletedAt) + TRASH_DAYS * DAY_MS;
@@ -44,7 +53,7 @@ export const expiryOf = ({ deletedAt }: TrashItem): number => Date.parse(deleted
 /** Each move adds before it removes, so an interruption loses nothing. All changes can throw a `StorageError`. */
 export class Trash {
   readonly #parts: TrashParts;
-  /** By the hash of a file, or the name of a collection. */
+  /** By the hash of a file. */
   readonly #locks = new Semaphore();
 
   constructor(parts: TrashParts) {
@@ -70,12 +79,20 @@ export class Trash {
     return this.#parts.index.read("blob", { collection: trashOf(collection), hash });
   }
 
+  /** Whether the trash of a collection has files. Their captures are not indexed. */
+  async hasFiles(collection: string, signal: AbortSignal): Promise<boolean> {
+    const query = { collection: trashOf(collection), before: undefined, limit: 1 };
+    return (await this.#parts.index.read("blobs", query, signal)).length > 0;
+  }
+
   /** See `WithdrawalService`. Without `trashedAt`, the file is also erased from the trash. */
   async withdraw(file: FileName, options: WithdrawOptions = {}): Promise<WithdrawnFile | undefined> {
-    const { ingest } = this.#parts;
+    const { ingest, collectionList } = this.#parts;
     const { collection, hash } = file;
-    const { trashedAt, unlessHeld } = options;
+    const { trashedAt, unlessHeld, unlessRestored } = options;
     using _turn = await this.#locks.acquire(hash);
+    if (unlessRestored === true && (await this.#isHeld(file)) && !collectionList.isTrashed(collection))
+      return undefined;
     if (trashedAt !== undefined && (await this.#isHeld(file))) {
       // An earlier entry would expire too soon.
       await this.#remove(file);
@@ -86,11 +103,34 @@ export class Trash {
     return withdrawn;
   }
 
+  /**
+   * What was withdrawn from other collections meanwhile stays hidden, in a way that can be undone: pages are withdrawn, and
+   * files go into the trash.
+   *
+   * @returns false if it is not in the trash
+   */
+  async restoreCollection(collection: string, { record, signal }: Restoring): Promise<boolean> {
+    const { collectionList, withdrawnPages, write } = this.#parts;
+    const trashed = collectionList.trashed().find(({ name }) => name === collection);
+    if (trashed === undefined) return false;
+    for await (const page of missedPages(this.#parts, trashed, signal)) {
+      // The administrators of this collection may have no right to the reason.
+      await withdrawnPages.withdraw(collection, { ...page, reason: MISSED }, "");
+      await record({ action: "withdraw", collection, subject: `${page.address}: ${MISSED}` });
+    }
+    for await (const files of this.#pagesOf(collection, signal)) {
+      for (const { hash, filename } of await missedFiles(this.#parts, trashed, files, signal)) {
+        await write(() => this.withdraw({ collection, hash }, { trashedAt: wholeSeconds(new Date()) }));
+        await record({ action: "trash", collection, subject: `${filename ?? hash}: ${MISSED}` });
+      }
+    }
+    return await collectionList.restore(collection);
+  }
+
   /** @returns false if it is not in the trash */
-  async restore({ collection, hash }: Pick<TrashItem, "collection" | "hash">): Promise<boolean> {
-    const { ingest, collectionList, write } = this.#parts;
-    using _turn = await this.#locks.acquire(hash ?? collection);
-    if (hash === undefined) return await collectionList.restore(collection);
+  async restoreFile({ collection, hash }: FileName): Promise<boolean> {
+    const { ingest, write } = this.#parts;
+    using _turn = await this.#locks.acquire(hash);
     return await write(async () => {
       // It arrives anew, after its withdrawal: backups and former primaries decide by these times.
       const receivedAt = wholeSeconds(new Date());
@@ -103,13 +143,10 @@ export class Trash {
   /** @returns false if it was restored or erased since it was listed */
   async expire({ collection, hash, deletedAt }: TrashItem): Promise<boolean> {
     const { collectionList, write } = this.#parts;
-    using _turn = await this.#locks.acquire(hash ?? collection);
-    const current =
-      hash === undefined
-        ? collectionList.trashed().find(({ name }) => name === collection)?.deletedAt
-        : (await this.file({ collection, hash }))?.receivedAt;
-    if (current !== deletedAt) return false;
-    await (hash === undefined ? collectionList.erase(collection, "") : write(() => this.#remove({ collection, hash })));
+    if (hash === undefined) return await collectionList.eraseFromTrash(collection, "", deletedAt);
+    using _turn = await this.#locks.acquire(hash);
+    if ((await this.file({ collection, hash }))?.receivedAt !== deletedAt) return false;
+    await write(() => this.#remove({ collection, hash }));
     return true;
   }
 
@@ -136,13 +173,19 @@ export class Trash {
     const counts = await index.read("fileCounts", undefined as never, signal);
     for (const { collection: name } of counts.filter(({ collection }) => isTrash(collection))) {
       const collection = withoutTrash(name);
-      let before: number | undefined;
-      do {
-        const page = await index.read("blobs", { collection: name, before, limit: PAGE }, signal);
+      for await (const page of this.#pagesOf(name, signal)) {
         const held = new Set(await index.read("heldOf", { collection, hashes: page.map(({ hash }) => hash) }, signal));
         yield* page.map((file) => ({ ...file, collection, isBack: held.has(file.hash) }));
-        before = page[PAGE - 1]?.sequence;
-      } while (before !== undefined);
+      }
     }
+  }
+
+  async *#pagesOf(collection: string, signal: AbortSignal): AsyncGenerator<readonly CatalogBlob[], void> {
+    let before: number | undefined;
+    do {
+      const page = await this.#parts.index.read("blobs", { collection, before, limit: PAGE }, signal);
+      yield page;
+      before = page[PAGE - 1]?.sequence;
+    } while (before !== undefined);
   }
 }

@@ -24,7 +24,8 @@ export async function openStoppedWithdrawals(
     blobs,
     trash: archive.services.trash,
     withdrawnPages,
-    collectionList: { all: () => withFiles, checkOwn: (name) => collectionList.checkOwn(name) },
+    // `withFiles` has the collections in the trash, too.
+    collectionList: { all: () => withFiles, trashed: () => [], checkOwn: (name) => collectionList.checkOwn(name) },
     withdrawals: {
       stillHeldIn: withdrawals.stillHeldIn,
       withdraw: async (collection, hash, signal, options) => {

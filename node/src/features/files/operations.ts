@@ -2,6 +2,8 @@
 
 import Type from "typebox";
 import type { BlobInfo, BlobQueries } from "../../archive/archive.ts";
+import { hasRole } from "../../archive/caller.ts";
+import type { CollectionList } from "../../archive/collections/collection-list.ts";
 import type { WithdrawalService } from "../../archive/services/withdrawal-service.ts";
 import type { Trash } from "../../archive/trash/trash.ts";
 import { PageWithdrawalSchema } from "../../contract/page-withdrawal.ts";
@@ -24,6 +26,7 @@ import {
 export interface FileWithdrawalNeeds extends ReachNeeds {
   readonly blobs: Pick<BlobQueries, "blob">;
   readonly trash: Pick<Trash, "file">;
+  readonly collectionList: ReachNeeds["collectionList"] & { readonly trashed: CollectionList["trashed"] };
   readonly withdrawals: Pick<WithdrawalService, "withdraw" | "stillHeldIn">;
 }
 
@@ -35,6 +38,13 @@ async function trashTime(
 ): Promise<string> {
   if ((held ?? (await trash.file(file))) === undefined) throw new ControlError("FILE_UNKNOWN", file);
   return wholeSeconds(new Date());
+}
+
+/** A collection in the trash counts, because it keeps the bytes. */
+function stillHeldIn(needs: FileWithdrawalNeeds, collection: string, hash: string, call: Call): Promise<string[]> {
+  const trashed = needs.collectionList.trashed().filter(({ name }) => hasRole(call.caller, "administrator", name));
+  const among = [...collectionsFor(needs, call), ...trashed.map(({ closed }) => closed)];
+  return needs.withdrawals.stillHeldIn(collection, hash, among, call.signal);
 }
 
 type PreviewNeeds = FileWithdrawalNeeds &
@@ -72,7 +82,7 @@ export const FILE_OPERATIONS = {
       const peers = checked(needs, { collection, reason, askPeers }, call);
       const file = await needs.blobs.blob(collection, hash, signal);
       const trashedAt = trash ? await trashTime(needs, { collection, hash }, file) : undefined;
-      const stillIn = await withdrawals.stillHeldIn(collection, hash, collectionsFor(needs, call), signal);
+      const stillIn = await stillHeldIn(needs, collection, hash, call);
       const withdrawn = await withdrawals.withdraw(collection, hash, signal, { trashedAt });
       if (withdrawn === undefined) throw new ControlError("FILE_UNKNOWN", { collection, hash });
       const what = reason === undefined ? hash : `${file?.filename ?? hash}: ${reason}`;
@@ -90,7 +100,7 @@ export const FILE_OPERATIONS = {
       const effects = await fileEffects(needs, collection, hash, signal);
       if (effects === undefined && (await withdrawals.withdrawnAt(collection, hash, signal)) === undefined)
         throw new ControlError("FILE_UNKNOWN", { collection, hash });
-      const stillIn = await withdrawals.stillHeldIn(collection, hash, collectionsFor(needs, call), signal);
+      const stillIn = await stillHeldIn(needs, collection, hash, call);
       const isTrashed = (await needs.trash.file({ collection, hash })) !== undefined;
       const loss = effects ?? (isTrashed ? ERASED_FROM_TRASH : undefined);
       return withReach(needs, loss ? withTrash(loss, trash) : { canUndo: false }, { askPeers, stillIn });

@@ -3,6 +3,7 @@ import Type from "typebox";
 import { requireRole } from "../../archive/access.ts";
 import type { BlobInfo } from "../../archive/archive.ts";
 import { hasRole } from "../../archive/caller.ts";
+import type { ChangeDetails } from "../../archive/edits/audit-log.ts";
 import { erasureOf, trashClock } from "../../archive/trash/trash-expiry.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import { ControlError } from "../../operations/errors.ts";
@@ -88,7 +89,7 @@ export const TRASH_OPERATIONS = {
     timeoutMs: 60 * 60_000,
     run: async ({ trash, blobs, changes }, { collection, hash: typed }, { author, signal }) => {
       const hash = typed.toLowerCase();
-      const isRestored = await trash.restore({ collection, hash });
+      const isRestored = await trash.restoreFile({ collection, hash });
       const file = await blobs.blob(collection, hash, signal);
       if (file === undefined) throw notInTrash("file", hash);
       if (isRestored) await changes.record(author, { action: "restore", collection, subject: file.filename ?? hash });
@@ -112,7 +113,12 @@ export const TRASH_OPERATIONS = {
       const file = await erasableFile(needs, collection, typed.toLowerCase(), call);
       if (file === undefined) return false;
       const { hash } = file;
-      const { remainsAt } = (await withdrawals.withdraw(collection, hash, signal)) ?? {};
+      const withdrawn = await withdrawals.withdraw(collection, hash, signal, {
+        unlessRestored: true,
+        evenIfUnknown: true,
+      });
+      if (withdrawn === undefined) throw notInTrash("file", hash);
+      const { remainsAt } = withdrawn;
       const remains = remainsAt === undefined ? "" : ` (its bytes remain at source ${remainsAt})`;
       await changes.record(author, { action: "erase", collection, subject: `${file.filename ?? hash}${remains}` });
       return true;
@@ -124,12 +130,16 @@ export const TRASH_OPERATIONS = {
   }),
   "trash-restore-collection": operation({
     summary: "Restore a collection from the trash, with its rules, tags and settings",
-    description: "Its mirrors open once their holders consent.",
+    description:
+      "What was withdrawn from another collection meanwhile stays hidden: such pages are withdrawn, and such files go " +
+      "into the trash. Its mirrors open once their holders consent.",
     input: OfCollection,
     output: Changed,
     role: "administrator",
-    run: async ({ trash, collectionList }, { collection }) => {
-      if (await trash.restore({ collection })) return true;
+    timeoutMs: 10 * 60_000,
+    run: async ({ trash, collectionList, changes }, { collection }, { author, signal }) => {
+      const record = (change: ChangeDetails) => changes.record(author, change);
+      if (await trash.restoreCollection(collection, { record, signal })) return true;
       if (collectionList.all().some(({ name }) => name === collection)) return false;
       throw notInTrash("collection", collection);
     },
@@ -146,8 +156,8 @@ export const TRASH_OPERATIONS = {
     run: async (needs, { collection }, { author }) => {
       if (!isErasable(needs, collection)) return false;
       await needs.recovery.prepareDeletion(collection);
-      await needs.collectionList.erase(collection, author);
-      return true;
+      // It may have been restored or erased meanwhile.
+      return (await needs.collectionList.eraseFromTrash(collection, author)) || isErasable(needs, collection);
     },
     preview: async (needs, { collection }) => (isErasable(needs, collection) ? ERASED_FROM_TRASH : { canUndo: false }),
     audit: ({ collection }, isErased) => (isErased ? { action: "erase", collection, subject: collection } : undefined),

@@ -11,6 +11,7 @@ import { operationsWith, type Previewed } from "../../operations/operation.ts";
 import { NoInput, NoResult } from "../../operations/setting-operations.ts";
 import { SignedWithdrawalRequestSchema, WithdrawalResponseSchema } from "../../protocol/withdrawal-request.ts";
 import { type ContentNeeds, combined, fileEffects, pageEffects } from "../previews/content-effects.ts";
+import { ERASED_FROM_TRASH } from "../trash/deletions.ts";
 
 export interface WithdrawalRequestNeeds {
   readonly federation: Pick<FederationEditors, "names">;
@@ -22,7 +23,7 @@ export interface WithdrawalRequestNeeds {
 
 export type RequestPreviewNeeds = WithdrawalRequestNeeds &
   ContentNeeds &
-  Pick<ArchiveServices, "collectionList" | "holdings">;
+  Pick<ArchiveServices, "collectionList" | "holdings" | "trash">;
 
 const operation = operationsWith<WithdrawalRequestNeeds, RequestPreviewNeeds>();
 const { request } = SignedWithdrawalRequestSchema.properties;
@@ -48,7 +49,8 @@ export const WITHDRAWAL_REQUEST_OPERATIONS = {
   }),
   "withdrawal-request-decide": operation({
     summary: "Accept or reject the withdrawal request of a peer",
-    description: "Accepting withdraws the file or the page from all collections. A decision cannot be changed.",
+    description:
+      "Accepting withdraws the file or the page from all collections, also in the trash. A decision cannot be changed.",
     input: Type.Object({
       peer: Type.String({ maxLength: 128, description: "`from` of the request" }),
       id: Type.String({ maxLength: 64, description: "`id` of the request" }),
@@ -69,12 +71,11 @@ export const WITHDRAWAL_REQUEST_OPERATIONS = {
       const { request, state } = requestFor(needs.withdrawalRequests.received, input);
       if (state !== "received" || input.decision !== "accept") return { canUndo: false };
       const all: Previewed[] = [];
-      for (const name of await collectionsWith(request, needs.collectionList.all(), needs, signal)) {
+      for (const name of await collectionsWith(request, needs.collectionList.asIfRestored(), needs, signal)) {
         const effects = await (request.file === undefined
           ? pageEffects(needs, name, pageOf(request), signal)
-          : fileEffects(needs, name, request.file, signal));
-        if (effects !== undefined)
-          all.push({ ...effects, notes: [{ code: "withdrawn-from", subject: name }, ...(effects.notes ?? [])] });
+          : fileEffects(needs, name, request.file, signal).then((held) => held ?? ERASED_FROM_TRASH));
+        all.push({ ...effects, notes: [{ code: "withdrawn-from", subject: name }, ...(effects.notes ?? [])] });
       }
       return combined(all);
     },

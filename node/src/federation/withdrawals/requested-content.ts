@@ -6,11 +6,14 @@ import type { PageWithdrawal } from "../../contract/page-withdrawal.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { WithdrawalRequest } from "../../protocol/withdrawal-request.ts";
 
-/** Returns the collections that contain the file or page that a request names. A mirror follows its owner instead. */
+/**
+ * Returns the collections that contain the file or page that a request names. A mirror follows its owner instead. Files in
+ * the trash are not indexed, so they may contain any page.
+ */
 export async function collectionsWith(
   request: WithdrawalRequest,
   collections: readonly CollectionConfig[],
-  { holdings, withdrawnPages }: Pick<ArchiveServices, "holdings" | "withdrawnPages">,
+  { holdings, withdrawnPages, trash }: Pick<ArchiveServices, "holdings" | "withdrawnPages" | "trash">,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   const names = collections.flatMap(({ name, mirror }) => (mirror === undefined ? name : []));
@@ -24,7 +27,8 @@ export async function collectionsWith(
   if (addressProblem(page) !== undefined) return [];
   const matching: string[] = [];
   for (const name of names) {
-    if ((await withdrawnPages.preview(name, page, signal)).captures > 0) matching.push(name);
+    const { captures } = await withdrawnPages.preview(name, page, signal);
+    if (captures > 0 || (await trash.hasFiles(name, signal))) matching.push(name);
   }
   return matching;
 }

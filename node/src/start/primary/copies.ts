@@ -69,7 +69,7 @@ export function addCopies(node: WithPeers) {
     identity,
     peers,
     logger,
-    collections,
+    collections: services.collectionList.asIfRestored,
     directory,
     withdraw,
   });

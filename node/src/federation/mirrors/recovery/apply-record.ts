@@ -18,6 +18,7 @@ import { narrowerCustody } from "../../../contract/custody.ts";
 import { indexingOf } from "../../../contract/indexing.ts";
 import { COLLECTIONS, type CollectionConfig } from "../../../contract/settings/collections.ts";
 import { siteEntryKey } from "../../../contract/settings/sites.ts";
+import { wholeSeconds } from "../../../contract/whole-seconds.ts";
 import type { CollectionChange } from "../../../protocol/collection-feed.ts";
 import {
   type CollectionRecord,
@@ -92,7 +93,7 @@ export async function applyContent(
   await edits.writeReturned([description, ...notes].map((edit) => ({ ...edit, editedAt })));
 }
 
-/** The record may be signed with a stolen key, so files that are still here are moved instead of deleted. */
+/** The record may be signed with a stolen key, so files that are still here are moved instead of deleted, and the trash is kept. */
 async function withdrawFiles(
   parts: ApplyParts,
   collection: string,
@@ -104,10 +105,12 @@ async function withdrawFiles(
   for (const change of changes) {
     signal.throwIfAborted();
     if (change.type !== "file-withdrawal" || !change.withdrawn) continue;
-    if ((await blobs.blob(collection, change.file, signal)) !== undefined) {
+    const isHeld = (await blobs.blob(collection, change.file, signal)) !== undefined;
+    if (isHeld) {
       keptIn ??= await createWithdrawnCollection(parts, collection, "");
       await intake.addStored({ hash: change.file, from: collection, to: keptIn });
     }
-    await parts.withdraw(collection, change.file, WITHOUT_WAITING, { evenIfUnknown: true });
+    const trashedAt = isHeld ? undefined : wholeSeconds(new Date());
+    await parts.withdraw(collection, change.file, WITHOUT_WAITING, { evenIfUnknown: true, trashedAt });
   }
 }

@@ -3,6 +3,7 @@
  * those of freed copies, which belong to the collection and may be copied back. `ReturningFiles` then gets them.
  */
 import type { ArchiveServices } from "../../../archive/archive.ts";
+import type { ChangeDetails } from "../../../archive/edits/audit-log.ts";
 import { editOf } from "../../../archive/settings/user-entries.ts";
 import { freedEdit, freedKey } from "../../../archive/withdrawals/freed-copies.ts";
 import { FREED_COPY } from "../../../archive/withdrawals/freed-copy-edit.ts";
@@ -82,7 +83,7 @@ export class DeletedContent {
   /** @param files - none: the whole collection @throws {RecordError} {@link PeerError} {@link StorageError} */
   async recover(collection: string, files: readonly string[], author: string, signal: AbortSignal): Promise<void> {
     const { services, returning } = this.#parts;
-    if (files.length === 0 && (await this.#takeFromTrash({ collection }, author))) return;
+    if (files.length === 0 && (await this.#takeFromTrash({ collection }, author, signal))) return;
     const isDeleted = this.#isDeleted(collection);
     if (isDeleted && files.length === 0) return this.#recoverCollection(collection, author, signal);
     if (isDeleted) throw refusal(collection, "the collection is deleted; recover it first, and then these files");
@@ -97,12 +98,16 @@ export class DeletedContent {
   async #takeFromTrash(
     item: { readonly collection: string; readonly hash?: string },
     author: string,
+    signal: AbortSignal,
   ): Promise<boolean> {
     const { services, changes } = this.#parts;
-    if (!(await services.trash.restore(item))) return false;
-    const { collection, hash: subject = collection } = item;
-    await changes.record(author, { action: "restore", collection, subject });
-    return true;
+    const { collection, hash } = item;
+    const record = (change: ChangeDetails) => changes.record(author, change);
+    const isRestored = await (hash === undefined
+      ? services.trash.restoreCollection(collection, { record, signal })
+      : services.trash.restoreFile({ collection, hash }));
+    if (isRestored) await record({ action: "restore", collection, subject: hash ?? collection });
+    return isRestored;
   }
 
   #isDeleted(collection: string): boolean {
@@ -158,7 +163,7 @@ export class DeletedContent {
     const wanted = absent.filter((_hash, at) => trashed[at] === undefined);
     if (wanted.length > 0) await this.#requestFiles(collection, wanted, author, signal);
     for (const file of trashed)
-      if (file !== undefined) await this.#takeFromTrash({ collection, hash: file.hash }, author);
+      if (file !== undefined) await this.#takeFromTrash({ collection, hash: file.hash }, author, signal);
   }
 
   async #requestFiles(collection: string, wanted: readonly string[], author: string, signal: AbortSignal) {
