@@ -72,9 +72,11 @@ export const WITHDRAWAL_REQUEST_OPERATIONS = {
       if (state !== "received" || input.decision !== "accept") return { canUndo: false };
       const all: Previewed[] = [];
       for (const name of await collectionsWith(request, needs.collectionList.asIfRestored(), needs, signal)) {
-        const effects = await (request.file === undefined
-          ? pageEffects(needs, name, pageOf(request), signal)
-          : fileEffects(needs, name, request.file, signal).then((held) => held ?? ERASED_FROM_TRASH));
+        // A collection that is listed without showing the file has it in the trash.
+        const effects =
+          request.file === undefined
+            ? await pageEffects(needs, name, pageOf(request), signal)
+            : ((await fileEffects(needs, name, request.file, signal)) ?? ERASED_FROM_TRASH);
         all.push({ ...effects, notes: [{ code: "withdrawn-from", subject: name }, ...(effects.notes ?? [])] });
       }
       return combined(all);
