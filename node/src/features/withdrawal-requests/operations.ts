@@ -23,7 +23,7 @@ export interface WithdrawalRequestNeeds {
 
 export type RequestPreviewNeeds = WithdrawalRequestNeeds &
   ContentNeeds &
-  Pick<ArchiveServices, "collectionList" | "holdings">;
+  Pick<ArchiveServices, "collectionList" | "holdings" | "trash">;
 
 const operation = operationsWith<WithdrawalRequestNeeds, RequestPreviewNeeds>();
 const { request } = SignedWithdrawalRequestSchema.properties;
@@ -49,7 +49,8 @@ export const WITHDRAWAL_REQUEST_OPERATIONS = {
   }),
   "withdrawal-request-decide": operation({
     summary: "Accept or reject the withdrawal request of a peer",
-    description: "Accepting withdraws the file or the page from all collections. A decision cannot be changed.",
+    description:
+      "Accepting withdraws the file or the page from all collections, also in the trash. A decision cannot be changed.",
     input: Type.Object({
       peer: Type.String({ maxLength: 128, description: "`from` of the request" }),
       id: Type.String({ maxLength: 64, description: "`id` of the request" }),
@@ -70,7 +71,7 @@ export const WITHDRAWAL_REQUEST_OPERATIONS = {
       const { request, state } = requestFor(needs.withdrawalRequests.received, input);
       if (state !== "received" || input.decision !== "accept") return { canUndo: false };
       const all: Previewed[] = [];
-      for (const name of await collectionsWith(request, needs.collectionList.all(), needs, signal)) {
+      for (const name of await collectionsWith(request, needs.collectionList.asIfRestored(), needs, signal)) {
         // A collection that is listed without showing the file has it in the trash.
         const effects =
           request.file === undefined
