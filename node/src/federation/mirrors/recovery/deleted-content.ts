@@ -3,6 +3,7 @@
  * those of freed copies, which belong to the collection and may be copied back. `ReturningFiles` then gets them.
  */
 import type { ArchiveServices } from "../../../archive/archive.ts";
+import type { ChangeDetails } from "../../../archive/edits/audit-log.ts";
 import { editOf } from "../../../archive/settings/user-entries.ts";
 import { freedEdit, freedKey } from "../../../archive/withdrawals/freed-copies.ts";
 import { FREED_COPY } from "../../../archive/withdrawals/freed-copy-edit.ts";
@@ -27,11 +28,11 @@ import { ownRef } from "../records/record-store.ts";
 import { absentFiles } from "./absent-files.ts";
 import { applyContent } from "./apply-record.ts";
 import type { CollectionRestorer, Found, RestorerParts } from "./collection-restorer.ts";
-import { type Returning, type ReturningFiles, returningEdit } from "./returning-files.ts";
+import { type Returning, type ReturningParts, returningEdit } from "./returning-files.ts";
 
 export interface DeletedContentParts extends RestorerParts {
   readonly services: RestorerParts["services"] & Pick<ArchiveServices, "collections" | "withdrawals" | "trash">;
-  readonly returning: ReturningFiles;
+  readonly sync: Pick<ReturningParts["sync"], "keeping">;
   /** The peers that are connected and support mirrors. */
   readonly connected: () => readonly string[];
   readonly nameOf: (nodeId: string) => string;
@@ -44,8 +45,8 @@ type Offer = CollectionOffer & { readonly peer: string };
 /** How long holders have to respond, for a list and for a recovery. */
 const ASK_MS = { list: 3_000, recover: 15_000 } as const;
 const MAX_LISTED = 100;
-/** They are one line of the journal. */
-const MAX_NAMED = 2_000;
+/** They are one line of the journal, most of them twice. */
+const MAX_NAMED = 1_000;
 const PRIVATE: CollectionRules = { access: "Private", embargoSeconds: 0, exclude: [] };
 
 const refusal = (collection: string, reason: string) => new RecordError("RECOVERY_REFUSED", { collection, reason });
@@ -82,7 +83,7 @@ export class DeletedContent {
   /** @param files - none: the whole collection @throws {RecordError} {@link PeerError} {@link StorageError} */
   async recover(collection: string, files: readonly string[], author: string, signal: AbortSignal): Promise<void> {
     const { services, returning } = this.#parts;
-    if (files.length === 0 && (await this.#takeFromTrash({ collection }, author))) return;
+    if (files.length === 0 && (await this.#takeFromTrash({ collection }, author, signal))) return;
     const isDeleted = this.#isDeleted(collection);
     if (isDeleted && files.length === 0) return this.#recoverCollection(collection, author, signal);
     if (isDeleted) throw refusal(collection, "the collection is deleted; recover it first, and then these files");
@@ -97,12 +98,16 @@ export class DeletedContent {
   async #takeFromTrash(
     item: { readonly collection: string; readonly hash?: string },
     author: string,
+    signal: AbortSignal,
   ): Promise<boolean> {
     const { services, changes } = this.#parts;
-    if (!(await services.trash.restore(item))) return false;
-    const { collection, hash: subject = collection } = item;
-    await changes.record(author, { action: "restore", collection, subject });
-    return true;
+    const { collection, hash } = item;
+    const record = (change: ChangeDetails) => changes.record(author, change);
+    const isRestored = await (hash === undefined
+      ? services.trash.restoreCollection(collection, { record, signal })
+      : services.trash.restoreFile({ collection, hash }));
+    if (isRestored) await record({ action: "restore", collection, subject: hash ?? collection });
+    return isRestored;
   }
 
   #isDeleted(collection: string): boolean {
@@ -158,7 +163,7 @@ export class DeletedContent {
     const wanted = absent.filter((_hash, at) => trashed[at] === undefined);
     if (wanted.length > 0) await this.#requestFiles(collection, wanted, author, signal);
     for (const file of trashed)
-      if (file !== undefined) await this.#takeFromTrash({ collection, hash: file.hash }, author);
+      if (file !== undefined) await this.#takeFromTrash({ collection, hash: file.hash }, author, signal);
   }
 
   async #requestFiles(collection: string, wanted: readonly string[], author: string, signal: AbortSignal) {
@@ -176,10 +181,19 @@ export class DeletedContent {
     const files = [...new Set([...before, ...wanted])];
     if (files.length > MAX_NAMED) throw refusal(collection, "too many files are still awaited; try again later");
     const gone = await services.holdings.withdrawnOf(collection, wanted, signal);
+    const freed = await this.#parts.sync.keeping.freedAmong(collection, [...gone]);
+    const withdrawn = [...new Set([...(running?.withdrawn ?? []), ...[...gone].filter((hash) => !freed.has(hash))])];
     const others = running?.sources.filter(({ peer }) => !sources.some((one) => one.peer === peer)) ?? [];
     await services.edits.write(
       ...Array.from(gone, (hash) => freedEdit({ collection, hash })),
-      returningEdit(collection, { sources: [...sources, ...others], awaited, isCopying, isUndeleted, files }),
+      returningEdit(collection, {
+        sources: [...sources, ...others],
+        awaited,
+        isCopying,
+        isUndeleted,
+        files,
+        withdrawn,
+      }),
     );
     for (const hash of wanted) {
       const subject = `the withdrawn file ${hash} of ${collection} from its mirrors`;
