@@ -31,6 +31,7 @@ const NoteSchema = Type.Object({
     "files-restricted",
     "other-copies",
     "kept-in-trash",
+    "erased-from-trash",
     "bytes-erased",
     "bytes-remain",
     "fewer-readers",

@@ -147,6 +147,7 @@ test("a collection keeps its name, rules and tags in the trash, and peers' copie
   expect(await listed(library.api)).toEqual(["papers", third.sha256]);
   expect((await library.api.send("DELETE", path)).status).toBe(204);
   await library.until("the erasure", async () => !((await library.stores(first)) || (await library.stores(third))));
+  expect((await library.api.send("DELETE", `${path}?trash=true`)).status).toBe(409);
   expect((await library.api.send("POST", "/api/v1/trash/papers/restore")).status).toBe(404);
 });
 
@@ -193,6 +194,9 @@ test("entries are erased after 30 days, but not within a week of a jump of the c
   };
   await command("withdraw", first.sha256, "--trash");
   await command("collection", "remove", "old", "--trash");
+  expect(await runCommandInProcess("trash", "restore", "default", "--data", dataDir)).toMatchObject({ exitCode: 1 });
+  expect(await command("trash", "restore", "default", "--file", third.sha256)).toContain("needs no restore");
+  expect(await command("trash", "erase", "old", "--dry-run")).toContain("erases what is in the trash");
   await pass(29.9);
   expect(stored()).toEqual([true, true, true]);
   await pass(0.2);

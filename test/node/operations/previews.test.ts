@@ -188,7 +188,11 @@ test("accepting a withdrawal request is announced as final, also for a file in t
   const accepting = () => preview("withdrawal-request-decide", decision, holder);
   expect(await accepting()).toMatchObject({ captures: 2, files: 1, canUndo: false });
   await holder.place.ask("withdraw", { ...input, trash: true });
-  const notes = [{ code: "withdrawn-from", subject: "default" }, { code: "bytes-erased" }];
+  const notes = [
+    { code: "withdrawn-from", subject: "default" },
+    { code: "erased-from-trash" },
+    { code: "bytes-erased" },
+  ];
   expect(await accepting()).toMatchObject({ notes, canUndo: false });
   await holder.place.ask("withdrawal-request-decide", decision);
   expect(await holder.place.ask("trash-list", {})).toEqual([]);

@@ -71,7 +71,8 @@ export const COMMANDS: Commands = {
       "Deletes a collection with its files, tags and description. Its name cannot be used again. Needs a running node.",
     operands: ["NAME"],
     options: {
-      "--trash": "Keep it in the trash, from which it can be restored for 30 days. Default: erase it at once.",
+      "--trash":
+        "Keep it in the trash, from which it can be restored for 30 days. Default: erase it at once, also from the trash.",
     },
     run: changing(
       "collection-remove",

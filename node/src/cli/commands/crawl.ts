@@ -87,7 +87,7 @@ export const COMMANDS: Commands = {
       );
       const status = await followCrawl(started, io);
       const { collection, seed, timestamp } = status;
-      printReport(status);
+      warn(reportOf(status));
       // The address that a node knows for itself may not work on another machine.
       const webUrl = "url" in named ? named.url.replace(/\/+$/, "") : started.webUrl();
       const url = timestamp && `${webUrl ?? ""}${archivedPath(collection, timestamp, seed)}`;
@@ -126,7 +126,7 @@ function onCrawl(
   name: `crawl-${"status" | "pause" | "resume" | "stop" | "repeat" | "retry"}`,
   description: string,
 ): Command {
-  const run = showing(name, (status) => `${status.isPaused ? "paused, " : ""}${summaryOf(status)}`);
+  const run = showing(name, (status) => `${status.isPaused ? "paused, " : ""}${reportOf(status)}`);
   return archiveCommand({ description, operands: ["ID"], run });
 }
 
@@ -144,12 +144,12 @@ function browserExitCode({ report, trouble = "" }: CrawlStatus): number {
   return isStartFailure(trouble) || hasShownNothing ? EXIT_CODES.damaged : EXIT_CODES.ok;
 }
 
-function printReport(status: CrawlStatus): void {
-  warn(summaryOf(status));
-  for (const { text, example, detail } of status.report === undefined ? [] : reportLines(status.report))
-    warn(
+function reportOf(status: CrawlStatus): string {
+  const lines = (status.report === undefined ? [] : reportLines(status.report)).map(
+    ({ text, example, detail }) =>
       `  ${text}${example === undefined ? "" : `, such as ${example}`}${detail === undefined ? "" : ` (${detail})`}`,
-    );
+  );
+  return [summaryOf(status), ...lines].join("\n");
 }
 
 /** Says how a list was read. */

@@ -30,7 +30,7 @@ export const COMMANDS: Commands = {
       const page = await call("audit-list", given({ limit, after }));
       const table = tableOf(page.changes, {
         TIME: ({ at }) => at,
-        AUTHOR: ({ author }) => author || "-",
+        AUTHOR: ({ author }) => author || "(access token)",
         ACTION: ({ action }) => action,
         COLLECTION: ({ collection = "-" }) => collection,
         SUBJECT: ({ subject }) => subject,

@@ -6,6 +6,7 @@ import type { Commands } from "../declaration.ts";
 import { printable } from "../printable.ts";
 
 const DONE = { restore: "restored", erase: "erased" } as const;
+const UNCHANGED = { restore: "is not in the trash, and needs no restore", erase: "was erased before" } as const;
 
 const change = (action: keyof typeof DONE, description: string) =>
   archiveCommand({
@@ -14,14 +15,15 @@ const change = (action: keyof typeof DONE, description: string) =>
     operands: ["COLLECTION"],
     options: { "--file HASH": "A file of the collection. Default: the whole collection, if that is in the trash." },
     run: async ({ collection, file }, { call, say }) => {
-      if (file === undefined) {
-        await call(`trash-${action}-collection`, { collection });
-        return say(`collection ${collection} ${DONE[action]}`);
-      }
+      const report = (what: string, isChanged: boolean) => say(`${what} ${(isChanged ? DONE : UNCHANGED)[action]}`);
+      if (file === undefined)
+        return report(`collection ${collection}`, await call(`trash-${action}-collection`, { collection }));
       const hash = parseHash(file);
       if (hash === undefined) throw badUsage(`--file: "${file}" is not a file hash: see archive-node trash list`);
-      await call(`trash-${action}-file`, { collection, hash });
-      return say(`file ${hash} of collection ${collection} ${DONE[action]}`);
+      return report(
+        `file ${hash} of collection ${collection}`,
+        await call(`trash-${action}-file`, { collection, hash }),
+      );
     },
   });
 

@@ -73,7 +73,7 @@ async function uploadAndReport(file: string, destination: Destination, io: Archi
   } catch (error) {
     if (io.signal.aborted || (error instanceof ArchiveError && FATAL_STATUSES.has(error.status))) throw error;
     if (io.json) await io.show({ file, ...(await errorDocument(error)) });
-    else warn(`archive-node: ${file} was not stored: ${messageOf(error)}`);
+    else warn(`archive-node: ${file} was not stored: ${messageOf(error).replace("?again=true", "--again")}`);
     return false;
   }
 }

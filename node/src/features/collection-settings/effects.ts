@@ -6,7 +6,8 @@ import type { Previewed } from "../../operations/operation.ts";
 import type { FeatureOptions } from "../options.ts";
 import { atHolders, type ContentNeeds } from "../previews/content-effects.ts";
 
-export type EffectNeeds = ContentNeeds & Pick<FeatureOptions, "collectionHolders" | "collections" | "tags">;
+export type EffectNeeds = ContentNeeds &
+  Pick<FeatureOptions, "collectionHolders" | "collectionList" | "collections" | "tags" | "trash">;
 
 const HIDES_NOTHING = { embargoSeconds: 0, exclude: [], visibilityRules: [] };
 const FOR_EVERYONE = { access: "Public" } as const;
@@ -38,15 +39,17 @@ export async function changeEffects(
   };
 }
 
-export async function deletionEffects(needs: EffectNeeds, name: string): Promise<Previewed> {
+export async function deletionEffects(needs: EffectNeeds, name: string, signal: AbortSignal): Promise<Previewed> {
   const { files = 0, bytes = 0, captures = 0 } = (await needs.collections.totals()).get(name) ?? {};
   const tagged = needs.tags.all([name]).length;
+  const hasTrash = needs.collectionList.isTrashed(name) || (await needs.trash.hasFiles(name, signal));
   return {
     captures,
     files,
     bytes,
     partners: atHolders(needs, name, () => "closes"),
     notes: [
+      ...(hasTrash ? [{ code: "erased-from-trash" } as const] : []),
       { code: "bytes-erased" },
       { code: "collection-deleted", subject: name },
       ...(tagged === 0 ? [] : [{ code: "tags-deleted", subject: String(tagged) } as const]),

@@ -86,9 +86,12 @@ function changeIn({ name, access, fullText, featured }: CollectionChange & { fea
   };
 }
 
-/** A collection in the trash can still be erased. */
+/** A collection in the trash can still be erased. @throws {ControlError} if an erased one is to go into the trash */
 function isDone({ collectionList }: CollectionNeeds, name: string, trash: boolean): boolean {
-  return collectionList.isTrashed(name) ? trash : collectionList.deleted().includes(name);
+  if (collectionList.isTrashed(name)) return trash;
+  const isErased = collectionList.deleted().includes(name);
+  if (isErased && trash) throw refusedChange("the collection was erased before, so only its mirrors can give it back");
+  return isErased;
 }
 
 function checkDeletable({ access, collectionList }: CollectionNeeds, name: string, { caller }: Call): void {
@@ -211,7 +214,7 @@ export const COLLECTION_OPERATIONS = {
     preview: async (needs, { name, trash = false }, call) => {
       if (isDone(needs, name, trash)) return { canUndo: needs.collectionList.isTrashed(name) };
       if (!needs.collectionList.deleted().includes(name)) checkDeletable(needs, name, call);
-      return withTrash(await deletionEffects(needs, name), trash);
+      return withTrash(await deletionEffects(needs, name, call.signal), trash);
     },
     audit: ({ name, trash }, isDeleted) =>
       isDeleted

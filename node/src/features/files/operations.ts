@@ -97,6 +97,7 @@ export const FILE_OPERATIONS = {
       const { withdrawals } = needs;
       const { signal } = call;
       checked(needs, { collection, reason, askPeers }, call);
+      if (trash) await trashTime(needs, { collection, hash }, await needs.blobs.blob(collection, hash, signal));
       const effects = await fileEffects(needs, collection, hash, signal);
       if (effects === undefined && (await withdrawals.withdrawnAt(collection, hash, signal)) === undefined)
         throw new ControlError("FILE_UNKNOWN", { collection, hash });

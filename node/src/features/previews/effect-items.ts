@@ -38,14 +38,12 @@ function linesOf(effects: ShownEffects, language: Language) {
   const t = PREVIEW_TEXTS[language];
   const { captures, isCut, revisits, areRevisitsCut, files, notes } = effects;
   const [first, last] = [effects.first, effects.last].map((time) => time && FORMATS[language].day(time));
-  const undo = effects.partners.some(({ effect }) => effect === "hides") ? t.needsConsent : t.canUndo;
-  const isTrashed = notes.some(({ code }) => code === "kept-in-trash");
   const facts = [
     (captures > 0 || isCut || notes.some(({ code }) => code === "future-captures")) && t.captures(captures, isCut),
     revisits > 0 ? t.revisits(revisits, areRevisitsCut) : areRevisitsCut && t.revisitsUnknown,
     files > 0 && t.files(files, effects.bytes),
     ...notes.map(({ code, subject = "" }) => (code in t.notes ? t.notes[code](subject) : `${code} ${subject}`)),
-    effects.canUndo ? `${undo}${isTrashed ? ` ${t.unlessErased}` : ""}` : t.cannotUndo,
+    undoText(effects, t),
   ];
   return {
     facts: takesAway(effects) ? facts.filter((fact) => fact !== false) : [t.nothing],
@@ -55,4 +53,11 @@ function linesOf(effects: ShownEffects, language: Language) {
       effect in t.partners ? t.partners[effect] : effect,
     ]),
   };
+}
+
+function undoText({ canUndo, partners, notes }: ShownEffects, t: typeof en): string {
+  const has = (wanted: string) => partners.some(({ effect }) => effect === wanted);
+  if (!canUndo) return has("erases") || has("closes") ? t.onlyFromPartners : t.cannotUndo;
+  const undo = has("hides") ? t.needsConsent : t.canUndo;
+  return notes.some(({ code }) => code === "kept-in-trash") ? `${undo} ${t.unlessErased}` : undo;
 }

@@ -23,6 +23,7 @@ export const de: typeof en = {
       "Spiegel bei Archiven, denen Sie nicht vertrauen, werden unter Umständen geschlossen. Kopien außerhalb von Spiegeln bleiben bestehen.",
     "kept-in-trash": () =>
       "Der Inhalt lässt sich 30 Tage lang aus dem Papierkorb wiederherstellen und wird erst dann endgültig gelöscht. Sicherungen enthalten die Dateien, bis sie ablaufen.",
+    "erased-from-trash": () => "Was davon im Papierkorb liegt, wird endgültig gelöscht.",
     "bytes-erased": () =>
       "Die Dateien werden gelöscht, sofern keine andere Sammlung sie enthält und sie nicht in einer Quelle belassen sind. Sicherungen enthalten sie, bis sie ablaufen.",
     "bytes-remain": (source) =>
@@ -62,6 +63,8 @@ export const de: typeof en = {
   needsConsent: "Das lässt sich hier rückgängig machen. Spiegel zeigen es erst wieder, wenn dort zugestimmt wird.",
   unlessErased: "Wenn Sie es stattdessen sofort endgültig löschen, lässt sich das nicht rückgängig machen.",
   cannotUndo: "Das lässt sich nicht rückgängig machen.",
+  onlyFromPartners:
+    "Das lässt sich hier nicht rückgängig machen. Spiegel können es zurückgeben, bis sie ihre Kopien löschen.",
   nothing: "Dadurch geht nichts verloren.",
   confirm: "Bestätigen",
   cancel: "Abbrechen",

@@ -13,6 +13,7 @@ const notes: Readonly<Record<EffectNote["code"], (subject: string) => string>> =
   "other-copies": () => "Mirrors at archives that you do not trust may close. Copies outside of mirrors stay.",
   "kept-in-trash": () =>
     "It can be restored from the trash for 30 days, and is erased only then. Backups keep the files until the backups expire.",
+  "erased-from-trash": () => "This erases what is in the trash for it.",
   "bytes-erased": () =>
     "The files are erased, unless another collection has them or they stay in place at a source. Backups keep them until the backups expire.",
   "bytes-remain": (source) =>
@@ -63,6 +64,7 @@ export const en = {
   needsConsent: "This can be undone here. Mirrors show it again only if their administrators consent.",
   unlessErased: "If you erase it at once instead, that cannot be undone.",
   cannotUndo: "This cannot be undone.",
+  onlyFromPartners: "This cannot be undone here. Until they erase their copies, mirrors can give it back.",
   nothing: "This takes nothing away.",
   confirm: "Confirm",
   cancel: "Cancel",

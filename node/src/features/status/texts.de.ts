@@ -129,7 +129,7 @@ export const de: typeof en = {
     stoppedPeerReason:
       "Die Beschränkungen dieser Sammlung hindern das Partnerarchiv am Kopieren. Neue Dateien erhalten dort keine Kopie.",
     stoppedPeerStep:
-      "Benennen Sie das Partnerarchiv in den Einstellungen der Sammlung als Verwahrer und bitten Sie die Betreiber, ihre Richtlinie in einen Spiegel umzuwandeln. Dabei wird keine Datei neu kopiert. Oder bitten Sie sie, die Sammlung nicht mehr zu kopieren.",
+      "Hat das Partnerarchiv einen Spiegel, lassen Sie es wieder zu, zum Beispiel mit archive-node collection admit. Andernfalls benennen Sie es in den Einstellungen der Sammlung als Verwahrer und bitten Sie die Betreiber, ihre Richtlinie in einen Spiegel umzuwandeln. Dabei wird keine Datei neu kopiert. Oder bitten Sie sie, die Sammlung nicht mehr zu kopieren.",
     idle: "Nichts zu kopieren",
     idleReason: "Kein von der Richtlinie erfasstes Partnerarchiv hat bisher eine passende Sammlung angeboten.",
     mirrored: "Durch einen Spiegel ersetzt",

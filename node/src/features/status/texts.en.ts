@@ -116,7 +116,7 @@ export const en = {
     stoppedPeerReason:
       "The restrictions of this collection keep the peer from copying it. New files get no copy there.",
     stoppedPeerStep:
-      "Name the peer as a custodian in the settings of the collection, and ask its operators to convert their policy to a mirror, which copies no file again. Or ask them to stop copying the collection.",
+      "If the peer has a mirror, admit it again on the page of holders, or with archive-node collection admit. Otherwise name it as a custodian in the settings of the collection, and ask its operators to convert their policy to a mirror, which copies no file again. Or ask them to stop copying the collection.",
     idle: "Nothing to copy",
     idleReason: "No peer that the policy selects has offered a matching collection yet.",
     mirrored: "Replaced by a mirror",

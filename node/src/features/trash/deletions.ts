@@ -1,17 +1,28 @@
 /** What the operations that delete files and collections need to offer the trash. */
 import Type from "typebox";
+import type { EffectNote } from "../../contract/effects.ts";
 import type { Previewed } from "../../operations/operation.ts";
 
 export const INTO_TRASH = Type.Boolean({
   description: "Hide it at once, and keep it in the trash for 30 days. Default: erase it at once, also from the trash",
 });
 
+const OF_ERASURE: readonly EffectNote["code"][] = [
+  "bytes-erased",
+  "erased-from-trash",
+  "collection-deleted",
+  "tags-deleted",
+];
+
 /** @param effects - of erasing it at once */
 export function withTrash(effects: Previewed, trash: boolean | undefined): Previewed {
   if (trash !== true) return effects;
-  const others = effects.notes?.filter(({ code }) => code !== "bytes-erased") ?? [];
+  const others = effects.notes?.filter(({ code }) => !OF_ERASURE.includes(code)) ?? [];
   return { ...effects, notes: [{ code: "kept-in-trash" }, ...others], canUndo: true };
 }
 
 /** It is hidden already, so only its bytes are lost. */
-export const ERASED_FROM_TRASH: Previewed = { notes: [{ code: "bytes-erased" }], canUndo: false };
+export const ERASED_FROM_TRASH: Previewed = {
+  notes: [{ code: "erased-from-trash" }, { code: "bytes-erased" }],
+  canUndo: false,
+};

@@ -10,6 +10,7 @@ import { ControlError } from "../../operations/errors.ts";
 import { type Call, operationsWith } from "../../operations/operation.ts";
 import { NoInput } from "../../operations/setting-operations.ts";
 import { CollectionName, Hash } from "../../web/responses/schemas.ts";
+import { deletionEffects, type EffectNeeds } from "../collection-settings/effects.ts";
 import type { FeatureOptions } from "../options.ts";
 import { ERASED_FROM_TRASH } from "./deletions.ts";
 
@@ -17,7 +18,7 @@ type Needs = Pick<
   FeatureOptions,
   "trash" | "edits" | "collectionList" | "withdrawals" | "blobs" | "changes" | "recovery"
 >;
-const operation = operationsWith<Needs>();
+const operation = operationsWith<Needs, Needs & EffectNeeds>();
 
 const COLLECTION_PATH = "/api/v1/trash/:collection";
 const FILE_PATH = `${COLLECTION_PATH}/files/:hash`;
@@ -140,6 +141,10 @@ export const TRASH_OPERATIONS = {
     run: async ({ trash, collectionList, changes }, { collection }, { author, signal }) => {
       const record = (change: ChangeDetails) => changes.record(author, change);
       if (await trash.restoreCollection(collection, { record, signal })) return true;
+      if (await trash.hasFiles(collection, signal)) {
+        const message = `only files of ${collection} are in the trash: restore each by its hash; see archive-node trash list`;
+        throw new ControlError("REFUSED", { message });
+      }
       if (collectionList.all().some(({ name }) => name === collection)) return false;
       throw notInTrash("collection", collection);
     },
@@ -159,7 +164,8 @@ export const TRASH_OPERATIONS = {
       // It may have been restored or erased meanwhile.
       return (await needs.collectionList.eraseFromTrash(collection, author)) || isErasable(needs, collection);
     },
-    preview: async (needs, { collection }) => (isErasable(needs, collection) ? ERASED_FROM_TRASH : { canUndo: false }),
+    preview: async (needs, { collection }, { signal }) =>
+      isErasable(needs, collection) ? deletionEffects(needs, collection, signal) : { canUndo: false },
     audit: ({ collection }, isErased) => (isErased ? { action: "erase", collection, subject: collection } : undefined),
     http: { route: `DELETE ${COLLECTION_PATH}`, status: 204 },
   }),
