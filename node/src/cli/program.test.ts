@@ -66,7 +66,7 @@ test("the help shows all commands, those of a group, or the options of one", () 
   expect(helpText(COMMANDS, ["peer", "--help"])).toContain("peer approve");
   expect(helpText(COMMANDS, ["peer", "--help"])).not.toContain("policy add");
   expect(helpText(COMMANDS, ["help", "token", "revoke"])).toContain(
-    "usage: archive-node token revoke ID (--data DIR | --server URL) [--json]\n",
+    "usage: archive-node token revoke ID (--data DIR | --server URL) [--dry-run] [--json]\n",
   );
   expect(helpText(COMMANDS, ["serve", "--data", "D", "--help"])).toMatch(/--trust Public\|Private +Who may peer/);
 });

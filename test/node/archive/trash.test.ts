@@ -278,6 +278,28 @@ test("of a restore and an erasure at the same moment, exactly one succeeds", asy
   }
 });
 
+test("a collection that a rollback puts into the trash again is kept while its holder knows better", async () => {
+  await using network = await testNetwork(0);
+  await using cleanUp = new AsyncDisposableStack();
+  const { owner, holder } = await MirrorArchive.startAll(cleanUp, "owner", "holder");
+  const until = (what: string, condition: () => Promise<boolean>) => network.until(what, condition, SOON);
+  await owner.place.ask("collection-add", { name: "news", access: "Public" });
+  await owner.upload("news", first);
+  await holder.addMirror("news", owner, { consent: { deletions: true, opening: true } });
+  await until("the copy", () => holder.shows("news", first.urls[0]));
+  await owner.place.ask("collection-remove", { name: "news", trash: true });
+  await until("the closure", async () => !(await holder.shows("news", first.urls[0])));
+  const rollBack = await owner.snapshot();
+  await owner.place.ask("trash-restore-collection", { collection: "news" });
+  await until("the opening", () => holder.shows("news", first.urls[0]));
+  await rollBack();
+  await network.advance("2m");
+  for (let days = 0; days < 40; days += 2) await network.skipDays(2);
+  expect(await listed(owner.api)).toEqual(["news"]);
+  expect(await output(owner, "status")).toContain("the trash of news is kept");
+  expect([await owner.stores(first), await holder.stores(first)]).toEqual([true, true]);
+});
+
 test("an entry that a rollback brings back is kept for a week, which restarts do not prolong", async () => {
   await using network = await testNetwork(0);
   await using cleanUp = new AsyncDisposableStack();

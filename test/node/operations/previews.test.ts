@@ -208,7 +208,8 @@ test("a dry run leaves the journal, the files and the audit log untouched", asyn
   await owner.place.ask("policy-add", { name: "last", suspend: true, schedule: "0 0 1 1 *" });
   const files = dataFiles(dataDir);
   const state = async () => [
-    await readFile(files.journal, "utf8"),
+    // The campaign writes its reports in the background.
+    (await readFile(files.journal, "utf8")).split("\n").filter((line) => !line.includes('"kind":"campaign-report"')),
     await readdir(files.blobs, { recursive: true }),
     await owner.place.ask("audit-list", {}),
   ];

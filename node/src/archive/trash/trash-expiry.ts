@@ -33,7 +33,7 @@ interface TrashClock {
 }
 
 interface ExpiryParts {
-  readonly services: Pick<ArchiveServices, "trash" | "edits" | "offloads">;
+  readonly services: Pick<ArchiveServices, "trash" | "edits" | "offloads" | "collectionList">;
   readonly changes: Pick<AuditLogService, "record">;
   readonly report: (problem: string | undefined) => void;
 }
@@ -104,13 +104,19 @@ export class TrashExpiry implements Component {
       return `after a restore, a promotion or a rebuild, the trash may have entries again that users had restored, so ${held}: restore what you want to keep`;
     if (due.length > 0 && checkedMs < heldUntilMs)
       return `the archive was stopped or restarted, or its clock has jumped, so ${held}: check the clock, and restore or erase the overdue entries`;
-    for (const item of due) {
+    // The later record that such a collection waits for may have taken the entry out of the trash.
+    const undecided = new Set(due.filter(({ collection }) => services.collectionList.overrides.isClosed(collection)));
+    for (const item of due.filter((one) => !undecided.has(one))) {
       signal.throwIfAborted();
       if (!(await trash.expire(item))) continue;
       const subject = `${item.filename ?? item.hash ?? item.collection} (after ${TRASH_DAYS} days)`;
       await changes.record("", { action: "erase", collection: item.collection, subject });
     }
-    return undefined;
+    const [{ collection } = {}] = undecided;
+    return (
+      collection &&
+      `the trash of ${collection} is kept, because its holders may have later changes: restore or erase it`
+    );
   }
 
   async #checkClock(items: readonly TrashItem[], signal: AbortSignal): Promise<TrashClock> {

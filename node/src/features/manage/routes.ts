@@ -22,7 +22,6 @@ export const managePageRoutes: FastifyPluginAsync<FeatureOptions> = async (app, 
     // Users must be able to log out even when a part of the node fails.
     const hasOverview = isAdministrator && isPrimary;
     const overview = hasOverview ? await readOverview(request, options).catch(() => undefined) : undefined;
-    const problems = hasOverview ? await options.problems.read("en") : [];
     return sendPage(reply, (language) => {
       const page = {
         name,
@@ -30,7 +29,7 @@ export const managePageRoutes: FastifyPluginAsync<FeatureOptions> = async (app, 
         pages: viewer.kind === "user" ? viewer.pages : [],
         isAdministrator,
         hasToken: tokenId !== undefined,
-        attentionItems: problems.length,
+        attentionItems: overview?.problems.length ?? 0,
         steps: overview?.steps ?? [],
         figures: overview?.figures,
       };
@@ -41,7 +40,7 @@ export const managePageRoutes: FastifyPluginAsync<FeatureOptions> = async (app, 
 
 async function readOverview(request: FastifyRequest, options: FeatureOptions) {
   const { collectionList, collections } = options.services;
-  const totals = await collections.totals();
+  const [totals, problems] = await Promise.all([collections.totals(), options.problems.read("en")]);
   const all = collectionList.all();
   const sumOf = (field: "files" | "captures" | "bytes") =>
     all.reduce((sum, { name }) => sum + (totals.get(name)?.[field] ?? 0), 0);
@@ -57,5 +56,5 @@ async function readOverview(request: FastifyRequest, options: FeatureOptions) {
     partners,
   });
   const figures = { collections: all.length, captures: sumOf("captures"), bytes: sumOf("bytes"), partners };
-  return { steps, figures };
+  return { problems, steps, figures };
 }
