@@ -10,6 +10,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { areAsStrict, hidesCaptures } from "../contract/collection-rules.ts";
 import type { FileOrigin } from "../contract/file-origin.ts";
+import { type PresentId, sameId } from "../contract/present-id.ts";
 import { ALL_ARCHIVES, isViewOfArchives, PEER_ARCHIVES, WAYBACK } from "../contract/replay-path.ts";
 import type { CollectionConfig } from "../contract/settings/collections.ts";
 import { type AddressTest, inNetworks } from "../platform/config/networks.ts";
@@ -31,7 +32,7 @@ export class AccessPolicy {
   constructor(
     collections: readonly CollectionConfig[] | (() => readonly CollectionConfig[]),
     withdrawalsIn: (collection: string) => unknown = () => 0,
-    presentId: PresentId = (nodeId) => nodeId,
+    presentId: PresentId = sameId,
   ) {
     this.#presentId = presentId;
     this.#withdrawalsIn = withdrawalsIn;
@@ -405,9 +406,6 @@ function maySeeWholeFiles(caller: Caller, collection: CollectionConfig): boolean
 function isContributor(caller: Caller, { name, mirror }: CollectionConfig): boolean {
   return mirror === undefined && hasRole(caller, "contributor", name);
 }
-
-/** The node id that a peer has now. Settings and records may name it by one that it had before. */
-type PresentId = (nodeId: string) => string;
 
 function isAmong(caller: Caller, nodeIds: readonly string[] | undefined, presentId: PresentId): boolean {
   return caller.kind === "peer" && nodeIds?.some((nodeId) => presentId(nodeId) === caller.nodeId) === true;

@@ -3,6 +3,7 @@ import Type, { type Static } from "typebox";
 import Value from "typebox/value";
 import { type Custody, custodyOf, isAsNarrow, narrowerCustody, readableCustody } from "./custody.ts";
 import { type IndexingSetting, indexingOf } from "./indexing.ts";
+import { type PresentId, sameId } from "./present-id.ts";
 import {
   EVERY_ADDRESS,
   exclusionFor,
@@ -124,11 +125,15 @@ export function stricterRules(one: CollectionRules, other: CollectionRules): Col
 }
 
 /** `stricterRules`, and only the custodians and holders of both. @returns `undefined` if `own` is strict enough */
-export function tightened(own: StoredCollection, required: CollectionRules & Custody): StoredCollection | undefined {
+export function tightened(
+  own: StoredCollection,
+  required: CollectionRules & Custody,
+  presentId: PresentId = sameId,
+): StoredCollection | undefined {
   const isStrict = areAsStrict(own, required);
-  if (isStrict && isAsNarrow(own, required)) return undefined;
+  if (isStrict && isAsNarrow(own, required, presentId)) return undefined;
   const rules = isStrict ? rulesOf(own) : stricterRules(own, required);
-  return { ...rules, ...narrowerCustody(own, required), ...indexingOf(own) };
+  return { ...rules, ...narrowerCustody(own, required, presentId), ...indexingOf(own) };
 }
 
 /** Whether access level `ours` admits readers that `theirs` does not. */

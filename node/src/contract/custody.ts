@@ -1,6 +1,7 @@
 /** Which other archives may keep a collection, and how many copies its owner wants. Pure. */
 import Type, { type Static } from "typebox";
 import Value from "typebox/value";
+import { isAmong, type PresentId, sameId } from "./present-id.ts";
 import { Sha256Hex } from "./sha256.ts";
 
 export const MAX_HOLDERS = 100;
@@ -49,22 +50,22 @@ export function readableCustody({ custodians, holders, copies }: { readonly [K i
   });
 }
 
-/** Admits only the archives that both admit. The numbers of copies are those of `one`, if it has any. */
-export function narrowerCustody(one: Custody, other: Custody): Custody {
-  const holders = one.holders?.filter((id) => other.holders?.includes(id) ?? true) ?? other.holders;
+/** Admits only the archives that both admit. The ids and the numbers of copies are those of `one`, if it has any. */
+export function narrowerCustody(one: Custody, other: Custody, presentId: PresentId = sameId): Custody {
+  const holders = one.holders?.filter(isAmong(other.holders ?? one.holders, presentId)) ?? other.holders;
   const copies = one.copies ?? other.copies;
   return custodyOf({
-    custodians: (one.custodians ?? []).filter((id) => other.custodians?.includes(id)),
+    custodians: (one.custodians ?? []).filter(isAmong(other.custodians ?? [], presentId)),
     ...(holders && { holders }),
     ...(copies && { copies }),
   });
 }
 
 /** Whether `custody` admits no archive that `required` does not. */
-export function isAsNarrow(custody: Custody, required: Custody): boolean {
+export function isAsNarrow(custody: Custody, required: Custody, presentId: PresentId = sameId): boolean {
   const { holders } = required;
   return (
-    (custody.custodians ?? []).every((id) => required.custodians?.includes(id)) &&
-    (holders === undefined || (custody.holders?.every((id) => holders.includes(id)) ?? false))
+    (custody.custodians ?? []).every(isAmong(required.custodians ?? [], presentId)) &&
+    (holders === undefined || (custody.holders?.every(isAmong(holders, presentId)) ?? false))
   );
 }

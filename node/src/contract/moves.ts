@@ -4,6 +4,7 @@
  */
 import Type, { type Static } from "typebox";
 import Value from "typebox/value";
+import type { PresentId } from "./present-id.ts";
 import { isRecoverySigned, SignedRecoverySchema } from "./recovery.ts";
 import { flawOfSuccession, type SignedSuccession, SignedSuccessionSchema } from "./succession.ts";
 
@@ -17,6 +18,27 @@ interface AnnouncedMoves {
 
 /** The number of moves that fit into a record, and into a handshake that also carries a certificate and its CA. */
 const MAX_ANNOUNCED = 3;
+/** Longest chain that is followed: five years of monthly moves. */
+export const MAX_MOVES = 64;
+
+/** The move from an id that this archive has accepted. */
+type MoveOf = (nodeId: string) => SignedMove | undefined;
+
+/** The id itself, then those that the node had after it. */
+export function idsFrom(nodeId: string, moveOf: MoveOf): readonly string[] {
+  const ids = [nodeId];
+  for (let move = moveOf(nodeId); move !== undefined && ids.length <= MAX_MOVES; move = moveOf(endsOf(move).new))
+    ids.push(endsOf(move).new);
+  return ids;
+}
+
+/** Only the recovery key can move an identity that its owner has revoked. */
+export function followMoves(moveOf: MoveOf, isRevoked: (nodeId: string) => boolean): PresentId {
+  return (nodeId) => {
+    const ids = idsFrom(nodeId, moveOf);
+    return ids.find((id) => isRevoked(id) && !isRecovery(moveOf(id))) ?? ids.at(-1) ?? nodeId;
+  };
+}
 
 /**
  * The moves that led to an identity, without those that an interrupted move left behind. @param moves - the oldest
@@ -48,8 +70,8 @@ export function endsOf(move: SignedMove): { readonly old: string; readonly new: 
   return "succession" in move ? move.succession : move.recovery;
 }
 
-export function isRecovery(move: SignedMove): boolean {
-  return "recovery" in move;
+export function isRecovery(move: SignedMove | undefined): boolean {
+  return move !== undefined && "recovery" in move;
 }
 
 /** @param recoveryKeyHash - as declared by the old identity; undefined if it declared none or it is unknown */

@@ -46,7 +46,7 @@ export function createPublishing(parts: PublishingParts) {
   const current = (id: string) => peers.successions.current(id);
   const isTrusted = (id: string) => peers.trust.isNamed(id);
   const failed = (error: unknown) => logger.warn({ err: error }, "cannot check which restored files are back");
-  const returning = new ReturningFiles({ ...parts, nodeId, isTrusted, nameOf: peers.names.of, failed });
+  const returning = new ReturningFiles({ ...parts, nodeId, current, isTrusted, nameOf: peers.names.of, failed });
   const confirmations = new Confirmations(services.edits, current);
   const ofOwner = ownerPeers(parts, (id) => isTrusted(id) || returning.isAwaited(id));
   const hasFeature = (id: string, name: string) => peers.table.get(id)?.signed?.record.features.includes(name) === true;

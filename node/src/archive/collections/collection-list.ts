@@ -57,14 +57,14 @@ export class CollectionList {
   /** By name. Held while a part of a deleted collection is erased, and while its deletion is undone. */
   readonly erasing = new Semaphore();
   readonly #settings: Settings;
-  readonly #edits: Pick<EditService, "write">;
+  readonly #edits: Pick<EditService, "write" | "presentId">;
   readonly #descriptions: CachedEdits;
   readonly #stored: CachedEdits;
   #trashed: { readonly of?: ReadonlySet<string>; readonly list: readonly TrashedCollection[] } = { list: [] };
   #digest = { of: [] as readonly CollectionConfig[], text: "" };
 
   /** @param edits - of an archive that has not started */
-  constructor(settings: Settings, edits: Pick<EditService, "write" | "get" | "cached">) {
+  constructor(settings: Settings, edits: Pick<EditService, "write" | "get" | "cached" | "presentId">) {
     this.images = new CollectionImages(edits);
     this.overrides = new CollectionOverrides(settings, edits);
     this.#settings = settings;
@@ -191,7 +191,7 @@ export class CollectionList {
     const builtIn = name === DEFAULT_COLLECTION.name ? DEFAULT_COLLECTION : undefined;
     const overridden = this.#settings.of("user", "collections")?.get(name) ?? builtIn;
     if (declared === undefined || overridden === undefined) return undefined;
-    const rules = tightened(overridden, this.asWritten(declared));
+    const rules = tightened(overridden, this.asWritten(declared), this.#edits.presentId);
     // Rules that exceed the limits together become a closed collection, which is stored once.
     const stored = { ...rulesOf(overridden), ...custodyOf(overridden), ...indexingOf(overridden) };
     return isDeepStrictEqual(rules, stored) ? undefined : rules;

@@ -1,10 +1,12 @@
 /** Values that people set, in an archive of the test's own: where they can be read, and what keeps them. */
+import { generateKeyPairSync } from "node:crypto";
 import { appendFile, readFile, rm } from "node:fs/promises";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { configOf, startedArchive, storeFile } from "../../../../test/testkit/archive-in-process.ts";
 import { type TempDir, tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { sampleFile } from "../../../../test/testkit/uploads.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
+import { signSuccession } from "../../contract/succession.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { catalogFiles } from "../catalog/calls.ts";
 import { PreviousCatalog } from "../catalog/previous-catalog.ts";
@@ -179,4 +181,26 @@ test("returned edits read the journal once, and respect the removals before and 
   await rm(dataFiles(dir.path).journal);
   await archive.edits.writeReturned([token("before", 1, {}), token("after", 1, {})]);
   expect(await archive.edits.list({ kind: "token", limit: 9 })).toMatchObject([{ key: "kept" }]);
+});
+
+test("a custodian stays if a former primary has saved it under its new id, also after a restart", async () => {
+  const newKey = () => generateKeyPairSync("ed25519").privateKey;
+  const move = signSuccession(newKey(), newKey(), 1);
+  const { old, new: next } = move.succession;
+  const rules = (day: number, custodians: readonly string[]) => {
+    const value = { access: "Private", embargoSeconds: 0, exclude: [], custodians };
+    return { kind: "collection", key: "papers", value, author: "", editedAt: `2026-01-0${day}T00:00:00Z` };
+  };
+  {
+    await using archive = await opened();
+    await archive.edits.write(rules(1, [old]));
+    await archive.edits.writeReturned([
+      rules(2, [next, "c".repeat(64)]),
+      { ...rules(2, []), kind: "identity-move", key: old, value: move },
+    ]);
+    expect((await archive.edits.get("collection", "papers"))?.value).toMatchObject({ custodians: [next] });
+  }
+  await using archive = await opened();
+  await archive.edits.writeReturned([rules(1, [old])]);
+  expect((await archive.edits.get("collection", "papers"))?.value).toMatchObject({ custodians: [next] });
 });

@@ -15,11 +15,13 @@
  * a change immediately (`web/requests/primary-forwarding.ts`). Other pages show it after a short replication delay.
  */
 
+import type { PresentId } from "../../contract/present-id.ts";
 import type { EditsInput } from "../catalog/calls.ts";
 import type { Edit } from "../catalog/journal.ts";
 import { editKey } from "../catalog/journal-state.ts";
 import { EditError } from "../errors.ts";
 import { editStateOf } from "./edit-states.ts";
+import { IDENTITY_KINDS, presentIdIn } from "./identity-edits.ts";
 import { isLater, mergeReturned, PERMITTING_KINDS } from "./merge-edits.ts";
 
 export type { Edit, EditsInput };
@@ -55,6 +57,8 @@ export interface EditService {
   list(input: EditsInput, signal?: AbortSignal): Promise<readonly Edit[]>;
   /** Caches a kind in memory: for up to a few thousand small values. Must be called before the archive starts. */
   cached(kind: string): CachedEdits;
+  /** Follows the stored key changes of peers, once the archive has started. */
+  readonly presentId: PresentId;
 }
 
 const LIMITS = { keyChars: 1_024, lineBytes: 256 * 1024 } as const;
@@ -89,7 +93,15 @@ export class Edits implements EditService {
     this.#parts = parts;
   }
 
+  readonly presentId: PresentId = presentIdIn(({ kind, key }) => this.#caches.get(kind)?.get(key));
+
   async writeReturned(edits: readonly Edit[]): Promise<void> {
+    // First, because they decide which node ids in the others mean the same peer.
+    await this.#merge(edits.filter(({ kind }) => IDENTITY_KINDS.has(kind)));
+    await this.#merge(edits.filter(({ kind }) => !IDENTITY_KINDS.has(kind)));
+  }
+
+  async #merge(edits: readonly Edit[]): Promise<void> {
     const changes: Edit[] = [];
     const mayAllow = edits.some(({ kind, value }) => PERMITTING_KINDS.has(kind) && value !== null);
     if (mayAllow) this.#storedRemovals ??= await this.#parts.removals?.(PERMITTING_KINDS);
@@ -97,7 +109,7 @@ export class Edits implements EditService {
       const removal = this.#newRemovals.get(editKey(edit)) ?? this.#storedRemovals?.get(editKey(edit));
       // After an earlier removal, the value was added again on purpose.
       const removedSince = removal !== undefined && isLater(removal, edit) ? removal : undefined;
-      const merged = mergeReturned((await this.get(edit.kind, edit.key)) ?? removedSince, edit);
+      const merged = mergeReturned((await this.get(edit.kind, edit.key)) ?? removedSince, edit, this.presentId);
       if (merged !== undefined) changes.push(merged);
     }
     if (changes.length > 0) await this.#enqueue(changes);
@@ -122,6 +134,7 @@ export class Edits implements EditService {
 
   /** Loads the cached kinds. Runs after crash recovery has applied the journal to the catalog. */
   async start(signal: AbortSignal): Promise<void> {
+    for (const kind of IDENTITY_KINDS) this.cached(kind);
     this.#isStarted = true;
     for (const [kind, cache] of this.#caches) {
       const found: Edit[] = [];

@@ -1,5 +1,7 @@
+import { generateKeyPairSync } from "node:crypto";
 import { expect, test } from "vitest";
 import { CLOSED_RULES } from "../../contract/collection-rules.ts";
+import { signSuccession } from "../../contract/succession.ts";
 import { mergeReturned, restrictedEdits } from "./merge-edits.ts";
 
 const rules = (access: string, more: object = {}) => ({ access, embargoSeconds: 0, exclude: [], ...more });
@@ -99,4 +101,30 @@ test("a restored mirror is closed if its owner has set long rules since, and acc
   const restored = editOn(1, "mirror-state", { rules: rules("Public"), version: 1 });
   const later = editOn(2, "mirror-state", { rulesHash: "ab", version: 2 });
   expect(restrictedEdits([restored], [later])).toMatchObject([{ value: { rules: CLOSED_RULES, version: 2 } }]);
+});
+
+const newKey = () => generateKeyPairSync("ed25519").privateKey;
+const retiredKey = newKey();
+const [move, rival] = [signSuccession(retiredKey, newKey(), 1), signSuccession(retiredKey, newKey(), 2)];
+const { old: OLD, new: NEW } = move.succession;
+const REMOVED = "c".repeat(64);
+const aboutOld = (day: number, kind: string, value: unknown) => ({ ...editOn(day, kind, value), key: OLD });
+
+test.each([
+  ["crawl-definition", (ids: string[]) => ({ campaign: { invite: ids } })],
+  ["collection", (ids: string[]) => rules("Private", { holders: ids, ...(ids.length > 0 && { custodians: ids }) })],
+  ["mirror-state", (ids: string[]) => ({ rules: rules("Private"), custodians: ids, enforcers: ids })],
+])("%s keeps a peer under another id only after an accepted key change", (kind, listing) => {
+  const moved = aboutOld(2, "identity-move", move);
+  const kept = (own: readonly (typeof moved)[], later: readonly (typeof moved)[], ids = [OLD, NEW]) => {
+    const [before = "", after = ""] = ids;
+    const restored = editOn(1, kind, listing([before, REMOVED]));
+    const changed = restrictedEdits([restored, ...own], [editOn(3, kind, listing([after])), ...later]);
+    return changed.find((edit) => edit.kind === kind)?.value;
+  };
+  expect(kept([], [moved])).toEqual(listing([OLD]));
+  expect(kept([moved], [], [NEW, OLD])).toEqual(listing([NEW]));
+  expect(kept([], []), "unknown").toEqual(listing([]));
+  expect(kept([moved], [aboutOld(3, "identity-revocation", {})]), "revoked").toEqual(listing([]));
+  expect(kept([aboutOld(1, "identity-move", rival)], [moved]), "not the first move").toEqual(listing([]));
 });

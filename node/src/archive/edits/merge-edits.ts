@@ -3,15 +3,17 @@
  * kind declares how its values are merged. Pure.
  */
 import { isDeepStrictEqual } from "node:util";
+import { type PresentId, sameId } from "../../contract/present-id.ts";
 import type { Edit } from "../catalog/journal.ts";
 import { editKey, type ParsedLine } from "../catalog/journal-state.ts";
 import { editStateOf, kindsWhere } from "./edit-states.ts";
+import { identitiesFirst, presentIdIn } from "./identity-edits.ts";
 
 /** The kinds whose values can restrict access. */
 export const RESTRICTING_KINDS = kindsWhere(({ merge }) => merge.restrict !== undefined);
 
 /** The kinds whose values allow something, so that removing one is a restriction. */
-export const PERMITTING_KINDS = kindsWhere(({ merge }) => merge.restrict?.({}, null, null) === null);
+export const PERMITTING_KINDS = kindsWhere(({ merge }) => merge.restrict?.({}, null, null, sameId) === null);
 
 export function mayRestrict({ withdrawal, edit }: ParsedLine): boolean {
   return withdrawal !== undefined || (edit !== undefined && RESTRICTING_KINDS.has(edit.kind));
@@ -26,11 +28,12 @@ export function mayRestrict({ withdrawal, edit }: ParsedLine): boolean {
 export function restrictedEdits(own: readonly Edit[], others: readonly Edit[]): readonly Edit[] {
   const values = new Map(own.map((edit) => [editKey(edit), edit]));
   const changed = new Map<string, Edit>();
-  for (const edit of others) {
-    const key = editKey(edit);
-    const before = changed.get(key) ?? values.get(key);
-    const after = before === undefined ? restrictionIn(edit) : withRestrictionsOf(before, edit);
-    if (after !== undefined && after !== before) changed.set(key, after);
+  const find = (name: Pick<Edit, "kind" | "key">) => changed.get(editKey(name)) ?? values.get(editKey(name));
+  const presentId = presentIdIn(find);
+  for (const edit of identitiesFirst(others)) {
+    const before = find(edit);
+    const after = before === undefined ? restrictionIn(edit) : withRestrictionsOf(before, edit, presentId);
+    if (after !== undefined && after !== before) changed.set(editKey(edit), after);
   }
   return [...changed.values()];
 }
@@ -40,12 +43,16 @@ export function restrictedEdits(own: readonly Edit[], others: readonly Edit[]): 
  *
  * @returns what to store; `undefined` if the stored value stays
  */
-export function mergeReturned(stored: Edit | undefined, returned: Edit): Edit | undefined {
+export function mergeReturned(
+  stored: Edit | undefined,
+  returned: Edit,
+  presentId: PresentId = sameId,
+): Edit | undefined {
   if (stored === undefined) return returned;
   if (returned.value === null && editStateOf(returned.kind)?.merge.ignoresRemoval === true) return undefined;
   const merged = isLater(returned, stored)
-    ? withRestrictionsOf(returned, stored)
-    : withRestrictionsOf(stored, returned);
+    ? withRestrictionsOf(returned, stored, presentId)
+    : withRestrictionsOf(stored, returned, presentId);
   return isDeepStrictEqual(merged.value, stored.value) && !renews(merged, stored) ? undefined : merged;
 }
 
@@ -56,17 +63,17 @@ export function isLater(edit: Edit, other: Edit): boolean {
 /** What an edit adds to a history that never had its key. A removal is kept, since a later restore may bring the value. */
 function restrictionIn(edit: Edit): Edit | undefined {
   if (edit.value === null) return PERMITTING_KINDS.has(edit.kind) ? edit : undefined;
-  const merged = withRestrictionsOf({ ...edit, value: null }, edit);
+  const merged = withRestrictionsOf({ ...edit, value: null }, edit, sameId);
   return merged.value === null ? undefined : merged;
 }
 
 /** @returns `preferred` itself if `other` adds no restriction to it */
-function withRestrictionsOf(preferred: Edit, other: Edit): Edit {
+function withRestrictionsOf(preferred: Edit, other: Edit, presentId: PresentId): Edit {
   const restrict = editStateOf(preferred.kind)?.merge.restrict;
   if (restrict === undefined) return preferred;
   if (renews(other, preferred)) return other;
   const later = isLater(other, preferred) ? other : preferred;
-  const value = restrict(preferred.value, other.value, later.value);
+  const value = restrict(preferred.value, other.value, later.value, presentId);
   if (isDeepStrictEqual(value, preferred.value)) return preferred;
   return isDeepStrictEqual(value, other.value) ? other : { ...later, value };
 }

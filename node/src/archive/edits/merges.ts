@@ -14,12 +14,13 @@ import {
   trashedIn,
 } from "../../contract/collection-rules.ts";
 import { isRecovery, SignedMoveSchema } from "../../contract/moves.ts";
+import { isAmong, type PresentId } from "../../contract/present-id.ts";
 import { membersOf } from "../../contract/settings/accept-entries.ts";
 import { DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
 import type { Members } from "../../contract/settings/entry-kind.ts";
 import type { Merge } from "../../platform/state/define-state.ts";
 
-type Restrict = NonNullable<Merge["restrict"]>;
+type Restrict = (preferred: unknown, other: unknown, later: unknown) => unknown;
 /** By the name of a member. An absent member is `undefined`. */
 type MemberMerges = Readonly<Record<string, Restrict>>;
 
@@ -60,31 +61,32 @@ export const firstMoveWins: Merge = {
 
 export const stricterCrawl: Merge = {
   description: "suspensions, and the removal of archives from a campaign",
-  restrict: (preferred, other, later) => {
-    const campaign: Restrict = (own, others) => mergeMembers({ invite: commonItems }, own, membersOf(others), own);
+  restrict: (preferred, other, later, presentId) => {
+    const campaign: Restrict = (own, others) =>
+      mergeMembers({ invite: commonNodes(presentId) }, own, membersOf(others), own);
     return mergeMembers({ suspend: strictValue(true), campaign }, preferred, membersOf(other), later);
   },
 };
 
 export const stricterCollection: Merge = {
   description: "deletions, also into the trash, the stricter rules, and the removal of custodians and holders",
-  restrict: (preferred, other, later) => {
+  restrict: (preferred, other, later, presentId) => {
     if (isDeletedCollection(preferred)) return preferred;
     if (isDeletedCollection(other)) return other;
     const [own, others] = [trashedIn(preferred), trashedIn(other)];
     const trashed = trashedIn(later) ?? own ?? others;
-    if (trashed === undefined) return stricterStoredRules(preferred, other);
-    const stored = stricterStoredRules(own?.stored ?? preferred ?? trashed.stored, others?.stored ?? other);
+    if (trashed === undefined) return stricterStoredRules(preferred, other, presentId);
+    const stored = stricterStoredRules(own?.stored ?? preferred ?? trashed.stored, others?.stored ?? other, presentId);
     return trashedCollection({ ...trashed, stored });
   },
 };
 
-function stricterStoredRules(preferred: unknown, other: unknown): unknown {
+function stricterStoredRules(preferred: unknown, other: unknown, presentId: PresentId): unknown {
   const [own, others] = [fromStoredRules(preferred), fromStoredRules(other)];
   // Rules that this version cannot read hide the collection.
   if (own === undefined) return preferred;
   if (others === undefined) return other;
-  const merged = tightened(own, others);
+  const merged = tightened(own, others, presentId);
   return merged === undefined ? preferred : storedRules(merged);
 }
 
@@ -152,7 +154,7 @@ export const latestLoss: Merge = {
 /** What is lifted here waits for the holder's consent again. */
 export const stricterMirrorState: Merge = {
   description: "the stricter rules, the removal of custodians and holders, and the latest version",
-  restrict: (preferred, other, later) => {
+  restrict: (preferred, other, later, presentId) => {
     if (!isRecord(preferred) || !isRecord(other)) return preferred;
     const isSameOwner = preferred["owner"] === other["owner"] && preferred["collection"] === other["collection"];
     const merges: MemberMerges = {
@@ -161,7 +163,7 @@ export const stricterMirrorState: Merge = {
       localRules: stricterLocalRules,
       // Without them `rules` apply, which hide at least as much.
       layers: (own, others) => (isDeepStrictEqual(own, others) ? own : undefined),
-      enforcers: commonItems,
+      enforcers: commonNodes(presentId),
       // An older record would lift the restrictions again where the holder has consented in advance.
       ...(isSameOwner && { version: latestSet, signer: latestSet, movedTo: latestSet, holders: latestSet }),
     };
@@ -171,15 +173,15 @@ export const stricterMirrorState: Merge = {
       const { rulesHash: _outdated, ...rest } = state;
       return { ...rest, rules: CLOSED_RULES, custodians: [] };
     }
-    return withStricterOwnerRules(state, other);
+    return withStricterOwnerRules(state, other, presentId);
   },
 };
 
-function withStricterOwnerRules(state: Members, other: Members): Members {
+function withStricterOwnerRules(state: Members, other: Members, presentId: PresentId): Members {
   const [own, others] = [state, other].map(({ rules, custodians }) =>
     fromStoredRules(isRecord(rules) ? { ...rules, custodians } : undefined),
   );
-  const merged = own && others && tightened(own, others);
+  const merged = own && others && tightened(own, others, presentId);
   if (merged === undefined) return state;
   const { custodians = [], ...rules } = merged;
   return { ...state, rules, custodians };
@@ -225,6 +227,12 @@ function stricterTrust(preferred: unknown, other: unknown, later: unknown): unkn
 function commonItems(preferred: unknown, other: unknown): unknown {
   if (!Array.isArray(preferred)) return preferred;
   return preferred.filter((item) => Array.isArray(other) && other.includes(item));
+}
+
+function commonNodes(presentId: PresentId): Restrict {
+  const idsIn = (list: unknown) => (Array.isArray(list) ? list.filter((id) => typeof id === "string") : []);
+  return (preferred, other) =>
+    Array.isArray(preferred) ? idsIn(preferred).filter(isAmong(idsIn(other), presentId)) : preferred;
 }
 
 function commonConsent(preferred: unknown, other: unknown): unknown {

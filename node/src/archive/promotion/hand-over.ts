@@ -13,6 +13,7 @@ import { journalPosition } from "../catalog/journal-page.ts";
 import { finalState, parsedLines } from "../catalog/journal-state.ts";
 import { keyOf } from "../catalog/superseded-lines.ts";
 import { quarantineOf } from "../collections/mirror-states.ts";
+import { identitiesFirst } from "../edits/identity-edits.ts";
 import type { Primary } from "../replica/primary.ts";
 import { isTrash, trashOf } from "../trash/trashed-files.ts";
 import { withoutFreeing } from "../withdrawals/freed-copies.ts";
@@ -78,7 +79,7 @@ export async function handOver(parts: HandOverParts, start: number, signal: Abor
   // The primary keeps its copy of a file that this member only freed.
   const { files, withdrawals, edits } = withoutFreeing(tail);
   // First: they create collections for the files, and hide pages in them.
-  for (const batch of editBatches(edits.values())) {
+  for (const batch of editBatches(identitiesFirst([...edits.values()]))) {
     const headers = { "content-type": "application/json" };
     const body = Readable.from([Buffer.from(JSON.stringify(batch))], { objectMode: false });
     await send(parts, { method: "POST", path: RETURNED_EDITS_PATH, headers, body }, [204], signal);

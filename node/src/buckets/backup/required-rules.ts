@@ -60,6 +60,6 @@ export function neededRules(
   if (unmet.length === 0) return undefined;
   return {
     ...unmet.reduce<CollectionRules>(stricterRules, current),
-    ...unmet.reduce<Custody>(narrowerCustody, current),
+    ...unmet.reduce<Custody>((one, other) => narrowerCustody(one, other), current),
   };
 }

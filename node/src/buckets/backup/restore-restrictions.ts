@@ -10,6 +10,7 @@ import type { Edit, Withdrawal } from "../../archive/catalog/journal.ts";
 import { editKey, finalState, parsedLines } from "../../archive/catalog/journal-state.ts";
 import { keyOf } from "../../archive/catalog/superseded-lines.ts";
 import { kindsWhere } from "../../archive/edits/edit-states.ts";
+import { IDENTITY_KINDS } from "../../archive/edits/identity-edits.ts";
 import { restrictedEdits } from "../../archive/edits/merge-edits.ts";
 import { trashOf } from "../../archive/trash/trashed-files.ts";
 import { isFreed, withoutFreeing } from "../../archive/withdrawals/freed-copies.ts";
@@ -52,7 +53,7 @@ export async function restoreSettings(
 ): Promise<readonly CollectionConfig[]> {
   const kinds = kindsWhere(({ liveRestore }) => (isOwn ? liveRestore !== "skipped" : liveRestore === "content"));
   const addedKinds = kindsWhere(({ liveRestore }) => liveRestore === "content" || liveRestore === "settings");
-  const own = await editsIn(createReadStream(journal), kinds);
+  const own = await editsIn(createReadStream(journal), new Set([...kinds, ...IDENTITY_KINDS]));
   const version = (edit: Edit): string => `${editKey(edit)} ${edit.editedAt} ${JSON.stringify(edit.value)}`;
   const seen = new Set(own.map(version));
   const keys = new Set(own.map(editKey));

@@ -6,16 +6,15 @@ import { isDeepStrictEqual } from "node:util";
 import Value from "typebox/value";
 import { editKey } from "../../archive/catalog/journal-state.ts";
 import type { EditService, NewEdit } from "../../archive/edits/edits.ts";
+import { IDENTITY_MOVE, IDENTITY_REVOCATION } from "../../archive/edits/identity-edits.ts";
 import { endsOf, SignedMoveSchema } from "../../contract/moves.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { background } from "../../platform/scheduling/background.ts";
 import { type SignedRevocation, SignedRevocationSchema } from "../../protocol/revocation.ts";
 import type { SavedMoves } from "./moves.ts";
 
-const REVOCATION = "identity-revocation";
-const MOVE = "identity-move";
 const RECOVERY_KEY = "recovery-key";
-const KINDS = [REVOCATION, MOVE, RECOVERY_KEY] as const;
+const KINDS = [IDENTITY_REVOCATION, IDENTITY_MOVE, RECOVERY_KEY] as const;
 const RETRY_MS = 60_000;
 
 export interface KnownIdentities extends SavedMoves {
@@ -95,8 +94,8 @@ function differing(edits: readonly NewEdit[], others: readonly NewEdit[]): reado
 function editsOf({ revocations, moves, recoveryKeys }: KnownIdentities): readonly NewEdit[] {
   const edit = (kind: string, key: string, value: unknown): NewEdit => ({ kind, key, value, author: "" });
   return [
-    ...revocations.map((signed) => edit(REVOCATION, signed.revocation.node_id, signed)),
-    ...moves.map((move) => edit(MOVE, endsOf(move).old, move)),
+    ...revocations.map((signed) => edit(IDENTITY_REVOCATION, signed.revocation.node_id, signed)),
+    ...moves.map((move) => edit(IDENTITY_MOVE, endsOf(move).old, move)),
     ...Object.entries(recoveryKeys).map(([nodeId, hash]) => edit(RECOVERY_KEY, nodeId, hash)),
   ];
 }
@@ -107,8 +106,10 @@ function identitiesIn(edits: readonly NewEdit[]): KnownIdentities {
     typeof value === "string" ? [[key, value] as const] : [],
   );
   return {
-    revocations: ofKind(REVOCATION).flatMap(({ value }) => (Value.Check(SignedRevocationSchema, value) ? [value] : [])),
-    moves: ofKind(MOVE).flatMap(({ value }) => (Value.Check(SignedMoveSchema, value) ? [value] : [])),
+    revocations: ofKind(IDENTITY_REVOCATION).flatMap(({ value }) =>
+      Value.Check(SignedRevocationSchema, value) ? [value] : [],
+    ),
+    moves: ofKind(IDENTITY_MOVE).flatMap(({ value }) => (Value.Check(SignedMoveSchema, value) ? [value] : [])),
     recoveryKeys: Object.fromEntries(hashes),
   };
 }

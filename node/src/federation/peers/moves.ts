@@ -3,11 +3,18 @@
  * lists under any of their ids, because anyone can create any number of identities.
  */
 
-import { endsOf, isMoveSigned, isRecovery, movesOf, type SignedMove } from "../../contract/moves.ts";
+import {
+  endsOf,
+  followMoves,
+  idsFrom,
+  isMoveSigned,
+  isRecovery,
+  MAX_MOVES,
+  movesOf,
+  type SignedMove,
+} from "../../contract/moves.ts";
 import type { PeerRecord } from "../../protocol/peer-record.ts";
 
-/** Longest chain that is followed: five years of monthly moves. */
-const MAX_MOVES = 64;
 /** Above this size, the moves of nodes that no document lists any more are dropped. */
 const MAX_STORED = 4_000;
 
@@ -29,6 +36,7 @@ export class Moves {
   readonly #maxStored: number;
   readonly #byOld = new Map<string, SignedMove>();
   readonly #recoveryKeys = new Map<string, string>();
+  readonly #moveOf = (nodeId: string): SignedMove | undefined => this.#byOld.get(nodeId);
 
   constructor(parts: MovesParts, maxStored = MAX_STORED) {
     this.#parts = parts;
@@ -38,7 +46,7 @@ export class Moves {
   restore({ moves, recoveryKeys }: SavedMoves): void {
     for (const move of moves) {
       const { old } = endsOf(move);
-      if (isRecovery(move) || !isRecovered(this.#byOld.get(old))) this.#byOld.set(old, move);
+      if (isRecovery(move) || !isRecovery(this.#byOld.get(old))) this.#byOld.set(old, move);
     }
     for (const [nodeId, hash] of Object.entries(recoveryKeys)) this.#recoveryKeys.set(nodeId, hash);
   }
@@ -71,9 +79,7 @@ export class Moves {
 
   /** The current id of a node that may have moved. */
   current(nodeId: string): string {
-    const path = this.#path(nodeId);
-    const isStuck = (id: string) => this.#parts.isRevoked(id) && !isRecovered(this.#byOld.get(id));
-    return path.find(isStuck) ?? path.at(-1) ?? nodeId;
+    return followMoves(this.#moveOf, this.#parts.isRevoked)(nodeId);
   }
 
   /** The node's next id, if this id's key signed the move; none if that key may be compromised. */
@@ -95,7 +101,7 @@ export class Moves {
     const { old, new: next } = endsOf(move);
     const held = this.#byOld.get(old);
     if (held !== undefined && (isRecovery(held) || !isRecovery(move))) return false;
-    if (!this.isFollowed(old) || this.#path(next).includes(old)) return false;
+    if (!this.isFollowed(old) || idsFrom(next, this.#moveOf).includes(old)) return false;
     if (!isMoveSigned(move, this.#recoveryKey(old))) return false;
     this.#byOld.set(old, move);
     return true;
@@ -125,20 +131,11 @@ export class Moves {
     return undefined;
   }
 
-  /** The id itself, then those that the node had after it. */
-  #path(nodeId: string): readonly string[] {
-    const path = [nodeId];
-    for (let move = this.#byOld.get(nodeId); move !== undefined && path.length <= MAX_MOVES; ) {
-      const { new: next } = endsOf(move);
-      path.push(next);
-      move = this.#byOld.get(next);
-    }
-    return path;
-  }
-
   #followed(): ReadonlySet<string> {
     // Excludes the end of a maximum-length chain: a move from there would not be followed.
-    return new Set(this.former.filter(this.#parts.isWritten).flatMap((old) => this.#path(old).slice(0, MAX_MOVES)));
+    return new Set(
+      this.former.filter(this.#parts.isWritten).flatMap((old) => idsFrom(old, this.#moveOf).slice(0, MAX_MOVES)),
+    );
   }
 
   #dropForgotten(): void {
@@ -148,8 +145,4 @@ export class Moves {
     for (const held of [this.#byOld, this.#recoveryKeys])
       for (const nodeId of held.keys()) if (isObsolete(nodeId)) held.delete(nodeId);
   }
-}
-
-function isRecovered(move: SignedMove | undefined): boolean {
-  return move !== undefined && isRecovery(move);
 }

@@ -2,6 +2,7 @@
  * Every kind of journal edit, every kind of secret and every path of the data folder declares how it survives.
  * Promotion, backups, restores and the reference page of the data folder derive from these declarations.
  */
+import type { PresentId } from "../../contract/present-id.ts";
 import type { SettingKind } from "../../contract/settings/kinds.ts";
 
 /** What applies when two histories of an archive meet: after a forced promotion, or in a restore. */
@@ -15,8 +16,9 @@ export interface Merge {
    * Values may be of any release. They are `null` if they were removed or never set.
    *
    * @param later - whichever of the two was set later
+   * @param presentId - for comparing node ids, because the two may name a peer by different keys
    */
-  readonly restrict?: (preferred: unknown, other: unknown, later: unknown) => unknown;
+  readonly restrict?: (preferred: unknown, other: unknown, later: unknown, presentId: PresentId) => unknown;
   /** A former primary cannot remove a value. */
   readonly ignoresRemoval?: boolean;
   /** The time of an edit has a meaning, so the later of two equal values applies. */

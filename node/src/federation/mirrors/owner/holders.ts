@@ -9,16 +9,17 @@ import type {
   CustodyNeed,
 } from "../../../contract/collection-holders.ts";
 import { type CollectionRules, hidesCaptures } from "../../../contract/collection-rules.ts";
+import { isAmong } from "../../../contract/present-id.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import { type CollectionRecord, knownHolders, rulesVersionOf } from "../../../protocol/collection-record.ts";
 import { filesOf } from "../follow/stored-files.ts";
 import { ownRef, type RecordStore } from "../records/record-store.ts";
 import type { Confirmation, Confirmations } from "./confirmations.ts";
 import type { PublishOptions } from "./publisher.ts";
-import { type OwnerPeers, recordContent } from "./record-content.ts";
+import { type OwnerPeers, type RecordContent, recordContent } from "./record-content.ts";
 
 export interface HoldersParts {
-  readonly services: Pick<ArchiveServices, "blobs" | "withdrawnPages">;
+  readonly services: Pick<ArchiveServices, "blobs" | "withdrawnPages" | "collectionList">;
   readonly store: Pick<RecordStore, "own" | "feed">;
   readonly confirmations: Pick<Confirmations, "of">;
   /** Brings the record up to date. @returns `false` while nothing may be signed */
@@ -69,18 +70,27 @@ export class Holders {
   /** Those of the known holders that the record would admit if the collection had these settings. */
   admittedUnder(entry: CollectionConfig): readonly string[] {
     const record = this.#parts.store.own(entry.name);
-    if (record === undefined) return [];
+    return record === undefined ? [] : knownHolders({ ...record, enforcers: [], ...this.#contentUnder(entry, record) });
+  }
+
+  #contentUnder(entry: CollectionConfig, record: CollectionRecord): RecordContent {
     const { description, mirrors, enforcers = [] } = record;
     const state = { entry, description, image: undefined, policies: [], mirrors, enforcers };
-    return knownHolders({ ...record, enforcers: [], ...recordContent(state, this.#parts.ofOwner) });
+    return recordContent(state, this.#parts.ofOwner);
   }
 
   #listed(collection: string, isSigned: boolean): Omit<CollectionHolders, "needCustodian"> {
-    const { store, confirmations, nameOf } = this.#parts;
+    const { store, confirmations, nameOf, services, ofOwner } = this.#parts;
     const record = store.own(collection);
     if (record === undefined) return { holders: [] };
     const rulesVersion = rulesVersionOf(record);
     const reports = confirmations.of(collection);
+    // A record that could not be replaced still admits the peers that were removed since.
+    const entry = isSigned ? undefined : services.collectionList.allAsWritten().find(({ name }) => name === collection);
+    const admitting = entry === undefined ? [record] : [record, this.#contentUnder(entry, record)];
+    const lists = admitting.map(({ custodians, enforcers = [] }) =>
+      isAmong([...custodians, ...enforcers], ofOwner.current),
+    );
     const holders = [...new Set([...knownHolders(record), ...reports.keys()])].map((nodeId): CollectionHolder => {
       const report = reports.get(nodeId);
       const role = roleOf(nodeId, record, report);
@@ -92,7 +102,7 @@ export class Holders {
         role,
         state: report?.isClosed === true ? "closed" : ofOpenCopy,
         ...(report?.rulesVersion !== undefined && { confirmedVersion: report.rulesVersion }),
-        enforcesRules: record.custodians.includes(nodeId) || record.enforcers?.includes(nodeId) === true,
+        enforcesRules: lists.every((has) => has(nodeId)),
         pending: report?.pending ?? [],
         declined: report?.declined ?? [],
       };

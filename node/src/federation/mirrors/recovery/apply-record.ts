@@ -16,6 +16,7 @@ import {
 } from "../../../contract/collection-rules.ts";
 import { narrowerCustody } from "../../../contract/custody.ts";
 import { indexingOf } from "../../../contract/indexing.ts";
+import type { PresentId } from "../../../contract/present-id.ts";
 import { COLLECTIONS, type CollectionConfig } from "../../../contract/settings/collections.ts";
 import { siteEntryKey } from "../../../contract/settings/sites.ts";
 import type { CollectionChange } from "../../../protocol/collection-feed.ts";
@@ -32,18 +33,24 @@ import { editOfChange } from "../owner/change-edits.ts";
 export interface ApplyParts extends WithdrawnParts {
   readonly services: Pick<ArchiveServices, "edits" | "settings" | "collectionList" | "blobs" | "intake">;
   readonly withdraw: WithdrawalService["withdraw"];
+  readonly current: PresentId;
 }
 
 const PAGE = 500;
 
 /** @param stored - the entry that users have here, if any */
-function restoredEntry(record: CollectionRecord, rules: CollectionRules, stored: Edit | undefined): CollectionConfig {
+function restoredEntry(
+  record: CollectionRecord,
+  rules: CollectionRules,
+  stored: Edit | undefined,
+  current: PresentId,
+): CollectionConfig {
   const own = stored && fromStoredRules(stored.value);
   const [name, custody] = [record.collection, recordCustody(record)];
   if (stored === undefined || own === undefined) return { name, ...rulesOf(rules), ...custody };
   const isLater = Date.parse(stored.editedAt) > record.version;
   const merged = areAsStrict(rules, own) ? rulesOf(rules) : stricterRules(rules, own);
-  return { name, ...merged, ...(isLater ? narrowerCustody(own, custody) : custody), ...indexingOf(own) };
+  return { name, ...merged, ...(isLater ? narrowerCustody(own, custody, current) : custody), ...indexingOf(own) };
 }
 
 /** The rules are stored first. Those of a collection in the configuration are left to its owner. */
@@ -58,7 +65,7 @@ export async function applyRecord(
   const editedAt = new Date(record.version).toISOString();
   if (!collectionList.isDeclared(collection)) {
     const stored = await edits.get(COLLECTIONS.editKind, collection, signal);
-    const entry = editOf("collections", collection, restoredEntry(record, rules, stored), "");
+    const entry = editOf("collections", collection, restoredEntry(record, rules, stored, parts.current), "");
     await edits.write({ ...entry, editedAt: stored && stored.editedAt > editedAt ? stored.editedAt : editedAt });
   }
   await applyContent(parts, record, changes, editedAt, signal);

@@ -4,6 +4,7 @@ import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import { editOf } from "../../../archive/settings/user-entries.ts";
 import { areAsStrict, type CollectionRules } from "../../../contract/collection-rules.ts";
 import { typedAddress } from "../../../contract/federation-url.ts";
+import { isAmong } from "../../../contract/present-id.ts";
 import { checkImage } from "../../../contract/raster-image.ts";
 import {
   type CollectionRecord,
@@ -176,33 +177,39 @@ export class CollectionRestorer {
     mayTrust: boolean,
     signal: AbortSignal,
   ): Promise<readonly [Found, ...Found[]]> {
-    const { peerEditor } = this.#parts;
+    const { peerEditor, current } = this.#parts;
     const found = [first];
     const asked = new Set([first.peer]);
     const added: string[] = [];
     let newest = first;
     for (let before: Found | undefined; newest !== before; newest = found[0] ?? first) {
       before = newest;
-      const mirrors = newest.signed.record.mirrors.filter(({ node_id }) => !asked.has(node_id));
+      const mirrors = newest.signed.record.mirrors.filter(({ node_id }) => !asked.has(current(node_id)));
       for (const mirror of mirrors) {
-        asked.add(mirror.node_id);
+        asked.add(current(mirror.node_id));
         if (mayTrust && (await this.#trust(mirror, request.author ?? ""))) added.push(mirror.node_id);
       }
       const waiting = AbortSignal.any([signal, AbortSignal.timeout(ASK_MS)]);
-      const asking = mirrors.map(({ node_id }) => this.fetch(node_id, request, waiting).catch(() => undefined));
+      const asking = mirrors.map(({ node_id }) =>
+        this.fetch(current(node_id), request, waiting).catch(() => undefined),
+      );
       found.push(...(await Promise.all(asking)).flatMap((one) => one ?? []));
       found.sort((one, other) => other.signed.record.version - one.signed.record.version);
     }
-    const isListed = (id: string) => newest.signed.record.mirrors.some(({ node_id }) => node_id === id);
+    const isListed = isAmong(
+      newest.signed.record.mirrors.map(({ node_id }) => node_id),
+      current,
+    );
     for (const id of added.filter((one) => !isListed(one))) await peerEditor.remove(id, request.author ?? "");
     return [newest, ...found.slice(1)];
   }
 
   /** A peer that has an entry or a block here stays as it is. @returns whether it was added */
   async #trust({ node_id: id, addresses }: CollectionRecord["mirrors"][number], author: string): Promise<boolean> {
-    const { peerEditor, isTrusted, changes } = this.#parts;
+    const { peerEditor, isTrusted, current, services, changes } = this.#parts;
     const endpoints = addresses.flatMap((address) => typedAddress(address) ?? []);
-    if (isTrusted(id) || peerEditor.entryOf(id) !== undefined) return false;
+    const entries = services.settings.entries("peers").map(({ key }) => key);
+    if (isTrusted(current(id)) || isAmong(entries, current)(id)) return false;
     try {
       await peerEditor.add(id, endpoints[0] ?? "", author, { address: endpoints.join(" ") });
     } catch {
@@ -265,14 +272,15 @@ export class CollectionRestorer {
 
   #rulesOf(record: CollectionRecord): CollectionRules {
     const { collection, networks = [], custodians } = record;
-    const { services, isTrusted } = this.#parts;
+    const { services, isTrusted, current } = this.#parts;
     const signed = recordRules(record);
     if (signed === undefined) throw refused("its record has a rule that this version does not know; upgrade the node");
     const rules: CollectionRules = { ...signed, networks };
     const entry = services.settings.get("collections", collection)?.value;
     if (entry?.mirror !== undefined) throw refused("a mirror of another collection has its name; remove that mirror");
     if (entry === undefined || !services.collectionList.isDeclared(collection)) return rules;
-    const hasOthers = (entry.custodians ?? []).some((id) => isTrusted(id) && !custodians.includes(id));
+    const isSigned = isAmong(custodians, current);
+    const hasOthers = (entry.custodians ?? []).some((id) => isTrusted(current(id)) && !isSigned(id));
     if (areAsStrict(services.collectionList.asWritten(entry), rules) && !hasOthers) return rules;
     const needed = JSON.stringify({ ...rules, custodians }).slice(0, 600);
     throw refused(`the configuration is less restricted than its record; remove it there, or set ${needed}`);
@@ -288,7 +296,7 @@ export class CollectionRestorer {
     const isNew = this.#parts.store.own(found[0].signed.record.collection) === undefined;
     return {
       sources: [...named].map(([peer, collection]) => ({ peer, collection })),
-      awaited: isNew ? holders.filter((id) => !this.#parts.isTrusted(id)) : [],
+      awaited: isNew ? holders.filter((id) => !this.#parts.isTrusted(this.#parts.current(id))) : [],
       isCopying: true,
     };
   }

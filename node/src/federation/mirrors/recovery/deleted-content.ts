@@ -8,6 +8,7 @@ import { freedEdit, freedKey } from "../../../archive/withdrawals/freed-copies.t
 import { FREED_COPY } from "../../../archive/withdrawals/freed-copy-edit.ts";
 import { type CollectionRules, rulesOf, stricterRules } from "../../../contract/collection-rules.ts";
 import { narrowerCustody } from "../../../contract/custody.ts";
+import type { PresentId } from "../../../contract/present-id.ts";
 import type { Recoverable } from "../../../contract/restore-status.ts";
 import { COLLECTIONS, type CollectionConfig } from "../../../contract/settings/collections.ts";
 import type { CollectionOffer } from "../../../protocol/collection-messages.ts";
@@ -35,8 +36,6 @@ export interface DeletedContentParts extends RestorerParts {
   /** The peers that are connected and support mirrors. */
   readonly connected: () => readonly string[];
   readonly nameOf: (nodeId: string) => string;
-  /** Follows changes of identity. */
-  readonly current: (nodeId: string) => string;
 }
 
 type Offer = CollectionOffer & { readonly peer: string };
@@ -213,7 +212,7 @@ export class DeletedContent {
         collection,
         "the holders that respond report none of its files; their numbers are up to a minute old",
       );
-    const entry = entryOf(collection, own?.record, lost, found);
+    const entry = entryOf(collection, own?.record, lost, found, this.#parts.current);
     await applyContent(this.#parts, record, feed.changes(), new Date().toISOString(), signal);
     await this.#restorer.restoreImage(collection, await this.#imageOf(record, found, waiting));
     await this.#freeDeletedFiles(collection, feed, signal);
@@ -286,6 +285,7 @@ function entryOf(
   own: CollectionRecord | undefined,
   lost: readonly Found[],
   found: readonly Found[],
+  current: PresentId,
 ): CollectionConfig {
   const isExact = own !== undefined && lost.length === 0 && hasRules(own);
   const all = [...(own ? [own] : []), ...(isExact ? [] : found.map(({ signed }) => signed.record))];
@@ -295,6 +295,8 @@ function entryOf(
     if (signed === undefined) throw refusal(name, "its record has a rule that is unknown here; upgrade the node");
     return rulesOf({ ...signed, networks: record.networks ?? [] });
   });
-  const custody = (records.length > 0 ? records : all).map(recordCustody).reduce(narrowerCustody);
+  const custody = (records.length > 0 ? records : all)
+    .map(recordCustody)
+    .reduce((one, other) => narrowerCustody(one, other, current));
   return { name, ...[...rules, ...(isExact ? [] : [PRIVATE])].reduce(stricterRules), ...custody };
 }

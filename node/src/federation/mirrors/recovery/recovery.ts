@@ -78,9 +78,10 @@ export class Recovery implements Component {
   }
 
   async start(): Promise<void> {
-    const { store, returning, isTrusted } = this.#parts;
-    this.#absent = new Set(store.allOwn().flatMap(({ record }) => knownHolders(record).filter((id) => !isTrusted(id))));
-    const mirrors = store.allOwn().flatMap(({ record }) => record.mirrors.map(({ node_id }) => node_id));
+    const { store, returning, isTrusted, current } = this.#parts;
+    const holders = store.allOwn().flatMap(({ record }) => knownHolders(record).map(current));
+    this.#absent = new Set(holders.filter((id) => !isTrusted(id)));
+    const mirrors = store.allOwn().flatMap(({ ref }) => this.#mirrorsOf(ref.collection));
     const { signal } = this.#lifetime;
     const surveyed = Promise.allSettled([this.#settleRestored(), this.#survey([...new Set(mirrors)])]).finally(
       this.#started.resolve,
@@ -242,6 +243,12 @@ export class Recovery implements Component {
   /** Stops waiting for files that no mirror has. @returns whether the collection was waiting */
   readonly end = (collection: string): Promise<boolean> => this.#parts.returning.end(collection);
 
+  /** The present ids of the mirrors in its record. */
+  #mirrorsOf(collection: string): readonly string[] {
+    const { store, current } = this.#parts;
+    return store.own(collection)?.mirrors.map(({ node_id }) => current(node_id)) ?? [];
+  }
+
   #isAhead({ nodeId, isTrusted }: PeerCaller, { collection, after }: RecordQuery): boolean {
     if (after === undefined || this.#parts.services.collectionList.isErased(collection)) return false;
     if (isTrusted) return Date.now() < (this.#heldBackUntilMs.get(`${collection} ${nodeId}`) ?? 0);
@@ -339,7 +346,7 @@ export class Recovery implements Component {
 
   /** The mirrors of one collection may keep others that the first mirror does not. */
   async #restoreAll(first: string, author: string, signal: AbortSignal): Promise<readonly string[]> {
-    const { store, isTrusted } = this.#parts;
+    const { isTrusted } = this.#parts;
     const [asked, restored] = [new Set<string>(), new Set<string>()];
     const failed = new Map<string, string>();
     for (let peers = [first]; peers.length > 0; ) {
@@ -351,7 +358,7 @@ export class Recovery implements Component {
         return !restored.has(collection) && restored.add(collection);
       });
       await Promise.all(requests.map((request) => this.#restoreNow(request, failed)));
-      const mirrors = [...restored].flatMap((name) => store.own(name)?.mirrors ?? []).map(({ node_id }) => node_id);
+      const mirrors = [...restored].flatMap((name) => this.#mirrorsOf(name));
       peers = [...new Set(mirrors)].filter((peer) => !asked.has(peer) && isTrusted(peer));
     }
     const names = [...restored].filter((name) => !failed.has(name)).sort();
@@ -417,7 +424,7 @@ export class Recovery implements Component {
 
   /** A version that this archive has lost was signed before the start, and some mirror has had it since. */
   #mayBeLost(collection: string, peer: string, version: number): boolean {
-    const mirrors = this.#parts.store.own(collection)?.mirrors.map(({ node_id }) => node_id) ?? [];
+    const mirrors = this.#mirrorsOf(collection);
     return version <= this.#startedMs && [peer, ...mirrors].some((id) => !this.#confirmed.has(`${collection} ${id}`));
   }
 

@@ -5,6 +5,7 @@ import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import type { CachedEdits, Edit, NewEdit } from "../../../archive/edits/edits.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
 import { MISSING_REASONS } from "../../../contract/federation-reports.ts";
+import { isAmong, type PresentId } from "../../../contract/present-id.ts";
 import { lazyValidator } from "../../../platform/lazy-validator.ts";
 import { background } from "../../../platform/scheduling/background.ts";
 import { Wakeup } from "../../../platform/scheduling/wakeup.ts";
@@ -53,6 +54,7 @@ export interface ReturningParts {
   readonly nameOf: (nodeId: string) => string;
   readonly store: RecordStore;
   readonly nodeId: () => string;
+  readonly current: PresentId;
   readonly isTrusted: (nodeId: string) => boolean;
   readonly changes: Pick<AuditLogService, "record">;
   readonly failed: (error: unknown) => void;
@@ -81,11 +83,24 @@ export class ReturningFiles implements MirrorSource {
     });
   }
 
+  /** With the ids that the holders have now. Those of the record stay stored, because a move can be overruled. */
   all(): readonly (Returning & { readonly collection: string })[] {
     const exists = (name: string) => this.#parts.services.settings.get("collections", name) !== undefined;
     return this.#cached
       .all()
-      .flatMap(({ key, value }) => (isStored(value) && exists(key) ? { ...value, collection: key } : []));
+      .flatMap(({ key, value }) =>
+        isStored(value) && exists(key) ? { ...this.#withPresentIds(value), collection: key } : [],
+      );
+  }
+
+  #withPresentIds(stored: Returning): Returning {
+    const { current } = this.#parts;
+    const sources = new Map(stored.sources.map(({ peer, collection }) => [current(peer), collection]));
+    return {
+      ...stored,
+      sources: Array.from(sources, ([peer, collection]) => ({ peer, collection })),
+      awaited: stored.awaited.map((id) => current(id)),
+    };
   }
 
   /** Whether an administrator has ended its last restore, since this process began. */
@@ -110,9 +125,11 @@ export class ReturningFiles implements MirrorSource {
 
   /** Such a peer stays in the records. Otherwise a rebuild would close the copies of all holders that it has not met. */
   isAwaited(nodeId: string): boolean {
-    return (
-      !this.#parts.services.peerMarks.isBlocked(nodeId) && this.all().some(({ awaited }) => awaited.includes(nodeId))
-    );
+    return this.all().some(({ awaited }) => awaited.includes(nodeId)) && !this.#isBlocked(nodeId);
+  }
+
+  #isBlocked(nodeId: string): boolean {
+    return isAmong(this.#parts.services.peerMarks.blocked, this.#parts.current)(nodeId);
   }
 
   readonly plans: MirrorSource["plans"] = () =>
@@ -159,14 +176,14 @@ export class ReturningFiles implements MirrorSource {
   }
 
   async #check(collection: string, signal: AbortSignal): Promise<void> {
-    const { services, isTrusted } = this.#parts;
+    const { services, isTrusted, current } = this.#parts;
     const stored = this.#cached.get(collection);
     if (!isStored(stored?.value)) return;
     const before = stored.value;
     const progress = this.#progressOf(stored);
-    const files = await this.#fetchNamed(collection, before, progress, signal);
+    const files = await this.#fetchNamed(collection, this.#withPresentIds(before), progress, signal);
     const isCopying = before.isCopying && !(await this.#isComplete(collection, before, progress, signal));
-    const awaited = before.awaited.filter((id) => !isTrusted(id) && !services.peerMarks.isBlocked(id));
+    const awaited = before.awaited.filter((id) => !isTrusted(current(id)) && !this.#isBlocked(id));
     const hasProgress = isCopying !== before.isCopying || files.length !== (before.files?.length ?? 0);
     if ((!hasProgress && awaited.length === before.awaited.length) || this.#cached.get(collection) !== stored) return;
     const areBack = !isCopying && files.length === 0;
