@@ -178,7 +178,7 @@ export class ReturningFiles implements MirrorSource {
   }
 
   async #check(collection: string, signal: AbortSignal): Promise<void> {
-    const { services, isTrusted, current } = this.#parts;
+    const { isTrusted, current } = this.#parts;
     const stored = this.#cached.get(collection);
     if (!isStored(stored?.value)) return;
     const before = stored.value;
