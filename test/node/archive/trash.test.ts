@@ -147,6 +147,7 @@ test("a collection keeps its name, rules and tags in the trash, and peers' copie
   expect(await listed(library.api)).toEqual(["papers", third.sha256]);
   expect((await library.api.send("DELETE", path)).status).toBe(204);
   await library.until("the erasure", async () => !((await library.stores(first)) || (await library.stores(third))));
+  expect((await library.api.send("DELETE", `${path}?trash=true`)).status).toBe(409);
   expect((await library.api.send("POST", "/api/v1/trash/papers/restore")).status).toBe(404);
 });
 
@@ -193,6 +194,9 @@ test("entries are erased after 30 days, but not within a week of a jump of the c
   };
   await command("withdraw", first.sha256, "--trash");
   await command("collection", "remove", "old", "--trash");
+  expect(await runCommandInProcess("trash", "restore", "default", "--data", dataDir)).toMatchObject({ exitCode: 1 });
+  expect(await command("trash", "restore", "default", "--file", third.sha256)).toContain("needs no restore");
+  expect(await command("trash", "erase", "old", "--dry-run")).toContain("erases what is in the trash");
   await pass(29.9);
   expect(stored()).toEqual([true, true, true]);
   await pass(0.2);
@@ -272,6 +276,28 @@ test("of a restore and an erasure at the same moment, exactly one succeeds", asy
     expect([erased.status, restored.status].sort()).toEqual([204, 404]);
     expect(await library.shows(name, file.urls[0])).toBe(restored.status === 204);
   }
+});
+
+test("a collection that a rollback puts into the trash again is kept while its holder knows better", async () => {
+  await using network = await testNetwork(0);
+  await using cleanUp = new AsyncDisposableStack();
+  const { owner, holder } = await MirrorArchive.startAll(cleanUp, "owner", "holder");
+  const until = (what: string, condition: () => Promise<boolean>) => network.until(what, condition, SOON);
+  await owner.place.ask("collection-add", { name: "news", access: "Public" });
+  await owner.upload("news", first);
+  await holder.addMirror("news", owner, { consent: { deletions: true, opening: true } });
+  await until("the copy", () => holder.shows("news", first.urls[0]));
+  await owner.place.ask("collection-remove", { name: "news", trash: true });
+  await until("the closure", async () => !(await holder.shows("news", first.urls[0])));
+  const rollBack = await owner.snapshot();
+  await owner.place.ask("trash-restore-collection", { collection: "news" });
+  await until("the opening", () => holder.shows("news", first.urls[0]));
+  await rollBack();
+  await network.advance("2m");
+  for (let days = 0; days < 40; days += 2) await network.skipDays(2);
+  expect(await listed(owner.api)).toEqual(["news"]);
+  expect(await output(owner, "status")).toContain("the trash of news is kept");
+  expect([await owner.stores(first), await holder.stores(first)]).toEqual([true, true]);
 });
 
 test("an entry that a rollback brings back is kept for a week, which restarts do not prolong", async () => {

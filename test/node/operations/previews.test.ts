@@ -188,7 +188,11 @@ test("accepting a withdrawal request is announced as final, also for a file in t
   const accepting = () => preview("withdrawal-request-decide", decision, holder);
   expect(await accepting()).toMatchObject({ captures: 2, files: 1, canUndo: false });
   await holder.place.ask("withdraw", { ...input, trash: true });
-  const notes = [{ code: "withdrawn-from", subject: "default" }, { code: "bytes-erased" }];
+  const notes = [
+    { code: "withdrawn-from", subject: "default" },
+    { code: "erased-from-trash" },
+    { code: "bytes-erased" },
+  ];
   expect(await accepting()).toMatchObject({ notes, canUndo: false });
   await holder.place.ask("withdrawal-request-decide", decision);
   expect(await holder.place.ask("trash-list", {})).toEqual([]);
@@ -204,7 +208,8 @@ test("a dry run leaves the journal, the files and the audit log untouched", asyn
   await owner.place.ask("policy-add", { name: "last", suspend: true, schedule: "0 0 1 1 *" });
   const files = dataFiles(dataDir);
   const state = async () => [
-    await readFile(files.journal, "utf8"),
+    // The campaign writes its reports in the background.
+    (await readFile(files.journal, "utf8")).split("\n").filter((line) => !line.includes('"kind":"campaign-report"')),
     await readdir(files.blobs, { recursive: true }),
     await owner.place.ask("audit-list", {}),
   ];
