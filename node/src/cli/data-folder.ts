@@ -20,7 +20,7 @@ export function dataFolderOf(option: string | undefined): string {
   throw badUsage(`--data DIR is missing${note}`);
 }
 
-/** @throws {ControlError} @throws {IdentityError} @throws {StartError} `DATA_UNUSABLE` */
+/** @throws {OperationError} @throws {IdentityError} @throws {StartError} `DATA_UNUSABLE` */
 export function commandOn<C extends OperationName>(
   dataDir: string,
   name: C,

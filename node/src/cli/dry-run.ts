@@ -2,7 +2,7 @@
 import type { Effects } from "../contract/effects.ts";
 import { PREVIEW_SUFFIX } from "../contract/operation-calls.ts";
 import type { Call, OperationName } from "../features/operations.ts";
-import { ControlError } from "../operations/errors.ts";
+import { OperationError } from "../operations/errors.ts";
 import type { Io } from "./command-io.ts";
 
 export const DRY_RUN = { "--dry-run": "Only show what it would do. Needs a running node." } as const;
@@ -16,7 +16,7 @@ type CallIfRunning = (name: never, input: never) => Promise<{ readonly result: u
 export async function dryRun(run: (call: Call) => Promise<number>, send: CallIfRunning, io: Io): Promise<number> {
   const ask = async (name: string, input: unknown): Promise<unknown> => {
     const response = await send(name as never, input as never).catch(refuseUnsupported);
-    if (response === undefined) throw new ControlError("NEEDS_NODE", {});
+    if (response === undefined) throw new OperationError("NEEDS_NODE", {});
     return response.result;
   };
   const ended = Promise.withResolvers<number>();
@@ -32,7 +32,7 @@ export async function dryRun(run: (call: Call) => Promise<number>, send: CallIfR
 function refuseUnsupported(error: Error): never {
   if ((error.cause as { readonly code?: unknown } | undefined)?.code !== "COMMAND_UNKNOWN") throw error;
   const message = "the running node is of an earlier release, which has no dry runs; nothing was changed";
-  throw new ControlError("REFUSED", { message }, { cause: error.cause });
+  throw new OperationError("REFUSED", { message }, { cause: error.cause });
 }
 
 async function show(effects: Effects, io: Io): Promise<number> {

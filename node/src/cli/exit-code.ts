@@ -7,7 +7,7 @@ import { EXIT_CODES } from "../contract/exit-codes.ts";
 import { KeyExportError } from "../contract/key-export.ts";
 import type { RefusalFacts } from "../contract/member-api.ts";
 import { IdentityError } from "../federation/identity/errors.ts";
-import { ControlError } from "../operations/errors.ts";
+import { OperationError } from "../operations/errors.ts";
 import { StartError } from "../platform/config/errors.ts";
 import { ThreadError } from "../platform/threads/errors.ts";
 
@@ -32,7 +32,7 @@ export function exitCodeOf(error: unknown): number {
 }
 
 export function messageOf(error: unknown): string {
-  const isExpected = [StartError, IdentityError, KeyExportError, StorageError, ThreadError, ControlError].some(
+  const isExpected = [StartError, IdentityError, KeyExportError, StorageError, ThreadError, OperationError].some(
     (kind) => error instanceof kind,
   );
   if (isExpected) return (error as Error).message;
@@ -47,7 +47,7 @@ export async function errorDocument(error: unknown) {
 }
 
 async function factsOf(error: unknown): Promise<RefusalFacts> {
-  const reported = error instanceof ControlError && (error.cause as { readonly problem?: RefusalFacts })?.problem;
+  const reported = error instanceof OperationError && (error.cause as { readonly problem?: RefusalFacts })?.problem;
   return reported || (await import("../web/responses/error-mapping.ts")).refusalFacts(error);
 }
 

@@ -2,7 +2,7 @@
 import { errorKind } from "../contract/coded-error.ts";
 import type { AdmissionProblem } from "../contract/collection-holders.ts";
 
-export const ControlError = errorKind("ControlError", {
+export const OperationError = errorKind("OperationError", {
   /** The folder is that of a stopped node of the operator. */
   DOCUMENTS_MANAGED: () =>
     "peers and policies of this node are managed externally (in Kubernetes by FederationPeer and SyncPolicy " +
@@ -57,4 +57,4 @@ export const ControlError = errorKind("ControlError", {
   NOT_ANSWERING: ({ path, reason }: { path: string; reason: string }) =>
     `the node running on ${path} does not respond: ${reason}; try again`,
 });
-export type ControlError = typeof ControlError.prototype;
+export type OperationError = typeof OperationError.prototype;

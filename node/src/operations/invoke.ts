@@ -6,7 +6,7 @@ import { type AccessPolicy, requireRole, requireRoleInAnyCollection } from "../a
 import { authorOf, type Caller, hasRole } from "../archive/caller.ts";
 import type { AuditLogService } from "../archive/edits/audit-log.ts";
 import { type Permit, Semaphore } from "../platform/limits/semaphore.ts";
-import { ControlError } from "./errors.ts";
+import { OperationError } from "./errors.ts";
 import { type AnyOperation, type Call, type Operation, timeoutOf } from "./operation.ts";
 
 export interface InvokeServices {
@@ -31,7 +31,7 @@ export const LOCAL_USER: Invocation = { caller: { kind: "token" }, isLocal: true
 /** By `version` function, and then by name: the changes of a resource take turns, so that none comes between a check and its change. */
 const turns = new WeakMap<object, Semaphore>();
 
-/** @throws {AccessError} {ControlError} and what the operation throws */
+/** @throws {AccessError} {OperationError} and what the operation throws */
 export async function invoke<Needs, Input extends TObject, Result>(
   operation: Operation<Needs, Input, Result, never>,
   services: NoInfer<Needs> & InvokeServices,
@@ -45,7 +45,7 @@ export async function invoke<Needs, Input extends TObject, Result>(
   // A change is completed even if its caller has gone.
   const signal = isReading && left !== undefined ? AbortSignal.any([left, timeout]) : timeout;
   using _turn = isReading || version === undefined ? undefined : await turnOf(version, input, signal);
-  if (precondition?.(etagOf(operation, services, input)) === false) throw new ControlError("CHANGED_MEANWHILE", {});
+  if (precondition?.(etagOf(operation, services, input)) === false) throw new OperationError("CHANGED_MEANWHILE", {});
   const author = authorOf(caller);
   const result = await operation.run(services, input, { caller, author, isLocal, webUrl, signal });
   const change = typeof audit === "function" ? audit(input, result, services) : undefined;
@@ -81,11 +81,11 @@ function admittedInput(
   const schema = operation.input as TObject;
   if (field === undefined) requireRole(caller, role);
   else requireRoleInAnyCollection(caller, role);
-  if (localOnly === true && !isLocal) throw new ControlError("LOCAL_ONLY", { field: undefined });
+  if (localOnly === true && !isLocal) throw new OperationError("LOCAL_ONLY", { field: undefined });
   const input = Value.Default(schema, given);
   if (!Value.Check(schema, input)) throw invalidInput(schema, input);
   const local = isLocal || localOnly === true ? undefined : localOnly.find((name) => input[name] !== undefined);
-  if (local !== undefined) throw new ControlError("LOCAL_ONLY", { field: local });
+  if (local !== undefined) throw new OperationError("LOCAL_ONLY", { field: local });
   if (field !== undefined && field !== "any-collection")
     checkCollection(operation, access, input[field], { caller, isLocal });
   return input;
@@ -102,11 +102,11 @@ function checkCollection(
   else if (!mayBeUnknown || access?.has(name)) access?.requireRoleIn(caller, role, name, allowsMirrors);
 }
 
-export function invalidInput(schema: TObject, input: unknown): ControlError {
+export function invalidInput(schema: TObject, input: unknown): OperationError {
   const errors = [...Value.Errors(schema, input)];
   const [first] = errors;
   const path = first?.instancePath ?? "";
-  const invalid = (field: string, problem: string) => new ControlError("BAD_PARAMETERS", { field, problem });
+  const invalid = (field: string, problem: string) => new OperationError("BAD_PARAMETERS", { field, problem });
   if (first?.keyword === "required") return invalid(`${path}/${first.params.requiredProperties[0]}`, "is missing");
   // The validator would quote the regular expression, which does not tell people what to change.
   if (first?.keyword === "pattern") return invalid(path, "is not in the format that the API reference describes");

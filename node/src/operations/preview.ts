@@ -4,7 +4,7 @@ import type { TObject } from "typebox";
 import { type Effects, EffectsSchema, NO_EFFECTS } from "../contract/effects.ts";
 import { PREVIEW_SUFFIX } from "../contract/operation-calls.ts";
 import type { Accepted } from "../contract/schema-fields.ts";
-import { ControlError } from "./errors.ts";
+import { OperationError } from "./errors.ts";
 import type { AnyOperation, Operation, Previewed } from "./operation.ts";
 
 export function previewOf<Needs, Input extends TObject, Result, PreviewNeeds>(
@@ -17,7 +17,7 @@ export function previewOf<Needs, Input extends TObject, Result, PreviewNeeds>(
     output: EffectsSchema,
     audit: "read-only",
     run: async (needs, input, call) => {
-      if (preview === undefined) throw new ControlError("NO_PREVIEW", {});
+      if (preview === undefined) throw new OperationError("NO_PREVIEW", {});
       return { ...NO_EFFECTS, ...(await preview(needs, input, call)) };
     },
   };

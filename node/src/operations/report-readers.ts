@@ -1,6 +1,6 @@
 /** Reports that a command reads part by part, because the response to a command cannot be streamed. */
 import { randomUUID } from "node:crypto";
-import { ControlError } from "./errors.ts";
+import { OperationError } from "./errors.ts";
 
 /** A command that is killed does not close its report, so the one that was read longest ago makes room. */
 const MAX_OPEN = 16;
@@ -17,11 +17,11 @@ export class ReportReaders {
     return id;
   }
 
-  /** @returns `null` after the last part @throws {ControlError} `REFUSED` */
+  /** @returns `null` after the last part @throws {OperationError} `REFUSED` */
   async read(id: string): Promise<string | null> {
     const parts = this.#open.get(id);
     if (parts === undefined)
-      throw new ControlError("REFUSED", { message: "the report was interrupted; export it again" });
+      throw new OperationError("REFUSED", { message: "the report was interrupted; export it again" });
     this.#open.delete(id);
     const next = await parts.next();
     if (next.done === true) return null;

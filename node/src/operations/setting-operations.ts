@@ -6,7 +6,7 @@ import { SettingsError } from "../archive/errors.ts";
 import type { Entry, Settings } from "../archive/settings/settings.ts";
 import type { Accepted } from "../contract/schema-fields.ts";
 import { SETTING_OWNERS, type SettingKind, type SettingValue } from "../contract/settings/kinds.ts";
-import { ControlError } from "./errors.ts";
+import { OperationError } from "./errors.ts";
 import type { Call, Operation } from "./operation.ts";
 import { entryRemoved } from "./preview.ts";
 
@@ -48,14 +48,14 @@ interface SettingResource<Needs, K extends SettingKind, Input extends TObject, O
   readonly describe: (entry: NoInfer<View>) => Omit<ChangeDetails, "action">;
 }
 
-/** @throws {ControlError} `ENTRY_UNKNOWN` */
+/** @throws {OperationError} `ENTRY_UNKNOWN` */
 export function entryOf<K extends SettingKind>(
   { settings }: SettingNeeds,
   { kind, noun, listedBy }: NamedKind<K>,
   name: string,
 ): Entry<SettingValue<K>> {
   const entry = settings.get(kind, name);
-  if (entry === undefined) throw new ControlError("ENTRY_UNKNOWN", { noun, name, listedBy });
+  if (entry === undefined) throw new OperationError("ENTRY_UNKNOWN", { noun, name, listedBy });
   return entry;
 }
 

@@ -13,7 +13,7 @@ import Value from "typebox/value";
 import { requireRoleInAnyCollection } from "../archive/access.ts";
 import { COMMAND_BYTES } from "../contract/member-api.ts";
 import { OPERATIONS_PATH } from "../contract/operation-calls.ts";
-import { ControlError } from "../operations/errors.ts";
+import { OperationError } from "../operations/errors.ts";
 import { etagOf, invalidInput } from "../operations/invoke.ts";
 import { type AnyOperation, bindingOf, type HttpBinding } from "../operations/operation.ts";
 import { operationIn } from "../operations/preview.ts";
@@ -180,7 +180,7 @@ function inputOf(operation: AnyOperation, binding: Binding, request: FastifyRequ
   const hasBody = !/^(GET|DELETE) /.test(binding.route);
   const given = (hasBody ? (request.body ?? {}) : query) as Fields;
   if (typeof given !== "object" || Array.isArray(given))
-    throw new ControlError("BAD_PARAMETERS", { field: "/", problem: "must be an object" });
+    throw new OperationError("BAD_PARAMETERS", { field: "/", problem: "must be an object" });
   if (binding.isReleased !== true) {
     refuseUnknown(given, operation.input as TObject);
     if (hasBody) refuseUnknown(query, NoInput);
@@ -191,5 +191,5 @@ function inputOf(operation: AnyOperation, binding: Binding, request: FastifyRequ
 
 function refuseUnknown(given: unknown, schema: TObject): void {
   const field = unknownField(schema, given);
-  if (field !== undefined) throw new ControlError("BAD_PARAMETERS", { field, problem: "is unknown" });
+  if (field !== undefined) throw new OperationError("BAD_PARAMETERS", { field, problem: "is unknown" });
 }

@@ -5,7 +5,7 @@ import type { MissingResource } from "../../archive/services/missing-resources.t
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import type { FetchedResource } from "../../features/checks/missing-fetches.ts";
 import type { OperationResult } from "../../features/operations.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { archiveCommand } from "../archive-command.ts";
 import type { Commands } from "../declaration.ts";
@@ -45,7 +45,7 @@ export const COMMANDS: Commands = {
       await show(messageOf(result), linesOf(result).map(printable).join("\n"));
       const trouble = result.comparison?.trouble ?? result.fetch?.error;
       if (trouble !== undefined)
-        throw new ControlError("REFUSED", { message: `the check is incomplete: ${printable(trouble)}` });
+        throw new OperationError("REFUSED", { message: `the check is incomplete: ${printable(trouble)}` });
       return EXIT_CODES.ok;
     },
   }),

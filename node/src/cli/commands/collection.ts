@@ -7,7 +7,7 @@ import type { IndexingSetting } from "../../contract/indexing.ts";
 import type { Recoverable, RestoreStatus } from "../../contract/restore-status.ts";
 import { COPY_FIELDS, type CustodyFields } from "../../contract/settings/custody-fields.ts";
 import type { Call } from "../../features/operations.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { archiveCommand, changing, showing } from "../archive-command.ts";
 import { warn } from "../command-io.ts";
@@ -252,10 +252,10 @@ function recoverableText(found: readonly Recoverable[]): string {
   });
 }
 
-/** @throws {ControlError} if files do not come back. The node then goes on trying */
+/** @throws {OperationError} if files do not come back. The node then goes on trying */
 async function untilRecovered(call: Call, name: string): Promise<void> {
   const failure = (problem: string) =>
-    new ControlError("REFUSED", { message: `the recovery is incomplete: ${problem}` });
+    new OperationError("REFUSED", { message: `the recovery is incomplete: ${problem}` });
   for (; ; await delay(POLL_MS)) {
     const status = (await call("collection-restores", {})).find(({ collection }) => collection === name);
     if (status?.problem !== undefined) throw failure(status.problem);
@@ -271,7 +271,7 @@ async function checkAccess(call: Call, name: string, access: string): Promise<vo
   const entries = await call("collection-list", {});
   if (entries.some(({ value }) => value.name === name && value.access === access)) return;
   const message = "the running node ignored --access: upgrade it, and repeat the command";
-  throw new ControlError("REFUSED", { message });
+  throw new OperationError("REFUSED", { message });
 }
 
 function indexingIn(typed: string | undefined): IndexingSetting {

@@ -7,7 +7,7 @@ import { messageOf } from "../../contract/coded-error.ts";
 import { type CopyHolder, isVerifying, type VerificationProgress } from "../../contract/copy-map.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import type { Call } from "../../features/operations.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import { badUsage, StartError } from "../../platform/config/errors.ts";
 import { type CheckedReport, checkReport, SIGNATURE_LINE_BYTES } from "../../protocol/report-signature.ts";
 import { type ArchiveIo, archiveCommand } from "../archive-command.ts";
@@ -74,7 +74,7 @@ export const COMMANDS: Commands = {
     isInterruptible: true,
     run: async ({ collection, hash }, { call, say }) => {
       const problem = await call("copies-fetch", { collection, hash: hash.toLowerCase() });
-      if (problem !== null) throw new ControlError("REFUSED", { message: `cannot fetch the file: ${problem}` });
+      if (problem !== null) throw new OperationError("REFUSED", { message: `cannot fetch the file: ${problem}` });
       return say(`${collection} has the file ${hash}`);
     },
   }),

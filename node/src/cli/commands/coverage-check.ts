@@ -5,7 +5,7 @@ import type { CheckScope, SiteFilter } from "../../contract/coverage.ts";
 import type { CheckedArchive, CheckStatus, SiteResult } from "../../features/coverage/schemas.ts";
 import type { ListedSite, SiteList } from "../../features/coverage/site-list.ts";
 import type { Call } from "../../features/operations.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import type { CommandIo } from "../command-io.ts";
 import { progressBar } from "../progress-bar.ts";
 
@@ -86,7 +86,9 @@ async function checkPart(
     }
     const status = await statusNow();
     if (status.state === "finished") return { status, sites };
-    throw new ControlError("REFUSED", { message: "collections or their restrictions changed meanwhile: run it again" });
+    throw new OperationError("REFUSED", {
+      message: "collections or their restrictions changed meanwhile: run it again",
+    });
   } finally {
     // The node drops it after a while in any case.
     await call("coverage-remove", { id }).catch(() => undefined);

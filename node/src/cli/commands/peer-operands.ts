@@ -4,7 +4,7 @@ import { parseHash } from "../../contract/hash-input.ts";
 import { shortId } from "../../contract/peer-name.ts";
 import type { Call, OperationResult } from "../../features/operations.ts";
 import { findPeer } from "../../federation/names/find-peer.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { warn } from "../command-io.ts";
 
@@ -21,7 +21,7 @@ export async function allPeers(call: Call): Promise<AllPeers> {
   try {
     return await call("peer-list-all", {});
   } catch (error) {
-    if (!(error instanceof ControlError) || error.code !== "REFUSED") throw error;
+    if (!(error instanceof OperationError) || error.code !== "REFUSED") throw error;
     return { peers: await call("peer-list", {}), others: [] };
   }
 }

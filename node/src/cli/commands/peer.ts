@@ -7,7 +7,7 @@ import { isIndexPeer } from "../../contract/peer-roles.ts";
 import { PUBLIC_ARCHIVES } from "../../contract/public-archives.ts";
 import type { Call } from "../../features/operations.ts";
 import type { PeerRow } from "../../federation/settings/peer-rows.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { type ArchiveIo, archiveCommand } from "../archive-command.ts";
 import { warn } from "../command-io.ts";
@@ -182,13 +182,13 @@ async function changeOtherArchive({ call, say }: ArchiveIo, name: keyof typeof C
   return say(`peer ${id} removed`);
 }
 
-/** A running node of an earlier release ignores the option without an error. @throws {ControlError} `REFUSED` */
+/** A running node of an earlier release ignores the option without an error. @throws {OperationError} `REFUSED` */
 async function checkIndexRole(call: Call, nodeId: string | undefined, typed: string | undefined): Promise<void> {
   if (typed !== "true") return;
   const rows = await call("peer-list", {});
   if (rows.some(({ node_id, roles }) => node_id === nodeId && isIndexPeer(roles))) return;
   const message = "the running node is of an earlier release and ignored --index: upgrade it, and repeat the command";
-  throw new ControlError("REFUSED", { message });
+  throw new OperationError("REFUSED", { message });
 }
 
 function nodeIdOf(text: string): string {

@@ -10,7 +10,7 @@ import type { UploadResult, UploadSource } from "../../client/upload.ts";
 import { messageOf } from "../../contract/coded-error.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import type { Operations } from "../../features/operations.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import { commandVariables } from "../../platform/config/env.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { apiAccessOf } from "../../start/control/control-client.ts";
@@ -58,7 +58,7 @@ async function checkFile(file: string): Promise<void> {
 async function serverOf(target: Target): Promise<Server> {
   if ("url" in target) return target;
   const access = await apiAccessOf(target.dataDir);
-  if (access === undefined) throw new ControlError("NEEDS_NODE", {});
+  if (access === undefined) throw new OperationError("NEEDS_NODE", {});
   return access.result;
 }
 

@@ -5,7 +5,7 @@ import { BrowserLimit } from "../../collect/browser/browser-limit.ts";
 import type { CrawlRequest, CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import { createCrawls } from "../../collect/crawl/crawls.ts";
 import { createCrawlMetrics } from "../../collect/crawl/lifecycle/metrics.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import { NodeState } from "../../platform/lifecycle/node-state.ts";
 import { createLogger } from "../../platform/observability/logging.ts";
 import { createRegistry } from "../../platform/observability/registry.ts";
@@ -34,7 +34,7 @@ const NO_SHARING = {
 export async function startLocally(dataDir: string, request: CrawlRequest): Promise<StartedCrawl> {
   await using started = new AsyncDisposableStack();
   started.use(lockDataFolder(dataDir));
-  if ((await lastRun(dataDir)).isReplica === true) throw new ControlError("STOPPED_REPLICA", {});
+  if ((await lastRun(dataDir)).isReplica === true) throw new OperationError("STOPPED_REPLICA", {});
   const config = await stoppedConfig(dataDir);
   const logger = createLogger("warn", config.name);
   const registry = createRegistry();

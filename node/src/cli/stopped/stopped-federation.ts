@@ -12,7 +12,7 @@ import { PeerNames } from "../../federation/names/peer-names.ts";
 import { PeerTable } from "../../federation/peers/peer-table.ts";
 import { createEditors, type FederationEditors } from "../../federation/settings/editors.ts";
 import { FederationSettings } from "../../federation/settings/federation-settings.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import { embeddedConfig } from "../../platform/config/config.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { createLogger } from "../../platform/observability/logging.ts";
@@ -25,12 +25,12 @@ interface StoppedFolder {
   readonly isManaged: boolean;
 }
 
-/** What the operations on peers, policies, relaying and other archives need. @throws {ControlError} */
+/** What the operations on peers, policies, relaying and other archives need. @throws {OperationError} */
 export async function federationPart(
   folder: Omit<StoppedFolder, "nodeId"> & { readonly isReading: boolean; readonly opened: AsyncDisposableStack },
 ): Promise<object> {
   const { dataDir, isManaged, isReading, opened } = folder;
-  if (isManaged && !isReading) throw new ControlError("DOCUMENTS_MANAGED", {});
+  if (isManaged && !isReading) throw new OperationError("DOCUMENTS_MANAGED", {});
   const nodeId = isManaged ? "" : await ensureNodeId(dataDir);
   const editors = await openStoppedFederation({ dataDir, nodeId, isManaged }, opened);
   const identify = async (): Promise<never> => {

@@ -4,7 +4,7 @@ import type { OperationInput, OperationName, OperationResult } from "../../featu
 import { OPERATIONS } from "../../features/operations.ts";
 import { invokeOnStopped } from "./stopped-parts.ts";
 
-/** @throws {ControlError} @throws {IdentityError} @throws {StartError} `DATA_UNUSABLE` */
+/** @throws {OperationError} @throws {IdentityError} @throws {StartError} `DATA_UNUSABLE` */
 export async function runOnStoppedNode<N extends OperationName>(
   dataDir: string,
   name: N,

@@ -1,7 +1,7 @@
 /** Runs an operation on the folder of a stopped node, with the part of the archive that it declares. */
 import { existsSync } from "node:fs";
 import { type AuditLogService, recordOfflineChange } from "../../archive/edits/audit-log.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import { invoke, LOCAL_USER } from "../../operations/invoke.ts";
 import type { AnyOperation, StoppedPart } from "../../operations/operation.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
@@ -39,7 +39,7 @@ const PARTS: Readonly<Record<StoppedPart, (folder: StoppedFolder) => Promise<obj
     (await import("./stopped-sessions.ts")).openStoppedSessions(dataDir, isManaged),
 };
 
-/** The caller must hold the folder's lock. @throws {ControlError} */
+/** The caller must hold the folder's lock. @throws {OperationError} */
 export async function invokeOnStopped(
   operation: AnyOperation,
   dataDir: string,
@@ -51,8 +51,8 @@ export async function invokeOnStopped(
   const { isReplica, isManaged = existsSync(files.trust) && !existsSync(files.keys) } = await lastRun(dataDir);
   const isReading = operation.audit === "read-only";
   // A line that a replica wrote by itself would fork the archive's journal.
-  if (!isReading && isReplica === true) throw new ControlError("STOPPED_REPLICA", {});
-  if (operation.whenStopped === undefined) throw new ControlError("NEEDS_NODE", {});
+  if (!isReading && isReplica === true) throw new OperationError("STOPPED_REPLICA", {});
+  if (operation.whenStopped === undefined) throw new OperationError("NEEDS_NODE", {});
   const changes: StoppedFolder["changes"] = {
     record: (author, change) =>
       recordOfflineChange(files.changes, { ...change, author, at: new Date().toISOString() }).catch(

@@ -9,7 +9,7 @@ import {
   RestoreReportSchema,
   RestoreRequestSchema,
 } from "../../contract/backup-requests.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import { operationsWith } from "../../operations/operation.ts";
 import { NoInput, NoResult } from "../../operations/setting-operations.ts";
 import type { FeatureOptions } from "../options.ts";
@@ -134,10 +134,10 @@ export const BACKUP_OPERATIONS = {
 };
 
 function backupsOf({ backups }: Needs): BackupsOnDemand {
-  if (backups === undefined) throw new ControlError("NO_BACKUPS", {});
+  if (backups === undefined) throw new OperationError("NO_BACKUPS", {});
   return backups;
 }
 
 function refuse(error: unknown): never {
-  throw new ControlError("REFUSED", { message: reportedMessage(error) }, { cause: error });
+  throw new OperationError("REFUSED", { message: reportedMessage(error) }, { cause: error });
 }

@@ -14,7 +14,7 @@ import { CampaignSiteSchema } from "../../contract/campaign-view.ts";
 import { NodeIdSchema } from "../../contract/documents.ts";
 import type { PartnerEffect } from "../../contract/effects.ts";
 import { COMMAND_BYTES } from "../../contract/member-api.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import type { Call, Previewed } from "../../operations/operation.ts";
 import { operationsWith } from "../../operations/operation.ts";
 import { NoInput, NoResult } from "../../operations/setting-operations.ts";
@@ -170,7 +170,7 @@ export const CAMPAIGN_OPERATIONS = {
     },
     preview: async (needs, { name, command: { action, peers = [] } }, { caller }) => {
       authorizeChange(needs, name, action, caller);
-      if (action !== "uninvite") throw new ControlError("NO_PREVIEW", {});
+      if (action !== "uninvite") throw new OperationError("NO_PREVIEW", {});
       const current = (id: string) => needs.federation.settings.currentId(id);
       const invited = needs.campaigns.service.checkDeletion(name).map(current);
       const leaving = invited.filter((id) => peers.map(current).includes(id));
@@ -213,7 +213,7 @@ export const CAMPAIGN_OPERATIONS = {
     run: async ({ campaigns }, { name, digest }, { author, isLocal }) => {
       // The form approves only the changes that it has shown.
       if (digest === undefined && !isLocal)
-        throw new ControlError("BAD_PARAMETERS", { field: "/digest", problem: "is missing" });
+        throw new OperationError("BAD_PARAMETERS", { field: "/digest", problem: "is missing" });
       await campaigns.service.approve(name, digest, author);
       return null;
     },

@@ -5,7 +5,7 @@ import { requireRole } from "../../archive/access.ts";
 import { hasRole, type Role } from "../../archive/caller.ts";
 import type { PageResources } from "../../archive/services/missing-resources.ts";
 import { localView } from "../../archive/services/view.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import { type Call, operationsWith } from "../../operations/operation.ts";
 import { NoResult } from "../../operations/setting-operations.ts";
 import type { FeatureOptions } from "../options.ts";
@@ -29,21 +29,22 @@ const NEWEST = "99991231235959";
 function authorize({ access }: Needs, role: Role, collection: string, { caller, isLocal }: Call): void {
   // With this code, `kubectl archive` runs the check in the pod.
   if (!isLocal && role === "contributor" && access.isMirror(collection) && hasRole(caller, "administrator"))
-    throw new ControlError("LOCAL_ONLY", { field: undefined });
+    throw new OperationError("LOCAL_ONLY", { field: undefined });
   if (!isLocal) access.requireRoleIn(caller, role, collection);
-  else if (!access.has(collection)) throw new ControlError("COLLECTION_UNKNOWN", { collection });
+  else if (!access.has(collection)) throw new OperationError("COLLECTION_UNKNOWN", { collection });
 }
 
 async function resourcesOf(needs: Needs, page: PageRef, { caller, isLocal, signal }: Call): Promise<PageResources> {
   const { collection, url, timestamp } = page;
   const address = caller.kind === "token" ? caller.address : undefined;
   const end = isLocal ? () => {} : await needs.untrusted.lookUps.take(address ?? "", signal);
-  if (end === undefined) throw new ControlError("REFUSED", { message: "too many checks are waiting: try again later" });
+  if (end === undefined)
+    throw new OperationError("REFUSED", { message: "too many checks are waiting: try again later" });
   const found = await needs.comparisons.missingResources
     .of(localView(collection), { url, timestamp }, signal)
     .finally(end);
   if (found !== undefined) return found;
-  throw new ControlError("REFUSED", { message: `the collection ${collection} has no capture of ${url}` });
+  throw new OperationError("REFUSED", { message: `the collection ${collection} has no capture of ${url}` });
 }
 
 export const CHECK_OPERATIONS = {

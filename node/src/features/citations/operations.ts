@@ -1,7 +1,7 @@
 /** The operations that cite a capture and check a citation. They see what their caller may read. */
 import Type from "typebox";
 import { ALL_ARCHIVES } from "../../contract/replay-path.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import { operationsWith } from "../../operations/operation.ts";
 import { periodIn } from "../../web/requests/typed-date.ts";
 import type { FeatureOptions } from "../options.ts";
@@ -29,7 +29,7 @@ const CitationSchema = Type.Object({
 const NEWEST = "99991231235959";
 const CITING = { output: CitationSchema, role: "reader", in: "any-collection", audit: "read-only" } as const;
 
-const refused = (message: string): ControlError => new ControlError("REFUSED", { message });
+const refused = (message: string): OperationError => new OperationError("REFUSED", { message });
 
 export const CITATION_OPERATIONS = {
   cite: operation({

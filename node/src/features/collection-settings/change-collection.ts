@@ -19,7 +19,7 @@ import {
   withCustodyFields,
 } from "../../contract/settings/custody-fields.ts";
 import { DAY_SECONDS } from "../../contract/time-units.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import type { Call, Previewed } from "../../operations/operation.ts";
 import type { FeatureOptions } from "../options.ts";
 import { changeEffects, type EffectNeeds } from "./effects.ts";
@@ -48,7 +48,8 @@ const PROBLEMS: Readonly<Record<CustodyProblem | NameConflict | "name-invalid" |
     "or make it Private and review them",
 };
 
-export const refusedChange = (problem: string): ControlError => new ControlError("BAD_COLLECTION_CHANGE", { problem });
+export const refusedChange = (problem: string): OperationError =>
+  new OperationError("BAD_COLLECTION_CHANGE", { problem });
 
 /**
  * Creates the collection if it does not exist. Members that are left out stay as they are. Stores nothing if a part is
@@ -129,7 +130,7 @@ async function checkedRules(
   const { name, access, exclude, visibilityRules, networks } = change;
   const isNew = before === undefined;
   if (isNew && access === undefined)
-    throw new ControlError("BAD_PARAMETERS", { field: "/access", problem: "is needed for a new collection" });
+    throw new OperationError("BAD_PARAMETERS", { field: "/access", problem: "is needed for a new collection" });
   const rules = rulesAfter(before ?? OPEN, change);
   // A name or a rule that only earlier releases accepted must not keep anyone from making the collection private.
   const problem = isNew || (exclude ?? visibilityRules ?? networks) ? collectionProblem(name, rules) : undefined;
@@ -139,12 +140,12 @@ async function checkedRules(
   return rules;
 }
 
-async function errorOf({ kind, value }: CollectionProblem, { exclude }: Rules): Promise<ControlError> {
+async function errorOf({ kind, value }: CollectionProblem, { exclude }: Rules): Promise<OperationError> {
   if (kind === "name-invalid" || kind === "name-reserved") return refusedChange(PROBLEMS[kind]);
   const { en } = await import("./texts.en.ts");
   const isExclusion = !kind.startsWith("rule-") && exclude.some((line) => line.startsWith(value));
   const field = kind.includes("network") ? "/networks" : isExclusion ? "/exclude" : "/visibilityRules";
-  return new ControlError("BAD_PARAMETERS", { field, problem: en.errors[kind](value) });
+  return new OperationError("BAD_PARAMETERS", { field, problem: en.errors[kind](value) });
 }
 
 function rulesAfter(before: Rules, change: CollectionChange): Rules {

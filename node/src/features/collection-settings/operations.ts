@@ -6,7 +6,7 @@ import { CollectionDescriptionSchema } from "../../contract/collection-settings.
 import { checkImage, IMAGE_LIMITS } from "../../contract/raster-image.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { CustodyFieldsSchema } from "../../contract/settings/custody-fields.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import { type Call, operationsWith } from "../../operations/operation.ts";
 import { entryRemoved } from "../../operations/preview.ts";
 import { entryOf, NoInput, NoResult } from "../../operations/setting-operations.ts";
@@ -86,7 +86,7 @@ function changeIn({ name, access, fullText, featured }: CollectionChange & { fea
   };
 }
 
-/** A collection in the trash can still be erased. @throws {ControlError} if an erased one is to go into the trash */
+/** A collection in the trash can still be erased. @throws {OperationError} if an erased one is to go into the trash */
 function isDone({ collectionList }: CollectionNeeds, name: string, trash: boolean): boolean {
   if (collectionList.isTrashed(name)) return trash;
   const isErased = collectionList.deleted().includes(name);
@@ -231,7 +231,7 @@ export const COLLECTION_OPERATIONS = {
     run: async ({ collectionList }, { name, image }, { author }) => {
       const bytes = Buffer.from(image, "base64");
       const checked = checkImage(bytes);
-      if ("problem" in checked) throw new ControlError("BAD_PARAMETERS", { field: "/image", problem: IMAGE_RULE });
+      if ("problem" in checked) throw new OperationError("BAD_PARAMETERS", { field: "/image", problem: IMAGE_RULE });
       await collectionList.images.save(name, { type: checked.type, bytes }, author);
       return null;
     },

@@ -2,7 +2,7 @@
 import Type from "typebox";
 import type { Verification } from "../../archive/integrity/verify-all.ts";
 import { CopySummarySchema } from "../../contract/copy-map.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import { operationsWith } from "../../operations/operation.ts";
 import { NoInput } from "../../operations/setting-operations.ts";
 import { CollectionName, Hash } from "../../web/responses/schemas.ts";
@@ -130,12 +130,12 @@ export const COPY_OPERATIONS = {
     timeoutMs: 10 * 60_000,
     run: async ({ free }, { collection, hash }, { signal }) => {
       const holders = await free(collection, hash, signal);
-      if (holders === undefined) throw new ControlError("FILE_UNKNOWN", { collection, hash });
+      if (holders === undefined) throw new OperationError("FILE_UNKNOWN", { collection, hash });
       return holders;
     },
     preview: async ({ access, freeableBytes, withdrawnPages }, { collection, hash }, { caller, signal }) => {
       const bytes = await freeableBytes(collection, hash, signal);
-      if (bytes === undefined) throw new ControlError("FILE_UNKNOWN", { collection, hash });
+      if (bytes === undefined) throw new OperationError("FILE_UNKNOWN", { collection, hash });
       // Nobody here may know what a mirror hides, and the count includes captures under an embargo.
       const isOwn = access.isManageable(caller, collection);
       const loss = isOwn ? await withdrawnPages.previewLoss(collection, { file: hash }, signal) : {};

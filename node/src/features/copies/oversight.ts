@@ -1,7 +1,7 @@
 /** Selects the copy maps for a caller. A map is for the administrators of a collection, also of a dark copy. */
 import type { Caller } from "../../archive/caller.ts";
 import type { CopySummary } from "../../contract/copy-map.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import type { FeatureOptions } from "../options.ts";
 
 export const OVERSIGHT = {
@@ -21,6 +21,6 @@ export function overseenSummaries(
 
 /** A collection can be deleted after its access was checked. */
 export function found<T>(collection: string, value: T | undefined): T {
-  if (value === undefined) throw new ControlError("COLLECTION_UNKNOWN", { collection });
+  if (value === undefined) throw new OperationError("COLLECTION_UNKNOWN", { collection });
   return value;
 }

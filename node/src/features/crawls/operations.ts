@@ -14,7 +14,7 @@ import type {
 import { CrawlRequestSchema, Patterns, Schedule } from "../../collect/crawl/crawl-service.ts";
 import { checkDeletable } from "../../collect/crawl/errors.ts";
 import { crawlName } from "../../contract/crawl-requests.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import { type Call, operationsWith } from "../../operations/operation.ts";
 import { entryRemoved } from "../../operations/preview.ts";
 import { NoInput } from "../../operations/setting-operations.ts";
@@ -59,7 +59,7 @@ async function change(needs: CrawlNeeds, id: string, wanted: CrawlChange, call: 
   const before = await changeableCrawl(needs, id, wanted.action, call.caller, call.isLocal);
   const allowed =
     wanted.action === "edit" ? { ...wanted, request: edited(needs, before, wanted.request, call) } : wanted;
-  if (!(await needs.crawls.change(id, allowed, call.author))) throw new ControlError("CRAWL_UNKNOWN", { id });
+  if (!(await needs.crawls.change(id, allowed, call.author))) throw new OperationError("CRAWL_UNKNOWN", { id });
   return shown((await needs.crawls.status(id)) ?? before, call);
 }
 

@@ -3,7 +3,7 @@
 import type { FastifyRequest } from "fastify";
 import Type, { type Static, type TObject } from "typebox";
 import { CrawlError } from "../../collect/crawl/errors.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import type { PerformServices } from "../../web/requests/perform.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
 import type { CampaignLists } from "../campaigns/listed.ts";
@@ -22,7 +22,7 @@ export const CRAWLING = { ...OF_CONTRIBUTORS, runsOn: "primary" } as const;
 
 /** @returns the reason, for showing a form again @throws other errors, and `bad-request` for a program */
 export function crawlRefusal(error: unknown, { formToken }: FastifyRequest): string {
-  const isRefusal = error instanceof CrawlError || (error instanceof ControlError && error.code === "BAD_PARAMETERS");
+  const isRefusal = error instanceof CrawlError || (error instanceof OperationError && error.code === "BAD_PARAMETERS");
   if (!isRefusal) throw error;
   if (formToken === "") throw new HttpProblem("bad-request", error.message);
   return error.message;

@@ -11,7 +11,7 @@ import type {
 import { CrawlError } from "../../collect/crawl/errors.ts";
 import type { CrawlLifecycle } from "../../collect/crawl/lifecycle/crawl-lifecycle.ts";
 import { DEFAULT_POLITENESS } from "../../contract/settings/crawls.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import type { FeatureOptions } from "../options.ts";
 
 type Parts = Pick<FeatureOptions, "access" | "crawls">;
@@ -47,7 +47,7 @@ export function authorizedRequest({ access }: Parts, wanted: CrawlRequest, calle
   access.writable(caller, collection);
   requireRoleFor(request, caller);
   const field = localOnlyIn(request);
-  if (field !== undefined) throw new ControlError("LOCAL_ONLY", { field });
+  if (field !== undefined) throw new OperationError("LOCAL_ONLY", { field });
   return request;
 }
 
@@ -80,7 +80,7 @@ export async function visibleCrawls(crawls: CrawlLifecycle, caller: Caller): Pro
 export async function visibleCrawl(crawls: CrawlLifecycle, id: string, caller: Caller): Promise<CrawlStatus> {
   const crawl = await crawls.status(id);
   requireRole(caller, "contributor", crawl && governingCollection(crawl));
-  if (crawl === undefined) throw new ControlError("CRAWL_UNKNOWN", { id });
+  if (crawl === undefined) throw new OperationError("CRAWL_UNKNOWN", { id });
   return crawl;
 }
 

@@ -2,7 +2,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import Type from "typebox";
 import { messageOf } from "../../contract/coded-error.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import { operationsWith } from "../../operations/operation.ts";
 import type { FeatureOptions } from "../options.ts";
 import { exportedCollection, exportedSearch } from "./exported.ts";
@@ -72,7 +72,7 @@ async function* partsOf(
       text += Buffer.from(next.value ?? []).toString();
     }
     if (!isAllowed())
-      throw new ControlError("REFUSED", {
+      throw new OperationError("REFUSED", {
         message: "a withdrawal or a stricter rule has ended the export; start it again",
       });
     yield text;

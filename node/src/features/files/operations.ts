@@ -8,7 +8,7 @@ import type { WithdrawalService } from "../../archive/services/withdrawal-servic
 import type { Trash } from "../../archive/trash/trash.ts";
 import { PageWithdrawalSchema } from "../../contract/page-withdrawal.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import { type Call, operationsWith } from "../../operations/operation.ts";
 import { CollectionName, Hash } from "../../web/responses/schemas.ts";
 import { fileEffects } from "../previews/content-effects.ts";
@@ -30,13 +30,13 @@ export interface FileWithdrawalNeeds extends ReachNeeds {
   readonly withdrawals: Pick<WithdrawalService, "withdraw" | "stillHeldIn">;
 }
 
-/** @throws {ControlError} if the archive lacks the bytes, so that the file could not be restored */
+/** @throws {OperationError} if the archive lacks the bytes, so that the file could not be restored */
 async function trashTime(
   { trash }: FileWithdrawalNeeds,
   file: { readonly collection: string; readonly hash: string },
   held: BlobInfo | undefined,
 ): Promise<string> {
-  if ((held ?? (await trash.file(file))) === undefined) throw new ControlError("FILE_UNKNOWN", file);
+  if ((held ?? (await trash.file(file))) === undefined) throw new OperationError("FILE_UNKNOWN", file);
   return wholeSeconds(new Date());
 }
 
@@ -84,7 +84,7 @@ export const FILE_OPERATIONS = {
       const trashedAt = trash ? await trashTime(needs, { collection, hash }, file) : undefined;
       const stillIn = await stillHeldIn(needs, collection, hash, call);
       const withdrawn = await withdrawals.withdraw(collection, hash, signal, { trashedAt });
-      if (withdrawn === undefined) throw new ControlError("FILE_UNKNOWN", { collection, hash });
+      if (withdrawn === undefined) throw new OperationError("FILE_UNKNOWN", { collection, hash });
       const what = reason === undefined ? hash : `${file?.filename ?? hash}: ${reason}`;
       const remains = withdrawn.remainsAt === undefined ? "" : ` (its bytes remain at source ${withdrawn.remainsAt})`;
       // Recorded here, because the file is gone even if the request to peers fails.
@@ -100,7 +100,7 @@ export const FILE_OPERATIONS = {
       if (trash) await trashTime(needs, { collection, hash }, await needs.blobs.blob(collection, hash, signal));
       const effects = await fileEffects(needs, collection, hash, signal);
       if (effects === undefined && (await withdrawals.withdrawnAt(collection, hash, signal)) === undefined)
-        throw new ControlError("FILE_UNKNOWN", { collection, hash });
+        throw new OperationError("FILE_UNKNOWN", { collection, hash });
       const stillIn = await stillHeldIn(needs, collection, hash, call);
       const isTrashed = (await needs.trash.file({ collection, hash })) !== undefined;
       const loss = effects ?? (isTrashed ? ERASED_FROM_TRASH : undefined);
@@ -119,6 +119,6 @@ function checked(
   needs.collectionList.checkOwn(collection);
   const peers = askPeers === true ? requestSender(needs, call) : undefined;
   if (peers !== undefined && reason === undefined)
-    throw new ControlError("BAD_PARAMETERS", { field: "/reason", problem: "is needed to ask peers" });
+    throw new OperationError("BAD_PARAMETERS", { field: "/reason", problem: "is needed to ask peers" });
   return peers;
 }

@@ -2,7 +2,7 @@
 import Type from "typebox";
 import { ADMISSION_PROBLEMS, CollectionHoldersSchema } from "../../contract/collection-holders.ts";
 import { NodeIdSchema } from "../../contract/documents.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import { operationsWith } from "../../operations/operation.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
 import type { FeatureOptions } from "../options.ts";
@@ -37,7 +37,7 @@ export const HOLDER_OPERATIONS = {
       const collection = access.manageable(caller, name);
       const problem = await collectionHolders.admit(collection, peer, author);
       if (problem !== undefined)
-        throw new ControlError("HOLDER_NOT_ADMITTED", { problem, message: ADMISSION_PROBLEMS[problem] });
+        throw new OperationError("HOLDER_NOT_ADMITTED", { problem, message: ADMISSION_PROBLEMS[problem] });
       return collectionHolders.report(collection, signal);
     },
     audit: "by-service",

@@ -4,7 +4,7 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import { NodeIdSchema } from "../../contract/documents.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import { needsCustody } from "../../protocol/collection-record.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
 import { perform } from "../../web/requests/perform.ts";
@@ -62,7 +62,7 @@ export const holderPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async
       try {
         await perform(options, request, HOLDER_OPERATIONS["collection-admit"], { name, peer });
       } catch (error) {
-        if (!(error instanceof ControlError && error.code === "HOLDER_NOT_ADMITTED")) throw error;
+        if (!(error instanceof OperationError && error.code === "HOLDER_NOT_ADMITTED")) throw error;
         return show(reply.code(400), name, { problem: error.details.problem });
       }
       return reply.redirect(`${holdersPath(name)}&admitted=${peer}`, 303);

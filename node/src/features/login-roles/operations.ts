@@ -6,7 +6,7 @@ import type { ChangeDetails } from "../../archive/edits/audit-log.ts";
 import type { Entry } from "../../archive/settings/settings.ts";
 import { entryKey } from "../../contract/settings/accept-entries.ts";
 import { isForProvider, type RoleRule, RoleRuleSchema } from "../../contract/settings/roles.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import { operationsWith } from "../../operations/operation.ts";
 import { entryRemoved } from "../../operations/preview.ts";
 import { NoInput, OwnerSchema } from "../../operations/setting-operations.ts";
@@ -100,7 +100,7 @@ export function ruleId(key: string): string {
 
 function entryOf({ settings }: Needs, id: string): Entry<RoleRule> {
   const entry = settings.entries("roles").find(({ key }) => ruleId(key) === id);
-  if (entry === undefined) throw new ControlError("ENTRY_UNKNOWN", { noun: "login-role", name: id });
+  if (entry === undefined) throw new OperationError("ENTRY_UNKNOWN", { noun: "login-role", name: id });
   return entry;
 }
 

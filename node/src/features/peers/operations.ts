@@ -9,7 +9,7 @@ import type { Accepted } from "../../contract/schema-fields.ts";
 import type { FederationEditors } from "../../federation/settings/editors.ts";
 import { PeerSettingsError } from "../../federation/settings/errors.ts";
 import { type PeerRow, PeerRowSchema } from "../../federation/settings/peer-rows.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import { type Call, operationsWith } from "../../operations/operation.ts";
 import { NoInput } from "../../operations/setting-operations.ts";
 import type { FeatureOptions } from "../options.ts";
@@ -209,7 +209,7 @@ function endpointOf(address: string, field: string): string {
   const endpoint = typedAddress(address);
   if (endpoint !== undefined) return endpoint;
   const problem = "expected an address such as https://archive.example.org:8443";
-  throw new ControlError("BAD_PARAMETERS", { field, problem });
+  throw new OperationError("BAD_PARAMETERS", { field, problem });
 }
 
 /** Only those who could add a peer at an address may make this archive connect to it. */
@@ -222,9 +222,9 @@ async function nodeIdMissing({ federation, nodeId }: Needs, address: string, cal
   try {
     const claims = await federation.identify(address, call.signal);
     if (claims === nodeId()) return new PeerSettingsError("OWN_NODE_ID", { nodeId: claims });
-    return new ControlError("NODE_ID_MISSING", { address, claims, reason: "" });
+    return new OperationError("NODE_ID_MISSING", { address, claims, reason: "" });
   } catch (error) {
     const reason = messageOf(error);
-    return new ControlError("NODE_ID_MISSING", { address, claims: undefined, reason }, { cause: error });
+    return new OperationError("NODE_ID_MISSING", { address, claims: undefined, reason }, { cause: error });
   }
 }

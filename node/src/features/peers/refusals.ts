@@ -1,7 +1,7 @@
 /** Turns the errors of the editors of peers and policies into what a form shows. */
 import { SettingsError } from "../../archive/errors.ts";
 import { PeerSettingsError } from "../../federation/settings/errors.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import type { Refusal } from "./forms.ts";
 
 /** @returns `undefined` if the change was made */
@@ -18,7 +18,7 @@ export async function refusalOf(change: () => Promise<unknown>): Promise<Refusal
 export function refusalFor(error: unknown): Refusal {
   if (error instanceof PeerSettingsError)
     return error.code === "BAD_FIELD" ? { kind: "invalid", ...error.details } : { kind: error.code };
-  if (error instanceof ControlError && error.code === "BAD_PARAMETERS")
+  if (error instanceof OperationError && error.code === "BAD_PARAMETERS")
     return invalid(error.details.field, error.details.problem);
   if (!(error instanceof SettingsError)) throw error;
   return error.code === "INVALID" ? invalid(error.details.path, error.details.problem) : { kind: "DOCUMENTS_MANAGED" };

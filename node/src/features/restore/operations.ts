@@ -3,7 +3,7 @@ import Type from "typebox";
 import { CodedError } from "../../contract/coded-error.ts";
 import { RecoverableSchema, RestoreStatusSchema } from "../../contract/restore-status.ts";
 import { Sha256Hex } from "../../contract/sha256.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import { operationsWith } from "../../operations/operation.ts";
 import { NoInput } from "../../operations/setting-operations.ts";
 import { TypedName } from "../collection-settings/schemas.ts";
@@ -18,7 +18,7 @@ const REFUSALS: ReadonlySet<string> = new Set(["RecordError", "PeerError", "Peer
 
 function refuse(error: unknown): never {
   const isRefusal = error instanceof CodedError && REFUSALS.has(error.name);
-  throw isRefusal ? new ControlError("REFUSED", { message: error.message }) : error;
+  throw isRefusal ? new OperationError("REFUSED", { message: error.message }) : error;
 }
 
 export const RESTORE_OPERATIONS = {
@@ -88,7 +88,7 @@ export const RESTORE_OPERATIONS = {
     run: async ({ access, recovery }, { name }, { caller, signal }) => {
       if (await recovery.end(name)) return true;
       if ((await recovery.status(signal)).some(({ collection }) => collection === name))
-        throw new ControlError("BAD_COLLECTION_CHANGE", { problem: `no restore of "${name}" is waiting for files` });
+        throw new OperationError("BAD_COLLECTION_CHANGE", { problem: `no restore of "${name}" is waiting for files` });
       access.manageable(caller, name);
       return false;
     },

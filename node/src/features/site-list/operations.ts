@@ -3,7 +3,7 @@
 import Type from "typebox";
 import { isDarkCopy } from "../../archive/access.ts";
 import { SiteNoteSchema, siteEntryKey, typedHost } from "../../contract/settings/sites.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import { operationsWith } from "../../operations/operation.ts";
 import { entryRemoved } from "../../operations/preview.ts";
 import { TypedName } from "../collection-settings/schemas.ts";
@@ -52,7 +52,7 @@ export const SITE_OPERATIONS = {
     run: async ({ readerFor, settings }, { collection, ...query }, { caller, isLocal, signal }) => {
       const entry = settings.get("collections", collection)?.value;
       if (isLocal && entry !== undefined && isDarkCopy(entry))
-        throw new ControlError("REFUSED", { message: `"${collection}" is a dark copy, which nobody may read` });
+        throw new OperationError("REFUSED", { message: `"${collection}" is a dark copy, which nobody may read` });
       return readerFor(caller).sites(collection, query, signal);
     },
     audit: "read-only",

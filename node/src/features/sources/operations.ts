@@ -4,7 +4,7 @@ import type { ChangeDetails } from "../../archive/edits/audit-log.ts";
 import { NAME } from "../../contract/settings/fields.ts";
 import type { SourceConfig } from "../../contract/settings/sources.ts";
 import { type SourceView, SourceViewSchema } from "../../contract/source-view.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import { operationsWith } from "../../operations/operation.ts";
 import { NoInput } from "../../operations/setting-operations.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
@@ -108,7 +108,7 @@ export const SOURCE_OPERATIONS = {
 
 function viewOf({ sources }: Needs, name: string): SourceView {
   const view = sources.views().find((source) => source.name === name);
-  if (view === undefined) throw new ControlError("SOURCE_UNKNOWN", { name });
+  if (view === undefined) throw new OperationError("SOURCE_UNKNOWN", { name });
   return view;
 }
 

@@ -2,7 +2,7 @@
 import Type from "typebox";
 import type { TagSubject } from "../../archive/edits/tags.ts";
 import { TAG_LIMITS } from "../../contract/tag-limits.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import { operationsWith } from "../../operations/operation.ts";
 import { CollectionName, Hash } from "../../web/responses/schemas.ts";
 import type { FeatureOptions } from "../options.ts";
@@ -34,7 +34,8 @@ export function subjectOf({ url, file }: Named): TagSubject | undefined {
 
 function requiredSubject(input: Named): TagSubject {
   const subject = subjectOf(input);
-  if (subject === undefined) throw new ControlError("BAD_PARAMETERS", { field: "/url", problem: "give it, or `file`" });
+  if (subject === undefined)
+    throw new OperationError("BAD_PARAMETERS", { field: "/url", problem: "give it, or `file`" });
   return subject;
 }
 

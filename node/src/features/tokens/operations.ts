@@ -5,7 +5,7 @@ import { requireRole } from "../../archive/access.ts";
 import { grantsOf, hasRole, identityOf, ROLES } from "../../archive/caller.ts";
 import type { ValueOf } from "../../contract/schema-fields.ts";
 import { text } from "../../contract/schema-fields.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import { type Call, operationsWith } from "../../operations/operation.ts";
 import { entryRemoved } from "../../operations/preview.ts";
 import { NoInput, NoResult } from "../../operations/setting-operations.ts";
@@ -85,7 +85,7 @@ export const TOKEN_OPERATIONS = {
     run: async (needs, wanted, call) => {
       const token = await create(needs, wanted, call);
       const created = needs.logins.tokens.find(token);
-      if (created === undefined) throw new ControlError("REFUSED", { message: "your own access has just ended" });
+      if (created === undefined) throw new OperationError("REFUSED", { message: "your own access has just ended" });
       return { ...viewOf(needs, created, call), token };
     },
     http: { route: "POST /api/v1/tokens", status: 201 },
@@ -135,7 +135,7 @@ async function create(
   const { tokenId: issuer, groupIds } = credentialOf(caller);
   if (!issuableRoles(tokens, caller, collection).includes(role)) {
     requireRole(caller, issuer === undefined ? role : "administrator", collection);
-    throw new ControlError("REFUSED", { message: "this token ends a chain of tokens, and cannot create another" });
+    throw new OperationError("REFUSED", { message: "this token ends a chain of tokens, and cannot create another" });
   }
   const owner = identityOf(caller);
   return tokens.create({ name, grants: grantsOf(role, collection), days, author, owner, issuer, groupIds });
@@ -143,7 +143,7 @@ async function create(
 
 function managedToken(needs: Needs, id: string, call: Call): TokenView {
   const token = needs.logins.tokens.all().find((one) => one.id === id);
-  if (token === undefined) throw new ControlError("TOKEN_UNKNOWN", { id });
+  if (token === undefined) throw new OperationError("TOKEN_UNKNOWN", { id });
   if (!mayManage(call.caller, token)) requireRole(call.caller, "administrator");
   return viewOf(needs, token, call);
 }

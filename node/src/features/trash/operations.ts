@@ -6,7 +6,7 @@ import { hasRole } from "../../archive/caller.ts";
 import type { ChangeDetails } from "../../archive/edits/audit-log.ts";
 import { erasureOf, trashClock } from "../../archive/trash/trash-expiry.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import { type Call, operationsWith } from "../../operations/operation.ts";
 import { NoInput } from "../../operations/setting-operations.ts";
 import { CollectionName, Hash } from "../../web/responses/schemas.ts";
@@ -36,8 +36,8 @@ const TrashItemSchema = Type.Object({
   eraseAt: Type.String({ description: "It can be restored until then, and is erased within the next hour" }),
 });
 
-const notInTrash = (what: "file" | "collection", name: string): ControlError =>
-  new ControlError("ENTRY_UNKNOWN", { noun: `${what} in the trash named`, name });
+const notInTrash = (what: "file" | "collection", name: string): OperationError =>
+  new OperationError("ENTRY_UNKNOWN", { noun: `${what} in the trash named`, name });
 
 /** @returns `undefined` if it is erased already */
 async function erasableFile(
@@ -143,7 +143,7 @@ export const TRASH_OPERATIONS = {
       if (await trash.restoreCollection(collection, { record, signal })) return true;
       if (await trash.hasFiles(collection, signal)) {
         const message = `only files of ${collection} are in the trash: restore each by its hash; see archive-node trash list`;
-        throw new ControlError("REFUSED", { message });
+        throw new OperationError("REFUSED", { message });
       }
       if (collectionList.all().some(({ name }) => name === collection)) return false;
       throw notInTrash("collection", collection);

@@ -6,7 +6,7 @@ import type { FederationEditors } from "../../federation/settings/editors.ts";
 import type { ReceivedRequest, ReceivedRequests } from "../../federation/withdrawals/received-requests.ts";
 import { collectionsWith, pageOf } from "../../federation/withdrawals/requested-content.ts";
 import type { SentRequests } from "../../federation/withdrawals/sent-requests.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import { operationsWith, type Previewed } from "../../operations/operation.ts";
 import { NoInput, NoResult } from "../../operations/setting-operations.ts";
 import { SignedWithdrawalRequestSchema, WithdrawalResponseSchema } from "../../protocol/withdrawal-request.ts";
@@ -121,13 +121,13 @@ export const WITHDRAWAL_REQUEST_OPERATIONS = {
   }),
 };
 
-/** @throws {ControlError} if there is no such request, or it was decided the other way */
+/** @throws {OperationError} if there is no such request, or it was decided the other way */
 function requestFor(
   received: Pick<ReceivedRequests, "all">,
   { peer, id, decision }: Readonly<Record<"peer" | "id" | "decision", string>>,
 ): ReceivedRequest {
   const found = received.all().find(({ request }) => request.from === peer && request.id === id);
-  if (found === undefined) throw new ControlError("WITHDRAWAL_REQUEST_UNKNOWN", { id });
+  if (found === undefined) throw new OperationError("WITHDRAWAL_REQUEST_UNKNOWN", { id });
   if (found.state === "received" || (decision === "accept") === (found.state === "accepted")) return found;
-  throw new ControlError("REFUSED", { message: `the request was already ${found.state}` });
+  throw new OperationError("REFUSED", { message: `the request was already ${found.state}` });
 }

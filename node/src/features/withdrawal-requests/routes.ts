@@ -2,7 +2,7 @@
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import { previewOf } from "../../operations/preview.ts";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
@@ -68,7 +68,7 @@ export const withdrawalRequestPageRoutes: FastifyPluginAsyncTypebox<WithdrawalRe
       await perform(options, request, WITHDRAWAL_REQUEST_OPERATIONS["withdrawal-request-decide"], request.body);
     } catch (error) {
       // Another user may have decided in the meantime. The page shows how.
-      if (!(error instanceof ControlError && ["REFUSED", "WITHDRAWAL_REQUEST_UNKNOWN"].includes(error.code)))
+      if (!(error instanceof OperationError && ["REFUSED", "WITHDRAWAL_REQUEST_UNKNOWN"].includes(error.code)))
         throw error;
     }
     return reply.redirect(WITHDRAWAL_REQUESTS_PATH, 303);

@@ -5,7 +5,7 @@ import type { AuditLogService } from "../../archive/edits/audit-log.ts";
 import type { Candidate } from "../../archive/withdrawals/other-collections.ts";
 import type { PeerNames } from "../../federation/names/peer-names.ts";
 import type { SentRequests } from "../../federation/withdrawals/sent-requests.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import type { Call, Previewed } from "../../operations/operation.ts";
 import { type ContentNeeds, combined } from "../previews/content-effects.ts";
 
@@ -28,11 +28,11 @@ export const ASK_PEERS =
 /** Suffix of the audit log subject of a withdrawal that was also requested of peers. */
 export const PEERS_ASKED = " (request sent to peers)";
 
-/** Call it before anything is withdrawn. @throws {AccessError} {ControlError} */
+/** Call it before anything is withdrawn. @throws {AccessError} {OperationError} */
 export function requestSender({ withdrawalRequests }: ReachNeeds, { caller }: Call): Pick<SentRequests, "send"> {
   // Peers treat the request as coming from the whole archive.
   requireRole(caller, "administrator");
-  if (withdrawalRequests === undefined) throw new ControlError("NEEDS_NODE", {});
+  if (withdrawalRequests === undefined) throw new OperationError("NEEDS_NODE", {});
   return withdrawalRequests.sent;
 }
 

@@ -4,7 +4,7 @@ import Type from "typebox";
 import type { PageWithdrawalService, WithdrawnPage } from "../../archive/services/withdrawal-service.ts";
 import { type AddressInTime, addressProblem, hasInvalidDate } from "../../contract/address-in-time.ts";
 import { PageWithdrawalSchema } from "../../contract/page-withdrawal.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import { type Call, operationsWith } from "../../operations/operation.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
 import { pageEffects } from "../previews/content-effects.ts";
@@ -139,7 +139,7 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
     in: "collection",
     run: async ({ withdrawnPages }, { collection, id }, { author }) => {
       const page = await withdrawnPages.restore(collection, id, author);
-      if (page === undefined) throw new ControlError("WITHDRAWAL_UNKNOWN", { collection });
+      if (page === undefined) throw new OperationError("WITHDRAWAL_UNKNOWN", { collection });
       return viewOf(page);
     },
     audit: ({ collection }, page) => ({ action: "restore", collection, subject: subjectOf(page) }),
@@ -151,7 +151,7 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
 function checkAddress(page: AddressInTime, { isLocal }: Call): void {
   const isBadDate = !isLocal && hasInvalidDate(page);
   const problem = isBadDate ? "a date is impossible or ambiguous; write it like 20140531" : addressProblem(page);
-  if (problem !== undefined) throw new ControlError("BAD_ADDRESS", { problem });
+  if (problem !== undefined) throw new OperationError("BAD_ADDRESS", { problem });
 }
 
 /** For the audit log. */

@@ -5,7 +5,7 @@ import { type IncomingMessage, request } from "node:http";
 import { json } from "node:stream/consumers";
 import { messageOf } from "../../contract/coded-error.ts";
 import type { OperationInput, OperationName, OperationResult } from "../../features/operations.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import { timeoutOf } from "../../operations/operation.ts";
 import { API_ACCESS_PATH, type ApiAccess, withSocketPath } from "./socket-path.ts";
 
@@ -18,7 +18,7 @@ type Response<T> = Promise<{ readonly result: T } | undefined>;
 
 /**
  * @returns the command's result, or `undefined` when no node runs on the folder
- * @throws {ControlError} `NOT_ANSWERING`; `REFUSED`, whose cause has the node's own `code` and `problem`
+ * @throws {OperationError} `NOT_ANSWERING`; `REFUSED`, whose cause has the node's own `code` and `problem`
  */
 export function callRunningNode<N extends OperationName>(
   dataDir: string,
@@ -38,11 +38,11 @@ async function ask<T>(dataDir: string, path: string, params: unknown): Response<
     const { status, body } = await withSocketPath(dataDir, (socket) => post(socket, path, JSON.stringify(params)));
     if (status === 200) return body as { readonly result: T };
     const { message, ...cause } = body as { readonly message: string };
-    throw new ControlError("REFUSED", { message }, { cause });
+    throw new OperationError("REFUSED", { message }, { cause });
   } catch (error) {
-    if (error instanceof ControlError) throw error;
+    if (error instanceof OperationError) throw error;
     if (NOT_RUNNING.has((error as NodeJS.ErrnoException).code)) return undefined;
-    throw new ControlError("NOT_ANSWERING", { path: dataDir, reason: messageOf(error) }, { cause: error });
+    throw new OperationError("NOT_ANSWERING", { path: dataDir, reason: messageOf(error) }, { cause: error });
   }
 }
 

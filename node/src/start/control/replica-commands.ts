@@ -10,7 +10,7 @@ import { messageOf } from "../../contract/coded-error.ts";
 import { type CommandResponse, MEMBER_PATHS } from "../../contract/member-api.ts";
 import { operationNamed } from "../../features/operations.ts";
 import type { NodeIdentity } from "../../federation/identity/node-identity.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import { timeoutOf } from "../../operations/operation.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import type { MemberConnection } from "../../platform/outgoing/member-connection.ts";
@@ -27,11 +27,11 @@ export interface ReplicaCommandParts {
 /** Extra time for the primary to report its own timeout. */
 const REFUSAL_MS = 5_000;
 
-/** The handler throws {@link ControlError}. */
+/** The handler throws {@link OperationError}. */
 export function createReplicaHandler(parts: ReplicaCommandParts): CommandHandler {
   return async (name, params, left) => {
     if (name !== "verify") return forward(parts, name, params);
-    if (parts.state.phase === "Starting") throw new ControlError("REPLICA_STARTING", {});
+    if (parts.state.phase === "Starting") throw new OperationError("REPLICA_STARTING", {});
     return { status: 200, body: { result: { ...(await parts.verify(left)), member: "replica" } } };
   };
 }
@@ -39,12 +39,12 @@ export function createReplicaHandler(parts: ReplicaCommandParts): CommandHandler
 async function forward(parts: ReplicaCommandParts, name: string, params: unknown): Promise<CommandResponse> {
   const { status, body } = await send(parts, name, params).catch((error: unknown) => {
     const reason = messageOf(error);
-    throw new ControlError("PRIMARY_UNREACHABLE", { reason }, { cause: error });
+    throw new OperationError("PRIMARY_UNREACHABLE", { reason }, { cause: error });
   });
   if (status === 200) return body as CommandResponse;
-  if (status === 404 || status === 405) throw new ControlError("PRIMARY_OUTDATED", {});
+  if (status === 404 || status === 405) throw new OperationError("PRIMARY_OUTDATED", {});
   const { detail = `HTTP ${status}` } = body as { readonly detail?: string };
-  throw new ControlError("PRIMARY_UNREACHABLE", { reason: detail });
+  throw new OperationError("PRIMARY_UNREACHABLE", { reason: detail });
 }
 
 async function send({ connection, identity }: ReplicaCommandParts, name: string, params: unknown) {

@@ -4,7 +4,7 @@ import Type from "typebox";
 import { EditError, SettingsError } from "../../archive/errors.ts";
 import type { Entry, SettingsView } from "../../archive/settings/settings.ts";
 import type { SettingKind, SettingValue } from "../../contract/settings/kinds.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import { MAX_ENTRIES } from "../../operations/setting-operations.ts";
 import { HttpProblem } from "../responses/problem.ts";
 
@@ -43,7 +43,7 @@ export async function refusalOf(request: FastifyRequest, change: () => Promise<u
     await change();
     return undefined;
   } catch (error) {
-    const isInvalid = error instanceof ControlError && error.code === "BAD_PARAMETERS";
+    const isInvalid = error instanceof OperationError && error.code === "BAD_PARAMETERS";
     if (request.formToken === "" || !(isInvalid || error instanceof SettingsError || error instanceof EditError))
       throw error;
     const isGeneral = error instanceof SettingsError && error.code === "INVALID" && error.details.path === "";

@@ -17,7 +17,7 @@ import { InvitationError, isTemporary } from "../../federation/invitations/error
 import type { MirrorError } from "../../federation/mirrors/follow/errors.ts";
 import type { OtherArchiveError } from "../../federation/other-archives/errors.ts";
 import { PeerSettingsError } from "../../federation/settings/errors.ts";
-import { ControlError } from "../../operations/errors.ts";
+import { OperationError } from "../../operations/errors.ts";
 import { HandshakeError, SignatureRefusal } from "../../platform/outgoing/errors.ts";
 import type { ThreadError } from "../../platform/threads/errors.ts";
 import type { CdxError } from "../../replay/cdx/errors.ts";
@@ -31,7 +31,7 @@ import { COLLECTION_NAME_PATTERN } from "./schemas.ts";
 interface Codes {
   readonly AccessError: AccessError["code"];
   readonly CdxError: CdxError["code"];
-  readonly ControlError: ControlError["code"];
+  readonly OperationError: OperationError["code"];
   readonly CrawlError: CrawlError["code"];
   readonly EditError: EditError["code"];
   readonly FullTextError: FullTextError["code"];
@@ -62,7 +62,7 @@ const PROBLEM_CODES: { readonly [Kind in keyof Codes]: Readonly<Record<Codes[Kin
     COLLECTION_READ_ONLY: "collection-read-only",
   },
   CdxError: { COLLECTION_UNKNOWN: "collection-unknown", BAD_QUERY: "bad-query" },
-  ControlError: {
+  OperationError: {
     BAD_ADDRESS: "bad-request",
     BAD_COLLECTION_CHANGE: "operation-refused",
     BAD_PARAMETERS: "bad-request",
@@ -288,7 +288,7 @@ function fromCodedError(error: CodedError): HttpProblem {
 
 /** A JSON pointer into the request's input. */
 function invalidFieldOf(error: CodedError): ProblemOptions {
-  if (error instanceof ControlError && error.code === "BAD_PARAMETERS")
+  if (error instanceof OperationError && error.code === "BAD_PARAMETERS")
     return { members: { field: error.details.field } };
   if (error instanceof PeerSettingsError && error.code === "BAD_FIELD")
     return { members: { field: `/${error.details.field}` } };
