@@ -85,10 +85,16 @@ test("by commands", async () => {
 
   await expectResults(name, urls, partner.page);
   expect(await run("crawl", "list")).toContain(site.url);
-  // The test's primary got its address only after its start, which is a problem of its configuration.
-  const status = await runCommandInProcess("status", "--json", ...server);
-  expect(JSON.parse(status.stdout)).toMatchObject({ nodeId: primary.nodeId });
-  expect([status.exitCode, status.stdout]).toEqual([1, expect.stringContaining("restart the node to apply primary")]);
+  // The replica was added to the configuration after the primary's start.
+  const status = await waitUntil(
+    "the problem",
+    async () => {
+      const result = await runCommandInProcess("status", "--json", ...server);
+      return result.stdout.includes("restart the node to apply primary") && result;
+    },
+    SOON,
+  );
+  expect([status.exitCode, JSON.parse(status.stdout)]).toMatchObject([1, { nodeId: primary.nodeId }]);
   const { changes } = JSON.parse(await run("audit", "--json")) as { changes: { author: string; action: string }[] };
   expect(changes.flatMap(({ author, action }) => (author === `token (${name})` ? action : []))).toEqual(
     expect.arrayContaining(ACTIONS),
