@@ -3,7 +3,9 @@
  *
  * @module-tag system
  */
+import { readFile } from "node:fs/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { releasedProgram } from "../../cluster/released-program.mjs";
 import { killable, MirrorArchive } from "../../testkit/mirror-archives.ts";
 import { runCommandInProcess } from "../../testkit/node-command.ts";
@@ -242,6 +244,30 @@ test("a lost deletion or move to the trash makes no holder erase by itself", asy
   expect(await lost.place.ask("collection-restores", {})).not.toContainEqual(
     expect.objectContaining({ isClosed: true }),
   );
+});
+
+test("an owner that has lost a recovery does not sign the deletion again with a new key", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { lost, keeper } = await MirrorArchive.startAll(stack, "lost", "keeper");
+  const file = sample("again");
+  await mirrored(lost, keeper, "news", file);
+  await remove(lost, "news", file);
+  await keeper.untilMirror("news", { state: "Closed" });
+  const rollBack = await lost.snapshot();
+  await lost.until("the recovery to begin", () => lost.place.ask("collection-recover", { name: "news" }));
+  await keeper.consent("news", await keeper.untilPending("news", { kind: "opening" }));
+  await keeper.untilShown("news", file.urls[0]);
+  await rollBack();
+  const journal = () => readFile(dataFiles(lost.place.dataDir).journal, "utf8");
+  await lost.until("the later record to be noticed", async () => (await journal()).includes('"isSettled":false'));
+  const signed = async () => (await journal()).split('"kind":"collection-record",').length;
+  const before = await signed();
+  await lost.restart(() => lost.place.command("identity", "rotate"));
+  await keeper.restart();
+  await keeper.untilMirror("news", { state: "Refused", pending: [] });
+  expect([before > 1, await signed(), await keeper.stores(file)]).toEqual([true, before, true]);
+  await lost.until("the second recovery", () => lost.place.ask("collection-recover", { name: "news" }));
+  await lost.untilShown("news", file.urls[0]);
 });
 
 test("a recovery outlasts a restore, and giving it up withdraws only what was withdrawn", async () => {

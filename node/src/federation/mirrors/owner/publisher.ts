@@ -193,7 +193,7 @@ export class Publisher implements Component {
     const { services, store, peers } = this.#parts;
     const { settings, collectionList } = services;
     const last = store.own(name);
-    if (collectionList.isErased(name)) return last && deletedContent(last);
+    if (collectionList.isErased(name)) return last && this.#deletionOf(last);
     // In the trash it is only closed, because some mirrors have consented in advance to a deletion.
     const isTrashed = collectionList.isTrashed(name);
     const before = last && !isTrashed ? beforeDeletion(last) : last;
@@ -215,6 +215,12 @@ export class Publisher implements Component {
       mirrors: mirror === undefined ? mirrors : [...mirrors, { ...mirror, addresses }],
     };
     return { ...recordContent(state, peers), ...(isTrashed && trashedContent(last)) };
+  }
+
+  /** Signing a deletion again, as after a change of keys, would replace a lost record that has undone it. */
+  #deletionOf(last: CollectionRecord): RecordContent | undefined {
+    const awaited = this.#parts.services.collectionList.overrides.awaitedVersion(last.collection);
+    return last.deleted === true && awaited !== undefined ? undefined : deletedContent(last);
   }
 
   async #extendFeed(name: string, signal: AbortSignal): Promise<ExtendedFeed> {
