@@ -17,11 +17,12 @@ import { openSecrets } from "./secrets.ts";
 
 export type Base = Awaited<ReturnType<typeof openBase>>;
 
-export async function openBase(
-  loaded: Role,
-  logger: Logger,
-  ofReplica: Pick<ArchiveParts, "isReplica" | "onBucketRead"> = {},
-) {
+interface BaseOptions extends Pick<ArchiveParts, "isReplica" | "onBucketRead"> {
+  /** The operator's log level is set on this one, from which all others inherit it. */
+  readonly rootLogger?: Logger;
+}
+
+export async function openBase(loaded: Role, logger: Logger, { rootLogger = logger, ...ofReplica }: BaseOptions) {
   const { config, entries } = loaded;
   const registry = createRegistry();
   const state = new NodeState();
@@ -32,7 +33,7 @@ export async function openBase(
 
   const archive = openArchive({ config, entries, logger, registry, state, signer: identity.keys, ...ofReplica });
   const { services } = archive;
-  const ofOperator = await openOperatorSettings({ config, identity, settings: services.settings, logger });
+  const ofOperator = await openOperatorSettings({ config, identity, settings: services.settings, logger: rootLogger });
   const shared = createCoordination({ config, logger, registry, state, nodeId });
 
   /** Follows the files that may be replaced while the node runs. */

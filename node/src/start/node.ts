@@ -33,7 +33,7 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
   const logger = withPeerNames(nodeLogger, (peer) => nameOfPeer?.(peer));
   const boundTo = (name: "federation" | "mtls") => (bound === undefined ? config.listen[name] : bound[name]?.boundTo);
 
-  const base = await openBase(loaded, logger);
+  const base = await openBase(loaded, logger, { rootLogger: nodeLogger });
   const { state, identity, nodeId, archive, services, secrets } = base;
   const secretUpkeep = createSecretUpkeep(base);
   const withPeers = addPeers(base, boundTo);

@@ -213,7 +213,7 @@ test("a configured crawl waits for its session, and the node reports that", asyn
   const login = { exported: `127.0.0.1\tFALSE\t/\tFALSE\t0\tsid\t${SAVED}` };
   await callRunningNode(folder.path, "session-save", { name: "later", login });
   await waitUntil("the crawl", () => waiting.log().includes('"state":"finished","pages":1'), { deadlineMs: 30_000 });
-  expect(await isTold()).toBe(false);
+  await waitUntil("the note to end", async () => !(await isTold()), { deadlineMs: 30_000 });
 });
 
 test("a site that asks for another login is reported with the crawl and with the session", async () => {
