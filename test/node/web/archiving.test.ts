@@ -97,7 +97,10 @@ describe.skipIf(!hasBrowser())("in Chromium", () => {
     await page.waitForURL(`${node.webUrl}/_files?collection=default`);
     expect(await archive.cdx("http://old.example.org/")).toEqual([]);
     await page.goto(`${node.webUrl}/changes`);
-    await page.getByRole("listitem").filter({ hasText: "Withdrawn: old.warc.gz: asked by its author" }).waitFor();
+    await page
+      .getByRole("listitem")
+      .filter({ hasText: "Moved to the trash: old.warc.gz: asked by its author" })
+      .waitFor();
   });
 
   test("the audit log records who did what, and its export is safe from formula injection", async () => {
