@@ -273,7 +273,7 @@ test("of a restore and an erasure at the same moment, exactly one succeeds", asy
     const restoring = () => api.send("POST", `${path}/restore`);
     const early = at % 2 === 0 ? restoring() : undefined;
     const [erased, restored] = await Promise.all([api.send("DELETE", path), early ?? restoring()]);
-    expect([erased.status, restored.status].sort()).toEqual([204, 404]);
+    expect([erased.status, restored.status].toSorted((a, b) => a - b)).toEqual([204, 404]);
     expect(await library.shows(name, file.urls[0])).toBe(restored.status === 204);
   }
 });

@@ -124,7 +124,7 @@ export class Trash {
         await record({ action: "trash", collection, subject: `${filename ?? hash}: ${MISSED}` });
       }
     }
-    return await collectionList.restore(collection);
+    return collectionList.restore(collection);
   }
 
   /** @returns false if it is not in the trash */
@@ -143,7 +143,7 @@ export class Trash {
   /** @returns false if it was restored or erased since it was listed */
   async expire({ collection, hash, deletedAt }: TrashItem): Promise<boolean> {
     const { collectionList, write } = this.#parts;
-    if (hash === undefined) return await collectionList.eraseFromTrash(collection, "", deletedAt);
+    if (hash === undefined) return collectionList.eraseFromTrash(collection, "", deletedAt);
     using _turn = await this.#locks.acquire(hash);
     if ((await this.file({ collection, hash }))?.receivedAt !== deletedAt) return false;
     await write(() => this.#remove({ collection, hash }));
