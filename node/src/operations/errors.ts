@@ -17,8 +17,8 @@ export const OperationError = errorKind("OperationError", {
   LOCAL_ONLY: ({ field }: { field: string | undefined }) =>
     `${field === undefined ? "this" : `"${field}"`} is possible only with --data, on a machine of the archive`,
   CHANGED_MEANWHILE: () => "it was created, changed or removed meanwhile; read it, and repeat your change",
-  /** `listedBy` is the command that lists the entries. */
   NO_PREVIEW: () => "this operation has no preview; nothing was changed",
+  /** `listedBy` is the command that lists the entries. */
   ENTRY_UNKNOWN: ({ noun, name, listedBy }: { noun: string; name: string; listedBy?: string | undefined }) =>
     `there is no ${noun} "${name}"${listedBy === undefined ? "" : `; see archive-node ${listedBy}`}`,
   WITHDRAWAL_REQUEST_UNKNOWN: ({ id }: { id: string }) => `this archive has no withdrawal request ${id} of that peer`,

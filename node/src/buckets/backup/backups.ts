@@ -70,7 +70,7 @@ export interface BackupsOnDemand {
    * @returns the number of ended backups once it has ended
    */
   readonly begin: (supersede: readonly string[]) => number;
-  /** Ends the running backup, which counts as failed but is not retried. @returns false if none runs */
+  /** Ends the running backup, which counts as failed. It is retried only after a restart. @returns false if none runs */
   readonly cancel: () => Promise<boolean>;
   /** The number of backups that have ended since the node started, the result of the last, and the running one. */
   readonly progress: () => {
