@@ -1,4 +1,5 @@
 /** Compares the disks and the pages of the members of the group with its model. Each function returns the differences. */
+import { closedCollections } from "./closed-collections.ts";
 import type { Consortium } from "./consortium.ts";
 import { type Candidate, COORDINATOR, dueCopies, GROUPED, type Grouped, OWNERS } from "./group-model.ts";
 import { type ConsortiumGroup, groupFile } from "./group-steps.ts";
@@ -72,6 +73,8 @@ export async function groupLeaks({ group }: Consortium): Promise<readonly string
 export async function unsettledGroup(consortium: Consortium): Promise<readonly string[]> {
   const { group } = consortium;
   const all = [...group.members.keys()];
+  const closed = await closedCollections(consortium, OWNERS.sealed);
+  if (closed.length > 0) return closed;
   for (const at of all) if (at !== group.model.leaver && arePeers(consortium, COORDINATOR, at)) await group.rejoin(at);
   const states = await Promise.all(all.map((at) => group.stateOf(at)));
   const found: string[] = [];

@@ -1,8 +1,7 @@
 /** Compares what the owner and the holders of a collection with changing rules show. Each function returns the differences. */
-import { readFile } from "node:fs/promises";
-import { join } from "node:path";
 import type { MirrorStatus } from "../../../node/src/contract/mirror-status.ts";
 import { sendNodeCommand } from "../../testkit/running-node.ts";
+import { closedCollections } from "./closed-collections.ts";
 import type { Consortium } from "./consortium.ts";
 import type { Member } from "./member.ts";
 import { OWNER } from "./mirror-steps.ts";
@@ -10,46 +9,10 @@ import { RULED, ruledPagesAt } from "./rule-steps.ts";
 
 const mirrorAt = async ({ dataDir }: Member) => (await sendNodeCommand(dataDir, "mirror-show", { name: RULED })).status;
 
-/** The version that the owner waits for, and a holder that has it and talks to the owner. */
-async function awaitedRecord({ members, model }: Consortium, collection: string) {
-  const journal = await readFile(join((members[OWNER] as Member).dataDir, "journal.ndjson"), "utf8");
-  const line = journal.split("\n").findLast((one) => one.includes(`"collection-lost-record","key":"${collection}"`));
-  const awaited = /"version":(\d+),"isSettled":false/.exec(line ?? "")?.[1];
-  if (awaited === undefined) return undefined;
-  const version = Number(awaited);
-  for (const holder of members.filter((_member, at) => model.arePeers(OWNER, at))) {
-    const mirrors = await sendNodeCommand(holder.dataDir, "mirror-list", {});
-    if (mirrors.some(({ status }) => status.collection === collection && status.version === version))
-      return { version, holder };
-  }
-  return { version };
-}
-
-/**
- * A restored owner waits for its holders. Its administrator goes on only if they block it, or have lost the record too,
- * and asks for a record only if a former key has signed it.
- */
-async function closedCollections(consortium: Consortium): Promise<readonly string[]> {
-  const { members, model } = consortium;
-  const { dataDir, rotatedMs } = members[OWNER] as Member;
-  const closed = (await sendNodeCommand(dataDir, "collection-restores", {})).filter(({ isClosed }) => isClosed);
-  for (const { collection: name, problem = "" } of closed) {
-    const isNamed = ({ nodeIds }: Member) => [...nodeIds].some((id) => problem.includes(id.slice(0, 8)));
-    const awaited = members.flatMap((member, at) => (isNamed(member) ? at : []));
-    const isBlocked = awaited.length > 0 && awaited.every((at) => model.of(at).blocked.has(OWNER));
-    const lost = await awaitedRecord(consortium, name);
-    if (isBlocked || (lost !== undefined && lost.holder === undefined))
-      await sendNodeCommand(dataDir, "collection-reopen", { name });
-    else if (lost?.holder !== undefined && lost.version < rotatedMs)
-      await sendNodeCommand(dataDir, "collection-restore", { address: `https://127.0.0.1:${lost.holder.port}` });
-  }
-  return closed.map((status) => `the owner keeps a collection closed: ${JSON.stringify(status)}`);
-}
-
 /** What must become true without any administrator: restrictions reach every holder that listens, and hide nothing else. */
 export async function unsettledRules(consortium: Consortium): Promise<readonly string[]> {
   const { members, model, rules } = consortium;
-  const closed = await closedCollections(consortium);
+  const closed = await closedCollections(consortium, OWNER);
   if (closed.length > 0) return closed;
   const ofOwner = await ruledPagesAt(consortium.member(OWNER));
   const found: string[] = [];
