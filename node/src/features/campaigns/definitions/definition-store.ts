@@ -2,7 +2,15 @@
 
 import Type, { type Static } from "typebox";
 import type { Edit, EditService, NewEdit } from "../../../archive/edits/edits.ts";
-import { chunksOf, DocumentParts, documentEdit, SELF } from "../../../federation/documents/document-store.ts";
+import {
+  DocumentParts,
+  documentEdit,
+  HeldDocuments,
+  joinDocument,
+  SELF,
+  splitDocument,
+  wholeFormat,
+} from "../../../federation/documents/document-store.ts";
 import { lazyValidator } from "../../../platform/lazy-validator.ts";
 import {
   type CampaignDefinition,
@@ -19,7 +27,6 @@ import type { CampaignSite } from "./interfaces.ts";
 const INDEX = "campaign";
 /** Below that key, by hash: seed blocks, and the chunks of the definition, which can exceed a line. */
 const PART = "campaign-part";
-const CHUNK_CHARS = 30_000;
 const PARTS_PER_WRITE = 8;
 const PAGE = 100;
 
@@ -36,8 +43,8 @@ const LocalStateSchema = Type.Object({
 });
 export type LocalState = Static<typeof LocalStateSchema>;
 
-const isIndex = lazyValidator(Type.Object({ chunks: Type.Array(Type.String()) }));
 const isContent = lazyValidator(Type.Object({ signed: SignedDefinitionSchema, local: LocalStateSchema }));
+const FORMAT = { ...wholeFormat<Pick<StoredCampaign, "signed" | "local">>(INDEX, isContent), chunkChars: 30_000 };
 
 interface IndexedSite extends CampaignSite {
   readonly site: string;
@@ -66,11 +73,10 @@ export const keyOf = ({ owner, campaign }: CampaignRef): string => `${owner}/${c
 export class DefinitionStore {
   readonly #edits: Pick<EditService, "write" | "get" | "list">;
   readonly #parts: DocumentParts;
-  readonly #campaigns = new Map<string, Indexed>();
+  readonly #campaigns = new HeldDocuments<Indexed>();
   readonly #unreadable = new Set<string>();
   /** By campaign: blocks that no stored definition names yet. */
   readonly #staged = new Map<string, Set<string>>();
-  readonly #listeners = new Set<() => void>();
 
   constructor(edits: Pick<EditService, "write" | "get" | "list">) {
     this.#edits = edits;
@@ -78,30 +84,33 @@ export class DefinitionStore {
   }
 
   async load(signal: AbortSignal): Promise<void> {
+    const loaded: [string, Indexed | undefined][] = [];
     for (let after: string | undefined; ; ) {
       const page = await this.#edits.list({ kind: INDEX, after, limit: PAGE }, signal);
-      for (const index of page) await this.#load(index, signal);
-      if (page.length < PAGE) return this.#changed();
+      for (const index of page) loaded.push([index.key, await this.#read(index, signal)]);
+      if (page.length < PAGE) break;
       after = page.at(-1)?.key;
     }
+    for (const [key, campaign] of loaded) if (campaign === undefined) this.#unreadable.add(key);
+    this.#campaigns.update(loaded);
   }
 
   /** The same object until it changes. */
   get(ref: CampaignRef): StoredCampaign | undefined {
-    return this.#campaigns.get(keyOf(ref));
+    return this.#campaigns.all.get(keyOf(ref));
   }
 
   /** Also true if what was stored cannot be read. */
   wasStored(ref: CampaignRef): boolean {
-    return this.#campaigns.has(keyOf(ref)) || this.#unreadable.has(keyOf(ref));
+    return this.#campaigns.all.has(keyOf(ref)) || this.#unreadable.has(keyOf(ref));
   }
 
   all(): readonly StoredCampaign[] {
-    return [...this.#campaigns.values()];
+    return [...this.#campaigns.all.values()];
   }
 
   onChange(listener: () => void): void {
-    this.#listeners.add(listener);
+    this.#campaigns.onChange(listener);
   }
 
   /** @throws {CampaignError} `CAMPAIGN_CHANGED` if a later definition has replaced it */
@@ -118,7 +127,9 @@ export class DefinitionStore {
     const unwanted = [...staged].filter((hash) => !wanted.has(hash));
     for (const hash of unwanted) staged.delete(hash);
     await this.#parts.delete(keyOf(ref), unwanted);
-    return hashes.filter((hash) => !staged.has(hash) && this.#campaigns.get(keyOf(ref))?.byBlock.has(hash) !== true);
+    return hashes.filter(
+      (hash) => !staged.has(hash) && this.#campaigns.all.get(keyOf(ref))?.byBlock.has(hash) !== true,
+    );
   }
 
   /** They have no effect until a definition names them. */
@@ -138,42 +149,39 @@ export class DefinitionStore {
     signal: AbortSignal,
     others: readonly NewEdit[] = [],
   ): Promise<void> {
-    const before = this.#campaigns.get(keyOf(ref));
-    const texts = chunksOf({ signed: content.signed, local: content.local }, CHUNK_CHARS);
-    const chunks = texts.map(([name]) => name);
-    const next = await this.#indexed(ref, content, chunks, signal);
-    const written = this.#parts.editsOf(keyOf(ref), texts);
-    await this.#edits.write(...written, documentEdit(INDEX, keyOf(ref), { chunks }), ...others);
+    const before = this.#campaigns.all.get(keyOf(ref));
+    const { index, chunks } = splitDocument(FORMAT, { signed: content.signed, local: content.local });
+    const next = await this.#indexed(ref, content, [...chunks.keys()], signal);
+    const written = this.#parts.editsOf(keyOf(ref), [...chunks]);
+    await this.#edits.write(...written, documentEdit(INDEX, keyOf(ref), index), ...others);
     const old = new Set([...(before?.chunks ?? []), ...(before?.byBlock.keys() ?? []), ...this.#stagedOf(ref)]);
     this.#staged.delete(keyOf(ref));
-    this.#campaigns.set(keyOf(ref), next);
-    this.#changed();
+    this.#campaigns.update([[keyOf(ref), next]]);
     await this.#parts.delete(
       keyOf(ref),
-      [...old].filter((hash) => !chunks.includes(hash) && !next.byBlock.has(hash)),
+      [...old].filter((hash) => !chunks.has(hash) && !next.byBlock.has(hash)),
     );
   }
 
   async remove(ref: CampaignRef): Promise<void> {
     await this.#edits.write(documentEdit(INDEX, keyOf(ref), null));
-    for (const held of [this.#campaigns, this.#staged, this.#unreadable]) held.delete(keyOf(ref));
-    this.#changed();
+    for (const held of [this.#staged, this.#unreadable]) held.delete(keyOf(ref));
+    this.#campaigns.update([[keyOf(ref), undefined]]);
     await this.#parts.deleteAll(keyOf(ref));
   }
 
   /** What is incomplete, or was written by a later version, is fetched from the other archives again. */
-  async #load({ key, value }: Edit, signal: AbortSignal): Promise<void> {
-    const [owner = "", campaign = ""] = key.split("/");
-    const ref = { owner, campaign };
-    const chunks = isIndex(value) ? value.chunks : [];
+  async #read(index: Edit, signal: AbortSignal): Promise<Indexed | undefined> {
+    const [owner = "", campaign = ""] = index.key.split("/");
+    const chunks = FORMAT.chunksIn(index.value);
+    const texts = await Promise.all(chunks.map((name) => this.#parts.get(index.key, name, signal)));
+    const content = joinDocument(FORMAT, index, (name) => texts[chunks.indexOf(name)]);
     try {
-      const texts = await Promise.all(chunks.map((hash) => this.block(ref, hash, signal)));
-      const content: unknown = JSON.parse(texts.join("") || "null");
-      if (isContent(content)) this.#campaigns.set(key, await this.#indexed(ref, content, chunks, signal));
+      return content && (await this.#indexed({ owner, campaign }, content, chunks, signal));
     } catch (error) {
-      if (!(error instanceof CampaignError)) throw error;
+      if (error instanceof CampaignError) return undefined;
+      throw error;
     }
-    if (!this.#campaigns.has(key)) this.#unreadable.add(key);
   }
 
   async #indexed(
@@ -182,7 +190,7 @@ export class DefinitionStore {
     chunks: readonly string[],
     signal: AbortSignal,
   ): Promise<Indexed> {
-    const before = this.#campaigns.get(keyOf(ref));
+    const before = this.#campaigns.all.get(keyOf(ref));
     const { definition } = signed;
     const base = { ref, signed, definition, local, chunks };
     if (before?.definition.seeds.blocks.join() === definition.seeds.blocks.join()) return { ...before, ...base };
@@ -205,10 +213,6 @@ export class DefinitionStore {
     const staged = this.#staged.get(keyOf(ref)) ?? new Set();
     this.#staged.set(keyOf(ref), staged);
     return staged;
-  }
-
-  #changed(): void {
-    for (const listener of this.#listeners) listener();
   }
 }
 

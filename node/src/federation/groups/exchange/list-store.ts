@@ -3,21 +3,20 @@ import Type from "typebox";
 import type { EditService } from "../../../archive/edits/edits.ts";
 import { lazyValidator } from "../../../platform/lazy-validator.ts";
 import { GroupNoticeSchema, SignedGroupListSchema } from "../../../protocol/group-list.ts";
-import { CachedDocuments, type DocumentFormat, SELF } from "../../documents/document-store.ts";
+import { CachedDocuments, type DocumentFormat, SELF, wholeFormat } from "../../documents/document-store.ts";
 import type { GroupLists, HeldList } from "../interfaces.ts";
 
-const isIndex = lazyValidator(Type.Object({ chunks: Type.Array(Type.String()) }));
 const isHeld = lazyValidator(
   Type.Object({ signed: SignedGroupListSchema, removedBy: Type.Optional(GroupNoticeSchema) }),
 );
 
+const WHOLE = wholeFormat<HeldList>("group-list", isHeld);
 const FORMAT: DocumentFormat<HeldList, HeldList> = {
-  kind: "group-list",
-  write: ({ signed, removedBy }, split) => ({ chunks: split({ signed, removedBy }) }),
-  chunksIn: (index) => (isIndex(index) ? index.chunks : []),
-  read: ({ index, join }, before) => {
-    const held = isIndex(index) ? join(index.chunks) : undefined;
-    if (!isHeld(held)) return undefined;
+  ...WHOLE,
+  write: ({ signed, removedBy }, split) => WHOLE.write({ signed, removedBy }, split),
+  read: (stored, before) => {
+    const held = WHOLE.read(stored, before);
+    if (held === undefined) return undefined;
     return before?.signed.sig === held.signed.sig && before.removedBy?.sig === held.removedBy?.sig ? before : held;
   },
 };
