@@ -291,6 +291,12 @@ export const EDIT_STATES: readonly EditState[] = [
     contents: "ends of withdrawals that wait for consent",
   }),
   defineState({
+    kind: "mirror-returned-file",
+    merge: latestWins,
+    liveRestore: "skipped",
+    contents: "files that the owner of a mirror has brought back",
+  }),
+  defineState({
     kind: "collection-record",
     merge: partsStay,
     liveRestore: "skipped",

@@ -156,6 +156,7 @@ async function applyChanges(
   const { services, records, withdrawals } = parts;
   if (record.feed === undefined || record.feed.head === state.feedHead) return false;
   const total = { pages: 0, files: 0, bytes: 0 };
+  const continuesFeed = state.feedHead !== undefined && (await records.hasBlock(refOf(state), state.feedHead, signal));
   for await (const changes of records.changes(refOf(state), record, state.feedHead, signal)) {
     const pages = changes.filter((change) => change.type === "page-withdrawal");
     const files = changes.filter((change) => change.type === "file-withdrawal");
@@ -168,6 +169,7 @@ async function applyChanges(
       const isSlow = total.files > WHILE_OPEN.files || total.bytes > WHILE_OPEN.bytes;
       if (isSlow && change.withdrawn) await updateState(services, name, { isHiding: true });
       await withdrawals.applyFile(name, change, signal);
+      await withdrawals.noteReturn(name, change, continuesFeed);
     }
     await Promise.all(changes.map((change) => applyTags(services, name, change)));
   }

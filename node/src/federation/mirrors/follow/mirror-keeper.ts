@@ -158,7 +158,7 @@ export class MirrorKeeper {
       return change;
     }
     // A newer record may have been stored meanwhile. The consent is not for that one.
-    await this.#apply(name, applied.stored, new Set([change.kind]), signal);
+    await this.#apply(name, applied.stored, new Set([change.kind]), signal, true);
     return change;
   }
 
@@ -213,7 +213,14 @@ export class MirrorKeeper {
     return hasAccepted && contributors?.includes(nodeId()) === true ? contributors : undefined;
   }
 
-  async #apply(name: string, stored: StoredRecord, accepted: ReadonlySet<ConsentKind>, signal: AbortSignal) {
+  /** @param isReviewed - the consent is for exactly these changes, and was not given in advance */
+  async #apply(
+    name: string,
+    stored: StoredRecord,
+    accepted: ReadonlySet<ConsentKind>,
+    signal: AbortSignal,
+    isReviewed = false,
+  ) {
     const { withdrawals } = this.#parts;
     const isDeleted = stored.record.deleted === true;
     const known = this.#applied.get(name);
@@ -225,7 +232,7 @@ export class MirrorKeeper {
       const reopens = accepted.has("opening") && backlogs.reopenings.files + backlogs.reopenings.pages > 0;
       const deletes = accepted.has("deletions") && backlogs.deletions.files > 0;
       if (reopens) await withdrawals.reopen(name, signal);
-      if (deletes) await withdrawals.delete(name, isDeleted, signal);
+      if (deletes) await withdrawals.delete(name, isDeleted, isReviewed, signal);
       if (reopens || deletes) backlogs = await count();
       await this.#note(name, stored, backlogs, signal);
     } catch (error) {

@@ -30,6 +30,8 @@ export type FileChange = Extract<CollectionChange, { type: "file-withdrawal" }>;
 /** The key is the mirror and the file's hash or the page's subject. */
 const REOPENING = "mirror-reopening";
 type Reopening = { readonly label: string } & ({ readonly file: string } | { readonly page: string });
+/** The key is the mirror and the hash of a file whose withdrawal the owner has ended. */
+const RETURNED = "mirror-returned-file";
 
 /** Tells the owner's withdrawals from those that the collection had before a take-over, which the owner cannot end. */
 const REASON = "Withdrawn by the owner of the collection";
@@ -77,6 +79,18 @@ export class OwnerWithdrawals {
   }
 
   /**
+   * An owner that was rebuilt from an outdated holder repeats withdrawals that it had ended. Its feed then does not continue
+   * the one that was applied, so these files keep their note.
+   */
+  async noteReturn(name: string, { file, withdrawn }: FileChange, continuesFeed: boolean): Promise<void> {
+    const { edits } = this.#parts.services;
+    const key = `${name}/${file}`;
+    const isNoted = (await edits.get(RETURNED, key)) !== undefined;
+    if (withdrawn ? !isNoted || !continuesFeed : isNoted) return;
+    await edits.write({ kind: RETURNED, key, value: withdrawn ? null : true, collection: name, author: "" });
+  }
+
+  /**
    * Notes the end of the withdrawals that the owner's feed does not have.
    *
    * @param pages - the subjects of its page withdrawals
@@ -119,10 +133,16 @@ export class OwnerWithdrawals {
     return { deletions: deletions.result(), reopenings: reopenings.result() };
   }
 
-  /** Deletes the files that `backlogs` counts. */
-  async delete(name: string, isDeleted: boolean, signal: AbortSignal): Promise<void> {
+  /**
+   * Deletes the files that `backlogs` counts.
+   *
+   * @param isReviewed - false for a consent in advance, which spares the files whose withdrawal may be outdated
+   */
+  async delete(name: string, isDeleted: boolean, isReviewed: boolean, signal: AbortSignal): Promise<void> {
+    const { services, withdraw } = this.#parts;
     for await (const { collection, hash: file } of this.#filesToDelete(name, isDeleted, signal)) {
-      await this.#parts.withdraw(collection, file, WITHOUT_WAITING);
+      const isSpared = !isReviewed && !isDeleted && (await services.edits.get(RETURNED, `${name}/${file}`, signal));
+      if (!isSpared) await withdraw(collection, file, WITHOUT_WAITING);
     }
   }
 
