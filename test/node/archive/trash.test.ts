@@ -227,7 +227,7 @@ test("what was withdrawn elsewhere meanwhile stays hidden in a restored collecti
   await place.ask("trash-restore-collection", { collection: "papers" });
   const shown = () => Promise.all([first.urls[0], ...second.urls].map((url) => library.shows("papers", url)));
   expect(await shown()).toEqual([false, false, true]);
-  expect((await output(library, "audit")).match(/while this one was in the trash/g)).toHaveLength(2);
+  expect((await output(library, "audit")).match(/while this one was deleted/g)).toHaveLength(2);
   await restore(api, first, "papers");
   expect(await shown()).toEqual([true, false, true]);
 });

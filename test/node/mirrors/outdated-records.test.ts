@@ -46,6 +46,66 @@ test("a rebuilt owner does not repeat a withdrawal that the first holder believe
   for (const archive of [owner, stale, current]) await archive.untilShown("news", first.urls[0]);
 });
 
+test("a consent in advance does not erase a file whose withdrawal a rebuilt owner repeats", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { owner, stale, current } = await MirrorArchive.startAll(cleanUp, "owner", "stale", "current");
+  const third = sampleFile({ name: "third", pages: 2 });
+  const lose = await owner.snapshot();
+  await mirrored(owner, [stale, current], first, second);
+  const withdrawAndRecover = async ({ sha256, urls }: SampleFile, meanwhile?: () => Promise<void>) => {
+    await owner.api.withdraw(sha256, "news");
+    for (const holder of [stale, current]) await holder.untilShown("news", urls[0], false);
+    await meanwhile?.();
+    await owner.place.ask("collection-recover", { name: "news", files: [sha256] });
+    for (const archive of [owner, current]) await archive.untilShown("news", urls[0]);
+  };
+  await withdrawAndRecover(second);
+  await stale.untilShown("news", second.urls[0]);
+  await withdrawAndRecover(first, () => stale.stop());
+  const mirror = { name: "news", peer: owner.id, collection: "news", consent: { deletions: true } };
+  await current.place.ask("mirror-set", mirror);
+  await current.stop();
+  await lose();
+  await stale.start();
+  await owner.untilShown("news", second.urls[0]);
+  await owner.upload("news", third);
+  await stale.untilShown("news", third.urls[0]);
+  await owner.stop();
+
+  await current.start();
+  await current.untilShown("news", third.urls[0]);
+  expect([await current.shows("news", first.urls[0]), await current.stores(first)]).toEqual([false, true]);
+  await owner.start();
+  await owner.api.withdraw(second.sha256, "news");
+  await current.until("an intended withdrawal to be erased", async () => !(await current.stores(second)));
+  await current.consent("news", await current.untilPending("news", { kind: "deletions", files: 1 }));
+  expect(await current.stores(first)).toBe(false);
+});
+
+test.each([true, false])("a recovery hides what was withdrawn elsewhere meanwhile (trash: %s)", async (trash) => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { owner, holder } = await MirrorArchive.startAll(cleanUp, "owner", "holder");
+  await mirrored(owner, [holder], first, second);
+  await owner.upload("default", first, second);
+  await owner.place.ask("collection-remove", { name: "news", trash });
+  await owner.api.withdraw(first.sha256);
+  for (const address of [second.urls[0] ?? "", "http://example.org/never"])
+    await owner.place.ask("withdraw-page", { collection: "default", address, reason: "privacy" });
+  // Times of withdrawals are whole seconds.
+  const withdrawnMs = Date.now();
+  await owner.until("the next second", async () => Date.now() > withdrawnMs + 1_000);
+  if (trash) await owner.place.ask("trash-erase-collection", { collection: "news" });
+  await owner.until("the erasure", async () => !(await owner.stores(first)));
+
+  const recovery = await owner.until("the recovery", () => owner.place.ask("collection-recover", { name: "news" }));
+  expect(recovery).toEqual({ withdrawnFiles: 1 });
+  await owner.untilShown("news", second.urls[1]);
+  expect([await owner.stores(first), await owner.shows("news", second.urls[0])]).toEqual([false, false]);
+  expect((await owner.api.get("/api/v1/collections/news/withdrawn-pages")).text).not.toMatch(/never|privacy/);
+  await owner.place.ask("collection-recover", { name: "news", files: [first.sha256] });
+  await owner.untilShown("news", first.urls[0]);
+});
+
 test("a collection in its owner's trash cannot be adopted until it is erased", async () => {
   await using cleanUp = new AsyncDisposableStack();
   const { owner, holder, custodian } = await MirrorArchive.startAll(cleanUp, "owner", "holder", "custodian");

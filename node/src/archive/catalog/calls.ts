@@ -274,6 +274,10 @@ export type CatalogReads = JournalReads & {
     readonly collections: readonly string[];
     readonly urlkey: string;
   }) => string | undefined;
+  /** Whether a file that was withdrawn from the collection had a capture in this range. Times have 14 digits. */
+  readonly hadCapture: (
+    range: Readonly<Record<"collection" | "keyFrom" | "keyTo" | "timeFrom" | "timeTo", string>>,
+  ) => boolean;
   /** The last file that was withdrawn from the collection, even if it is held again. */
   readonly lastWithdrawn: (collection: string) => WithdrawnFile | undefined;
   /** Whether it was withdrawn from any collection, and is not held there again. */

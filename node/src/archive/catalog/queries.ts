@@ -230,6 +230,9 @@ function localCaptures(database: DatabaseSync, sql: string): CatalogReads["heldA
 const WITH_KEY = `w.sequence IN (SELECT withdrawal FROM withdrawn_captures WHERE urlkey = :urlkey)
   AND c.name IN (SELECT value FROM json_each(:collections)) ORDER BY w.sequence DESC LIMIT 1`;
 
+const IN_RANGE = `c.name = :collection AND w.sequence IN (SELECT withdrawal FROM withdrawn_captures
+  WHERE urlkey >= :keyFrom AND urlkey < :keyTo AND timestamp BETWEEN :timeFrom + 0 AND :timeTo + 0) LIMIT 1`;
+
 function among(database: DatabaseSync, which: keyof typeof AMONG): CatalogReads["heldOf"] {
   return ({ collection, hashes }) =>
     prepared(database, AMONG[which])
@@ -256,6 +259,7 @@ function withdrawals(database: DatabaseSync): Pick<
   | "withdrawnAmong"
   | "heldAmong"
   | "keyWithdrawnAt"
+  | "hadCapture"
   | "lastWithdrawn"
   | "wasWithdrawn"
   | "withdrawnAfter"
@@ -272,6 +276,7 @@ function withdrawals(database: DatabaseSync): Pick<
     heldAmong: localCaptures(database, HELD_CAPTURES),
     keyWithdrawnAt: ({ collections, urlkey }) =>
       found(WITH_KEY, { collections: JSON.stringify(collections), urlkey })[0]?.withdrawnAt,
+    hadCapture: (range) => found(IN_RANGE, range).length > 0,
     lastWithdrawn: (collection) => prepared(database, LAST_WITHDRAWN).all({ collection }).map(toWithdrawn)[0],
     wasWithdrawn: (hash) => found("w.hash = :hash LIMIT 1", { hash }).length > 0,
     withdrawnAfter: ({ sequence, limit }) =>

@@ -216,9 +216,11 @@ export class CollectionList {
   async #erase(name: string, author: string): Promise<void> {
     this.#settings.checkOwner("collections", name);
     const entry = this.#settings.get("collections", name)?.value;
-    const stored = entry ? storedRules(this.asWritten(entry)) : trashedIn(this.#stored.get(name)?.value)?.stored;
+    const trashed = trashedIn(this.#stored.get(name)?.value);
+    const stored = entry ? storedRules(this.asWritten(entry)) : trashed?.stored;
     const isFeatured = this.descriptionOf(name).isFeatured === true;
-    const value = { ...DELETED_COLLECTION, ...(stored !== undefined && { erased: { stored, isFeatured } }) };
+    const erased = { stored, isFeatured, ...(trashed && { trashedAt: trashed.deletedAt }) };
+    const value = { ...DELETED_COLLECTION, ...(stored !== undefined && { erased }) };
     await this.#edits.write({ ...editOf("collections", name, null, author), value });
   }
 
@@ -226,6 +228,13 @@ export class CollectionList {
   beforeErasure(name: string): { readonly entry: ReturnType<typeof fromStoredRules>; readonly isFeatured: boolean } {
     const { stored, isFeatured } = membersOf(membersOf(this.#stored.get(name)?.value)["erased"]);
     return { entry: fromStoredRules(stored), isFeatured: isFeatured === true };
+  }
+
+  /** Since when an erased collection has been out of the list, also in the trash. RFC 3339. */
+  absentSince(name: string): string {
+    const { value, editedAt = 0 } = this.#stored.get(name) ?? {};
+    const { trashedAt } = membersOf(membersOf(value)["erased"]);
+    return typeof trashedAt === "string" ? trashedAt : wholeSeconds(new Date(editedAt));
   }
 
   /** Declared collections that would show more if their declaration were removed. */

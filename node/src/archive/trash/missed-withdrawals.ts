@@ -1,8 +1,7 @@
 /**
- * Finds what was withdrawn from the archive's other collections while one was in the trash, where nobody could withdraw it
- * too. Mirrors do not count: their owners do not decide about other collections.
+ * Finds what was withdrawn from the archive's other collections while one was in the trash or erased, so that nobody could
+ * withdraw it there too. Mirrors do not count: their owners do not decide about other collections.
  */
-import type { CatalogBlob } from "../catalog/blob-row.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
 import type { CaptureReader } from "../catalog/stored-capture.ts";
 import type { CollectionList } from "../collections/collection-list.ts";
@@ -19,46 +18,50 @@ export interface MissedParts {
   readonly withdrawnPages: Pick<WithdrawnPages, "of" | "hiddenIn">;
 }
 
-interface Trashed {
+export interface DeletedCollection {
   readonly name: string;
+  /** RFC 3339. */
   readonly deletedAt: string;
 }
 
-const othersThan = ({ collectionList }: MissedParts, { name }: Trashed): readonly string[] =>
+const othersThan = ({ collectionList }: MissedParts, { name }: DeletedCollection): readonly string[] =>
   collectionList.withTrashed().flatMap((one) => (one.mirror === undefined && one.name !== name ? one.name : []));
 
-const isMissed = (withdrawnAt: string, { deletedAt }: Trashed): boolean =>
+const isMissed = (withdrawnAt: string, { deletedAt }: DeletedCollection): boolean =>
   Date.parse(withdrawnAt) >= Date.parse(deletedAt);
 
-/** Those of which the collection would show a capture. */
+/** Those of which the collection would show a capture, also from files that it gets back from other archives. */
 export async function* missedPages(
   parts: MissedParts,
-  trashed: Trashed,
+  deleted: DeletedCollection,
   signal: AbortSignal,
 ): AsyncGenerator<WithdrawnPage, void> {
   const { index, withdrawnPages } = parts;
-  const collection = trashed.name;
-  for (const page of othersThan(parts, trashed).flatMap((name) => withdrawnPages.of(name))) {
-    if (!isMissed(page.withdrawnAt, trashed)) continue;
+  const collection = deleted.name;
+  for (const page of othersThan(parts, deleted).flatMap((name) => withdrawnPages.of(name))) {
+    if (!isMissed(page.withdrawnAt, deleted) || withdrawnPages.of(collection).some(({ id }) => id === page.id))
+      continue;
     const before = [withdrawnPages.hiddenIn(collection) ?? []].flat();
-    if (await showsAny(index, { collection, ranges: hiddenCaptures(page), before }, signal)) yield page;
+    const ranges = hiddenCaptures(page);
+    const had = await Promise.all(ranges.map((range) => index.read("hadCapture", { collection, ...range }, signal)));
+    if (had.includes(true) || (await showsAny(index, { collection, ranges, before }, signal))) yield page;
   }
 }
 
 /** @param files - of the collection */
-export async function missedFiles(
+export async function missedFiles<F extends { readonly hash: string }>(
   parts: MissedParts,
-  trashed: Trashed,
-  files: readonly CatalogBlob[],
+  deleted: DeletedCollection,
+  files: readonly F[],
   signal: AbortSignal,
-): Promise<readonly CatalogBlob[]> {
+): Promise<readonly F[]> {
   const { index, edits } = parts;
-  const others = new Set(othersThan(parts, trashed));
+  const others = new Set(othersThan(parts, deleted));
   const asked = files.map(({ hash }) => ({ urlkey: "", file: hash }));
   const missed = new Set<string>();
   for (const { collection, hash } of await index.read("withdrawnAmong", asked, signal)) {
     const withdrawn = others.has(collection) ? await index.read("withdrawn", { collection, hash }, signal) : undefined;
-    if (withdrawn === undefined || !isMissed(withdrawn.withdrawnAt, trashed)) continue;
+    if (withdrawn === undefined || !isMissed(withdrawn.withdrawnAt, deleted)) continue;
     if ((await isFreed(edits, { collection, hash })) !== true) missed.add(hash);
   }
   return files.filter(({ hash }) => missed.has(hash));

@@ -10,7 +10,7 @@ import type { IngestService } from "../ingest/ingest-service.ts";
 import type { WithdrawOptions } from "../services/withdrawal-service.ts";
 import { revokeFreed } from "../withdrawals/freed-copies.ts";
 import type { WithdrawnPages } from "../withdrawals/withdrawn-pages.ts";
-import { type MissedParts, missedFiles, missedPages } from "./missed-withdrawals.ts";
+import { type DeletedCollection, type MissedParts, missedFiles, missedPages } from "./missed-withdrawals.ts";
 import { isTrash, trashOf, withoutTrash } from "./trashed-files.ts";
 
 export const TRASH_DAYS = 30;
@@ -46,7 +46,7 @@ interface Restoring {
 }
 
 const PAGE = 1_000;
-const MISSED = "withdrawn from another collection while this one was in the trash";
+const MISSED = "withdrawn from another collection while this one was deleted";
 
 /** In epoch milliseconds. `NaN`, which is never reached, if the time of the deletion cannot be read. */
 export const expiryOf = ({ deletedAt }: TrashItem): number => Date.parse(deletedAt) + TRASH_DAYS * DAY_MS;
@@ -106,30 +106,52 @@ export class Trash {
     return withdrawn;
   }
 
-  /**
-   * What was withdrawn from other collections meanwhile stays hidden, in a way that can be undone: pages are withdrawn, and
-   * files go into the trash.
-   *
-   * @returns false if it is not in the trash
-   */
-  async restoreCollection(collection: string, { record, signal }: Restoring): Promise<boolean> {
-    const { collectionList, withdrawnPages, edits, write } = this.#parts;
+  /** @returns false if it is not in the trash */
+  async restoreCollection(collection: string, restoring: Restoring): Promise<boolean> {
+    const { collectionList } = this.#parts;
     const trashed = collectionList.trashed().find(({ name }) => name === collection);
     if (trashed === undefined) return false;
-    for await (const page of missedPages(this.#parts, trashed, signal)) {
+    await this.hideMissed(trashed, restoring);
+    return collectionList.restore(collection);
+  }
+
+  /**
+   * Call it before a deleted collection comes back. What was withdrawn from other collections meanwhile stays hidden, in a way
+   * that can be undone: pages are withdrawn, and files go into the trash.
+   */
+  async hideMissed(deleted: DeletedCollection, { record, signal }: Restoring): Promise<void> {
+    const { withdrawnPages, edits, write } = this.#parts;
+    const collection = deleted.name;
+    for await (const page of missedPages(this.#parts, deleted, signal)) {
       // The administrators of this collection may have no right to the reason.
       await withdrawnPages.withdraw(collection, { ...page, reason: MISSED }, "");
       await record({ action: "withdraw", collection, subject: `${page.address}: ${MISSED}` });
     }
     for await (const files of this.#pagesOf(collection, signal)) {
-      for (const { hash, filename } of await missedFiles(this.#parts, trashed, files, signal)) {
+      for (const { hash, filename } of await missedFiles(this.#parts, deleted, files, signal)) {
         // A file that was once freed or recovered would otherwise be shown from peers, and copied back.
         await revokeFreed(edits, { collection, hash });
         await write(() => this.withdraw({ collection, hash }, { trashedAt: wholeSeconds(new Date()) }));
         await record({ action: "trash", collection, subject: `${filename ?? hash}: ${MISSED}` });
       }
     }
-    return collectionList.restore(collection);
+  }
+
+  /** The same for files that the collection no longer has. @returns those that may come back */
+  async withoutMissed(
+    deleted: DeletedCollection,
+    hashes: readonly string[],
+    { record, signal }: Restoring,
+  ): Promise<readonly string[]> {
+    const collection = deleted.name;
+    const files = hashes.map((hash) => ({ hash }));
+    const allowed = new Set(hashes);
+    for (const { hash } of await missedFiles(this.#parts, deleted, files, signal)) {
+      allowed.delete(hash);
+      await revokeFreed(this.#parts.edits, { collection, hash });
+      await record({ action: "withdraw", collection, subject: `${hash}: ${MISSED}` });
+    }
+    return [...allowed];
   }
 
   /** @returns false if it is not in the trash */

@@ -236,7 +236,7 @@ export class DeletedContent {
     const entry = { name: collection, ...merged, ...indexingOf(last ?? {}) };
     await applyContent(this.#parts, record, feed.changes(), new Date().toISOString(), signal);
     await this.#restorer.restoreImage(collection, await this.#imageOf(record, found, waiting));
-    await this.#freeDeletedFiles(collection, feed, signal);
+    await this.#freeDeletedFiles(collection, feed, author, signal);
     const isKnown = await isKnownVersion(services.edits, collection, record.version);
     await store.save(
       ref,
@@ -281,8 +281,10 @@ export class DeletedContent {
   }
 
   /** The feed may lack the last withdrawals before the deletion, so their times count too. */
-  async #freeDeletedFiles(collection: string, feed: FeedState, signal: AbortSignal): Promise<void> {
-    const { edits, holdings, withdrawals } = this.#parts.services;
+  async #freeDeletedFiles(collection: string, feed: FeedState, author: string, signal: AbortSignal): Promise<void> {
+    const { edits, holdings, withdrawals, collectionList, trash } = this.#parts.services;
+    const deleted = { name: collection, deletedAt: collectionList.absentSince(collection) };
+    const restoring = { record: (change: ChangeDetails) => this.#parts.changes.record(author, change), signal };
     const seconds = (time: string | undefined) => Math.floor(Date.parse(time ?? "") / 1_000);
     const deletedAt = seconds((await edits.get(COLLECTIONS.editKind, collection, signal))?.editedAt);
     const wasDeletedWith = async (hash: string): Promise<boolean> =>
@@ -290,11 +292,13 @@ export class DeletedContent {
       // A copy that was freed earlier keeps the time of that withdrawal.
       seconds((await edits.get(FREED_COPY, freedKey({ collection, hash }), signal))?.editedAt) >= deletedAt;
     for await (const absent of absentFiles(this.#parts, collection, feed, signal)) {
-      const freed = [];
+      const wanted = [];
       for (const hash of await holdings.withdrawnOf(collection, absent, signal))
-        if (await wasDeletedWith(hash)) freed.push(freedEdit({ collection, hash }));
-      if (freed.length > 0) await edits.write(...freed);
+        if (await wasDeletedWith(hash)) wanted.push(hash);
+      const freed = await trash.withoutMissed(deleted, wanted, restoring);
+      if (freed.length > 0) await edits.write(...freed.map((hash) => freedEdit({ collection, hash })));
     }
+    await trash.hideMissed(deleted, restoring);
   }
 }
 
