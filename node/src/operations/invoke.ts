@@ -7,7 +7,7 @@ import { authorOf, type Caller, hasRole } from "../archive/caller.ts";
 import type { AuditLogService } from "../archive/edits/audit-log.ts";
 import { type Permit, Semaphore } from "../platform/limits/semaphore.ts";
 import { OperationError } from "./errors.ts";
-import { type AnyOperation, type Call, type Operation, timeoutOf } from "./operation.ts";
+import { type AnyOperation, type Call, isUnchanged, type Operation, timeoutOf } from "./operation.ts";
 import { refuseDryRun } from "./unknown-fields.ts";
 
 export interface InvokeServices {
@@ -55,7 +55,7 @@ export async function invoke<Needs, Input extends TObject, Result>(
   const author = authorOf(caller);
   const result = await operation.run(services, input, { caller, author, isLocal, webUrl, signal });
   if (!isReading) onEtag?.(etag());
-  const change = typeof audit === "function" ? audit(input, result, services) : undefined;
+  const change = typeof audit === "function" && !isUnchanged(result) ? audit(input, result, services) : undefined;
   if (change !== undefined) await services.changes.record(author, change);
   return result ?? (null as Result);
 }

@@ -126,6 +126,17 @@ export function operationsWith<Needs, PreviewNeeds = Needs>() {
   ): Operation<Needs, Input, Result, PreviewNeeds> => operation;
 }
 
+const withoutChange = new WeakSet<object>();
+
+/** For a result that does not show that the requested state had been reached before. It gets no entry in the audit log. */
+export function unchanged<Result extends object>(result: Result): Result {
+  const marked = { ...result };
+  withoutChange.add(marked);
+  return marked;
+}
+
+export const isUnchanged = (result: unknown): boolean => withoutChange.has(result as object);
+
 const DEFAULT_TIMEOUT_MS = 20_000;
 
 export function timeoutOf(operation: Pick<Operation, "timeoutMs"> | undefined): number {

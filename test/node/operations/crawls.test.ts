@@ -67,6 +67,7 @@ test("a crawl is started, followed, repeated and deleted", async () => {
     );
   expect(await ended()).toMatchObject({ state: "finished", pages: 1, round: 1 });
   expect((await asAdministrator(`POST ${one}/stop`)).status).toBe(200);
+  expect((await asAdministrator(`POST ${one}/resume`)).status).toBe(200);
   expect((await asAdministrator(`POST ${one}/pause`)).status).toBe(409);
   expect((await asAdministrator(`POST ${one}/repeat`)).body.round).toBe(2);
   await ended();
@@ -74,6 +75,7 @@ test("a crawl is started, followed, repeated and deleted", async () => {
   expect((await asAdministrator(`DELETE ${one}`)).status).toBe(204);
   expect((await asAdministrator(`GET ${one}`)).status).toBe(404);
   const log = await auditLog();
+  expect(log).not.toMatch(/stop-crawl|resume-crawl/);
   for (const action of ["start-crawl", "repeat-crawl", "delete-crawl"])
     expect(log.split(`"${action}","default","${site.url}/"`), action).toHaveLength(2);
 });

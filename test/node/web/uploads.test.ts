@@ -133,6 +133,27 @@ describe.skipIf(!hasBrowser())("in Chromium", () => {
     proxy.close();
   });
 
+  test("an upload that is cancelled too late is shown as stored", async () => {
+    const page = await browser.newPage();
+    page.setDefaultTimeout(WAIT_MS);
+    await page.goto(`${node.webUrl}/login?next=/upload`);
+    await page.getByLabel("Access token").fill(node.token);
+    await page.getByRole("button", { name: "Log in" }).click();
+    const stored = Promise.withResolvers<void>();
+    const buffer = gzipEach([pageRecord("http://late.example.org/")]);
+    // The page never gets the response to its last part.
+    await page.route("**/uploads/*", async (route) => {
+      if (route.request().method() !== "PATCH") return route.continue();
+      await route.fetch({ postData: buffer });
+      stored.resolve();
+    });
+    const file = { name: "late.warc.gz", mimeType: "application/gzip", buffer };
+    await page.getByLabel("Choose files").setInputFiles([file]);
+    await stored.promise;
+    await page.getByRole("button", { name: "Cancel" }).click();
+    await page.getByText("Uploaded: 1 of 1", { exact: true }).waitFor();
+  });
+
   test("a dropped folder is uploaded with its subfolders and without hidden files", async () => {
     await using folder = await tempDir("dropped");
     await mkdir(join(folder.path, "2014"));
@@ -210,6 +231,7 @@ test("tus-js-client resumes an upload that it had aborted", async () => {
     new Upload(file, { ...options, uploadUrl, onSuccess, onError, onChunkComplete }).start();
   });
   expect(offsets[0]).toBeGreaterThan(MEGABYTE);
+  expect((await fetch(uploadUrl ?? "", { method: "DELETE", headers: options.headers })).status).toBe(409);
   const stored = await fetch(`${node.webUrl}/api/v1/collections/default/warcs/${sha256Of(file)}`);
   expect(await stored.json()).toMatchObject({ filename: "client.warc.gz", captures: 1 });
 });

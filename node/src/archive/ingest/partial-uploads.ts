@@ -160,11 +160,15 @@ export class PartialUploads implements Component {
     return this.#find(collection, id)?.receipt;
   }
 
-  async remove(collection: string, id: string): Promise<boolean> {
+  /** It waits for an ingest that has begun. `stored`: it came too late, and the file stays in the archive. */
+  async remove(collection: string, id: string): Promise<"removed" | "stored" | "unknown"> {
     const entry = this.#find(collection, id);
-    if (entry === undefined) return false;
-    await this.#exclusively(entry, this.#stopped.signal, () => this.#delete(id, entry));
-    return true;
+    if (entry === undefined) return "unknown";
+    return this.#exclusively(entry, this.#stopped.signal, async () => {
+      if (entry.receipt !== undefined) return "stored";
+      await this.#delete(id, entry);
+      return "removed";
+    });
   }
 
   metadataOf(collection: string, id: string): string | undefined {

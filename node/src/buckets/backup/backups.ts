@@ -15,6 +15,7 @@ import { dataFiles } from "../../platform/config/data-files.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { NodeState, Report } from "../../platform/lifecycle/node-state.ts";
+import { isCausedBy } from "../../platform/lifecycle/unless-aborted.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { scheduleProblem } from "../../platform/scheduling/schedule.ts";
@@ -24,7 +25,7 @@ import { BucketState } from "./bucket-state.ts";
 import type { BucketFindings, Inspected, ListedBackup } from "./inspect-bucket.ts";
 import { namesFiles } from "./journal-lines.ts";
 import type { BackupMetrics } from "./metrics.ts";
-import { type Ending, isCausedBy, parseReport, type RequestSource, reportedMessage } from "./requests.ts";
+import { type Ending, parseReport, type RequestSource, reportedMessage } from "./requests.ts";
 import type { RestoreParts } from "./restore.ts";
 import type { RestrictionBackup } from "./restriction-backup.ts";
 

@@ -22,11 +22,6 @@ export function reportedMessage(error: unknown): string {
 export const ENDINGS = ["cancelled", "completed", "failed", "idle"] as const;
 export type Ending = (typeof ENDINGS)[number];
 
-/** False for a failure that only coincides with the abort. */
-export function isCausedBy(signal: AbortSignal, error: unknown): boolean {
-  return signal.aborted && error instanceof Error && (error.name === "AbortError" || isCausedBy(signal, error.cause));
-}
-
 /** @returns `undefined` when the text is absent or damaged */
 export function parseReport<S extends TSchema>(schema: S, text: string | undefined): Static<S> | undefined {
   try {

@@ -10,11 +10,11 @@ import type { NodeConfig } from "../../contract/config-schema.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
-import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
+import { isCausedBy, unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { background } from "../../platform/scheduling/background.ts";
 import { BackupError } from "./errors.ts";
-import { type Ending, isCausedBy, parseReport, type RequestSource, reportedMessage } from "./requests.ts";
+import { type Ending, parseReport, type RequestSource, reportedMessage } from "./requests.ts";
 import type { RestoreMissingParts, RestoreProgress } from "./restore-missing.ts";
 import { readRestoredBackup } from "./restored-backup.ts";
 

@@ -4,6 +4,7 @@ import { type ArchiveCopy, COPY_LIMITS, type CopyRequest, isCopyActive } from ".
 import { messageOf } from "../../contract/coded-error.ts";
 import { dateProblemText, parseBounds } from "../../contract/date-input.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
+import { isCausedBy } from "../../platform/lifecycle/unless-aborted.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { CopyRunParts } from "./copy-run.ts";
@@ -130,12 +131,14 @@ export class ArchiveCopies implements Component {
       end = { state: await new CopyRun(this.#parts, saved).run(signal) };
     } catch (error) {
       if (signal.aborted && !cancelled.aborted) return;
-      end = cancelled.aborted ? { state: "cancelled" } : { state: "failed", problem: messageOf(error) };
-      if (!cancelled.aborted) logger.warn({ err: error, copy: status.id }, "a copy from another archive failed");
+      end = isCausedBy(cancelled, error) ? { state: "cancelled" } : { state: "failed", problem: messageOf(error) };
+      if (end.state === "failed") logger.warn({ err: error, copy: status.id }, "a copy from another archive failed");
     }
-    await store
-      .save({ status: { ...status, ...end }, author })
-      .catch((error: unknown) => logger.warn({ err: error, copy: status.id }, "could not save the state of a copy"));
+    await store.save({ status: { ...status, ...end }, author }).catch((error: unknown) => {
+      logger.warn({ err: error, copy: status.id }, "could not save the state of a copy");
+      if (end.state === "cancelled")
+        end = { state: "failed", problem: `it continues after a restart, because ${messageOf(error)}` };
+    });
     Object.assign(status, end);
   }
 }

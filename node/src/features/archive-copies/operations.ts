@@ -1,8 +1,8 @@
 /** The operations on copies from Memento and CDX archives. Callers see those into the collections to which they contribute. */
 import Type from "typebox";
 import type { ChangeDetails } from "../../archive/edits/audit-log.ts";
-import { type ArchiveCopy, ArchiveCopySchema, CopyRequestSchema } from "../../contract/archive-copies.ts";
-import { type Call, operationsWith } from "../../operations/operation.ts";
+import { type ArchiveCopy, ArchiveCopySchema, CopyRequestSchema, isCopyActive } from "../../contract/archive-copies.ts";
+import { type Call, operationsWith, unchanged } from "../../operations/operation.ts";
 import { NoInput } from "../../operations/setting-operations.ts";
 import type { FeatureOptions } from "../options.ts";
 import { ArchiveCopyError } from "./errors.ts";
@@ -49,7 +49,10 @@ export const ARCHIVE_COPY_OPERATIONS = {
     summary: "End a copy, and keep the captures that have arrived",
     input: OfCopy,
     output: ArchiveCopySchema,
-    run: async (needs, { id }, call) => needs.archiveCopies.cancel(copyOf(needs, id, call).id),
+    run: async (needs, { id }, call) => {
+      const copy = copyOf(needs, id, call);
+      return isCopyActive(copy) ? needs.archiveCopies.cancel(id) : unchanged(copy);
+    },
     audit: (_input, copy) => (copy.state === "cancelled" ? changeOf("cancel-copy", copy) : undefined),
     http: { route: "POST /api/v1/archive-copies/:id/cancel", isReleased: true },
   }),

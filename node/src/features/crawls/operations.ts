@@ -15,7 +15,7 @@ import { CrawlRequestSchema, Patterns, Schedule } from "../../collect/crawl/craw
 import { checkDeletable } from "../../collect/crawl/errors.ts";
 import { crawlName } from "../../contract/crawl-requests.ts";
 import { OperationError } from "../../operations/errors.ts";
-import { type Call, operationsWith } from "../../operations/operation.ts";
+import { type Call, operationsWith, unchanged } from "../../operations/operation.ts";
 import { entryRemoved } from "../../operations/preview.ts";
 import { NoInput } from "../../operations/setting-operations.ts";
 import type { FeatureOptions } from "../options.ts";
@@ -61,7 +61,15 @@ async function change(needs: CrawlNeeds, id: string, wanted: CrawlChange, call: 
   const allowed =
     wanted.action === "edit" ? { ...wanted, request: edited(needs, before, wanted.request, call) } : wanted;
   if (!(await needs.crawls.change(id, allowed, call.author))) throw new OperationError("CRAWL_UNKNOWN", { id });
-  return shown((await needs.crawls.status(id)) ?? before, call);
+  const after = shown((await needs.crawls.status(id)) ?? before, call);
+  return hadNoEffect(wanted, before, after) ? unchanged(after) : after;
+}
+
+function hadNoEffect({ action }: CrawlChange, before: CrawlStatus, after: CrawlStatus): boolean {
+  if (action === "stop") return before.isOver && after.isOver && before.round === after.round;
+  // A suspended crawl counts as paused, and the command still keeps it paused afterwards.
+  if (action === "pause") return before.isPaused && before.settings.suspend !== true;
+  return action === "resume" && !before.isPaused;
 }
 
 function edited(needs: CrawlNeeds, before: CrawlStatus, wanted: CrawlRequest, call: Call): CrawlRequest {

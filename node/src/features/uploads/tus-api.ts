@@ -180,6 +180,7 @@ export const partialUploadRoutes: FastifyPluginAsyncTypebox<PartialUploadRoutesO
       config: UPLOADING,
       schema: {
         summary: "Cancel an upload",
+        description: "The status is 409 if the file is already in the archive. It then stays there.",
         security,
         params: UploadParams,
         response: { 204: emptyReply("The received data is deleted"), ...ProblemReplies },
@@ -187,7 +188,10 @@ export const partialUploadRoutes: FastifyPluginAsyncTypebox<PartialUploadRoutesO
     },
     async (request, reply) => {
       const { name, id } = request.params;
-      if (!(await partialUploads.remove(name, id))) throw unknownUpload();
+      const result = await withoutIdleLimit(request, () => partialUploads.remove(name, id));
+      if (result === "unknown") throw unknownUpload();
+      if (result === "stored")
+        throw new HttpProblem("operation-refused", "the file is already in the archive: withdraw it instead");
       return reply.code(204).send();
     },
   );

@@ -192,7 +192,11 @@
       const url = localStorage.getItem(this.key);
       this.end("cancelled", texts.cancelled);
       this.stopping?.abort();
-      if (url !== null) await send("DELETE", url).catch(() => undefined);
+      if (url === null) return;
+      const answer = await send("DELETE", url).catch(() => undefined);
+      // The last byte had arrived, so the file is in the archive.
+      if (answer?.status !== 409) return;
+      await this.showResult(url).catch(() => this.end("done", fill(texts.done, { size: sizeOf(this.file.size) })));
     }
 
     /** @returns where the upload is, and how much of it has arrived */

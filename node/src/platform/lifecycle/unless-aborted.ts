@@ -25,3 +25,8 @@ export async function untilAborted<T>(work: Promise<T>, signal: AbortSignal): Pr
 export async function aborted(signal: AbortSignal): Promise<void> {
   if (!signal.aborted) await once(signal, "abort");
 }
+
+/** False for a failure that only coincides with the abort. */
+export function isCausedBy(signal: AbortSignal, error: unknown): boolean {
+  return signal.aborted && error instanceof Error && (error.name === "AbortError" || isCausedBy(signal, error.cause));
+}
