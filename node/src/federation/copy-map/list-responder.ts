@@ -99,7 +99,7 @@ async function pageOf(
   // Read before the page, so that a finished verification is never reported without its results.
   const { verification, head, plan } = collection;
   const disputes = collection.disputes.slice(0, limits.disputes);
-  const page = await collection.call("ownPage", { collection: name, since, limit: limits.entries });
+  const page = await collection.ownPage(since, limits.entries);
   return {
     status: "held",
     name,

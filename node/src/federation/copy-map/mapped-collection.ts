@@ -14,7 +14,7 @@ import { type CountingRule, OWN_SLOT, type Standing } from "./counting.ts";
 import { Holder } from "./holder.ts";
 import type { CopyMapParts } from "./parts.ts";
 import { type CollectionPlan, planOf, type WantedCopies } from "./plan.ts";
-import type { StoredCollection } from "./store/calls.ts";
+import type { OwnPage, StoredCollection } from "./store/calls.ts";
 import type { StoreCall } from "./store/store.ts";
 
 /** Bounds the length of patterns. Further holders are not counted. */
@@ -54,6 +54,8 @@ export class MappedCollection {
   #verification: Verification | undefined;
   /** Counts the changes of what is sent beside the list. */
   #reportRevision = 0;
+  /** The response to a holder that has read the whole own list. It is replaced by each change, also while a page is read. */
+  #unchanged: { page?: OwnPage } = {};
 
   constructor(
     parts: CopyMapParts,
@@ -110,6 +112,21 @@ export class MappedCollection {
     const { index } = this;
     if (index !== undefined) return `index.${Object.values(index.progress ?? {}).join(".")}`;
     return `${this.end}.${this.#reportRevision}.${this.#plan.wanted?.minCopies ?? 0}`;
+  }
+
+  /** Holders confirm an unchanged list every few minutes, which must not keep the store's thread running. */
+  async ownPage(since: string | undefined, limit: number): Promise<OwnPage> {
+    const unchanged = this.#unchanged;
+    if (unchanged.page !== undefined && unchanged.page.next === since) return unchanged.page;
+    const page = await this.call("ownPage", { collection: this.name, since, limit });
+    if (!page.more) unchanged.page = { ...page, isReset: false, entries: [] };
+    return page;
+  }
+
+  /** Call it when the store has changed the own list, or a time of verification in it. */
+  noteOwnChange(end = this.end): void {
+    this.end = end;
+    this.#unchanged = {};
   }
 
   get verification(): Verification | undefined {

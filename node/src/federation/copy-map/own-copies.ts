@@ -141,7 +141,7 @@ export class OwnCopies {
     for (const [name, collection] of this.#parts.mapped) {
       const end = changed.get(name) ?? collection.end;
       if (end !== collection.end || name === rewritten) collection.revision += 1;
-      collection.end = end;
+      if (changed.has(name) || name === rewritten) collection.noteOwnChange(end);
     }
   }
 }
