@@ -60,9 +60,12 @@ export class CampaignLogs {
   /** By present node id. */
   entries(run: number): ReadonlyMap<string, readonly LogEntry[]> {
     const signers = [...this.#logs.keys()].filter((member) => this.get({ member, run }) !== undefined).sort();
+    const beginOf = (member: string): number => this.get({ member, run })?.batches[0]?.signed.report.version ?? 0;
     return new Map(
       Array.from(Map.groupBy(signers, this.#parts.current), ([present, ids]) => {
-        const inOrder = [...ids.filter((id) => id !== present), ...ids.filter((id) => id === present)];
+        // Later entries replace earlier ones, so the logs of former identities must be in the order of their use.
+        const former = ids.filter((id) => id !== present).sort((one, other) => beginOf(one) - beginOf(other));
+        const inOrder = [...former, ...ids.filter((id) => id === present)];
         return [present, this.#join(inOrder.flatMap((member) => this.get({ member, run }) ?? []))];
       }),
     );

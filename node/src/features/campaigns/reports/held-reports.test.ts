@@ -343,6 +343,23 @@ describe("exchange", () => {
     }
   });
 
+  test("the results of several former identities stay in the order of their reports", async () => {
+    const { campaign, owner, ann } = threeMembers();
+    const [present, ...former] = [newKeys(), newKeys(), newKeys()];
+    const keys = [...former.toSorted((one, other) => (one.nodeId < other.nodeId ? 1 : -1)), present];
+    await campaign.start(owner);
+    for (const [at, next] of keys.entries()) {
+      await ann.stop();
+      for (const { nodeId } of keys.slice(0, at)) campaign.moves.set(nodeId, next.nodeId);
+      ann.keys = next;
+      campaign.changed();
+      await campaign.start(ann);
+      await ann.append(`${at}.example`);
+      await soon(() => owner.sitesOf(ann)).toHaveLength(at + 1);
+    }
+    for (const one of [owner, ann]) expect(one.sitesOf(ann)).toEqual(["0.example", "1.example", "2.example"]);
+  });
+
   test("a member whose clock was far ahead is heard again, also with the results of that time", async () => {
     const { campaign, owner, ann } = threeMembers();
     await ann.start();
