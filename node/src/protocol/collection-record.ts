@@ -3,6 +3,7 @@
  * passed on unchanged by holders. A record does not expire, because mirrors continue with the last one. Pure.
  */
 import { hash, type KeyObject } from "node:crypto";
+import { isDeepStrictEqual } from "node:util";
 import Type, { type Static } from "typebox";
 import Value from "typebox/value";
 import { type CollectionRules, CollectionRulesSchema, hidesCaptures, rulesOf } from "../contract/collection-rules.ts";
@@ -13,6 +14,7 @@ import { NodeIdSchema } from "../contract/documents.ts";
 import { DOMAINS, type Domain } from "../contract/domains.ts";
 import { exclusionProblem } from "../contract/exclusions.ts";
 import { PlacementSchema } from "../contract/placement.ts";
+import { groupCopiesOf } from "../contract/settings/collections.ts";
 import { NAME } from "../contract/settings/fields.ts";
 import { SITE_HOST, SiteNoteSchema, type SiteSetting } from "../contract/settings/sites.ts";
 import { Sha256Hex } from "../contract/sha256.ts";
@@ -201,11 +203,18 @@ export function recordCustody({ custodians, holders, copies }: CollectionRecord)
   });
 }
 
-/** The custody that users have set at the owner, without the custodians that follow from the placement. */
+/**
+ * The custody that users have set at the owner, without the custodians that follow from the placement. In a group, the
+ * target and maximum that follow from the minimum are left out too, so that they keep following it.
+ */
 export function ownerCustody(record: CollectionRecord): Custody {
   const { name: group, custodians: placed = [] } = record.placement ?? {};
   const custodians = record.custodians.filter((nodeId) => !placed.includes(nodeId));
-  return { ...(group !== undefined && { group }), ...recordCustody({ ...record, custodians }) };
+  const custody = recordCustody({ ...record, custodians });
+  if (group === undefined) return custody;
+  const minimum = record.copies && { minCopies: record.copies.min };
+  const isImplied = minimum !== undefined && isDeepStrictEqual(groupCopiesOf(minimum), custody.copies);
+  return { group, ...custody, ...(isImplied && { copies: minimum }) };
 }
 
 export function recordDescription({ description, silent }: CollectionRecord): CollectionDescription {

@@ -94,6 +94,8 @@ test("a collection goes to another member with its restrictions, and back", asyn
   await untilCopies(first, "news", 3);
   for (const url of [withdrawn, later]) expect(await first.shows("news", url)).toBe(false);
   expect(await second.stores(late)).toBe(true);
+  // The record has a target and a maximum too, which must not have become settings.
+  await first.place.ask("collection-set", { name: "news", fields: { minCopies: "4" } });
   await first.place.ask("collection-set", { name: "news", fields: { group: "" } });
   await holder.place.ask("group-set", { name: GROUP, consent: {} });
 }, 240_000);
