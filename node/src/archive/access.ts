@@ -270,6 +270,20 @@ export class AccessPolicy {
     return [...this.#collections.values()].filter((collection) => mayRead(caller, collection));
   }
 
+  /**
+   * Whether lists of collections leave it out for this caller, who can still search and read it. Staff and peers get
+   * complete lists, because their programs work with all that they may read.
+   */
+  isUnlisted(caller: Caller, name: string): boolean {
+    const collection = this.#collections.get(name);
+    return caller.kind === "anonymous" && collection !== undefined && !isShownInLists(collection);
+  }
+
+  /** All collections this caller may read, without those for which `isUnlisted` is true. */
+  allListed(caller: Caller): readonly CollectionConfig[] {
+    return this.allReadable(caller).filter(({ name }) => !this.isUnlisted(caller, name));
+  }
+
   /** All collections from which this caller may download whole files. The policies of peers copy these. */
   allDownloadable(caller: Caller): readonly CollectionConfig[] {
     return this.allReadable(caller).filter((collection) => mayDownload(caller, collection));

@@ -81,9 +81,14 @@ export class Reader {
     const audience = audienceOf(this.#caller) ?? "public";
     const request = { ...asked, collections, withoutFullText: withoutFullText(readable), audience };
     const isSearched = ({ collection }: NamedCapture) => collections.includes(collection);
+    const isOffered = (name: string) => asked.named !== undefined || !access.isUnlisted(this.#caller, name);
     return {
       ...request,
-      run: (signal, change) => federated.search(change === undefined ? request : { ...request, ...change }, signal),
+      run: async (signal, change) => {
+        const found = await federated.search(change === undefined ? request : { ...request, ...change }, signal);
+        const collection = found.facets.collection?.filter(({ value }) => isOffered(value));
+        return collection === undefined ? found : { ...found, facets: { ...found.facets, collection } };
+      },
       export: (content, signal) => services.exports.ofSearch(request, content, signal),
       records: (hits, signal) => services.captureRecords.copy(hits.filter(isSearched), signal),
     };
@@ -118,7 +123,7 @@ export class Reader {
 }
 
 /** No value makes a view show a collection or an archive that its caller may not read. */
-interface Narrowing extends Partial<Pick<View, "name" | "collections" | "trustedPeers">> {
+interface Narrowing extends Partial<Pick<View, "name" | "collections" | "peers">> {
   readonly audience?: undefined;
   readonly otherArchives?: undefined;
 }

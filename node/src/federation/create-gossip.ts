@@ -145,6 +145,7 @@ function knownPeer(
     nodeId,
     trust: entry?.level ?? "unknown",
     isTrusted: trust.admits(nodeId).kind === "trusted",
+    isMember: trust.memberOf(nodeId) !== undefined,
     capabilities: entry?.signed?.record.capabilities ?? [],
     features: entry?.signed?.record.features ?? [],
     ...(authored?.roles === undefined ? {} : { roles: authored.roles }),

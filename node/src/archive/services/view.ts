@@ -7,8 +7,8 @@ export interface View {
   readonly collections: readonly string[];
   /** On whose behalf peers are also queried; absent: peers are not queried. */
   readonly audience: Audience | undefined;
-  /** Narrows the peers that are queried to the trusted ones, or to one of them. Absent: untrusted ones too. */
-  readonly trustedPeers?: "all" | { readonly nodeId: string };
+  /** Narrows the peers that are queried to the trusted ones or the other members of groups, or to one of these. */
+  readonly peers?: { readonly kind: "trusted" | "unapproved-members"; readonly nodeId?: string };
   /**
    * Whether the other holders of divided collections are queried: those of mirrors, or for replay in a browser also
    * those that policies name. Absent: none, as for requests of peers.

@@ -87,7 +87,7 @@ export function unresolvedPage(page: UnresolvedPage, language: Language): string
   const { title, text } = t.problems[kind === "absent" && asked.digest === undefined ? "notCitable" : kind];
   const other = (copy: Copy) => html`<section class="box"><h3>${t.others[differenceOf(copy, asked)]}</h3>
 ${copyFacts(copy, page, language)}
-${openLink(copy, t.openOther, language)}</section>`;
+${openLink(copy, kind === "unconfirmed" ? t.open : t.openOther, language)}</section>`;
   const main = html`<h1>${title}</h1>
 ${errorNotice(text)}
 <h2>${asked.digest === undefined ? t.requested : t.citedTitle}</h2>
@@ -117,7 +117,7 @@ function framed(title: string, main: Html, language: Language): string {
 function differenceOf(copy: Copy, { timestamp, digest }: Asked): keyof typeof en.others {
   if (copy.isRedirect) return "redirect";
   if (digest === undefined) return "otherTime";
-  if (copy.timestamp === timestamp) return "otherContent";
+  if (copy.timestamp === timestamp) return copy.digest === digest ? "unconfirmed" : "otherContent";
   return copy.digest === digest ? "sameContent" : "otherTimeAndContent";
 }
 

@@ -38,7 +38,7 @@ const DOWNLOADS = {
   bibtex: { type: "application/x-bibtex", extension: "bib" },
   ris: { type: "application/x-research-info-systems", extension: "ris" },
 } as const;
-const STATUS = { absent: 404, different: 409, redirect: 422, unreadable: 503 } as const;
+const STATUS = { absent: 404, different: 409, redirect: 422, unconfirmed: 424, unreadable: 503 } as const;
 
 export const citationRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
   const { access, pages, logger, deadlineMs } = options;

@@ -19,7 +19,7 @@ export const de: typeof en = {
   open: "Aufnahme öffnen",
   openOther: "Diese andere Aufnahme öffnen",
   notShown:
-    "Sie kann hier nicht angezeigt werden, weil eine andere Aufnahme dieselbe Adresse und Zeit hat. Öffnen Sie den Zitierlink in dem Archiv, das diese Kopie besitzt.",
+    "Sie kann hier nicht angezeigt werden, weil eine andere Aufnahme dieser Adresse Vorrang hat. Öffnen Sie den Zitierlink in dem Archiv, das diese Kopie besitzt.",
   restricted: "Diese Aufnahme ist nicht öffentlich. Der Link funktioniert nur für Personen, die Zugang zu ihr haben.",
   maybeRestricted:
     "Sie sind angemeldet. Das Archiv, das diese Aufnahme besitzt, zeigt sie möglicherweise nicht öffentlich.",
@@ -40,6 +40,10 @@ export const de: typeof en = {
       title: "Die Aufnahme konnte nicht geprüft werden",
       text: "Eine Kopie ließ sich nicht vollständig lesen: Sie ist beschädigt, nicht erreichbar oder größer als 1 GiB. Versuchen Sie es später erneut.",
     },
+    unconfirmed: {
+      title: "Das Zitat ist nicht bestätigt",
+      text: "Nur ein Gruppenmitglied, das dieses Archiv nicht bestätigt hat, besitzt eine Kopie. Ihr Inhalt passt zur Prüfsumme, aber Adresse und Zeit sind nur Angaben dieses Mitglieds.",
+    },
     redirect: {
       title: "Eine Weiterleitung kann nicht zitiert werden",
       text: "Diese Aufnahme führt nur zu einer anderen Adresse. Öffnen Sie sie, und zitieren Sie die Seite, zu der sie führt.",
@@ -55,6 +59,7 @@ export const de: typeof en = {
     sameContent: "Gleicher Inhalt, zu einer anderen Zeit aufgenommen",
     otherTimeAndContent: "Andere Zeit, anderer Inhalt",
     otherTime: "Andere Zeit",
+    unconfirmed: "Gleicher Inhalt, bei einem nicht bestätigten Mitglied",
     redirect: "Eine Weiterleitung",
   },
   unasked: (peers) => `Nicht gefragt, weil es zu viele sind: ${peers}.`,
@@ -64,7 +69,7 @@ export const de: typeof en = {
   allCaptures: "Alle Aufnahmen dieser Adresse",
   pasteTitle: "Zitierlink öffnen",
   pasteText:
-    "Fügen Sie den Zitierlink eines beliebigen Archivs der Föderation ein. Dieses Archiv sucht in seinen Sammlungen und bei seinen vertrauenswürdigen Partnern nach einer Kopie und prüft den Inhalt.",
+    "Fügen Sie den Zitierlink eines beliebigen Archivs der Föderation ein. Dieses Archiv sucht in seinen Sammlungen und bei seinen Partnern nach einer Kopie und prüft den Inhalt.",
   pasteLabel: "Link oder ganze Quellenangabe",
   pasteButton: "Suchen und prüfen",
   pasteHint:

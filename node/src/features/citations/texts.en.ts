@@ -18,7 +18,7 @@ export const en = {
   open: "Open the capture",
   openOther: "Open this other capture",
   notShown:
-    "It cannot be displayed here, because another capture has the same address and time. Open the citation at the archive that holds this copy.",
+    "It cannot be displayed here, because another capture of this address takes precedence. Open the citation at the archive that holds this copy.",
   restricted: "This capture is not public. The link works only for readers who have access to it.",
   maybeRestricted: "You are logged in. The archive that holds this capture may not show it to the public.",
   link: "Permanent link",
@@ -38,6 +38,10 @@ export const en = {
       title: "The capture could not be checked",
       text: "A copy could not be read completely: it is damaged, out of reach, or larger than 1 GiB. Try again later.",
     },
+    unconfirmed: {
+      title: "The citation is not confirmed",
+      text: "Only a group member that this archive has not approved has a copy. Its content matches the digest, but the address and time are only that member's claim.",
+    },
     redirect: {
       title: "A redirect cannot be cited",
       text: "This capture only leads to another address. Open it, and cite the page that it leads to.",
@@ -53,6 +57,7 @@ export const en = {
     sameContent: "Same content, captured at a different time",
     otherTimeAndContent: "Different time, different content",
     otherTime: "Different time",
+    unconfirmed: "Same content, at a member that is not approved",
     redirect: "A redirect",
   },
   unasked: (peers: number) => `Not asked, because there are too many: ${peers}.`,
@@ -61,7 +66,7 @@ export const en = {
   allCaptures: "All captures of this address",
   pasteTitle: "Open a citation",
   pasteText:
-    "Paste a citation link from any archive of the federation. This archive looks for a copy in its collections and at its trusted partners, and verifies the content.",
+    "Paste a citation link from any archive of the federation. This archive looks for a copy in its collections and at its partners, and verifies the content.",
   pasteLabel: "Link, or the whole reference",
   pasteButton: "Find and verify",
   pasteHint:

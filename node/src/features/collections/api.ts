@@ -33,12 +33,13 @@ export const collectionRoutes: FastifyPluginAsyncTypebox<CollectionRoutesOptions
       config: PUBLIC,
       schema: {
         summary: "Collections the caller may read",
+        description: "Anonymous callers do not get the unlisted ones that this archive keeps for a group.",
         querystring: Type.Object(PAGING),
         response: { 200: Reply, ...ProblemReplies },
       },
     },
     (request) => {
-      const all = options.access.allReadable(options.callerOf(request)).map(({ name, access }) => ({ name, access }));
+      const all = options.access.allListed(options.callerOf(request)).map(({ name, access }) => ({ name, access }));
       const { items, ...next } = pageOf(all, ({ name }) => name, request.query, true);
       return { collections: [...items], ...next };
     },

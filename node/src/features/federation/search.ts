@@ -89,7 +89,9 @@ export const leafSearchRoutes: FastifyPluginAsyncTypebox<LeafSearchRoutesOptions
       try {
         const caller = options.callerOf(request);
         const message = request.body;
-        const input = { message, readable: readableFor(message.audience, caller, options.access) };
+        const readable = readableFor(message.audience, caller, options.access);
+        const unlisted = readable.filter((name) => options.access.isUnlisted(ANONYMOUS, name));
+        const input = { message, readable, unlisted };
         const work = (signal: AbortSignal) => runOnAnyMember(SEARCH_READ, options, input, signal);
         result =
           caller.kind !== "peer" || message.query_id === undefined
@@ -170,6 +172,8 @@ interface AdmittedSearch {
   readonly message: SearchRequestMessage;
   /** Names of the collections that the caller may search. */
   readonly readable: readonly string[];
+  /** Those of them that the facets leave out, because the caller shows the facets to its readers. */
+  readonly unlisted?: readonly string[];
 }
 
 export const SEARCH_READ: PeerRead<Pick<LeafSearchRoutesOptions, "leaf">, AdmittedSearch> = {
@@ -181,7 +185,7 @@ export const SEARCH_READ: PeerRead<Pick<LeafSearchRoutesOptions, "leaf">, Admitt
 
 async function runSearch(
   { leaf }: Pick<LeafSearchRoutesOptions, "leaf">,
-  { message, readable }: AdmittedSearch,
+  { message, readable, unlisted = [] }: AdmittedSearch,
   signal: AbortSignal,
   elapsedMs: number,
 ): Promise<SearchResponseMessage> {
@@ -219,9 +223,18 @@ async function runSearch(
   );
   return {
     ...(message.query_id === undefined ? {} : { query_id: message.query_id }),
-    ...forCallerVersion(message, found),
+    ...forCallerVersion(message, withoutInFacets(found, named === undefined ? unlisted : [])),
     ...(named === undefined ? {} : { collections: [...collections] }),
   };
+}
+
+function withoutInFacets<T extends Pick<SearchResponseMessage, "levels">>(found: T, names: readonly string[]): T {
+  if (names.length === 0) return found;
+  const levels = found.levels?.map(({ facets, ...level }) => {
+    const collection = facets.collection?.filter(({ value }) => !names.includes(value));
+    return { ...level, facets: { ...facets, ...(collection && { collection }) } };
+  });
+  return { ...found, ...(levels && { levels }) };
 }
 
 /**

@@ -97,7 +97,8 @@ export const syncRoutes: FastifyPluginAsyncTypebox<SyncRoutesOptions> = async (a
     // Policies copy what is listed here, and enforce none of its rules. So custody does not add to this list.
     (request) => {
       const caller = listReader(request, options);
-      const collections = access.allDownloadable(caller).map(({ name, access: who }) => ({ name, access: who }));
+      const listed = access.allDownloadable(caller).filter(({ name }) => !access.isUnlisted(caller, name));
+      const collections = listed.map(({ name, access: who }) => ({ name, access: who }));
       const restricted = caller.kind === "peer" ? [...(options.stopped?.withheldFrom(caller) ?? [])] : [];
       return restricted.length === 0 ? { collections } : { collections, restricted };
     },

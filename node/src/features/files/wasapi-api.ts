@@ -109,7 +109,9 @@ export const wasapiRoutes: FastifyPluginAsyncTypebox<WasapiRoutesOptions> = asyn
       const { collection, page, page_size: size } = request.query;
       const caller = callerOf(request);
       const named = valuesOf(collection?.join(";"))?.map((value) => nameOf(value, access.allReadable(caller)));
-      const readable = named?.map((name) => access.downloadable(caller, name)) ?? access.allDownloadable(caller);
+      const readable =
+        named?.map((name) => access.downloadable(caller, name)) ??
+        access.allDownloadable(caller).filter(({ name }) => !access.isUnlisted(caller, name));
       const wanted = {
         collections: readable.map(({ name }) => name),
         ...boundsOf(request.query),

@@ -6,6 +6,7 @@ import type { IncomingMessage } from "node:http";
 import type { FastifyInstance, FastifyReply } from "fastify";
 import type { AccessPolicy } from "../../archive/access.ts";
 import { ANONYMOUS } from "../../archive/caller.ts";
+import { membersOf } from "../../contract/settings/accept-entries.ts";
 import { appearanceOf } from "../../web/requests/appearance.ts";
 import { PUBLIC } from "../../web/requests/declarations.ts";
 import { ROBOTS_PATH } from "../../web/ui/paths.ts";
@@ -14,15 +15,19 @@ import { isIndexable, NO_ROBOTS, robotsText } from "./rules.ts";
 const ROUTE = { config: PUBLIC, schema: { hide: true } as object };
 
 /** Call it before other hooks and routes are added. */
-export function addRobotRules(app: FastifyInstance, access: Pick<AccessPolicy, "allReadable">): void {
+export function addRobotRules(app: FastifyInstance, access: Pick<AccessPolicy, "allListed" | "isUnlisted">): void {
   const descriptions = new Set<string>();
   app.addHook("onRoute", ({ url, config }) => {
     if (config?.isDescription === true) descriptions.add(url);
   });
   addRobotTags(app);
+  app.addHook("onRequest", async ({ params, query }, reply) => {
+    const named = [membersOf(params)["collection"], membersOf(query)["collection"]];
+    if (named.some((name) => typeof name === "string" && access.isUnlisted(ANONYMOUS, name))) forbidIndexing(reply);
+  });
   app.get(ROBOTS_PATH, ROUTE, async (request, reply) => {
     const { searchEngines: mode } = appearanceOf(request);
-    const collections = access.allReadable(ANONYMOUS).map(({ name }) => name);
+    const collections = access.allListed(ANONYMOUS).map(({ name }) => name);
     const text = robotsText({ mode, pathPrefix: request.pathPrefix, descriptions: [...descriptions], collections });
     return sendRules(reply, text);
   });

@@ -22,7 +22,7 @@ export interface RobotRules {
   readonly pathPrefix: string;
   /** The URLs of the routes that declare `isDescription`, with their parameters. */
   readonly descriptions: readonly string[];
-  /** Only those that anyone may read. */
+  /** Only those that are listed for anyone. */
   readonly collections: readonly string[];
 }
 

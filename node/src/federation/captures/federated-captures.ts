@@ -57,7 +57,7 @@ export interface FederatedCapturesDeps {
 
 type PeerDeps = Pick<FederatedCapturesDeps, "peers" | "remote">;
 /** Whom to ask, and on whose behalf. */
-type Others = Pick<PeerQuery, "audience" | "divided" | "trustedPeers">;
+type Others = Pick<PeerQuery, "audience" | "divided" | "peers">;
 
 export function createFederatedCaptures(deps: FederatedCapturesDeps): CaptureSearchService {
   return {
@@ -156,11 +156,9 @@ async function openAtPeer(
 
 /** @returns `undefined` if only this archive is read */
 function othersFor({ mayAskAnonymously, dividedOf }: FederatedCapturesDeps, view: View): Others | undefined {
-  const { audience, trustedPeers } = view;
+  const { audience, peers } = view;
   if (audience !== undefined) {
-    return audience === "member" || mayAskAnonymously()
-      ? { audience, ...(trustedPeers && { trustedPeers }) }
-      : undefined;
+    return audience === "member" || mayAskAnonymously() ? { audience, ...(peers && { peers }) } : undefined;
   }
   const [divided] = dividedIn(view, dividedOf);
   return divided && { audience: divided.audience, divided };

@@ -30,7 +30,7 @@ const CONTENT_BYTES = [READ.contentBytes, 256 * 1024, 256 * 1024, 256 * 1024];
 const SKIP_MS = { usual: 30_000, failedHolder: 2_000 } as const;
 export const HOLDER_TIMEOUT_MS = 5_000;
 
-export interface PeerQuery extends Pick<View, "trustedPeers"> {
+export interface PeerQuery extends Pick<View, "peers"> {
   readonly audience: Audience;
   /** Asks only its holders, under its rules. Absent: all peers, for all their collections. */
   readonly divided?: DividedCollection | undefined;
@@ -149,11 +149,11 @@ export class PeerCaptureQueries {
     return captures.filter((capture) => !hidden.has(capture));
   }
 
-  #select({ audience, url, divided, trustedPeers }: PeerQuery): readonly Target[] {
+  #select({ audience, url, divided, peers }: PeerQuery): readonly Target[] {
     const host = URL.parse(url)?.hostname ?? "";
     const targets: readonly Target[] = divided === undefined ? this.#peers() : this.#holders(divided);
     return targets
-      .filter(({ peer }) => isChosen(peer, trustedPeers))
+      .filter(({ peer }) => isChosen(peer, peers))
       .map((target) => ({ ...target, isLikely: this.#deps.hasPagesOf(audience, target.peer.nodeId, host) }))
       .sort(
         (a, b) =>
@@ -244,8 +244,10 @@ export class PeerCaptureQueries {
   }
 }
 
-function isChosen({ nodeId, isTrusted }: KnownPeer, choice: View["trustedPeers"]): boolean {
-  return choice === undefined || (isTrusted && (choice === "all" || choice.nodeId === nodeId));
+function isChosen({ nodeId, isTrusted, isMember }: KnownPeer, choice: View["peers"]): boolean {
+  if (choice === undefined) return true;
+  const isOfKind = choice.kind === "trusted" ? isTrusted : !isTrusted && isMember === true;
+  return isOfKind && (choice.nodeId ?? nodeId) === nodeId;
 }
 
 function hasRead({ features = [] }: KnownPeer): boolean {

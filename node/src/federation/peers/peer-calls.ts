@@ -62,6 +62,8 @@ export interface KnownPeer {
   readonly trust: TrustLevel;
   /** The trust document currently lists it. */
   readonly isTrusted: boolean;
+  /** It is in a group with this archive. */
+  readonly isMember?: boolean;
   /** Capabilities that its record lists; empty while it has no record. */
   readonly capabilities: readonly string[];
   /** Protocol features that its record lists. */
