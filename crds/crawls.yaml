@@ -397,6 +397,12 @@ spec:
                         maxLength: 253
                         pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                         description: Name of the object, in this namespace.
+                group:
+                  type: string
+                  minLength: 1
+                  maxLength: 63
+                  pattern: ^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$
+                  description: "A group of the owner. Each member is invited to the campaign while the owner has approved it, also one that joins later. `spec.allowInCrawls.groups` of the owner must list the group. Absent: None."
                 assign:
                   type: array
                   maxItems: 256
@@ -484,6 +490,10 @@ spec:
                 - rule: "!has(self.join) || !(has(self.seeds) || has(self.seedsRefs) || has(self.scope) || has(self.depth) || has(self.exclude) || has(self.hostLimits) || has(self.schedule) || has(self.steps) || has(self.invite) || has(self.assign) || has(self.lease))"
                   message: "with join, the owner of the campaign decides these fields; remove them: seeds, seedsRefs, scope, depth, exclude, hostLimits, schedule, steps, invite, assign, lease"
                   fieldPath: .join
+                  reason: FieldValueForbidden
+                - rule: "!has(self.group) || !has(self.join)"
+                  message: with join, the owner of the campaign decides who is invited; remove group
+                  fieldPath: .group
                   reason: FieldValueForbidden
                 - rule: has(self.join) == has(oldSelf.join)
                   message: "join cannot be added or removed after creation: create a new Crawl"

@@ -16,7 +16,7 @@ import {
   scope,
   steps,
 } from "./schema/crawl-fields.ts";
-import { cron, duration, labelName, labelSelector, objectName, reference, url } from "./schema/formats.ts";
+import { cron, duration, groupName, labelName, labelSelector, objectName, reference, url } from "./schema/formats.ts";
 import { cronRule, durationRangeRule, selectorRule } from "./schema/meaning.ts";
 import {
   atomicList,
@@ -53,6 +53,13 @@ const SPEC_RULES: readonly CelRule[] = [
     rule: `!has(self.join) || !(${[...OF_OWNER, ...OF_CAMPAIGN].map((field) => `has(self.${field})`).join(" || ")})`,
     message: `with join, the owner of the campaign decides these fields; remove them: ${[...OF_OWNER, ...OF_CAMPAIGN].join(", ")}`,
     fieldPath: ".join",
+    reason: "FieldValueForbidden",
+  }),
+  cel({
+    id: "crawl-object-group-without-join",
+    rule: "!has(self.group) || !has(self.join)",
+    message: "with join, the owner of the campaign decides who is invited; remove group",
+    fieldPath: ".group",
     reason: "FieldValueForbidden",
   }),
   cel({
@@ -214,6 +221,11 @@ export const CrawlSpecSchema = object(
         reference({ description: "FederationPeer." }),
         { maxItems: 32 },
       ),
+      group: groupName({
+        description:
+          "A group of the owner. Each member is invited to the campaign while the owner has approved it, also one that joins later. `spec.allowInCrawls.groups` of the owner must list the group.",
+        absent: "None.",
+      }),
       assign,
       lease: duration({
         description: "How long a silent participant keeps its sites.",

@@ -1,8 +1,8 @@
 /** FederationGroups reach the settings of their ArchiveNodes, and show what the pods report. The tests build on each other. */
-import type { FederationGroup, FederationPeer } from "@archivestream/crds";
+import { API_VERSION, type Crawl, type FederationGroup, type FederationPeer } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { EVENTS } from "@archivestream/kube-runtime/runtime/event-recorder.ts";
-import { type AdminGroup, formatInvitation, newInvitationSecret } from "@archivestream/node/contract";
+import { type AdminGroup, type CrawlConfig, formatInvitation, newInvitationSecret } from "@archivestream/node/contract";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
 import type { ArchiveNamespace } from "../testkit/archive-namespace.ts";
@@ -32,7 +32,11 @@ const entryOf = (node: string, group = "heritage") =>
   groupEntriesOf(documentOf(node)).find(({ name }) => name === group);
 const groupIn = (place: ArchiveNamespace, name = "heritage") =>
   place.get<FederationGroup & KubeObject>("FederationGroup", name);
-const untilCondition = (read: () => Promise<FederationGroup | Peer | undefined>, type: string, expected: object) =>
+const untilCondition = (
+  read: () => Promise<FederationGroup | Peer | Crawl | undefined>,
+  type: string,
+  expected: object,
+) =>
   expect
     .poll(async () => (await read())?.status?.conditions?.find((one) => one.type === type), POLL)
     .toMatchObject(expected);
@@ -164,6 +168,53 @@ test("a user's own FederationPeer replaces that of the member, which returns aft
   await expect.poll(async () => (await objectsIn(city).trust("records")).revoked, POLL).toEqual([LATER]);
   await city.remove("FederationPeer", "blocked");
   await expect.poll(() => memberAt("records", LATER), POLL).toBeDefined();
+});
+
+test("a Crawl invites a group that its owner allows and is in, and lists the members that are invited", async () => {
+  const [library, museum] = await Promise.all([idOf("library"), idOf("museum")]);
+  const participants = [
+    { nodeID: library, state: "Active", sites: 1 },
+    { nodeID: museum, state: "Invited", sites: 0 },
+  ] as const;
+  const campaign = { definition: 1, sites: { total: 1, done: 0, refused: 0 }, refusedSites: [] };
+  const running = { phase: "Running", pages: 0, bytes: 0, failures: 0 } as const;
+  operator.standIn.crawls = ({ crawlVersions = {} }) => ({
+    crawls: Object.entries(crawlVersions).map(([name, version]) => ({
+      ...{ name, version, ...running },
+      campaign: { ...campaign, participants: [...participants] },
+    })),
+  });
+  const crawl = () => world.get<Crawl & KubeObject>("Crawl", "joint");
+  const entry = () => documentOf("library")?.entries.crawls[0] as CrawlConfig | undefined;
+  const allow = (...groups: string[]) =>
+    world.edit("ArchiveNode", "library", { spec: { allowInCrawls: { collections: ["news"], groups } } });
+  await allow("maps");
+  const spec = { nodes: [{ name: "library" }], collection: "news", seeds: ["https://example.org/"], group: "heritage" };
+  const metadata = { namespace: world.namespace, name: "joint" };
+  await put(world.admin, { apiVersion: API_VERSION, kind: "Crawl", metadata, spec } as KubeObject, world.signal);
+  await untilCondition(crawl, "ParticipantsReady", { message: containing("allowInCrawls.groups") });
+  await expect.poll(() => entry()?.campaign, POLL).toEqual({ invite: [] });
+
+  await allow("maps", "heritage");
+  await expect.poll(() => entry()?.campaign, POLL).toEqual({ invite: [], group: "heritage" });
+  const member = `library-member-${museum.slice(0, 16)}`;
+  await untilCondition(crawl, "ParticipantsReady", { message: `${member} has not joined yet` });
+
+  // A Crawl that is paused for a mistake keeps its last entry, but not a group that it no longer names.
+  await world.edit("Crawl", "joint", { spec: { group: "maps", exclude: ["(?=a)"] } });
+  await expect.poll(() => [entry()?.suspend, entry()?.campaign], POLL).toEqual([true, { invite: [] }]);
+  await untilCondition(crawl, "ParticipantsReady", { message: containing("not a member of a group maps") });
+  await world.remove("Crawl", "joint");
+});
+
+test("the offer of a collection or of a successor is a pending decision, with its command", async () => {
+  const museum = await idOf("museum");
+  changes.set("library", (group) => ({ ...group, offeredBy: [museum] }));
+  const accept = containing("kubectl archive group library accept heritage");
+  await untilCondition(() => groupIn(world), "DecisionPending", { reason: "HandoverOffered", message: accept });
+  changes.set("library", (group) => ({ ...group, successors: [museum] }));
+  const follow = containing(`kubectl archive group library coordinator heritage ${museum}`);
+  await untilCondition(() => groupIn(world), "DecisionPending", { reason: "SuccessorOffered", message: follow });
 });
 
 test("lost members, missing space and removals are conditions and Events", async () => {

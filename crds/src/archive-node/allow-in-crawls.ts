@@ -1,5 +1,5 @@
 /** Spec of an ArchiveNode: what Crawl objects may use. Their authors need not be allowed to change the archive. */
-import { duration, labelName, network, objectName, quantity } from "../schema/formats.ts";
+import { duration, groupName, labelName, network, objectName, quantity } from "../schema/formats.ts";
 import { object, set, string } from "../schema/structure.ts";
 
 export const allowInCrawls = object(
@@ -39,6 +39,15 @@ export const allowInCrawls = object(
         },
         objectName({ description: "Name of a FederationPeer." }),
         { maxItems: 64 },
+      ),
+      groups: set(
+        {
+          description:
+            "Groups that Crawls may invite. Each approved member then sees the seeds, and adds files to the collection.",
+          absent: "None.",
+        },
+        groupName({ description: "The archive's name for a group." }),
+        { maxItems: 16 },
       ),
       maxBytes: quantity({ description: "Upper bound for `limits.bytes` of each Crawl.", absent: "None." }),
       minDelay: duration({ description: "Lower bound for `politeness.delay` of each Crawl.", absent: "None." }),

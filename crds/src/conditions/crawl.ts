@@ -7,11 +7,12 @@ const refusals = {
     "`spec.nodes` or `spec.nodeSelector` matches no ArchiveNode. Correct it, or create or label the ArchiveNode.",
   NotAllowed:
     "The message names what `spec.allowInCrawls` or `spec.capabilities` of the ArchiveNode lacks. Change the Crawl, or ask the archive's administrator.",
-  NotTrusted: "Two archives of the campaign do not trust each other. The message names the missing FederationPeer.",
+  NotTrusted:
+    "Two archives of the campaign do not trust each other. The message names the missing FederationPeer or group.",
   InvalidSpec: "The spec passes the schema but is invalid; the message names the field. Change that field.",
   SeedsNotFound: "A ConfigMap of `spec.seedsRefs` does not exist, or lacks the key `seeds`. Create it.",
   NoRoom: "The Crawls of the ArchiveNode are too many or too large together. Delete those that have ended.",
-  ReleaseTooOld: "The pods of the ArchiveNode run a release without Crawls. Upgrade it.",
+  ReleaseTooOld: "The pods of the ArchiveNode run a release without Crawls, or without groups. Upgrade it.",
 } as const;
 
 const OWNER_GONE =
@@ -34,7 +35,7 @@ export const CRAWL_CONDITIONS = {
   },
   ParticipantsReady: {
     meaning:
-      "Present for a campaign: all its ArchiveNodes and invited peers take part. The others divide the work meanwhile. Does not gate Ready.",
+      "Present for a campaign: all its ArchiveNodes, invited peers and invited members take part. The others divide the work meanwhile. Does not gate Ready.",
     reasons: {
       Ready: "Nothing to do.",
       Pending: "The message names the archives that have not joined yet, or are silent. Invited peers have to accept.",

@@ -68,6 +68,8 @@ export const FEDERATION_GROUP_CONDITIONS = {
       ApprovalNeeded: "A member is not approved. Add its node id to `spec.approve`, or set `spec.approveAll`.",
       RemovalUnconfirmed:
         "The coordinator has removed a member, which keeps its access until that is confirmed. Add its node id to `spec.confirmRemovals`.",
+      HandoverOffered:
+        "A member offers to make this archive the owner of a collection. To accept it, run the command in the message.",
       SuccessorOffered:
         "A member offers to replace the lost coordinator. To accept it, run the command in the message.",
     },

@@ -31,6 +31,10 @@ export const CRAWL_CASES: Readonly<Record<string, RuleCases>> = {
     { "own limits": { ...PLACE, ...JOIN, capacity: 2, limits: { pages: 10 } } },
     { seeds: crawl(JOIN), invite: { ...PLACE, ...JOIN, invite: [ref("museum")] } },
   ),
+  "crawl-object-group-without-join": cases(
+    { owner: crawl({ group: "heritage" }) },
+    { participant: { ...PLACE, ...JOIN, group: "heritage" } },
+  ),
   "crawl-object-join-stays": {
     kind: "Crawl",
     accepts: [{ why: "another field", old: { ...PLACE, ...JOIN }, spec: { ...PLACE, ...JOIN, capacity: 1 } }],

@@ -21,6 +21,8 @@ const AdminGroupSchema = Type.Object({
   id: Type.Optional(Type.String({ maxLength: 128 })),
   coordinator: Type.Optional(NodeIdSchema),
   successors: Type.Array(NodeIdSchema),
+  /** Owners whose offer of a collection waits for this archive's acceptance. */
+  offeredBy: Type.Optional(Type.Array(NodeIdSchema)),
   space: view.space,
   members: Type.Array(
     Type.Object({

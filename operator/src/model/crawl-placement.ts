@@ -36,6 +36,8 @@ export interface Placement {
   /** The other ArchiveNodes. */
   readonly others: readonly Member[];
   readonly invited: readonly NamedPeer[];
+  /** It is invited unless it has a refusal. */
+  readonly group?: { readonly name: string; readonly refusal: CrawlRefusal | undefined };
 }
 
 export type Around = Pick<Neighbourhoods, "nodes" | "peer"> & {
@@ -55,7 +57,8 @@ export function placeCrawl(crawl: Crawl, around: Around): Placement {
   const { metadata, spec, status } = crawl;
   const named = spec.nodes ?? selectedNodes(crawl, around);
   const members = named.slice(0, MAX_NODES).map((one) => memberOf(crawl, one, around));
-  const isCampaign = status?.campaign !== undefined || members.length > 1 || (spec.invite?.length ?? 0) > 0;
+  const invites = (spec.invite?.length ?? 0) > 0 || spec.group !== undefined;
+  const isCampaign = status?.campaign !== undefined || members.length > 1 || invites;
   const kind = spec.join === undefined ? (isCampaign ? "campaign" : "crawl") : "join";
   const owner = status?.campaign === undefined ? chosenOwner(crawl, members) : storedOwner(crawl, members, around);
   const ownerName = owner?.name ?? status?.owner?.name;
@@ -67,6 +70,7 @@ export function placeCrawl(crawl: Crawl, around: Around): Placement {
     owner,
     others: members.filter(({ name }) => name !== ownerName),
     invited: [...new Set(spec.invite?.map(({ name }) => name))].map((name) => namedPeer(name, owner?.node, around)),
+    ...(spec.group !== undefined && owner?.node && { group: namedGroup(spec.group, owner.node) }),
   };
 }
 
@@ -128,6 +132,11 @@ export function namedPeer(name: string, node: ArchiveNode | undefined, around: A
   }
   const message = `ArchiveNode ${node.metadata.name} has no approved FederationPeer ${name} with a node id`;
   return refused({ reason: "NotTrusted", message });
+}
+
+function namedGroup(name: string, node: ArchiveNode): NonNullable<Placement["group"]> {
+  const isAllowed = node.spec.allowInCrawls?.groups?.includes(name) === true;
+  return { name, refusal: isAllowed ? undefined : notListed(node, "allowInCrawls.groups", name) };
 }
 
 function notListed({ metadata }: ArchiveNode, field: string, value: string): CrawlRefusal {

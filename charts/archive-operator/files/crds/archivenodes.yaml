@@ -2289,6 +2289,17 @@ spec:
                         maxLength: 253
                         pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                         description: Name of a FederationPeer.
+                    groups:
+                      type: array
+                      maxItems: 16
+                      x-kubernetes-list-type: set
+                      description: "Groups that Crawls may invite. Each approved member then sees the seeds, and adds files to the collection. Absent: None."
+                      items:
+                        type: string
+                        minLength: 1
+                        maxLength: 63
+                        pattern: ^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$
+                        description: The archive's name for a group.
                     maxBytes:
                       x-kubernetes-int-or-string: true
                       anyOf:

@@ -17,12 +17,14 @@ function describeGroup(view: GroupView, entry: GroupSetting | undefined): AdminG
   const atRisk = collections.filter(({ isAtRisk }) => isAtRisk);
   // Readers of the status need not be allowed to see restricted collections.
   const examples = atRisk.flatMap(({ collection, isRestricted }) => (isRestricted ? [] : (collection ?? [])));
+  const offers = (view.handovers ?? []).filter((one) => one.state === "offered" && one.to === view.members[0]?.nodeId);
   return {
     ...{ name, state, space, successors: [...successors] },
     ...(entry && { digest: documentDigest(entry) }),
     ...(message && { message: message.slice(0, LIMITS.messageChars) }),
     ...(id && { id }),
     ...(coordinator && { coordinator }),
+    ...(offers.length > 0 && { offeredBy: [...new Set(offers.map(({ from }) => from))] }),
     members: view.members.map(describeMember),
     collections: { total: collections.length, atRisk: atRisk.length, examples: examples.slice(0, LIMITS.examples) },
     missingApprovals: view.missingApprovals.length,

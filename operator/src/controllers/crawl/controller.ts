@@ -3,6 +3,7 @@ import type { ArchiveNode, Crawl } from "@archivestream/crds";
 import type { ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import { topicSource } from "@archivestream/kube-runtime/runtime/sources.ts";
 import type { FactChange } from "../../model/facts.ts";
+import { isAboutGroups } from "../../model/group-reports.ts";
 import { statusWriter } from "../../wiring/status-writer.ts";
 import { crawlNodeSources, inNamespaceOf, outageSources, ownSources, relatedSources } from "../../wiring/watches.ts";
 import type { ControllerContext, WiredController } from "../../wiring/wiring.ts";
@@ -39,7 +40,9 @@ export function crawlController(context: ControllerContext): WiredController {
       ...outageSources(caches, crawlsAt),
       ...relatedSources(caches, "FederationPeer", inNamespaceOf(crawlsIn)),
       topicSource(neighbourhoods.peersChanged, crawlsIn),
-      topicSource(facts.changes, (change) => (isAboutCrawls(change) ? crawlsAt(change.node) : [])),
+      topicSource(facts.changes, (change) =>
+        isAboutCrawls(change) || isAboutGroups(change) ? crawlsAt(change.node) : [],
+      ),
     ],
   };
 }

@@ -19,16 +19,24 @@ export interface Participants {
   readonly verdict: Verdict<"ParticipantsReady">;
 }
 
+/** Of `status.participants`. */
+const MAX_LISTED = 128;
+
 /** @param reported - by the archives, or earlier */
 export function participantsOf(
-  { owner, others, invited }: CrawlView,
+  { owner, others, invited, group }: CrawlView,
   reported: readonly Pick<Participant, "nodeID" | "state" | "sites">[],
 ): Participants {
   const named: readonly Named[] = [
     ...[...(owner ? [owner] : []), ...others].map((node) => ({ ...node, kind: "ArchiveNode" as const })),
     ...invited.map((peer) => ({ ...peer, kind: "FederationPeer" as const })),
   ];
-  const all = named.map(({ kind, name, nodeID, refusal, distrust, report }) => {
+  // Only the owner knows which members of its group are invited.
+  const members = reported.flatMap(({ nodeID }): readonly Named[] => {
+    if (group === undefined || nodeID === undefined || named.some((one) => one.nodeID === nodeID)) return [];
+    return [{ kind: "FederationPeer", name: group.peerNames.get(nodeID) ?? nodeID, nodeID, refusal: undefined }];
+  });
+  const all = [...named, ...members].map(({ kind, name, nodeID, refusal, distrust, report }) => {
     const { state = "Invited", sites } = reported.find((one) => nodeID !== undefined && one.nodeID === nodeID) ?? {};
     const problem = refusal ?? (state === "Active" ? undefined : distrust);
     const participant: Participant = {
@@ -42,10 +50,10 @@ export function participantsOf(
   });
   const participants = all.map(({ participant }) => participant);
   return {
-    participants,
+    participants: participants.slice(0, MAX_LISTED),
     verdict: verdictOf(
       participants,
-      all.flatMap(({ problem }) => problem ?? []),
+      [...all.map(({ problem }) => problem), group?.refusal].filter((one) => one !== undefined),
     ),
   };
 }

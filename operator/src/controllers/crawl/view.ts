@@ -4,6 +4,7 @@ import { keyText } from "@archivestream/kube-runtime/client/objects.ts";
 import type { AdminCrawl } from "@archivestream/node/contract";
 import type { CrawlRefusal, Member, Placement } from "../../model/crawl-placement.ts";
 import { type FactBoard, federationReports } from "../../model/facts.ts";
+import { groupReportsOf } from "../../model/group-reports.ts";
 import { isApproved, peersOf, type ResolvedPeer } from "../../model/resolved-peers.ts";
 
 export interface AtNode {
@@ -24,6 +25,14 @@ export interface AtNode {
 export interface CrawlView extends Pick<Placement, "kind" | "entryName" | "invited"> {
   readonly owner: AtNode | undefined;
   readonly others: readonly AtNode[];
+  readonly group?: InvitedGroup;
+}
+
+interface InvitedGroup {
+  /** Why no member is invited. */
+  readonly refusal: CrawlRefusal | undefined;
+  /** The owner's FederationPeers, by node id. */
+  readonly peerNames: ReadonlyMap<string | undefined, string>;
 }
 
 export function crawlViewOf(
@@ -53,7 +62,23 @@ export function crawlViewOf(
       distrust: pair ? (distrustOf(pair[0], pair[1], peers) ?? distrustOf(pair[1], pair[0], peers)) : undefined,
     };
   };
-  return { kind, entryName, invited: placement.invited, owner: owner && at(owner), others: others.map(at) };
+  const view = { kind, entryName, invited: placement.invited, owner: owner && at(owner), others: others.map(at) };
+  const { group } = placement;
+  if (group === undefined || owner?.node === undefined) return view;
+  const used = peersOf(owner.node, peers).filter(({ shadowedBy }) => shadowedBy === undefined);
+  const peerNames = new Map(used.map(({ nodeID, object }) => [nodeID, object.metadata.name]));
+  return { ...view, group: { refusal: group.refusal ?? groupRefusal(facts, owner.node, group.name), peerNames } };
+}
+
+function groupRefusal(facts: FactBoard, node: ArchiveNode, group: string): CrawlRefusal | undefined {
+  const [reports, { name }] = [groupReportsOf(facts, node), node.metadata];
+  if (reports === "tooOld") {
+    return { reason: "ReleaseTooOld", message: `ArchiveNode ${name} runs a release without groups; upgrade it` };
+  }
+  if (typeof reports === "string") return undefined;
+  const { state } = reports.find((one) => one.name === group) ?? {};
+  if (state === "Member" || state === "Leaving") return undefined;
+  return { reason: "NotTrusted", message: `ArchiveNode ${name} is not a member of a group ${group}` };
 }
 
 function releaseRefusal(facts: FactBoard, key: string, name: string): CrawlRefusal | undefined {

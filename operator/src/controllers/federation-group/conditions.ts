@@ -156,6 +156,12 @@ function decisionsAt({ name, report }: AtNode): readonly GroupVerdict[] {
       (first) => `offers to be the coordinator; to accept that, run: ${command(first)}`,
     ),
     ...pending(
+      "HandoverOffered",
+      others.filter(({ nodeID, isApproved }) => isApproved && report.offeredBy?.includes(nodeID) === true),
+      () =>
+        `offers to hand a collection over; see kubectl archive group ${name} show ${report.name}, and to accept it, run: kubectl archive group ${name} accept ${report.name} MIRROR`,
+    ),
+    ...pending(
       "ApprovalNeeded",
       others.filter(({ isApproved, departure }) => !isApproved && departure === undefined),
       ({ nodeID }) => `is not approved at ArchiveNode ${name}; to approve it, add ${nodeID} to spec.approve`,

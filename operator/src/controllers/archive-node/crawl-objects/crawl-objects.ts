@@ -11,7 +11,7 @@ import { type CrawlRefusal, type Member, namedPeer, type Placement } from "../..
 import type { CrawlDelivery, FactBoard } from "../../../model/facts.ts";
 import { MOUNTS } from "../resources/mounts.ts";
 import type { CrawlEntry, DeliveredCrawl } from "./delivered-crawl.ts";
-import { entryRefusal, invitedIds, ownerEntry, participationEntry, restricted } from "./entries.ts";
+import { entryRefusal, invitedGroup, invitedIds, ownerEntry, participationEntry, restricted } from "./entries.ts";
 import type { CrawlSeedLists } from "./seed-lists.ts";
 
 interface Deps {
@@ -156,5 +156,7 @@ function held(last: readonly DeliveredCrawl[], placement: Placement, isRefused: 
   if ("peer" in entry || entry.campaign === undefined) return { ...found, entry };
   const allowed = invitedIds(placement);
   const invite = (entry.campaign.invite ?? []).filter((id) => allowed.includes(id));
-  return { ...found, entry: { ...entry, campaign: { ...entry.campaign, invite } } };
+  const { group, ...campaign } = entry.campaign;
+  const kept = group !== undefined && group === invitedGroup(placement) && { group };
+  return { ...found, entry: { ...entry, campaign: { ...campaign, ...kept, invite } } };
 }

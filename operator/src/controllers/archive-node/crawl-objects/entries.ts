@@ -58,6 +58,7 @@ function campaignOf({ assign = [], lease }: Crawl["spec"], placement: Placement,
   });
   return {
     invite: invitedIds(placement),
+    ...given("group", invitedGroup(placement)),
     ...given("capacity", owner.capacity),
     ...(assigned.length > 0 && { assign: Object.fromEntries(assigned) }),
     ...(lease !== undefined && { leaseSeconds: Math.ceil(durationMs(lease) / 1_000) }),
@@ -68,6 +69,10 @@ export function invitedIds({ owner, others, invited }: Placement): string[] {
   const ofNodes = others.flatMap(({ node, refusal }) => (refusal === undefined && node?.status?.nodeID) || []);
   const ids = new Set([...ofNodes, ...invited.flatMap(({ nodeID }) => nodeID ?? [])]);
   return [...ids].filter((id) => id !== owner?.node?.status?.nodeID).sort();
+}
+
+export function invitedGroup({ group }: Placement): string | undefined {
+  return group?.refusal === undefined ? group?.name : undefined;
 }
 
 /** For an ArchiveNode that takes part in a campaign. The Crawl is the consent to its own changes. */
