@@ -6,6 +6,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { messageOf } from "../../contract/coded-error.ts";
 import { type CopyHolder, isVerifying, type VerificationProgress } from "../../contract/copy-map.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
+import { filesText } from "../../contract/files-text.ts";
 import type { Call } from "../../features/operations.ts";
 import { OperationError } from "../../operations/errors.ts";
 import { badUsage, StartError } from "../../platform/config/errors.ts";
@@ -147,7 +148,7 @@ function progressLines(): (holders: readonly CopyHolder[]) => void {
 function progressText({ state, checked, total, startsAt }: VerificationProgress): string {
   if (state === "waiting" && startsAt !== undefined) return `waiting until ${startsAt}`;
   if (total.bytes === 0) return state;
-  return `${state}, ${Math.floor((checked.bytes / total.bytes) * 20) * 5} % of ${total.files} files`;
+  return `${state}, ${Math.floor((checked.bytes / total.bytes) * 20) * 5} % of ${filesText(total.files)}`;
 }
 
 async function* partsOf(call: Call, id: string, signal: AbortSignal): AsyncGenerator<string, void> {

@@ -1,5 +1,6 @@
 /** `archive-node mirror`: the collections of peers that this archive keeps. */
 
+import { filesText } from "../../contract/files-text.ts";
 import type { MirrorStatus } from "../../contract/mirror-status.ts";
 import { shortId } from "../../contract/peer-name.ts";
 import { type MirrorFields, mirrorFieldsOf, withMirrorFields } from "../../contract/settings/mirror-fields.ts";
@@ -124,7 +125,7 @@ export const COMMANDS: Commands = {
       const lines = [
         `follows:     ${status.collection} of ${nameOf(status.peer)}`,
         `state:       ${stateOf(status)}${status.message === undefined ? "" : `: ${status.message}`}`,
-        `stored:      ${status.files} files, ${status.bytes} bytes`,
+        `stored:      ${filesText(status.files)}, ${status.bytes} bytes`,
         `copying:     ${copying === undefined ? "-" : copyingText(copying)}`,
         `holders:     ${status.holders.map(({ nodeID }) => nameOf(nodeID)).join(", ") || "-"}`,
         `managed by:  ${entry?.owner ?? "-"}`,
@@ -188,7 +189,7 @@ function copyingText({
   filesElsewhere,
 }: NonNullable<OperationResult<"mirror-show">["copying"]>): string {
   const cause = reason === undefined ? "" : ` (${reason})`;
-  return `${state}${cause}; ${missingFiles} files missing, ${filesElsewhere} kept by other holders`;
+  return `${state}${cause}; ${filesText(missingFiles)} missing, ${filesElsewhere} kept by other holders`;
 }
 
 function stateOf({ state, suspended, indexOnly }: MirrorStatus): string {

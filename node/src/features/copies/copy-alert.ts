@@ -1,5 +1,7 @@
 /** Decides when a lack of copies is reported, and when its end is. Pure. */
+
 import type { CopySummary } from "../../contract/copy-map.ts";
+import { filesText } from "../../contract/files-text.ts";
 
 export const COPY_EVENTS = ["copies-too-few", "copies-unattainable", "copies-restored"] as const;
 export type CopyEvent = (typeof COPY_EVENTS)[number];
@@ -46,11 +48,11 @@ export function isDue({ event, atMs, sinceMs, progressMs }: Trend, reported: Cop
   return atMs - progressMs >= PROBLEM_MS || atMs - sinceMs >= PROGRESS_MS;
 }
 
-export function alertText({ collection, state, minCopies, holders, files, filesAtRisk }: CopySummary): string {
+export function alertText({ collection, state, minCopies, holders, files = 0, filesAtRisk }: CopySummary): string {
   const name = `The collection ${collection}`;
   if (state === "Unattainable") return `${name} cannot reach ${minCopies} copies: known holders: ${holders}`;
   if (state === "TooFew")
-    return `${name} has too few copies: ${filesAtRisk} of ${files} files have fewer than ${minCopies}`;
+    return `${name} has too few copies: ${filesAtRisk} of ${filesText(files)} ${filesAtRisk === 1 ? "has" : "have"} fewer than ${minCopies}`;
   if (state === "NoMinimum") return `${name} no longer has a minimum number of copies`;
   const caveat = state === "Unverified" ? ", counting those of older releases, which report no verification" : "";
   return `${name} has enough copies again: at least ${minCopies} of every file${caveat}`;
