@@ -69,7 +69,7 @@ export const FEDERATION_PEER_CONDITIONS = {
       NotTrusted: "See the Trusted condition.",
       NotApproved:
         "The archive has not approved this member of a group. Add it to `spec.approve` of the FederationGroup.",
-      Leaving: "The member is handing over its copies, and then leaves the group. Wait.",
+      Leaving: "The copies of the member are being replaced, and then it leaves the group. Wait.",
       Removed:
         "The group's coordinator has removed the member. See the DecisionPending condition of the FederationGroup.",
       NotReachable: "See the Reachable condition.",

@@ -97,6 +97,11 @@ export const PROBLEM_KINDS = {
   "group-handover-offered": warning("federation", "a member offers a collection", "Accept it, or tell that member."),
   "group-space-missing": warning("federation", "a group lacks space for copies", "Offer more, or add a member."),
   "group-approval-missing": warning("federation", "a missing approval can block a repair", "Approve the member."),
+  "group-substitutes-missing": warning(
+    "federation",
+    "a collection of a lost owner has no substitute left",
+    "Adopt it, or rebuild its owner.",
+  ),
   "group-copies-too-few": error("federation", "a collection of a lost owner has too few copies", "Offer more space."),
 
   "backup-failed": error("backups", "the last backup failed", "Fix the cause, then start a backup."),

@@ -43,7 +43,7 @@ const MemberSchema = Type.Object({
   isApproved: flag("This archive has approved it"),
   awaitsApproval: flag("Nobody at this archive has decided on that yet"),
   departure: Type.Optional(
-    stateOf({ leaving: "it is handing over its copies", removed: "the coordinator has removed it; confirm that" }),
+    stateOf({ leaving: "its copies are being replaced", removed: "the coordinator has removed it; confirm that" }),
   ),
   site: optionalText("Its institution or site"),
   space: Type.Optional(count("Bytes that it offers")),
@@ -103,8 +103,13 @@ export const GroupViewSchema = Type.Object({
   members: list(MemberSchema, "This archive first"),
   collections: list(CollectionSchema, "Of all members"),
   released: list(
-    Type.Object({ owner: text("Node id"), local: text("Its name at this archive"), bytes: count("Its size here") }),
-    "Copies at this archive that the group no longer needs",
+    Type.Object({
+      owner: text("Node id"),
+      local: text("Its name at this archive"),
+      bytes: count("Its size here"),
+      isSpare: flag("This archive has verified enough other copies to delete it"),
+    }),
+    "Copies at this archive that their owners no longer need",
   ),
   missingApprovals: list(
     Type.Object({ by: text("Node id"), of: text("Node id"), collections: count("Collections that it concerns") }),

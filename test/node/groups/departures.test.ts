@@ -40,6 +40,25 @@ test("two members that keep each other's collections can leave together, and the
   }
 }, 300_000);
 
+test("a former holder of a private collection verifies the other copies itself before it deletes its own", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, holder, spare } = await MirrorArchive.startApart(stack, ["owner", "holder", "spare"]);
+  await formGroup([owner, holder, spare], { space: 2 ** 24 });
+  await offer(holder, 2 ** 28, owner);
+  await spare.place.ask("group-unapprove", { name: GROUP, member: holder.id });
+  const file = await place(owner, "papers", "Private");
+  const free = () => holder.place.ask("group-free", { name: GROUP, mirror: `papers-${owner.id.slice(0, 8)}` });
+  await untilStored(holder, file);
+  await offer(holder, 0, owner);
+  await untilGroup(holder, { released: [{ isSpare: false }] });
+  await expect(free()).rejects.toThrow("not enough other copies");
+
+  await spare.place.ask("group-approve", { name: GROUP, member: holder.id });
+  await untilGroup(holder, { released: [{ isSpare: true }] });
+  await free();
+  await untilStored(holder, file, false);
+}, 300_000);
+
 test("a released copy does not count for its own deletion, and a refusal lasts", async () => {
   await using stack = new AsyncDisposableStack();
   const { owner, holder, spare } = await MirrorArchive.startApart(stack, ["owner", "holder", "spare"]);

@@ -75,7 +75,7 @@ describe("a kept collection", { shuffle: false }, () => {
     await untilStored(holder, first, false);
   });
 
-  test("is freed only once the owner has released it", async () => {
+  test("is freed only once the owner has released it, and a person has agreed that its copy is enough", async () => {
     const free = () => spare.place.ask("group-free", { name: GROUP, mirror: local });
     await expect(free()).rejects.toThrow("not a copy that the group");
     await setCopies("1");
@@ -87,6 +87,16 @@ describe("a kept collection", { shuffle: false }, () => {
     await spare.untilShown(local, first.urls[0]);
     await spare.place.ask("group-set", { name: GROUP, show: "Hidden" });
     await spare.untilShown(local, first.urls[0], false);
+
+    await spare.place.ask("group-set", { name: GROUP, consent: { fewerCopies: true } });
+    const change = await spare.untilPending(local, { kind: "fewerCopies" });
+    await network.advance("3s");
+    await network.skipDays(31);
+    await network.advance("10s");
+    await expect(free()).rejects.toThrow("wants fewer copies");
+    expect(await spare.stores(first)).toBe(true);
+    await spare.place.ask("group-set", { name: GROUP, consent: {} });
+    await spare.consent(local, change);
     await until("the copy to be freed", () => free().then(() => true));
     await untilStored(spare, first, false);
     expect(await owner.stores(first)).toBe(true);

@@ -72,8 +72,10 @@ export function groupText(group: GroupView): string {
       const next = isOpen ? `; archive-node group accept ${name} ${local}` : "";
       return `handover of ${collection} from ${nameOf(from)} to ${nameOf(to)}: ${state}${next}`;
     }),
-    ...group.released.map(
-      ({ local, bytes }) => `no longer needed: ${local} (${size(bytes)}); archive-node group free ${name} ${local}`,
+    ...group.released.map(({ local, bytes, isSpare }) =>
+      isSpare
+        ? `no longer needed: ${local} (${size(bytes)}); archive-node group free ${name} ${local}`
+        : `released, but not confirmed to be spare: ${local} (${size(bytes)}); archive-node mirror show ${local}`,
     ),
   ];
   const head = [
@@ -87,7 +89,8 @@ export function groupText(group: GroupView): string {
 }
 
 export function leavingText({ leaving, space, handovers = [] }: GroupView): string {
-  const { collections = 0, remaining = 0, remainingBytes = 0 } = leaving ?? {};
+  if (leaving === undefined) return "leaving: counting the copies that this archive keeps";
+  const { collections, remaining, remainingBytes } = leaving;
   const rest = remaining > 0 ? `; ${size(remainingBytes)} to go` : "";
   const lack = remaining > 0 && space.missing > 0 ? `; the group lacks ${size(space.missing)}` : "";
   const own = handovers.length > 0 ? `; ${count(handovers.length, "handover", "handovers")} not completed` : "";

@@ -195,7 +195,8 @@ export const COMMANDS: Commands = {
   }),
   "group remove": archiveCommand({
     hasPreview: true,
-    description: "Removes a group from this archive at once, without handing over copies. All files stay.",
+    description:
+      "Removes a group from this archive at once, without waiting for its copies to be replaced. All files stay.",
     operands: ["NAME"],
     run: changing("group-remove", ({ name }) => `group ${name} removed`),
   }),

@@ -8,6 +8,7 @@ interface Departure {
   readonly self: string;
   readonly kept: readonly KeptCopy[];
   readonly leaving: GroupView["leaving"];
+  readonly approves: (by: string, of: string) => boolean | undefined;
   readonly handovers?: GroupView["handovers"];
 }
 
@@ -28,13 +29,13 @@ export function departureMessageOf(facts: Departure, members: Members, statesOf:
   if (held.state === "Left") {
     const left = kept.flatMap(({ local, bytes }) => (deletes && bytes > 0 ? (local ?? []) : []));
     if (left.length === 0) return undefined;
-    return `the files of ${listOf(left)} stay, because other copies can no longer be checked; to delete them, use archive-node mirror remove NAME --delete-files`;
+    return `the files of ${listOf(left)} stay, because other copies can no longer be checked, or a change waits for your consent; to delete them, use archive-node mirror remove NAME --delete-files`;
   }
   if (held.state !== "Leaving") return undefined;
   const copies = kept.filter(({ isAwaited }) => isAwaited);
   const awaited = [
     ...copies.map(
-      (copy) => `${copy.local ?? copy.collection} (${reasonsOf(copy, members, statesOf, deletes).join("; ")})`,
+      (copy) => `${copy.local ?? copy.collection} (${reasonsOf(facts, copy, members, statesOf).join("; ")})`,
     ),
     ...handovers.flatMap(({ from, local, state }) => (from === self ? `${local} (${HANDOVERS[state]})` : [])),
   ];
@@ -48,13 +49,21 @@ function listOf(items: readonly string[]): string {
   return `${items.slice(0, MOST_NAMED).join(", ")}${more}`;
 }
 
-function reasonsOf(copy: KeptCopy, members: Members, statesOf: StatesOf, deletes: boolean): readonly string[] {
+function reasonsOf(
+  { held, self, approves }: Departure,
+  copy: KeptCopy,
+  members: Members,
+  statesOf: StatesOf,
+): readonly string[] {
+  const deletes = held.setting.leave?.deleteCopies === true;
   const { owner, known } = copy;
   const states = statesOf(copy);
   const others = [...members.values()].filter((one) => !one.isSelf && one.nodeId !== owner && takesCopies(one));
   const reasons = others.flatMap((member) => {
     const state = states?.get(member.nodeId);
-    const asHolder = known.holders.includes(member.nodeId) ? delayOf(member, state, deletes) : undefined;
+    const hidesList = deletes && known.restricted && approves(member.nodeId, self) === false;
+    const delay = hidesList ? "has not approved this archive" : delayOf(member, state, deletes);
+    const asHolder = known.holders.includes(member.nodeId) ? delay : undefined;
     const reason = refusalOf(state, known.handovers !== undefined) ?? asHolder;
     return reason === undefined ? [] : `${member.name} ${reason}`;
   });

@@ -1,10 +1,11 @@
 /** The forms of groups, and how their fields are read. Pure. */
 import { parseDurationMs } from "../../contract/duration-input.ts";
 import { GROUP_CONSENTS, GROUP_LIMITS, type GroupSetting } from "../../contract/settings/groups.ts";
-import { parseBytes, sizeText } from "../../contract/size-input.ts";
+import { parseBytes } from "../../contract/size-input.ts";
 import { DAY_SECONDS } from "../../contract/time-units.ts";
 import { errorNotice, formTokenField } from "../../web/ui/elements.ts";
 import { advancedFields, notSavedNotice } from "../../web/ui/entries.ts";
+import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { selectField } from "../crawls/forms.ts";
@@ -32,10 +33,19 @@ type Choices = Pick<GroupSetting, "space" | "site" | "approveAll" | "show" | "co
 /** Followed by a node id, it names the checkbox that approves that member. */
 export const APPROVE_PREFIX = "approve.";
 
-export function sentChoices(fields: Fields): Choices | Refusal {
-  const { space: typed = "", site, show, grace } = fields;
+/** In the units of the rest of the page, and so rounded. */
+const spaceText = (bytes: number): string => (bytes < 1_000 ? `${bytes} B` : FORMATS.en.size(bytes).replace(",", ""));
+
+function spaceIn(typed: string, offered: number | undefined): number | undefined {
+  if (offered !== undefined && typed === spaceText(offered)) return offered;
   // A bare number is more likely a forgotten unit than a number of bytes.
-  const space = /^\s*[1-9]\d{0,3}\s*$/.test(typed) ? undefined : parseBytes(typed.replace(/,(?=\d\d?(?!\d))/, "."));
+  return /^\s*[1-9]\d{0,3}\s*$/.test(typed) ? undefined : parseBytes(typed.replace(/,(?=\d\d?(?!\d))/, "."));
+}
+
+/** @param offered - the present space, which stays exactly as it is unless the field was changed */
+export function sentChoices(fields: Fields, offered?: number): Choices | Refusal {
+  const { space: typed = "", site, show, grace } = fields;
+  const space = spaceIn(typed, offered);
   if (space === undefined) return { field: "badSpace" };
   const graceMs = grace ? parseDurationMs(grace) : undefined;
   if (grace && !graceMs) return { field: "badGrace" };
@@ -52,8 +62,7 @@ export function sentChoices(fields: Fields): Choices | Refusal {
 export function fieldsOf({ space, site, show, approveAll, consent }: GroupSetting, graceSeconds: number): Fields {
   const ticked = Object.entries({ ...consent, approveAll }).filter(([, isTicked]) => isTicked);
   const grace = graceSeconds % DAY_SECONDS === 0 ? `${graceSeconds / DAY_SECONDS}d` : `${graceSeconds}s`;
-  const size = sizeText(space).replace(/^[1-9]\d*$/, "$&B");
-  return { space: size, site, show, grace, ...Object.fromEntries(ticked.map(([name]) => [name, "true"])) };
+  return { space: spaceText(space), site, show, grace, ...Object.fromEntries(ticked.map(([name]) => [name, "true"])) };
 }
 
 export function form(path: string, { formToken }: FormState, hidden: Fields, content: Part, style = "fields"): Html {

@@ -286,7 +286,7 @@ export const GROUP_OPERATIONS = {
   }),
   "group-remove": operation({
     ...CHANGE,
-    summary: "Remove a group from this archive at once, without handing over copies",
+    summary: "Remove a group from this archive at once, without waiting for its copies to be replaced",
     description: "The files that it keeps for others stay.",
     input: Named,
     output: NoResult,

@@ -142,7 +142,7 @@ export const groupRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app
 
   app.post(`${GROUP_PATH}/settings`, route, ({ body: typed }, reply) =>
     onGroup(reply, typed, async (name) => {
-      const choices = sentChoices(typed);
+      const choices = sentChoices(typed, settings.get("groups", name)?.value.space);
       if (!("space" in choices)) return sendGroup(reply.code(400), name, { refusal: choices, typed });
       await perform(options, reply.request, GROUP_OPERATIONS["group-set"], { name, site: "", ...choices });
       return reply.redirect(groupPath(name), 303);

@@ -1,7 +1,7 @@
 /** What an administrator has to decide or to know about a group, for its page and for the list of problems. Pure. */
 import type { ProblemCode } from "../../contract/archive-problems.ts";
-import { isGone } from "../../contract/group-figures.ts";
-import type { GroupView } from "../../contract/group-view.ts";
+import { freeBytesOf, isGone, shareOf, takesCopies } from "../../contract/group-figures.ts";
+import type { GroupCollection, GroupView } from "../../contract/group-view.ts";
 import { shortId } from "../../contract/peer-name.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import { type Catalog, inEnglish, type Language } from "../../web/ui/language.ts";
@@ -92,12 +92,11 @@ export function tasksOf(group: GroupView, language: Language): readonly Task[] {
       ),
     ...handoverTasks(group, language),
     ...approvalTasks(group, waiting, language),
-    ...group.released.map(
-      ({ local, bytes }): Task => ({
-        ...{ key: local, subject: local, text: t.released(html`<b>${local}</b>`, bytes) },
-        actions: [["free", t.free]],
-      }),
-    ),
+    ...group.released.map(({ local, bytes, isSpare }): Task => {
+      const [task, name] = [{ key: local, subject: local }, html`<b>${local}</b>`];
+      if (isSpare) return { ...task, text: t.released(name, bytes), actions: [["free", t.free]] };
+      return { ...task, text: t.unwanted(name, bytes), hint: t.unwantedHint, actions: [] };
+    }),
   ];
 }
 
@@ -138,6 +137,13 @@ function approvalTasks(group: GroupView, waiting: readonly string[], language: L
     .toSorted((a, b) => b.actions.length - a.actions.length);
 }
 
+/** Only an owner names further ones. Its holders raise the alarm. */
+function lacksSubstitute({ members }: GroupView, collection: GroupCollection): boolean {
+  const able = members.filter((member) => takesCopies(member) && freeBytesOf(member) >= shareOf(collection));
+  const isHolder = collection.holders.some(({ nodeId }) => nodeId === members[0]?.nodeId);
+  return isHolder && !able.some(({ nodeId }) => collection.substitutes.includes(nodeId));
+}
+
 export function groupProblems(group: GroupView, language: Language): readonly StateItem[] {
   const { problems: t, states, findings } = GROUP_TEXTS[language];
   const path = groupPath(group.name);
@@ -149,11 +155,15 @@ export function groupProblems(group: GroupView, language: Language): readonly St
     return [item("group-not-joined", t.notJoined, html`${states[group.state]} ${inEnglish(group.message ?? "")}`)];
   if (group.state === "Left") return [];
   const present = new Set(group.members.flatMap((member) => (isGone(member) ? [] : member.nodeId)));
-  const orphaned = group.collections.flatMap(({ owner, ownerName, local, reportedCopies, copies, isAtRisk }) =>
-    local === undefined || present.has(owner) || reportedCopies >= copies || !isAtRisk
-      ? []
-      : item("group-copies-too-few", t.tooFew, t.orphaned(local, ownerName, reportedCopies, copies)),
-  );
+  const orphaned = group.collections.flatMap((one) => {
+    const { owner, ownerName, local, reportedCopies, copies, isAtRisk } = one;
+    if (local === undefined || present.has(owner)) return [];
+    if (reportedCopies < copies && isAtRisk)
+      return item("group-copies-too-few", t.tooFew, t.orphaned(local, ownerName, reportedCopies, copies));
+    return lacksSubstitute(group, one)
+      ? item("group-substitutes-missing", t.noSubstitute, t.unrepairable(local, ownerName))
+      : [];
+  });
   const { missing } = group.space;
   return [
     ...orphaned,

@@ -5,6 +5,10 @@ import type { en } from "./texts.en.ts";
 const { count, number, size } = FORMATS.de;
 const collections = (all: number) => count(all, "Sammlung", "Sammlungen");
 const members = (all: number) => count(all, "Mitglied", "Mitglieder");
+const copies = (some: number, wanted: number, how: string) =>
+  some > wanted
+    ? `${number(some)} ${how}, ${number(wanted)} gewünscht`
+    : `${number(some)} von ${number(wanted)} ${how}`;
 
 export const de: typeof en = {
   card: { title: "Gruppen", text: "Einmal beitreten, und die Mitglieder bewahren ihre Sammlungen füreinander auf" },
@@ -39,7 +43,7 @@ export const de: typeof en = {
     ownAtRisk: (own) => (own === 0 ? "Keine davon gehört Ihnen." : `Davon gehören Ihnen: ${number(own)}.`),
     missing: (bytes) => `Der Gruppe fehlen ${size(bytes)}. Bieten Sie mehr Platz an oder nehmen Sie ein Mitglied auf.`,
     leaving: (done, all, bytes) =>
-      `Anderswo geprüft: ${number(done)} von ${collections(all)}, die es aufbewahrt. Noch zu übergeben: ${size(bytes)}.`,
+      `Anderswo geprüft: ${number(done)} von ${collections(all)}, die es aufbewahrt. Noch zu ersetzen: ${size(bytes)}.`,
   },
   figures: {
     members: "Mitglieder",
@@ -74,6 +78,10 @@ export const de: typeof en = {
       `Das kann die Reparatur von ${count(all, "beschränkten Sammlung", "beschränkten Sammlungen").replace(/^1 /, "einer ")} verhindern.`,
     askThem: "Wenden Sie sich an dessen Verwaltung.",
     released: (name, bytes) => html`Die Gruppe braucht Ihre Kopie ${name} (${size(bytes)}) nicht mehr.`,
+    unwanted: (name, bytes) =>
+      html`Der Eigentümer braucht Ihre Kopie ${name} (${size(bytes)}) nicht mehr, aber dieses Archiv kann nicht bestätigen, dass sie entbehrlich ist.`,
+    unwantedHint:
+      "Zu wenige andere Kopien sind geprüft, oder eine Änderung wartet auf Ihre Zustimmung. Fragen Sie den Eigentümer, bevor Sie sie unter Spiegel löschen.",
     free: "Kopie löschen",
     offered: (from, name) => html`${from} bietet Ihnen an, ${name} als Eigentümer zu übernehmen.`,
     offeredHint: "Wenn Sie annehmen, entscheiden Sie über Regeln und Kopien, und Ihr Personal kann alles darin lesen.",
@@ -116,7 +124,7 @@ export const de: typeof en = {
     short: (all) => `Nichts ginge verloren, aber bei ${collections(all)} würden Kopien fehlen.`,
     lost: (all) => `${collections(all)} ${all === 1 ? "ginge" : "gingen"} verloren.`,
     missing: (bytes) => `Der Gruppe würden ${size(bytes)} fehlen.`,
-    remaining: (left, wanted) => `${number(left)} von ${number(wanted)} Kopien bleiben`,
+    remaining: (left, wanted) => copies(left, wanted, "Kopien bleiben"),
     copiedBy: (names) => html`neu kopiert von ${names}`,
     outcomes: {
       lost: "verloren",
@@ -161,9 +169,9 @@ export const de: typeof en = {
     unnamed: "Eine beschränkte Sammlung",
     divided: "auf mehrere Archive verteilt",
     of: (owner) => html`von ${owner}`,
-    verified: (some, wanted) => `${number(some)} von ${number(wanted)} geprüft`,
+    verified: (some, wanted) => copies(some, wanted, "geprüft"),
     unverified: "nicht geprüft",
-    reported: (some, wanted) => `${number(some)} von ${number(wanted)} gemeldet`,
+    reported: (some, wanted) => copies(some, wanted, "gemeldet"),
     missing: (bytes) => `${size(bytes)} fehlen`,
     evidence: "Nachweis",
     kept: {
@@ -239,7 +247,8 @@ export const de: typeof en = {
     deleteCopies: "Danach die Kopien löschen, die dieses Archiv für andere aufbewahrt hat",
     submit: "Gruppe verlassen",
     stay: "In der Gruppe bleiben",
-    removeHint: "Wenn Sie die Gruppe aus diesem Archiv entfernen, wird nichts übergeben. Alle Dateien bleiben.",
+    removeHint:
+      "Wenn Sie die Gruppe aus diesem Archiv entfernen, wird keine seiner Kopien ersetzt. Alle Dateien bleiben.",
     remove: "Gruppe entfernen",
   },
   problems: {
@@ -249,6 +258,9 @@ export const de: typeof en = {
     decision: "braucht Ihre Entscheidung",
     space: "Platz fehlt",
     approval: "Freigabe fehlt",
+    noSubstitute: "kein Ersatz",
+    unrepairable: (collection, owner) =>
+      `${owner}, der Eigentümer von ${collection}, ist verloren, und es gibt keinen Ersatz mehr. Eine weitere verlorene Kopie würde nicht ersetzt.`,
     tooFew: "zu wenige Kopien",
     orphaned: (collection, owner, some, wanted) =>
       `${owner}, der Eigentümer von ${collection}, ist verloren. Die anderen Mitglieder melden ${number(some)} von ${number(wanted)} Kopien.`,

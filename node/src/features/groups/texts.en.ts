@@ -4,6 +4,8 @@ import { type Html, html, type Part } from "../../web/ui/html.ts";
 const { count, number, size } = FORMATS.en;
 const collections = (all: number) => count(all, "collection", "collections");
 const members = (all: number) => count(all, "member", "members");
+const copies = (some: number, wanted: number, how: string) =>
+  some > wanted ? `${number(some)} ${how}, ${number(wanted)} wanted` : `${number(some)} of ${number(wanted)} ${how}`;
 
 export const en = {
   card: { title: "Groups", text: "Join once, and the members keep each other's collections" },
@@ -40,7 +42,7 @@ export const en = {
     ownAtRisk: (own: number) => (own === 0 ? "None of them is yours." : `Yours among them: ${number(own)}.`),
     missing: (bytes: number) => `The group lacks ${size(bytes)}. Offer more space, or add a member.`,
     leaving: (done: number, all: number, bytes: number) =>
-      `Verified elsewhere: ${number(done)} of the ${collections(all)} that it keeps. Still to hand over: ${size(bytes)}.`,
+      `Verified elsewhere: ${number(done)} of the ${collections(all)} that it keeps. Still to replace: ${size(bytes)}.`,
   },
   figures: {
     members: "Members",
@@ -74,6 +76,10 @@ export const en = {
       `That can block the repair of ${count(all, "restricted collection", "restricted collections")}.`,
     askThem: "Ask its administrators.",
     released: (name: Part, bytes: number) => html`The group no longer needs your copy ${name} (${size(bytes)}).`,
+    unwanted: (name: Part, bytes: number) =>
+      html`The owner no longer needs your copy ${name} (${size(bytes)}), but this archive cannot confirm that it is spare.`,
+    unwantedHint:
+      "Too few other copies are verified, or a change waits for your consent. Ask the owner before you delete it under Mirrors.",
     free: "Delete copy",
     offered: (from: Part, name: Part) => html`${from} offers ${name} to you as its new owner.`,
     offeredHint: "If you accept, you decide on its rules and copies, and your staff can read all of it.",
@@ -114,7 +120,7 @@ export const en = {
     short: (all: number) => `Nothing would be lost, but ${collections(all)} would stay short of copies.`,
     lost: (all: number) => `${collections(all)} would be lost.`,
     missing: (bytes: number) => `The group would lack ${size(bytes)}.`,
-    remaining: (left: number, wanted: number) => `${number(left)} of ${number(wanted)} copies remain`,
+    remaining: (left: number, wanted: number) => copies(left, wanted, "copies remain"),
     copiedBy: (names: Part) => html`copied again by ${names}`,
     outcomes: {
       lost: "lost",
@@ -153,9 +159,9 @@ export const en = {
     unnamed: "A restricted collection",
     divided: "divided among its holders",
     of: (owner: Part) => html`of ${owner}`,
-    verified: (some: number, wanted: number) => `${number(some)} of ${number(wanted)} verified`,
+    verified: (some: number, wanted: number) => copies(some, wanted, "verified"),
     unverified: "not verified",
-    reported: (some: number, wanted: number) => `${number(some)} of ${number(wanted)} reported`,
+    reported: (some: number, wanted: number) => copies(some, wanted, "reported"),
     missing: (bytes: number) => `${size(bytes)} missing`,
     evidence: "Evidence",
     kept: { standby: "asked", copying: "copying", full: "no space", declined: "declined", released: "released" },
@@ -224,7 +230,7 @@ export const en = {
     deleteCopies: "Then delete the copies that this archive kept for others",
     submit: "Leave group",
     stay: "Stay in the group",
-    removeHint: "Removing the group from this archive hands nothing over. All files stay.",
+    removeHint: "Removing the group from this archive replaces none of its copies. All files stay.",
     remove: "Remove group",
   },
   problems: {
@@ -234,6 +240,9 @@ export const en = {
     decision: "needs your decision",
     space: "space missing",
     approval: "approval missing",
+    noSubstitute: "no substitute",
+    unrepairable: (collection: string, owner: string) =>
+      `${owner}, the owner of ${collection}, is lost, and no substitute is left. A further lost copy would not be replaced.`,
     tooFew: "too few copies",
     orphaned: (collection: string, owner: string, some: number, wanted: number) =>
       `${owner}, the owner of ${collection}, is lost. The other members report ${number(some)} of ${number(wanted)} copies.`,

@@ -54,6 +54,17 @@ test("without the owner, substitutes that have stepped in are holders, and a hol
   ]);
 });
 
+test.for([
+  [false, {}, { substitutes: [4] }],
+  [true, {}, {}],
+  [true, {}, { substitutes: [4], states: { 4: "declined" } }],
+  [true, { 4: { space: 50 } }, { substitutes: [4] }],
+  [true, { 4: { health: "lost" } }, { substitutes: [4] }],
+] as const)("a holder without its owner warns that no substitute is left: %s", ([warns, changes, placed]) => {
+  const codes = codesOf(five({ 1: { health: "lost" }, ...changes }), [{ owner: 1, holders: [0, 2, 3], ...placed }]);
+  expect(codes.includes("group-substitutes-missing")).toBe(warns);
+});
+
 test("the claims of members cannot make the view invalid", () => {
   const most = Number.MAX_SAFE_INTEGER;
   const view = viewOf(five({ 1: { space: most, health: "lost" }, 2: { space: most }, 3: { space: most } }), [
@@ -123,7 +134,7 @@ test.for([
 test("a released copy is offered for deletion only while the collection has its copies without it", () => {
   const placed = { owner: 1, holders: [2], substitutes: [0], states: { 0: "released" } } as const;
   expect(viewOf(five(), [placed]).released).toEqual([]);
-  expect(viewOf(five(), [{ ...placed, secured: true }]).released).toMatchObject([{ local: "kept-c0" }]);
+  expect(viewOf(five(), [{ ...placed, secured: true }]).released).toMatchObject([{ local: "kept-c0", isSpare: false }]);
   expect(viewOf(five({ 1: { health: "lost" } }), [{ ...placed, copies: 1 }]).released).toEqual([]);
 });
 

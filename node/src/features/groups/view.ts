@@ -41,7 +41,8 @@ export function groupViewOf(facts: GroupFacts): GroupView {
     .map(({ nodeId }) => nodeId)
     .concat([...new Set(facts.kept.map(({ owner }) => owner))].filter((owner) => !byId.has(owner)))
     .flatMap((owner) => ownedBy(owner, byId, facts).map((one) => collectionOf(one, byId, states, facts)));
-  const departure = departureMessageOf(facts, byId, (copy) => states(copy.owner, copy.collection));
+  const approves = approvalsOf(facts);
+  const departure = departureMessageOf({ ...facts, approves }, byId, (copy) => states(copy.owner, copy.collection));
   const message = [facts.held.message, departure].filter(Boolean).join("; ") || undefined;
   const offering = members.filter(takesCopies);
   return {
@@ -52,16 +53,18 @@ export function groupViewOf(facts: GroupFacts): GroupView {
       missing: boundedSum(collections.map(({ missingBytes }) => missingBytes)),
     },
     released: facts.kept
-      .filter((copy) => isSpare(copy, byId))
-      .flatMap(({ owner, local, bytes }) => (local === undefined ? [] : { owner, local, bytes })),
-    missingApprovals: missingApprovalsOf(collections, byId, approvalsOf(facts)),
+      .filter((copy) => isUnwanted(copy, byId))
+      .flatMap(({ owner, local, bytes, isSpare = false }) =>
+        local === undefined ? [] : { owner, local, bytes, isSpare },
+      ),
+    missingApprovals: missingApprovalsOf(collections, byId, approves),
     handovers: facts.handovers,
     leaving: facts.leaving,
   };
 }
 
-/** A collection may have lost other copies since this one was released. */
-function isSpare({ owner, state, known }: KeptCopy, members: Members): boolean {
+/** By the owner's word. A collection may have lost other copies since this one was released. */
+function isUnwanted({ owner, state, known }: KeptCopy, members: Members): boolean {
   const isOwnersEnough = known.copies <= 1 && members.get(owner)?.health !== "lost";
   return state === "released" && (known.secured === true || isOwnersEnough);
 }
@@ -159,6 +162,7 @@ function collectionOf(owned: Owned, members: Members, states: States, facts: Gro
   // Without the owner, substitutes step in by themselves.
   const hasFiles = (id: string) => stateAt?.get(id) === "copying" || stateAt?.get(id) === "complete";
   const steppedIn = isOwnerGone && collection !== undefined ? standing.filter(hasFiles) : [];
+  const hasRefused = (id: string) => isOwnerGone && (stateAt?.get(id) === "full" || stateAt?.get(id) === "declined");
   const holderIds = new Set([...reported.holders.map(facts.presentId), ...steppedIn]);
   holderIds.delete(owner);
   const holders = [...holderIds].map((nodeId) => ({ nodeId, state: stateAt?.get(nodeId) }));
@@ -179,7 +183,7 @@ function collectionOf(owned: Owned, members: Members, states: States, facts: Gro
     reportedCopies: Number(!isOwnerGone) + atHolders,
     isAtRisk: (verifiedCopies ?? 0) < copies,
     missingBytes: isOwnerGone && !isDivided ? boundedSum([unplaced * bytes]) : (reported.missing_bytes ?? 0),
-    substitutes: standing.filter((nodeId) => !holderIds.has(nodeId) && nodeId !== owner),
+    substitutes: standing.filter((nodeId) => !holderIds.has(nodeId) && nodeId !== owner && !hasRefused(nodeId)),
   };
 }
 

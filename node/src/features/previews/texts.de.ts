@@ -55,7 +55,7 @@ export const de: typeof en = {
     "group-left": (name) =>
       `Dieses Archiv verlässt ${name}, sobald die Kopien, die es aufbewahrt, anderswo geprüft sind. Für eine Rückkehr braucht es eine neue Einladung.`,
     "group-abandoned": (name) =>
-      `Dieses Archiv nimmt ab sofort nicht mehr an ${name} teil. Kopien werden nicht übergeben und seine eigenen Sammlungen nicht mehr repariert.`,
+      `Dieses Archiv nimmt ab sofort nicht mehr an ${name} teil. Es wartet nicht, bis seine Kopien ersetzt sind, und seine eigenen Sammlungen werden nicht mehr repariert.`,
     "taken-from-group": (name) =>
       `Die Archive, die ${name} aufbewahren, erfahren, dass ihre Kopien nicht mehr gebraucht werden.`,
     "becomes-mirror": (name) =>

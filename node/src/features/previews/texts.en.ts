@@ -42,7 +42,7 @@ const notes: Readonly<Record<EffectNote["code"], (subject: string) => string>> =
   "group-left": (name) =>
     `This archive leaves ${name} once the copies that it keeps are verified elsewhere. It needs a new invitation to return.`,
   "group-abandoned": (name) =>
-    `This archive stops taking part in ${name} at once. Copies are not handed over, and its own collections are no longer repaired.`,
+    `This archive stops taking part in ${name} at once. It does not wait for its copies to be replaced, and its own collections are no longer repaired.`,
   "taken-from-group": (name) => `The holders of ${name} are told that their copies are no longer needed.`,
   "becomes-mirror": (name) =>
     `${name} stays here as a read-only mirror. It takes no more files, and your staff see only what the public sees.`,

@@ -24,6 +24,11 @@ test.for(["wv", "vw", "l--w", "---w"])("a file marked %s is withdrawn", (pattern
   expect(copiesOf(pattern, RULE)).toBeUndefined();
 });
 
+test("the owner's list cannot hide a file of this archive from the check before a deletion", () => {
+  const rule = { ...RULE, standings: ["ignored", "counted"], countsOwnFiles: true } as const;
+  expect([copiesOf("vw", rule)?.verified, copiesOf("-wv", rule)]).toEqual([0, undefined]);
+});
+
 test("removing the last mark restores the pattern", () => {
   expect(withMark("v", 3, "c")).toBe("v--c");
   expect(withMark("v--c", 3, "-")).toBe("v");

@@ -41,6 +41,8 @@ export interface CountingRule {
   readonly standings: readonly (Standing | undefined)[];
   /** The slot of the owner, whose withdrawals apply to everyone. */
   readonly ownerSlot: number;
+  /** The files of this archive count even if the owner lists them as withdrawn, which it need not have signed. */
+  readonly countsOwnFiles?: boolean;
   readonly minCopies: number | undefined;
 }
 
@@ -56,17 +58,18 @@ export interface PatternCopies {
 }
 
 /** A file that no holder has any more stays in the collection, with no copies, unless some holder withdrew it. */
-function belongs(pattern: string, ownerSlot: number): boolean {
+function belongs(pattern: string, { ownerSlot, countsOwnFiles = false }: CountingRule): boolean {
+  if (countsOwnFiles && isClaim(markAt(pattern, OWN_SLOT))) return true;
   if ([OWN_SLOT, ownerSlot].some((slot) => markAt(pattern, slot) === MARKS.withdrawn)) return false;
   return /[vcdx]/.test(pattern) || (pattern.includes(MARKS.gone) && !pattern.includes(MARKS.withdrawn));
 }
 
 /** @returns `undefined` if the file does not belong to the collection */
-export function copiesOf(pattern: string, { standings, ownerSlot }: CountingRule): PatternCopies | undefined {
-  if (!belongs(pattern, ownerSlot)) return undefined;
+export function copiesOf(pattern: string, rule: CountingRule): PatternCopies | undefined {
+  if (!belongs(pattern, rule)) return undefined;
   const copies = { verified: 0, claimed: 0, released: 0 };
   for (let slot = 0; slot < pattern.length; slot += 1) {
-    const standing = standings[slot] ?? "ignored";
+    const standing = rule.standings[slot] ?? "ignored";
     const mark = markAt(pattern, slot);
     if (standing === "ignored" || !isClaim(mark)) continue;
     copies.claimed += 1;

@@ -268,7 +268,7 @@ export class MappedCollection {
     for (const { holder, state } of states)
       if (holder.slot !== undefined) standings[holder.slot] = standingOf(holder.peer, state);
     const ownerSlot = this.holders.get(this.owner)?.slot ?? OWN_SLOT;
-    return { standings, ownerSlot, minCopies: this.wanted?.minCopies };
+    return { standings, ownerSlot, countsOwnFiles: among !== undefined, minCopies: this.wanted?.minCopies };
   }
 
   /** Removes the holder's list from the store. */

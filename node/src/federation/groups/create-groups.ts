@@ -38,6 +38,7 @@ export function createGroups(parts: GroupsParts) {
     presentId: membership.presentId,
     mirrors: parts.mirrors.service,
     placed: parts.mirrors.placed,
+    fetchStatus: exchange.fetchStatus,
     filesOf: parts.mirrorFiles,
     compare: parts.sync.mirrors.compare,
     copyMap: parts.copyMap.service,

@@ -16,6 +16,8 @@ export const GroupError = errorKind(
       `"${local}" is not a copy that the group "${group}" has released; see archive-node group show ${group}`,
     STILL_NEEDED: ({ local }: { local: string }) =>
       `not enough other copies of "${local}" are verified; to delete it anyway, use archive-node mirror remove --delete-files`,
+    CONSENT_PENDING: ({ local }: { local: string }) =>
+      `the owner of "${local}" has withdrawn files or wants fewer copies; decide on that first: archive-node mirror show ${local}`,
     FULL: ({ most }: { most: number }) => `a group can have at most ${most} members; remove one first`,
     NOT_JOINED: ({ group }: { group: string }) => `this archive is not a member of the group "${group}" at present`,
     JOINED: ({ group }: { group: string }) => `this archive is already in this group, under the name "${group}"`,
@@ -61,6 +63,7 @@ export const GroupError = errorKind(
     NOT_COORDINATOR: "operation-refused",
     NOT_RELEASED: "operation-refused",
     STILL_NEEDED: "operation-refused",
+    CONSENT_PENDING: "operation-refused",
     FULL: "operation-refused",
     NOT_JOINED: "operation-refused",
     JOINED: "operation-refused",

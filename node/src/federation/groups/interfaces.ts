@@ -60,7 +60,7 @@ export interface GroupEditor {
   readonly removeMember: (group: string, member: string, author: string) => Promise<void>;
   /** The coordinator hands its role over. Any other archive accepts a successor, or with its own id offers to be one. */
   readonly setCoordinator: (group: string, member: string, author: string) => Promise<void>;
-  /** Removes the entry at once, without a handover. The files that it keeps for others stay. */
+  /** Removes the entry at once, without waiting for other copies. The files that it keeps for others stay. */
   readonly remove: (group: string, author: string) => Promise<void>;
 }
 
@@ -127,6 +127,9 @@ export type FetchList = (
  */
 export type ReceiveList = (group: string, from: string, received: ReceivedList) => Promise<void>;
 
+/** Asks a member for its status now. @param id - of the group @returns `undefined` if it gives none, for whatever reason */
+export type FetchStatus = (member: string, id: string, signal: AbortSignal) => Promise<MemberStatus | undefined>;
+
 /** What the other members report. */
 export interface MemberStatuses extends Changing {
   /** The last one, also while the member is away and after a restart. Its node ids are as the member sent them. */
@@ -160,6 +163,8 @@ export interface KeptCopy {
   readonly known: OwnCollection;
   /** This archive cannot leave until it is verified elsewhere. */
   readonly isAwaited?: boolean;
+  /** It is released, and this archive has verified enough other copies to delete it. */
+  readonly isSpare?: boolean;
 }
 
 /** The holder's side. */
@@ -172,7 +177,7 @@ export interface Keeping extends Changing {
     group: string,
     member: string,
   ) => Pick<MemberStatus, "space" | "used" | "available"> & { readonly kept: readonly KeptCollection[] };
-  /** Absent unless the entry has `leave`. Nothing remains once all copies are verified elsewhere. */
+  /** Absent unless the entry has `leave`, and the copies have been counted since. Nothing remains once all copies are verified elsewhere. */
   readonly leaving: (group: string) => GroupView["leaving"];
   /** Deletes a copy in the state `released`. @throws {GroupError} unless enough other copies are verified */
   readonly free: (group: string, local: string, author: string, signal: AbortSignal) => Promise<void>;

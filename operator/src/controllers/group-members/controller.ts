@@ -121,7 +121,7 @@ async function warnOfEnded(
     const wasIn = digest !== undefined && (state === "Member" || state === "Leaving");
     if (!wasIn || now.some((group) => group.name === name)) continue;
     const kept = sizeText(members.find(({ isSelf }) => isSelf)?.used ?? 0);
-    const note = `the archive is no longer in group ${name}, and has not handed over its copies: the ${kept} that it kept for others stay, but are not updated, and the group no longer keeps its own collections. To undo this, restore the FederationGroup`;
+    const note = `the archive is no longer in group ${name}, and has not waited for its copies to be replaced: the ${kept} that it kept for others stay, but are not updated, and the group no longer keeps its own collections. To undo this, restore the FederationGroup`;
     await recordEvent(node, { type: "Warning", reason: "GroupAbandoned", action: "Reconcile", note }, signal);
   }
 }

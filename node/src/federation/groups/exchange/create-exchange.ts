@@ -4,9 +4,10 @@ import type { PresentId } from "../../../contract/present-id.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
+import { GROUP_EXCHANGE } from "../../../protocol/group-messages.ts";
 import type { Documents } from "../../documents/create-documents.ts";
 import type { PeerLinks } from "../../peers/peer-links.ts";
-import type { FetchList, GroupLists, MemberStatuses, ReceiveList } from "../interfaces.ts";
+import type { FetchList, FetchStatus, GroupLists, MemberStatuses, ReceiveList } from "../interfaces.ts";
 import { groupCalls, receivedIn } from "./group-calls.ts";
 import { GroupServer } from "./group-server.ts";
 import { HeardStatuses } from "./heard-statuses.ts";
@@ -27,6 +28,7 @@ export interface ExchangeParts {
 export interface Exchange {
   readonly lists: GroupLists;
   readonly fetchList: FetchList;
+  readonly fetchStatus: FetchStatus;
   readonly statuses: MemberStatuses;
   readonly server: GroupServer;
   /** Call it when this archive's status may have changed, as often as you like. It hears of the memberships by itself. */
@@ -83,7 +85,9 @@ export function createExchange(parts: ExchangeParts): Exchange {
     };
   };
   const fetchList: FetchList = async (peer, group, signal) => receivedIn(await calls.list(peer, group, signal));
-  return { lists, fetchList, statuses: heard, server, statusChanged: own.changed, connect };
+  const fetchStatus: FetchStatus = async (member, id, signal) =>
+    (await calls.status(member, id, GROUP_EXCHANGE.statusBytes, signal).catch(() => undefined))?.status;
+  return { lists, fetchList, fetchStatus, statuses: heard, server, statusChanged: own.changed, connect };
 }
 
 function running(name: string, start: (started: AsyncDisposableStack) => Promise<void>): Component {

@@ -1,42 +1,31 @@
 /** Deletes the copies that this archive keeps for a group: when it leaves, on request, and by consent in advance. */
 import { isDeepStrictEqual } from "node:util";
 import type { ArchiveServices } from "../../../archive/archive.ts";
+import type { PendingConsent } from "../../../contract/mirror-status.ts";
 import { GROUP_LIMITS, type GroupSetting } from "../../../contract/settings/groups.ts";
-import type { CopyMapService } from "../../copy-map/copy-map-service.ts";
 import { MirrorError } from "../../mirrors/follow/errors.ts";
 import type { Mirrors } from "../../mirrors/follow/mirrors.ts";
 import type { PlacedCopy, PlacedMirrors } from "../../mirrors/follow/placed-mirrors.ts";
 import type { HeldGroup } from "../interfaces.ts";
-import { isVerifiedElsewhere } from "./other-copies.ts";
+import { awaitsConsent, type OtherCopies } from "./other-copies.ts";
 import { type Decision, type Holding, hasFiles } from "./plan.ts";
 
 export interface UpkeepParts {
   readonly services: Pick<ArchiveServices, "mirrorStates">;
   readonly placed: PlacedMirrors;
   readonly mirrors: Pick<Mirrors, "remove" | "consent" | "pendingOf">;
-  readonly copyMap: Pick<CopyMapService, "summaries" | "verifiedAmong">;
 }
 
 const DELAY_MS = GROUP_LIMITS.deletionDays * 86_400_000;
 
 export const authorOf = ({ name }: GroupSetting): string => `group ${name}`;
 
-/** The copy map of a restricted collection is closed to a former holder, so it relies on the owner's. */
-export async function isUnneeded(
-  { copyMap }: UpkeepParts,
-  holding: Holding,
-  purpose: "delete" | "leave",
-  signal: AbortSignal,
-): Promise<boolean> {
-  return (holding.isReplaced && holding.owner.isApproved) || isVerifiedElsewhere(copyMap, holding, purpose, signal);
-}
-
 /** Does what is due for one stored copy. */
 export async function keepUp(
   parts: UpkeepParts,
   group: HeldGroup,
   decision: Decision,
-  signal: AbortSignal,
+  others: OtherCopies,
 ): Promise<void> {
   const { placed, mirrors } = parts;
   const { setting } = group;
@@ -45,14 +34,14 @@ export async function keepUp(
   const copy = placed.all.get(local);
   if (copy === undefined || holding.otherEntry !== undefined) return;
   if (await followHeir(parts, group, local)) return;
-  if (setting.leave !== undefined) return handOver(parts, group, holding, copy, signal);
+  if (setting.leave !== undefined) return handOver(parts, group, holding, copy, others);
   // Without the owner, holders free nothing.
   const mayDelete = !holding.owner.isLost && !holding.owner.isRemoved && holding.heir === undefined;
   const isDue = mayDelete && Date.now() - copy.sinceMs >= DELAY_MS && setting.consent?.fewerCopies === true;
-  if (state === "released" && isDue && (await isUnneeded(parts, holding, "delete", signal))) {
+  if (state === "released" && isDue && (await others.areConfirmed(holding, "delete"))) {
     return mirrors.remove(local, "delete", authorOf(setting));
   }
-  if (copy.role === "holder") await consentWhenDue(parts, setting, local, copy, mayDelete);
+  if (copy.role === "holder" || copy.role === "released") await consentWhenDue(parts, setting, local, copy, mayDelete);
 }
 
 /** @returns whether it has given the consent of the group's entry to a new owner */
@@ -77,16 +66,29 @@ async function handOver(
   { setting, state }: HeldGroup,
   holding: Holding,
   copy: PlacedCopy,
-  signal: AbortSignal,
+  others: OtherCopies,
 ): Promise<void> {
   const { local = "" } = holding;
   if (!hasFiles(holding) || !parts.services.mirrorStates.all.has(local)) return;
-  const deletes = setting.leave?.deleteCopies === true;
+  const wantsDeletion = setting.leave?.deleteCopies === true;
   // An earlier check may be outdated, and no member responds to an archive that has left.
-  if (copy.role === "handed-over" && !(deletes && state === "Leaving")) return;
-  if (!(await isUnneeded(parts, holding, deletes ? "delete" : "leave", signal))) return;
+  if (copy.role === "handed-over" && !(wantsDeletion && state === "Leaving")) return;
+  const deletes = wantsDeletion && (await others.areConfirmed(holding, "delete"));
+  const keepsFiles = !wantsDeletion || awaitsConsent(holding);
+  if (!deletes && !(keepsFiles && (await mayLeave(holding, others)))) return;
   if (copy.role !== "handed-over") await parts.placed.save([[local, { ...copy, role: "handed-over" }]]);
   if (deletes) await parts.mirrors.remove(local, "delete", authorOf(setting));
+}
+
+/** Nothing is deleted, so an approved owner's word will do. Other holders of a restricted collection may show no list. */
+async function mayLeave(holding: Holding, others: OtherCopies): Promise<boolean> {
+  return (holding.isSecured && holding.owner.isApproved) || others.areConfirmed(holding, "leave");
+}
+
+/** If the owner's copy were enough, one stolen key could have all others deleted. So that always takes a person. */
+function isAcceptedInAdvance(change: PendingConsent, { consent }: GroupSetting): boolean {
+  if (change.kind !== "fewerCopies") return change.kind === "deletions" && consent?.deletions === true;
+  return consent?.fewerCopies === true && Math.min(change.to.targetCopies, change.to.maxCopies) > 1;
 }
 
 /** A change has a new id whenever the owner adds to it, so nothing is deleted that has waited less than the delay. */
@@ -99,9 +101,7 @@ async function consentWhenDue(
 ): Promise<void> {
   const pending = mirrors.pendingOf(local);
   if (pending === undefined) return;
-  const accepted = pending.filter(
-    ({ kind }) => (kind === "deletions" || kind === "fewerCopies") && setting.consent?.[kind],
-  );
+  const accepted = pending.filter((change) => isAcceptedInAdvance(change, setting));
   const delayed = Object.fromEntries(accepted.map(({ id }) => [id, before[id] ?? Date.now()]));
   if (!isDeepStrictEqual(delayed, before))
     await placed.save([[local, { ...copy, ...(accepted.length > 0 && { delayed }) }]]);

@@ -10,6 +10,7 @@ import type { HeldGroup } from "../interfaces.ts";
 import { keyOf } from "./heirs.ts";
 import type { Holding } from "./plan.ts";
 import { type Request, type RequestParts, requestsOf } from "./requests.ts";
+import { HASHES_PER_QUERY, type StoredCopies } from "./stored-copies.ts";
 
 export interface HoldingParts extends RequestParts {
   readonly services: Pick<
@@ -23,10 +24,10 @@ export interface HoldingParts extends RequestParts {
 const OWNER_CHARS = 8;
 /** An owner announces the size of a collection about half a minute after its new files, and the quota follows that. */
 const SIZE_LAG_MS = 75_000;
-const HASHES_PER_QUERY = 500;
 
 export async function holdingsOf(
   parts: HoldingParts,
+  copies: StoredCopies,
   group: HeldGroup,
   signal: AbortSignal,
 ): Promise<readonly Holding[]> {
@@ -44,29 +45,35 @@ export async function holdingsOf(
       .flatMap(({ value, owner }) => (owner === "group" ? [] : [[keyIn(value.peer, value.collection), value]])),
   );
   const damaged = await damagedCollections(parts, signal);
+  const progressOf = async (request: Request, local: string, stored: number) => {
+    const { placement, before, owner, isSizeKnown } = request;
+    const hasSize = stored >= placement.bytes;
+    // Without the owner, the size is what it last announced, or what other holders happen to have.
+    const isUnproven = hasSize && (owner.isLost || !isSizeKnown);
+    const lacksSignedFiles = isUnproven && !(await copies.hasSignedFiles(local, signal));
+    const mayHavePart = before?.role === "holder" && placement.divided === true && (!hasSize || lacksSignedFiles);
+    const files = mayHavePart ? await parts.filesOf(local) : undefined;
+    return { lacksSignedFiles, hasPart: files !== undefined && hasPart(files, request) };
+  };
   const holdingOf = async (request: Request): Promise<Holding> => {
     const [existing, entry] = [states.get(request.key), entries.get(request.key)];
     const local = request.local ?? entry?.name ?? existing?.name;
-    const sizeOf = async (name: string) => (existing === undefined ? 0 : services.intake.room.bytesOf(name));
+    const sizeOf = async (name: string) => (existing === undefined ? 0 : copies.bytesOf(name));
     const stored = await sizeOf(local ?? "");
-    const files = mayLackFiles(request, stored) ? await parts.filesOf(local ?? "") : undefined;
     return {
       ...{ ...request, local, stored },
+      ...(await progressOf(request, local ?? "", stored)),
+      agreedCopies: existing?.state.copies?.targetCopies ?? 0,
       isClosed: request.isClosed || isKeptForOther(parts, local ?? "", group),
       withdrawn: await sizeOf(quarantineOf(local ?? "")),
       otherEntry: fitnessOf(existing?.state, entry, services.settings.reserved("collections").has(local ?? "")),
       isHandingOver: existing?.state.isHandingOver,
       ...roomOf(parts, local),
-      hasPart: files !== undefined && hasPart(files, request),
-      lacksNoKnownFile: stored > 0 && files?.missingFiles === 0,
       isDamaged: damaged.has(local ?? ""),
     };
   };
   return Promise.all(requests.map(holdingOf));
 }
-
-const mayLackFiles = ({ before, placement, isSizeKnown }: Request, stored: number): boolean =>
-  before?.role === "holder" && (stored < placement.bytes || !isSizeKnown);
 
 async function damagedCollections({ services }: HoldingParts, signal: AbortSignal): Promise<ReadonlySet<string>> {
   const { hashes } = services.stored.damaged;

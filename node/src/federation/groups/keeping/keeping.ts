@@ -5,17 +5,22 @@ import type { Component } from "../../../platform/lifecycle/component.ts";
 import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import { Scheduler } from "../../../platform/scheduling/scheduler.ts";
+import type { CopyMapService } from "../../copy-map/copy-map-service.ts";
 import type { Mirrors } from "../../mirrors/follow/mirrors.ts";
 import type { PlacedCopy } from "../../mirrors/follow/placed-mirrors.ts";
 import { GroupError } from "../errors.ts";
 import type { HeldGroup, Keeping, KeptCopy, Memberships } from "../interfaces.ts";
-import { authorOf, isUnneeded, keepUp, type UpkeepParts } from "./copy-upkeep.ts";
+import { authorOf, keepUp, type UpkeepParts } from "./copy-upkeep.ts";
 import { type HoldingParts, holdingsOf, mirrorName } from "./holdings.ts";
+import { awaitsConsent, type EvidenceParts, OtherCopies } from "./other-copies.ts";
 import { type Decision, type GroupPlan, planKeeping } from "./plan.ts";
 import { holdersWithoutOwner } from "./roles.ts";
 import { coarse } from "./space-plan.ts";
+import { StoredCopies, type StoredCopiesParts } from "./stored-copies.ts";
 
-export interface KeepingParts extends HoldingParts, UpkeepParts {
+export interface KeepingParts extends HoldingParts, UpkeepParts, EvidenceParts {
+  readonly records: StoredCopiesParts["records"];
+  readonly copyMap: EvidenceParts["copyMap"] & Pick<CopyMapService, "subscribe">;
   readonly services: HoldingParts["services"];
   readonly memberships: Memberships;
   readonly mirrors: UpkeepParts["mirrors"] & Pick<Mirrors, "followed" | "discard" | "declinedOf">;
@@ -28,13 +33,15 @@ export interface KeepingParts extends HoldingParts, UpkeepParts {
 interface Planned extends GroupPlan {
   readonly copies: readonly KeptCopy[];
   readonly isOpen: boolean;
+  /** The released copies for which enough others are verified. */
+  readonly spare: ReadonlySet<Decision>;
   /** The offer that it was planned for. */
   readonly space: number;
 }
 
 /** Changes within this time share a pass. */
 const PAUSE_MS = 300;
-/** While files are copied or handed over, which not every event shows. It grows while no file arrives. */
+/** While files are copied or replaced, which not every event shows. It grows while no file arrives. */
 const BUSY = { minMs: 3_000, maxMs: 60_000 } as const;
 /** For the delayed consents. */
 const IDLE_MS = 3_600_000;
@@ -42,6 +49,7 @@ const IDLE_MS = 3_600_000;
 export class GroupKeeping implements Keeping, Component {
   readonly name = "copies for groups";
   readonly #parts: KeepingParts;
+  readonly #stored: StoredCopies;
   readonly #scheduler: Scheduler;
   readonly #lock = new Semaphore();
   readonly #listeners = new Set<() => void>();
@@ -52,6 +60,7 @@ export class GroupKeeping implements Keeping, Component {
 
   constructor(parts: KeepingParts) {
     this.#parts = parts;
+    this.#stored = new StoredCopies(parts);
     const onError = (error: unknown): number => {
       parts.report(`cannot update the copies that this archive keeps for its groups: ${messageOf(error)}`);
       return BUSY.minMs;
@@ -60,10 +69,13 @@ export class GroupKeeping implements Keeping, Component {
   }
 
   async start(): Promise<void> {
-    const { memberships, statuses, mirrors, placed, services } = this.#parts;
+    const { memberships, statuses, mirrors, placed, services, copyMap } = this.#parts;
     const wake = () => this.#scheduler.runBy(Date.now() + PAUSE_MS);
     for (const source of [memberships, statuses, mirrors.followed, placed, services.mirrorStates])
       source.onChange(wake);
+    copyMap.subscribe(() => {
+      if ([...this.#plans.values()].some(({ copies }) => copies.some(({ state }) => state === "released"))) wake();
+    });
     this.#scheduler.start();
     this.#scheduler.runNow();
     this.#watching = this.#watchFiles(this.#stopped.signal);
@@ -86,7 +98,8 @@ export class GroupKeeping implements Keeping, Component {
   readonly report: Keeping["report"] = (group, member) => {
     const plan = this.#plans.get(group);
     const kept = this.all(group).map(({ owner, collection, local = "", state, bytes, known }) => {
-      const knows = [this.#parts.nodeId(), owner, ...known.holders, ...known.substitutes].includes(member);
+      const { approved = [] } = this.#parts.placed.all.get(local) ?? {};
+      const knows = [this.#parts.nodeId(), owner, ...known.holders, ...known.substitutes, ...approved].includes(member);
       // An owner that is blocked, or has taken the collection out of the group, no longer says that it is restricted.
       const { access = "Public" } = this.#parts.services.mirrorStates.all.get(local)?.rules ?? {};
       return { owner, ...((knows || (!known.restricted && access === "Public")) && { collection }), state, bytes };
@@ -99,10 +112,8 @@ export class GroupKeeping implements Keeping, Component {
   readonly leaving: Keeping["leaving"] = (group) => {
     const { memberships, services, placed } = this.#parts;
     const { leave } = memberships.get(group)?.setting ?? {};
-    if (leave === undefined) return undefined;
     const plan = this.#plans.get(group);
-    // Until a pass has seen the decision, nothing is known to be handed over.
-    if (plan?.isOpen !== false) return { collections: 1, remaining: 1, remainingBytes: plan?.used ?? 0 };
+    if (leave === undefined || plan?.isOpen !== false) return undefined;
     const remaining = plan.decisions.filter(isStillNeeded);
     const done = plan.decisions.filter(({ copy }) => copy?.role === "handed-over");
     const remainingBytes = remaining.reduce((sum, { holding }) => sum + holding.stored, 0);
@@ -125,11 +136,14 @@ export class GroupKeeping implements Keeping, Component {
   readonly checkFree: Keeping["checkFree"] = async (group, local, signal) => {
     const held = this.#parts.memberships.get(group);
     if (held === undefined) throw new GroupError("UNKNOWN", { group });
-    const { decisions } = planKeeping(held, await holdingsOf(this.#parts, held, signal), Date.now());
+    const { decisions } = planKeeping(held, await holdingsOf(this.#parts, this.#stored, held, signal), Date.now());
     const found = decisions.find(({ holding, state }) => holding.local === local && state === "released");
-    if (found === undefined) throw new GroupError("NOT_RELEASED", { group, local });
-    if (!(await isUnneeded(this.#parts, found.holding, "delete", signal)))
-      throw new GroupError("STILL_NEEDED", { local });
+    // The other members must not count on it any more.
+    const isAnnounced = this.all(group).some((copy) => copy.local === local && copy.state === "released");
+    if (found === undefined || !isAnnounced) throw new GroupError("NOT_RELEASED", { group, local });
+    if (await new OtherCopies(this.#parts, held, signal).areConfirmed(found.holding, "delete")) return;
+    const isAsked = awaitsConsent(found.holding) && (this.#parts.mirrors.pendingOf(local)?.length ?? 0) > 0;
+    throw new GroupError(isAsked ? "CONSENT_PENDING" : "STILL_NEEDED", { local });
   };
 
   async #watchFiles(signal: AbortSignal): Promise<void> {
@@ -151,12 +165,15 @@ export class GroupKeeping implements Keeping, Component {
     this.#plans = plans;
     if (!isDeepStrictEqual(essenceOf(before), essenceOf(plans))) for (const listener of this.#listeners) listener();
     for (const group of groups) {
+      const others = new OtherCopies(this.#parts, group, signal);
       for (const decision of plans.get(group.setting.name)?.decisions ?? [])
-        await keepUp(this.#parts, group, decision, signal);
+        await keepUp(this.#parts, group, decision, others);
     }
     report(undefined);
-    const isBusy = [...plans.values()].some(({ isOpen, decisions }) =>
-      decisions.some((one) => one.state === "copying" || (!isOpen && isStillNeeded(one))),
+    const isBusy = [...plans.values()].some(({ isOpen, decisions, spare }) =>
+      decisions.some(
+        (one) => one.state === "copying" || (isOpen ? mayBecomeSpare(one) && !spare.has(one) : isStillNeeded(one)),
+      ),
     );
     const quietMs = Date.now() - this.#filesChangedMs;
     return isBusy ? Math.min(BUSY.maxMs, Math.max(BUSY.minMs, quietMs / 10)) : IDLE_MS;
@@ -175,7 +192,7 @@ export class GroupKeeping implements Keeping, Component {
 
   async #plan(group: HeldGroup, signal: AbortSignal): Promise<Planned> {
     const { placed, mirrors } = this.#parts;
-    const holdings = await holdingsOf(this.#parts, group, signal);
+    const holdings = await holdingsOf(this.#parts, this.#stored, group, signal);
     const plan = planKeeping(group, holdings, Date.now());
     const chosen = new Set(placed.all.keys());
     const decisions = plan.decisions.map(({ holding, ...rest }): Decision => {
@@ -194,13 +211,19 @@ export class GroupKeeping implements Keeping, Component {
       await mirrors.discard(local, authorOf(group.setting));
     const isOpen = group.state === "Member" && group.setting.leave === undefined;
     this.#followSources(group.setting.name, decisions);
+    const others = new OtherCopies(this.#parts, group, signal);
+    const spare = new Set<Decision>();
+    for (const one of decisions)
+      if (one.state === "released" && (await others.areVerified(one.holding, "delete"))) spare.add(one);
     return {
-      ...plan,
-      decisions,
-      isOpen,
+      ...{ ...plan, decisions, isOpen, spare },
       space: group.setting.space,
       copies: decisions.flatMap((one) =>
-        keptCopyOf(one, mirrors).map((copy) => ({ ...copy, isAwaited: !isOpen && isStillNeeded(one) })),
+        keptCopyOf(one, mirrors).map((copy) => ({
+          ...copy,
+          isAwaited: !isOpen && isStillNeeded(one),
+          isSpare: spare.has(one),
+        })),
       ),
     };
   }
@@ -225,6 +248,9 @@ function isStillNeeded({ holding, copy }: Decision): boolean {
   const isUnconfirmed = copy?.role === "holder" || (copy?.role === "released" && holding.isReported);
   return isUnconfirmed && holding.stored > 0 && !holding.isDeleted && holding.otherEntry === undefined;
 }
+
+const mayBecomeSpare = ({ state, holding }: Decision): boolean =>
+  state === "released" && holding.isSecured && !awaitsConsent(holding);
 
 function keptCopyOf({ holding, copy, state }: Decision, mirrors: KeepingParts["mirrors"]): readonly KeptCopy[] {
   const { ownerId: owner, collection, local, stored: bytes, placement, self } = holding;

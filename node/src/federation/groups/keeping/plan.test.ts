@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
+import type { MemberStatus } from "../../../protocol/group-status.ts";
 import type { HeldGroup } from "../interfaces.ts";
-import { isVerifiedElsewhere } from "./other-copies.ts";
+import { type EvidenceParts, OtherCopies } from "./other-copies.ts";
 import { type Holding, planKeeping } from "./plan.ts";
 
 const GROUP: HeldGroup = {
@@ -10,9 +11,17 @@ const GROUP: HeldGroup = {
 const placement = { copies: 2, holders: ["self", "other"], substitutes: [], bytes: 100, restricted: false };
 const HOLDING: Holding = {
   ...{ key: "owner/news", ownerId: "owner", collection: "news", local: "news", self: "self", placement },
-  ...{ before: undefined, otherEntry: undefined, stored: 100, withdrawn: 0, storedAtOthers: 0 },
-  ...{ isClosed: false, isDeleted: false, isErased: false, isReported: true, isReplaced: false, isSizeKnown: true },
-  ...{ lacksRoom: false, isVolumeFull: false, hasPart: false, lacksNoKnownFile: false, isDamaged: false },
+  ...{
+    before: undefined,
+    otherEntry: undefined,
+    stored: 100,
+    withdrawn: 0,
+    storedAtOthers: 0,
+    agreedCopies: 2,
+    signedMembers: [],
+  },
+  ...{ isClosed: false, isDeleted: false, isErased: false, isReported: true, isSecured: false, isSizeKnown: true },
+  ...{ lacksRoom: false, isVolumeFull: false, hasPart: false, lacksSignedFiles: false, isDamaged: false },
   owner: { isLost: false, isApproved: true, isRemoved: false },
   fellow: () => ({ isGone: false, isApproved: false, isSource: false, state: "complete" }),
 };
@@ -22,17 +31,47 @@ test.for([
   ["with all bytes", "complete", {}],
   ["with a damaged file", "copying", { isDamaged: true }],
   ["of an empty collection", "complete", empty],
-  ["of unknown size", "copying", { ...empty, isSizeKnown: false }],
-  ["of unknown size that has the files of its sources", "complete", { ...empty, isSizeKnown: false, hasPart: true }],
+  ["that lacks signed files", "copying", { lacksSignedFiles: true }],
+  ["that has its part of the signed files", "complete", { lacksSignedFiles: true, hasPart: true }],
 ] as const)("a copy %s is %s", ([, state, changes]) => {
   expect(planKeeping(GROUP, [{ ...HOLDING, ...changes }], 0).decisions).toMatchObject([{ state }]);
 });
 
-test("the copy of an unapproved member lets an archive leave, but not delete its own", async () => {
-  type CopyMap = Parameters<typeof isVerifiedElsewhere>[0];
-  const summary = { collection: "news", fewestCopies: 3, bytes: 100 } as ReturnType<CopyMap["summaries"]>[number];
-  const copyMap: CopyMap = { summaries: () => [summary], verifiedAmong: async (_name, nodeIds) => nodeIds.length };
-  const { signal } = new AbortController();
-  expect(await isVerifiedElsewhere(copyMap, HOLDING, "leave", signal)).toBe(true);
-  expect(await isVerifiedElsewhere(copyMap, HOLDING, "delete", signal)).toBe(false);
+const KEEPING: MemberStatus = {
+  ...{ space: 0, used: 0, available: 0, approved: [] },
+  collections: [{ collection: "news", ...placement }],
+  kept: [{ owner: "owner", collection: "news", state: "complete", bytes: 100 }],
+};
+const APPROVED: Holding = { ...HOLDING, fellow: (nodeId) => ({ ...HOLDING.fellow(nodeId), isApproved: true }) };
+
+/** The owner and the other holder have verified all files. @param now - what they respond when they are asked */
+function otherCopies(now: Readonly<Record<string, MemberStatus | undefined>> = {}): OtherCopies {
+  const summary = { collection: "news", state: "Enough", isMirror: true, fewestCopies: 3, bytes: 100 } as const;
+  const parts: EvidenceParts = {
+    copyMap: { summaries: () => [summary], verifiedAmong: async (_name, nodeIds) => nodeIds.length },
+    fetchStatus: async (member) => (member in now ? now[member] : KEEPING),
+    presentId: (nodeId) => nodeId,
+  };
+  return new OtherCopies(parts, GROUP, new AbortController().signal);
+}
+
+test.for([
+  ["the other holder is not approved", { fellow: HOLDING.fellow }],
+  ["the owner wants only its own copy", { placement: { ...placement, copies: 1, holders: [] }, isSecured: true }],
+  ["the owner has withdrawn files", { withdrawn: 1 }],
+] as const)("an archive may leave, but not delete its copy, if %s", async ([, changes]) => {
+  const holding = { ...APPROVED, ...changes } as Holding;
+  expect(await otherCopies().areConfirmed(holding, "leave")).toBe(true);
+  expect(await otherCopies().areConfirmed(holding, "delete")).toBe(false);
+});
+
+test.for<[string, Record<string, MemberStatus | undefined>]>([
+  ["has just begun to leave", { other: { ...KEEPING, departure: "leaving" } }],
+  ["has just given its copy up", { other: { ...KEEPING, kept: [] } }],
+  ["does not respond", { other: undefined }],
+  ["owns it, and has just left", { owner: { ...KEEPING, departure: "left" } }],
+])("the copy of a member that %s does not count", async ([, now]) => {
+  expect(await otherCopies().areConfirmed(APPROVED, "delete")).toBe(true);
+  expect(await otherCopies(now).areVerified(APPROVED, "delete")).toBe(true);
+  expect(await otherCopies(now).areConfirmed(APPROVED, "leave")).toBe(false);
 });

@@ -11,6 +11,8 @@ export interface Holding extends Request {
   /** Bytes of its files, and of those that the owner has withdrawn. */
   readonly stored: number;
   readonly withdrawn: number;
+  /** The number of copies that is in force here. A lower one needs this archive's consent. */
+  readonly agreedCopies: number;
   /** An entry of another owner follows the collection. `unfit`: not all of its files, or this archive has adopted or deleted it. */
   readonly otherEntry: "fit" | "unfit" | undefined;
   /** This archive has signed it over, and the new owner has not taken it yet. */
@@ -19,10 +21,10 @@ export interface Holding extends Request {
   readonly lacksRoom: boolean;
   /** That will last: the volume is full, or the collection is larger than its owner says. */
   readonly isVolumeFull: boolean;
-  /** It has the files that are assigned to it, by the lists of its sources. */
+  /** It has the files of a divided collection that are assigned to it, by the lists of its sources. */
   readonly hasPart: boolean;
-  /** Its mirror has files, and knows of no further one. */
-  readonly lacksNoKnownFile: boolean;
+  /** The size proves nothing, and the mirror is not known to have all files of the owner's last record. */
+  readonly lacksSignedFiles: boolean;
   /** Some of its files are missing or damaged here. */
   readonly isDamaged: boolean;
 }
@@ -70,12 +72,14 @@ export function planKeeping(group: HeldGroup, holdings: readonly Holding[], nowM
   return { ...space, decisions };
 
   function copyOf(holding: Holding, role: Role, { quota }: Grant, next: PlacedCopy["role"]): PlacedCopy {
-    const { before, ownerId, collection, placement } = holding;
+    const { before, ownerId, collection, placement, signedMembers } = holding;
+    // A former holder reads the lists of the others before it deletes its copy.
+    const named = new Set([...placement.holders, ...placement.substitutes, ...signedMembers]);
     return {
       ...{ group: group.setting.name, collection, role: next, quota },
       owner: before?.owner ?? ownerId,
       sinceMs: before?.role === next ? before.sinceMs : nowMs,
-      approved: [...placement.holders, ...placement.substitutes].filter((nodeId) => approved.has(nodeId)).toSorted(),
+      approved: [...named].filter((nodeId) => approved.has(nodeId)).toSorted(),
       ...(placement.divided === true && { isDivided: true }),
       ...(next === "holder" && fellowsOf(holding)),
       ...(role === "stepped-in" && next === "holder" && { hasSteppedIn: true }),
@@ -139,10 +143,8 @@ function progressOf(holding: Holding, { quota }: Grant): KeptState {
   return !lacksRoom && isComplete(holding) ? "complete" : "copying";
 }
 
-function isComplete({ placement, stored, hasPart, lacksNoKnownFile, isSizeKnown, isDamaged }: Holding): boolean {
-  if (isDamaged) return false;
-  if (!isSizeKnown) return hasPart || lacksNoKnownFile;
-  return stored >= placement.bytes || (placement.divided === true && hasPart);
+function isComplete({ placement, stored, hasPart, lacksSignedFiles, isDamaged }: Holding): boolean {
+  return !isDamaged && (hasPart || (stored >= placement.bytes && !lacksSignedFiles));
 }
 
 const keeps = (role: Role): boolean => role === "holder" || role === "stepped-in";

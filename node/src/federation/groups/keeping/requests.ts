@@ -1,5 +1,6 @@
 /** Gathers what the members of a group ask this archive to keep, from their statuses and from the signed records. */
 import type { ArchiveServices } from "../../../archive/archive.ts";
+import { placedMembers } from "../../../contract/placement.ts";
 import { isStanding, type SignedHandover } from "../../../protocol/collection-handover.ts";
 import { beforeDeletion, isDeletion, needsCustody, recordRules } from "../../../protocol/collection-record.ts";
 import type { KeptCollection, MemberStatus, OwnCollection } from "../../../protocol/group-status.ts";
@@ -24,6 +25,8 @@ export interface Request extends Omit<RoleFacts, "placement" | "before"> {
   readonly ownerId: string;
   readonly collection: string;
   readonly placement: OwnCollection;
+  /** The members that the owner's last record names. They include former holders that still have files. */
+  readonly signedMembers: readonly string[];
   /** The name of the mirror, and what is stored about it. */
   readonly local: string | undefined;
   readonly before: PlacedCopy | undefined;
@@ -37,7 +40,7 @@ export interface Request extends Omit<RoleFacts, "placement" | "before"> {
   /** The owner responds, and still has the collection in the group. */
   readonly isReported: boolean;
   /** It also reports that the collection has its copies without this archive. */
-  readonly isReplaced: boolean;
+  readonly isSecured: boolean;
   /** It was handed over, and this archive has not consented to following it. */
   readonly heir?: Heir | undefined;
 }
@@ -97,6 +100,10 @@ function withHeirs(found: ReadonlyMap<string, Found>, reports: Reports, heirs: H
     return { ...request, heir, owner: { ...request.owner, isLost: false } };
   });
 }
+
+/** None once the owner is blocked, or has taken the collection out of the group. */
+const signedMembersOf = ({ holders }: OwnCollection, stored: StoredRecord | undefined): readonly string[] =>
+  holders.length === 0 ? [] : placedMembers(stored?.record.placement);
 
 /** The statuses of one group at one moment. */
 class Reports {
@@ -167,12 +174,13 @@ class Reports {
       },
       isClosed: state !== "Member" || setting.leave !== undefined,
       fellow: (nodeId: string): Fellow => this.#fellowOf(nodeId, keptBy(nodeId)),
+      signedMembers: signedMembersOf(known, stored).map(presentId),
       storedAtOthers,
       isSizeKnown: bytes > 0 || reported !== undefined,
       isDeleted,
       isErased: isDeleted && isConnected && reported === undefined,
       isReported: isConnected && reported !== undefined,
-      isReplaced: isConnected && reported?.secured === true && !holders.includes(this.#self),
+      isSecured: isConnected && reported?.secured === true && !holders.includes(this.#self),
     };
   }
 

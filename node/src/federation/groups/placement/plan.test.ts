@@ -55,11 +55,16 @@ describe("the first placement", () => {
     expect(plan(groupOf(FOUR))).toMatchObject({ ...PLACED.before, custodians: ["a", "b", "c", "d"], missingBytes: 0 });
   });
 
+  it.for([2, 3, 4])("names a substitute for each of %i copies", (copies) => {
+    const group = groupOf({ ...FOUR, e: {}, f: {}, g: {}, h: {} });
+    expect(plan(group, { copies }).substitutes).toHaveLength(copies);
+  });
+
   it("prefers existing mirrors, then approved members, then other sites", () => {
     const sites = { a: { site: "home" }, b: { site: "x" }, c: { site: "x" }, d: { site: "y", available: 200 } };
     expect(plan(groupOf(sites)).holders).toEqual(["b", "d"]);
     const result = plan(groupOf({ ...FOUR, a: { isApproved: false }, e: { available: 0 } }), { mirrors: new Set("e") });
-    expect(result).toMatchObject({ holders: ["e", "b"], substitutes: ["c", "d"] });
+    expect(result).toMatchObject({ holders: ["e", "b"], substitutes: ["c", "d", "a"] });
   });
 
   it("gives a restricted collection to members that approve the owner and each other", () => {

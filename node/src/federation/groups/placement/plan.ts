@@ -24,9 +24,6 @@ export interface Planned {
   readonly missingBytes: number;
 }
 
-/** Enough for the loss of the owner and of one holder. */
-const LEAST_SUBSTITUTES = 2;
-
 export function planPlacements(group: GroupFacts, collections: readonly CollectionFacts[]): readonly Planned[] {
   const free = new Map(Array.from(group.members, ([nodeId, { available }]) => [nodeId, available]));
   const largestFirst = collections.toSorted(
@@ -221,7 +218,8 @@ class Draft {
   /** Those that could step in come first, and are filled up. A former holder with files must stay free to delete them. */
   #substitutes(former: readonly string[]): string[] {
     const [group, collection] = [this.#group, this.#collection];
-    const count = this.#wanted === 0 ? 0 : Math.max(LEAST_SUBSTITUTES, this.#wanted);
+    // Nobody names further ones once the owner is lost, so there is one for its copy and one for each holder's.
+    const count = this.#wanted === 0 ? 0 : collection.copies;
     const holders = this.#counting();
     const share = this.#isDivided ? this.#shareOf(holders.length) : collection.bytes;
     const hasSource = (nodeId: string) =>

@@ -42,12 +42,17 @@ export async function updateState(
   if (before !== undefined && !isDeepStrictEqual(before, after)) await mirrorStates.save(name, after);
 }
 
-/** In a group, the holder's approval of a member is its consent to that custodian, and it accepts no others. */
-export function wantedTerms({ placed, presentId, nodeId }: ApplyParts, name: string, stored: StoredRecord): Terms {
+/**
+ * In a group, the holder's approval of a member is its consent to that custodian, and it accepts no others. A record without
+ * numbers of copies leaves those in force: otherwise the next one could set any, and have the copy deleted.
+ */
+export function wantedTerms(parts: ApplyParts, name: string, stored: StoredRecord): Terms {
+  const { services, placed, presentId, nodeId } = parts;
   const terms = termsOf(stored, presentId);
   const approved = placed.all.get(name)?.approved.map(presentId);
   if (approved === undefined) return terms;
-  return { ...terms, custodians: terms.custodians.filter((id) => id === nodeId() || approved.includes(id)) };
+  const custodians = terms.custodians.filter((id) => id === nodeId() || approved.includes(id));
+  return { ...terms, custodians, copies: terms.copies ?? services.mirrorStates.all.get(name)?.copies };
 }
 
 /**

@@ -21,7 +21,7 @@ const PlacedCopySchema = Type.Object({
   /** When it got this role, epoch milliseconds. */
   sinceMs: Type.Integer(),
   quota: Type.Integer({ minimum: 0 }),
-  /** The other holders and substitutes that this archive has approved. No others can be custodians here. */
+  /** The holders, substitutes and former holders that this archive has approved. No others can be custodians here. */
   approved: Type.Array(Type.String()),
   isDivided: Type.Optional(Type.Boolean()),
   /** The other substitutes that have become holders while the owner is lost. */
