@@ -465,12 +465,12 @@ function mayHold(caller: Caller, collection: CollectionConfig, presentId: Presen
 function mayHoldAll(caller: Caller, collection: CollectionConfig, presentId: PresentId): boolean {
   if (isCustodian(caller, collection, presentId)) return true;
   if (caller.kind === "peer" && caller.policyCopy === "public" && collection.access !== "Public") return false;
-  const isAdmitted = mayRead(caller, collection) || isFellowHolder(caller, collection, presentId);
+  const isAdmitted = mayRead(caller, collection) || isListedHolder(caller, collection, presentId);
   return isAdmitted && maySeeWholeFiles(caller, collection);
 }
 
 /** The owner of a collection for trusted peers lists those of them that hold it. They may copy from each other. */
-function isFellowHolder(caller: Caller, { access, mirror }: CollectionConfig, presentId: PresentId): boolean {
+function isListedHolder(caller: Caller, { access, mirror }: CollectionConfig, presentId: PresentId): boolean {
   const isTrusted = isTrustedIn(caller, mirror, presentId);
   return access === "Federation" && isTrusted && isAmong(caller, mirror?.holders, presentId);
 }

@@ -3,7 +3,7 @@
  * the services below it hide what exclusions, embargoes and withdrawals hide. Routes and operations get only this.
  */
 
-import { withoutFullText } from "../contract/indexing.ts";
+import { withoutFullText } from "../contract/collection-costs.ts";
 import { ALL_ARCHIVES } from "../contract/replay-path.ts";
 import { type AccessPolicy, audienceOf, holdersFor } from "./access.ts";
 import type { CaptureServices, FederatedRequest, FederatedResponse, FederatedSearchService } from "./archive.ts";

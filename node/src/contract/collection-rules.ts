@@ -1,8 +1,8 @@
 /** Who may read a collection and what of it, and how two such settings are compared and combined. Pure. */
 import Type, { type Static } from "typebox";
 import Value from "typebox/value";
+import { type CollectionCosts, costsOf } from "./collection-costs.ts";
 import { type Custody, custodyOf, isAsNarrow, narrowerCustody, readableCustody } from "./custody.ts";
-import { type IndexingSetting, indexingOf } from "./indexing.ts";
 import { type PresentId, sameId } from "./present-id.ts";
 import {
   EVERY_ADDRESS,
@@ -59,7 +59,7 @@ export const CollectionRulesSchema = Type.Object({
 });
 export type CollectionRules = Static<typeof CollectionRulesSchema>;
 
-type StoredCollection = CollectionRules & Custody & IndexingSetting;
+type StoredCollection = CollectionRules & Custody & CollectionCosts;
 
 /** Shows no capture to anyone, in every release. */
 export const CLOSED_RULES: CollectionRules = { access: "Private", embargoSeconds: 365_000 * 86_400, exclude: [] };
@@ -132,7 +132,7 @@ export function tightened(
   const isStrict = areAsStrict(own, required);
   if (isStrict && isAsNarrow(own, required, presentId)) return undefined;
   const rules = isStrict ? rulesOf(own) : stricterRules(own, required);
-  return { ...rules, ...narrowerCustody(own, required, presentId), ...indexingOf(own) };
+  return { ...rules, ...narrowerCustody(own, required, presentId), ...costsOf(own) };
 }
 
 /** Whether access level `ours` admits readers that `theirs` does not. */
@@ -172,15 +172,15 @@ export function releasedRules<C extends CollectionRules>(collection: C): Omit<C,
 export function storedRules(rules: StoredCollection): StoredCollection & { readonly exactRules?: CollectionRules } {
   const exactRules = rulesOf(rules);
   const stored = exactRules.visibilityRules === undefined ? exactRules : { ...releasedRules(exactRules), exactRules };
-  return { ...stored, ...custodyOf(rules), ...indexingOf(rules) };
+  return { ...stored, ...custodyOf(rules), ...costsOf(rules) };
 }
 
 /** Reads what `storedRules` returned. If this version cannot read the exact rules, the outer members apply. */
 export function fromStoredRules(stored: unknown): StoredCollection | undefined {
   if (!Value.Check(CollectionRulesSchema, stored)) return undefined;
   const exact = "exactRules" in stored ? stored.exactRules : undefined;
-  const others = stored as Custody & IndexingSetting;
-  return { ...rulesOf(fitsLimits(exact) ? exact : stored), ...readableCustody(others), ...indexingOf(others) };
+  const others = stored as Custody & CollectionCosts;
+  return { ...rulesOf(fitsLimits(exact) ? exact : stored), ...readableCustody(others), ...costsOf(others) };
 }
 
 function fitsLimits(rules: unknown): rules is CollectionRules {

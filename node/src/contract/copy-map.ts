@@ -4,7 +4,7 @@
  */
 import Type, { type Static } from "typebox";
 import { SHORTAGES } from "./federation-reports.ts";
-import { count, flag, list, optionalText, text, type ValueOf } from "./schema-fields.ts";
+import { count, flag, list, optionalText, stateOf, text, type ValueOf } from "./schema-fields.ts";
 
 /** A copy counts for this long after its holder has verified it: the scrub period, and time to finish a pass. */
 export const VERIFICATION_VALID_DAYS = 45;
@@ -22,11 +22,6 @@ export type CopyState = keyof typeof COPY_STATES;
 const time = (description: string) => optionalText(`${description}, RFC 3339`);
 const FILE_COUNT = { files: count("Number of files"), bytes: count("Their size") };
 const fileCount = (description: string) => Type.Object(FILE_COUNT, { description });
-
-function stateOf<State extends string>(meanings: Readonly<Record<State, string>>) {
-  const description = Object.entries<string>(meanings).map(([state, meaning]) => `\`${state}\`: ${meaning}`);
-  return Type.Unsafe<State>({ type: "string", enum: Object.keys(meanings), description: description.join(". ") });
-}
 
 /** Also for status documents and metrics. It has no times, so it is constant while nothing changes. */
 export const CopySummarySchema = Type.Object({

@@ -1,11 +1,6 @@
 /** A group as pages, commands, the API and the operator see it. What other members report is their claim. */
 import Type from "typebox";
-import { count, flag, list, optionalText, text, type ValueOf } from "./schema-fields.ts";
-
-function stateOf<State extends string>(meanings: Readonly<Record<State, string>>) {
-  const description = Object.entries<string>(meanings).map(([state, meaning]) => `\`${state}\`: ${meaning}`);
-  return Type.Enum(Object.keys(meanings) as State[], { description: description.join(". ") });
-}
+import { count, flag, list, optionalText, stateOf, text, type ValueOf } from "./schema-fields.ts";
 
 export const KeptStateSchema = stateOf({
   standby: "it is a substitute, and follows only the rules",

@@ -16,3 +16,9 @@ export const text = (description: string) => Type.String({ description });
 export const optionalText = (description: string) => Type.Optional(text(description));
 export const flag = (description: string) => Type.Boolean({ description });
 export const list = <Item extends TSchema>(items: Item, description: string) => Type.Array(items, { description });
+
+/** One of several states, described by their meanings. */
+export function stateOf<State extends string>(meanings: Readonly<Record<State, string>>) {
+  const description = Object.entries<string>(meanings).map(([state, meaning]) => `\`${state}\`: ${meaning}`);
+  return Type.Enum(Object.keys(meanings) as State[], { type: "string", description: description.join(". ") });
+}

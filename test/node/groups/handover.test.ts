@@ -61,7 +61,7 @@ test("a collection goes to another member with its restrictions, and back", asyn
     "is offered to this archive",
   );
 
-  const form = { name: GROUP, offered: "news", heir: second.id };
+  const form = { name: GROUP, offered: "news", newOwner: second.id };
   const user = await first.user();
   expect(await user.send(`/_group?name=${GROUP}`, "/_group/hand-over/review", form)).toBe(200);
   expect(await user.send(`/_group?name=${GROUP}`, "/_group/hand-over", form)).toBe(303);

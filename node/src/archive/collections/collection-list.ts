@@ -3,6 +3,7 @@
 import { hash } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import { canonicalJson } from "../../contract/canonical-json.ts";
+import { type CollectionCosts, costsOf } from "../../contract/collection-costs.ts";
 import {
   CLOSED_RULES,
   type CollectionRules,
@@ -21,7 +22,6 @@ import {
   NO_DESCRIPTION,
 } from "../../contract/collection-settings.ts";
 import { type Custody, custodyOf } from "../../contract/custody.ts";
-import { type IndexingSetting, indexingOf } from "../../contract/indexing.ts";
 import { membersOf } from "../../contract/settings/accept-entries.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { COLLECTIONS, DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
@@ -255,7 +255,7 @@ export class CollectionList {
     if (declared === undefined || overridden === undefined) return undefined;
     const rules = tightened(overridden, this.asWritten(declared), this.#edits.presentId);
     // Rules that exceed the limits together become a closed collection, which is stored once.
-    const stored = { ...rulesOf(overridden), ...custodyOf(overridden), ...indexingOf(overridden) };
+    const stored = { ...rulesOf(overridden), ...custodyOf(overridden), ...costsOf(overridden) };
     return isDeepStrictEqual(rules, stored) ? undefined : rules;
   }
 
@@ -304,14 +304,14 @@ export class CollectionList {
    */
   async save(
     name: string,
-    rules: CollectionRules & Parameters<typeof indexingOf>[0],
+    rules: CollectionRules & Parameters<typeof costsOf>[0],
     author: string,
     custody?: Custody,
   ): Promise<void> {
     const current = this.#settings.get("collections", name)?.value;
     const kept = {
       ...custodyOf(custody ?? (current ? this.namedCustody(current) : {})),
-      ...indexingOf({ ...current, ...rules }),
+      ...costsOf({ ...current, ...rules }),
     };
     await this.#settings.save("collections", { name, ...rulesOf(rules), ...kept }, author);
   }
@@ -325,7 +325,7 @@ export class CollectionList {
 function trashedEntry(name: string, value: unknown): TrashedCollection | undefined {
   const trashed = trashedIn(value);
   if (trashed === undefined) return undefined;
-  const before: CollectionRules & Custody & IndexingSetting = fromStoredRules(trashed.stored) ?? CLOSED_RULES;
-  const closed = { name, ...stricterRules(before, CLOSED_RULES), ...custodyOf(before), ...indexingOf(before) };
+  const before: CollectionRules & Custody & CollectionCosts = fromStoredRules(trashed.stored) ?? CLOSED_RULES;
+  const closed = { name, ...stricterRules(before, CLOSED_RULES), ...custodyOf(before), ...costsOf(before) };
   return { name, deletedAt: trashed.deletedAt, former: { ...before, name }, closed };
 }

@@ -1,9 +1,9 @@
 /** `archive-node collection`: creates collections, sets who may keep them, and restores them from their mirrors. */
 
 import { setTimeout as delay } from "node:timers/promises";
+import type { CollectionCosts } from "../../contract/collection-costs.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { parseHash } from "../../contract/hash-input.ts";
-import type { IndexingSetting } from "../../contract/indexing.ts";
 import type { Recoverable, RestoreStatus } from "../../contract/restore-status.ts";
 import { COPY_FIELDS, type CustodyFields } from "../../contract/settings/custody-fields.ts";
 import { parseQuota, sizeText } from "../../contract/size-input.ts";
@@ -334,7 +334,7 @@ function quotaIn(typed: string | undefined): { readonly quota?: number | "none" 
   return { quota };
 }
 
-function indexingIn(typed: string | undefined): IndexingSetting {
+function indexingIn(typed: string | undefined): CollectionCosts {
   return typed === undefined ? {} : { fullText: typed !== "false" };
 }
 

@@ -2,6 +2,7 @@
 
 import Type, { type Static } from "typebox";
 import Value from "typebox/value";
+import { CollectionCostsSchema, costsOf } from "../collection-costs.ts";
 import {
   type CollectionRules,
   CollectionRulesSchema,
@@ -14,7 +15,6 @@ import {
 } from "../collection-rules.ts";
 import { type Custody, CustodySchema, custodyOf, narrowerCustody, readableCustody } from "../custody.ts";
 import { exclusionProblem } from "../exclusions.ts";
-import { IndexingSchema, indexingOf } from "../indexing.ts";
 import type { Placement } from "../placement.ts";
 import { withLayer } from "../rule-layers.ts";
 import { correctedAddress, type TypingMistake, typingMistake } from "../typed-address.ts";
@@ -45,7 +45,7 @@ export const CollectionConfigSchema = Type.Object({
   name: Type.String({ ...NAME, description: "Name of the collection, as it appears in paths." }),
   ...CollectionRulesSchema.properties,
   ...CustodySchema.properties,
-  ...IndexingSchema.properties,
+  ...CollectionCostsSchema.properties,
   aliases: Type.Optional(
     Type.Array(Type.String(ALIAS), {
       maxItems: MAX_ALIASES,
@@ -138,7 +138,7 @@ export const COLLECTIONS: EntryKind<CollectionConfig> = {
 
 function withDeclaredRules({ name, mirror, ...own }: CollectionConfig, declared: CollectionConfig): CollectionConfig {
   const { rules, layers } = withLayer({ rules: own, layers: mirror?.layers }, { ...declared, networks: [] });
-  const entry = { name, ...rules, ...indexingOf(declared) };
+  const entry = { name, ...rules, ...costsOf(declared) };
   if (mirror === undefined) return entry;
   const { layers: _layers, ...origin } = mirror;
   return { ...entry, mirror: { ...origin, ...(layers && { layers }) } };
@@ -202,7 +202,7 @@ function withCustodyOf(valid: CollectionConfig | undefined, written: Members): C
     ...(shortTimestamps && { shortTimestamps }),
     ...(description && { description }),
   };
-  return { ...rules, ...shown, ...custody, ...indexingOf(valid ?? written), ...(mirror && { mirror }) };
+  return { ...rules, ...shown, ...custody, ...costsOf(valid ?? written), ...(mirror && { mirror }) };
 }
 
 const isUsable = (exclusion: string): boolean => exclusionProblem(exclusion) === undefined;

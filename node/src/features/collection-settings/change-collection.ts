@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { requireRole } from "../../archive/access.ts";
 import type { NameConflict } from "../../archive/collections/new-collection.ts";
+import { type CollectionCosts, costsOf } from "../../contract/collection-costs.ts";
 import { type CollectionRules, rulesOf } from "../../contract/collection-rules.ts";
 import {
   type CollectionDescription,
@@ -10,7 +11,6 @@ import {
   collectionProblem,
 } from "../../contract/collection-settings.ts";
 import { type Custody, MAX_HOLDERS } from "../../contract/custody.ts";
-import { type IndexingSetting, indexingOf } from "../../contract/indexing.ts";
 import {
   COPY_FIELDS,
   type CustodyFields,
@@ -31,7 +31,7 @@ export type CollectionNeeds = Pick<
   FeatureOptions,
   "access" | "changes" | "collectionList" | "federation" | "isTrusted" | "nameConflictOf" | "settings"
 >;
-type Rules = CollectionRules & IndexingSetting;
+type Rules = CollectionRules & CollectionCosts;
 
 export const OPEN: CollectionRules = { access: "Public", embargoSeconds: 0, exclude: [] };
 
@@ -156,11 +156,11 @@ async function errorOf({ kind, value }: CollectionProblem, { exclude }: Rules): 
 
 function rulesAfter(before: Rules, change: CollectionChange): Rules {
   const fullText = change.fullText ?? before.fullText ?? true;
-  return { ...rulesOf({ ...before, ...change }), ...indexingOf({ quota: change.quota ?? before.quota }), fullText };
+  return { ...rulesOf({ ...before, ...change }), ...costsOf({ quota: change.quota ?? before.quota }), fullText };
 }
 
 function storedOf(rules: Rules): Rules {
-  return { ...rulesOf(rules), ...indexingOf(rules) };
+  return { ...rulesOf(rules), ...costsOf(rules) };
 }
 
 /**

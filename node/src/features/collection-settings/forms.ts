@@ -1,9 +1,9 @@
 /** The fields of the collection settings form, and which of them a user has changed. Pure. */
 
 import { hash } from "node:crypto";
+import { type CollectionCosts, costsOf } from "../../contract/collection-costs.ts";
 import type { CollectionRules } from "../../contract/collection-rules.ts";
 import type { CollectionDescription } from "../../contract/collection-settings.ts";
-import { type IndexingSetting, indexingOf } from "../../contract/indexing.ts";
 import { parseQuota, sizeText } from "../../contract/size-input.ts";
 import { DAY_SECONDS } from "../../contract/time-units.ts";
 
@@ -31,7 +31,7 @@ export const QUOTA_PATTERN = " *([0-9]{1,15}([.][0-9]{1,9})? ?([kKmMgGtTpP][iI]?
 
 export interface CollectionSettings {
   readonly description: CollectionDescription;
-  readonly rules: CollectionRules & IndexingSetting;
+  readonly rules: CollectionRules & CollectionCosts;
 }
 
 export function fieldsOf({ description, rules }: CollectionSettings): Readonly<Record<Name, string>> {
@@ -105,8 +105,8 @@ function featuredOf(typed: string | undefined, current: CollectionDescription): 
   return (typed === undefined ? current.isFeatured === true : typed !== "") ? { isFeatured: true } : {};
 }
 
-function quotaOf(typed: string | undefined, current: IndexingSetting): IndexingSetting {
-  return indexingOf({ quota: typed === undefined ? current.quota : parseQuota(typed) });
+function quotaOf(typed: string | undefined, current: CollectionCosts): CollectionCosts {
+  return costsOf({ quota: typed === undefined ? current.quota : parseQuota(typed) });
 }
 
 function isOn(typed: string | undefined, current = true): boolean {

@@ -1,10 +1,10 @@
 /** Creates a collection, and edits its description, image and access settings. Pure. */
 
 import type { Explanation } from "../../archive/catalog/access.ts";
+import type { CollectionCosts } from "../../contract/collection-costs.ts";
 import type { CollectionRules } from "../../contract/collection-rules.ts";
 import type { CollectionDescription } from "../../contract/collection-settings.ts";
 import { MAX_DATE_CHARS, writtenDate } from "../../contract/date-input.ts";
-import type { IndexingSetting } from "../../contract/indexing.ts";
 import { IMAGE_LIMITS, IMAGE_TYPES } from "../../contract/raster-image.ts";
 import { errorNotice, formTokenField, successNotice } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
@@ -30,7 +30,7 @@ export interface CollectionSettingsPage {
   readonly isNew: boolean;
   readonly description: CollectionDescription;
   readonly imageHash: string | undefined;
-  readonly rules: CollectionRules & IndexingSetting;
+  readonly rules: CollectionRules & CollectionCosts;
   /** Where the access settings are managed; absent: on this page. */
   readonly owner: CollectionOwner | undefined;
   /** Whether the user may change the access settings. */
@@ -223,7 +223,7 @@ function readOnlyRules({ name, rules, owner }: CollectionSettingsPage, language:
 
 function yamlOf(
   name: string,
-  { access, embargoSeconds, exclude, visibilityRules, networks, fullText, quota }: CollectionRules & IndexingSetting,
+  { access, embargoSeconds, exclude, visibilityRules, networks, fullText, quota }: CollectionRules & CollectionCosts,
   { kind }: CollectionOwner,
 ): string {
   const isKubernetes = kind === "kubernetes";

@@ -169,17 +169,17 @@ function placeForm(page: GroupPage, language: Language): Html | undefined {
   return html`${form(`${GROUP_PATH}/place`, page, { name: group.name }, inputs, "inline-fields")}<p class="hint">${t.placeHint}</p>`;
 }
 
-const heirsAmong = (members: GroupView["members"]) =>
+const possibleOwners = (members: GroupView["members"]) =>
   members.filter((member) => !member.isSelf && member.isApproved && takesCopies(member));
 
 function handOverForm(page: GroupPage, own: GroupView["collections"], language: Language): Html | undefined {
   const t = GROUP_TEXTS[language].collections;
   const { name, state, members } = page.group;
   const names = own.flatMap(({ local }) => (local === undefined ? [] : [[local, local] as const]));
-  const heirs = heirsAmong(members).map((heir) => [heir.nodeId, heir.name] as const);
-  if (state !== "Member" || names.length === 0 || heirs.length === 0) return undefined;
+  const newOwners = possibleOwners(members).map((newOwner) => [newOwner.nodeId, newOwner.name] as const);
+  if (state !== "Member" || names.length === 0 || newOwners.length === 0) return undefined;
   const inputs = html`<div>${selectField({ name: "offered", label: t.collection }, names, {})}</div>
-<div>${selectField({ name: "heir", label: t.newOwner }, heirs, {})}</div><button class="minor">${t.handOver}</button>`;
+<div>${selectField({ name: "newOwner", label: t.newOwner }, newOwners, {})}</div><button class="minor">${t.handOver}</button>`;
   return html`<details class="group-more"><summary>${t.handOverHeading}</summary>${form(`${GROUP_PATH}/hand-over${REVIEW}`, page, { name }, inputs, "inline-fields")}</details>`;
 }
 
@@ -215,10 +215,10 @@ function settingsSection(page: GroupPage, language: Language): Html {
   const fields = typed ?? fieldsOf(settings, graceSeconds);
   const grace = members[0]?.isCoordinator === true ? graceInput(fields, language) : undefined;
   const inputs = html`${spaceInput(fields, language)}${choiceInputs(fields, language, grace)}<button>${t.save}</button>`;
-  const heirs = heirsAmong(members);
+  const newOwners = possibleOwners(members);
   const choices = [
     ...Object.entries(leave.choices),
-    ...heirs.map((heir) => [heir.nodeId, leave.handOver(heir.name)] as const),
+    ...newOwners.map((newOwner) => [newOwner.nodeId, leave.handOver(newOwner.name)] as const),
   ];
   const leaving = html`<p class="hint">${leave.hint}</p>${selectField({ name: "collections", label: leave.collections }, choices, {})}
 ${checkbox("deleteCopies", leave.deleteCopies, false)}<button class="minor danger">${leave.submit}</button>`;

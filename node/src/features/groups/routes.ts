@@ -234,7 +234,11 @@ function inputOf(action: GroupAction, name: string, key: string): Record<string,
   return action === "free" || action === "accept" ? { name, mirror: key } : { name, member: key };
 }
 
-const offerOf = ({ name = "", offered: collection = "", heir: member = "" }: Fields) => ({ name, collection, member });
+const offerOf = ({ name = "", offered: collection = "", newOwner: member = "" }: Fields) => ({
+  name,
+  collection,
+  member,
+});
 
 /** @param fields - `collections` is a choice, or the node id of the new owner */
 function departureOf({ name = "", collections = "Keep", deleteCopies }: Fields) {

@@ -33,10 +33,10 @@ export async function keepUp(
   const { local = "" } = holding;
   const copy = placed.all.get(local);
   if (copy === undefined || holding.otherEntry !== undefined) return;
-  if (await followHeir(parts, group, local)) return;
-  if (setting.leave !== undefined) return handOver(parts, group, holding, copy, others);
+  if (await consentToNewOwner(parts, group, local)) return;
+  if (setting.leave !== undefined) return giveUpCopy(parts, group, holding, copy, others);
   // Without the owner, holders free nothing.
-  const mayDelete = !holding.owner.isLost && !holding.owner.isRemoved && holding.heir === undefined;
+  const mayDelete = !holding.owner.isLost && !holding.owner.isRemoved && holding.newOwner === undefined;
   const isDue = mayDelete && Date.now() - copy.sinceMs >= DELAY_MS && setting.consent?.fewerCopies === true;
   if (state === "released" && isDue && (await others.areConfirmed(holding, "delete"))) {
     return mirrors.remove(local, "delete", authorOf(setting));
@@ -45,7 +45,11 @@ export async function keepUp(
 }
 
 /** @returns whether it has given the consent of the group's entry to a new owner */
-async function followHeir({ mirrors }: UpkeepParts, { setting, members }: HeldGroup, local: string): Promise<boolean> {
+async function consentToNewOwner(
+  { mirrors }: UpkeepParts,
+  { setting, members }: HeldGroup,
+  local: string,
+): Promise<boolean> {
   const change = mirrors.pendingOf(local)?.find((one) => one.kind === "handover");
   const isAccepted = members.some(
     ({ nodeId, isApproved, isRemoved }) => nodeId === change?.peer && isApproved && !isRemoved,
@@ -61,7 +65,7 @@ async function followHeir({ mirrors }: UpkeepParts, { setting, members }: HeldGr
   }
 }
 
-async function handOver(
+async function giveUpCopy(
   parts: UpkeepParts,
   { setting, state }: HeldGroup,
   holding: Holding,
@@ -72,11 +76,11 @@ async function handOver(
   if (!hasFiles(holding) || !parts.services.mirrorStates.all.has(local)) return;
   const wantsDeletion = setting.leave?.deleteCopies === true;
   // An earlier check may be outdated, and no member responds to an archive that has left.
-  if (copy.role === "handed-over" && !(wantsDeletion && state === "Leaving")) return;
+  if (copy.role === "replaced" && !(wantsDeletion && state === "Leaving")) return;
   const deletes = wantsDeletion && (await others.areConfirmed(holding, "delete"));
   const keepsFiles = !wantsDeletion || awaitsConsent(holding);
   if (!deletes && !(keepsFiles && (await mayLeave(holding, others)))) return;
-  if (copy.role !== "handed-over") await parts.placed.save([[local, { ...copy, role: "handed-over" }]]);
+  if (copy.role !== "replaced") await parts.placed.save([[local, { ...copy, role: "replaced" }]]);
   if (deletes) await parts.mirrors.remove(local, "delete", authorOf(setting));
 }
 

@@ -7,7 +7,7 @@ import { freeName } from "../../mirrors/follow/binding.ts";
 import type { Mirrors } from "../../mirrors/follow/mirrors.ts";
 import type { MirrorFiles } from "../../sync/mirrors/mirror-source.ts";
 import type { HeldGroup } from "../interfaces.ts";
-import { keyOf } from "./heirs.ts";
+import { keyOf } from "./new-owners.ts";
 import type { Holding } from "./plan.ts";
 import { type Request, type RequestParts, requestsOf } from "./requests.ts";
 import { HASHES_PER_QUERY, type StoredCopies } from "./stored-copies.ts";
@@ -91,11 +91,11 @@ function hasPart({ state, missingFiles, sources }: MirrorFiles, { owner }: Reque
   return state === "Synced" || (owner.isLost && isCompared && missingFiles === 0);
 }
 
-function roomOf({ mirrors }: HoldingParts, local = ""): Pick<Holding, "lacksRoom" | "isVolumeFull"> {
+function roomOf({ mirrors }: HoldingParts, local = ""): Pick<Holding, "lacksRoom" | "isShortageLasting"> {
   const shortage = mirrors.followed.get(local)?.shortage;
-  if (shortage === undefined) return { lacksRoom: false, isVolumeFull: false };
+  if (shortage === undefined) return { lacksRoom: false, isShortageLasting: false };
   const isLasting = shortage.reason === "disk-reserve" || Date.now() - shortage.sinceMs > SIZE_LAG_MS;
-  return { lacksRoom: true, isVolumeFull: isLasting };
+  return { lacksRoom: true, isShortageLasting: isLasting };
 }
 
 /** The owner has moved the collection to this group, and the other one has not released it yet. */

@@ -115,7 +115,7 @@ export class GroupKeeping implements Keeping, Component {
     const plan = this.#plans.get(group);
     if (leave === undefined || plan?.isOpen !== false) return undefined;
     const remaining = plan.decisions.filter(isStillNeeded);
-    const done = plan.decisions.filter(({ copy }) => copy?.role === "handed-over");
+    const done = plan.decisions.filter(({ copy }) => copy?.role === "replaced");
     const remainingBytes = remaining.reduce((sum, { holding }) => sum + holding.stored, 0);
     // A collection that is signed over becomes a copy, which is needed until it is verified elsewhere.
     const planned = new Set(plan.decisions.map(({ holding }) => holding.local));
@@ -257,9 +257,11 @@ function keptCopyOf({ holding, copy, state }: Decision, mirrors: KeepingParts["m
   if (state === undefined) return [];
   const isRefused = copy?.role === "refused";
   const kept = { owner, collection, local: isRefused ? undefined : copy && local, state, bytes };
-  if (holding.heir !== undefined) {
+  if (holding.newOwner !== undefined) {
     const isDeclined = mirrors.declinedOf(local ?? "").some(({ kind }) => kind === "handover");
-    return [{ ...kept, ...holding.heir.ref, known: holding.heir.reported, ...(isDeclined && { state: "declined" }) }];
+    return [
+      { ...kept, ...holding.newOwner.ref, known: holding.newOwner.reported, ...(isDeclined && { state: "declined" }) },
+    ];
   }
   if (!holding.owner.isLost) return [{ ...kept, known: placement }];
   const { verified: _outdated, ...signed } = placement;

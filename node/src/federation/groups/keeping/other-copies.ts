@@ -82,9 +82,9 @@ export class OtherCopies {
  * Whoever has the coordinator's key can add unapproved members, so their copies do not justify a deletion.
  */
 function stayingMembers(holding: Holding, purpose: Purpose): readonly string[] {
-  const { self, ownerId, owner, placement, fellow } = holding;
+  const { self, ownerId, owner, placement, memberOf } = holding;
   const holders = [...placement.holders, ...placement.substitutes].filter((nodeId) => {
-    const { isGone, isApproved, state } = fellow(nodeId);
+    const { isGone, isApproved, state } = memberOf(nodeId);
     return nodeId !== self && !isGone && (isApproved || purpose === "leave") && isKept(state, holding);
   });
   return owner.isLost ? holders : [ownerId, ...holders];

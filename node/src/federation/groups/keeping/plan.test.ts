@@ -21,9 +21,9 @@ const HOLDING: Holding = {
     signedMembers: [],
   },
   ...{ isClosed: false, isDeleted: false, isErased: false, isReported: true, isSecured: false, isSizeKnown: true },
-  ...{ lacksRoom: false, isVolumeFull: false, hasPart: false, lacksSignedFiles: false, isDamaged: false },
+  ...{ lacksRoom: false, isShortageLasting: false, hasPart: false, lacksSignedFiles: false, isDamaged: false },
   owner: { isLost: false, isApproved: true, isRemoved: false },
-  fellow: () => ({ isGone: false, isApproved: false, isSource: false, state: "complete" }),
+  memberOf: () => ({ isGone: false, isApproved: false, isSource: false, state: "complete" }),
 };
 const empty = { placement: { ...placement, bytes: 0 }, stored: 0 };
 
@@ -42,7 +42,7 @@ const KEEPING: MemberStatus = {
   collections: [{ collection: "news", ...placement }],
   kept: [{ owner: "owner", collection: "news", state: "complete", bytes: 100 }],
 };
-const APPROVED: Holding = { ...HOLDING, fellow: (nodeId) => ({ ...HOLDING.fellow(nodeId), isApproved: true }) };
+const APPROVED: Holding = { ...HOLDING, memberOf: (nodeId) => ({ ...HOLDING.memberOf(nodeId), isApproved: true }) };
 
 /** The owner and the other holder have verified all files. @param now - what they respond when they are asked */
 function otherCopies(now: Readonly<Record<string, MemberStatus | undefined>> = {}): OtherCopies {
@@ -56,7 +56,7 @@ function otherCopies(now: Readonly<Record<string, MemberStatus | undefined>> = {
 }
 
 test.for([
-  ["the other holder is not approved", { fellow: HOLDING.fellow }],
+  ["the other holder is not approved", { memberOf: HOLDING.memberOf }],
   ["the owner wants only its own copy", { placement: { ...placement, copies: 1, holders: [] }, isSecured: true }],
   ["the owner has withdrawn files", { withdrawn: 1 }],
 ] as const)("an archive may leave, but not delete its copy, if %s", async ([, changes]) => {

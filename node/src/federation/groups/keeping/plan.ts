@@ -19,8 +19,8 @@ export interface Holding extends Request {
   readonly isHandingOver?: boolean | undefined;
   /** Files find no room at present, whatever size the owner has announced. */
   readonly lacksRoom: boolean;
-  /** That will last: the volume is full, or the collection is larger than its owner says. */
-  readonly isVolumeFull: boolean;
+  /** The volume is full, or the quota is reached because the collection is larger than its owner says. */
+  readonly isShortageLasting: boolean;
   /** It has the files of a divided collection that are assigned to it, by the lists of its sources. */
   readonly hasPart: boolean;
   /** The size proves nothing, and the mirror is not known to have all files of the owner's last record. */
@@ -81,9 +81,9 @@ export function planKeeping(group: HeldGroup, holdings: readonly Holding[], nowM
       sinceMs: before?.role === next ? before.sinceMs : nowMs,
       approved: [...named].filter((nodeId) => approved.has(nodeId)).toSorted(),
       ...(placement.divided === true && { isDivided: true }),
-      ...(next === "holder" && fellowsOf(holding)),
+      ...(next === "holder" && otherHoldersOf(holding)),
       ...(role === "stepped-in" && next === "holder" && { hasSteppedIn: true }),
-      ...(holding.heir && { heir: holding.heir.ref }),
+      ...(holding.newOwner && { newOwner: holding.newOwner.ref }),
       ...(before?.wasOwn === true && { wasOwn: true }),
       ...(before?.delayed && { delayed: before.delayed }),
     };
@@ -99,11 +99,11 @@ function askedRole(holding: Holding): Role {
 const isRefused = ({ before, otherEntry }: Holding): boolean => before?.role === "refused" && otherEntry !== "fit";
 
 /** What the mirror has to know of the other members, and cannot read in the record. */
-function fellowsOf(holding: Holding): Pick<PlacedCopy, "steppedIn" | "full"> {
-  const { placement, owner, fellow } = holding;
+function otherHoldersOf(holding: Holding): Pick<PlacedCopy, "steppedIn" | "full"> {
+  const { placement, owner, memberOf } = holding;
   const active = owner.isLost ? holdersWithoutOwner(holding).holders : [];
   const steppedIn = placement.substitutes.filter((nodeId) => active.includes(nodeId));
-  const full = placement.divided === true ? placement.holders.filter((one) => fellow(one).state === "full") : [];
+  const full = placement.divided === true ? placement.holders.filter((one) => memberOf(one).state === "full") : [];
   return { ...(steppedIn.length > 0 && { steppedIn }), ...(full.length > 0 && { full }) };
 }
 
@@ -116,7 +116,7 @@ function claimOf({ holding: { key, ownerId: owner, placement, stored, withdrawn 
 function nextRole(holding: Holding, role: Role, { fits }: Grant, group: HeldGroup): PlacedCopy["role"] | undefined {
   const { before } = holding;
   const isLeaving = group.setting.leave !== undefined;
-  if (before?.role === "handed-over" && isLeaving) return "handed-over";
+  if (before?.role === "replaced" && isLeaving) return "replaced";
   if (role === "declined" && isRefused(holding)) return "refused";
   if (keeps(role) && (fits || hasFiles(holding))) return "holder";
   if (role === "standby" || (!isLeaving && staysReady(holding, role))) return "standby";
@@ -130,16 +130,16 @@ function staysReady({ before, otherEntry }: Holding, role: Role): boolean {
 
 function stateOf(holding: Holding, role: Role, grant: Grant, next: PlacedCopy["role"] | undefined): Decision["state"] {
   if (role === "declined") return "declined";
-  if (keeps(role) && next !== "handed-over") return grant.fits ? progressOf(holding, grant) : "full";
+  if (keeps(role) && next !== "replaced") return grant.fits ? progressOf(holding, grant) : "full";
   if (hasOwnFiles(holding)) return "released";
   return role === "standby" ? "standby" : undefined;
 }
 
 function progressOf(holding: Holding, { quota }: Grant): KeptState {
-  const { placement, before, lacksRoom, isVolumeFull } = holding;
+  const { placement, before, lacksRoom, isShortageLasting } = holding;
   // The quota of a divided collection is less than its size only if the offered space is used up.
   const isSpaceUsedUp = quota < placement.bytes && quota === before?.quota;
-  if (isVolumeFull || (lacksRoom && isSpaceUsedUp)) return "full";
+  if (isShortageLasting || (lacksRoom && isSpaceUsedUp)) return "full";
   return !lacksRoom && isComplete(holding) ? "complete" : "copying";
 }
 

@@ -7,8 +7,8 @@ import type { KeptCollection, MemberStatus, OwnCollection } from "../../../proto
 import type { PlacedCopy, PlacedMirrors } from "../../mirrors/follow/placed-mirrors.ts";
 import type { CollectionRecords, StoredRecord } from "../../mirrors/records/interfaces.ts";
 import type { HeldGroup, Member, MemberStatuses } from "../interfaces.ts";
-import { type Heir, Heirs, keyOf, ownedSince } from "./heirs.ts";
-import type { Fellow, RoleFacts } from "./roles.ts";
+import { keyOf, type NewOwner, NewOwners, ownedSince } from "./new-owners.ts";
+import type { OtherMember, RoleFacts } from "./roles.ts";
 
 export interface RequestParts {
   readonly services: Pick<ArchiveServices, "mirrorStates" | "collectionList">;
@@ -42,7 +42,7 @@ export interface Request extends Omit<RoleFacts, "placement" | "before"> {
   /** It also reports that the collection has its copies without this archive. */
   readonly isSecured: boolean;
   /** It was handed over, and this archive has not consented to following it. */
-  readonly heir?: Heir | undefined;
+  readonly newOwner?: NewOwner | undefined;
 }
 
 type Found = Pick<Request, "ownerId" | "collection" | "local" | "before">;
@@ -54,12 +54,12 @@ export function requestsOf(parts: RequestParts, group: HeldGroup): readonly Requ
   const reports = new Reports(parts, group);
   const stored = [...placed.all].filter(([, { group: name }]) => name === group.setting.name);
   const found = new Map<string, Found>();
-  const heirs = ownHeirs(parts);
+  const newOwners = ownNewOwners(parts);
   for (const { nodeId: ownerId } of group.members) {
     for (const one of reports.statusOf(ownerId)?.collections ?? []) {
       const { collection } = one;
       if (collection === undefined) continue;
-      heirs.add({ owner: ownerId, collection }, one);
+      newOwners.add({ owner: ownerId, collection }, one);
       if (reports.namesSelf(one))
         found.set(keyOf(ownerId, collection), { ownerId, collection, local: undefined, before: undefined });
     }
@@ -68,36 +68,38 @@ export function requestsOf(parts: RequestParts, group: HeldGroup): readonly Requ
     const [ownerId, { collection }] = [presentId(before.owner), before];
     found.set(keyOf(ownerId, collection), { ownerId, collection, local, before });
   }
-  return withHeirs(found, reports, heirs);
+  return withNewOwners(found, reports, newOwners);
 }
 
 /** The last status of a former owner may still ask this archive to keep what it now owns. */
-function ownHeirs({ services, presentId, nodeId }: RequestParts): Heirs {
-  const heirs = new Heirs(presentId);
+function ownNewOwners({ services, presentId, nodeId }: RequestParts): NewOwners {
+  const newOwners = new NewOwners(presentId);
   const { handovers } = services.collectionList;
   for (const collection of handovers.names()) {
     const { received, offer } = handovers.of(collection);
     if (received !== undefined && offer?.signed === undefined)
-      heirs.add({ owner: nodeId(), collection }, { ...NOT_PLACED, handovers: received });
+      newOwners.add({ owner: nodeId(), collection }, { ...NOT_PLACED, handovers: received });
   }
-  return heirs;
+  return newOwners;
 }
 
-function withHeirs(found: ReadonlyMap<string, Found>, reports: Reports, heirs: Heirs): readonly Request[] {
-  const all = Array.from(found, ([key, one]) => ({ key, one, heir: reports.heirOf(one, heirs) }));
+function withNewOwners(found: ReadonlyMap<string, Found>, reports: Reports, newOwners: NewOwners): readonly Request[] {
+  const all = Array.from(found, ([key, one]) => ({ key, one, newOwner: reports.newOwnerOf(one, newOwners) }));
   const keeps = ({ before, local }: Found) =>
     before !== undefined && before.role !== "standby" && reports.storedOf(local) !== undefined;
   // The copy of the former owner's collection stands for the new owner's, so that nothing is copied twice.
   const inherited = new Set(
-    all.flatMap(({ one, heir }) => (heir && keeps(one) ? keyOf(heir.ref.owner, heir.ref.collection) : [])),
+    all.flatMap(({ one, newOwner }) =>
+      newOwner && keeps(one) ? keyOf(newOwner.ref.owner, newOwner.ref.collection) : [],
+    ),
   );
-  return all.flatMap(({ key, one, heir }) => {
-    if (one.before === undefined && (heir !== undefined || inherited.has(key))) return [];
+  return all.flatMap(({ key, one, newOwner }) => {
+    if (one.before === undefined && (newOwner !== undefined || inherited.has(key))) return [];
     const request = { key, ...one, ...reports.factsOf(one) };
-    if (heir === undefined) return request;
+    if (newOwner === undefined) return request;
     // A substitute has nothing to keep, and the new owner asks it anew.
     if (!keeps(one)) return { ...request, placement: NOT_PLACED };
-    return { ...request, heir, owner: { ...request.owner, isLost: false } };
+    return { ...request, newOwner, owner: { ...request.owner, isLost: false } };
   });
 }
 
@@ -129,7 +131,7 @@ class Reports {
     return this.#isAmong(holders) || this.#isAmong(substitutes);
   }
 
-  heirOf({ ownerId: owner, collection, local }: Found, heirs: Heirs): Heir | undefined {
+  newOwnerOf({ ownerId: owner, collection, local }: Found, newOwners: NewOwners): NewOwner | undefined {
     const { presentId } = this.#parts;
     const counts = (signed: SignedHandover): boolean => {
       const stored = this.storedOf(local);
@@ -137,7 +139,7 @@ class Reports {
       const { owner: signer, version } = signed.handover;
       return signer === owner && version > ownedSince(this.#reportedBy(owner, collection));
     };
-    return heirs.of({ owner, collection }, counts, Date.now());
+    return newOwners.of({ owner, collection }, counts, Date.now());
   }
 
   storedOf(local = ""): StoredRecord | undefined {
@@ -173,7 +175,7 @@ class Reports {
         isRemoved: member?.isRemoved !== false,
       },
       isClosed: state !== "Member" || setting.leave !== undefined,
-      fellow: (nodeId: string): Fellow => this.#fellowOf(nodeId, keptBy(nodeId)),
+      memberOf: (nodeId: string): OtherMember => this.#otherMember(nodeId, keptBy(nodeId)),
       signedMembers: signedMembersOf(known, stored).map(presentId),
       storedAtOthers,
       isSizeKnown: bytes > 0 || reported !== undefined,
@@ -226,7 +228,7 @@ class Reports {
     return this.statusOf(nodeId)?.kept.find((one) => one.collection === collection && presentId(one.owner) === owner);
   }
 
-  #fellowOf(nodeId: string, kept: KeptCollection | undefined): Fellow {
+  #otherMember(nodeId: string, kept: KeptCollection | undefined): OtherMember {
     const member = this.#members.get(nodeId);
     const status = this.statusOf(nodeId);
     const isLost = member?.isBlocked !== false || this.#healthOf(nodeId) === "lost";

@@ -4,7 +4,7 @@ import type { OwnCollection } from "../../../protocol/group-status.ts";
 import type { PlacedCopy } from "../../mirrors/follow/placed-mirrors.ts";
 
 /** A member, as far as one collection is concerned. */
-export interface Fellow {
+export interface OtherMember {
   /** It is lost, blocked or leaving, or no longer a member. */
   readonly isGone: boolean;
   /** This archive has approved it. */
@@ -29,7 +29,7 @@ export interface RoleFacts {
   };
   /** This archive leaves, or is no longer listed. */
   readonly isClosed: boolean;
-  readonly fellow: (nodeId: string) => Fellow;
+  readonly memberOf: (nodeId: string) => OtherMember;
 }
 
 export type Role = "holder" | "stepped-in" | "standby" | "declined" | "unasked";
@@ -52,7 +52,7 @@ function roleOfSubstitute(facts: RoleFacts): Role {
   const { holders, next } = holdersWithoutOwner(facts);
   if (!next.includes(self)) return "standby";
   // Otherwise it would wait for files for ever, and so would the substitutes after it.
-  const sources = [...placement.holders, ...holders].map(facts.fellow).filter(({ state }) => state !== "declined");
+  const sources = [...placement.holders, ...holders].map(facts.memberOf).filter(({ state }) => state !== "declined");
   const hasSource = !placement.restricted || sources.some(({ isSource }) => isSource);
   return hasSource ? "stepped-in" : "declined";
 }
@@ -62,21 +62,25 @@ function roleOfSubstitute(facts: RoleFacts): Role {
  *
  * @returns the other archives that keep the collection, and the substitutes that have to join them
  */
-export function holdersWithoutOwner({ self, placement, fellow }: Pick<RoleFacts, "self" | "placement" | "fellow">): {
+export function holdersWithoutOwner({
+  self,
+  placement,
+  memberOf,
+}: Pick<RoleFacts, "self" | "placement" | "memberOf">): {
   readonly holders: readonly string[];
   readonly next: readonly string[];
 } {
   const isAble = (nodeId: string): boolean => {
-    const { isGone, state = "standby" } = fellow(nodeId);
+    const { isGone, state = "standby" } = memberOf(nodeId);
     return !isGone && state !== "full" && state !== "declined";
   };
-  const isActive = (nodeId: string) => ["copying", "complete"].includes(fellow(nodeId).state ?? "");
+  const isActive = (nodeId: string) => ["copying", "complete"].includes(memberOf(nodeId).state ?? "");
   const able = (nodeIds: readonly string[]) => nodeIds.filter((nodeId) => nodeId !== self && isAble(nodeId));
   const holders = [
-    ...able(placement.holders).filter((nodeId) => fellow(nodeId).state !== "released"),
+    ...able(placement.holders).filter((nodeId) => memberOf(nodeId).state !== "released"),
     ...able(placement.substitutes).filter(isActive),
   ];
-  const isReady = (nodeId: string) => nodeId === self || (isAble(nodeId) && fellow(nodeId).state !== undefined);
+  const isReady = (nodeId: string) => nodeId === self || (isAble(nodeId) && memberOf(nodeId).state !== undefined);
   const waiting = placement.substitutes.filter((nodeId) => !holders.includes(nodeId) && isReady(nodeId));
   return { holders, next: waiting.slice(0, Math.max(0, placement.copies - holders.length)) };
 }

@@ -31,7 +31,7 @@ export class HeldGroups implements Memberships {
   readonly #parts: HeldGroupsParts;
   readonly #listeners = new Set<() => void>();
   readonly #setbacks = new Map<string, Setback>();
-  readonly #withoutHeir = new Set<string>();
+  readonly #withoutSuccessor = new Set<string>();
   #keeping: Pick<Keeping, "leaving"> | undefined;
   #declared: DerivedPeers = { members: [], formerMembers: [], peers: [] };
   #all: readonly HeldGroup[] = [];
@@ -75,10 +75,10 @@ export class HeldGroups implements Memberships {
   }
 
   /** A coordinator leaves without a handover if no member stays. */
-  setHasNoHeir(group: string, hasNone: boolean): void {
-    if (hasNone === this.#withoutHeir.has(group)) return;
-    if (hasNone) this.#withoutHeir.add(group);
-    else this.#withoutHeir.delete(group);
+  setHasNoSuccessor(group: string, hasNone: boolean): void {
+    if (hasNone === this.#withoutSuccessor.has(group)) return;
+    if (hasNone) this.#withoutSuccessor.add(group);
+    else this.#withoutSuccessor.delete(group);
     this.refresh();
   }
 
@@ -154,7 +154,7 @@ export class HeldGroups implements Memberships {
     if (list === undefined) return setback?.isRefused === true ? "Refused" : "Joining";
     if (!isListed) return "Removed";
     if (setting.leave === undefined) return "Member";
-    const mustHandOver = isCoordinator && !this.#withoutHeir.has(setting.name);
+    const mustHandOver = isCoordinator && !this.#withoutSuccessor.has(setting.name);
     return !mustHandOver && this.#keeping?.leaving(setting.name)?.remaining === 0 ? "Left" : "Leaving";
   }
 }

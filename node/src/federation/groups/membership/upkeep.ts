@@ -80,7 +80,7 @@ export class Upkeep {
   async #coordinate(roster: Roster): Promise<number | undefined> {
     const { groups, coordinator } = this.#parts;
     const { name, leave } = roster.setting;
-    groups.setHasNoHeir(name, leave !== undefined && this.#heirs(roster).length === 0);
+    groups.setHasNoSuccessor(name, leave !== undefined && this.#candidates(roster).length === 0);
     const change = this.#plan(roster);
     const farewellMs = this.#departures(roster).waiting ? FAREWELL_MS : undefined;
     if (change === undefined) return farewellMs;
@@ -104,8 +104,8 @@ export class Upkeep {
       .filter(({ nodeId, isRemoved }) => !isRemoved && !declared.has(nodeId))
       .flatMap(({ nodeId }) => (recordOf(nodeId).declared === true || due.includes(nodeId) ? nodeId : []));
     const add = this.#unlisted(roster);
-    const heirs = setting.leave === undefined ? [] : this.#heirs(roster).filter((id) => !remove.includes(id));
-    const handOverTo = heirs.find((id) => statuses.presenceOf(setting.name, id).health === "connected");
+    const candidates = setting.leave === undefined ? [] : this.#candidates(roster).filter((id) => !remove.includes(id));
+    const handOverTo = candidates.find((id) => statuses.presenceOf(setting.name, id).health === "connected");
     const content = coordinator.contentOf(roster);
     const idsOf = (all: readonly ListedMember[]) => new Set(all.map(({ node_id }) => node_id));
     const isChanged =
@@ -136,7 +136,7 @@ export class Upkeep {
   }
 
   /** The members that could take the role over, approved ones first. */
-  #heirs({ setting: { name } }: Roster): readonly string[] {
+  #candidates({ setting: { name } }: Roster): readonly string[] {
     const { groups, statuses } = this.#parts;
     return (groups.get(name)?.members ?? [])
       .filter(({ nodeId, isRemoved, isBlocked }) => !isRemoved && !isBlocked && !statuses.of(name, nodeId)?.departure)

@@ -41,7 +41,7 @@ export interface CollectionFacts {
   /** Those that have mirrored it by themselves. */
   readonly mirrors: ReadonlySet<string>;
   /** The member to which it is offered. It needs all files. */
-  readonly heir?: string | undefined;
+  readonly offeredTo?: string | undefined;
   /** Those that have refused it lately, or do not respond to being named. */
   readonly unwilling: ReadonlySet<string>;
 }

@@ -86,7 +86,7 @@ export class GroupSnapshot {
     const { offer } = services.collectionList.handovers.of(name);
     return {
       ...{ name, bytes, before, kept, mirrors },
-      heir: offer && presentId(offer.to),
+      offeredTo: offer && presentId(offer.to),
       copies: groupCopiesOf(copies).targetCopies,
       isRestricted: restricted,
       admitted: entry.holders && new Set([...entry.holders, ...custodians].map(presentId)),

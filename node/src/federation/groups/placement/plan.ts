@@ -65,8 +65,8 @@ class Draft {
       if (hasAccepted(collection, nodeId) || isFull(collection, nodeId)) this.#shares.set(nodeId, share);
       else this.#reserve(nodeId, share);
     }
-    const { heir, bytes } = collection;
-    if (heir !== undefined && this.#candidates(bytes).includes(heir)) this.#add([heir], bytes);
+    const { offeredTo, bytes } = collection;
+    if (offeredTo !== undefined && this.#candidates(bytes).includes(offeredTo)) this.#add([offeredTo], bytes);
   }
 
   placeWhole(): void {
@@ -78,7 +78,7 @@ class Draft {
     const spare = counting.filter((nodeId) => marked.includes(nodeId));
     this.#surplus = this.#byWorth(spare)
       .slice(Math.max(0, this.#wanted - needed.length))
-      .filter((nodeId) => nodeId !== this.#collection.heir);
+      .filter((nodeId) => nodeId !== this.#collection.offeredTo);
     this.#add(this.#choose(this.#candidates(bytes), this.#wanted - counting.length), bytes);
   }
 

@@ -28,7 +28,7 @@ function ranking({ group, collection, beside, freeAt }: Choice, candidates: read
   const sites = new Set([group.site, ...beside.map((nodeId) => group.members.get(nodeId)?.site)]);
   const substitutes = collection.before?.substitutes ?? [];
   // Without the owner, a restricted collection is copied only between members that have approved each other.
-  const fellowsIn = (nodeIds: readonly string[], nodeId: string): number =>
+  const mutualApprovalsIn = (nodeIds: readonly string[], nodeId: string): number =>
     collection.isRestricted
       ? nodeIds.filter((one) => one !== nodeId && approveEachOther(group, one, nodeId)).length
       : 0;
@@ -37,8 +37,8 @@ function ranking({ group, collection, beside, freeAt }: Choice, candidates: read
     return [
       Number(storedAt(collection, nodeId) > 0 || collection.mirrors.has(nodeId)),
       Number(isApproved),
-      fellowsIn(beside, nodeId),
-      further === 0 ? 0 : Math.min(further, fellowsIn(candidates, nodeId)),
+      mutualApprovalsIn(beside, nodeId),
+      further === 0 ? 0 : Math.min(further, mutualApprovalsIn(candidates, nodeId)),
       Number(site === undefined || !sites.has(site)),
       substitutes.includes(nodeId) ? substitutes.length - substitutes.indexOf(nodeId) : 0,
       freeAt(nodeId),

@@ -163,9 +163,11 @@ export class Follower implements Component, FollowedMirrors {
     const wanted = new Map<string, (signal: AbortSignal) => Promise<void>>();
     for (const [name, state] of services.mirrorStates.all) {
       if (state.version === undefined) continue;
-      const heir = keeper.heirOf(name);
-      if (heir !== undefined)
-        wanted.set(`${name} to ${heir.owner}/${heir.collection}`, (signal) => this.#followHeir(name, heir, signal));
+      const newOwner = keeper.newOwnerRefOf(name);
+      if (newOwner !== undefined)
+        wanted.set(`${name} to ${newOwner.owner}/${newOwner.collection}`, (signal) =>
+          this.#followNewOwner(name, newOwner, signal),
+        );
       if (this.#mirrors.has(name)) continue;
       wanted.set(`${name} of ${state.owner}/${state.collection}`, (signal) => {
         const progress: Progress = {};
@@ -194,7 +196,7 @@ export class Follower implements Component, FollowedMirrors {
   }
 
   /** Keeps the record of a new owner up to date, without presenting this archive as its holder. */
-  async #followHeir(name: string, ref: CollectionRef, signal: AbortSignal): Promise<void> {
+  async #followNewOwner(name: string, ref: CollectionRef, signal: AbortSignal): Promise<void> {
     const { services, records, client, keeper, logger } = this.#parts;
     const progress: Progress = {};
     await new DocumentWatch({
@@ -203,7 +205,7 @@ export class Follower implements Component, FollowedMirrors {
       requested: () => this.#update(name, progress, undefined, signal),
     }).run(signal);
     const isNeeded = [...services.mirrorStates.all].some(([one, state]) =>
-      [refOf(state), keeper.heirOf(one)].some((used) => isDeepStrictEqual(used, ref)),
+      [refOf(state), keeper.newOwnerRefOf(one)].some((used) => isDeepStrictEqual(used, ref)),
     );
     if (isNeeded || this.lifetime.aborted) return;
     await records.remove(ref).catch((err: unknown) => logger.warn({ err, mirror: name }, "cannot remove a record"));

@@ -20,7 +20,7 @@ import { type ApplyParts, applyRecord, refOf, updateState, wantedTerms } from ".
 import { type Binding, bindingOf, follows } from "./binding.ts";
 import { type Backlogs, handoverConsent, pendingConsents } from "./consent.ts";
 import { MirrorError } from "./errors.ts";
-import { followNewOwner, heirOf, hidesMore, newOwnerOf } from "./new-owner.ts";
+import { followNewOwner, hidesMore, newOwnerOf, newOwnerRefOf } from "./new-owner.ts";
 import { hasFiles } from "./stored-files.ts";
 import { beginTakeOver } from "./take-over.ts";
 
@@ -57,8 +57,8 @@ export class MirrorKeeper {
   }
 
   /** Where the record of the mirror's new owner is expected. */
-  heirOf(name: string): CollectionRef | undefined {
-    return heirOf(this.#parts, name);
+  newOwnerRefOf(name: string): CollectionRef | undefined {
+    return newOwnerRefOf(this.#parts, name);
   }
 
   /** The changes that wait for a decision. */
@@ -187,7 +187,7 @@ export class MirrorKeeper {
     const owner = presentId(state.owner);
     await updateState(services, name, {
       custodians: state.custodians?.map(presentId),
-      contributors: this.#fellowsOf(owner, stored),
+      contributors: this.#contributorsOf(owner, stored),
       movedTo: owner === state.owner ? undefined : owner,
       ...(setting ? storedOf(setting) : { show: this.#parts.placed.showOf(name) ?? state.show }),
     });
@@ -206,7 +206,7 @@ export class MirrorKeeper {
   }
 
   /** An invitation alone grants nothing: this archive must have accepted a campaign of the owner. */
-  #fellowsOf(owner: string, stored: StoredRecord | undefined): string[] | undefined {
+  #contributorsOf(owner: string, stored: StoredRecord | undefined): string[] | undefined {
     const { services, presentId, nodeId } = this.#parts;
     const contributors = stored?.isRevoked === false ? stored.record.contributors?.map(presentId) : undefined;
     const hasAccepted = services.settings.list("participations").some(({ peer }) => presentId(peer) === owner);
@@ -247,9 +247,9 @@ export class MirrorKeeper {
     const state = services.mirrorStates.all.get(name);
     const pending =
       state === undefined ? [] : pendingConsents(name, state, wantedTerms(this.#parts, name, stored), backlogs);
-    const heir = newOwnerOf(this.#parts, name, stored);
-    if (heir?.stored.isRevoked === false) pending.push(handoverConsent(name, heir.ref));
-    const isOvertaken = heir && state && (await hidesMore(this.#parts, state, stored, heir, signal));
+    const newOwner = newOwnerOf(this.#parts, name, stored);
+    if (newOwner?.stored.isRevoked === false) pending.push(handoverConsent(name, newOwner.ref));
+    const isOvertaken = newOwner && state && (await hidesMore(this.#parts, state, stored, newOwner, signal));
     this.#applied.set(name, { stored, backlogs, pending });
     const declined = state?.declined && this.declinedOf(name).map(({ id }) => id);
     await updateState(services, name, { declined, isOvertaken: isOvertaken || undefined });

@@ -20,12 +20,12 @@ export interface NewOwner {
 }
 
 /** Where the record of the new owner is expected. Nothing is verified yet. */
-export function heirOf({ services, records, placed, presentId, nodeId }: ApplyParts, name: string) {
+export function newOwnerRefOf({ services, records, placed, presentId, nodeId }: ApplyParts, name: string) {
   const states = services.mirrorStates.all;
   const [state, copy] = [states.get(name), placed.all.get(name)];
   // These have no files to keep.
   if (state === undefined || state.isIndexOnly === true || copy?.role === "standby") return undefined;
-  const named = copy?.heir ?? records.get(refOf(state))?.record.offer?.signed?.handover.to;
+  const named = copy?.newOwner ?? records.get(refOf(state))?.record.offer?.signed?.handover.to;
   if (named === undefined || presentId(named.owner) === nodeId()) return undefined;
   const wanted = { peer: named.owner, collection: named.collection };
   const isFollowed = [...states.values()].some((one) => one.isAdopted !== true && follows(wanted, one, presentId));
@@ -35,7 +35,7 @@ export function heirOf({ services, records, placed, presentId, nodeId }: ApplyPa
 /** `undefined` unless both have signed, and the former owner has not taken it back. */
 export function newOwnerOf(parts: ApplyParts, name: string, { record }: StoredRecord): NewOwner | undefined {
   const { records, presentId } = parts;
-  const ref = heirOf(parts, name);
+  const ref = newOwnerRefOf(parts, name);
   const stored = ref && records.get(ref);
   if (ref === undefined || stored === undefined) return undefined;
   const handover = handoverBetween(stored.record.handovers ?? [], { from: record, to: ref }, presentId, Date.now());
@@ -85,7 +85,7 @@ export async function followNewOwner(
   await changeOwner(parts, name, ref, signal, (): readonly NewEdit[] => {
     const copies = [placed.all.get(name) ?? []].flat();
     return [
-      ...copies.map(({ heir: _heir, ...copy }) => placedEdit(name, { ...copy, ...ref })),
+      ...copies.map(({ newOwner: _newOwner, ...copy }) => placedEdit(name, { ...copy, ...ref })),
       ...(entry?.owner === "user" ? [editOf("mirrors", name, { ...entry.value, peer, collection }, author)] : []),
     ];
   });

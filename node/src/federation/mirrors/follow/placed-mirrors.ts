@@ -14,10 +14,10 @@ const PlacedCopySchema = Type.Object({
   owner: Type.String(),
   collection: Type.String(),
   /**
-   * Only the first two have a mirror entry. `refused`: an administrator has removed the mirror. `handed-over`: this
+   * Only the first two have a mirror entry. `refused`: an administrator has removed the mirror. `replaced`: this
    * archive leaves, and the files are verified elsewhere.
    */
-  role: Type.Enum(["standby", "holder", "released", "refused", "handed-over"]),
+  role: Type.Enum(["standby", "holder", "released", "refused", "replaced"]),
   /** When it got this role, epoch milliseconds. */
   sinceMs: Type.Integer(),
   quota: Type.Integer({ minimum: 0 }),
@@ -31,7 +31,7 @@ const PlacedCopySchema = Type.Object({
   /** It is a substitute that became a holder while the owner was lost. */
   hasSteppedIn: Type.Optional(Type.Boolean()),
   /** The new owner by its own report, until this archive consents to following it. */
-  heir: Type.Optional(Type.Object({ owner: Type.String(), collection: Type.String() })),
+  newOwner: Type.Optional(Type.Object({ owner: Type.String(), collection: Type.String() })),
   /** This archive has handed the collection over. It stays on its site. */
   wasOwn: Type.Optional(Type.Boolean()),
   /** By their ids: since when changes have been waiting that the group's entry accepts after a delay. */
@@ -70,7 +70,7 @@ export class PlacedMirrors {
   showOf(name: string): MirrorShow | undefined {
     const copy = this.#copies.get(name);
     const setting = copy && this.#services.settings.get("groups", copy.group)?.value;
-    return setting && ["released", "handed-over"].includes(copy.role) ? showOf(copy, setting) : undefined;
+    return setting && ["released", "replaced"].includes(copy.role) ? showOf(copy, setting) : undefined;
   }
 
   onChange(listener: (names: readonly string[]) => void): void {

@@ -7,6 +7,7 @@ import { DESCRIPTION } from "../../../archive/collections/collection-list.ts";
 import type { Edit } from "../../../archive/edits/edits.ts";
 import { editOf } from "../../../archive/settings/user-entries.ts";
 import { WITHDRAWN_PAGE } from "../../../archive/withdrawals/withdrawn-pages.ts";
+import { costsOf } from "../../../contract/collection-costs.ts";
 import {
   areAsStrict,
   type CollectionRules,
@@ -15,7 +16,6 @@ import {
   stricterRules,
 } from "../../../contract/collection-rules.ts";
 import { narrowerCustody } from "../../../contract/custody.ts";
-import { indexingOf } from "../../../contract/indexing.ts";
 import type { PresentId } from "../../../contract/present-id.ts";
 import { COLLECTIONS, type CollectionConfig } from "../../../contract/settings/collections.ts";
 import { siteEntryKey } from "../../../contract/settings/sites.ts";
@@ -51,7 +51,7 @@ function restoredEntry(
   if (stored === undefined || own === undefined) return { name, ...rulesOf(rules), ...custody };
   const isLater = Date.parse(stored.editedAt) > record.version;
   const merged = areAsStrict(rules, own) ? rulesOf(rules) : stricterRules(rules, own);
-  return { name, ...merged, ...(isLater ? narrowerCustody(own, custody, current) : custody), ...indexingOf(own) };
+  return { name, ...merged, ...(isLater ? narrowerCustody(own, custody, current) : custody), ...costsOf(own) };
 }
 
 /** The rules are stored first. Those of a collection in the configuration are left to its owner. */

@@ -1,7 +1,7 @@
 /** What a collection may cost here: whether its text is indexed, and its quota. Peers never get these. Pure. */
 import Type, { type Static } from "typebox";
 
-export const IndexingSchema = Type.Object({
+export const CollectionCostsSchema = Type.Object({
   fullText: Type.Optional(
     Type.Boolean({
       description:
@@ -19,16 +19,16 @@ export const IndexingSchema = Type.Object({
     }),
   ),
 });
-export type IndexingSetting = Static<typeof IndexingSchema>;
+export type CollectionCosts = Static<typeof CollectionCostsSchema>;
 
 /** Only the members of this setting that are valid and not the default. */
-export function indexingOf(entry: { readonly fullText?: unknown; readonly quota?: unknown }): IndexingSetting {
+export function costsOf(entry: { readonly fullText?: unknown; readonly quota?: unknown }): CollectionCosts {
   const { fullText, quota } = entry;
   const isSize = typeof quota === "number" && Number.isSafeInteger(quota) && quota >= 0;
   return { ...(fullText === false && { fullText }), ...(isSize && { quota }) };
 }
 
 /** The names of the collections whose full text is switched off. */
-export function withoutFullText(collections: readonly (IndexingSetting & { readonly name: string })[]): string[] {
+export function withoutFullText(collections: readonly (CollectionCosts & { readonly name: string })[]): string[] {
   return collections.flatMap(({ name, fullText }) => (fullText === false ? name : []));
 }

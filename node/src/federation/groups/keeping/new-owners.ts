@@ -5,17 +5,17 @@ import type { CollectionRef } from "../../../protocol/collection-record.ts";
 import type { OwnCollection } from "../../../protocol/group-status.ts";
 
 /** A collection at its new owner. */
-export interface Heir {
+export interface NewOwner {
   readonly ref: CollectionRef;
   readonly reported: OwnCollection;
 }
 
 export const keyOf = (owner: string, collection: string): string => `${owner}/${collection}`;
 
-export class Heirs {
+export class NewOwners {
   readonly #presentId: PresentId;
   /** By the key of each former collection. Not verified. */
-  readonly #claims = new Map<string, Heir[]>();
+  readonly #claims = new Map<string, NewOwner[]>();
 
   constructor(presentId: PresentId) {
     this.#presentId = presentId;
@@ -29,7 +29,7 @@ export class Heirs {
   }
 
   /** The last owner to which valid handovers lead. @param counts - whether the first of them still applies */
-  of(from: CollectionRef, counts: (handover: SignedHandover) => boolean, nowMs: number): Heir | undefined {
+  of(from: CollectionRef, counts: (handover: SignedHandover) => boolean, nowMs: number): NewOwner | undefined {
     return this.#claims
       .get(keyOf(from.owner, from.collection))
       ?.toSorted((one, other) => ownedSince(other.reported) - ownedSince(one.reported))
