@@ -161,6 +161,8 @@ export interface KeptCopy {
   readonly bytes: number;
   /** The last that is known of it, also without its owner. `holders` includes the substitutes that have stepped in. */
   readonly known: OwnCollection;
+  /** Those that the record names. A former holder among them is told of this copy, so that it can count it. */
+  readonly signedMembers?: readonly string[];
   /** This archive cannot leave until it is verified elsewhere. */
   readonly isAwaited?: boolean;
   /** It is released, and this archive has verified enough other copies to delete it. */

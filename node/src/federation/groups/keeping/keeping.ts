@@ -97,13 +97,14 @@ export class GroupKeeping implements Keeping, Component {
 
   readonly report: Keeping["report"] = (group, member) => {
     const plan = this.#plans.get(group);
-    const kept = this.all(group).map(({ owner, collection, local = "", state, bytes, known }) => {
-      const { approved = [] } = this.#parts.placed.all.get(local) ?? {};
-      const knows = [this.#parts.nodeId(), owner, ...known.holders, ...known.substitutes, ...approved].includes(member);
-      // An owner that is blocked, or has taken the collection out of the group, no longer says that it is restricted.
-      const { access = "Public" } = this.#parts.services.mirrorStates.all.get(local)?.rules ?? {};
-      return { owner, ...((knows || (!known.restricted && access === "Public")) && { collection }), state, bytes };
-    });
+    const kept = this.all(group).map(
+      ({ owner, collection, local = "", state, bytes, known, signedMembers: signed = [] }) => {
+        const knows = [this.#parts.nodeId(), owner, ...known.holders, ...known.substitutes, ...signed].includes(member);
+        // An owner that is blocked, or has taken the collection out of the group, no longer says that it is restricted.
+        const { access = "Public" } = this.#parts.services.mirrorStates.all.get(local)?.rules ?? {};
+        return { owner, ...((knows || (!known.restricted && access === "Public")) && { collection }), state, bytes };
+      },
+    );
     const owner = member === this.#parts.nodeId() ? "" : member;
     const { space = 0, used = 0 } = plan ?? {};
     return { space, used, available: plan?.isOpen === true ? plan.availableTo(owner) : 0, kept };
@@ -253,10 +254,10 @@ const mayBecomeSpare = ({ state, holding }: Decision): boolean =>
   state === "released" && holding.isSecured && !awaitsConsent(holding);
 
 function keptCopyOf({ holding, copy, state }: Decision, mirrors: KeepingParts["mirrors"]): readonly KeptCopy[] {
-  const { ownerId: owner, collection, local, stored: bytes, placement, self } = holding;
+  const { ownerId: owner, collection, local, stored: bytes, placement, self, signedMembers } = holding;
   if (state === undefined) return [];
   const isRefused = copy?.role === "refused";
-  const kept = { owner, collection, local: isRefused ? undefined : copy && local, state, bytes };
+  const kept = { owner, collection, local: isRefused ? undefined : copy && local, state, bytes, signedMembers };
   if (holding.newOwner !== undefined) {
     const isDeclined = mirrors.declinedOf(local ?? "").some(({ kind }) => kind === "handover");
     return [
