@@ -15,7 +15,10 @@ function mirror() {
   const copies = new StoredCopies({
     services: {
       intake: { room: { bytesOf } },
-      holdings: { nextChange: () => archive.change, heldOf: async (_name, all) => held.intersection(new Set(all)) },
+      holdings: {
+        nextChange: () => archive.change,
+        heldOf: async (_name, all) => new Set(all.filter((hash) => held.has(hash))),
+      },
       mirrorStates: { all: new Map([["news", { owner: "owner", collection: "news" }]]) },
     },
     records: {
