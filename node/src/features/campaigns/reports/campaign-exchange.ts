@@ -118,6 +118,8 @@ export class CampaignExchange {
     const budget = budgetOf(held);
     if (!isDeepStrictEqual(budget, this.#budget)) this.#askForAll();
     this.#budget = budget;
+    const isNew = held.definition.version !== before.definition.version || held.ended !== before.ended;
+    if (isNew && this.#isOutOfTouch()) this.#catchUpAgain();
     if (held.definition.lease_seconds !== before.definition.lease_seconds) {
       this.own.renew();
       this.statuses.watchLeases();
@@ -146,9 +148,7 @@ export class CampaignExchange {
     const last = this.heard().get(this.#nodeId())?.status;
     if (last !== undefined) this.publish({ ...last, state: "left", claims: [] });
     this.endPolls();
-    this.#catchingUp?.cancel();
-    this.#catchingUp = undefined;
-    this.#isCaughtUp = false;
+    this.#catchUpAgain();
   }
 
   /** Call it when a member has sent a request. */
@@ -198,6 +198,19 @@ export class CampaignExchange {
     this.#polls.set(peer, { poll, stop });
     const running = poll.run(stop.signal).finally(() => this.#running.delete(running));
     this.#running.add(running);
+  }
+
+  /** A participant that was cut off or not invited learns of sites that the others may have finished meanwhile. */
+  #isOutOfTouch(): boolean {
+    const owner = this.#parts.current(this.#held.ref.owner);
+    return owner !== this.#nodeId() && this.#polls.get(owner)?.poll.isFailing !== false;
+  }
+
+  #catchUpAgain(): void {
+    this.#catchingUp?.cancel();
+    this.#catchingUp = undefined;
+    this.#isCaughtUp = false;
+    for (const { poll } of this.#polls.values()) poll.tryAgain();
   }
 
   #askForAll(): void {

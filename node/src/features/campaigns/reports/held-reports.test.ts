@@ -52,6 +52,7 @@ class Campaign {
   leaseSeconds = 600;
   sites: HeldCampaign["sites"] = new Map();
   approved = 1;
+  version = 1;
 
   constructor(size: number) {
     this.members = Array.from({ length: size }, () => new Member(this));
@@ -83,6 +84,7 @@ class Member {
   summary = (honest: Summary): Summary => honest;
   page = (honest: LogPage | undefined): LogPage | undefined => honest;
   hasJoined = true;
+  ended: HeldCampaign["ended"];
   readonly #campaign: Campaign;
   #running: { readonly reports: HeldReports; readonly ended: AbortController } | undefined;
 
@@ -157,11 +159,17 @@ class Member {
   }
 
   #held(): HeldCampaign {
-    const { invited, leaseSeconds, sites, approved } = this.#campaign;
+    const { invited, leaseSeconds, sites, approved, version } = this.#campaign;
     const members = invited.map(({ id }) => id);
-    const definition = { id: ID, lease_seconds: leaseSeconds, invited: members.map((id) => ({ node_id: id })) };
+    const definition = {
+      id: ID,
+      version,
+      lease_seconds: leaseSeconds,
+      invited: members.map((id) => ({ node_id: id })),
+    };
     const ref = { owner: this.#campaign.member(0).id, campaign: NAME };
-    return { name: NAME, role: "owner", ref, definition, members, sites, approved } as unknown as HeldCampaign;
+    const { ended } = this;
+    return { name: NAME, role: "owner", ref, definition, members, sites, approved, ended } as unknown as HeldCampaign;
   }
 
   readonly #edits: ReportEdits = {
@@ -237,6 +245,24 @@ describe("exchange", () => {
     expect(late.sitesOf(dead)).toEqual(sites);
     expect(late.heard(dead)?.status.state).toBe("active");
     expect(late.counts.batches).toBe(sites.length);
+  });
+
+  test.each(["cut off", "not invited"])("a member that was %s catches up before it works on new sites", async (how) => {
+    const campaign = new Campaign(2);
+    const [owner, ann] = [campaign.member(0), campaign.member(1)];
+    if (how === "cut off") ann.cutOff.add(owner);
+    else ann.ended = "uninvited";
+    await campaign.start();
+    await owner.append("a.example");
+    await soon(() => ann.reports.isCaughtUp(NAME)).toBe(true);
+
+    ann.cutOff.clear();
+    ann.ended = undefined;
+    campaign.version += 1;
+    campaign.changed();
+    expect(ann.reports.isCaughtUp(NAME)).toBe(false);
+    await soon(() => ann.reports.isCaughtUp(NAME)).toBe(true);
+    expect(ann.sitesOf(owner)).toEqual(["a.example"]);
   });
 
   test("a log grows in place, and at rest there are neither requests nor writes", async () => {

@@ -54,6 +54,16 @@ export class MemberPoll {
     return this.#seen;
   }
 
+  get isFailing(): boolean {
+    return this.#failures > 0;
+  }
+
+  /** Forgets that the peer could not be reached, and asks it at once. */
+  tryAgain(): void {
+    if (this.isFailing) this.#hasOutcome = false;
+    this.wake();
+  }
+
   /** Call it when the peer is known to be running. */
   wake(): void {
     if (this.#failures > 0) this.#waiting.abort();
