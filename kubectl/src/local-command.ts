@@ -127,7 +127,8 @@ function ioFor({ onOutput, textOf }: LocalTask, json: boolean, signal: AbortSign
     return true;
   };
   const io = processIo(json, signal, onOutput && { write });
-  return textOf === undefined ? io : { ...io, show: (data) => io.show(data, json ? "" : textOf(data)) };
+  if (textOf === undefined) return io;
+  return { ...io, show: (data, _text, ...notes) => io.show(data, json ? "" : textOf(data), ...notes) };
 }
 
 async function connect(forward: PortForward, cluster: Cluster, archive: KubeObject): Promise<Connection | NeedsPod> {

@@ -63,6 +63,7 @@ export function archiveCommand<const Operands extends readonly string[] = [], co
   };
 }
 
+type RowOf<N extends OperationName> = OperationResult<N> extends readonly (infer Row)[] ? Row : never;
 type Run<N extends OperationName> = (input: OperationInput<N>, io: ArchiveIo) => Promise<number>;
 
 /** The `run` of a command whose operands and options are the input of an operation. It prints the result. */
@@ -74,11 +75,8 @@ export function showing<N extends OperationName>(name: N, textOf: (result: Opera
 }
 
 /** The same for a list, which it prints as a table. */
-export function listing<N extends OperationName>(
-  name: N,
-  columns: Columns<OperationResult<N> extends readonly (infer Row)[] ? Row : never>,
-): Run<N> {
-  return showing(name, (rows) => tableOf(rows as readonly never[], columns));
+export function listing<N extends OperationName>(name: N, columns: Columns<RowOf<N>>): Run<N> {
+  return showing(name, (rows) => tableOf(rows as readonly never[], columns as never));
 }
 
 /** The same for a change, which it confirms. */
@@ -87,6 +85,20 @@ export function changing<N extends OperationName>(name: N, messageOf: (input: Op
     await call(name, input);
     return say(messageOf(input));
   };
+}
+
+/** Reads a report that another operation has opened. */
+export async function* partsOf(
+  { call, signal }: ArchiveIo,
+  name: "campaign-seeds-read" | "copies-report-read" | "export-read",
+  id: string,
+) {
+  for (;;) {
+    signal.throwIfAborted();
+    const part = await call(name, { id });
+    if (part === null) return;
+    yield part;
+  }
 }
 
 /** An option replaces both variables. */

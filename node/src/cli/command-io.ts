@@ -13,22 +13,29 @@ export interface CommandIo {
   readonly signal: AbortSignal;
 }
 
-/** What the `run` of a command gets. `show` and `say` end the line, and resolve to the exit code for success. */
+/**
+ * What the `run` of a command gets. `show` and `say` end the line, print the notes to standard error, and resolve to
+ * the exit code for success.
+ */
 export interface Io extends CommandIo {
   readonly json: boolean;
   /** Prints a result: the text, or with `--json` the data. */
-  readonly show: (data: unknown, text?: string) => Promise<number>;
+  readonly show: (data: unknown, text?: string, ...notes: readonly Note[]) => Promise<number>;
   /** Prints what was done. With `--json`, it is the member `message`. */
-  readonly say: (message: string) => Promise<number>;
+  readonly say: (message: string, ...notes: readonly Note[]) => Promise<number>;
 }
+
+type Note = string | false | undefined;
 
 export function processIo(json: boolean, signal: AbortSignal, stdout: CommandOutput = process.stdout): Io {
   const { stderr } = process;
-  const show: Io["show"] = async (data, text = "") => {
+  const show: Io["show"] = async (data, text = "", ...notes) => {
     await print(stdout, json ? jsonLine(data) : ended(text));
+    for (const note of notes) if (note) warn(note);
     return EXIT_CODES.ok;
   };
-  return { stdout, stderr, signal, json, show, say: (message) => show({ message: message.trimEnd() }, message) };
+  const say: Io["say"] = (message, ...notes) => show({ message: message.trimEnd() }, message, ...notes);
+  return { stdout, stderr, signal, json, show, say };
 }
 
 /** `JSON.stringify` escapes only the first 32 control characters. */

@@ -30,8 +30,8 @@ export function commandOn<C extends OperationName>(
     () => callRunningNode(dataDir, name, params),
     async () => {
       // Loaded lazily, because loading it takes several times as long as a request to a running node.
-      const { runOnStoppedNode } = await import("./stopped/stopped-node.ts");
-      return runOnStoppedNode(dataDir, name as never, params as never);
+      const { runOnStoppedNode } = await import("./stopped/stopped-parts.ts");
+      return (await runOnStoppedNode(dataDir, name, params)) as OperationResult<C>;
     },
   );
 }

@@ -108,3 +108,10 @@ export const RestoreReportSchema = Type.Object({
   message: Type.Optional(Message),
 });
 export type RestoreReport = Static<typeof RestoreReportSchema>;
+
+export const ListedBackupSchema = Type.Object({
+  ...CountedBackupSchema.properties,
+  isDefault: Type.Boolean({ description: "A restore selects it if no backup is named" }),
+  isUncontinued: Type.Boolean({ description: "It has files or withdrawals that the archive never had" }),
+});
+export type ListedBackup = Static<typeof ListedBackupSchema>;

@@ -153,19 +153,17 @@ export const CopyMapSchema = Type.Object({
 });
 export type CopyMap = ValueOf<typeof CopyMapSchema> & { readonly summary: CopySummary };
 
-/** One file. The lists contain node ids. */
-export interface FileCopies {
-  readonly hash: string;
-  /** Bytes. */
-  readonly size: number;
-  /** Known if this archive has the file. */
-  readonly filename?: string | undefined;
-  /** The holders whose copies count. */
-  readonly verifiedBy: readonly string[];
-  /** Holders that list the file, but whose copies do not count. */
-  readonly claimedBy: readonly string[];
-  readonly damagedAt: readonly string[];
-}
+export const nodeIds = (description: string) => list(Type.String(), `${description}, as node ids`);
+
+export const FileCopiesSchema = Type.Object({
+  hash: Type.String({ pattern: "^[0-9a-f]{64}$", description: "SHA-256 of the file, lower-case hex" }),
+  size: count("Size of the file in bytes"),
+  filename: optionalText("Its name, if this archive has the file"),
+  verifiedBy: nodeIds("Holders whose copies count"),
+  claimedBy: nodeIds("Holders that list the file, but whose copies do not count"),
+  damagedAt: nodeIds("Holders that found it missing or damaged"),
+});
+export type FileCopies = ValueOf<typeof FileCopiesSchema>;
 
 /**
  * Files at risk are ordered by their number of copies, fewest first. All files are ordered by hash, and a page of those

@@ -1,5 +1,7 @@
 /** The request to withdraw a page from a collection, used by the API, the web pages and the command line. */
+
 import Type, { type Static } from "typebox";
+import type { ValueOf } from "./schema-fields.ts";
 
 const Digits = Type.String({
   pattern: "^[0-9]{4,14}$",
@@ -21,3 +23,12 @@ export const PageWithdrawalSchema = Type.Object({
   }),
 });
 export type PageWithdrawal = Static<typeof PageWithdrawalSchema>;
+
+export const HiddenPreviewSchema = Type.Object({
+  captures: Type.Integer({ minimum: 0, description: "Currently visible captures that would be hidden" }),
+  isCut: Type.Boolean({ description: "Whether there are more" }),
+  addresses: Type.Array(Type.String(), { description: "The first of their URLs" }),
+  first: Type.Optional(Type.String({ description: "Time of the oldest" })),
+  last: Type.Optional(Type.String({ description: "Time of the newest" })),
+});
+export type HiddenPreview = ValueOf<typeof HiddenPreviewSchema>;

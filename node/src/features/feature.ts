@@ -3,6 +3,7 @@
  * from the members of `Core` that it names. `docs/internals/add-a-feature.md` describes how to add one.
  */
 
+import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyPluginAsync } from "fastify";
 import type { Registry } from "prom-client";
 import type { AccessPolicy } from "../archive/access.ts";
@@ -27,7 +28,7 @@ import type { LeafSearchRoutesOptions } from "./federation/search.ts";
 import type { FeatureOptions } from "./options.ts";
 import type { ProblemSource } from "./status/problems.ts";
 
-export type Routes = FastifyPluginAsync<FeatureOptions>;
+export type Routes = FastifyPluginAsyncTypebox<FeatureOptions>;
 /** Only the listeners that peers call on the primary have these. */
 export type PeerRoutes = FastifyPluginAsync<LeafSearchRoutesOptions>;
 

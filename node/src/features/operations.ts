@@ -1,6 +1,6 @@
 /** The list of operations. Their names, inputs and results are the wire format of the control socket and of the client. */
 
-import type { AnyOperation, InputOf, ResultOf } from "../operations/operation.ts";
+import { type AnyOperation, type InputOf, type ResultOf, timeoutOf } from "../operations/operation.ts";
 import { operationIn } from "../operations/preview.ts";
 import { APPEARANCE_OPERATIONS } from "./appearance/operations.ts";
 import { ARCHIVE_COPY_OPERATIONS } from "./archive-copies/operations.ts";
@@ -90,3 +90,5 @@ export type Call = <N extends OperationName>(name: N, input: OperationInput<N>) 
 export function operationNamed(name: string): AnyOperation<FeatureOptions> | undefined {
   return operationIn<FeatureOptions>(OPERATIONS, name);
 }
+
+export const timeoutOfNamed = (name: string): number => timeoutOf(operationNamed(name));

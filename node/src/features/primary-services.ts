@@ -17,6 +17,8 @@ import type { OtherArchiveClients } from "../federation/other-archives/clients.t
 import type { RelayedPeer } from "../federation/reverse/relay.ts";
 import type { FederationEditors } from "../federation/settings/editors.ts";
 import type { Sync } from "../federation/sync/sync.ts";
+import type { ReceivedRequests } from "../federation/withdrawals/received-requests.ts";
+import type { SentRequests } from "../federation/withdrawals/sent-requests.ts";
 import type { ReportReaders } from "../operations/report-readers.ts";
 import type { ArchiveCopies } from "./archive-copies/archive-copies.ts";
 import type { CampaignConsole } from "./campaigns/console/campaign-console.ts";
@@ -33,7 +35,6 @@ import type { ArchiveState } from "./status/archive-state.ts";
 import type { ProblemList } from "./status/problem-list.ts";
 import type { Thumbnails } from "./thumbnails/thumbnails.ts";
 import type { Watches } from "./watches/service.ts";
-import type { WithdrawalRequestPagesOptions } from "./withdrawal-requests/routes.ts";
 
 /** Has every member, and throws when it is called. */
 const absent = new Proxy(() => {}, {
@@ -104,5 +105,8 @@ export const ON_REPLICA = {
   verify: service<(signal: AbortSignal) => Promise<Verification>>(),
   /** The URL of this archive's web pages. */
   webUrl: service<() => string>(),
-  withdrawalRequests: service<WithdrawalRequestPagesOptions["withdrawalRequests"]>(),
+  withdrawalRequests: service<{
+    readonly received: Pick<ReceivedRequests, "all" | "decide">;
+    readonly sent: Pick<SentRequests, "all" | "send" | "sendAll" | "recipients">;
+  }>(),
 };

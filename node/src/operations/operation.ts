@@ -3,7 +3,7 @@
  * these declarations; forms and commands call them. `docs/internals/add-an-operation.md` has an example.
  */
 
-import type { Static, TNull, TObject, TSchema } from "typebox";
+import Type, { type Static, type TNull, type TObject, type TSchema } from "typebox";
 import type { Caller, Role } from "../archive/caller.ts";
 import type { ChangeDetails } from "../archive/edits/audit-log.ts";
 import type { Effects } from "../contract/effects.ts";
@@ -43,15 +43,16 @@ export interface HttpBinding<Result> {
 /** The parts of a stopped archive that a command can open. */
 export type StoppedPart = "nothing" | "federation" | "invitations" | "withdrawals" | "sessions";
 
-export interface Operation<Needs = never, Input extends TObject = TObject, Result = unknown, PreviewNeeds = Needs> {
+interface Declaration<Needs, Input extends TObject, Result, PreviewNeeds> {
   /** One line in the imperative, or a noun phrase for what it returns. */
   readonly summary: string;
   readonly description?: string;
-  readonly input: Input;
-  /** Describes the result for the OpenAPI document and the client. Nothing is removed from a result. */
-  readonly output: TSchema;
-  /** Needed in the whole archive, unless `in` says otherwise. */
-  readonly role: Role;
+  /** Default: no fields. */
+  readonly input?: Input;
+  /** Describes the result for the OpenAPI document and the client. Nothing is removed from a result. Default: `null`. */
+  readonly output?: TSchema;
+  /** Needed in the whole archive, unless `in` says otherwise. Default: `administrator`. */
+  readonly role?: Role;
   /** The input field that names the collection in which the role is needed. With `any-collection`, `run` checks which. */
   readonly in?: string;
   /** With the role `administrator` in a collection: it may be a mirror, also a dark one. The result has no content. */
@@ -70,14 +71,6 @@ export interface Operation<Needs = never, Input extends TObject = TObject, Resul
   readonly maxInputBytes?: number;
   /** It also works while no node runs, with this part of the archive. */
   readonly whenStopped?: StoppedPart;
-  /**
-   * The entry for the audit log, or `undefined` if nothing has changed. `read-only`: it changes nothing. `by-service`:
-   * the service writes the entry, because it also makes this change on its own.
-   */
-  readonly audit:
-    | "read-only"
-    | "by-service"
-    | ((input: Accepted<Static<Input>>, result: Result, needs: Needs) => ChangeDetails | undefined);
   /** One object for all operations on a kind of resource. */
   readonly version?: {
     /** The input field that identifies the resource, whose changes take turns. Absent: all changes of the kind do. */
@@ -93,6 +86,24 @@ export interface Operation<Needs = never, Input extends TObject = TObject, Resul
   readonly preview?: (needs: PreviewNeeds, input: Static<Input>, call: Call) => Promise<Previewed>;
 }
 
+export interface Operation<Needs = never, Input extends TObject = TObject, Result = unknown, PreviewNeeds = Needs>
+  extends Declaration<Needs, Input, Result, PreviewNeeds> {
+  readonly input: Input;
+  readonly output: TSchema;
+  readonly role: Role;
+  /**
+   * The entry for the audit log, or `undefined` if nothing has changed. `read-only`: it changes nothing. `by-service`:
+   * the service writes the entry, because it also makes this change on its own.
+   */
+  readonly audit: "read-only" | "by-service" | Audit<Needs, Input, Result>;
+}
+
+type Audit<Needs, Input extends TObject, Result> = (
+  input: Accepted<Static<Input>>,
+  result: Result,
+  needs: Needs,
+) => ChangeDetails | undefined;
+
 /** Members that are left out are zero or empty. */
 export type Previewed = Partial<Accepted<Effects>> & Pick<Effects, "canUndo">;
 
@@ -104,27 +115,46 @@ export type ResultOf<O extends { readonly run: (...args: never[]) => unknown }> 
 // biome-ignore lint/suspicious/noConfusingVoidType: `run` may return nothing, which `invoke` turns into `null`
 type Returned<Output extends TSchema> = Output extends TNull ? void | null : Accepted<Static<Output>>;
 
-type Declared<Needs, Input extends TObject, Output extends TSchema, Result, PreviewNeeds> = Operation<
-  Needs,
-  Input,
-  Result,
-  PreviewNeeds
-> & {
-  readonly output: Output;
+/** Checks the result and the names of input fields against the schemas. */
+type Typed<Input extends TObject, Output extends TSchema> = {
+  readonly output?: Output;
   readonly in?: (keyof Input["properties"] & string) | "any-collection";
   readonly version?: { readonly key?: keyof Input["properties"] & string };
   readonly localOnly?: true | readonly (keyof Input["properties"] & string)[];
 };
 
+const DEFAULTS = { input: Type.Object({}), output: Type.Null({ description: "Done" }), role: "administrator" } as const;
+type Empty = typeof DEFAULTS.input;
+
 /**
- * Returns the function that declares the operations of a feature. Write `run` before `audit` and `http`, which use the
- * type of its result.
+ * Returns the function that declares operations with these services. Write `run` before `audit` and `http`, which use
+ * the type of its result.
  */
 export function operationsWith<Needs, PreviewNeeds = Needs>() {
-  return <Input extends TObject, Output extends TSchema, Result extends Returned<Output>>(
-    operation: Declared<Needs, Input, Output, Result, PreviewNeeds>,
-  ): Operation<Needs, Input, Result, PreviewNeeds> => operation;
+  const operation = <
+    Input extends TObject = Empty,
+    Output extends TSchema = TNull,
+    Result extends Returned<Output> = Returned<Output>,
+  >(
+    declared: Declaration<Needs, Input, Result, PreviewNeeds> &
+      Typed<Input, Output> &
+      Pick<Operation<Needs, Input, Result>, "audit">,
+  ) => ({ ...DEFAULTS, ...declared }) as unknown as Operation<Needs, Input, Result, PreviewNeeds>;
+  /** For one that changes nothing, and so has no entry in the audit log. */
+  const readOnly = <
+    Input extends TObject = Empty,
+    Output extends TSchema = TNull,
+    Result extends Returned<Output> = Returned<Output>,
+  >(
+    declared: Declaration<Needs, Input, Result, PreviewNeeds> & Typed<Input, Output>,
+  ) => operation<Input, Output, Result>({ ...declared, audit: "read-only" });
+  return Object.assign(operation, { readOnly });
 }
+
+/** The role in the collection that an input field names. */
+export const adminOf = <const Field extends string>(field: Field) => ({ role: "administrator", in: field }) as const;
+export const contributorOf = <const Field extends string>(field: Field) =>
+  ({ role: "contributor", in: field }) as const;
 
 const withoutChange = new WeakSet<object>();
 

@@ -3,9 +3,8 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { invokeOnStopped } from "../../../node/src/cli/stopped/stopped-parts.ts";
+import { runOnStoppedNode } from "../../../node/src/cli/stopped/stopped-parts.ts";
 import type { CrawlStatus } from "../../../node/src/collect/crawl/crawl-service.ts";
-import { SESSION_OPERATIONS } from "../../../node/src/features/crawl-sessions/operations.ts";
 import { type LoggedIn, logIn } from "../../testkit/logged-in.ts";
 import { startTestNode } from "../../testkit/node-in-process.ts";
 import { sendNodeCommand } from "../../testkit/running-node.ts";
@@ -148,10 +147,9 @@ test("a login is saved, listed and deleted, but not with a role in one collectio
 
 test("a login can be saved before the first start of a node", async () => {
   await using folder = await tempDir("stopped-sessions");
-  await using opened = new AsyncDisposableStack();
   const input = { name: "club", login: { exported: "Cookie: member=hunter2", site: site.url } };
-  await invokeOnStopped(SESSION_OPERATIONS["session-save"], folder.path, input, opened);
-  const saved = await invokeOnStopped(SESSION_OPERATIONS["session-list"], folder.path, {}, opened);
+  await runOnStoppedNode(folder.path, "session-save", input);
+  const saved = await runOnStoppedNode(folder.path, "session-list", {});
   expect(saved).toMatchObject([{ name: "club", condition: "usable" }]);
 });
 

@@ -1,12 +1,14 @@
 /** The interfaces for withdrawing stored files and pages. They are a part of `archive.ts`. */
+
 import type { AddressInTime } from "../../contract/address-in-time.ts";
 import type { CollectionRules } from "../../contract/collection-rules.ts";
-import type { HiddenPreview, Loss } from "../withdrawals/hidden-preview.ts";
+import type { HiddenPreview } from "../../contract/page-withdrawal.ts";
+import type { Loss } from "../withdrawals/hidden-preview.ts";
 import type { OtherCollections } from "../withdrawals/other-collections.ts";
 import type { WithdrawalCounts } from "../withdrawals/withdrawal-counts.ts";
 import type { WithdrawnPage, WithdrawnPages } from "../withdrawals/withdrawn-pages.ts";
 
-export type { AddressInTime, HiddenPreview, WithdrawnPage };
+export type { AddressInTime, WithdrawnPage };
 
 /** A page to withdraw, the hash of a file to withdraw, or the rules that would replace those of the collection. */
 type Takeaway = { readonly page: AddressInTime } | { readonly file: string } | { readonly rules: CollectionRules };

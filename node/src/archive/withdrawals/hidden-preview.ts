@@ -1,18 +1,7 @@
 /** Previews what a withdrawal or an exclusion would hide. */
+import type { HiddenPreview } from "../../contract/page-withdrawal.ts";
 import type { CaptureReader, StoredCapture } from "../catalog/stored-capture.ts";
 import type { HiddenCaptures, Hiding } from "./hidden-captures.ts";
-
-export interface HiddenPreview {
-  /** Captures that can be seen now and would be hidden. */
-  readonly captures: number;
-  /** Whether there are more than were counted. */
-  readonly isCut: boolean;
-  /** The first addresses, in the order of the index. */
-  readonly addresses: readonly string[];
-  /** Times of the oldest and newest of these captures, 14 digits. */
-  readonly first: string | undefined;
-  readonly last: string | undefined;
-}
 
 export interface Loss extends HiddenPreview {
   /** Other captures that would lose their content, because they refer to one of these. */

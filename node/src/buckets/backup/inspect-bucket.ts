@@ -9,7 +9,7 @@ import { copyConcurrently } from "../../archive/bucket/copy-concurrently.ts";
 import { BucketError } from "../../archive/bucket/errors.ts";
 import { openBucketOfSecret } from "../../archive/bucket/open-bucket.ts";
 import { optionalSetting } from "../../archive/bucket/secret-files.ts";
-import { type CountedBackup, LISTED_BACKUPS } from "../../contract/backup-requests.ts";
+import { type CountedBackup, LISTED_BACKUPS, type ListedBackup } from "../../contract/backup-requests.ts";
 import type { BackupConfig } from "../../contract/config-schema.ts";
 import { type BackupReader, readBackups } from "./backup-reader.ts";
 import { probeKey, type StoredBackup } from "./bucket-layout.ts";
@@ -32,12 +32,6 @@ export interface BucketFindings {
   readonly backups: CountedBackup[];
   readonly uncontinued: CountedBackup[];
   readonly lastUnchecked: string | undefined;
-}
-
-export interface ListedBackup extends CountedBackup {
-  /** Whether a restore selects it if no backup is named. */
-  readonly isDefault: boolean;
-  readonly isUncontinued: boolean;
 }
 
 export interface Comparison {

@@ -8,6 +8,8 @@ import { LOGO_BYTES } from "../../contract/settings/appearance.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { archiveCommand, listing } from "../archive-command.ts";
 import type { Commands } from "../declaration.ts";
+import { given } from "../option-values.ts";
+import { columnsOf } from "../table.ts";
 
 const SHOWN_CHARS = 80;
 
@@ -33,20 +35,15 @@ export const COMMANDS: Commands = {
       "--cache-lifetime TIME": "How long caches may reuse public archived pages, such as `5m`. `0s`: not at all.",
     },
     run: async ({ logo, ...texts }, { call, say }) => {
-      const typed = Object.entries({ ...texts, logo: logo && (await logoIn(logo)) });
-      const fields = typed.flatMap(([field, value]) => (value === undefined ? [] : [[field, value] as const]));
-      if (fields.length === 0) throw badUsage("name what to change, such as --name TEXT");
-      const changed = await call("appearance-set", { fields: Object.fromEntries(fields) });
+      const fields = given({ ...texts, logo: logo && (await logoIn(logo)) });
+      if (Object.keys(fields).length === 0) throw badUsage("name what to change, such as --name TEXT");
+      const changed = await call("appearance-set", { fields });
       return say(changed.length === 0 ? "nothing changed" : `changed ${changed.join(", ")}`);
     },
   }),
   "appearance show": archiveCommand({
     description: "Prints the name, logo, colour and links of the archive, and their owners. Needs a running node.",
-    run: listing("appearance-show", {
-      FIELD: ({ field }) => field,
-      OWNER: ({ owner }) => owner,
-      VALUE: shownValue,
-    }),
+    run: listing("appearance-show", { ...columnsOf("field", "owner"), VALUE: shownValue }),
   }),
 };
 

@@ -11,6 +11,7 @@ import type { Commands, Input } from "../declaration.ts";
 import { numberOf } from "../option-values.ts";
 import { printable } from "../printable.ts";
 import { progressBar } from "../progress-bar.ts";
+import { columnsOf } from "../table.ts";
 import { otherArchiveId } from "./other-archives.ts";
 import { allPeers } from "./peer-operands.ts";
 
@@ -61,16 +62,7 @@ export const COMMANDS: Commands = {
   }),
   "copy list": archiveCommand({
     description: "Lists the copies from other archives, newest first.",
-    run: listing("copy-list", {
-      ID: ({ id }) => id,
-      STATE: ({ state }) => state,
-      STORED: ({ stored }) => String(stored),
-      LEFT: ({ left }) => String(left),
-      ARCHIVE: ({ archive }) => archive,
-      COLLECTION: ({ collection }) => collection,
-      SCOPE: ({ scope }) => scope,
-      URL: ({ url }) => url,
-    }),
+    run: listing("copy-list", columnsOf("id", "state", "stored", "left", "archive", "collection", "scope", "url")),
   }),
   "copy show": archiveCommand({
     description: "Prints the progress of a copy, and the addresses that it could not copy.",

@@ -12,7 +12,8 @@ import { FORMATS } from "../../web/ui/formats.ts";
 import { type ArchiveIo, archiveCommand, showing } from "../archive-command.ts";
 import { print, redrawLine, warn } from "../command-io.ts";
 import type { Commands } from "../declaration.ts";
-import { tableOf } from "../table.ts";
+import { given } from "../option-values.ts";
+import { columnsOf, tableOf } from "../table.ts";
 
 const POLL_MS = 500;
 
@@ -46,9 +47,7 @@ export const COMMANDS: Commands = {
     run: async (_input, { callIfRunning, show }) => {
       const rows = requireRunning(await callIfRunning("backup-list", {}));
       const table = tableOf(rows, {
-        BACKUP: (row) => row.backup,
-        ARCHIVE: (row) => row.archive,
-        FILES: (row) => String(row.files),
+        ...columnsOf("backup", "archive", "files"),
         NOTE: (row) =>
           [
             row.isDefault && "default",
@@ -78,9 +77,10 @@ export const COMMANDS: Commands = {
       if (selection.archive !== undefined && archive === undefined) {
         throw badUsage("--archive: expected a node id; archive-node backups lists them");
       }
-      const source = from === undefined ? {} : { from: resolve(from) };
-      const named = selection.backup === undefined ? {} : { backup: selection.backup };
-      const options = { ...named, ...(archive && { archive }), ...source, ifPresent };
+      const options = {
+        ...given({ backup: selection.backup, archive, from: from === undefined ? undefined : resolve(from) }),
+        ifPresent,
+      };
       requireRunning(await io.callIfRunning("restore-start", options));
       const report = await waitForRestore(io);
       const { state, backup: name, added, withdrawn, failed, message, leftAtSources } = report;

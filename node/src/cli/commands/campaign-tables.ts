@@ -9,7 +9,7 @@ import type { CampaignStatus, Offer, Offers } from "../../protocol/campaign-stat
 import { FORMATS } from "../../web/ui/formats.ts";
 import { timeText } from "../../web/ui/transfer-progress.ts";
 import { printable } from "../printable.ts";
-import { tableOf } from "../table.ts";
+import { columnsOf, tableOf } from "../table.ts";
 
 const { count, size } = FORMATS.en;
 const timeOf = (ms: number | undefined) => (ms === undefined ? undefined : wholeSeconds(new Date(ms)));
@@ -23,14 +23,14 @@ function facts(all: Readonly<Record<string, string | undefined>>): string {
 
 export function campaignsTable(all: readonly CampaignStatus[]): string {
   return tableOf(all, {
-    CAMPAIGN: ({ name }) => name,
+    CAMPAIGN: "name",
     STATE: stateOf,
-    SITES: ({ definition }) => String(definition?.sites ?? "-"),
-    DONE: ({ progress }) => String(progress?.totals.done ?? "-"),
-    REFUSED: ({ progress }) => String(progress?.totals.refused ?? "-"),
-    PAGES: ({ progress }) => String(progress?.totals.pages ?? "-"),
+    SITES: ({ definition }) => definition?.sites,
+    DONE: ({ progress }) => progress?.totals.done,
+    REFUSED: ({ progress }) => progress?.totals.refused,
+    PAGES: ({ progress }) => progress?.totals.pages,
     APPROVAL: ({ pending }) => (pending === undefined ? "-" : "needed"),
-    COLLECTION: ({ collection }) => collection,
+    COLLECTION: "collection",
     OWNER: (status) => (status.role === "owner" ? "self" : printable(nameIn(status, status.owner))),
   });
 }
@@ -127,38 +127,35 @@ function participantsTable(status: CampaignStatus): string | undefined {
   return tableOf(status.progress.participants, {
     PARTICIPANT: ({ nodeId }) => printable(nameIn(named, nodeId)),
     STATE: ({ state, awaitsApproval }) => (awaitsApproval ? `${state},unapproved` : state),
-    CAPACITY: ({ capacity }) => String(capacity),
+    CAPACITY: "capacity",
     BROWSER: ({ browser }) => (browser ? "yes" : "no"),
-    CRAWLING: ({ crawling }) => String(crawling),
-    CRAWLED: ({ sites }) => String(sites),
-    REFUSED: ({ refused }) => String(refused),
-    PAGES: ({ pages }) => String(pages),
-    BYTES: ({ bytes }) => String(bytes),
+    CRAWLING: "crawling",
+    CRAWLED: "sites",
+    ...columnsOf("refused", "pages", "bytes"),
   });
 }
 
 function runsTable({ progress }: CampaignStatus): string | undefined {
   if (progress === undefined || progress.earlierRuns.length === 0) return undefined;
   return tableOf(progress.earlierRuns, {
-    "EARLIER RUN": ({ run }) => String(run),
-    STARTED: ({ run }) => timeOf(run) ?? "-",
-    ENDED: ({ endedMs }) => timeOf(endedMs) ?? "-",
-    SITES: ({ totals }) => String(totals.sites),
-    DONE: ({ totals }) => String(totals.done),
-    REFUSED: ({ totals }) => String(totals.refused),
-    PAGES: ({ totals }) => String(totals.pages),
+    "EARLIER RUN": "run",
+    STARTED: ({ run }) => timeOf(run),
+    ENDED: ({ endedMs }) => timeOf(endedMs),
+    SITES: ({ totals }) => totals.sites,
+    DONE: ({ totals }) => totals.done,
+    REFUSED: ({ totals }) => totals.refused,
+    PAGES: ({ totals }) => totals.pages,
   });
 }
 
 export function sitesTable(sites: readonly CampaignSite[], status: CampaignStatus): string {
   const named = withOwnName(status, OWN_NAME);
   return tableOf(sites, {
-    SITE: ({ site }) => site,
+    SITE: "site",
     STATE: ({ state, refusal, blocked }) => [state, refusal ?? blocked ?? []].flat().join(":"),
     CRAWLER: ({ crawler }) => (crawler === undefined ? "-" : printable(nameIn(named, crawler))),
-    PAGES: ({ pages }) => String(pages),
-    BYTES: ({ bytes }) => String(bytes),
-    COPIES: (site) => String(holdersOf(site).length),
+    ...columnsOf("pages", "bytes"),
+    COPIES: (site) => holdersOf(site).length,
     PROBLEMS: (site) => printable([problemsText(site), site.detail].filter(Boolean).join("; ")) || "-",
   });
 }

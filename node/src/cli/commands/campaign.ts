@@ -6,11 +6,13 @@ import { nameIn } from "../../contract/campaign-names.ts";
 import { type CampaignCommand, SEED_LIST_BYTES } from "../../contract/campaign-requests.ts";
 import { type CampaignSite, SITE_STATES } from "../../contract/campaign-view.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
+import type { Accepted } from "../../contract/schema-fields.ts";
+import type { SeedChange } from "../../features/campaigns/campaign-service.ts";
 import { type ListSites, sitesCsv, sitesInBatches } from "../../features/campaigns/downloads.ts";
-import type { Call, OperationInput, OperationResult } from "../../features/operations.ts";
+import type { Call, OperationInput } from "../../features/operations.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import type { CampaignStatus } from "../../protocol/campaign-status.ts";
-import { type ArchiveIo, archiveCommand, changing, showing } from "../archive-command.ts";
+import { type ArchiveIo, archiveCommand, changing, partsOf, showing } from "../archive-command.ts";
 import { print, printData, warn } from "../command-io.ts";
 import type { Command, Commands, Input } from "../declaration.ts";
 import { readInput } from "../input-file.ts";
@@ -18,7 +20,7 @@ import { given, oneOf } from "../option-values.ts";
 import { printable } from "../printable.ts";
 import { nameOf, optionsOf, termsOf } from "./campaign-options.ts";
 import { campaignsTable, campaignText, leftOutText, offersText, sitesTable } from "./campaign-tables.ts";
-import { peerOperand } from "./peer-operands.ts";
+import { nodeIdsOf, peerOperand } from "./peer-operands.ts";
 
 /** A shorter list is sent as it is, because the node starts a thread for a compressed one. */
 const COMPRESSED_FROM_BYTES = 64 * 1024;
@@ -140,43 +142,32 @@ export const COMMANDS: Commands = {
       "--peer PEER": "Those of this peer's invitation `NAME`, before accepting it.",
     },
     isInterruptible: true,
-    run: async ({ name, pending, peer }, { call, show, json, stdout, signal }) => {
+    run: async ({ name, pending, peer }, io) => {
+      const { call, show, json, stdout } = io;
       const owner = peer === undefined ? undefined : (await peerOperand(call, peer)).nodeId;
       const id = await (owner === undefined
         ? call("campaign-seeds", { name, isPending: pending })
         : call("campaign-offered-seeds", { peer: owner, campaign: name }));
       let all = "";
-      for (;;) {
-        signal.throwIfAborted();
-        const part = await call("campaign-seeds-read", { id });
-        if (part === null) return show(all.split("\n").filter(Boolean));
+      for await (const part of partsOf(io, "campaign-seeds-read", id)) {
         if (json) all += part;
         else await print(stdout, part.split("\n").map(printable).join("\n"));
       }
+      return show(all.split("\n").filter(Boolean));
     },
   }),
   "campaign add-seeds": archiveCommand({
     description: "Adds seeds. Only their sites are crawled.",
     operands: ["NAME", "[URL...]"],
     options: SEEDS,
-    run: async (input, { call, show, json }) => {
-      const { name } = input;
-      const change = await call("campaign-add-seeds", { name, seeds: await seedsOf(input) });
-      warnOfSkipped(change, json);
-      return show(change, `${seedCount(change.added)} added to ${name}`);
-    },
+    run: changingSeeds("campaign-add-seeds", ({ added }) => `${seedCount(added)} added to`),
   }),
   "campaign remove-seeds": archiveCommand({
     hasPreview: true,
     description: "Removes seeds. The name of a site removes all its seeds. Captures stay in the archive.",
     operands: ["NAME", "[URL...]"],
     options: SEEDS,
-    run: async (input, { call, show, json }) => {
-      const { name } = input;
-      const change = await call("campaign-remove-seeds", { name, seeds: await seedsOf(input) });
-      warnOfSkipped(change, json);
-      return show(change, `${seedCount(change.removed)} removed from ${name}`);
-    },
+    run: changingSeeds("campaign-remove-seeds", ({ removed }) => `${seedCount(removed)} removed from`),
   }),
   "campaign set": archiveCommand({
     description:
@@ -217,25 +208,23 @@ export const COMMANDS: Commands = {
     description: "Gives sites to one participant, for example those that refused another.",
     operands: ["NAME", "SITE..."],
     options: { "--to PEER": { required: "The participant; `self`, or `anyone` to end the assignment." } },
-    run: async (input, io) => {
-      const sites = [...input.site];
-      if (input.to === "anyone")
-        return change(io, input.name, { action: "unassign", sites }, "any participant takes these sites");
-      const peers = await nodeIdsOf(io.call, [input.to]);
-      return change(io, input.name, { action: "assign", sites, peers }, `these sites are assigned to ${input.to}`);
+    run: async ({ name, site: sites, to }, io) => {
+      if (to === "anyone") return change(io, name, { action: "unassign", sites }, "any participant takes these sites");
+      const peers = await nodeIdsOf(io.call, [to]);
+      return change(io, name, { action: "assign", sites, peers }, `these sites are assigned to ${to}`);
     },
   }),
   "campaign browser": archiveCommand({
     description: "Crawls these sites with a browser.",
     operands: ["NAME", "SITE..."],
     options: { "--off": "Crawl them without one." },
-    run: async (input, io) => {
-      const command = {
-        action: input.off ? "no-browser" : "use-browser",
-        sites: [...input.site],
-      } satisfies CampaignCommand;
-      return change(io, input.name, command, `these sites need ${input.off ? "no" : "a"} browser`);
-    },
+    run: ({ name, site: sites, off }, io) =>
+      change(
+        io,
+        name,
+        { action: off ? "no-browser" : "use-browser", sites },
+        `these sites need ${off ? "no" : "a"} browser`,
+      ),
   }),
   "campaign retry": plain("retry", "Tries refused sites and failed URLs again.", "failures are tried again"),
   "campaign pause": plain("pause", "Pauses the run and the schedule at all participants.", "paused"),
@@ -286,13 +275,8 @@ export const COMMANDS: Commands = {
   "campaign approve": archiveCommand({
     description: "Approves the new seeds and wider terms of a peer's campaign.",
     operands: ["NAME"],
-    options: {
-      "--digest DIGEST": "From `campaign show`. Fails if there are further changes.",
-    },
-    run: async ({ name, digest }, { call, say }) => {
-      await call("campaign-approve", { name, ...given({ digest }) });
-      return say(`the changes of ${name} are approved`);
-    },
+    options: { "--digest DIGEST": "From `campaign show`. Fails if there are further changes." },
+    run: changing("campaign-approve", ({ name }) => `the changes of ${name} are approved`),
   }),
   "campaign set-terms": archiveCommand({
     description: "Changes the given limits of this archive in a peer's campaign. An empty value restores the default.",
@@ -342,7 +326,7 @@ function runOf(typed: string | undefined): number | undefined {
   throw badUsage("--run: expected the number of a run; see archive-node campaign show");
 }
 
-async function change({ call, say }: ArchiveIo, name: string, command: CampaignCommand, done: string) {
+async function change({ call, say }: ArchiveIo, name: string, command: Accepted<CampaignCommand>, done: string) {
   await call("campaign-change", { name, command });
   return say(`campaign ${name}: ${done}`);
 }
@@ -352,13 +336,17 @@ function plain(action: CampaignCommand["action"], description: string, done: str
   return archiveCommand({ description, operands: ["NAME"], run: ({ name }, io) => change(io, name, { action }, done) });
 }
 
-async function seedsOf({
-  url,
-  seeds,
-}: {
-  readonly url: readonly string[];
-  readonly seeds: string | undefined;
-}): Promise<OperationInput<"campaign-add-seeds">["seeds"]> {
+type TypedSeeds = Input<{ operands: ["NAME", "[URL...]"]; options: typeof SEEDS }>;
+
+function changingSeeds(name: `campaign-${"add" | "remove"}-seeds`, textOf: (change: SeedChange) => string) {
+  return async (input: TypedSeeds, { call, show, json }: ArchiveIo): Promise<number> => {
+    const change = await call(name, { name: input.name, seeds: await seedsOf(input) });
+    warnOfSkipped(change, json);
+    return show(change, `${textOf(change)} ${input.name}`);
+  };
+}
+
+async function seedsOf({ url, seeds }: TypedSeeds): Promise<OperationInput<"campaign-add-seeds">["seeds"]> {
   if (url.length > 0 === (seeds !== undefined)) throw badUsage("give either URLs or --seeds FILE");
   if (seeds === undefined) return [...url];
   const bytes = await readInput(seeds);
@@ -368,15 +356,9 @@ async function seedsOf({
   throw badUsage(`${seeds} has more than ${SEED_LIST_BYTES / 1024 ** 2} MiB after compression; add it in parts`);
 }
 
-async function nodeIdsOf(call: Call, typed: readonly string[]): Promise<string[]> {
-  const nodeIds: string[] = [];
-  for (const one of typed) nodeIds.push((await peerOperand(call, one)).nodeId);
-  return nodeIds;
-}
-
 const seedCount = (count: number): string => `${count} ${count === 1 ? "seed" : "seeds"}`;
 
-function warnOfSkipped({ skipped, skippedExamples }: OperationResult<"campaign-add-seeds">, isInResult: boolean): void {
+function warnOfSkipped({ skipped, skippedExamples }: SeedChange, isInResult: boolean): void {
   if (skipped > 0 && !isInResult)
     warn([`${skipped} skipped, such as:`, ...skippedExamples.map(printable)].join("\n  "));
 }

@@ -4,14 +4,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { MissingResource } from "../../archive/services/missing-resources.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import type { FetchedResource } from "../../features/checks/missing-fetches.ts";
-import type { OperationResult } from "../../features/operations.ts";
+import type { CheckResult } from "../../features/checks/operations.ts";
 import { OperationError } from "../../operations/errors.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { archiveCommand } from "../archive-command.ts";
 import type { Commands } from "../declaration.ts";
 import { printable } from "../printable.ts";
-
-type CheckResult = NonNullable<OperationResult<"check-status">>;
 
 const POLL_MS = 300;
 

@@ -1,8 +1,6 @@
 /** `archive-node cite` and `cite verify`: makes a citation of a capture, and checks one. */
 
-import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { archiveCommand } from "../archive-command.ts";
-import { warn } from "../command-io.ts";
 import type { Commands } from "../declaration.ts";
 import { given, oneOf } from "../option-values.ts";
 import { printable } from "../printable.ts";
@@ -20,11 +18,9 @@ export const COMMANDS: Commands = {
     },
     run: async ({ url, collection, time, format = "link" }, { call, show }) => {
       const field = oneOf("--format", FORMATS, format);
-      const wanted = { url, ...given({ collection, time }) };
-      const citation = await call("cite", wanted);
-      await show(citation, citation[field]);
-      if (citation.isRestricted) warn("The link works only for readers who have access to this capture.");
-      return EXIT_CODES.ok;
+      const citation = await call("cite", { url, ...given({ collection, time }) });
+      const note = "The link works only for readers who have access to this capture.";
+      return show(citation, citation[field], citation.isRestricted && note);
     },
   }),
   "cite verify": archiveCommand({

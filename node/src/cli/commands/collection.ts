@@ -14,14 +14,13 @@ import { archiveCommand, changing, showing } from "../archive-command.ts";
 import { warn } from "../command-io.ts";
 import type { Commands } from "../declaration.ts";
 import { accessLevelOf, given, givenFields } from "../option-values.ts";
-import { type Columns, tableOf } from "../table.ts";
+import { type Columns, columnsOf, tableOf } from "../table.ts";
 import { shortageColumn } from "./copy-tables.ts";
 import { memberOf } from "./group.ts";
-import { peerNames, peerOperand } from "./peer-operands.ts";
+import { nodeIdsOf, peerNames, peerOperand } from "./peer-operands.ts";
 
 const RESTORE_COLUMNS: Columns<RestoreStatus> = {
-  COLLECTION: ({ collection }) => collection,
-  STATE: ({ state }) => state,
+  ...columnsOf("collection", "state"),
   FILES: ({ files, totalFiles }) => `${files}/${totalFiles}`,
   HOLDERS: ({ holders }) =>
     holders.map(({ name, nodeId, isTrusted }) => (isTrusted ? name : `${nodeId} (not trusted)`)).join(", ") || "-",
@@ -45,9 +44,9 @@ export const COMMANDS: Commands = {
       const listed = (ids: readonly string[]) => ids.map(nameOf).join(", ") || "none";
       const rows = entries.map(({ value, owner }) => ({ ...value, ...value.mirror, managedBy: owner }));
       const table = tableOf(rows, {
-        COLLECTION: ({ name }) => name,
-        ACCESS: ({ access }) => access,
-        "MANAGED BY": ({ managedBy }) => managedBy,
+        COLLECTION: "name",
+        ACCESS: "access",
+        "MANAGED BY": "managedBy",
         "MIN/TARGET/MAX": ({ copies }) => COPY_FIELDS.map((field) => copies?.[field] ?? "-").join("/"),
         CUSTODIANS: ({ custodians = [] }) => listed(custodians),
         HOLDERS: ({ holders }) => (holders === undefined ? "all" : listed(holders)),
@@ -71,12 +70,11 @@ export const COMMANDS: Commands = {
         files.push(...page.files);
       }
       const table = tableOf(files, {
-        HASH: ({ hash }) => hash,
-        BYTES: ({ size }) => String(size),
-        CAPTURES: ({ captures }) => String(captures),
-        STATE: ({ state }) => state,
-        RECEIVED: ({ receivedAt }) => receivedAt,
-        NAME: ({ filename = "-" }) => filename,
+        HASH: "hash",
+        BYTES: "size",
+        ...columnsOf("captures", "state"),
+        RECEIVED: "receivedAt",
+        NAME: "filename",
       });
       return show(files, table);
     },
@@ -132,11 +130,11 @@ export const COMMANDS: Commands = {
       { call, target, say },
     ) => {
       const access = typedAccess === undefined ? undefined : accessLevelOf(typedAccess);
-      const idsOf = async (typed: readonly string[]): Promise<string[]> => {
-        const ids: string[] = [];
-        for (const peer of typed) if (peer !== "" && peer !== "none") ids.push((await peerOperand(call, peer)).nodeId);
-        return ids;
-      };
+      const idsOf = (typed: readonly string[]) =>
+        nodeIdsOf(
+          call,
+          typed.filter((peer) => peer !== "" && peer !== "none"),
+        );
       const isForAll = holder.every((peer) => peer === "" || peer === "all");
       const fields: CustodyFields = {
         ...givenFields(others),
@@ -169,9 +167,9 @@ export const COMMANDS: Commands = {
         report.holders.length === 0
           ? "no holder is known"
           : tableOf(report.holders, {
-              HOLDER: ({ name }) => name,
-              ROLE: ({ role }) => role,
-              RULES: ({ state }) => state,
+              HOLDER: "name",
+              ROLE: "role",
+              RULES: "state",
               "CONFIRMED VERSION": ({ confirmedVersion }) =>
                 confirmedVersion ? new Date(confirmedVersion).toISOString() : "-",
               "CONSENT PENDING": ({ pending }) => pending.join(", ") || "-",
@@ -297,11 +295,11 @@ function recoverableText(found: readonly Recoverable[]): string {
   });
   if (rows.length === 0) return "nothing was deleted that a mirror may keep";
   return tableOf(rows, {
-    COLLECTION: ({ collection }) => collection,
-    DELETED: ({ hash }) => hash,
-    FILE: ({ filename = "-" }) => filename,
-    WITHDRAWN: ({ withdrawnAt = "-" }) => withdrawnAt,
-    HOLDERS: ({ names }) => names,
+    COLLECTION: "collection",
+    DELETED: "hash",
+    FILE: "filename",
+    WITHDRAWN: "withdrawnAt",
+    HOLDERS: "names",
   });
 }
 

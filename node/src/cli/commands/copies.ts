@@ -7,11 +7,10 @@ import { messageOf } from "../../contract/coded-error.ts";
 import { type CopyHolder, isVerifying, type VerificationProgress } from "../../contract/copy-map.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { filesText } from "../../contract/files-text.ts";
-import type { Call } from "../../features/operations.ts";
 import { OperationError } from "../../operations/errors.ts";
 import { badUsage, StartError } from "../../platform/config/errors.ts";
 import { type CheckedReport, checkReport, SIGNATURE_LINE_BYTES } from "../../protocol/report-signature.ts";
-import { type ArchiveIo, archiveCommand } from "../archive-command.ts";
+import { type ArchiveIo, archiveCommand, partsOf, showing } from "../archive-command.ts";
 import { jsonLine, print, printData, warn } from "../command-io.ts";
 import { type Commands, command, JSON_OUTPUT } from "../declaration.ts";
 import { AT_RISK_HEADING, atRiskLine, holderName, mapText, overviewText, verificationText } from "./copy-tables.ts";
@@ -29,17 +28,11 @@ export const COMMANDS: Commands = {
     },
     isInterruptible: true,
     run: async ({ atRisk, name, collection = name }, io) => {
-      if (collection === undefined) {
-        if (atRisk) throw badUsage("--at-risk needs a collection");
-        const collections = await io.call("copies-list", {});
-        await io.show({ collections }, overviewText(collections));
-      } else if (atRisk) {
-        await printAtRisk(collection, io);
-      } else {
-        const map = await io.call("copies-show", { collection });
-        await io.show(map, mapText(map));
-      }
-      return EXIT_CODES.ok;
+      if (collection !== undefined)
+        return atRisk ? printAtRisk(collection, io) : showing("copies-show", mapText)({ collection }, io);
+      if (atRisk) throw badUsage("--at-risk needs a collection");
+      const collections = await io.call("copies-list", {});
+      return io.show({ collections }, overviewText(collections));
     },
   }),
   "copies verify": archiveCommand({
@@ -88,13 +81,11 @@ export const COMMANDS: Commands = {
       "--output FILE": "Default: standard output.",
     },
     isInterruptible: true,
-    run: async (
-      { collection, output, format = output?.toLowerCase().endsWith(".csv") === true ? "csv" : "html" },
-      { call, show, json, stdout, signal },
-    ) => {
+    run: async ({ collection, output, format = output?.toLowerCase().endsWith(".csv") ? "csv" : "html" }, io) => {
+      const { call, show, json, stdout } = io;
       if (format !== "html" && format !== "csv") throw badUsage("--format is html or csv");
       if (json && output === undefined) throw badUsage("--json needs --output FILE, because the report is not JSON");
-      const parts = partsOf(call, await call("copies-report", { collection, format }), signal);
+      const parts = partsOf(io, "copies-report-read", await call("copies-report", { collection, format }));
       if (output === undefined) for await (const part of parts) await printData(stdout, part);
       else await writeWhole(output, parts);
       return show({ file: output, format });
@@ -112,16 +103,14 @@ export const COMMANDS: Commands = {
       const isOfOther = "nodeId" in signed && nodeId !== undefined && signed.nodeId !== nodeId.toLowerCase();
       const checked = isOfOther ? { refused: `it was signed by another archive, ${signed.nodeId}` } : signed;
       const isValid = !("refused" in checked);
-      await show({ valid: isValid, ...checked }, resultText(checked));
-      if (isValid && nodeId === undefined) {
-        warn("Anyone can create an identity: compare the node id with the archive's, or pass --node-id.");
-      }
+      const note = "Anyone can create an identity: compare the node id with the archive's, or pass --node-id.";
+      await show({ valid: isValid, ...checked }, resultText(checked), isValid && nodeId === undefined && note);
       return isValid ? EXIT_CODES.ok : EXIT_CODES.damaged;
     },
   }),
 };
 
-async function printAtRisk(collection: string, { call, json, ...io }: ArchiveIo): Promise<void> {
+async function printAtRisk(collection: string, { call, json, ...io }: ArchiveIo): Promise<number> {
   let after: string | undefined;
   do {
     io.signal.throwIfAborted();
@@ -130,6 +119,7 @@ async function printAtRisk(collection: string, { call, json, ...io }: ArchiveIo)
     await print(io.stdout, heading + files.map(json ? jsonLine : atRiskLine).join(""));
     after = next;
   } while (after !== undefined);
+  return EXIT_CODES.ok;
 }
 
 /** Prints a line for a holder when its state changes, and for each twentieth of its bytes. */
@@ -149,15 +139,6 @@ function progressText({ state, checked, total, startsAt }: VerificationProgress)
   if (state === "waiting" && startsAt !== undefined) return `waiting until ${startsAt}`;
   if (total.bytes === 0) return state;
   return `${state}, ${Math.floor((checked.bytes / total.bytes) * 20) * 5} % of ${filesText(total.files)}`;
-}
-
-async function* partsOf(call: Call, id: string, signal: AbortSignal): AsyncGenerator<string, void> {
-  for (;;) {
-    signal.throwIfAborted();
-    const part = await call("copies-report-read", { id });
-    if (part === null) return;
-    yield part;
-  }
 }
 
 /** A failed export leaves an earlier report of the same name in place. */

@@ -25,11 +25,11 @@ export function overviewText(maps: readonly CollectionCopies[]): string {
   return tableOf(maps, {
     COLLECTION: ({ summary }) => `${summary.collection}${summary.isMirror ? " (mirror)" : ""}`,
     STATE: ({ summary }) => summary.state,
-    FILES: ({ summary }) => known(summary.files),
+    FILES: ({ summary }) => summary.files,
     SIZE: ({ summary: { bytes } }) => (bytes === undefined ? "-" : size(bytes)),
-    COPIES: ({ summary }) => known(summary.fewestCopies),
-    MINIMUM: ({ summary }) => known(summary.minCopies),
-    "AT RISK": ({ summary }) => known(summary.filesAtRisk),
+    COPIES: ({ summary }) => summary.fewestCopies,
+    MINIMUM: ({ summary }) => summary.minCopies,
+    "AT RISK": ({ summary }) => summary.filesAtRisk,
     "HOLDERS (VERIFIED FILES)": ({ holders }) => holders.map(held).join(", "),
   });
 }
@@ -38,8 +38,8 @@ export function mapText({ summary, verified, holders, indexes, transfers }: Coll
   const { collection, state, minCopies, filesAtRisk } = summary;
   const heading = `${collection}: ${COPY_STATES[state]}\nminimum: ${known(minCopies)}, files at risk: ${known(filesAtRisk)}\n`;
   const levels = tableOf<CopyLevel>(verified, {
-    "VERIFIED COPIES": ({ copies }) => String(copies),
-    FILES: ({ files }) => String(files),
+    "VERIFIED COPIES": "copies",
+    FILES: "files",
     SIZE: ({ bytes }) => size(bytes),
   });
   const running = tableOf(transfers, {
@@ -63,13 +63,13 @@ export function mapText({ summary, verified, holders, indexes, transfers }: Coll
 function holderTable(holders: readonly CopyHolder[]): string {
   return tableOf(holders, {
     HOLDER: holderName,
-    STATE: ({ state }) => state,
-    CLAIMED: ({ claimed }) => String(claimed.files),
-    VERIFIED: ({ verified }) => String(verified.files),
-    DAMAGED: ({ damaged }) => String(damaged.files),
+    STATE: "state",
+    CLAIMED: ({ claimed }) => claimed.files,
+    VERIFIED: ({ verified }) => verified.files,
+    DAMAGED: ({ damaged }) => damaged.files,
     "LAST VERIFIED": ({ lastVerifiedAt }) => minute(lastVerifiedAt),
-    "AUDITS PASSED": ({ audits }) => known(audits?.confirmed.files),
-    FAILED: ({ audits }) => known(audits?.failedFiles),
+    "AUDITS PASSED": ({ audits }) => audits?.confirmed.files,
+    FAILED: ({ audits }) => audits?.failedFiles,
     ...shortageColumn(holders),
   });
 }
@@ -86,8 +86,8 @@ function indexTable(indexes: readonly CopyIndex[]): string {
   return tableOf(indexes, {
     "INDEX ONLY, NO COPY": holderName,
     REACHABLE: ({ isReachable }) => (isReachable ? "yes" : "no"),
-    INDEXED: ({ files }) => known(files),
-    MISSING: ({ missingFiles }) => known(missingFiles),
+    INDEXED: "files",
+    MISSING: "missingFiles",
   });
 }
 
@@ -95,8 +95,8 @@ export function verificationText(holders: readonly CopyHolder[]): string {
   return tableOf(holders, {
     HOLDER: holderName,
     VERIFICATION: ({ state, verification }) => (state === "unreachable" ? state : known(verification?.state)),
-    CHECKED: ({ verification: run }) => known(run && `${run.checked.files} of ${run.total.files}`),
-    "MISSING OR DAMAGED": ({ verification }) => known(verification?.damagedFiles),
+    CHECKED: ({ verification: run }) => run && `${run.checked.files} of ${run.total.files}`,
+    "MISSING OR DAMAGED": ({ verification }) => verification?.damagedFiles,
   });
 }
 

@@ -23,7 +23,7 @@ import type { Commands, Input } from "../declaration.ts";
 import { readInput } from "../input-file.ts";
 import { oneOf } from "../option-values.ts";
 import { printable } from "../printable.ts";
-import { tableOf } from "../table.ts";
+import { columnsOf, tableOf } from "../table.ts";
 import { type CheckedList, checkList } from "./coverage-check.ts";
 import { otherArchiveIds } from "./other-archives.ts";
 
@@ -87,8 +87,7 @@ function outputOf({ status, sites }: CheckedList, { csv, seeds }: Input<typeof C
     return jsonLine({ ...check, results: sites.map(siteMessage) });
   }
   return tableOf(sites, {
-    SITE: ({ site }) => site,
-    STATE: ({ state }) => state,
+    ...columnsOf("site", "state"),
     "HELD BY": ({ holdings }) => printable(holdersText(holdings)) || "-",
   });
 }

@@ -24,6 +24,7 @@ import type { Command, Commands, Input } from "../declaration.ts";
 import { readInput } from "../input-file.ts";
 import { given } from "../option-values.ts";
 import type { StartedCrawl } from "../stopped/stopped-crawls.ts";
+import { columnsOf } from "../table.ts";
 import { limitsOf, scopeOf } from "./crawl-limits.ts";
 
 const POLL_MS = 250;
@@ -99,12 +100,9 @@ export const COMMANDS: Commands = {
   "crawl list": archiveCommand({
     description: "Lists the crawls with their state. Needs a running node.",
     run: listing("crawl-list", {
-      ID: ({ id }) => id,
+      ID: "id",
       STATE: ({ state, isPaused }) => (isPaused ? "paused" : state),
-      PAGES: ({ pages }) => String(pages),
-      BYTES: ({ bytes }) => String(bytes),
-      COLLECTION: ({ collection }) => collection,
-      SEED: ({ seed }) => seed,
+      ...columnsOf("pages", "bytes", "collection", "seed"),
       PROBLEM: ({ trouble = "" }) => trouble,
     }),
   }),

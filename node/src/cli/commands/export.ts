@@ -5,7 +5,7 @@ import type { Shortfall } from "../../features/exports/json-lines.ts";
 import type { OperationInput } from "../../features/operations.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { dateOrderOf } from "../../protocol/search-messages.ts";
-import { archiveCommand } from "../archive-command.ts";
+import { archiveCommand, partsOf } from "../archive-command.ts";
 import { printData, warn } from "../command-io.ts";
 import type { Commands, Input } from "../declaration.ts";
 import { oneOf } from "../option-values.ts";
@@ -31,14 +31,10 @@ const EXPORT = {
 export const COMMANDS: Commands = {
   export: archiveCommand({
     ...EXPORT,
-    run: async (input, { call, stdout, signal }) => {
-      const id = await call("export-start", paramsOf(input));
+    run: async (input, io) => {
       let last = "";
-      for (;;) {
-        signal.throwIfAborted();
-        const part = await call("export-read", { id });
-        if (part === null) break;
-        await printData(stdout, part);
+      for await (const part of partsOf(io, "export-read", await io.call("export-start", paramsOf(input)))) {
+        await printData(io.stdout, part);
         last = part || last;
       }
       const end = last.slice(last.lastIndexOf("\n", last.length - 2) + 1);

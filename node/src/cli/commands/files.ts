@@ -7,7 +7,7 @@ import { badUsage } from "../../platform/config/errors.ts";
 import { archiveCommand } from "../archive-command.ts";
 import { warn } from "../command-io.ts";
 import type { Commands } from "../declaration.ts";
-import { tableOf } from "../table.ts";
+import { columnsOf, tableOf } from "../table.ts";
 import { printPeerNames } from "./peer-operands.ts";
 
 const COLLECTION = /^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$/;
@@ -30,15 +30,11 @@ export const COMMANDS: Commands = {
       const { isTextOut, stillIn, remainsAt } = result;
       const note =
         remainsAt && `its bytes remain at source ${remainsAt}: if they must be erased, delete the file there`;
-      await show(
-        { ...result, collection, hash },
-        `${hash} withdrawn from collection ${collection}${file.trash ? " into the trash" : ""}\n${note ?? ""}`,
-      );
-      warnOfOthers("still holds this file", stillIn);
+      const done = `${hash} withdrawn from collection ${collection}${file.trash ? " into the trash" : ""}\n${note ?? ""}`;
+      await show({ ...result, collection, hash }, done, ...othersNotes("still holds this file", stillIn));
       if (isTextOut) return EXIT_CODES.ok;
       warn(
-        "archive-node: searches may find its text until the indexer has removed it: repeat the command to wait for " +
-          "that",
+        "archive-node: searches may find its text until the indexer has removed it: repeat the command to wait for that",
       );
       return EXIT_CODES.damaged;
     },
@@ -66,12 +62,12 @@ export const COMMANDS: Commands = {
       const done = `${address} withdrawn from collection ${collection}`;
       if (hidden === null) return show({ collection, address }, done);
       const captures = `${hidden.isCut ? "at least " : ""}${hidden.captures} capture${hidden.captures === 1 ? "" : "s"}`;
-      await show({ ...hidden, collection, address }, `${done}\n${captures} hidden${periodText(period)}`);
-      if (hidden.captures === 0) {
-        warn("archive-node: the collection has no such capture: check the address and the period");
-      }
-      warnOfOthers("still shows captures of this address", hidden.stillIn);
-      return EXIT_CODES.ok;
+      return show(
+        { ...hidden, collection, address },
+        `${done}\n${captures} hidden${periodText(period)}`,
+        hidden.captures === 0 && "archive-node: the collection has no such capture: check the address and the period",
+        ...othersNotes("still shows captures of this address", hidden.stillIn),
+      );
     },
   }),
   free: archiveCommand({
@@ -95,16 +91,13 @@ export const COMMANDS: Commands = {
     description: "Lists the copies that `free` deleted, and the peers that keep the files. Needs a running node.",
     run: async (_input, { call, show, json }) => {
       const rows = await call("freed", {});
-      await show(
-        rows,
-        tableOf(rows, {
-          HASH: (row) => row.hash,
-          COLLECTION: (row) => row.collection,
-          BYTES: (row) => String(row.size),
-          SINCE: (row) => row.freed_at,
-          HOLDERS: (row) => row.holders.join(" "),
-        }),
-      );
+      const table = tableOf(rows, {
+        ...columnsOf("hash", "collection"),
+        BYTES: "size",
+        SINCE: "freed_at",
+        HOLDERS: (row) => row.holders.join(" "),
+      });
+      await show(rows, table);
       if (!json) await printPeerNames(call, new Set(rows.flatMap(({ holders }) => holders)));
       return EXIT_CODES.ok;
     },
@@ -118,23 +111,18 @@ export const COMMANDS: Commands = {
       const result = await call("verify", {});
       const { checked, found, damaged } = result;
       const summary = `${checked} files checked, ${found} found missing or damaged\n`;
-      const table =
-        damaged.length === 0
-          ? ""
-          : `not repaired yet:\n${tableOf(damaged, { HASH: (row) => row.hash, FAULT: (row) => row.fault })}`;
-      await show(result, `${summary}${table}`);
-      if (result.member === "replica") {
-        warn("archive-node: only the files of this read replica were checked, not those of other pods");
-      }
+      const table = damaged.length === 0 ? "" : `not repaired yet:\n${tableOf(damaged, columnsOf("hash", "fault"))}`;
+      const note = "archive-node: only the files of this read replica were checked, not those of other pods";
+      await show(result, `${summary}${table}`, result.member === "replica" && note);
       return damaged.length === 0 ? EXIT_CODES.ok : EXIT_CODES.damaged;
     },
   }),
 };
 
-function warnOfOthers(fact: string, collections: readonly string[] = []): void {
-  for (const name of collections) {
-    warn(`archive-node: collection ${name} ${fact}: repeat the command with --collection ${name}`);
-  }
+function othersNotes(fact: string, collections: readonly string[] = []): readonly string[] {
+  return collections.map(
+    (name) => `archive-node: collection ${name} ${fact}: repeat the command with --collection ${name}`,
+  );
 }
 
 function periodText({ from, to }: Bounds): string {

@@ -3,7 +3,6 @@
 import { open } from "node:fs/promises";
 import { lockDataFolder } from "../../archive/storage/data-lock.ts";
 import { messageOf } from "../../contract/coded-error.ts";
-import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { exportIdentity, importIdentity, recordExport } from "../../federation/identity/identity-exports.ts";
 import { StartError } from "../../platform/config/errors.ts";
 import { type Io, warn } from "../command-io.ts";
@@ -123,11 +122,7 @@ export const COMMANDS: Commands = {
 };
 
 /** Prints the node id to stdout for scripts, and the explanation to stderr. */
-async function report({ show }: Io, nodeId: string, explanation = ""): Promise<number> {
-  await show({ nodeId }, nodeId);
-  warn(explanation);
-  return EXIT_CODES.ok;
-}
+const report = ({ show }: Io, nodeId: string, note?: string) => show({ nodeId }, nodeId, note);
 
 /** An existing file may be the only copy of another key. @throws {StartError} `BAD_USAGE` */
 async function writeNewFile(file: string, text: string): Promise<void> {

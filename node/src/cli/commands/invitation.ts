@@ -11,6 +11,7 @@ import { type ArchiveIo, archiveCommand, listing } from "../archive-command.ts";
 import { print, warn } from "../command-io.ts";
 import type { Commands } from "../declaration.ts";
 import { readInputText } from "../input-file.ts";
+import { columnsOf } from "../table.ts";
 
 const REACH = {
   none: "This archive has no address, so the invitation works only through a peer that relays for both archives.\n",
@@ -30,16 +31,17 @@ export const INVITATION_COMMANDS: Commands = {
         "Ask the invitee to mirror this collection. If it is restricted, the invitee becomes a custodian, whose administrators can read its files.",
     },
     run: async ({ name = "", expires = "", offer }, { call, show }) => {
-      const params = { name, expires, offers: [...offer] };
-      const issued = await call("peer-invite", params);
+      const issued = await call("peer-invite", { name, expires, offers: offer });
       const { text, id, expires_at, addresses, offers = [] } = issued;
-      await show(issued, text);
-      warn(`Invitation ${id} can be used once, until ${expires_at}. Send it privately.`);
-      for (const { name: collection } of offers.filter(({ dark }) => dark)) {
-        warn(`Whoever accepts it becomes a custodian of ${collection}, and can read all its files.`);
-      }
-      if (addresses.every(isLoopbackUrl)) warn(addresses.length === 0 ? REACH.none : REACH.loopback);
-      return EXIT_CODES.ok;
+      return show(
+        issued,
+        text,
+        `Invitation ${id} can be used once, until ${expires_at}. Send it privately.`,
+        ...offers.map(
+          ({ name, dark }) => dark && `Whoever accepts it becomes a custodian of ${name}, and can read all its files.`,
+        ),
+        addresses.every(isLoopbackUrl) && (addresses.length === 0 ? REACH.none : REACH.loopback),
+      );
     },
   }),
   "peer accept": archiveCommand({
@@ -82,12 +84,11 @@ export const INVITATION_COMMANDS: Commands = {
   "peer invitations": archiveCommand({
     description: "Lists the invitations of this archive, and who has used them.",
     run: listing("peer-invitations", {
-      ID: (row) => row.id,
-      STATE: (row) => row.state,
-      CREATED: (row) => row.created_at,
-      EXPIRES: (row) => row.expires_at,
+      ...columnsOf("id", "state"),
+      CREATED: "created_at",
+      EXPIRES: "expires_at",
       NAME: (row) => row.used_by?.name ?? (row.name || "-"),
-      "USED BY": (row) => row.used_by?.node_id ?? "-",
+      "USED BY": (row) => row.used_by?.node_id,
     }),
   }),
   "peer revoke": archiveCommand({

@@ -12,7 +12,7 @@ import { warn } from "../command-io.ts";
 import { type Commands, optionOf } from "../declaration.ts";
 import { givenFields } from "../option-values.ts";
 import { printable } from "../printable.ts";
-import { tableOf } from "../table.ts";
+import { columnsOf, tableOf } from "../table.ts";
 import { peerNames, peerOperand } from "./peer-operands.ts";
 
 const DARK_NOTE = "This is a dark copy: it has content that readers here do not see.\n";
@@ -37,18 +37,15 @@ export const COMMANDS: Commands = {
     run: async ({ peer }, { call, show }) => {
       const { nodeId } = await peerOperand(call, peer);
       const offers = await call("mirror-offers", { peer: nodeId });
-      return show(
-        offers,
-        tableOf(offers, {
-          COLLECTION: (offer) => offer.collection,
-          OWNER: (offer) => shortId(offer.owner),
-          FILES: (offer) => String(offer.files),
-          BYTES: (offer) => String(offer.bytes),
-          DARK: (offer) => (offer.dark ? "yes" : "no"),
-          "MIRRORED AS": (offer) => offer.mirroredAs ?? "-",
-          TITLE: (offer) => printable(offer.title) || "-",
-        }),
-      );
+      const table = tableOf(offers, {
+        COLLECTION: "collection",
+        OWNER: (offer) => shortId(offer.owner),
+        ...columnsOf("files", "bytes"),
+        DARK: (offer) => (offer.dark ? "yes" : "no"),
+        "MIRRORED AS": "mirroredAs",
+        TITLE: (offer) => printable(offer.title) || "-",
+      });
+      return show(offers, table);
     },
   }),
   "mirror add": archiveCommand({
@@ -99,14 +96,13 @@ export const COMMANDS: Commands = {
       if (json) return show(rows);
       const nameOf = await peerNames(call);
       const table = tableOf(rows, {
-        MIRROR: (row) => row.name,
+        MIRROR: "name",
         STATE: stateOf,
         DARK: (row) => (row.dark ? "yes" : "no"),
-        FILES: (row) => String(row.files),
-        BYTES: (row) => String(row.bytes),
-        MISSING: (row) => String(row.copying?.missingFiles ?? "-"),
+        ...columnsOf("files", "bytes"),
+        MISSING: (row) => row.copying?.missingFiles,
         PENDING: (row) => row.pending.map(({ kind }) => kind).join(",") || "-",
-        COLLECTION: (row) => row.collection,
+        COLLECTION: "collection",
         OWNER: (row) => nameOf(row.peer),
       });
       return say(table);
@@ -182,12 +178,9 @@ function changed(mirror: MirrorSetting, fields: MirrorFields): MirrorSetting {
   throw badUsage(`${result.field === "name" ? "NAME" : optionOf(result.field)}: ${result.problem}`);
 }
 
-function copyingText({
-  state,
-  reason,
-  missingFiles,
-  filesElsewhere,
-}: NonNullable<OperationResult<"mirror-show">["copying"]>): string {
+type Copying = NonNullable<OperationResult<"mirror-show">["copying"]>;
+
+function copyingText({ state, reason, missingFiles, filesElsewhere }: Copying): string {
   const cause = reason === undefined ? "" : ` (${reason})`;
   return `${state}${cause}; ${filesText(missingFiles)} missing, ${filesElsewhere} kept by other holders`;
 }

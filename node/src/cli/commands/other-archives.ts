@@ -1,6 +1,5 @@
 /** What the `peer` commands do for archives that speak Memento or CDX. */
 
-import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { parseHash } from "../../contract/hash-input.ts";
 import { PUBLIC_ARCHIVES } from "../../contract/public-archives.ts";
 import { OTHER_PROTOCOLS, type OtherProtocol, otherArchiveName } from "../../contract/settings/other-archives.ts";
@@ -10,7 +9,6 @@ import type { OtherArchiveRow } from "../../federation/settings/other-archive-ed
 import type { PeerRow } from "../../federation/settings/peer-rows.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import type { ArchiveIo } from "../archive-command.ts";
-import { warn } from "../command-io.ts";
 import { optionOf } from "../declaration.ts";
 import { givenFields } from "../option-values.ts";
 import { printable } from "../printable.ts";
@@ -60,11 +58,8 @@ export async function addOtherArchive({ call, say }: ArchiveIo, url: string, inp
   const { nodeId, region, weight, index, ...options } = input;
   refuseOptions({ nodeId, region, weight, index }, ONLY_ASFP);
   const entry = await call("other-archive-add", { url, fields: givenFields(options) });
-  await say(`peer ${entry.id} added`);
-  warn(
-    `The addresses that readers look up are now sent to ${otherArchiveName(entry)}. Test it with: archive-node peer check ${entry.id}`,
-  );
-  return EXIT_CODES.ok;
+  const note = `The addresses that readers look up are now sent to ${otherArchiveName(entry)}. Test it with: archive-node peer check ${entry.id}`;
+  return say(`peer ${entry.id} added`, note);
 }
 
 export async function setOtherArchive(

@@ -43,6 +43,12 @@ export async function peerOperand(call: Call, typed: string, known?: AllPeers): 
   return { nodeId, suffix: name === undefined ? "" : ` (${name})` };
 }
 
+export async function nodeIdsOf(call: Call, typed: readonly string[]): Promise<string[]> {
+  const nodeIds: string[] = [];
+  for (const one of typed) nodeIds.push((await peerOperand(call, one)).nodeId);
+  return nodeIds;
+}
+
 /** Replaces the names in the lines of `--peer` by node ids. Other lines stay, and are validated later. */
 export async function peerIdsOf(call: Call, typed: string): Promise<string> {
   const lines = typed.split("\n");

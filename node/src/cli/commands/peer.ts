@@ -1,6 +1,5 @@
 /** `archive-node peer`: manages the peers of this node and their addresses. */
 
-import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { shownAddress, typedAddress } from "../../contract/federation-url.ts";
 import { parseHash } from "../../contract/hash-input.ts";
 import { isIndexPeer } from "../../contract/peer-roles.ts";
@@ -10,10 +9,9 @@ import type { PeerRow } from "../../federation/settings/peer-rows.ts";
 import { OperationError } from "../../operations/errors.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { type ArchiveIo, archiveCommand } from "../archive-command.ts";
-import { warn } from "../command-io.ts";
 import { type Commands, command, JSON_OUTPUT } from "../declaration.ts";
 import { given, givenFields } from "../option-values.ts";
-import { type Columns, tableOf } from "../table.ts";
+import { type Columns, columnsOf, tableOf } from "../table.ts";
 import { INVITATION_COMMANDS } from "./invitation.ts";
 import {
   addOtherArchive,
@@ -28,12 +26,9 @@ import { PEER_CHECK_COMMANDS } from "./peer-check.ts";
 import { allPeers, peerOperand } from "./peer-operands.ts";
 
 const COLUMNS: Columns<PeerRow | OtherArchivePeer> = {
-  "NODE ID": (row) => row.node_id,
+  "NODE ID": "node_id",
   ENDPOINT: (row) => shownAddress(row.endpoint ?? "-"),
-  ORIGIN: (row) => row.origin,
-  ADMISSION: (row) => row.admission,
-  STATE: (row) => row.state,
-  TRUST: (row) => row.trust,
+  ...columnsOf("origin", "admission", "state", "trust"),
   ROUTE: (row) => ("protocol" in row ? row.protocol : (row.route ?? "-")),
   NAME: (row) => row.display_name ?? row.name ?? "-",
   ROLES: (row) => ("protocol" in row ? "-" : (row.roles ?? ["default"]).join(",") || "none"),
@@ -79,11 +74,7 @@ export const COMMANDS: Commands = {
       const endpoint = typedAddress(url);
       if (endpoint === undefined) throw badUsage("URL: expected an address such as https://archive.example.org:8443");
       const nodeId = typedId === undefined ? undefined : nodeIdOf(typedId);
-      await io.call("peer-add", {
-        endpoint,
-        fields: givenFields(options),
-        ...given({ nodeId }),
-      });
+      await io.call("peer-add", { endpoint, fields: givenFields(options), ...given({ nodeId }) });
       await checkIndexRole(io.call, nodeId, options.index);
       return io.say(`peer ${nodeId ?? ""} added`);
     },
@@ -91,16 +82,9 @@ export const COMMANDS: Commands = {
   "peer public": command({
     description: "Lists well-known public archives. None is used until `peer add ID` switches it on.",
     options: JSON_OUTPUT,
-    run: async (_input, { show }) => {
-      const table = tableOf(PUBLIC_ARCHIVES, {
-        ID: ({ id }) => id,
-        NAME: ({ name }) => name,
-        PROTOCOL: ({ protocol }) => protocol,
-        URL: ({ url }) => url,
-      });
-      await show(PUBLIC_ARCHIVES, table);
-      warn("archive-node peer add ID switches one on. The addresses that readers look up are then sent there.");
-      return EXIT_CODES.ok;
+    run: (_input, { show }) => {
+      const note = "archive-node peer add ID switches one on. The addresses that readers look up are then sent there.";
+      return show(PUBLIC_ARCHIVES, tableOf(PUBLIC_ARCHIVES, columnsOf("id", "name", "protocol", "url")), note);
     },
   }),
   "peer list": archiveCommand({

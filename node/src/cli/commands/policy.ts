@@ -6,12 +6,12 @@ import type { PolicySetting } from "../../contract/settings/policies.ts";
 import { type PolicyFields, policyFieldsOf, withPolicyFields } from "../../contract/settings/policy-fields.ts";
 import type { Call } from "../../features/operations.ts";
 import { badUsage } from "../../platform/config/errors.ts";
-import { archiveCommand, changing } from "../archive-command.ts";
+import { archiveCommand, changing, listing } from "../archive-command.ts";
 import type { CommandIo } from "../command-io.ts";
 import { type Commands, optionOf } from "../declaration.ts";
 import { givenFields } from "../option-values.ts";
 import { printable } from "../printable.ts";
-import { type Columns, tableOf } from "../table.ts";
+import { type Columns, columnsOf } from "../table.ts";
 import { peerIdsOf } from "./peer-operands.ts";
 import { type PolicyRow, PolicyWatch } from "./policy-watch.ts";
 
@@ -19,14 +19,11 @@ const WATCH_MS = 1_000;
 const DEFAULT_COLUMNS = 80;
 
 const COLUMNS: Columns<PolicyRow> = {
-  POLICY: (row) => row.name,
-  PEER: (row) => row.peer,
-  COLLECTION: (row) => row.collection,
-  WANTED: (row) => String(row.wanted ?? "-"),
-  HELD: (row) => String(row.held ?? "-"),
+  POLICY: "name",
+  ...columnsOf("peer", "collection", "wanted", "held"),
   MISSING: (row) => missingOf(row),
   // Last, because scripts read the other columns by position.
-  "PEER NAME": (row) => row.peer_name ?? "-",
+  "PEER NAME": "peer_name",
 };
 
 const POLICY_OPTIONS = {
@@ -98,11 +95,7 @@ export const COMMANDS: Commands = {
     description: "Lists policies, how many of their files are stored, and why others are missing.",
     options: { "--watch": "Show the progress with rate and remaining time, until Ctrl-C." },
     isInterruptible: true,
-    run: async ({ watch }, io) => {
-      if (watch) return watchPolicies(io.call, io);
-      const rows = await io.call("policy-list", {});
-      return io.show(rows, tableOf(rows, COLUMNS));
-    },
+    run: ({ watch }, io) => (watch ? watchPolicies(io.call, io) : listing("policy-list", COLUMNS)({}, io)),
   }),
   "policy remove": archiveCommand({
     hasPreview: true,

@@ -1,7 +1,7 @@
 /** `archive-node relay on|off|status`: connections that this node relays between its peers. */
 
 import { sizeText } from "../../contract/size-input.ts";
-import { archiveCommand, changing } from "../archive-command.ts";
+import { archiveCommand, changing, showing } from "../archive-command.ts";
 import type { Commands } from "../declaration.ts";
 import { tableOf } from "../table.ts";
 
@@ -11,10 +11,7 @@ export const COMMANDS: Commands = {
     options: {
       "--bandwidth SIZE": "Bytes per second for all of them together. Default: the previous limit, at first `10Mi`.",
     },
-    run: async ({ bandwidth }, { call, say }) => {
-      await call("relay-on", bandwidth === undefined ? {} : { bandwidth });
-      return say("relay switched on");
-    },
+    run: changing("relay-on", () => "relay switched on"),
   }),
   "relay off": archiveCommand({
     description: "Stops relaying, and closes the relayed connections.",
@@ -22,20 +19,18 @@ export const COMMANDS: Commands = {
   }),
   "relay status": archiveCommand({
     description: "Prints whether this archive relays, and for which peers.",
-    run: async (_input, { call, show }) => {
-      const status = await call("relay-status", {});
-      const { enabled, maxBytesPerSecond, owner, peers } = status;
+    run: showing("relay-status", ({ enabled, maxBytesPerSecond, owner, peers }) => {
       const setting = `relay: ${enabled ? "on" : "off"}\nbandwidth: ${sizeText(maxBytesPerSecond)} per second\nowner: ${owner}\n`;
       const use =
         peers === null
           ? "no node is running; a configuration file may override this\n"
           : tableOf(peers, {
-              NAME: ({ name }) => name,
-              "NODE ID": ({ nodeId }) => nodeId,
-              CONNECTIONS: ({ connections }) => String(connections),
-              "BYTES SENT": ({ sentBytes }) => String(sentBytes),
+              NAME: "name",
+              "NODE ID": "nodeId",
+              CONNECTIONS: "connections",
+              "BYTES SENT": "sentBytes",
             });
-      return show(status, `${setting}${peers?.length === 0 ? "" : `\n${use}`}`);
-    },
+      return `${setting}${peers?.length === 0 ? "" : `\n${use}`}`;
+    }),
   }),
 };

@@ -1,11 +1,9 @@
 /** `archive-node search`: prints the hits of a search in a running node. */
 
 import type { FederatedResponse } from "../../archive/archive.ts";
-import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { SORT_ORDERS } from "../../contract/search-results.ts";
 import { SEARCH_LIMITS } from "../../protocol/search-messages.ts";
 import { archiveCommand } from "../archive-command.ts";
-import { warn } from "../command-io.ts";
 import type { Commands } from "../declaration.ts";
 import { given, numberOf, oneOf } from "../option-values.ts";
 import { printable } from "../printable.ts";
@@ -39,24 +37,14 @@ export const COMMANDS: Commands = {
         ...given({ from, to }),
         ...(collection.length > 0 && { collection: [...collection] }),
       });
-      await show(messageOf(response), hitTable(response));
-      warn(notesOf(response).map(printable).join("\n"));
-      return EXIT_CODES.ok;
+      return show(messageOf(response), hitTable(response), ...notesOf(response).map(printable));
     },
   }),
 };
 
 /** With the names of the HTTP API. */
-function messageOf({
-  total,
-  totalIsLowerBound,
-  totalEstimate,
-  hits,
-  facets,
-  ranking,
-  peers,
-  notice,
-}: FederatedResponse) {
+function messageOf(response: FederatedResponse) {
+  const { total, totalIsLowerBound, totalEstimate, hits, facets, ranking, peers, notice } = response;
   const listed = hits.map(({ url, collection, timestamp, title, snippet, mime, language, captures, sources }) => {
     const { count, first, last } = captures;
     return { url, collection, timestamp, title, snippet, mime, language, captures: { count, first, last }, sources };
@@ -66,8 +54,8 @@ function messageOf({
 
 function hitTable({ hits }: FederatedResponse): string {
   return tableOf(hits, {
-    CAPTURED: ({ timestamp }) => timestamp,
-    COLLECTION: ({ collection }) => collection,
+    CAPTURED: "timestamp",
+    COLLECTION: "collection",
     URL: ({ url }) => printable(url),
     TITLE: ({ title }) => printable(title) || "-",
   });

@@ -43,8 +43,8 @@ export const COMMANDS: Commands = {
   "session list": archiveCommand({
     description: "Lists saved sessions, and which of them have expired. Never prints cookies.",
     run: listing("session-list", {
-      NAME: ({ name }) => name,
-      SAVED: ({ savedAt }) => savedAt,
+      NAME: "name",
+      SAVED: "savedAt",
       STATE: ({ condition }) => CONDITIONS[condition],
       HOSTS: ({ hosts }) => hosts.join(" "),
     }),

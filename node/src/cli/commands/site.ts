@@ -27,7 +27,7 @@ export const COMMANDS: Commands = {
       const day = (time: string): string => time.replace(/^(\d{4})(\d\d)(\d\d).*/, "$1-$2-$3");
       const table = tableOf(listing.sites, {
         HOST: ({ host }) => printable(host),
-        CAPTURES: ({ captures }) => String(captures),
+        CAPTURES: "captures",
         FIRST: ({ first }) => day(first),
         LAST: ({ last }) => day(last),
         FEATURED: ({ featured }) => (featured ? "yes" : "no"),

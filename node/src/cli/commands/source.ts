@@ -10,7 +10,9 @@ import { badUsage } from "../../platform/config/errors.ts";
 import { type ArchiveIo, archiveCommand, listing } from "../archive-command.ts";
 import { warn } from "../command-io.ts";
 import type { Commands, Input } from "../declaration.ts";
+import { given } from "../option-values.ts";
 import { printable } from "../printable.ts";
+import { columnsOf } from "../table.ts";
 
 const POLL_MS = 250;
 const PROGRESS_MS = 5_000;
@@ -44,11 +46,7 @@ export const COMMANDS: Commands = {
     ...SOURCE_ADD,
     run: async (input, io) => {
       const { name, collection = "default", inPlace, copy, schedule, wait } = input;
-      const optional = {
-        ...(inPlace && { inPlace }),
-        ...(copy && { copy }),
-        ...(schedule !== undefined && { schedule }),
-      };
+      const optional = given({ inPlace: inPlace || undefined, copy: copy || undefined, schedule });
       await io.call("source-add", { name, collection, ...optional, from: locationOf(input) });
       if (wait) return showSource(io, name, wait);
       return io.say(`source ${name} added; to follow it, run archive-node source show ${name} --wait`);
@@ -57,12 +55,11 @@ export const COMMANDS: Commands = {
   "source list": archiveCommand({
     description: "Lists sources with their state. Needs a running node.",
     run: listing("source-list", {
-      SOURCE: (source) => source.name,
-      COLLECTION: (source) => source.collection,
-      STATE: (source) => source.state,
+      SOURCE: "name",
+      ...columnsOf("collection", "state"),
       "IN PLACE": (source) => (source.inPlace === undefined ? "no" : "yes"),
-      FILES: (source) => String(source.importedFiles ?? "-"),
-      PENDING: (source) => String(source.inPlace?.pendingFiles ?? "-"),
+      FILES: "importedFiles",
+      PENDING: (source) => source.inPlace?.pendingFiles,
       LOCATION: (source) => printable(source.location),
     }),
   }),
@@ -114,14 +111,13 @@ async function showSource({ call, show }: ArchiveIo, name: string, wait: boolean
 
 function locationOf(input: Input<typeof SOURCE_ADD>): SourceConfig["from"] {
   const { folder, url, s3, azure, wasapi, bucket, prefix, region } = input;
-  if ([folder, url[0], s3, azure, wasapi].filter((given) => given !== undefined).length !== 1)
+  if ([folder, url[0], s3, azure, wasapi].filter((one) => one !== undefined).length !== 1)
     throw badUsage("give one of --folder, --url, --s3, --azure and --wasapi");
   if (folder !== undefined) return { folder: resolve(folder) };
   if (url.length > 0) return { urls: [...url] };
   if (wasapi === undefined && bucket === undefined) throw badUsage("--bucket NAME is missing");
   const credentials = input.credentials && resolve(input.credentials);
-  const fields = Object.entries({ s3, azure, wasapi, bucket, prefix, region, credentials });
-  return Object.fromEntries(fields.filter(([, value]) => value !== undefined)) as SourceConfig["from"];
+  return given({ s3, azure, wasapi, bucket, prefix, region, credentials }) as SourceConfig["from"];
 }
 
 function linesOf({ collection, location, managedBy, state, inPlace, importedFiles, problems }: SourceView): string[] {

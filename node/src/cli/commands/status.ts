@@ -3,11 +3,10 @@ import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import type { OperationResult } from "../../features/operations.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { archiveCommand } from "../archive-command.ts";
-import { warn } from "../command-io.ts";
 import type { Commands } from "../declaration.ts";
 import { given, numberOf } from "../option-values.ts";
 import { printable } from "../printable.ts";
-import { tableOf } from "../table.ts";
+import { columnsOf, tableOf } from "../table.ts";
 
 export const COMMANDS: Commands = {
   status: archiveCommand({
@@ -29,29 +28,17 @@ export const COMMANDS: Commands = {
       const limit = typed === undefined ? undefined : numberOf("--limit", typed, 1, 1_000);
       const page = await call("audit-list", given({ limit, after }));
       const table = tableOf(page.changes, {
-        TIME: ({ at }) => at,
+        TIME: "at",
         AUTHOR: ({ author }) => author || "(access token)",
-        ACTION: ({ action }) => action,
-        COLLECTION: ({ collection = "-" }) => collection,
-        SUBJECT: ({ subject }) => subject,
+        ...columnsOf("action", "collection", "subject"),
       });
-      await show(page, table);
-      if (page.next !== undefined && !json) warn(`for more, add --after=${printable(page.next)}`);
-      return EXIT_CODES.ok;
+      return show(page, table, page.next !== undefined && !json && `for more, add --after=${printable(page.next)}`);
     },
   }),
 };
 
-function linesOf({
-  name,
-  nodeId,
-  phase,
-  collections,
-  files,
-  bytes,
-  peers,
-  problems,
-}: OperationResult<"status">): string[] {
+function linesOf(status: OperationResult<"status">): string[] {
+  const { name, nodeId, phase, collections, files, bytes, peers, problems } = status;
   const ofSeverity = (wanted: string) =>
     problems.flatMap(({ code, severity, subject, message, remedy }) =>
       severity === wanted ? [`${severity}: ${subject}: ${message}`, `  ${remedy} [${code}]`] : [],

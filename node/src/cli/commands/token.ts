@@ -1,11 +1,10 @@
 /** `archive-node token create|list|revoke`: access tokens for programs and people, with a role. */
 
 import { ROLES } from "../../archive/caller.ts";
-import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { archiveCommand, changing, listing } from "../archive-command.ts";
-import { warn } from "../command-io.ts";
 import type { Commands } from "../declaration.ts";
 import { given, numberOf, oneOf } from "../option-values.ts";
+import { columnsOf } from "../table.ts";
 
 const DEFAULT_DAYS = "90";
 
@@ -25,16 +24,13 @@ export const COMMANDS: Commands = {
         days: numberOf("--days", days, 1, 3650),
         ...given({ collection }),
       });
-      await show({ token }, token);
-      warn("archive-node: save the token now, it will not be shown again");
-      return EXIT_CODES.ok;
+      return show({ token }, token, "archive-node: save the token now, it will not be shown again");
     },
   }),
   "token list": archiveCommand({
     description: "Lists access tokens, without the secrets. Needs a running node.",
     run: listing("token-list", {
-      ID: ({ id }) => id,
-      NAME: ({ name }) => name,
+      ...columnsOf("id", "name"),
       ROLE: ({ grants }) =>
         [
           ...(grants.archive === undefined ? [] : [grants.archive]),

@@ -31,12 +31,12 @@ export const COMMANDS: Commands = {
   "trash list": archiveCommand({
     description: "Lists the deleted files and collections that can be restored, and when they are erased.",
     run: listing("trash-list", {
-      COLLECTION: ({ collection }) => collection,
+      COLLECTION: "collection",
       FILE: ({ hash, files }) => hash ?? `(all ${files})`,
       NAME: ({ filename = "-" }) => printable(filename),
-      BYTES: ({ bytes }) => String(bytes),
-      DELETED: ({ deletedAt }) => deletedAt,
-      "KEPT UNTIL": ({ eraseAt }) => eraseAt,
+      BYTES: "bytes",
+      DELETED: "deletedAt",
+      "KEPT UNTIL": "eraseAt",
     }),
   }),
   "trash restore": change("restore", "Restores a collection or a file from the trash."),

@@ -4,16 +4,15 @@ import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import type { OperationResult } from "../../features/operations.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { archiveCommand, changing, listing } from "../archive-command.ts";
-import { warn } from "../command-io.ts";
 import type { Commands } from "../declaration.ts";
 import { given } from "../option-values.ts";
 import { printable } from "../printable.ts";
 import { type Columns, tableOf } from "../table.ts";
 
 const COLUMNS: Columns<OperationResult<"watch-show">> = {
-  NAME: ({ name }) => name,
+  NAME: "name",
   "PAGE OR SEARCH": ({ url, query = "" }) => printable(url ?? query),
-  OWNER: ({ owner }) => owner,
+  OWNER: "owner",
   "LAST SENT": ({ sentMs }) => (sentMs === undefined ? "-" : `${new Date(sentMs).toISOString().slice(0, 19)}Z`),
   STATE: ({ problems, isWaiting }) => printable(problems.join("; ")) || (isWaiting ? "waiting to send" : "watching"),
 };
@@ -41,9 +40,7 @@ export const COMMANDS: Commands = {
         ...(destination.length > 0 && { destinations: [...destination] }),
         ...(pauseMinutes !== undefined && { pauseMinutes: Number(pauseMinutes) }),
       });
-      await say(`watch ${name} added`);
-      for (const problem of problems) warn(printable(problem));
-      return EXIT_CODES.ok;
+      return say(`watch ${name} added`, ...problems.map(printable));
     },
   }),
   "watch list": archiveCommand({

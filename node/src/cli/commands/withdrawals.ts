@@ -1,19 +1,15 @@
 /** `archive-node withdrawn` and `request`: the pages that are withdrawn, and the withdrawals that peers ask for. */
+
 import { archiveCommand, changing, listing } from "../archive-command.ts";
 import type { Command, Commands } from "../declaration.ts";
 import { given } from "../option-values.ts";
+import { columnsOf } from "../table.ts";
 
 export const COMMANDS: Commands = {
   "withdrawn list": archiveCommand({
     description: "Lists the pages that are withdrawn from a collection.",
     operands: ["COLLECTION"],
-    run: listing("withdrawn-page-list", {
-      ID: ({ id }) => id,
-      ADDRESS: ({ address }) => address,
-      FROM: ({ from = "-" }) => from,
-      TO: ({ to = "-" }) => to,
-      REASON: ({ reason }) => reason,
-    }),
+    run: listing("withdrawn-page-list", columnsOf("id", "address", "from", "to", "reason")),
   }),
   "withdrawn restore": archiveCommand({
     description: "Shows a withdrawn page again.",
@@ -25,7 +21,7 @@ export const COMMANDS: Commands = {
     run: listing("withdrawal-request-list", {
       PEER: ({ request }) => request.from,
       ID: ({ request }) => request.id,
-      STATE: ({ state }) => state,
+      STATE: "state",
       "FILE OR PAGE": ({ request }) => request.file ?? request.address ?? "",
       REASON: ({ request }) => request.reason,
     }),

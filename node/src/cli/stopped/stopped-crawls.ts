@@ -12,6 +12,7 @@ import { createRegistry } from "../../platform/observability/registry.ts";
 import { lastRun, stoppedConfig } from "../../start/archive/last-run.ts";
 import { openArchive } from "../../start/archive/open-archive.ts";
 import { openStoppedSecrets } from "../../start/secrets.ts";
+import { NEVER } from "./stopped-archive.ts";
 
 /** A started crawl, on a running node or in this process. */
 export interface StartedCrawl extends AsyncDisposable {
@@ -39,10 +40,9 @@ export async function startLocally(dataDir: string, request: CrawlRequest): Prom
   const logger = createLogger("warn", config.name);
   const registry = createRegistry();
   const state = new NodeState();
-  const never = new AbortController().signal;
   const archive = openArchive({ config, entries: {}, logger, registry, state, isCommand: true });
-  await archive.start(never);
-  started.defer(() => archive.stop(never));
+  await archive.start(NEVER);
+  started.defer(() => archive.stop(NEVER));
   const { intake, edits, settings } = archive.services;
   const metrics = createCrawlMetrics(registry);
   const secrets = await openStoppedSecrets(dataDir);
@@ -59,8 +59,8 @@ export async function startLocally(dataDir: string, request: CrawlRequest): Prom
     secrets,
     keepsUnknown: true,
   });
-  await crawls.start(never);
-  started.defer(() => crawls.stop(never));
+  await crawls.start(NEVER);
+  started.defer(() => crawls.stop(NEVER));
   const id = await crawls.service.start(request);
   const running = started.move();
   return {
@@ -68,7 +68,7 @@ export async function startLocally(dataDir: string, request: CrawlRequest): Prom
       const status = await crawls.service.status(id);
       if (status === undefined) throw new Error("the crawl no longer exists");
       // So that searches find it as soon as a node runs.
-      if (status.isOver) await archive.searchable(never);
+      if (status.isOver) await archive.searchable(NEVER);
       return status;
     },
     stop: async () => {

@@ -1,6 +1,9 @@
 /** Runs an operation on the folder of a stopped node, with the part of the archive that it declares. */
+
 import { existsSync } from "node:fs";
 import { type AuditLogService, recordOfflineChange } from "../../archive/edits/audit-log.ts";
+import { lockDataFolder } from "../../archive/storage/data-lock.ts";
+import { OPERATIONS, type OperationName } from "../../features/operations.ts";
 import { OperationError } from "../../operations/errors.ts";
 import { invoke, LOCAL_USER } from "../../operations/invoke.ts";
 import type { AnyOperation, StoppedPart } from "../../operations/operation.ts";
@@ -39,13 +42,11 @@ const PARTS: Readonly<Record<StoppedPart, (folder: StoppedFolder) => Promise<obj
     (await import("./stopped-sessions.ts")).openStoppedSessions(dataDir, isManaged),
 };
 
-/** The caller must hold the folder's lock. @throws {OperationError} */
-export async function invokeOnStopped(
-  operation: AnyOperation,
-  dataDir: string,
-  input: unknown,
-  opened: AsyncDisposableStack,
-): Promise<unknown> {
+/** Holds the folder's lock meanwhile. @throws {OperationError} @throws {IdentityError} @throws {StartError} `DATA_UNUSABLE` */
+export async function runOnStoppedNode(dataDir: string, name: OperationName, input: unknown): Promise<unknown> {
+  using _lock = lockDataFolder(dataDir);
+  await using opened = new AsyncDisposableStack();
+  const operation: AnyOperation = OPERATIONS[name];
   const files = dataFiles(dataDir);
   // Earlier releases leave no record. Under the operator, their folder has a copy of the trust document, but no keys.
   const { isReplica, isManaged = existsSync(files.trust) && !existsSync(files.keys) } = await lastRun(dataDir);
@@ -60,5 +61,5 @@ export async function invokeOnStopped(
       ),
   };
   const needs = await PARTS[operation.whenStopped]({ dataDir, isManaged, isReading, changes, opened });
-  return invoke(operation, { changes, ...needs } as never, input, LOCAL_USER);
+  return await invoke(operation, { changes, ...needs } as never, input, LOCAL_USER);
 }

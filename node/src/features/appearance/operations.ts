@@ -1,12 +1,10 @@
 /** The operations on the name, logo, colour and links of the archive. */
+
 import Type, { type TOptional, type TString } from "typebox";
 import { APPEARANCE_FIELDS, type AppearanceField } from "../../contract/settings/appearance.ts";
-import { operationsWith } from "../../operations/operation.ts";
-import { NoInput, OwnerSchema } from "../../operations/setting-operations.ts";
+import { OwnerSchema } from "../../operations/setting-operations.ts";
+import { operation } from "../declare.ts";
 import type { FeatureOptions } from "../options.ts";
-
-type Needs = Pick<FeatureOptions, "appearance">;
-const operation = operationsWith<Needs>();
 
 const Field = Type.Enum([...APPEARANCE_FIELDS], { description: "A field of `appearance` in the configuration file" });
 /** The settings model validates the values that are not empty. */
@@ -16,19 +14,16 @@ const Fields = Type.Object(TEXTS as Record<AppearanceField, TOptional<TString>>,
   description: "As `appearance` in the configuration file. An absent field stays, and an empty one is reset",
 });
 
-const version = { read: ({ appearance }: Needs): unknown => appearance.rows() } as const;
+const version = { read: ({ appearance }: FeatureOptions): unknown => appearance.rows() } as const;
 
 export const APPEARANCE_OPERATIONS = {
-  "appearance-show": operation({
+  "appearance-show": operation.readOnly({
     summary: "The fields of the archive's appearance",
-    input: NoInput,
     output: Type.Array(
       Type.Object({ field: Field, value: Type.String({ description: "Empty: not set" }), owner: OwnerSchema }),
     ),
-    role: "administrator",
     version,
     run: async ({ appearance }) => appearance.rows(),
-    audit: "read-only",
     http: { route: "GET /api/v1/appearance", list: { name: "fields", keyOf: ({ field }) => field } },
   }),
   "appearance-set": operation({
@@ -36,7 +31,6 @@ export const APPEARANCE_OPERATIONS = {
     description: "Nothing is saved if one of the fields is refused.",
     input: Type.Object({ fields: Fields }),
     output: Type.Array(Field, { description: "The fields that have changed" }),
-    role: "administrator",
     version,
     run: ({ appearance }, { fields }, { author }) => appearance.change(fields, author),
     audit: (_input, changed) =>

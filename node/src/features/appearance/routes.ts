@@ -1,5 +1,5 @@
 /** `/_appearance`: the name, logo, colour, introduction and links of the archive, and what search engines may index. */
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import { SettingsError } from "../../archive/errors.ts";
@@ -10,18 +10,17 @@ import { appearanceOf } from "../../web/requests/appearance.ts";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { addMultipartForms } from "../../web/requests/multipart-forms.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
-import { perform } from "../../web/requests/perform.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { shownOwner } from "../../web/ui/entries.ts";
-import type { FeatureOptions } from "../options.ts";
-import { APPEARANCE_OPERATIONS } from "./operations.ts";
+import { call } from "../calls.ts";
+import type { Routes } from "../feature.ts";
 import { APPEARANCE_PATH, type AppearancePage, appearancePage, TEXTS } from "./pages.ts";
 
 const Query = Type.Object({ saved: Type.Optional(Type.String()) });
 /** Well above the limit for logos, so that a photo from a camera is rejected with a message in the form. */
 const FORM_BYTES = 16 * 1024 ** 2;
 
-export const appearancePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const appearancePageRoutes: Routes = async (app, options) => {
   const { appearance } = options;
   const show = (reply: FastifyReply, result: Pick<AppearancePage, "isSaved" | "refused">) => {
     const { request } = reply;
@@ -40,7 +39,7 @@ export const appearancePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = a
   app.post(APPEARANCE_PATH, form, async (request, reply) => {
     const typed = await typedIn(membersOf(request.body));
     try {
-      await perform(options, request, APPEARANCE_OPERATIONS["appearance-set"], { fields: typed });
+      await call(options, request, "appearance-set", { fields: typed });
     } catch (error) {
       if (request.formToken === "" || !(error instanceof SettingsError)) throw error;
       const field =

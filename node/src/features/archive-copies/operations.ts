@@ -1,14 +1,12 @@
 /** The operations on copies from Memento and CDX archives. Callers see those into the collections to which they contribute. */
+
 import Type from "typebox";
 import type { ChangeDetails } from "../../archive/edits/audit-log.ts";
 import { type ArchiveCopy, ArchiveCopySchema, CopyRequestSchema, isCopyActive } from "../../contract/archive-copies.ts";
-import { type Call, operationsWith, unchanged } from "../../operations/operation.ts";
-import { NoInput } from "../../operations/setting-operations.ts";
+import { type Call, unchanged } from "../../operations/operation.ts";
+import { operation } from "../declare.ts";
 import type { FeatureOptions } from "../options.ts";
 import { ArchiveCopyError } from "./errors.ts";
-
-type Needs = Pick<FeatureOptions, "access" | "archiveCopies">;
-const operation = operationsWith<Needs>();
 
 export const COPYING = { role: "contributor", in: "any-collection" } as const;
 const OfCopy = Type.Object({ id: Type.String({ maxLength: 63, description: "Id of the copy" }) });
@@ -27,21 +25,18 @@ export const ARCHIVE_COPY_OPERATIONS = {
     },
     audit: (_input, copy) => changeOf("start-copy", copy),
   }),
-  "copy-list": operation({
+  "copy-list": operation.readOnly({
     ...COPYING,
     summary: "The copies into the caller's collections, the newest first",
-    input: NoInput,
     output: Type.Array(ArchiveCopySchema),
     run: async (needs, _input, call) => copiesOf(needs, call),
-    audit: "read-only",
   }),
-  "copy-show": operation({
+  "copy-show": operation.readOnly({
     ...COPYING,
     summary: "The progress of a copy",
     input: OfCopy,
     output: ArchiveCopySchema,
     run: async (needs, { id }, call) => copyOf(needs, id, call),
-    audit: "read-only",
     http: { route: "GET /api/v1/archive-copies/:id", isReleased: true },
   }),
   "copy-cancel": operation({
@@ -59,11 +54,11 @@ export const ARCHIVE_COPY_OPERATIONS = {
 };
 
 /** A local user also sees those whose collection is gone. */
-function copiesOf({ access, archiveCopies }: Needs, { caller, isLocal }: Call): readonly ArchiveCopy[] {
+function copiesOf({ access, archiveCopies }: FeatureOptions, { caller, isLocal }: Call): readonly ArchiveCopy[] {
   return archiveCopies.all().filter(({ collection }) => isLocal || access.isWritable(caller, collection));
 }
 
-function copyOf(needs: Needs, id: string, call: Call): ArchiveCopy {
+function copyOf(needs: FeatureOptions, id: string, call: Call): ArchiveCopy {
   const copy = copiesOf(needs, call).find((one) => one.id === id);
   if (copy === undefined) throw new ArchiveCopyError("COPY_UNKNOWN", { id });
   return copy;

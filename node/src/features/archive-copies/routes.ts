@@ -1,16 +1,16 @@
 /** `/archive-copies`: contributors copy pages and sites from other archives, and follow the progress. */
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import { hasRole } from "../../archive/caller.ts";
 import { COPY_LIMITS, CopyRequestSchema } from "../../contract/archive-copies.ts";
 import { parseBytes, sizeText } from "../../contract/size-input.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
-import { perform } from "../../web/requests/perform.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
-import type { FeatureOptions } from "../options.ts";
+import { call } from "../calls.ts";
+import type { Routes } from "../feature.ts";
 import { ArchiveCopyError } from "./errors.ts";
-import { ARCHIVE_COPY_OPERATIONS, COPYING } from "./operations.ts";
+import { COPYING } from "./operations.ts";
 import { type CopiesPage, copiesPage, PATHS, TEXTS } from "./pages.ts";
 
 const ON_PRIMARY = { ...COPYING, runsOn: "primary" } as const;
@@ -20,12 +20,12 @@ const Form = Type.Object({ ...FIELDS, max_size: Type.Optional(Type.String({ maxL
 const Suggested = Type.Partial(Type.Pick(Form, ["archive", "url", "collection", "scope", "to"]));
 const OfCopy = Type.Object({ key: Type.String({ maxLength: 63 }) });
 
-export const archiveCopyPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const archiveCopyPageRoutes: Routes = async (app, options) => {
   const { access, callerOf, otherArchives } = options;
 
   const show = async (reply: FastifyReply, typed: CopiesPage["typed"], refusal?: ArchiveCopyError) => {
     const caller = callerOf(reply.request);
-    const copies = await perform(options, reply.request, ARCHIVE_COPY_OPERATIONS["copy-list"], {});
+    const copies = await call(options, reply.request, "copy-list", {});
     const collections = access.allWritable(caller).map(({ name }) => name);
     const page = {
       ...{ copies, collections, typed, refusal, formToken: reply.request.formToken },
@@ -41,10 +41,7 @@ export const archiveCopyPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = 
   app.post(PATHS.list, formRoute(ON_PRIMARY, { body: Form }), async (request, reply) => {
     const { max_size = "", ...fields } = request.body;
     try {
-      await perform(options, request, ARCHIVE_COPY_OPERATIONS["copy-start"], {
-        ...fields,
-        max_bytes: bytesOf(max_size),
-      });
+      await call(options, request, "copy-start", { ...fields, max_bytes: bytesOf(max_size) });
       return await reply.redirect(`${PATHS.list}#copies`, 303);
     } catch (error) {
       if (!(error instanceof ArchiveCopyError)) throw error;
@@ -53,7 +50,7 @@ export const archiveCopyPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = 
   });
 
   app.post(PATHS.cancel, formRoute(ON_PRIMARY, { body: OfCopy }), async (request, reply) => {
-    await perform(options, request, ARCHIVE_COPY_OPERATIONS["copy-cancel"], { id: request.body.key });
+    await call(options, request, "copy-cancel", { id: request.body.key });
     return reply.redirect(`${PATHS.list}#copies`, 303);
   });
 };

@@ -1,8 +1,8 @@
 /** The operation that reads the audit log. */
+
 import Type from "typebox";
-import { operationsWith } from "../../operations/operation.ts";
 import { NEXT } from "../../web/responses/paging.ts";
-import type { FeatureOptions } from "../options.ts";
+import { operation } from "../declare.ts";
 
 const DEFAULT_LIMIT = 100;
 
@@ -15,7 +15,7 @@ const ChangeSchema = Type.Object({
 });
 
 export const AUDIT_LOG_OPERATIONS = {
-  "audit-list": operationsWith<Pick<FeatureOptions, "changes">>()({
+  "audit-list": operation.readOnly({
     summary: "Who changed what, newest first",
     input: Type.Object({
       limit: Type.Optional(
@@ -29,9 +29,7 @@ export const AUDIT_LOG_OPERATIONS = {
       changes: Type.Array(ChangeSchema),
       next: NEXT,
     }),
-    role: "administrator",
     run: ({ changes }, { limit = DEFAULT_LIMIT, after }) => changes.page(limit, after),
-    audit: "read-only",
     http: "GET /api/v1/audit-log",
   }),
 };

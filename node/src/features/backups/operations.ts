@@ -1,36 +1,25 @@
 /** The operations on backups and restores. */
+
 import Type from "typebox";
 import type { BackupsOnDemand } from "../../buckets/backup/backups.ts";
 import { ENDINGS, reportedMessage } from "../../buckets/backup/requests.ts";
 import { AdminBackupSchema } from "../../contract/admin-api.ts";
 import {
   BackupRequestsSchema,
-  CountedBackupSchema,
+  ListedBackupSchema,
   RestoreReportSchema,
   RestoreRequestSchema,
 } from "../../contract/backup-requests.ts";
 import { OperationError } from "../../operations/errors.ts";
-import { operationsWith } from "../../operations/operation.ts";
-import { NoInput, NoResult } from "../../operations/setting-operations.ts";
+import { operation } from "../declare.ts";
 import type { FeatureOptions } from "../options.ts";
 
-type Needs = Pick<FeatureOptions, "backups" | "nodeId" | "owner" | "restores">;
-const operation = operationsWith<Needs>();
-
-const ListedBackupSchema = Type.Object({
-  ...CountedBackupSchema.properties,
-  isDefault: Type.Boolean({ description: "A restore selects it if no backup is named" }),
-  isUncontinued: Type.Boolean({ description: "It has files or withdrawals that the archive never had" }),
-});
-
 const CANCELLING = {
-  input: NoInput,
   output: Type.Object({
     ending: Type.Enum([...ENDINGS], {
       description: "How it has ended. It may have `completed` or `failed` by itself first. `idle`: none was running",
     }),
   }),
-  role: "administrator",
   // It waits for the end, and some steps cannot be interrupted.
   timeoutMs: 5 * 60_000,
 } as const;
@@ -40,7 +29,6 @@ export const BACKUP_OPERATIONS = {
     summary: "Start a backup, or queue one after the running one",
     input: Type.Object({ supersede: BackupRequestsSchema.properties.supersede }),
     output: Type.Integer({ description: "The backup has ended when `ended` of the backup status reaches this number" }),
-    role: "administrator",
     localOnly: ["supersede"],
     run: async (needs, { supersede = [] }) => backupsOf(needs).begin(supersede),
     audit: ({ supersede = [] }, _ended, { owner }) => ({
@@ -59,32 +47,26 @@ export const BACKUP_OPERATIONS = {
       ending === "cancelled" ? { action: "cancel-backup", subject: owner.archive } : undefined,
     http: "POST /api/v1/backups/cancel",
   }),
-  "backup-status": operation({
+  "backup-status": operation.readOnly({
     summary: "The result of the last backup, and the progress of the running one",
-    input: NoInput,
     output: Type.Object({
       ended: Type.Integer({ minimum: 0, description: "Backups that have ended since the node started" }),
       last: AdminBackupSchema,
       running: Type.Optional(Type.Object({ begun: Type.String(), sentBytes: Type.Integer({ minimum: 0 }) })),
     }),
-    role: "administrator",
     run: async (needs) => backupsOf(needs).progress(),
-    audit: "read-only",
     http: "GET /api/v1/backups/status",
   }),
-  "backup-list": operation({
+  "backup-list": operation.readOnly({
     summary: "The backups of this archive",
     description: "A local command also gets those of its former keys, and of other archives in the bucket.",
-    input: NoInput,
     output: Type.Array(ListedBackupSchema),
-    role: "administrator",
     // Backups of earlier versions are counted by reading their journals.
     timeoutMs: 10 * 60_000,
     run: async (needs, _input, { isLocal, signal }) => {
       const all = await backupsOf(needs).list(signal).catch(refuse);
       return all.filter(({ archive, isDefault }) => isLocal || isDefault || archive === needs.nodeId());
     },
-    audit: "read-only",
     http: {
       route: "GET /api/v1/backups",
       list: { name: "backups", keyOf: ({ backup, archive }) => `${backup}_${archive}` },
@@ -98,8 +80,6 @@ export const BACKUP_OPERATIONS = {
       from: Type.Optional(Type.String({ maxLength: 4_096, description: "Folder with the settings of another bucket" })),
       ifPresent: Type.Optional(Type.Boolean({ description: "It is no error if the archive has no backup" })),
     }),
-    output: NoResult,
-    role: "administrator",
     localOnly: true,
     run: async ({ restores }, options) => {
       try {
@@ -122,18 +102,15 @@ export const BACKUP_OPERATIONS = {
     audit: (_input, { ending }, { owner }) =>
       ending === "cancelled" ? { action: "cancel-restore", subject: owner.archive } : undefined,
   }),
-  "restore-status": operation({
+  "restore-status": operation.readOnly({
     summary: "The progress of the last restore that `restore-start` began",
-    input: NoInput,
     output: Type.Union([RestoreReportSchema, Type.Null()], { description: "`null`: none since the node started" }),
-    role: "administrator",
     localOnly: true,
     run: async ({ restores }) => restores.manual ?? null,
-    audit: "read-only",
   }),
 };
 
-function backupsOf({ backups }: Needs): BackupsOnDemand {
+function backupsOf({ backups }: FeatureOptions): BackupsOnDemand {
   if (backups === undefined) throw new OperationError("NO_BACKUPS", {});
   return backups;
 }

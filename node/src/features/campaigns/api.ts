@@ -1,32 +1,51 @@
-/** The routes below `/api/v1/campaigns` whose requests or responses differ from those of their operations. */
+/** The routes of campaigns and their offers whose requests or responses differ from those of their operations. */
 
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
-import Type from "typebox";
+import Type, { type TSchema } from "typebox";
 import {
+  AcceptanceSchema,
   CommandSchema,
   CreationSchema,
   OptionsSchema,
+  OwnTermsSchema,
   SEED_LIST_BYTES,
   SeedChangeSchema,
   SiteQuerySchema,
 } from "../../contract/campaign-requests.ts";
+import { NodeIdSchema } from "../../contract/documents.ts";
 import { CAMPAIGN_LIMITS } from "../../contract/settings/campaign.ts";
-import { perform } from "../../web/requests/perform.ts";
+import { NAME } from "../../contract/settings/fields.ts";
+import { CampaignStatusSchema } from "../../protocol/campaign-status.ts";
+import { ADMINISTRATION, type RouteDeclaration } from "../../web/requests/declarations.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
-import { ProblemReplies, textReply } from "../../web/responses/schemas.ts";
+import { strictBody } from "../../web/requests/strict-body.ts";
+import { textReply } from "../../web/responses/schemas.ts";
+import { call, describedAs, tokenRoute } from "../calls.ts";
 import { CRAWLING } from "../crawls/options.ts";
-import type { FeatureOptions } from "../options.ts";
-import { CAMPAIGNS_API, OF_CAMPAIGN, STATUS_REPLIES, security, withBody } from "./api-schemas.ts";
+import type { Routes } from "../feature.ts";
+import type { OperationName } from "../operations.ts";
 import type { SeedChange } from "./campaign-service.ts";
 import { CAMPAIGN_OPERATIONS } from "./operations.ts";
-import { participationRoutes } from "./participation-api.ts";
 import { visibleCampaign } from "./permissions.ts";
 import { sendSeeds, sendSitesCsv } from "./shown.ts";
 
-const ONE = `${CAMPAIGNS_API}/:name`;
-const config = CRAWLING;
+const PATH = "/api/v1/campaigns";
+const ONE = `${PATH}/:name`;
+const OFFER = "/api/v1/campaign-offers/:owner/:campaign";
 /** The role is checked before the body is read into memory. */
-const WITH_SEEDS = { ...withBody, config: { ...CRAWLING, isCheckedFirst: true }, bodyLimit: SEED_LIST_BYTES };
+const SENDING_SEEDS = { ...CRAWLING, isCheckedFirst: true };
+/** The standard validation would turn `null`, which removes a setting, into 0. */
+const STRICT = { validatorCompiler: strictBody };
+const WITH_SEEDS = { ...STRICT, bodyLimit: SEED_LIST_BYTES };
+const DOWNLOAD = { exposeHeadRoute: false };
+
+const params = Type.Object({
+  name: Type.String({ maxLength: 63, description: "Name of the campaign in this archive" }),
+});
+const OfOffer = Type.Object({ owner: NodeIdSchema, campaign: Type.String(NAME) });
+const Approval = Type.Object({
+  digest: Type.String({ maxLength: 64, description: "`pending.digest` of the campaign" }),
+});
+const SEED_LINES = { 200: textReply("One URL in each line", "text/plain") };
 
 const seeds = Type.Array(Type.String(), {
   minItems: 1,
@@ -42,111 +61,118 @@ const SeedsQuery = Type.Object({
 
 const asReply = <T extends SeedChange>(change: T) => ({ ...change, skippedExamples: [...change.skippedExamples] });
 
-export const campaignApiRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+/** A change that responds with the status of the campaign. */
+function changeRoute<Body extends TSchema>(config: RouteDeclaration, name: OperationName, body: Body) {
+  return {
+    ...STRICT,
+    ...tokenRoute(config, { ...describedAs(name), params, body, response: { 200: CampaignStatusSchema } }),
+  };
+}
+
+export const campaignApiRoutes: Routes = async (app, options) => {
   await app.register(readingRoutes, options);
   await app.register(ownerRoutes, options);
   await app.register(participationRoutes, options);
 };
 
-const readingRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+const readingRoutes: Routes = async (app, options) => {
   const { campaigns, callerOf } = options;
 
-  const sites = {
-    ...OF_CAMPAIGN,
-    summary: "The sites of a campaign, sorted by name",
-    querystring: SiteQuerySchema,
-    response: { 200: CAMPAIGN_OPERATIONS["campaign-sites"].output, ...ProblemReplies },
-  };
-  app.get(`${ONE}/sites`, { config, schema: sites }, (request) =>
-    perform(options, request, CAMPAIGN_OPERATIONS["campaign-sites"], {
-      name: request.params.name,
-      query: { ...request.query },
-    }),
+  const response = { 200: CAMPAIGN_OPERATIONS["campaign-sites"].output };
+  const sites = { ...describedAs("campaign-sites"), params, querystring: SiteQuerySchema, response };
+  app.get(`${ONE}/sites`, tokenRoute(CRAWLING, sites), (request) =>
+    call(options, request, "campaign-sites", { name: request.params.name, query: { ...request.query } }),
   );
 
-  const csv = {
-    ...OF_CAMPAIGN,
-    summary: "The sites of a campaign as CSV",
-    querystring: CsvQuery,
-    response: { 200: textReply("One line for each site", "text/csv"), ...ProblemReplies },
-  };
-  app.get(`${ONE}/sites.csv`, { config, schema: csv, exposeHeadRoute: false }, async (request, reply) =>
+  const lines = { 200: textReply("One line for each site", "text/csv") };
+  const csv = { summary: "The sites of a campaign as CSV", params, querystring: CsvQuery, response: lines };
+  app.get(`${ONE}/sites.csv`, { ...DOWNLOAD, ...tokenRoute(CRAWLING, csv) }, async (request, reply) =>
     sendSitesCsv(reply, campaigns, visibleCampaign(options, request.params.name, callerOf(request)), request.query),
   );
 
-  const text = {
-    ...OF_CAMPAIGN,
-    summary: "The seeds of a campaign",
-    querystring: SeedsQuery,
-    response: { 200: textReply("One URL in each line", "text/plain"), ...ProblemReplies },
-  };
-  app.get(`${ONE}/seeds`, { config, schema: text, exposeHeadRoute: false }, async (request, reply) => {
+  const text = { summary: "The seeds of a campaign", params, querystring: SeedsQuery, response: SEED_LINES };
+  app.get(`${ONE}/seeds`, { ...DOWNLOAD, ...tokenRoute(CRAWLING, text) }, async (request, reply) => {
     const { name } = visibleCampaign(options, request.params.name, callerOf(request));
     const only = request.query.pending ? "pending" : undefined;
     return sendSeeds(reply, name, campaigns.service.seeds(name, requestSignal(request), only));
   });
 };
 
-const ownerRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+const ownerRoutes: Routes = async (app, options) => {
   const { campaigns, callerOf } = options;
 
-  const create = {
-    security,
-    summary: "Create a campaign",
+  const create = tokenRoute(SENDING_SEEDS, {
+    ...describedAs("campaign-create"),
     description:
       "The body has at most 32 MiB. `collection` defaults to the first that the caller may write to, and `networks` " +
       "to `public`. Only administrators can invite peers and allow other networks.",
     body: NewCampaign,
-    response: { 201: Type.Object({ name: Type.String(), ...SeedChangeSchema.properties }), ...ProblemReplies },
-  };
-  app.post(CAMPAIGNS_API, { ...WITH_SEEDS, schema: create }, async (request, reply) => {
+    response: { 201: Type.Object({ name: Type.String(), ...SeedChangeSchema.properties }) },
+  });
+  app.post(PATH, { ...WITH_SEEDS, ...create }, async (request, reply) => {
     const { seeds, ...creation } = request.body;
-    const created = await perform(options, request, CAMPAIGN_OPERATIONS["campaign-create"], { creation, seeds });
-    return reply.code(201).header("location", `${CAMPAIGNS_API}/${created.name}`).send(asReply(created));
+    const created = await call(options, request, "campaign-create", { creation, seeds });
+    return reply.code(201).header("location", `${PATH}/${created.name}`).send(asReply(created));
   });
 
-  const edit = { ...OF_CAMPAIGN, summary: "Change settings of a campaign", body: OptionsSchema, ...STATUS_REPLIES };
-  app.patch(ONE, { ...withBody, config, schema: edit }, async (request) => {
-    const { name } = request.params;
-    await perform(options, request, CAMPAIGN_OPERATIONS["campaign-set"], { name, options: request.body });
-    return campaigns.status(name);
+  app.patch(ONE, changeRoute(CRAWLING, "campaign-set", OptionsSchema), async (request) => {
+    await call(options, request, "campaign-set", { name: request.params.name, options: request.body });
+    return campaigns.status(request.params.name);
   });
 
-  const remove = {
-    ...OF_CAMPAIGN,
+  const remove = tokenRoute(CRAWLING, {
     summary: "Delete a campaign of this archive, or leave that of a peer",
     description: "The captures stay in the archive.",
-    response: { 204: Type.Null({ description: "It is gone" }), ...ProblemReplies },
-  };
-  app.delete(ONE, { config, schema: remove }, async (request, reply) => {
+    params,
+    response: { 204: Type.Null({ description: "It is gone" }) },
+  });
+  app.delete(ONE, remove, async (request, reply) => {
     const { name } = request.params;
     const { role } = visibleCampaign(options, name, callerOf(request));
-    await perform(options, request, CAMPAIGN_OPERATIONS[role === "owner" ? "campaign-delete" : "campaign-leave"], {
-      name,
-    });
+    await call(options, request, role === "owner" ? "campaign-delete" : "campaign-leave", { name });
     return reply.code(204).send(null);
   });
 
   for (const [path, operation] of [
-    ["seeds", CAMPAIGN_OPERATIONS["campaign-add-seeds"]],
-    ["seeds/removal", CAMPAIGN_OPERATIONS["campaign-remove-seeds"]],
+    ["seeds", "campaign-add-seeds"],
+    ["seeds/removal", "campaign-remove-seeds"],
   ] as const) {
-    const { summary } = operation;
-    const schema = { ...OF_CAMPAIGN, summary, body: Seeds, response: { 200: SeedChangeSchema, ...ProblemReplies } };
-    app.post(`${ONE}/${path}`, { ...WITH_SEEDS, schema }, async (request) =>
-      asReply(await perform(options, request, operation, { name: request.params.name, seeds: request.body.seeds })),
+    const schema = { ...describedAs(operation), params, body: Seeds, response: { 200: SeedChangeSchema } };
+    app.post(`${ONE}/${path}`, { ...WITH_SEEDS, ...tokenRoute(SENDING_SEEDS, schema) }, async (request) =>
+      asReply(await call(options, request, operation, { name: request.params.name, seeds: request.body.seeds })),
     );
   }
 
-  const command = {
-    ...OF_CAMPAIGN,
-    summary: "Pause, stop, start or retry a campaign, invite peers, or assign sites",
-    body: CommandSchema,
-    ...STATUS_REPLIES,
-  };
-  app.post(`${ONE}/commands`, { ...withBody, config, schema: command }, async (request) => {
-    const { name } = request.params;
-    await perform(options, request, CAMPAIGN_OPERATIONS["campaign-change"], { name, command: request.body });
-    return campaigns.status(name);
+  app.post(`${ONE}/commands`, changeRoute(CRAWLING, "campaign-change", CommandSchema), async (request) => {
+    await call(options, request, "campaign-change", { name: request.params.name, command: request.body });
+    return campaigns.status(request.params.name);
+  });
+};
+
+/** Administrators see the invitations of peers, and take part in their campaigns. */
+const participationRoutes: Routes = async (app, options) => {
+  const { campaigns } = options;
+
+  const text = { summary: "The seeds of an offered campaign", params: OfOffer, response: SEED_LINES };
+  app.get(`${OFFER}/seeds`, { ...DOWNLOAD, ...tokenRoute(ADMINISTRATION, text) }, async (request, reply) =>
+    sendSeeds(reply, request.params.campaign, campaigns.service.offeredSeeds(request.params, requestSignal(request))),
+  );
+
+  const response = { 201: CampaignStatusSchema };
+  const accept = { ...describedAs("campaign-accept"), params: OfOffer, body: AcceptanceSchema, response };
+  app.post(`${OFFER}/acceptance`, { ...STRICT, ...tokenRoute(ADMINISTRATION, accept) }, async (request, reply) => {
+    const { owner: peer, campaign } = request.params;
+    const name = await call(options, request, "campaign-accept", { peer, campaign, acceptance: request.body });
+    return reply.code(201).send(campaigns.status(name));
+  });
+
+  app.post(`${ONE}/approval`, changeRoute(ADMINISTRATION, "campaign-approve", Approval), async (request) => {
+    await call(options, request, "campaign-approve", { name: request.params.name, digest: request.body.digest });
+    return campaigns.status(request.params.name);
+  });
+
+  app.put(`${ONE}/terms`, changeRoute(ADMINISTRATION, "campaign-set-terms", OwnTermsSchema), async (request) => {
+    await call(options, request, "campaign-set-terms", { name: request.params.name, terms: request.body });
+    return campaigns.status(request.params.name);
   });
 };

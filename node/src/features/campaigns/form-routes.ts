@@ -1,6 +1,5 @@
 /** `/campaigns/new` creates a campaign, and `/campaigns/settings` changes one. Their forms can carry a list of seeds. */
 
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
 import type { Caller } from "../../archive/caller.ts";
@@ -8,19 +7,19 @@ import { CommandSchema, CreationSchema, newEntry, SEED_LIST_BYTES } from "../../
 import type { CampaignStatus } from "../../protocol/campaign-status.ts";
 import { addMultipartForms } from "../../web/requests/multipart-forms.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
-import { perform } from "../../web/requests/perform.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { shownOwner } from "../../web/ui/entries.ts";
 import { CAMPAIGN_PATHS, campaignPath } from "../../web/ui/paths.ts";
 import { filled, type TypedValues } from "../../web/ui/typed-values.ts";
+import { call } from "../calls.ts";
 import { gapsOf } from "../coverage/downloads.ts";
 import type { FormValues } from "../crawls/forms.ts";
 import { CRAWLING, linesOf } from "../crawls/options.ts";
+import type { Routes } from "../feature.ts";
 import type { FeatureOptions } from "../options.ts";
 import type { SeedChange } from "./campaign-service.ts";
 import { INVITE_PREFIX } from "./forms.ts";
 import { newCampaignPage } from "./new-forms.ts";
-import { CAMPAIGN_OPERATIONS } from "./operations.ts";
 import { mayChange, visibleCampaign } from "./permissions.ts";
 import { type SettingsPage, settingsPage } from "./settings-page.ts";
 import { formOf, reasonOf } from "./shown.ts";
@@ -46,7 +45,7 @@ const Named = Type.Object({
   sites: Type.Optional(Type.String({ maxLength: 255 })),
 });
 
-export const campaignFormRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const campaignFormRoutes: Routes = async (app, options) => {
   const { campaigns, callerOf, access } = options;
   const defaults = optionValues({ ...newEntry("", ""), networks: "public" });
   addMultipartForms(app);
@@ -85,7 +84,7 @@ export const campaignFormRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asy
     const fields = fieldsOf(request.body);
     try {
       const wanted = { creation: typedCreation(fields), seeds: await seedsOf(request.body) };
-      const { name, ...result } = await perform(options, request, CAMPAIGN_OPERATIONS["campaign-create"], wanted);
+      const { name, ...result } = await call(options, request, "campaign-create", wanted);
       if (result.skipped === 0) return await reply.redirect(campaignPath(name), 303);
       return await showSettings(reply, name, { result });
     } catch (error) {
@@ -129,17 +128,17 @@ async function change(options: FeatureOptions, request: FastifyRequest, name: st
   const { action } = fields;
   if (action === "add-seeds" || action === "remove-seeds") {
     const seeds = await seedsOf(request.body);
-    return perform(options, request, CAMPAIGN_OPERATIONS[`campaign-${action}`], { name, seeds });
+    return call(options, request, `campaign-${action}`, { name, seeds });
   }
   if (action === "edit") {
     const typed = typedOptions(fields, options.campaigns.entryOf(name));
-    await perform(options, request, CAMPAIGN_OPERATIONS["campaign-set"], { name, options: typed });
+    await call(options, request, "campaign-set", { name, options: typed });
   } else if (action === "terms") {
-    await perform(options, request, CAMPAIGN_OPERATIONS["campaign-set-terms"], { name, terms: typedOwnTerms(fields) });
+    await call(options, request, "campaign-set-terms", { name, terms: typedOwnTerms(fields) });
   } else if (action === "leave" || action === "delete") {
-    await perform(options, request, CAMPAIGN_OPERATIONS[`campaign-${action}`], { name });
+    await call(options, request, `campaign-${action}`, { name });
   } else {
-    await perform(options, request, CAMPAIGN_OPERATIONS["campaign-change"], { name, command: typedCommand(fields) });
+    await call(options, request, "campaign-change", { name, command: typedCommand(fields) });
   }
   return undefined;
 }

@@ -1,6 +1,5 @@
 /** `/campaigns/invitation`: administrators review the campaign of a peer, and accept it with their own limits. */
 
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type, { type Static } from "typebox";
 import { AcceptanceSchema } from "../../contract/campaign-requests.ts";
@@ -9,23 +8,22 @@ import { NAME } from "../../contract/settings/fields.ts";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { TypedFields } from "../../web/requests/entry-forms.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
-import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { campaignPath } from "../../web/ui/paths.ts";
 import { filled } from "../../web/ui/typed-values.ts";
+import { call } from "../calls.ts";
 import type { FormValues } from "../crawls/forms.ts";
-import type { FeatureOptions } from "../options.ts";
+import type { Routes } from "../feature.ts";
 import { CampaignError } from "./errors.ts";
 import { invitationPage } from "./new-forms.ts";
-import { CAMPAIGN_OPERATIONS } from "./operations.ts";
 import { firstSeeds, formOf, reasonOf, sendSeeds } from "./shown.ts";
 import { checked, ownTermValues, typedOwnTerms } from "./typed-fields.ts";
 
 const PATH = "/campaigns/invitation";
 const Offered = Type.Object({ peer: NodeIdSchema, campaign: Type.String(NAME) });
 
-export const invitationRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const invitationRoutes: Routes = async (app, options) => {
   const { campaigns } = options;
 
   const show = async (reply: FastifyReply, query: Static<typeof Offered>, values: FormValues, refusal?: string) => {
@@ -56,11 +54,7 @@ export const invitationRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async
       const named = { name: filled(body["name"]), collection: filled(body["collection"]), digest: body["digest"] };
       const acceptance = checked(AcceptanceSchema, { ...typedOwnTerms(body), ...named });
       const { peer, campaign } = query;
-      const name = await perform(options, request, CAMPAIGN_OPERATIONS["campaign-accept"], {
-        peer,
-        campaign,
-        acceptance,
-      });
+      const name = await call(options, request, "campaign-accept", { peer, campaign, acceptance });
       return await reply.redirect(campaignPath(name), 303);
     } catch (error) {
       return show(reply.code(400), query, body, reasonOf(error, request));

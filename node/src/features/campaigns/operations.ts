@@ -16,17 +16,13 @@ import type { PartnerEffect } from "../../contract/effects.ts";
 import { COMMAND_BYTES } from "../../contract/member-api.ts";
 import { OperationError } from "../../operations/errors.ts";
 import type { Call, Previewed } from "../../operations/operation.ts";
-import { operationsWith } from "../../operations/operation.ts";
-import { NoInput, NoResult } from "../../operations/setting-operations.ts";
 import { CampaignStatusSchema, OffersSchema } from "../../protocol/campaign-status.ts";
 import { OF_CONTRIBUTORS } from "../crawls/permissions.ts";
+import { operation } from "../declare.ts";
 import type { FeatureOptions } from "../options.ts";
 import { seedsText } from "./downloads.ts";
 import { visibleCampaigns } from "./listed.ts";
 import { authorizeChange, authorizedCreation, authorizeOptions, visibleCampaign } from "./permissions.ts";
-
-type Needs = Pick<FeatureOptions, "access" | "campaigns" | "readers" | "federation">;
-const operation = operationsWith<Needs>();
 
 /** A campaign has up to a million seeds, which are sorted and stored, or fetched from its owner. */
 const SEEDS_MS = 10 * 60_000;
@@ -41,13 +37,8 @@ const seeds = Type.Union([Type.Array(Type.String()), Type.Object({ file: Type.St
 });
 const ListId = Type.String({ maxLength: 64, description: "Id of the list for `campaign-seeds-read`" });
 
-const READING = { ...OF_CONTRIBUTORS, audit: "read-only" } as const;
 const CHANGING = { ...OF_CONTRIBUTORS, audit: "by-service" } as const;
 const WITH_SEEDS = { ...CHANGING, timeoutMs: SEEDS_MS, maxInputBytes: COMMAND_BYTES };
-/** Also for open lists, because `readers` holds those of other features too. */
-const ADMINISTRATOR_READING = { role: "administrator", audit: "read-only" } as const;
-/** Taking part makes this archive fetch what another one chooses. */
-const TAKING_PART = { role: "administrator", audit: "by-service" } as const;
 
 const seedsIn = (given: string[] | { file: string }) =>
   Array.isArray(given) ? given : Buffer.from(given.file, "base64");
@@ -67,24 +58,23 @@ function seedChange(method: "addSeeds" | "removeSeeds", summary: string) {
 }
 
 export const CAMPAIGN_OPERATIONS = {
-  "campaign-list": operation({
-    ...READING,
+  "campaign-list": operation.readOnly({
+    ...OF_CONTRIBUTORS,
     summary: "The campaigns that this archive owns or takes part in",
-    input: NoInput,
     output: Type.Array(CampaignStatusSchema),
     run: async ({ campaigns }, _input, { caller }) => visibleCampaigns(campaigns, caller),
     http: { route: "GET /api/v1/campaigns", list: { name: "campaigns", keyOf: (one) => one.name }, isReleased: true },
   }),
-  "campaign-show": operation({
-    ...READING,
+  "campaign-show": operation.readOnly({
+    ...OF_CONTRIBUTORS,
     summary: "The terms, progress and participants of a campaign",
     input: Named,
     output: CampaignStatusSchema,
     run: async (needs, { name }, { caller }) => visibleCampaign(needs, name, caller),
     http: { route: "GET /api/v1/campaigns/:name", isReleased: true },
   }),
-  "campaign-sites": operation({
-    ...READING,
+  "campaign-sites": operation.readOnly({
+    ...OF_CONTRIBUTORS,
     summary: "The sites of a campaign, sorted by name",
     input: Type.Object({ name, query: SiteQuerySchema }),
     output: Type.Object({
@@ -100,8 +90,8 @@ export const CAMPAIGN_OPERATIONS = {
       return { total, sites: sites.slice(0, limit), ...(last && { next: last.site }) };
     },
   }),
-  "campaign-seeds": operation({
-    ...ADMINISTRATOR_READING,
+  // Open lists are only for administrators, because `readers` holds those of other features too.
+  "campaign-seeds": operation.readOnly({
     summary: "Open the list of a campaign's seeds",
     input: Type.Object({ name, isPending: Type.Boolean({ description: "Only those that wait for approval" }) }),
     output: ListId,
@@ -110,23 +100,20 @@ export const CAMPAIGN_OPERATIONS = {
       return readers.open(seedsText(pages));
     },
   }),
-  "campaign-offered-seeds": operation({
-    ...ADMINISTRATOR_READING,
+  "campaign-offered-seeds": operation.readOnly({
     summary: "Open the list of an offered campaign's seeds",
     input: Type.Object(Offered),
     output: ListId,
     run: async ({ campaigns, readers }, { peer, campaign }) =>
       readers.open(seedsText(campaigns.service.offeredSeeds({ owner: peer, campaign }, AbortSignal.timeout(LIST_MS)))),
   }),
-  "campaign-seeds-read": operation({
-    ...ADMINISTRATOR_READING,
+  "campaign-seeds-read": operation.readOnly({
     summary: "The next lines of an open list of seeds",
     input: Type.Object({ id: ListId }),
     output: Type.Union([Type.String(), Type.Null()], { description: "`null` after the last" }),
     run: ({ readers }, { id }) => readers.read(id),
   }),
-  "campaign-offers": operation({
-    ...ADMINISTRATOR_READING,
+  "campaign-offers": operation.readOnly({
     summary: "The campaigns to which peers invite this archive",
     input: Type.Object({ peer: Type.Optional(NodeIdSchema) }),
     output: OffersSchema,
@@ -148,7 +135,6 @@ export const CAMPAIGN_OPERATIONS = {
     ...CHANGING,
     summary: "Change settings of a campaign",
     input: Type.Object({ name, options: OptionsSchema }),
-    output: NoResult,
     run: async (needs, { name, options }, { caller, author }) => {
       authorizeChange(needs, name, "edit", caller);
       authorizeOptions(options, caller);
@@ -161,7 +147,6 @@ export const CAMPAIGN_OPERATIONS = {
     ...CHANGING,
     summary: "Pause, stop, start or retry a campaign, invite peers, or assign sites",
     input: Type.Object({ name, command: CommandSchema }),
-    output: NoResult,
     run: async (needs, { name, command }, { caller, author }) => {
       authorizeChange(needs, name, command.action, caller);
       await needs.campaigns.command(name, command, author);
@@ -180,7 +165,6 @@ export const CAMPAIGN_OPERATIONS = {
     ...CHANGING,
     summary: "Delete a campaign of this archive",
     input: Named,
-    output: NoResult,
     run: async (needs, { name }, { caller, author }) => {
       authorizeChange(needs, name, "delete", caller);
       await needs.campaigns.service.change(name, { action: "delete" }, author);
@@ -190,17 +174,17 @@ export const CAMPAIGN_OPERATIONS = {
       return ending(needs, name, needs.campaigns.service.checkDeletion(name), "stops-crawling");
     },
   }),
+  // Taking part makes this archive fetch what another one chooses, so these four are for administrators.
   "campaign-accept": operation({
-    ...TAKING_PART,
     summary: "Take part in an offered campaign",
     input: Type.Object({ ...Offered, acceptance: AcceptanceSchema }),
     output: name,
     timeoutMs: SEEDS_MS,
     run: ({ campaigns }, { peer, campaign, acceptance }, { author, signal }) =>
       campaigns.service.accept({ ...acceptance, peer, campaign }, author, signal),
+    audit: "by-service",
   }),
   "campaign-approve": operation({
-    ...TAKING_PART,
     summary: "Approve new seeds and wider terms",
     input: Type.Object({
       name,
@@ -208,34 +192,32 @@ export const CAMPAIGN_OPERATIONS = {
         Type.String({ maxLength: 64, description: "`pending.digest` of the campaign. Absent: whatever waits" }),
       ),
     }),
-    output: NoResult,
     run: ({ campaigns }, { name, digest }, { author }) => campaigns.service.approve(name, digest, author),
+    audit: "by-service",
   }),
   "campaign-set-terms": operation({
-    ...TAKING_PART,
     summary: "Replace the limits of this archive in the campaign of a peer",
     input: Type.Object({ name, terms: OwnTermsSchema }),
-    output: NoResult,
     run: ({ campaigns }, { name, terms }, { author }) => campaigns.setTerms(name, terms, author),
+    audit: "by-service",
   }),
   "campaign-leave": operation({
-    ...TAKING_PART,
     summary: "Leave the campaign of a peer",
     input: Named,
-    output: NoResult,
     run: ({ campaigns }, { name }, { author }) => campaigns.service.leave(name, author),
     preview: async (needs, { name }) => ending(needs, name, [needs.campaigns.service.checkLeaving(name)], "reassigns"),
+    audit: "by-service",
   }),
 };
 
-async function seedRemovalEffects(needs: Needs, { name }: { name: string }, { caller }: Call): Promise<Previewed> {
-  authorizeChange(needs, name, "edit", caller);
+async function seedRemovalEffects(needs: FeatureOptions, { name }: { name: string }, call: Call): Promise<Previewed> {
+  authorizeChange(needs, name, "edit", call.caller);
   const invited = needs.campaigns.service.checkDeletion(name);
   return { ...ending(needs, `the matching seeds of ${name}`, invited, "stops-crawling"), canUndo: true };
 }
 
 function ending(
-  { federation }: Pick<FeatureOptions, "federation">,
+  { federation }: FeatureOptions,
   subject: string,
   peers: readonly string[],
   effect: PartnerEffect["effect"],

@@ -1,17 +1,17 @@
 /** `/campaigns` lists the campaigns. `/campaign` follows and controls one of them, and has its downloads. */
 
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type, { type Static } from "typebox";
 import { SiteQuerySchema } from "../../contract/campaign-requests.ts";
 import { SITE_STATES } from "../../contract/campaign-view.ts";
 import { CAMPAIGN_LIMITS } from "../../contract/settings/campaign.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
-import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { CAMPAIGN_PATHS, campaignPath } from "../../web/ui/paths.ts";
+import { call } from "../calls.ts";
 import { CRAWLING } from "../crawls/options.ts";
+import type { Routes } from "../feature.ts";
 import type { FeatureOptions } from "../options.ts";
 import { CAMPAIGN_TEXTS } from "./campaign-items.ts";
 import { campaignPage } from "./campaign-page.ts";
@@ -21,7 +21,6 @@ import { campaignFormRoutes } from "./form-routes.ts";
 import { invitationRoutes } from "./invitation-routes.ts";
 import { campaignsPage } from "./list-page.ts";
 import { listedFor } from "./listed.ts";
-import { CAMPAIGN_OPERATIONS } from "./operations.ts";
 import { mayChange, visibleCampaign } from "./permissions.ts";
 import { firstSeeds, reasonOf, sendSeeds, sendSitesCsv } from "./shown.ts";
 
@@ -53,7 +52,7 @@ function filterOf({ run, state, crawler, text, problems }: Static<typeof OfSites
   };
 }
 
-export const campaignPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const campaignPageRoutes: Routes = async (app, options) => {
   const { campaigns, callerOf } = options;
 
   app.get(
@@ -114,19 +113,18 @@ export const campaignPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asy
 };
 
 async function run(options: FeatureOptions, request: FastifyRequest, name: string, form: Static<typeof Command>) {
-  if (form.action === "approve")
-    return perform(options, request, CAMPAIGN_OPERATIONS["campaign-approve"], { name, digest: form.digest });
+  if (form.action === "approve") return call(options, request, "campaign-approve", { name, digest: form.digest });
   const command =
     form.action === "browser-for-scripts"
       ? { action: "use-browser" as const, sites: await sitesWithScripts(options, request, name) }
       : { action: form.action };
-  return perform(options, request, CAMPAIGN_OPERATIONS["campaign-change"], { name, command });
+  return call(options, request, "campaign-change", { name, command });
 }
 
 async function sitesWithScripts(options: FeatureOptions, request: FastifyRequest, name: string): Promise<string[]> {
   const { listedSites } = CAMPAIGN_LIMITS;
   const batches = sitesInBatches((page) =>
-    perform(options, request, CAMPAIGN_OPERATIONS["campaign-sites"], { name, query: { hasProblems: true, ...page } }),
+    call(options, request, "campaign-sites", { name, query: { hasProblems: true, ...page } }),
   );
   const sites: string[] = [];
   for await (const batch of batches) {

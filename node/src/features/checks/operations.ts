@@ -6,16 +6,13 @@ import { hasRole, type Role } from "../../archive/caller.ts";
 import type { PageResources } from "../../archive/services/missing-resources.ts";
 import { localView } from "../../archive/services/view.ts";
 import { OperationError } from "../../operations/errors.ts";
-import { type Call, operationsWith } from "../../operations/operation.ts";
-import { NoResult } from "../../operations/setting-operations.ts";
+import { type Call, contributorOf } from "../../operations/operation.ts";
+import { operation } from "../declare.ts";
 import type { FeatureOptions } from "../options.ts";
 import type { Comparison } from "./comparisons.ts";
 import type { MissingFetch } from "./missing-fetches.ts";
 import type { PageRef } from "./page-ref.ts";
 import { CheckResultSchema, PageSchema } from "./schemas.ts";
-
-type Needs = Pick<FeatureOptions, "access" | "comparisons" | "missingFetches" | "reviews" | "untrusted">;
-const operation = operationsWith<Needs>();
 
 export interface CheckResult {
   readonly found: PageResources;
@@ -26,7 +23,7 @@ export interface CheckResult {
 const NEWEST = "99991231235959";
 
 /** A local user may also check the pages of mirrors. */
-function authorize({ access }: Needs, role: Role, collection: string, { caller, isLocal }: Call): void {
+function authorize({ access }: FeatureOptions, role: Role, collection: string, { caller, isLocal }: Call): void {
   // With this code, `kubectl archive` runs the check in the pod.
   if (!isLocal && role === "contributor" && access.isMirror(collection) && hasRole(caller, "administrator"))
     throw new OperationError("LOCAL_ONLY", { field: undefined });
@@ -34,7 +31,11 @@ function authorize({ access }: Needs, role: Role, collection: string, { caller, 
   else if (!access.has(collection)) throw new OperationError("COLLECTION_UNKNOWN", { collection });
 }
 
-async function resourcesOf(needs: Needs, page: PageRef, { caller, isLocal, signal }: Call): Promise<PageResources> {
+async function resourcesOf(
+  needs: FeatureOptions,
+  page: PageRef,
+  { caller, isLocal, signal }: Call,
+): Promise<PageResources> {
   const { collection, url, timestamp } = page;
   const address = caller.kind === "token" ? caller.address : undefined;
   const end = isLocal ? () => {} : await needs.untrusted.lookUps.take(address ?? "", signal);
@@ -48,13 +49,12 @@ async function resourcesOf(needs: Needs, page: PageRef, { caller, isLocal, signa
 }
 
 export const CHECK_OPERATIONS = {
-  "check-start": operation({
+  "check-start": operation.readOnly({
     summary: "Open an archived page in a browser, to find what it lacks",
     description: "It takes the capture nearest to `timestamp`, or the newest, and returns it for `check-status`.",
     input: Type.Object({ ...PageSchema.properties, timestamp: Type.Optional(PageSchema.properties.timestamp) }),
     output: PageSchema,
-    role: "contributor",
-    in: "any-collection",
+    ...contributorOf("any-collection"),
     run: async (needs, { collection, ...asked }, call): Promise<PageRef> => {
       authorize(needs, "contributor", collection, call);
       const nearest = { collection, url: asked.url, timestamp: asked.timestamp ?? NEWEST };
@@ -63,9 +63,8 @@ export const CHECK_OPERATIONS = {
       await needs.comparisons.compare(page);
       return page;
     },
-    audit: "read-only",
   }),
-  "check-status": operation({
+  "check-status": operation.readOnly({
     summary: "The result of a page's check",
     input: PageSchema,
     output: Type.Union([CheckResultSchema, Type.Null()], {
@@ -80,7 +79,6 @@ export const CHECK_OPERATIONS = {
       if (comparisons.isWaiting(page) || fetch?.isOver === false) return null;
       return { found: await resourcesOf(needs, page, call), comparison: await comparisons.of(page), fetch };
     },
-    audit: "read-only",
   }),
   "check-fetch": operation({
     summary: "Start to fetch the resources that an archived page lacks",
@@ -88,9 +86,7 @@ export const CHECK_OPERATIONS = {
       ...PageSchema.properties,
       isPrivate: Type.Boolean({ description: "The site may be in a private network. Only for administrators" }),
     }),
-    output: NoResult,
-    role: "contributor",
-    in: "collection",
+    ...contributorOf("collection"),
     run: async ({ missingFetches }, { collection, url, timestamp, isPrivate }, { caller }) => {
       // Otherwise a contributor could read what is inside the archive's own network.
       if (isPrivate) requireRole(caller, "administrator");
@@ -105,9 +101,7 @@ export const CHECK_OPERATIONS = {
       verdict: Type.Optional(Type.Enum(["good", "bad"], { description: "Absent: the review is removed" })),
       note: Type.Optional(Type.String({ maxLength: 2_000 })),
     }),
-    output: NoResult,
-    role: "contributor",
-    in: "collection",
+    ...contributorOf("collection"),
     run: ({ reviews }, { verdict, note = "", ...page }, { author }) =>
       reviews.set(page, verdict && { verdict, note: note.trim() }, author),
     audit: ({ collection, url, verdict = "-" }) => ({

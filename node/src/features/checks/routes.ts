@@ -3,12 +3,11 @@
  * fetched.
  */
 
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { hasRole } from "../../archive/caller.ts";
 import { COSTLY } from "../../web/limits/limit-untrusted.ts";
+import { contributorIn } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
-import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { requestedView } from "../../web/requests/requested-view.ts";
 import { lookUpMissing } from "../../web/responses/look-up-missing.ts";
@@ -16,13 +15,13 @@ import { HttpProblem } from "../../web/responses/problem.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { checkPath } from "../../web/ui/paths.ts";
-import type { FeatureOptions } from "../options.ts";
+import { call } from "../calls.ts";
+import type { Routes } from "../feature.ts";
 import type { Comparison } from "./comparisons.ts";
-import { CHECK_OPERATIONS } from "./operations.ts";
 import { type CheckedPage, type ChecksPage, checkPage, checksPage, TEXTS } from "./pages.ts";
 import type { Review } from "./reviews.ts";
 
-const WRITING = { role: "contributor", in: "body.collection", runsOn: "primary" } as const;
+const WRITING = contributorIn("body.collection");
 const MAX_LISTED = 200;
 
 const Shown = Type.Object({
@@ -47,7 +46,7 @@ const ReviewForm = Type.Object({
   note: Type.String({ maxLength: 2_000, default: "" }),
 });
 
-export const checkPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const checkPageRoutes: Routes = async (app, options) => {
   const { logins, access, callerOf, missingFetches, comparisons, reviews } = options;
 
   app.get(
@@ -113,20 +112,20 @@ export const checkPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async 
   app.post("/check/review", formRoute(WRITING, { body: ReviewForm }), async (request, reply) => {
     const { collection, url, timestamp, verdict, note } = request.body;
     const review = { collection, url, timestamp, verdict: verdict || undefined, note };
-    await perform(options, request, CHECK_OPERATIONS["check-review"], review);
+    await call(options, request, "check-review", review);
     return reply.redirect(checkPath(collection, timestamp, url), 303);
   });
 
   app.post("/check/compare", formRoute(WRITING, { body: OfPage }), async (request, reply) => {
     const { collection, url, timestamp } = request.body;
-    await perform(options, request, CHECK_OPERATIONS["check-start"], { collection, url, timestamp });
+    await call(options, request, "check-start", { collection, url, timestamp });
     return reply.redirect(checkPath(collection, timestamp, url), 303);
   });
 
   app.post("/check", formRoute(WRITING, { body: Form }), async (request, reply) => {
     const { collection, url, timestamp } = request.body;
     const isPrivate = request.body.private !== undefined;
-    await perform(options, request, CHECK_OPERATIONS["check-fetch"], { collection, url, timestamp, isPrivate });
+    await call(options, request, "check-fetch", { collection, url, timestamp, isPrivate });
     return reply.redirect(checkPath(collection, timestamp, url), 303);
   });
 };

@@ -23,14 +23,10 @@ import { DAY_SECONDS } from "../../contract/time-units.ts";
 import { OperationError } from "../../operations/errors.ts";
 import type { Call, Previewed } from "../../operations/operation.ts";
 import type { FeatureOptions } from "../options.ts";
-import { changeEffects, type EffectNeeds } from "./effects.ts";
+import { changeEffects } from "./effects.ts";
 import type { CollectionChange, DescriptionChange } from "./schemas.ts";
 import { trustedPeers } from "./trusted-peers.ts";
 
-export type CollectionNeeds = Pick<
-  FeatureOptions,
-  "access" | "changes" | "collectionList" | "federation" | "isTrusted" | "nameConflictOf" | "settings"
->;
 type Rules = CollectionRules & CollectionCosts;
 
 export const OPEN: CollectionRules = { access: "Public", embargoSeconds: 0, exclude: [] };
@@ -60,7 +56,7 @@ export const refusedChange = (problem: string): OperationError =>
  * @param fields - the custody as typed, in place of the members of `change`
  */
 export async function changeCollection(
-  needs: CollectionNeeds,
+  needs: FeatureOptions,
   change: CollectionChange,
   call: Call,
   fields?: CustodyFields,
@@ -88,7 +84,7 @@ export async function changeCollection(
 
 /** What `changeCollection` would take away. */
 export async function previewChange(
-  needs: CollectionNeeds & EffectNeeds,
+  needs: FeatureOptions,
   change: CollectionChange,
   call: Call,
   fields?: CustodyFields,
@@ -104,7 +100,7 @@ export async function previewChange(
 }
 
 async function checkedChange(
-  needs: CollectionNeeds,
+  needs: FeatureOptions,
   change: CollectionChange,
   call: Call,
   fields: CustodyFields = custodyFieldsOf(change),
@@ -120,7 +116,7 @@ async function checkedChange(
 }
 
 /** Refuses an existing name, unless that collection has the rules that a new one would get. */
-export function checkUnused({ settings, collectionList }: CollectionNeeds, change: CollectionChange): void {
+export function checkUnused({ settings, collectionList }: FeatureOptions, change: CollectionChange): void {
   const entry = settings.get("collections", change.name)?.value;
   if (entry === undefined) return;
   const isSame = isDeepStrictEqual(storedOf(collectionList.asWritten(entry)), storedOf(rulesAfter(OPEN, change)));
@@ -128,7 +124,7 @@ export function checkUnused({ settings, collectionList }: CollectionNeeds, chang
 }
 
 async function checkedRules(
-  { nameConflictOf }: CollectionNeeds,
+  { nameConflictOf }: FeatureOptions,
   before: Rules | undefined,
   change: CollectionChange,
   signal: AbortSignal,
@@ -168,7 +164,7 @@ function storedOf(rules: Rules): Rules {
  * @returns `undefined` if it stays as it is
  */
 function checkedCustody(
-  needs: CollectionNeeds,
+  needs: FeatureOptions,
   before: readonly (Custody | undefined)[],
   fields: CustodyFields,
   { isLocal }: Call,
@@ -193,7 +189,7 @@ function custodyFieldsOf({ group, custodians, holders, copies }: CollectionChang
 
 /** @returns `undefined` if it stays as it is */
 function checkedDescription(
-  { collectionList }: CollectionNeeds,
+  { collectionList }: FeatureOptions,
   name: string,
   change: DescriptionChange | undefined,
   { caller }: Call,

@@ -1,19 +1,18 @@
 /** `POST /collection/custody`: sets who may mirror a collection, and how many copies it should have. */
 
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import { withCustodyFields } from "../../contract/settings/custody-fields.ts";
-import { previewOf } from "../../operations/preview.ts";
+import { adminIn } from "../../web/requests/declarations.ts";
 import { formRoute } from "../../web/requests/page-routes.ts";
-import { perform } from "../../web/requests/perform.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
+import { call, previewCall } from "../calls.ts";
+import type { Routes } from "../feature.ts";
 import type { FeatureOptions } from "../options.ts";
 import { takesAway } from "../previews/effect-items.ts";
 import { REVIEW } from "../previews/pages.ts";
 import { sendReview } from "../previews/send-review.ts";
 import { CUSTODY_PATH, custodyFieldsIn, custodyFingerprint } from "./custody-forms.ts";
-import { COLLECTION_OPERATIONS } from "./operations.ts";
 import { collectionSettingsPath } from "./pages.ts";
 import { savedPath, sendSettings } from "./routes.ts";
 import { trustedPeers } from "./trusted-peers.ts";
@@ -21,10 +20,9 @@ import { trustedPeers } from "./trusted-peers.ts";
 /** The names of the checkboxes contain node ids. */
 const Form = Type.Object({ name: CollectionName }, { additionalProperties: Type.String({ maxLength: 200 }) });
 
-export const custodyRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
-  const declared = { role: "administrator", in: "body.name", runsOn: "primary" } as const;
+export const custodyRoutes: Routes = async (app, options) => {
   for (const path of [CUSTODY_PATH, `${CUSTODY_PATH}${REVIEW}`]) {
-    app.post(path, formRoute(declared, { body: Form }), ({ body }, reply) =>
+    app.post(path, formRoute(adminIn("body.name"), { body: Form }), ({ body }, reply) =>
       submit(reply, options, body, path !== CUSTODY_PATH),
     );
   }
@@ -52,10 +50,10 @@ async function submit(
   if (typeof custody === "string") {
     return sendSettings(reply.code(400), options, { name, typedCustody, error: { kind: `custody-${custody}` } });
   }
-  const [set, change] = [COLLECTION_OPERATIONS["collection-set"], { name, fields: typedCustody }];
-  const effects = asksFirst ? await perform(options, request, previewOf(set), change) : undefined;
+  const change = { name, fields: typedCustody };
+  const effects = asksFirst ? await previewCall(options, request, "collection-set", change) : undefined;
   if (effects !== undefined && takesAway(effects))
     return sendReview(reply, { effects, question: "restrict", subject: name, back: collectionSettingsPath(name) });
-  await perform(options, request, set, change);
+  await call(options, request, "collection-set", change);
   return reply.redirect(savedPath(name, "settings"), 303);
 }

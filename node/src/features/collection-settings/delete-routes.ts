@@ -1,18 +1,16 @@
 /** `/collection/delete`: deletes a collection of users, after a confirmation. */
 
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
-import { previewOf } from "../../operations/preview.ts";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
-import { perform } from "../../web/requests/perform.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
-import type { FeatureOptions } from "../options.ts";
+import { call, previewCall } from "../calls.ts";
+import type { Routes } from "../feature.ts";
 import { TRASH_PATH } from "../trash/pages.ts";
 import { deletedPage, deletionPage } from "./delete-page.ts";
-import { COLLECTION_OPERATIONS, deletionObstacle } from "./operations.ts";
+import { deletionObstacle } from "./operations.ts";
 import { DELETION_PATH } from "./pages.ts";
 
 const Query = Type.Object({ name: CollectionName });
@@ -22,16 +20,17 @@ const Form = Type.Object({
   trash: Type.Optional(Type.String()),
 });
 
-export const collectionDeletionRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const collectionDeletionRoutes: Routes = async (app, options) => {
   const { access, callerOf, services } = options;
   const { collectionList } = services;
 
   const send = async (reply: FastifyReply, name: string, typed?: string, isTrash = true): Promise<FastifyReply> => {
     const { formToken } = reply.request;
     const obstacle = deletionObstacle(collectionList, name);
-    const preview = previewOf(COLLECTION_OPERATIONS["collection-remove"]);
     const effects =
-      obstacle === undefined ? await perform(options, reply.request, preview, { name, trash: isTrash }) : undefined;
+      obstacle === undefined
+        ? await previewCall(options, reply.request, "collection-remove", { name, trash: isTrash })
+        : undefined;
     const page = { name, effects, obstacle, typed, isTrash, formToken };
     return sendPage(reply, (language) => deletionPage(page, language));
   };
@@ -50,7 +49,7 @@ export const collectionDeletionRoutes: FastifyPluginAsyncTypebox<FeatureOptions>
       access.manageable(callerOf(request), name);
       if (deletionObstacle(collectionList, name) !== undefined || confirm.trim() !== name)
         return send(reply.code(400), name, confirm, trash);
-      await perform(options, request, COLLECTION_OPERATIONS["collection-remove"], { name, trash });
+      await call(options, request, "collection-remove", { name, trash });
     }
     return reply.redirect(`${DELETION_PATH}?name=${name}`, 303);
   });

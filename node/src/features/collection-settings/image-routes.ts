@@ -1,18 +1,16 @@
 /** `/collection/image`: serves, replaces and removes the image of a collection. */
 
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { checkImage } from "../../contract/raster-image.ts";
 import { PUBLIC } from "../../web/requests/declarations.ts";
 import { addMultipartForms } from "../../web/requests/multipart-forms.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
-import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
 import { COLLECTION_IMAGE_PATH } from "../../web/ui/paths.ts";
-import type { FeatureOptions } from "../options.ts";
-import { COLLECTION_OPERATIONS } from "./operations.ts";
+import { call } from "../calls.ts";
+import type { Routes } from "../feature.ts";
 import { savedPath, sendSettings } from "./routes.ts";
 
 const Query = Type.Object({ name: CollectionName });
@@ -20,7 +18,7 @@ const Query = Type.Object({ name: CollectionName });
 const FORM_BYTES = 16 * 1024 ** 2;
 
 /** Also on read replicas. */
-export const collectionImageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const collectionImageRoutes: Routes = async (app, options) => {
   const { access, callerOf, services } = options;
   const { images } = services.collectionList;
 
@@ -36,7 +34,7 @@ export const collectionImageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = 
   });
 };
 
-export const collectionImageFormRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const collectionImageFormRoutes: Routes = async (app, options) => {
   // The role is checked before the body is read into memory.
   const form = formRoute(
     { role: "contributor", in: "query.name", runsOn: "primary", isCheckedFirst: true },
@@ -53,16 +51,13 @@ export const collectionImageFormRoutes: FastifyPluginAsyncTypebox<FeatureOptions
     if ("problem" in checked) {
       return sendSettings(reply.code(400), options, { name, error: { kind: `image-${checked.problem}` } });
     }
-    await perform(options, request, COLLECTION_OPERATIONS["collection-image-save"], {
-      name,
-      image: bytes.toString("base64"),
-    });
+    await call(options, request, "collection-image-save", { name, image: bytes.toString("base64") });
     return reply.redirect(savedPath(name, "image"), 303);
   });
 
   app.post(`${COLLECTION_IMAGE_PATH}/remove`, form, async (request, reply) => {
     const { name } = request.query;
-    await perform(options, request, COLLECTION_OPERATIONS["collection-image-remove"], { name });
+    await call(options, request, "collection-image-remove", { name });
     return reply.redirect(savedPath(name, "image"), 303);
   });
 };

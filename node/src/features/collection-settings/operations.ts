@@ -7,19 +7,14 @@ import { checkImage, IMAGE_LIMITS } from "../../contract/raster-image.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { CustodyFieldsSchema } from "../../contract/settings/custody-fields.ts";
 import { OperationError } from "../../operations/errors.ts";
-import { type Call, operationsWith } from "../../operations/operation.ts";
+import { adminOf, type Call, contributorOf } from "../../operations/operation.ts";
 import { entryRemoved } from "../../operations/preview.ts";
-import { entryOf, NoInput, NoResult } from "../../operations/setting-operations.ts";
+import { entryOf } from "../../operations/setting-operations.ts";
+import { operation } from "../declare.ts";
 import type { FeatureOptions } from "../options.ts";
 import { INTO_TRASH, withTrash } from "../trash/deletions.ts";
-import {
-  type CollectionNeeds,
-  changeCollection,
-  checkUnused,
-  previewChange,
-  refusedChange,
-} from "./change-collection.ts";
-import { deletionEffects, type EffectNeeds } from "./effects.ts";
+import { changeCollection, checkUnused, previewChange, refusedChange } from "./change-collection.ts";
+import { deletionEffects } from "./effects.ts";
 import {
   type CollectionChange,
   CollectionChangeSchema,
@@ -30,9 +25,6 @@ import {
   TypedName,
 } from "./schemas.ts";
 
-type Needs = CollectionNeeds & Pick<FeatureOptions, "recovery">;
-const operation = operationsWith<Needs, Needs & EffectNeeds>();
-
 const PATH = "/api/v1/collections/:name";
 const OfCollection = Type.Object({ name: TypedName });
 const { access: Access, fullText: FullText, quota: Quota } = CollectionChangeSchema.properties;
@@ -42,7 +34,7 @@ const OBSTACLES = {
 };
 const IMAGE_RULE = `must be a PNG, JPEG or WebP image of at most ${IMAGE_LIMITS.bytes} bytes and ${IMAGE_LIMITS.sidePixels} pixels on each side`;
 
-function viewOf(needs: CollectionNeeds, name: string): CollectionView {
+function viewOf(needs: FeatureOptions, name: string): CollectionView {
   const { collectionList } = needs;
   const { value, owner } = entryOf(
     needs,
@@ -64,7 +56,7 @@ function viewOf(needs: CollectionNeeds, name: string): CollectionView {
 
 const version = {
   key: "name",
-  read: (needs: CollectionNeeds, { name }: { readonly name: string }): CollectionView | undefined =>
+  read: (needs: FeatureOptions, { name }: { readonly name: string }): CollectionView | undefined =>
     needs.access.has(name) ? viewOf(needs, name) : undefined,
 } as const;
 
@@ -99,38 +91,33 @@ function changeIn({
 }
 
 /** A collection in the trash can still be erased. @throws {OperationError} if an erased one is to go into the trash */
-function isDone({ collectionList }: CollectionNeeds, name: string, trash: boolean): boolean {
+function isDone({ collectionList }: FeatureOptions, name: string, trash: boolean): boolean {
   if (collectionList.isTrashed(name)) return trash;
   const isErased = collectionList.deleted().includes(name);
   if (isErased && trash) throw refusedChange("the collection was erased before, so only its mirrors can give it back");
   return isErased;
 }
 
-function checkDeletable({ access, collectionList }: CollectionNeeds, name: string, { caller }: Call): void {
+function checkDeletable({ access, collectionList }: FeatureOptions, name: string, { caller }: Call): void {
   const obstacle = deletionObstacle(collectionList, access.manageable(caller, name).name);
   if (obstacle !== undefined) throw refusedChange(OBSTACLES[obstacle]);
 }
 
 export const COLLECTION_OPERATIONS = {
-  "collection-list": operation({
+  "collection-list": operation.readOnly({
     summary: "All collections and mirrors, with the settings that apply to them",
     description: "Over HTTP, the exclusions and visibility rules of mirrors are left out.",
-    input: NoInput,
     output: Type.Array(CollectionEntrySchema),
-    role: "administrator",
     run: async ({ settings }, _input, { isLocal }) =>
       settings.entries("collections").map((one) => (isLocal ? one : { ...one, value: withoutOwnersRules(one.value) })),
-    audit: "read-only",
   }),
-  "collection-show": operation({
+  "collection-show": operation.readOnly({
     summary: "The settings of a collection",
     input: OfCollection,
     output: CollectionViewSchema,
-    role: "administrator",
-    in: "name",
+    ...adminOf("name"),
     version,
     run: async (needs, { name }) => viewOf(needs, name),
-    audit: "read-only",
     http: `GET ${PATH}`,
   }),
   "collection-save": operation({
@@ -141,8 +128,7 @@ export const COLLECTION_OPERATIONS = {
       "features a collection.",
     input: CollectionChangeSchema,
     output: CollectionViewSchema,
-    role: "administrator",
-    in: "name",
+    ...adminOf("name"),
     allowsUnknown: "new",
     version,
     run: async (needs, change, call) => {
@@ -158,7 +144,6 @@ export const COLLECTION_OPERATIONS = {
     description: "Fails if a collection with other rules has the name.",
     input: CollectionChangeSchema,
     output: CollectionViewSchema,
-    role: "administrator",
     version,
     run: async (needs, change, call) => {
       checkUnused(needs, change);
@@ -178,8 +163,7 @@ export const COLLECTION_OPERATIONS = {
       quota: Quota,
     }),
     output: CollectionViewSchema,
-    role: "administrator",
-    in: "name",
+    ...adminOf("name"),
     version,
     run: async (needs, input, call) => {
       await changeCollection(needs, changeIn(input), call, input.fields);
@@ -195,8 +179,7 @@ export const COLLECTION_OPERATIONS = {
       "whole archive `isFeatured`.",
     input: Type.Object({ name: TypedName, ...DescriptionChangeSchema.properties }),
     output: CollectionDescriptionSchema,
-    role: "contributor",
-    in: "name",
+    ...contributorOf("name"),
     version,
     run: async (needs, { name, title, text, language, contact, licence, isFeatured, isSilent }, call) => {
       const given = Object.entries({ title, text, language, contact, licence, isFeatured, isSilent });
@@ -213,7 +196,6 @@ export const COLLECTION_OPERATIONS = {
       "Without `trash`, only its mirrors can give it back. The name cannot be used again. The last collection cannot be deleted.",
     input: Type.Object({ name: TypedName, trash: Type.Optional(INTO_TRASH) }),
     output: Type.Boolean({ description: "`false`: it had been deleted before" }),
-    role: "administrator",
     version,
     run: async (needs, { name, trash = false }, call) => {
       const { collectionList } = needs;
@@ -238,9 +220,7 @@ export const COLLECTION_OPERATIONS = {
   "collection-image-save": operation({
     summary: "Replace the image of a collection",
     input: Type.Object({ name: TypedName, image: Type.String({ description: `In base64. It ${IMAGE_RULE}` }) }),
-    output: NoResult,
-    role: "contributor",
-    in: "name",
+    ...contributorOf("name"),
     run: async ({ collectionList }, { name, image }, { author }) => {
       const bytes = Buffer.from(image, "base64");
       const checked = checkImage(bytes);
@@ -254,8 +234,7 @@ export const COLLECTION_OPERATIONS = {
     summary: "Remove the image of a collection",
     input: OfCollection,
     output: Type.Boolean({ description: "Whether it had one" }),
-    role: "contributor",
-    in: "name",
+    ...contributorOf("name"),
     run: async ({ collectionList: { images } }, { name }, { author }) => {
       if (images.hashOf(name) === undefined) return false;
       await images.remove(name, author);
@@ -271,7 +250,6 @@ export const COLLECTION_OPERATIONS = {
     summary: "Copy the files of a collection that stay in place into the archive, or stop that",
     input: Type.Object({ name: TypedName, copy: Type.Boolean({ description: "`false` stops copying" }) }),
     output: Type.Array(Type.String(), { description: "The sources whose files stay in place" }),
-    role: "administrator",
     // It changes sources without the limits that the configuration sets for the browser.
     localOnly: true,
     run: async ({ access, settings, changes }, { name, copy }, { caller, author }) => {

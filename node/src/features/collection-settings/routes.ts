@@ -1,7 +1,6 @@
 /** `/collection`: creates collections, describes them, and sets who may read them. */
 
 import { isDeepStrictEqual } from "node:util";
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type, { type Static } from "typebox";
 import { type AccessPolicy, requireRole } from "../../archive/access.ts";
@@ -16,15 +15,16 @@ import type { Accepted } from "../../contract/schema-fields.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { type CustodyFields, type CustodyProblem, withCustodyFields } from "../../contract/settings/custody-fields.ts";
 import { earliestTimestamp, timestampOf } from "../../contract/timestamp.ts";
-import { previewOf } from "../../operations/preview.ts";
 import { needsCustody } from "../../protocol/collection-record.ts";
+import { contributorIn } from "../../web/requests/declarations.ts";
 import { redirectToLogin } from "../../web/requests/enforce-roles.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
-import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import type { Language } from "../../web/ui/language.ts";
+import { call, previewCall } from "../calls.ts";
+import type { Routes } from "../feature.ts";
 import { holderEffects } from "../holders/pages.ts";
 import type { FeatureOptions } from "../options.ts";
 import { type ShownEffects, takesAway } from "../previews/effect-items.ts";
@@ -32,7 +32,6 @@ import { sendReview } from "../previews/send-review.ts";
 import { OPEN } from "./change-collection.ts";
 import type { CustodySection } from "./custody-forms.ts";
 import { type CollectionSettings, fieldsOf, fingerprintOf, QUOTA_PATTERN, withChanges } from "./forms.ts";
-import { COLLECTION_OPERATIONS } from "./operations.ts";
 import {
   COLLECTION_SETTINGS_PATH,
   type CollectionSettingsPage,
@@ -78,13 +77,12 @@ const Form = Type.Object({
   /** `review` saves, unless that takes something away: then it asks first. */
   do: Type.Enum(["preview", "review", "save"], { default: "save" }),
 });
-const PREVIEW = previewOf(COLLECTION_OPERATIONS["collection-save"]);
 const UNSET = { licence: "", isFeatured: false, isSilent: false };
 
-export const collectionSettingsRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const collectionSettingsRoutes: Routes = async (app, options) => {
   app.get(
     COLLECTION_SETTINGS_PATH,
-    pageRoute({ role: "contributor", in: "any-collection", runsOn: "primary" }, { querystring: Query }),
+    pageRoute(contributorIn("any-collection"), { querystring: Query }),
     async (request, reply) => {
       const { name, saved, url, date } = request.query;
       const check =
@@ -102,10 +100,8 @@ export const collectionSettingsRoutes: FastifyPluginAsyncTypebox<FeatureOptions>
 
   // The second path is that of pages which an earlier release served.
   for (const path of [COLLECTION_SETTINGS_PATH, `${COLLECTION_SETTINGS_PATH}/description`]) {
-    app.post(
-      path,
-      formRoute({ role: "contributor", in: "any-collection", runsOn: "primary" }, { body: Form }),
-      (request, reply) => submit(reply, options, request.body),
+    app.post(path, formRoute(contributorIn("any-collection"), { body: Form }), (request, reply) =>
+      submit(reply, options, request.body),
     );
   }
 };
@@ -146,7 +142,7 @@ async function previewToShow(
   mayRestrict: boolean,
 ): Promise<ShownEffects | undefined> {
   if (action === "save" || (action === "review" && !mayRestrict)) return undefined;
-  const preview = await perform(options, request, PREVIEW, change);
+  const preview = await previewCall(options, request, "collection-save", change);
   return action === "preview" || takesAway(preview) ? preview : undefined;
 }
 
@@ -186,10 +182,9 @@ async function save(
   change: Accepted<CollectionChange>,
   { isNew, hasRules }: ReturnType<typeof authorize>,
 ): Promise<void> {
-  const { "collection-add": add, "collection-save": replace, "collection-describe": describe } = COLLECTION_OPERATIONS;
-  if (isNew) await perform(options, request, add, { access: OPEN.access, ...change });
-  else if (hasRules) await perform(options, request, replace, change);
-  else await perform(options, request, describe, { name: change.name, ...change.description });
+  if (isNew) await call(options, request, "collection-add", { access: OPEN.access, ...change });
+  else if (hasRules) await call(options, request, "collection-save", change);
+  else await call(options, request, "collection-describe", { name: change.name, ...change.description });
 }
 
 function withCustodian(options: FeatureOptions, entry: CollectionConfig, nodeId: string): Custody | CustodyProblem {

@@ -1,22 +1,23 @@
 /** `/api/v1/collections/{collection}/copies`: the routes of the copy map that do not derive from its operations. */
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+
 import type { FastifyRequest } from "fastify";
 import Type from "typebox";
+import { adminIn } from "../../web/requests/declarations.ts";
 import { languageOf } from "../../web/requests/language.ts";
-import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { csvStart } from "../../web/responses/csv.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
-import { CollectionName, Hash, ProblemReplies, textReply } from "../../web/responses/schemas.ts";
+import { CollectionName, Hash, textReply } from "../../web/responses/schemas.ts";
 import { sendStream } from "../../web/responses/stream-reply.ts";
+import { call, describedAs, tokenRoute } from "../calls.ts";
+import type { Routes } from "../feature.ts";
 import type { FeatureOptions } from "../options.ts";
-import { COPY_OPERATIONS } from "./operations.ts";
 import { found, OVERSIGHT } from "./oversight.ts";
 import { reportFileName, signedReport } from "./report.ts";
 import { Cursor, FilesSchema } from "./schemas.ts";
 
 const PATH = "/api/v1/collections/:collection/copies";
-const SHARED = { security: [{ token: [] }], params: Type.Object({ collection: CollectionName }) };
+const params = Type.Object({ collection: CollectionName });
 const config = { ...OVERSIGHT, in: "params.collection" } as const;
 const REPORT_TYPES = { html: "text/html", csv: "text/csv" } as const;
 
@@ -33,51 +34,39 @@ const ReportQuery = Type.Object(
   { additionalProperties: false },
 );
 
-const FETCH = {
-  config: { role: "administrator", in: "params.collection", runsOn: "primary" },
-  schema: {
-    security: SHARED.security,
-    params: Type.Object({ collection: CollectionName, hash: Hash }),
-    summary: "Fetch a file that only other holders have",
-    description: "Adds a file of the copy map to the collection. Responds with 404 if no holder delivers it.",
-    response: { 204: Type.Null({ description: "The collection has the file" }), ...ProblemReplies },
-  },
-} as const;
+const FETCH = tokenRoute(adminIn("params.collection"), {
+  ...describedAs("copies-fetch"),
+  description: "Adds a file of the copy map to the collection. Responds with 404 if no holder delivers it.",
+  params: Type.Object({ collection: CollectionName, hash: Hash }),
+  response: { 204: Type.Null({ description: "The collection has the file" }) },
+});
 
 /** The types of services are read-only, and those of schemas are not. */
 const asReply = <T>(value: T): Writable<T> => value as Writable<T>;
 type Writable<T> = { -readonly [K in keyof T]: Writable<Exclude<T[K], undefined>> };
 
-export const copyRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const copyRoutes: Routes = async (app, options) => {
   const { copies } = options;
 
-  const atRisk = COPY_OPERATIONS["copies-at-risk"];
-  const files = {
-    ...SHARED,
-    summary: atRisk.summary,
-    description: atRisk.description ?? "",
-    querystring: FilesQuery,
-    response: { 200: FilesSchema, ...ProblemReplies },
-  };
-  app.get(`${PATH}/files`, { config, schema: files }, async (request) => {
-    const input = { ...request.query, ...request.params };
-    return asReply(await perform(options, request, atRisk, input));
-  });
+  const files = { ...describedAs("copies-at-risk"), params, querystring: FilesQuery, response: { 200: FilesSchema } };
+  app.get(`${PATH}/files`, tokenRoute(config, files), async (request) =>
+    asReply(await call(options, request, "copies-at-risk", { ...request.query, ...request.params })),
+  );
 
   app.post(`${PATH}/files/:hash/fetch`, FETCH, async (request, reply) => {
     await fetchFile(options, request, request.params);
     return reply.code(204).send(null);
   });
 
-  const report = {
-    ...SHARED,
+  const report = tokenRoute(config, {
+    params,
     summary: "A dated, signed report about the copies",
     description:
       "HTML is a summary, and CSV lists every file. `archive-node copies check-report` checks the signature.",
     querystring: ReportQuery,
-    response: { 200: textReply("The report", ...Object.values(REPORT_TYPES)), ...ProblemReplies },
-  };
-  app.get(`${PATH}/report`, { config, schema: report, exposeHeadRoute: false }, async (request, reply) => {
+    response: { 200: textReply("The report", ...Object.values(REPORT_TYPES)) },
+  });
+  app.get(`${PATH}/report`, { ...report, exposeHeadRoute: false }, async (request, reply) => {
     const { collection } = request.params;
     const asked = {
       map: found(collection, await copies.map(collection, requestSignal(request))),
@@ -102,6 +91,6 @@ export async function fetchFile(
   request: FastifyRequest,
   { collection, hash }: { readonly collection: string; readonly hash: string },
 ): Promise<void> {
-  const problem = await perform(options, request, COPY_OPERATIONS["copies-fetch"], { collection, hash });
+  const problem = await call(options, request, "copies-fetch", { collection, hash });
   if (problem !== null) throw new HttpProblem("blob-unknown", `cannot fetch the file: ${problem}`);
 }

@@ -1,24 +1,14 @@
 /** The operations on the copy map, and those that verify or free the copies of this archive. */
+
 import Type from "typebox";
 import type { Verification } from "../../archive/integrity/verify-all.ts";
 import { CopySummarySchema } from "../../contract/copy-map.ts";
 import { OperationError } from "../../operations/errors.ts";
-import { operationsWith } from "../../operations/operation.ts";
-import { NoInput } from "../../operations/setting-operations.ts";
 import { CollectionName, Hash } from "../../web/responses/schemas.ts";
+import { operation } from "../declare.ts";
 import { ReportId, readReport } from "../exports/report-parts.ts";
-import type { FeatureOptions } from "../options.ts";
-import { FreedRowSchema, freedRows } from "./freed-rows.ts";
 import { found, overseenSummaries } from "./oversight.ts";
-import { CopiesSchema, Cursor, FilesSchema, ReceiptSchema, StoredFilesCheck } from "./schemas.ts";
-
-const operation =
-  operationsWith<
-    Pick<
-      FeatureOptions,
-      "access" | "copies" | "free" | "freeableBytes" | "freed" | "withdrawnPages" | "readers" | "verify"
-    >
-  >();
+import { CopiesSchema, Cursor, FilesSchema, FreedRowSchema, ReceiptSchema, StoredFilesCheck } from "./schemas.ts";
 
 const Collection = Type.Object({ collection: CollectionName });
 const File = Type.Object({ collection: CollectionName, hash: Hash });
@@ -31,42 +21,37 @@ const HOUR_MS = 3_600_000;
 const REPORT_MS = 6 * HOUR_MS;
 
 export const COPY_OPERATIONS = {
-  "copies-summaries": operation({
+  "copies-summaries": operation.readOnly({
     summary: "The state of the copies of all collections",
     description: "Lists the collections that the caller administers.",
-    input: NoInput,
     output: Type.Array(CopySummarySchema),
     ...OF_ANY,
     run: async (needs, _input, { caller }) => overseenSummaries(needs, caller),
-    audit: "read-only",
     http: {
       route: "GET /api/v1/copies",
       list: { name: "collections", keyOf: ({ collection }) => collection },
       isReleased: true,
     },
   }),
-  "copies-list": operation({
+  "copies-list": operation.readOnly({
     summary: "The copy maps of all collections that the caller administers",
-    input: NoInput,
     output: Type.Array(CopiesSchema),
     ...OF_ANY,
     run: async (needs, _input, { caller, signal }) => {
       const maps = overseenSummaries(needs, caller).map(({ collection }) => needs.copies.map(collection, signal));
       return (await Promise.all(maps)).filter((map) => map !== undefined);
     },
-    audit: "read-only",
   }),
-  "copies-show": operation({
+  "copies-show": operation.readOnly({
     summary: "The copy map of a collection",
     description: "How many verified copies its files have, and who holds them. For administrators of the collection.",
     input: Collection,
     output: CopiesSchema,
     ...OF_ONE,
     run: async ({ copies }, { collection }, { signal }) => found(collection, await copies.map(collection, signal)),
-    audit: "read-only",
     http: { route: "GET /api/v1/collections/:collection/copies", isReleased: true },
   }),
-  "copies-at-risk": operation({
+  "copies-at-risk": operation.readOnly({
     summary: "Files at risk, and their holders",
     description: "Files with fewer verified copies than the minimum; without a minimum, those with none.",
     input: Type.Object({
@@ -79,7 +64,6 @@ export const COPY_OPERATIONS = {
     ...OF_ONE,
     run: async ({ copies }, { collection, all = false, limit = MAX_FILES, after }, { signal }) =>
       found(collection, await copies.files(collection, { onlyAtRisk: !all, limit, after }, signal)),
-    audit: "read-only",
   }),
   "copies-verify": operation({
     summary: "Make the holders verify their copies",
@@ -102,7 +86,7 @@ export const COPY_OPERATIONS = {
     audit: ({ collection, hash }, problem) =>
       problem === null ? { action: "upload", collection, subject: hash } : undefined,
   }),
-  "copies-report": operation({
+  "copies-report": operation.readOnly({
     summary: "Start a dated, signed report about the copies",
     description: "`copies-report-read` returns its parts.",
     input: Type.Object({
@@ -110,21 +94,18 @@ export const COPY_OPERATIONS = {
       format: Type.Enum(["html", "csv"], { description: "HTML is a summary, and CSV lists every file" }),
     }),
     output: ReportId,
-    role: "administrator",
     run: async ({ copies, readers }, { collection, format }, { signal }) => {
       const map = found(collection, await copies.map(collection, signal));
       const { signedReport } = await import("./report.ts");
       const request = { map, format, created: new Date().toISOString(), language: "en", csvStart: "" } as const;
       return readers.open(signedReport(copies, request, AbortSignal.timeout(REPORT_MS)));
     },
-    audit: "read-only",
   }),
   "copies-report-read": readReport,
   free: operation({
     summary: "Delete the copy of a file that enough peers keep",
     input: File,
     output: FreedRowSchema.properties.holders,
-    role: "administrator",
     localOnly: true,
     // Peers are contacted one after another, with half a minute for each unresponsive one.
     timeoutMs: 10 * 60_000,
@@ -143,22 +124,17 @@ export const COPY_OPERATIONS = {
     },
     audit: ({ collection, hash }) => ({ action: "free-copy", collection, subject: hash }),
   }),
-  freed: operation({
+  freed: operation.readOnly({
     summary: "The copies that were deleted because peers keep the files",
-    input: NoInput,
     output: Type.Array(FreedRowSchema),
-    role: "administrator",
-    run: async ({ freed }, _input, { signal }) => freedRows(await freed(signal)),
-    audit: "read-only",
+    run: async ({ freed }, _input, { signal }) =>
+      (await freed(signal)).map(({ atMs, ...copy }) => ({ ...copy, freed_at: new Date(atMs).toISOString() })),
   }),
-  verify: operation({
+  verify: operation.readOnly({
     summary: "Read all stored files, and list those that are missing or damaged",
-    input: NoInput,
     output: StoredFilesCheck,
-    role: "administrator",
     localOnly: true,
     timeoutMs: 14 * 24 * HOUR_MS,
     run: ({ verify }, _input, { signal }): Promise<Verification & { readonly member?: "replica" }> => verify(signal),
-    audit: "read-only",
   }),
 };

@@ -1,17 +1,17 @@
 /** `/copies`: all collections by holder, the copy map of one of them, and "Verify now". */
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
+import { adminIn } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
-import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { CollectionName, Hash } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { copiesPath } from "../../web/ui/paths.ts";
-import type { FeatureOptions } from "../options.ts";
+import { call } from "../calls.ts";
+import type { Routes } from "../feature.ts";
 import { fetchFile } from "./api.ts";
 import { COPY_TEXTS, worstFirst } from "./map-items.ts";
-import { COPY_OPERATIONS } from "./operations.ts";
 import { found, OVERSIGHT, overseenSummaries } from "./oversight.ts";
 import { overviewPage } from "./overview-page.ts";
 import { copiesPage } from "./pages.ts";
@@ -28,7 +28,7 @@ const Query = Type.Object({
   page: Type.Integer({ minimum: 1, maximum: 100_000, default: 1 }),
 });
 
-export const copyPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const copyPageRoutes: Routes = async (app, options) => {
   const { copies } = options;
 
   const showOverview = async (request: FastifyRequest, reply: FastifyReply, page: number) => {
@@ -53,10 +53,9 @@ export const copyPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (
     return sendPage(reply, (language) => copiesPage(shown, language));
   });
 
-  const fetchForm = formRoute(
-    { role: "administrator", in: "body.collection", runsOn: "primary" },
-    { body: Type.Object({ collection: CollectionName, hash: Hash }) },
-  );
+  const fetchForm = formRoute(adminIn("body.collection"), {
+    body: Type.Object({ collection: CollectionName, hash: Hash }),
+  });
   app.post("/copies-fetch", fetchForm, async (request, reply) => {
     await fetchFile(options, request, request.body);
     return reply.redirect(`${copiesPath(request.body.collection)}#at-risk`, 303);
@@ -68,7 +67,7 @@ export const copyPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (
   );
   app.post("/copies", form, async (request, reply) => {
     const { collection } = request.body;
-    const { skipped } = await perform(options, request, COPY_OPERATIONS["copies-verify"], { collection });
+    const { skipped } = await call(options, request, "copies-verify", { collection });
     return reply.redirect(
       `${copiesPath(collection)}${skipped.length === 0 ? "" : `&skipped=${skipped.length}`}#verification`,
       303,

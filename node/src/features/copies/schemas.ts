@@ -1,11 +1,9 @@
 /** JSON schemas of the copy map in the API. */
 import Type from "typebox";
-import { CopyMapSchema } from "../../contract/copy-map.ts";
+import { CopyMapSchema, FileCopiesSchema, nodeIds } from "../../contract/copy-map.ts";
 import { count, list, text } from "../../contract/schema-fields.ts";
 import { TransferProgressSchema } from "../../contract/transfer-progress.ts";
-import { Hash } from "../../web/responses/schemas.ts";
-
-const nodeIds = (description: string) => list(Type.String(), `${description}, as node ids`);
+import { CollectionName, Hash } from "../../web/responses/schemas.ts";
 
 export const CopiesSchema = Type.Object({
   ...CopyMapSchema.properties,
@@ -13,16 +11,7 @@ export const CopiesSchema = Type.Object({
 });
 
 export const FilesSchema = Type.Object({
-  files: Type.Array(
-    Type.Object({
-      hash: Hash,
-      size: count("Size of the file in bytes"),
-      filename: Type.Optional(text("Its name, if this archive has the file")),
-      verifiedBy: nodeIds("Holders whose copies count"),
-      claimedBy: nodeIds("Holders that list the file, but whose copies do not count"),
-      damagedAt: nodeIds("Holders that found it missing or damaged"),
-    }),
-  ),
+  files: Type.Array(FileCopiesSchema),
   next: Type.Optional(text("`after` for the next page; absent on the last one")),
 });
 
@@ -41,4 +30,12 @@ export const StoredFilesCheck = Type.Object({
     "Files that are not repaired yet; at most a thousand",
   ),
   member: Type.Optional(Type.Literal("replica", { description: "A read replica has checked only its own files" })),
+});
+
+export const FreedRowSchema = Type.Object({
+  collection: CollectionName,
+  hash: Hash,
+  size: Type.Integer({ minimum: 0, description: "Size of the file in bytes" }),
+  freed_at: Type.String({ description: "When the copy was deleted, RFC 3339" }),
+  holders: Type.Array(Type.String(), { description: "Node ids of the peers that promised to keep the file" }),
 });

@@ -1,15 +1,12 @@
 /** The operations on coverage checks. A check belongs to whoever started it, and changes nothing in the archive. */
+
 import Type from "typebox";
 import { CHECK_SCOPES, LIST_LIMITS, SITE_FILTERS } from "../../contract/coverage.ts";
-import { operationsWith } from "../../operations/operation.ts";
-import { NoResult } from "../../operations/setting-operations.ts";
-import type { FeatureOptions } from "../options.ts";
+import { OF_CONTRIBUTORS } from "../crawls/permissions.ts";
+import { operation } from "../declare.ts";
 import { CheckId, CheckStatusSchema, SitePageSchema } from "./schemas.ts";
 
-const operation = operationsWith<Pick<FeatureOptions, "coverage">>();
-
 const SITES_PER_CALL = 2_000;
-const CHECKING = { role: "contributor", in: "any-collection", audit: "read-only" } as const;
 const OfCheck = Type.Object({ id: CheckId });
 const OfResults = Type.Object({
   id: CheckId,
@@ -19,8 +16,8 @@ const OfResults = Type.Object({
 });
 
 export const COVERAGE_OPERATIONS = {
-  "coverage-start": operation({
-    ...CHECKING,
+  "coverage-start": operation.readOnly({
+    ...OF_CONTRIBUTORS,
     summary: "Start to check which archives hold the sites of a list",
     input: Type.Object({
       list: Type.Union([Type.String(), Type.Object({ file: Type.String() })], {
@@ -38,15 +35,15 @@ export const COVERAGE_OPERATIONS = {
       return coverage.start(bytes, { scope, archives }, caller, signal);
     },
   }),
-  "coverage-status": operation({
-    ...CHECKING,
+  "coverage-status": operation.readOnly({
+    ...OF_CONTRIBUTORS,
     summary: "The progress and the totals of a coverage check",
     input: OfResults,
     output: CheckStatusSchema,
     run: async ({ coverage }, { id, since }, { caller }) => coverage.results(id, caller).status(since),
   }),
-  "coverage-sites": operation({
-    ...CHECKING,
+  "coverage-sites": operation.readOnly({
+    ...OF_CONTRIBUTORS,
     summary: "The result for each site of a coverage check, so far",
     description: "An `outdated` check has no sites.",
     input: Type.Object({
@@ -60,26 +57,24 @@ export const COVERAGE_OPERATIONS = {
     run: async ({ coverage }, { id, offset, limit = SITES_PER_CALL, ...query }, { caller }) =>
       coverage.results(id, caller).page(query, offset, limit),
   }),
-  "coverage-stop": operation({
-    ...CHECKING,
+  "coverage-stop": operation.readOnly({
+    ...OF_CONTRIBUTORS,
     summary: "Stop a coverage check, and keep the answers that have arrived",
     input: OfCheck,
-    output: NoResult,
     run: ({ coverage }, { id }, { caller }) => coverage.stop(id, caller),
     http: "POST /api/v1/coverage/:id/stop",
   }),
-  "coverage-repeat": operation({
-    ...CHECKING,
+  "coverage-repeat": operation.readOnly({
+    ...OF_CONTRIBUTORS,
     summary: "Replace a coverage check by a new one of the same list",
     input: OfCheck,
     output: CheckId,
     run: async ({ coverage }, { id }, { caller }) => coverage.repeat(id, caller),
   }),
-  "coverage-remove": operation({
-    ...CHECKING,
+  "coverage-remove": operation.readOnly({
+    ...OF_CONTRIBUTORS,
     summary: "Stop a coverage check, and delete its results",
     input: OfCheck,
-    output: NoResult,
     run: async ({ coverage }, { id }, { caller }) => coverage.remove(id, caller),
   }),
 };

@@ -1,17 +1,15 @@
 /** `/coverage` takes a list of sites, and `/coverage/results` shows which archives hold them. */
 
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { CHECK_SCOPES, LIST_LIMITS } from "../../contract/coverage.ts";
 import { parseDate } from "../../contract/date-input.ts";
 import { addMultipartForms } from "../../web/requests/multipart-forms.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
-import { perform } from "../../web/requests/perform.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
-import type { FeatureOptions } from "../options.ts";
+import { call } from "../calls.ts";
+import type { Routes } from "../feature.ts";
 import { CHECKING, FilterFields, sendSites, siteQueryOf } from "./downloads.ts";
 import { CoverageError } from "./errors.ts";
-import { COVERAGE_OPERATIONS } from "./operations.ts";
 import { archiveField, COVERAGE_PATHS, COVERAGE_TEXTS, type ListForm, listPage, resultsPath } from "./pages.ts";
 import { resultsPage, SITES_PER_PAGE } from "./results-page.ts";
 import { CheckId } from "./schemas.ts";
@@ -31,7 +29,7 @@ const Paged = Type.Object({
   offset: Type.Integer({ minimum: 0, maximum: LIST_LIMITS.sites, default: 0 }),
 });
 
-export const coveragePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const coveragePageRoutes: Routes = async (app, options) => {
   const { coverage, callerOf } = options;
   const offered = () => options.otherArchives.all().map(({ address }) => address);
   addMultipartForms(app);
@@ -60,7 +58,7 @@ export const coveragePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asy
     if (hasFile && sites.trim() !== "") return refuse("both");
     const list = hasFile ? { file: Buffer.from(await file.arrayBuffer()).toString("base64") } : sites;
     try {
-      const id = await perform(options, request, COVERAGE_OPERATIONS["coverage-start"], { list, scope, archives });
+      const id = await call(options, request, "coverage-start", { list, scope, archives });
       return await reply.redirect(resultsPath("results", id), 303);
     } catch (error) {
       if (!(error instanceof CoverageError) || request.formToken === "") throw error;
@@ -90,12 +88,12 @@ export const coveragePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asy
   }
 
   app.post(COVERAGE_PATHS.stop, formRoute(CHECKING, { body: OfCheck }), async (request, reply) => {
-    await perform(options, request, COVERAGE_OPERATIONS["coverage-stop"], { id: request.body.id });
+    await call(options, request, "coverage-stop", { id: request.body.id });
     return reply.redirect(resultsPath("results", request.body.id), 303);
   });
 
   app.post(COVERAGE_PATHS.repeat, formRoute(CHECKING, { body: OfCheck }), async (request, reply) => {
-    const id = await perform(options, request, COVERAGE_OPERATIONS["coverage-repeat"], { id: request.body.id });
+    const id = await call(options, request, "coverage-repeat", { id: request.body.id });
     return reply.redirect(resultsPath("results", id), 303);
   });
 };

@@ -6,7 +6,7 @@ import type { SavedSessions } from "../../collect/sessions/saved-sessions.ts";
 import { SavedSessionSchema } from "../../collect/sessions/saved-sessions.ts";
 import { operationsWith } from "../../operations/operation.ts";
 import { entryRemoved } from "../../operations/preview.ts";
-import { Named, NoInput, NoResult } from "../../operations/setting-operations.ts";
+import { Named } from "../../operations/setting-operations.ts";
 import { LOGIN_ROLE } from "../crawls/permissions.ts";
 
 export interface SessionNeeds {
@@ -18,16 +18,14 @@ const PATH = "/api/v1/crawl-sessions";
 const OF_SESSIONS = { role: LOGIN_ROLE, whenStopped: "sessions" } as const;
 
 export const SESSION_OPERATIONS = {
-  "session-list": operation({
+  "session-list": operation.readOnly({
     ...OF_SESSIONS,
     summary: "The saved logins for crawls",
-    input: NoInput,
     output: Type.Array(SavedSessionSchema),
     run: ({ crawls }) => crawls.sessions.list(),
-    audit: "read-only",
     http: { route: `GET ${PATH}`, list: { name: "sessions", keyOf: ({ name }) => name } },
   }),
-  "session-show": operation({
+  "session-show": operation.readOnly({
     ...OF_SESSIONS,
     summary: "One saved login",
     input: Named,
@@ -37,7 +35,6 @@ export const SESSION_OPERATIONS = {
       if (session === undefined) throw new CrawlError("SESSION_UNKNOWN", { name });
       return session;
     },
-    audit: "read-only",
     http: `GET ${PATH}/:name`,
   }),
   "session-save": operation({
@@ -50,7 +47,6 @@ export const SESSION_OPERATIONS = {
         site: Type.Optional(Type.String({ description: "Where the cookies belong, if `exported` does not say" })),
       }),
     }),
-    output: NoResult,
     run: ({ crawls }, { name, login }) => crawls.sessions.save(name, login.exported, login.site),
     audit: ({ name }) => ({ action: "save-session", subject: name }),
     http: `PUT ${PATH}/:name`,
@@ -59,7 +55,6 @@ export const SESSION_OPERATIONS = {
     ...OF_SESSIONS,
     summary: "Delete a saved login",
     input: Named,
-    output: NoResult,
     run: async ({ crawls }, { name }) => {
       if (await crawls.sessions.remove(name)) return null;
       throw new CrawlError("SESSION_UNKNOWN", { name });

@@ -4,11 +4,10 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { CrawlError } from "../../collect/crawl/errors.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
-import { perform } from "../../web/requests/perform.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
+import { call } from "../calls.ts";
 import { type CrawlPagesOptions, crawlRefusal } from "../crawls/options.ts";
 import { LOGIN_ROLE } from "../crawls/permissions.ts";
-import { SESSION_OPERATIONS } from "./operations.ts";
 import { sessionsPage } from "./pages.ts";
 
 const PATH = "/crawls/sessions";
@@ -29,13 +28,13 @@ export const sessionPageRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = a
   app.post(PATH, formRoute({ role: LOGIN_ROLE, runsOn: "primary" }, { body: Wanted }), async (request, reply) => {
     const { body, formToken } = request;
     if ("remove" in body) {
-      await perform(options, request, SESSION_OPERATIONS["session-remove"], { name: body.remove }).catch(unlessGone);
+      await call(options, request, "session-remove", { name: body.remove }).catch(unlessGone);
       return reply.redirect(PATH, 303);
     }
     const { name, login: exported, site = "" } = body;
     try {
       const login = { exported, site: site || undefined };
-      await perform(options, request, SESSION_OPERATIONS["session-save"], { name, login });
+      await call(options, request, "session-save", { name, login });
     } catch (error) {
       const page = { refusal: crawlRefusal(error, request), sessions: await sessions.list(), formToken, name, site };
       return sendPage(reply.code(400), (language) => sessionsPage(page, language));

@@ -14,17 +14,17 @@ import { DEFAULT_CRAWL_LIMITS } from "../../contract/settings/crawls.ts";
 import { AS_SEEDS, asWritten, readUrlList, skippedText, type UrlList } from "../../platform/url-lists/url-list.ts";
 import { originOf } from "../../web/links.ts";
 import { archivedUrl } from "../../web/requests/archived-url.ts";
+import { contributorIn } from "../../web/requests/declarations.ts";
 import { redirectToLogin } from "../../web/requests/enforce-roles.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
-import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { routeCondition } from "../../web/requests/route-condition.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import type { Language } from "../../web/ui/language.ts";
+import { call } from "../calls.ts";
 import { type FormValues, scheduleValues } from "./forms.ts";
 import { type CrawlForm, newCrawlPage, type ScopePreview, savePage } from "./new-crawl-page.ts";
-import { CRAWL_OPERATIONS } from "./operations.ts";
 import { CRAWLING, type CrawlPagesOptions, crawlRefusal, linesOf, ScheduleFields, scheduleOf } from "./options.ts";
 import { crawlPath } from "./pages.ts";
 import { changeableCrawl, HIGHEST, LOGIN_ROLE, requireRoleFor } from "./permissions.ts";
@@ -32,7 +32,7 @@ import { changeableCrawl, HIGHEST, LOGIN_ROLE, requireRoleFor } from "./permissi
 const SAVE_PATH = "/save/";
 const NEW_PATH = "/crawls/new";
 const EDIT_PATH = "/crawls/edit";
-const WRITING = { role: "contributor", in: "body.collection", runsOn: "primary" } as const;
+const WRITING = contributorIn("body.collection");
 const DEFAULTS = { pages: DEFAULT_CRAWL_LIMITS.pages, gigabytes: 10, hours: DEFAULT_CRAWL_LIMITS.seconds / 3_600 };
 
 const Address = Type.Object({ url: Type.String({ default: "" }) });
@@ -111,8 +111,8 @@ export const newCrawlRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = asyn
 
   const save = (request: FastifyRequest, wanted: FormRequest, edited?: CrawlStatus): Promise<CrawlStatus> =>
     edited === undefined
-      ? perform(options, request, CRAWL_OPERATIONS["crawl-create"], wanted)
-      : perform(options, request, CRAWL_OPERATIONS["crawl-edit"], { ...wanted, id: edited.id });
+      ? call(options, request, "crawl-create", wanted)
+      : call(options, request, "crawl-edit", { ...wanted, id: edited.id });
 
   /** @param edited - absent for a new crawl */
   const submit = async (

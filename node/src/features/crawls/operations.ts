@@ -17,7 +17,6 @@ import { crawlName } from "../../contract/crawl-requests.ts";
 import { OperationError } from "../../operations/errors.ts";
 import { type Call, operationsWith, unchanged } from "../../operations/operation.ts";
 import { entryRemoved } from "../../operations/preview.ts";
-import { NoInput } from "../../operations/setting-operations.ts";
 import type { FeatureOptions } from "../options.ts";
 import { authorizedRequest, changeableCrawl, OF_CONTRIBUTORS, visibleCrawl, visibleCrawls } from "./permissions.ts";
 import { CrawlId, CrawlStatusSchema, SHOWN_SETTINGS } from "./schemas.ts";
@@ -111,16 +110,14 @@ function command(action: CrawlCommand | RetryCommand, loggedAs: ChangeAction, su
 }
 
 export const CRAWL_OPERATIONS = {
-  "crawl-list": operation({
+  "crawl-list": operation.readOnly({
     ...OF_CONTRIBUTORS,
     summary: "The crawls that the caller may see, with their status",
-    input: NoInput,
     output: Type.Array(CrawlStatusSchema),
     run: async ({ crawls }, _input, call) => (await visibleCrawls(crawls, call.caller)).map((one) => shown(one, call)),
-    audit: "read-only",
     http: { route: `GET ${PATH}`, list: { name: "crawls", keyOf: ({ id }: CrawlStatus) => id } },
   }),
-  "crawl-status": operation({
+  "crawl-status": operation.readOnly({
     ...OF_CONTRIBUTORS,
     summary: "One crawl, with the figures of its current or last run",
     input: OfCrawl,
@@ -133,7 +130,6 @@ export const CRAWL_OPERATIONS = {
       ...(await statusOf(needs, id, call)),
       webUrl: call.webUrl ?? needs.webUrl(),
     }),
-    audit: "read-only",
     http: `GET ${PATH}/:id`,
   }),
   "crawl-create": operation({

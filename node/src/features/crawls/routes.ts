@@ -6,17 +6,16 @@ import Type, { type Static } from "typebox";
 import { hasRole } from "../../archive/caller.ts";
 import type { CrawlLifecycle } from "../../collect/crawl/lifecycle/crawl-lifecycle.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
-import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { crawlReportCsv } from "../../web/responses/crawl-report-csv.ts";
 import { csvStart } from "../../web/responses/csv.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { sendText } from "../../web/responses/stream-reply.ts";
+import { call } from "../calls.ts";
 import { campaignsSection } from "../campaigns/list-page.ts";
 import { listedFor } from "../campaigns/listed.ts";
 import { type CrawlPage, crawlPage, type ShownList } from "./crawl-page.ts";
 import { newCrawlRoutes } from "./new-crawl-routes.ts";
-import { CRAWL_OPERATIONS } from "./operations.ts";
 import { CRAWLING, type CrawlPagesOptions, crawlRefusal, linesOf, ScheduleFields, scheduleOf } from "./options.ts";
 import { CRAWL_TEXTS, crawlPath, crawlsPage } from "./pages.ts";
 import { LOGIN_ROLE, roleFor, visibleCrawl, visibleCrawls } from "./permissions.ts";
@@ -112,11 +111,9 @@ export const crawlPageRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = asy
   );
 
   const change = (request: FastifyRequest, id: string, { action, exclude = "", ...when }: Static<typeof Change>) => {
-    if (action === "exclude")
-      return perform(options, request, CRAWL_OPERATIONS["crawl-exclude"], { id, patterns: linesOf(exclude) });
-    if (action === "schedule")
-      return perform(options, request, CRAWL_OPERATIONS["crawl-schedule"], { id, schedule: scheduleOf(when) });
-    return perform(options, request, CRAWL_OPERATIONS[`crawl-${action}`], { id });
+    if (action === "exclude") return call(options, request, "crawl-exclude", { id, patterns: linesOf(exclude) });
+    if (action === "schedule") return call(options, request, "crawl-schedule", { id, schedule: scheduleOf(when) });
+    return call(options, request, `crawl-${action}`, { id });
   };
 
   app.post("/crawl", formRoute(CRAWLING, { querystring: OfCrawl, body: Change }), async (request, reply) => {

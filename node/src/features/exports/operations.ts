@@ -1,15 +1,13 @@
 /** The operations with which a command exports rows. Other clients stream them from the routes of `api.ts`. */
+
 import { setTimeout as delay } from "node:timers/promises";
 import Type from "typebox";
 import { messageOf } from "../../contract/coded-error.ts";
 import { OperationError } from "../../operations/errors.ts";
-import { operationsWith } from "../../operations/operation.ts";
-import type { FeatureOptions } from "../options.ts";
+import { operation } from "../declare.ts";
 import { exportedCollection, exportedSearch } from "./exported.ts";
 import { jsonLines } from "./json-lines.ts";
 import { ReportId, readReport } from "./report-parts.ts";
-
-const operation = operationsWith<Pick<FeatureOptions, "access" | "draining" | "readerFor" | "readers" | "services">>();
 
 const text = (description: string) => Type.Optional(Type.String({ maxLength: 1_024, description }));
 
@@ -18,7 +16,7 @@ const PART_CHARS = 512 * 1024;
 const PART_MS = 2_000;
 
 export const EXPORT_OPERATIONS = {
-  "export-start": operation({
+  "export-start": operation.readOnly({
     summary: "Start an export of a collection, or of what a search finds, as JSON Lines",
     description: "`export-read` returns its parts, which are whole lines.",
     input: Type.Object({
@@ -30,7 +28,6 @@ export const EXPORT_OPERATIONS = {
       sort: Type.Optional(Type.Enum(["newest", "oldest"], { description: "With `q`: the order of the pages" })),
     }),
     output: ReportId,
-    role: "administrator",
     run: async (needs, { rows, collections: named, q, ...search }, { caller, isLocal }) => {
       const { access, services, readers, draining: signal } = needs;
       const source = { services, reader: needs.readerFor(caller), signal };
@@ -50,7 +47,6 @@ export const EXPORT_OPERATIONS = {
       const isAllowed = () => !hasNewRestriction() && collections.every((name) => access.isReadable(caller, name));
       return readers.open(partsOf(lines, isAllowed));
     },
-    audit: "read-only",
   }),
   "export-read": readReport,
 };

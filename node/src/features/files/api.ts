@@ -1,6 +1,5 @@
 /** `/api/v1/collections/{name}/warcs`: lists, downloads and withdraws files. */
 
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyRequest } from "fastify";
 import Type from "typebox";
 import { originFor, placeFor } from "../../archive/access.ts";
@@ -9,8 +8,7 @@ import type { Caller } from "../../archive/caller.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import { takeSlot } from "../../web/limits/caller-slots.ts";
 import { COSTLY } from "../../web/limits/limit-untrusted.ts";
-import { PUBLIC } from "../../web/requests/declarations.ts";
-import { perform } from "../../web/requests/perform.ts";
+import { adminIn, PUBLIC } from "../../web/requests/declarations.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { checkWholeCollection, checkWholeFile, whileFilesAllowed } from "../../web/requests/whole-files.ts";
 import { FileReplies } from "../../web/responses/file-replies.ts";
@@ -27,9 +25,11 @@ import {
 } from "../../web/responses/schemas.ts";
 import { sendBlob } from "../../web/responses/send-blob.ts";
 import { sendHeadOnly, sendStream } from "../../web/responses/stream-reply.ts";
+import { call, describedAs, tokenRoute } from "../calls.ts";
+import type { Routes } from "../feature.ts";
 import type { FeatureOptions } from "../options.ts";
 import { INTO_TRASH } from "../trash/deletions.ts";
-import { FILE_OPERATIONS, showsFileNames } from "./operations.ts";
+import { showsFileNames } from "./operations.ts";
 
 const WACZ_TYPE = "application/wacz";
 /** For each trusted peer. */
@@ -48,7 +48,7 @@ const BlobPage = Type.Object({
   next: Type.Optional(Type.String({ description: "`after` of the next page, if there is one" })),
 });
 
-export const warcRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const warcRoutes: Routes = async (app, options) => {
   const { access, blobs } = options;
   await app.register(withdrawRoute, options);
   await app.register(packageRoute, options);
@@ -119,7 +119,7 @@ export const warcRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app,
   );
 };
 
-const packageRoute: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+const packageRoute: Routes = async (app, options) => {
   const slots = { peers: new Semaphore(CONCURRENT_EXPORTS), untrusted: options.untrusted.packages };
   app.get(
     "/api/v1/collections/:name/wacz",
@@ -169,45 +169,34 @@ const Withdrawn = Type.Object({
   detail: Type.String({ description: "What is still to be done" }),
 });
 
-const withdrawRoute: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
-  app.delete(
-    "/api/v1/collections/:name/warcs/:hash",
-    {
-      config: { role: "administrator", in: "params.name", runsOn: "primary" },
-      schema: {
-        summary: "Withdraw a file from a collection",
-        description:
-          "With status 204, its captures, its text and, unless another collection holds it, its bytes are " +
-          "deleted. The archive remembers the withdrawal: sync from peers does not restore the file, and an " +
-          "upload does only with `again`. The request is idempotent. The header `Archive-Still-In` lists the " +
-          "other collections that the caller may read and that hold the file. The bytes of a file that stays in " +
-          "place are not deleted: the header `Archive-Remains-At` names its source.",
-        security: [{ token: [] }],
-        params: BlobParams,
-        querystring: Type.Object({ trash: Type.Optional(INTO_TRASH) }),
-        response: {
-          202: Withdrawn,
-          204: { description: "The file is withdrawn", type: "null" },
-          ...ProblemReplies,
-        },
-      },
-    },
-    async (request, reply) => {
-      const hash = request.params.hash.toLowerCase();
-      const { name } = request.params;
-      if (options.isDraining()) throw new HttpProblem("draining", "the node is shutting down; try again later");
-      const { stillIn, ...withdrawn } = await perform(options, request, FILE_OPERATIONS.withdraw, {
-        collection: name,
-        hash,
-        trash: request.query.trash,
-      });
-      if (stillIn.length > 0) reply.header("archive-still-in", stillIn.join(", "));
-      if (withdrawn.remainsAt !== undefined) reply.header("archive-remains-at", withdrawn.remainsAt);
-      if (withdrawn.isTextOut) return reply.code(204).send(null);
-      const detail = "searches may find its text until the indexer has removed it: repeat the request to wait for that";
-      return reply.code(202).send({ hash, withdrawnAt: withdrawn.withdrawnAt, detail });
-    },
-  );
+const withdrawRoute: Routes = async (app, options) => {
+  const route = tokenRoute(adminIn("params.name"), {
+    ...describedAs("withdraw"),
+    description:
+      "With status 204, its captures, its text and, unless another collection holds it, its bytes are " +
+      "deleted. The archive remembers the withdrawal: sync from peers does not restore the file, and an " +
+      "upload does only with `again`. The request is idempotent. The header `Archive-Still-In` lists the " +
+      "other collections that the caller may read and that hold the file. The bytes of a file that stays in " +
+      "place are not deleted: the header `Archive-Remains-At` names its source.",
+    params: BlobParams,
+    querystring: Type.Object({ trash: Type.Optional(INTO_TRASH) }),
+    response: { 202: Withdrawn, 204: { description: "The file is withdrawn", type: "null" } },
+  });
+  app.delete("/api/v1/collections/:name/warcs/:hash", route, async (request, reply) => {
+    const hash = request.params.hash.toLowerCase();
+    const { name } = request.params;
+    if (options.isDraining()) throw new HttpProblem("draining", "the node is shutting down; try again later");
+    const { stillIn, ...withdrawn } = await call(options, request, "withdraw", {
+      collection: name,
+      hash,
+      trash: request.query.trash,
+    });
+    if (stillIn.length > 0) reply.header("archive-still-in", stillIn.join(", "));
+    if (withdrawn.remainsAt !== undefined) reply.header("archive-remains-at", withdrawn.remainsAt);
+    if (withdrawn.isTextOut) return reply.code(204).send(null);
+    const detail = "searches may find its text until the indexer has removed it: repeat the request to wait for that";
+    return reply.code(202).send({ hash, withdrawnAt: withdrawn.withdrawnAt, detail });
+  });
 };
 
 async function findBlob(

@@ -11,9 +11,11 @@ import { hidesCaptures } from "../../contract/collection-rules.ts";
 import { PageWithdrawalSchema } from "../../contract/page-withdrawal.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import { OperationError } from "../../operations/errors.ts";
-import { type Call, operationsWith } from "../../operations/operation.ts";
+import { adminOf, type Call, operationsWith } from "../../operations/operation.ts";
 import { NEXT, PAGING } from "../../web/responses/paging.ts";
 import { BlobInfoSchema, CollectionName, Hash, ListCursor } from "../../web/responses/schemas.ts";
+import { operation } from "../declare.ts";
+import type { FeatureOptions } from "../options.ts";
 import { fileEffects } from "../previews/content-effects.ts";
 import { erasureEffects, INTO_TRASH, withTrash } from "../trash/deletions.ts";
 import {
@@ -21,7 +23,6 @@ import {
   collectionsFor,
   PEERS_ASKED,
   type ReachNeeds,
-  type ReachPreviewNeeds,
   requestSender,
   withReach,
 } from "../withdrawals/reach.ts";
@@ -50,16 +51,13 @@ function stillHeldIn(needs: FileWithdrawalNeeds, collection: string, hash: strin
   return needs.withdrawals.stillHeldIn(collection, hash, among, call.signal);
 }
 
-type PreviewNeeds = FileWithdrawalNeeds &
-  ReachPreviewNeeds & { readonly withdrawals: Pick<WithdrawalService, "withdrawnAt"> };
-
 /** Files are often named after the site that they contain. @throws {AccessError} if the caller may not read it */
 export function showsFileNames(access: AccessPolicy, caller: Caller, collection: string): boolean {
   return !hidesCaptures(access.readable(caller, collection)) || access.isWritable(caller, collection);
 }
 
 export const FILE_OPERATIONS = {
-  "file-list": operationsWith<{ readonly access: AccessPolicy; readonly blobs: BlobQueries }>()({
+  "file-list": operation.readOnly({
     summary: "The files of a collection, newest first",
     input: Type.Object({ collection: CollectionName, limit: PAGING.limit, after: Type.Optional(ListCursor) }),
     output: Type.Object({
@@ -77,9 +75,8 @@ export const FILE_OPERATIONS = {
       });
       return { files, next: page.next };
     },
-    audit: "read-only",
   }),
-  withdraw: operationsWith<FileWithdrawalNeeds, PreviewNeeds>()({
+  withdraw: operationsWith<FileWithdrawalNeeds, FeatureOptions>()({
     summary: "Withdraw a file from a collection",
     description: "Its captures, its text and, unless another collection holds it, its bytes are deleted.",
     input: Type.Object({
@@ -97,8 +94,7 @@ export const FILE_OPERATIONS = {
         description: "Other collections that the caller may read and that hold it",
       }),
     }),
-    role: "administrator",
-    in: "collection",
+    ...adminOf("collection"),
     // The files of a collection that is no longer declared are still stored.
     allowsUnknown: "local",
     whenStopped: "withdrawals",

@@ -1,20 +1,19 @@
 /** `/collection/holders`: shows which rules the holders of a collection have confirmed, and admits another one. */
 
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import { NodeIdSchema } from "../../contract/documents.ts";
 import { OperationError } from "../../operations/errors.ts";
 import { needsCustody } from "../../protocol/collection-record.ts";
+import { adminIn } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
-import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
+import { call } from "../calls.ts";
 import { collectionSettingsPath } from "../collection-settings/pages.ts";
 import { trustedPeers } from "../collection-settings/trusted-peers.ts";
-import type { FeatureOptions } from "../options.ts";
-import { HOLDER_OPERATIONS } from "./operations.ts";
+import type { Routes } from "../feature.ts";
 import { HOLDERS_PATH, type HoldersPage, holdersPage, holdersPath } from "./pages.ts";
 
 const Query = Type.Object({ name: CollectionName, admitted: Type.Optional(Type.String({ maxLength: 64 })) });
@@ -25,7 +24,7 @@ interface Result extends Pick<HoldersPage, "problem"> {
   readonly admitted?: string | undefined;
 }
 
-export const holderPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const holderPageRoutes: Routes = async (app, options) => {
   const { access, callerOf, collectionHolders, federation } = options;
   const show = async (reply: FastifyReply, name: string, { admitted, ...result }: Result) => {
     const { request } = reply;
@@ -48,24 +47,18 @@ export const holderPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async
     return sendPage(reply, (language) => holdersPage(page, language));
   };
 
-  app.get(
-    HOLDERS_PATH,
-    pageRoute({ role: "administrator", in: "query.name", runsOn: "primary" }, { querystring: Query }),
-    ({ query }, reply) => show(reply, query.name, { admitted: query.admitted }),
+  app.get(HOLDERS_PATH, pageRoute(adminIn("query.name"), { querystring: Query }), ({ query }, reply) =>
+    show(reply, query.name, { admitted: query.admitted }),
   );
 
-  app.post(
-    HOLDERS_PATH,
-    formRoute({ role: "administrator", in: "body.name", runsOn: "primary" }, { body: Form }),
-    async (request, reply) => {
-      const { name, peer } = request.body;
-      try {
-        await perform(options, request, HOLDER_OPERATIONS["collection-admit"], { name, peer });
-      } catch (error) {
-        if (!(error instanceof OperationError && error.code === "HOLDER_NOT_ADMITTED")) throw error;
-        return show(reply.code(400), name, { problem: error.details.problem });
-      }
-      return reply.redirect(`${holdersPath(name)}&admitted=${peer}`, 303);
-    },
-  );
+  app.post(HOLDERS_PATH, formRoute(adminIn("body.name"), { body: Form }), async (request, reply) => {
+    const { name, peer } = request.body;
+    try {
+      await call(options, request, "collection-admit", { name, peer });
+    } catch (error) {
+      if (!(error instanceof OperationError && error.code === "HOLDER_NOT_ADMITTED")) throw error;
+      return show(reply.code(400), name, { problem: error.details.problem });
+    }
+    return reply.redirect(`${holdersPath(name)}&admitted=${peer}`, 303);
+  });
 };

@@ -1,15 +1,11 @@
 /** The operation that logs an export of the identity key. */
 import { operationsWith } from "../../operations/operation.ts";
-import { NoInput, NoResult } from "../../operations/setting-operations.ts";
 import type { FeatureOptions } from "../options.ts";
 
 export const IDENTITY_OPERATIONS = {
   "identity-export": operationsWith<Pick<FeatureOptions, "nodeId">>()({
     summary: "Record an export of the identity key in the audit log",
     description: "The command line reads the key itself, so that it never crosses the socket.",
-    input: NoInput,
-    output: NoResult,
-    role: "administrator",
     localOnly: true,
     whenStopped: "nothing",
     run: async () => null,

@@ -6,7 +6,6 @@ import type { Invitations, NewInvitation } from "../../federation/invitations/in
 import { InvitationRowSchema } from "../../federation/invitations/issued-invitations.ts";
 import { type HttpBinding, operationsWith } from "../../operations/operation.ts";
 import { entryRemoved } from "../../operations/preview.ts";
-import { NoInput } from "../../operations/setting-operations.ts";
 
 const operation = operationsWith<{ readonly invitations: Invitations }>();
 const alsoWhenStopped = operationsWith<{ readonly invitations: Pick<Invitations, "issued"> }>();
@@ -32,7 +31,6 @@ function inviting(offerLimit: { readonly maxItems?: number }, http?: HttpBinding
       text: Type.String({ description: "The invitation. It contains the secret, and is not shown again" }),
       addresses: Type.Array(Type.String(), { description: "Those of this archive that the invitation names" }),
     }),
-    role: "administrator",
     run: ({ invitations }, fields, { author }) => invitations.invite(fields, author),
     audit: "by-service",
     ...(http && { http }),
@@ -55,7 +53,6 @@ export const INVITATION_OPERATIONS = {
       name: Type.String(),
       connected: Type.Boolean({ description: "False while the first connection is pending" }),
     }),
-    role: "administrator",
     // Several addresses and relays may not respond.
     timeoutMs: 2 * 60_000,
     run: async ({ invitations }, { text, name }, { author, signal }) =>
@@ -63,21 +60,17 @@ export const INVITATION_OPERATIONS = {
     audit: "by-service",
     http: { route: "POST /api/v1/invitations/accept", isReleased: true },
   }),
-  "peer-invitations": alsoWhenStopped({
+  "peer-invitations": alsoWhenStopped.readOnly({
     summary: "Invitations, newest first",
-    input: NoInput,
     output: Type.Array(InvitationRowSchema),
-    role: "administrator",
     whenStopped: "invitations",
     run: async ({ invitations }) => invitations.issued.list(),
-    audit: "read-only",
     http: { route: "GET /api/v1/invitations", list: { name: "invitations", keyOf: ({ id }) => id }, isReleased: true },
   }),
   "peer-revoke": alsoWhenStopped({
     summary: "Revoke an invitation",
     input: Type.Object({ id: Type.String({ maxLength: 64, description: "Its id, or the beginning of it" }) }),
     output: InvitationRowSchema,
-    role: "administrator",
     whenStopped: "invitations",
     run: ({ invitations }, { id }, { author }) => invitations.issued.revoke(id, author),
     preview: async ({ invitations }, { id }) =>

@@ -1,15 +1,14 @@
 /** `/invitations`: administrators invite archives, and accept their invitations. */
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import { INVITATION_LIMITS } from "../../contract/invitation.ts";
 import { InvitationError, readPeerInvitation } from "../../federation/invitations/errors.ts";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
-import { perform } from "../../web/requests/perform.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
-import type { FeatureOptions } from "../options.ts";
-import { INVITATION_OPERATIONS } from "./operations.ts";
+import { call } from "../calls.ts";
+import type { Routes } from "../feature.ts";
 import {
   connectedPath,
   INVITATION_TEXTS,
@@ -27,7 +26,7 @@ const Pasted = Type.Object({
 });
 const Id = Type.Object({ id: Short });
 
-export const invitationPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const invitationPageRoutes: Routes = async (app, options) => {
   const { invitations } = options;
 
   const sendList = (reply: FastifyReply, view: Pick<InvitationsPage, "created" | "refusal" | "typed"> = {}) => {
@@ -67,7 +66,7 @@ export const invitationPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = a
   app.post("/invitations", formRoute(ADMINISTRATION, { body: Invite }), async ({ body }, reply) => {
     const typed = sentInvitation(body);
     try {
-      const created = await perform(options, reply.request, INVITATION_OPERATIONS["peer-invite"], typed);
+      const created = await call(options, reply.request, "peer-invite", typed);
       return await sendList(reply, { created });
     } catch (error) {
       return sendList(reply.code(400), { refusal: refusalOf(error), typed });
@@ -76,7 +75,7 @@ export const invitationPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = a
 
   app.post("/invitations/revoke", formRoute(ADMINISTRATION, { body: Id }), async ({ body }, reply) => {
     try {
-      await perform(options, reply.request, INVITATION_OPERATIONS["peer-revoke"], { id: body.id });
+      await call(options, reply.request, "peer-revoke", { id: body.id });
       return await reply.redirect("/invitations", 303);
     } catch (error) {
       return sendList(reply.code(400), { refusal: refusalOf(error) });
@@ -90,7 +89,7 @@ export const invitationPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = a
   app.post("/invitations/accept", formRoute(ADMINISTRATION, { body: Pasted }), async (request, reply) => {
     const { invitation: text, name } = request.body;
     try {
-      const accepted = await perform(options, request, INVITATION_OPERATIONS["peer-accept"], { text, name });
+      const accepted = await call(options, request, "peer-accept", { text, name });
       return await reply.redirect(connectedPath(accepted.node_id), 303);
     } catch (error) {
       return sendPreview(reply.code(400), text, name, refusalOf(error));

@@ -7,15 +7,12 @@ import type { Entry } from "../../archive/settings/settings.ts";
 import { entryKey } from "../../contract/settings/accept-entries.ts";
 import { isForProvider, type RoleRule, RoleRuleSchema } from "../../contract/settings/roles.ts";
 import { OperationError } from "../../operations/errors.ts";
-import { operationsWith } from "../../operations/operation.ts";
 import { entryRemoved } from "../../operations/preview.ts";
-import { NoInput, OwnerSchema } from "../../operations/setting-operations.ts";
+import { OwnerSchema } from "../../operations/setting-operations.ts";
 import { checkNewEntry, invalidField } from "../../web/requests/entry-forms.ts";
 import { withoutUndefined } from "../../web/ui/typed-values.ts";
+import { operation } from "../declare.ts";
 import type { FeatureOptions } from "../options.ts";
-
-type Needs = Pick<FeatureOptions, "collectionList" | "openId" | "settings">;
-const operation = operationsWith<Needs>();
 
 const Id = Type.Object({ id: Type.String({ maxLength: 64, description: "Id of the rule" }) });
 const RuleSchema = Type.Object({
@@ -26,22 +23,17 @@ const RuleSchema = Type.Object({
 });
 
 export const LOGIN_ROLE_OPERATIONS = {
-  "login-role-list": operation({
+  "login-role-list": operation.readOnly({
     summary: "The rules that give roles to accounts of the OpenID provider",
-    input: NoInput,
     output: Type.Array(RuleSchema),
-    role: "administrator",
     run: async (needs) => needs.settings.entries("roles").map((entry) => viewOf(needs, entry)),
-    audit: "read-only",
     http: { route: "GET /api/v1/login-roles", list: { name: "rules", keyOf: ({ id }) => id } },
   }),
-  "login-role-show": operation({
+  "login-role-show": operation.readOnly({
     summary: "One rule that gives a role",
     input: Id,
     output: RuleSchema,
-    role: "administrator",
     run: async (needs, { id }) => viewOf(needs, entryOf(needs, id)),
-    audit: "read-only",
     http: "GET /api/v1/login-roles/:id",
   }),
   "login-role-add": operation({
@@ -54,7 +46,6 @@ export const LOGIN_ROLE_OPERATIONS = {
       ),
     }),
     output: Type.Object({ ...RuleSchema.properties, isNew: Type.Boolean({ description: "It did not exist before" }) }),
-    role: "administrator",
     run: async (needs, { group, role, collection, everyone = false }, { author }) => {
       const { settings, openId, collectionList } = needs;
       if ((group !== undefined) === everyone) throw invalid("either enter a group, or choose every account");
@@ -77,7 +68,6 @@ export const LOGIN_ROLE_OPERATIONS = {
     summary: "Remove a rule that gives a role",
     input: Id,
     output: RuleSchema,
-    role: "administrator",
     run: async (needs, { id }, { author }) => {
       const entry = entryOf(needs, id);
       await needs.settings.remove("roles", entry.key, author);
@@ -98,13 +88,13 @@ export function ruleId(key: string): string {
   return createHash("sha256").update(key).digest("hex").slice(0, 32);
 }
 
-function entryOf({ settings }: Needs, id: string): Entry<RoleRule> {
+function entryOf({ settings }: FeatureOptions, id: string): Entry<RoleRule> {
   const entry = settings.entries("roles").find(({ key }) => ruleId(key) === id);
   if (entry === undefined) throw new OperationError("ENTRY_UNKNOWN", { noun: "login-role", name: id });
   return entry;
 }
 
-function viewOf({ openId }: Needs, { key, value, owner }: Entry<RoleRule>) {
+function viewOf({ openId }: FeatureOptions, { key, value, owner }: Entry<RoleRule>) {
   const { group, role, collection } = value;
   return { id: ruleId(key), group, role, collection, owner, isInEffect: isForProvider(value, openId?.issuer) };
 }

@@ -1,5 +1,5 @@
 /** `/roles`: adds, changes and removes the rules that give roles to the groups of the OpenID provider. */
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
 import { ROLES } from "../../archive/caller.ts";
@@ -9,12 +9,12 @@ import { isForProvider, type RoleRule } from "../../contract/settings/roles.ts";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { invalidField, knownEntry, refusalOf } from "../../web/requests/entry-forms.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
-import { perform } from "../../web/requests/perform.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { shownOwner } from "../../web/ui/entries.ts";
 import { filled, withoutUndefined } from "../../web/ui/typed-values.ts";
-import type { FeatureOptions } from "../options.ts";
-import { LOGIN_ROLE_OPERATIONS, ruleId } from "./operations.ts";
+import { call } from "../calls.ts";
+import type { Routes } from "../feature.ts";
+import { ruleId } from "./operations.ts";
 import { type RolesPage, rolesPage, TEXTS } from "./pages.ts";
 
 const New = Type.Object({
@@ -30,7 +30,7 @@ const Change = Type.Object({
   role: Type.Optional(Type.Enum(ROLES)),
 });
 
-export const loginRolePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const loginRolePageRoutes: Routes = async (app, options) => {
   const { settings, openId } = options;
   const collections = () => options.collectionList.all().map(({ name }) => name);
   const show = (reply: FastifyReply, refused: Pick<RolesPage, "values" | "refusal"> = {}) => {
@@ -47,7 +47,7 @@ export const loginRolePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = as
     const before = settings.get("roles", entryKey("roles", rule));
     if (before !== undefined && isForProvider(before.value, openId?.issuer))
       throw invalidField("roles", "", "it exists already");
-    return perform(options, request, LOGIN_ROLE_OPERATIONS["login-role-add"], { ...rule, everyone });
+    return call(options, request, "login-role-add", { ...rule, everyone });
   };
   const checkProvider = (rule: RoleRule): void => {
     if (isForProvider(rule, openId?.issuer)) return;
@@ -81,7 +81,7 @@ export const loginRolePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = as
         // The new rule comes first, so that the group is never without a role.
         await add(request, { ...value, role }, value.group === undefined);
       }
-      await perform(options, request, LOGIN_ROLE_OPERATIONS["login-role-remove"], { id: ruleId(key) });
+      await call(options, request, "login-role-remove", { id: ruleId(key) });
     });
     return refusal === undefined ? reply.redirect("/roles", 303) : show(reply.code(400), { refusal });
   });

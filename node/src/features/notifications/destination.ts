@@ -1,11 +1,11 @@
 /** A destination as users enter and see it. Validates it, and separates its secret from its entry. */
+
 import Type, { type Static } from "typebox";
+import { text } from "../../contract/schema-fields.ts";
 import { NAME, urlProblem } from "../../contract/settings/fields.ts";
 import { type NotificationEntry, WEBHOOK_FORMATS } from "../../contract/settings/notifications.ts";
 import { invalidField } from "../../web/requests/entry-forms.ts";
 import { withoutUndefined } from "../../web/ui/typed-values.ts";
-
-const text = (description: string) => Type.String({ description });
 
 export const EmailSchema = Type.Object({
   host: text("The mail server: a host name, with a port if needed"),

@@ -1,24 +1,22 @@
 /** The operations on the destinations of notifications. No result has a webhook URL or a password. */
+
 import Type from "typebox";
-import { operationsWith } from "../../operations/operation.ts";
 import { Named, OwnerSchema, settingOperationsWith } from "../../operations/setting-operations.ts";
+import { operation } from "../declare.ts";
 import type { FeatureOptions } from "../options.ts";
 import { DestinationSchema, EmailSchema, entryAndSecret } from "./destination.ts";
 import { shownEmail } from "./forms.ts";
-
-type Needs = Pick<FeatureOptions, "notifications" | "settings">;
+import { DestinationStatusSchema } from "./service.ts";
 
 const DestinationViewSchema = Type.Object({
   name: DestinationSchema.properties.name,
   webhookFormat: DestinationSchema.properties.webhookFormat,
   email: Type.Optional(Type.Object({ ...EmailSchema.properties, host: Type.Optional(EmailSchema.properties.host) })),
   owner: OwnerSchema,
-  isSecretMissing: Type.Boolean({ description: "The webhook URL or the password must be entered again" }),
-  failures: Type.Array(Type.String(), { description: "Why the last attempts failed, one for each channel" }),
-  sentMs: Type.Optional(Type.Number({ description: "Time of the last notification, epoch milliseconds" })),
+  ...DestinationStatusSchema.properties,
 });
 
-const { list, show, save, remove } = settingOperationsWith<Needs>()({
+const { list, show, save, remove } = settingOperationsWith<FeatureOptions>()({
   kind: "notifications",
   noun: "destination",
   path: "/api/v1/notifications",
@@ -45,20 +43,18 @@ export const NOTIFICATION_OPERATIONS = {
   "notification-show": show,
   "notification-save": save,
   "notification-remove": remove,
-  "notification-test": operationsWith<Needs>()({
+  "notification-test": operation.readOnly({
     summary: "Send a test message to a destination",
     input: Named,
     output: Type.Object({
       ...DestinationViewSchema.properties,
       isSent: Type.Boolean({ description: "It was accepted. Otherwise `failures` says why not" }),
     }),
-    role: "administrator",
     timeoutMs: 2 * 60_000,
     run: async (needs, destination, call) => {
       const isSent = await needs.notifications.test(destination.name);
       return { ...(await show.run(needs, destination, call)), isSent };
     },
-    audit: "read-only",
     http: "POST /api/v1/notifications/:name/test",
   }),
 };

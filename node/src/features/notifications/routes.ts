@@ -1,16 +1,15 @@
 /** `/notifications` lists the destinations and tests or removes one. `/notification` creates or edits one. */
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { checkNewEntry, knownEntry, refusalOf, TypedFields } from "../../web/requests/entry-forms.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
-import { perform } from "../../web/requests/perform.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { shownOwner } from "../../web/ui/entries.ts";
-import type { FeatureOptions } from "../options.ts";
+import { call } from "../calls.ts";
+import type { Routes } from "../feature.ts";
 import { DESTINATION_TYPES, destinationOf, valuesOf } from "./forms.ts";
-import { NOTIFICATION_OPERATIONS } from "./operations.ts";
 import { destinationPage, type NotificationsPage, notificationsPage, TEXTS } from "./pages.ts";
 
 const Action = Type.Object({ key: Type.String(), do: Type.Enum(["test", "remove"]) });
@@ -19,7 +18,7 @@ const querystring = Type.Object({
   type: Type.Enum(DESTINATION_TYPES, { default: "webhook" }),
 });
 
-export const notificationPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const notificationPageRoutes: Routes = async (app, options) => {
   const { settings, notifications } = options;
   const sendList = (reply: FastifyReply, test?: NotificationsPage["test"]) => {
     const destinations = settings.entries("notifications").map((entry) => ({
@@ -39,9 +38,8 @@ export const notificationPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> =
 
   app.post("/notifications", formRoute(ADMINISTRATION, { body: Action }), async (request, reply) => {
     const { key: name, do: action } = request.body;
-    if (action === "test")
-      return sendList(reply, await perform(options, request, NOTIFICATION_OPERATIONS["notification-test"], { name }));
-    await perform(options, request, NOTIFICATION_OPERATIONS["notification-remove"], { name });
+    if (action === "test") return sendList(reply, await call(options, request, "notification-test", { name }));
+    await call(options, request, "notification-remove", { name });
     return reply.redirect("/notifications", 303);
   });
 
@@ -64,7 +62,7 @@ export const notificationPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> =
     const refusal = await refusalOf(request, () => {
       const destination = destinationOf(query.type, values);
       (isNew ? checkNewEntry : knownEntry)(settings, "notifications", destination.name);
-      return perform(options, request, NOTIFICATION_OPERATIONS["notification-save"], destination);
+      return call(options, request, "notification-save", destination);
     });
     if (refusal === undefined) return reply.redirect("/notifications", 303);
     const form = { type: query.type, isNew, values, formToken, refusal };

@@ -1,14 +1,15 @@
 /** What the pages need of the component that sends notifications. It never returns a secret. */
+
+import Type from "typebox";
+import type { ValueOf } from "../../contract/schema-fields.ts";
 import type { NotificationEntry } from "../../contract/settings/notifications.ts";
 
-export interface DestinationStatus {
-  /** The entry refers to a webhook URL or password that this process does not have. */
-  readonly isSecretMissing: boolean;
-  /** Why the last attempts failed, one for each channel. */
-  readonly failures: readonly string[];
-  /** When this process last sent something there, epoch milliseconds. */
-  readonly sentMs: number | undefined;
-}
+export const DestinationStatusSchema = Type.Object({
+  isSecretMissing: Type.Boolean({ description: "The webhook URL or the password must be entered again" }),
+  failures: Type.Array(Type.String(), { description: "Why the last attempts failed, one for each channel" }),
+  sentMs: Type.Optional(Type.Number({ description: "Time of the last notification, epoch milliseconds" })),
+});
+export type DestinationStatus = ValueOf<typeof DestinationStatusSchema>;
 
 export interface NotificationService {
   readonly statusOf: (name: string) => DestinationStatus;

@@ -7,7 +7,7 @@ import type { FederationEditors } from "../../federation/settings/editors.ts";
 import { PeerRowSchema } from "../../federation/settings/peer-rows.ts";
 import { operationsWith } from "../../operations/operation.ts";
 import { entryRemoved } from "../../operations/preview.ts";
-import { NoInput, OwnerSchema } from "../../operations/setting-operations.ts";
+import { OwnerSchema } from "../../operations/setting-operations.ts";
 import type { FeatureOptions } from "../options.ts";
 import { typedFields } from "../peers/schemas.ts";
 
@@ -29,9 +29,8 @@ const RowSchema = Type.Object({
   problem: Type.Optional(Type.String({ description: "In English" })),
 });
 
-const ANYWHERE = { role: "administrator", whenStopped: "federation" } as const;
 const OF_ARCHIVE = {
-  ...ANYWHERE,
+  whenStopped: "federation",
   // Without a key, because `other-archive-add` finds its entry by the address.
   version: {
     read: (
@@ -39,36 +38,31 @@ const OF_ARCHIVE = {
       { id }: { readonly id?: string; readonly url?: unknown },
     ): OtherArchiveSetting | undefined => federation.settings.otherArchives.find(({ key }) => key === id)?.value,
   },
-};
+} as const;
 
 export const OTHER_ARCHIVE_OPERATIONS = {
-  "other-archive-list": operation({
-    ...ANYWHERE,
+  "other-archive-list": operation.readOnly({
+    whenStopped: "federation",
     summary: "All Memento and CDX archives, with their state",
-    input: NoInput,
     output: Type.Array(RowSchema),
     run: async ({ federation, otherArchives }) => federation.otherArchives.list(otherArchives),
-    audit: "read-only",
     http: { route: "GET /api/v1/other-archives", list: { name: "archives", keyOf: ({ entry }) => entry.id } },
   }),
-  "peer-list-all": operation({
-    ...ANYWHERE,
+  "peer-list-all": operation.readOnly({
+    whenStopped: "federation",
     summary: "All peers, and all Memento and CDX archives",
-    input: NoInput,
     output: Type.Object({ peers: Type.Array(PeerRowSchema), others: Type.Array(RowSchema) }),
     run: async ({ federation, otherArchives }) => ({
       peers: federation.peers.list(),
       others: federation.otherArchives.list(otherArchives),
     }),
-    audit: "read-only",
   }),
-  "other-archive-show": operation({
+  "other-archive-show": operation.readOnly({
     ...OF_ARCHIVE,
     summary: "One Memento or CDX archive, with its state",
     input: OfArchive,
     output: RowSchema,
     run: async ({ federation, otherArchives }, { id }) => federation.otherArchives.get(id, otherArchives),
-    audit: "read-only",
     http: "GET /api/v1/other-archives/:id",
   }),
   "other-archive-save": operation({
@@ -111,15 +105,13 @@ export const OTHER_ARCHIVE_OPERATIONS = {
     audit: (_input, entry) => changeOf("remove-other-archive", entry),
     http: { route: "DELETE /api/v1/other-archives/:id", status: 204 },
   }),
-  "other-archive-check": operationsWith<Required<Needs>>()({
+  "other-archive-check": operationsWith<FeatureOptions>().readOnly({
     summary: "Send a test request to a Memento or CDX archive",
     input: OfArchive,
     output: RowSchema,
-    role: "administrator",
     timeoutMs: 45_000,
     run: ({ federation, otherArchives }, { id }, { signal }) =>
       federation.otherArchives.check(id, otherArchives, signal),
-    audit: "read-only",
     http: "POST /api/v1/other-archives/:id/check",
   }),
 };

@@ -1,15 +1,14 @@
 /** `/other-archives`: administrators add, test, suspend and remove archives that speak Memento or CDX. */
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
-import { perform } from "../../web/requests/perform.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { shownOwner } from "../../web/ui/entries.ts";
-import type { FeatureOptions } from "../options.ts";
+import { call } from "../calls.ts";
+import type { Routes } from "../feature.ts";
 import { refusalOf } from "../peers/refusals.ts";
-import { OTHER_ARCHIVE_OPERATIONS as OPERATIONS } from "./operations.ts";
 import { type OtherArchivesPage, otherArchivesPage, PATHS, TEXTS } from "./pages.ts";
 
 const Text = Type.String({ maxLength: 4096 });
@@ -23,7 +22,7 @@ const Added = Type.Object({
 });
 const Action = Type.Object({ key: Text, do: Type.Enum(["add", "check", "suspend", "resume", "remove"]) });
 
-export const otherArchivePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const otherArchivePageRoutes: Routes = async (app, options) => {
   const { federation, otherArchives } = options;
 
   const show = (reply: FastifyReply, view: Pick<OtherArchivesPage, "typed" | "refusal" | "checked"> = {}) => {
@@ -50,26 +49,21 @@ export const otherArchivePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> =
 
   app.post(PATHS.list, formRoute(ADMINISTRATION, { body: Added }), (request, reply) => {
     const { url, ...fields } = request.body;
-    return apply(
-      reply,
-      () => perform(options, request, OPERATIONS["other-archive-add"], { url, fields }),
-      request.body,
-    );
+    return apply(reply, () => call(options, request, "other-archive-add", { url, fields }), request.body);
   });
 
   app.post(PATHS.action, formRoute(ADMINISTRATION, { body: Action }), async (request, reply) => {
     const { key: id, do: action } = request.body;
     if (action === "add")
-      return apply(reply, () => perform(options, request, OPERATIONS["other-archive-add"], { url: id, fields: {} }));
-    if (action === "remove")
-      return apply(reply, () => perform(options, request, OPERATIONS["other-archive-remove"], { id }));
+      return apply(reply, () => call(options, request, "other-archive-add", { url: id, fields: {} }));
+    if (action === "remove") return apply(reply, () => call(options, request, "other-archive-remove", { id }));
     if (action !== "check") {
       const fields = { suspend: action === "suspend" ? "true" : "" };
-      return apply(reply, () => perform(options, request, OPERATIONS["other-archive-set"], { id, fields }));
+      return apply(reply, () => call(options, request, "other-archive-set", { id, fields }));
     }
     let checked: OtherArchivesPage["checked"];
     const refusal = await refusalOf(async () => {
-      checked = await perform(options, request, OPERATIONS["other-archive-check"], { id });
+      checked = await call(options, request, "other-archive-check", { id });
     });
     return show(reply.code(refusal === undefined ? 200 : 400), { checked, refusal });
   });

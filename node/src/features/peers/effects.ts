@@ -7,15 +7,10 @@ import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { Previewed } from "../../operations/operation.ts";
 import type { FeatureOptions } from "../options.ts";
 
-export type PeerEffectNeeds = Pick<
-  FeatureOptions,
-  "collectionHolders" | "collectionList" | "federation" | "mirrors" | "policyProgress" | "withdrawnPages"
->;
-
 type Standing = "blocked" | "refused" | "untrusted" | "unknown";
 
 export async function peerEffects(
-  needs: PeerEffectNeeds,
+  needs: FeatureOptions,
   change: "block" | "remove",
   anyId: string,
   signal: AbortSignal,
@@ -61,7 +56,7 @@ function standingWithoutEntry(trust: TrustDocument | undefined): Standing {
 
 /** @returns `undefined` if its mirror goes on as before */
 async function atHolder(
-  { collectionHolders, withdrawnPages }: PeerEffectNeeds,
+  { collectionHolders, withdrawnPages }: FeatureOptions,
   entry: CollectionConfig,
   { nodeId, state }: CollectionHolder,
   standing: Standing,

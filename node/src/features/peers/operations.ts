@@ -11,9 +11,8 @@ import { PeerSettingsError } from "../../federation/settings/errors.ts";
 import { type PeerRow, PeerRowSchema } from "../../federation/settings/peer-rows.ts";
 import { OperationError } from "../../operations/errors.ts";
 import { type Call, operationsWith } from "../../operations/operation.ts";
-import { NoInput } from "../../operations/setting-operations.ts";
 import type { FeatureOptions } from "../options.ts";
-import { type PeerEffectNeeds, peerEffects } from "./effects.ts";
+import { peerEffects } from "./effects.ts";
 import { ChangedPeerSchema, OfPeer, PeerFieldsSchema, PeerViewSchema, SavedPeerSchema } from "./schemas.ts";
 
 /** A stopped node has these too. */
@@ -22,8 +21,7 @@ interface Needs extends Pick<FeatureOptions, "nodeId"> {
 }
 type Peer = Static<typeof OfPeer>;
 
-const operation = operationsWith<Needs, PeerEffectNeeds>();
-const ANYWHERE = { role: "administrator", whenStopped: "federation" } as const;
+const operation = operationsWith<Needs, FeatureOptions>();
 
 /** Leaves out the state of the connection, which changes by itself. */
 function stored({ federation: { peers } }: Needs, { nodeId }: { readonly nodeId?: string | undefined }): unknown {
@@ -35,47 +33,42 @@ const version = { key: "nodeId", read: stored } as const;
 /** The four decisions differ only in their method of the editor. */
 function decision(method: "approve" | "block" | "unblock" | "remove", action: ChangeAction) {
   return {
-    ...ANYWHERE,
+    whenStopped: "federation",
     input: OfPeer,
     output: ChangedPeerSchema,
     run: ({ federation }: Needs, { nodeId }: Peer, { author }: Call) =>
       changed(federation, nodeId, () => federation.peers[method](nodeId, author)),
     audit: (_input: Peer, { peer }: Static<typeof ChangedPeerSchema>) => ({ action, subject: peer }),
     version,
-  };
+  } as const;
 }
 
 export const PEER_OPERATIONS = {
-  "peer-list": operation({
-    ...ANYWHERE,
+  "peer-list": operation.readOnly({
+    whenStopped: "federation",
     summary: "All configured, discovered and blocked peers",
-    input: NoInput,
     output: Type.Array(PeerRowSchema),
     run: async ({ federation }) => federation.peers.list(),
-    audit: "read-only",
     http: { route: "GET /api/v1/peers", list: { name: "peers", keyOf: ({ node_id }) => node_id } },
   }),
-  "peer-self": operation({
-    ...ANYWHERE,
+  "peer-self": operation.readOnly({
+    whenStopped: "federation",
     summary: "The node id and the name of this archive",
-    input: NoInput,
     output: Type.Object({ node_id: Type.String(), name: Type.String() }),
     run: async ({ federation, nodeId }) => ({ node_id: nodeId(), name: federation.names.own() }),
-    audit: "read-only",
     http: "GET /api/v1/peers/self",
   }),
-  "peer-show": operation({
-    ...ANYWHERE,
+  "peer-show": operation.readOnly({
+    whenStopped: "federation",
     summary: "One peer, with its settings",
     input: OfPeer,
     output: PeerViewSchema,
     run: async ({ federation }, { nodeId }) => viewOf(federation, nodeId),
-    audit: "read-only",
     version,
     http: "GET /api/v1/peers/:nodeId",
   }),
   "peer-save": operation({
-    ...ANYWHERE,
+    whenStopped: "federation",
     summary: "Trust a peer, and replace its settings",
     description: "Its conditions of trust, its pins and its other roles stay. Fails for a blocked peer.",
     input: SavedPeerSchema,
@@ -95,7 +88,7 @@ export const PEER_OPERATIONS = {
     http: "PUT /api/v1/peers/:nodeId",
   }),
   "peer-add": operation({
-    ...ANYWHERE,
+    whenStopped: "federation",
     summary: "Trust a peer, and try this address before its others",
     description: "Without `nodeId`, it fails and names the id that the archive at the address claims.",
     input: Type.Object({
@@ -114,7 +107,7 @@ export const PEER_OPERATIONS = {
     version,
   }),
   "peer-set": operation({
-    ...ANYWHERE,
+    whenStopped: "federation",
     summary: "Change some settings of a peer, or the name or region of this archive",
     description: "Any peer can be named. A discovered peer is not approved by a change.",
     input: Type.Object({ ...OfPeer.properties, fields: PeerFieldsSchema }),
@@ -151,7 +144,7 @@ export const PEER_OPERATIONS = {
     description: "It is then trusted only if it was before.",
     http: { route: "DELETE /api/v1/peers/:nodeId/block", status: 204 },
   }),
-  "peer-check": operationsWith<Pick<FeatureOptions, "federation">>()({
+  "peer-check": operationsWith<FeatureOptions>().readOnly({
     summary: "Test the connection to a peer step by step",
     input: Type.Object({
       subject: Type.String({
@@ -161,7 +154,6 @@ export const PEER_OPERATIONS = {
       }),
     }),
     output: PeerCheckSchema,
-    role: "administrator",
     // A direct handshake, one in a tunnel, and a call.
     timeoutMs: 45_000,
     run: async ({ federation }, { subject }, { isLocal, signal }) => {
@@ -171,7 +163,6 @@ export const PEER_OPERATIONS = {
       if (!federation.settings.allowsUserEntries) throw new OperationError("LOCAL_ONLY", { field: undefined });
       return federation.checkPeer(endpointOf(subject, "/subject"), signal);
     },
-    audit: "read-only",
     http: { route: "POST /api/v1/peers/:nodeId/check", params: { nodeId: "subject" } },
   }),
 };

@@ -1,25 +1,23 @@
 /** `/peers` and `/peer`: administrators add, approve, block, name and remove peers. */
 
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import { messageOf } from "../../contract/coded-error.ts";
 import { federationUrl, NO_ADDRESS, typedAddress } from "../../contract/federation-url.ts";
 import { parseHash } from "../../contract/hash-input.ts";
 import type { PeerFields } from "../../federation/settings/peer-editor.ts";
-import { previewOf } from "../../operations/preview.ts";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
-import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { peerPath } from "../../web/ui/paths.ts";
+import { call, previewCall } from "../calls.ts";
+import type { Routes } from "../feature.ts";
 import type { FeatureOptions } from "../options.ts";
 import { REVIEW } from "../previews/pages.ts";
 import { sendReview } from "../previews/send-review.ts";
 import { readFederationState } from "../status/read-state.ts";
 import { PEER_TEXTS, type Refusal } from "./forms.ts";
-import { PEER_OPERATIONS } from "./operations.ts";
 import { confirmationPage, type FormState, type PeerPage, peerPage, peersPage } from "./pages.ts";
 import { refusalFor, refusalOf } from "./refusals.ts";
 
@@ -29,6 +27,9 @@ const Query = Type.Object({ id: Text, saved: Optional });
 const NewPeer = Type.Object({ address: Text, nodeId: Optional, name: Optional });
 const Decision = Type.Object({ nodeId: Text, do: Type.Enum(["approve", "block", "unblock", "remove"]) });
 const Reviewed = Type.Object({ nodeId: Text, do: Type.Enum(["block", "remove"]) });
+const Region = Type.Object({ region: Text });
+const OwnName = Type.Object({ ownName: Text });
+const Checked = Type.Object({ nodeId: Text });
 const Change = Type.Object({
   nodeId: Text,
   name: Optional,
@@ -48,9 +49,9 @@ const BAD_ADDRESS: Refusal = {
 
 type Refused = Pick<FormState, "typed" | "refusal">;
 
-export const peerRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const peerRoutes: Routes = async (app, options) => {
   const change = ({ request }: FastifyReply, nodeId: string, fields: PeerFields) =>
-    refusalOf(() => perform(options, request, PEER_OPERATIONS["peer-set"], { nodeId, fields }));
+    refusalOf(() => call(options, request, "peer-set", { nodeId, fields }));
   const finish = (reply: FastifyReply, refused: Refused) =>
     refused.refusal === undefined ? reply.redirect("/peers", 303) : sendPeers(reply.code(400), options, refused);
 
@@ -74,58 +75,42 @@ export const peerRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app,
     const nodeId = parseHash(typedId);
     if (nodeId === undefined) return finish(reply, { typed, refusal: BAD_ID });
     const peer = { nodeId, endpoint, fields: name === "" ? {} : { name } };
-    const refusal = await refusalOf(() => perform(options, reply.request, PEER_OPERATIONS["peer-add"], peer));
+    const refusal = await refusalOf(() => call(options, reply.request, "peer-add", peer));
     return finish(reply, { typed, refusal });
   });
 
   app.post("/peers/decide", formRoute(ADMINISTRATION, { body: Decision }), async ({ body }, reply) => {
     const nodeId = parseHash(body.nodeId);
     if (nodeId === undefined) return finish(reply, { typed: body, refusal: BAD_ID });
-    const decision = PEER_OPERATIONS[`peer-${body.do}`];
-    const refusal = await refusalOf(() => perform(options, reply.request, decision, { nodeId }));
+    const refusal = await refusalOf(() => call(options, reply.request, `peer-${body.do}`, { nodeId }));
     return finish(reply, { refusal });
   });
 
   app.post(`/peers/decide${REVIEW}`, formRoute(ADMINISTRATION, { body: Reviewed }), async ({ body }, reply) => {
     const nodeId = parseHash(body.nodeId);
     if (nodeId === undefined) return finish(reply, { typed: body, refusal: BAD_ID });
-    const preview = previewOf(PEER_OPERATIONS[`peer-${body.do}`]);
-    const effects = await perform(options, reply.request, preview, { nodeId }).catch(refusalFor);
+    const effects = await previewCall(options, reply.request, `peer-${body.do}`, { nodeId }).catch(refusalFor);
     if ("kind" in effects) return finish(reply, { refusal: effects });
     const subject = options.federation.names.of(nodeId);
     return sendReview(reply, { effects, question: body.do, subject, back: "/peers" });
   });
 
-  app.post(
-    "/peers/region",
-    formRoute(ADMINISTRATION, { body: Type.Object({ region: Text }) }),
-    async ({ body }, reply) => {
-      const refusal = await change(reply, options.nodeId(), { region: body.region });
-      return finish(reply, { typed: body, refusal });
-    },
-  );
+  app.post("/peers/region", formRoute(ADMINISTRATION, { body: Region }), async ({ body }, reply) => {
+    const refusal = await change(reply, options.nodeId(), { region: body.region });
+    return finish(reply, { typed: body, refusal });
+  });
 
-  app.post(
-    "/peers/name",
-    formRoute(ADMINISTRATION, { body: Type.Object({ ownName: Text }) }),
-    async ({ body }, reply) => {
-      const refusal = await change(reply, options.nodeId(), { name: body.ownName });
-      return finish(reply, { typed: body, refusal });
-    },
-  );
+  app.post("/peers/name", formRoute(ADMINISTRATION, { body: OwnName }), async ({ body }, reply) => {
+    const refusal = await change(reply, options.nodeId(), { name: body.ownName });
+    return finish(reply, { typed: body, refusal });
+  });
 
-  app.post(
-    "/peer/check",
-    formRoute(ADMINISTRATION, { body: Type.Object({ nodeId: Text }) }),
-    async ({ body }, reply) => {
-      const { nodeId: subject } = body;
-      const isKnown = options.federation.peers.list().some(({ node_id }) => node_id === subject);
-      const check = isKnown
-        ? await perform(options, reply.request, PEER_OPERATIONS["peer-check"], { subject })
-        : undefined;
-      return sendPeer(reply, options, body.nodeId, { check });
-    },
-  );
+  app.post("/peer/check", formRoute(ADMINISTRATION, { body: Checked }), async ({ body }, reply) => {
+    const { nodeId: subject } = body;
+    const isKnown = options.federation.peers.list().some(({ node_id }) => node_id === subject);
+    const check = isKnown ? await call(options, reply.request, "peer-check", { subject }) : undefined;
+    return sendPeer(reply, options, body.nodeId, { check });
+  });
 
   app.post("/peer", formRoute(ADMINISTRATION, { body: Change }), async ({ body: typed }, reply) => {
     const { nodeId, name, address, region, weight } = typed;

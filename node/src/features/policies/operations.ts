@@ -5,7 +5,7 @@ import { type PolicySetting, PolicySettingSchema } from "../../contract/settings
 import { POLICY_FIELDS, policyFieldsOf } from "../../contract/settings/policy-fields.ts";
 import type { FederationEditors } from "../../federation/settings/editors.ts";
 import { operationsWith } from "../../operations/operation.ts";
-import { NoInput, NoResult, OwnerSchema } from "../../operations/setting-operations.ts";
+import { NoResult, OwnerSchema } from "../../operations/setting-operations.ts";
 import type { FeatureOptions } from "../options.ts";
 import { typedFields } from "../peers/schemas.ts";
 import { PolicyRowSchema, policyRows, stoppedPeerRow } from "./policy-rows.ts";
@@ -20,16 +20,15 @@ const OfPolicy = Type.Object({ name: PolicySettingSchema.properties.name });
 const PolicyViewSchema = Type.Object({ policy: PolicySettingSchema, owner: OwnerSchema });
 type PolicyView = Static<typeof PolicyViewSchema>;
 
-const ANYWHERE = { role: "administrator", whenStopped: "federation" } as const;
 const OF_POLICY = {
-  ...ANYWHERE,
+  whenStopped: "federation",
   output: PolicyViewSchema,
   version: {
     key: "name",
     read: ({ federation }: Needs, { name }: Static<typeof OfPolicy>): PolicySetting | undefined =>
       federation.settings.policies.find(({ key }) => key === name)?.value,
-  } as const,
-};
+  },
+} as const;
 
 const add = operation({
   ...OF_POLICY,
@@ -90,27 +89,23 @@ export const POLICY_OPERATIONS = {
     audit: ({ name }) => ({ action: "remove-policy", subject: name }),
     http: "DELETE /api/v1/policies/:name",
   }),
-  "policy-show": operation({
+  "policy-show": operation.readOnly({
     ...OF_POLICY,
     summary: "The settings of a policy",
     input: OfPolicy,
     run: async ({ federation }, { name }) => viewOf(federation, name),
-    audit: "read-only",
     http: "GET /api/v1/policies/:name",
   }),
-  "policy-show-all": operation({
-    ...ANYWHERE,
+  "policy-show-all": operation.readOnly({
+    whenStopped: "federation",
     summary: "The settings of all policies",
-    input: NoInput,
     output: Type.Array(PolicyViewSchema),
     run: async ({ federation }) => federation.settings.policies.map(({ value, owner }) => ({ policy: value, owner })),
-    audit: "read-only",
     http: { route: "GET /api/v1/policies", list: { name: "policies", keyOf: ({ policy }) => policy.name } },
   }),
-  "policy-list": operation({
-    ...ANYWHERE,
+  "policy-list": operation.readOnly({
+    whenStopped: "federation",
     summary: "The progress of each policy, by peer and collection",
-    input: NoInput,
     output: Type.Array(PolicyRowSchema),
     run: async ({ federation: { settings, names }, policyProgress: sync, collectionList }) => {
       const own = policyRows(
@@ -123,7 +118,6 @@ export const POLICY_OPERATIONS = {
       const rows = [...own, ...(sync?.stopped.all() ?? []).map(stoppedPeerRow)];
       return rows.map((row) => (row.peer === "all" ? row : { ...row, peer_name: names.of(row.peer) }));
     },
-    audit: "read-only",
     http: {
       route: "GET /api/v1/policy-progress",
       list: { name: "progress", keyOf: ({ name, peer, collection }) => `${name}/${peer}/${collection}` },

@@ -1,14 +1,13 @@
 /** `/policies` and `/policy`: administrators create, edit and remove policies, and follow their progress. */
 
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import { policyWith } from "../../federation/settings/policy-editor.ts";
-import { previewOf } from "../../operations/preview.ts";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
-import { perform } from "../../web/requests/perform.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
+import { call, previewCall } from "../calls.ts";
+import type { Routes } from "../feature.ts";
 import type { FeatureOptions } from "../options.ts";
 import type { Refusal } from "../peers/forms.ts";
 import { refusalOf } from "../peers/refusals.ts";
@@ -16,13 +15,13 @@ import { REVIEW } from "../previews/pages.ts";
 import { sendReview } from "../previews/send-review.ts";
 import { readFederationState } from "../status/read-state.ts";
 import { POLICY_TEXTS, sentFields } from "./forms.ts";
-import { POLICY_OPERATIONS } from "./operations.ts";
 import { type PoliciesPage, type PolicyPage, policiesPage, policyPage } from "./pages.ts";
 
 const Name = Type.String({ maxLength: 1_000 });
+const Named = Type.Object({ name: Name });
 const Form = Type.Record(Type.String(), Type.String({ maxLength: 10_000 }));
 
-export const policyRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const policyRoutes: Routes = async (app, options) => {
   app.get(
     "/policies",
     pageRoute({
@@ -44,32 +43,24 @@ export const policyRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (ap
     const fields = sentFields(body);
     const refusal = await refusalOf(() =>
       isNew
-        ? perform(options, request, POLICY_OPERATIONS["policy-create"], policyWith({ name }, fields))
-        : perform(options, request, POLICY_OPERATIONS["policy-set"], { name, fields }),
+        ? call(options, request, "policy-create", policyWith({ name }, fields))
+        : call(options, request, "policy-set", { name, fields }),
     );
     if (refusal === undefined) return reply.redirect("/policies", 303);
     return sendPolicy(reply.code(400), options, isNew ? undefined : name, { typed: { ...fields, name }, refusal });
   });
 
-  app.post(
-    `/policy/remove${REVIEW}`,
-    formRoute(ADMINISTRATION, { body: Type.Object({ name: Name }) }),
-    async (request, reply) => {
-      const { name } = request.body;
-      const effects = await perform(options, request, previewOf(POLICY_OPERATIONS["policy-remove"]), { name });
-      return sendReview(reply, { effects, question: "remove", subject: name, back: "/policies" });
-    },
-  );
+  app.post(`/policy/remove${REVIEW}`, formRoute(ADMINISTRATION, { body: Named }), async (request, reply) => {
+    const { name } = request.body;
+    const effects = await previewCall(options, request, "policy-remove", { name });
+    return sendReview(reply, { effects, question: "remove", subject: name, back: "/policies" });
+  });
 
-  app.post(
-    "/policy/remove",
-    formRoute(ADMINISTRATION, { body: Type.Object({ name: Name }) }),
-    async (request, reply) => {
-      const { name } = request.body;
-      const refusal = await refusalOf(() => perform(options, request, POLICY_OPERATIONS["policy-remove"], { name }));
-      return refusal === undefined ? reply.redirect("/policies", 303) : sendPolicies(reply.code(400), options, refusal);
-    },
-  );
+  app.post("/policy/remove", formRoute(ADMINISTRATION, { body: Named }), async (request, reply) => {
+    const { name } = request.body;
+    const refusal = await refusalOf(() => call(options, request, "policy-remove", { name }));
+    return refusal === undefined ? reply.redirect("/policies", 303) : sendPolicies(reply.code(400), options, refusal);
+  });
 };
 
 async function readPolicies(options: FeatureOptions): Promise<PoliciesPage> {

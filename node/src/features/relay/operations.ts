@@ -7,7 +7,7 @@ import { RelayedPeerSchema } from "../../federation/reverse/relay.ts";
 import type { FederationEditors } from "../../federation/settings/editors.ts";
 import type { RelayFields, RelayState } from "../../federation/settings/relay-editor.ts";
 import { type Call, operationsWith } from "../../operations/operation.ts";
-import { NoInput, OwnerSchema } from "../../operations/setting-operations.ts";
+import { OwnerSchema } from "../../operations/setting-operations.ts";
 import type { FeatureOptions } from "../options.ts";
 
 /** A stopped node has no `relayedPeers`. */
@@ -24,7 +24,6 @@ const Bandwidth = Type.Object({
 });
 
 const OF_RELAY = {
-  role: "administrator",
   whenStopped: "federation",
   version: { read: ({ federation }: Needs): RelayState => federation.relay.state() },
 } as const;
@@ -38,16 +37,14 @@ const CHANGE = {
 };
 
 export const RELAY_OPERATIONS = {
-  "relay-status": operation({
+  "relay-status": operation.readOnly({
     ...OF_RELAY,
     summary: "Whether this archive relays, and for which peers",
-    input: NoInput,
     output: Type.Object({
       ...RelayStateSchema.properties,
       peers: Type.Union([Type.Array(RelayedPeerSchema), Type.Null()], { description: "Null while no node runs" }),
     }),
     run: async ({ federation, relayedPeers }) => ({ ...federation.relay.state(), peers: relayedPeers?.() ?? null }),
-    audit: "read-only",
     http: "GET /api/v1/relay",
   }),
   "relay-save": operation({

@@ -1,15 +1,14 @@
 /** `/relay`: switches relaying on and off, and limits its bandwidth. */
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
-import { perform } from "../../web/requests/perform.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { shownOwner } from "../../web/ui/entries.ts";
-import type { FeatureOptions } from "../options.ts";
+import { call } from "../calls.ts";
+import type { Routes } from "../feature.ts";
 import { refusalOf } from "../peers/refusals.ts";
-import { RELAY_OPERATIONS } from "./operations.ts";
 import { type RelayPage, relayPage, TEXTS } from "./pages.ts";
 
 const Form = Type.Object({
@@ -17,7 +16,7 @@ const Form = Type.Object({
   bandwidth: Type.Optional(Type.String({ maxLength: 64 })),
 });
 
-export const relayPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const relayPageRoutes: Routes = async (app, options) => {
   const show = (reply: FastifyReply, refused?: RelayPage["refused"]) => {
     const state = options.federation.relay.state();
     const page = {
@@ -37,8 +36,8 @@ export const relayPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async 
 
   app.post("/relay", formRoute(ADMINISTRATION, { body: Form }), async (request, reply) => {
     const typed = { enabled: request.body.enabled !== undefined, bandwidth: request.body.bandwidth };
-    const operation = RELAY_OPERATIONS[typed.enabled ? "relay-on" : "relay-off"];
-    const refusal = await refusalOf(() => perform(options, request, operation, { bandwidth: typed.bandwidth }));
+    const operation = typed.enabled ? "relay-on" : "relay-off";
+    const refusal = await refusalOf(() => call(options, request, operation, { bandwidth: typed.bandwidth }));
     if (refusal !== undefined) {
       return show(reply.code(400), { typed, reason: refusal.kind === "invalid" ? "badBandwidth" : "otherOwner" });
     }

@@ -1,18 +1,17 @@
 /** The operation with which a command searches. Other clients use the public route of `api.ts`. */
+
 import Type from "typebox";
-import { operationsWith } from "../../operations/operation.ts";
 import { SearchQuery, searchArchives, searchOf } from "../../web/requests/search-request.ts";
-import type { FeatureOptions } from "../options.ts";
+import { operation } from "../declare.ts";
 import { SearchResultSchema } from "./schemas.ts";
 
 export const SEARCH_OPERATIONS = {
-  search: operationsWith<Pick<FeatureOptions, "readerFor">>()({
+  search: operation.readOnly({
     summary: "Search the text of the archived pages that the caller may read",
     input: Type.Object(SearchQuery.properties),
     output: SearchResultSchema,
     role: "reader",
     in: "any-collection",
     run: async ({ readerFor }, query, { caller, signal }) => searchArchives(searchOf(query, readerFor(caller)), signal),
-    audit: "read-only",
   }),
 };

@@ -4,14 +4,11 @@ import Type from "typebox";
 import { isDarkCopy } from "../../archive/access.ts";
 import { SiteNoteSchema, siteEntryKey, typedHost } from "../../contract/settings/sites.ts";
 import { OperationError } from "../../operations/errors.ts";
-import { operationsWith } from "../../operations/operation.ts";
+import { contributorOf } from "../../operations/operation.ts";
 import { entryRemoved } from "../../operations/preview.ts";
 import { TypedName } from "../collection-settings/schemas.ts";
-import type { FeatureOptions } from "../options.ts";
+import { operation } from "../declare.ts";
 import { LISTING_FIELDS, Note, SITES_PATH, SiteParams, SiteQuery, Updating } from "./schemas.ts";
-
-const operation =
-  operationsWith<Pick<FeatureOptions, "changes" | "readerFor" | "settings" | "siteNotes" | "unrestricted">>();
 
 const NOTE_PATH = `${SITES_PATH}/:host/note`;
 const TypedSite = Type.Object({
@@ -25,8 +22,7 @@ const reset = operation({
   summary: "Remove the note about the site of a host or a URL",
   input: TypedSite,
   output: Type.Boolean({ description: "Whether there was one" }),
-  role: "contributor",
-  in: "collection",
+  ...contributorOf("collection"),
   allowsUnknown: "local",
   run: ({ siteNotes, changes }, { collection, host }, { author }) =>
     siteNotes.remove({ collection, host: typedHost(host) }, { author, changes }),
@@ -39,7 +35,7 @@ const reset = operation({
 });
 
 export const SITE_OPERATIONS = {
-  "site-list": operation({
+  "site-list": operation.readOnly({
     summary: "The sites of a collection",
     input: Type.Object({ collection: TypedName, ...SiteQuery.properties }),
     output: Type.Object({
@@ -55,14 +51,12 @@ export const SITE_OPERATIONS = {
         throw new OperationError("REFUSED", { message: `"${collection}" is a dark copy, which nobody may read` });
       return readerFor(caller).sites(collection, query, signal);
     },
-    audit: "read-only",
   }),
   "site-set": operation({
     summary: "Change some fields of the note about a site",
     input: Type.Object({ ...TypedSite.properties, note: SiteNoteSchema }),
     output: Type.Boolean({ description: "Whether the list has the site" }),
-    role: "contributor",
-    in: "collection",
+    ...contributorOf("collection"),
     run: async (
       { settings, unrestricted, siteNotes, changes },
       { collection, host: typed, note },
@@ -83,8 +77,7 @@ export const SITE_OPERATIONS = {
     description: "Replaces the note. The site is listed once the collection shows a page of it.",
     input: SiteWithNote,
     output: SiteWithNote,
-    role: "contributor",
-    in: "collection",
+    ...contributorOf("collection"),
     run: ({ siteNotes, changes }, note, { author }) => siteNotes.save(note, { author, changes }),
     audit: "by-service",
     http: { route: `PUT ${NOTE_PATH}`, isReleased: true },
@@ -93,8 +86,7 @@ export const SITE_OPERATIONS = {
     summary: "Remove the note about a site",
     input: SiteParams,
     output: Type.Boolean({ description: "Whether there was one" }),
-    role: "contributor",
-    in: "collection",
+    ...contributorOf("collection"),
     run: reset.run,
     ...(reset.preview && { preview: reset.preview }),
     audit: "by-service",

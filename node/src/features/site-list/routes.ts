@@ -1,21 +1,19 @@
 /** `/_site`: the page of a site. `/_site/notes`: where curators describe and feature sites. */
 
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import { plainHost, type SiteSetting, siteEntryKey, typedHost } from "../../contract/settings/sites.ts";
-import { PUBLIC } from "../../web/requests/declarations.ts";
+import { contributorIn, PUBLIC } from "../../web/requests/declarations.ts";
 import { refusalOf } from "../../web/requests/entry-forms.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
-import { perform } from "../../web/requests/perform.ts";
 import { deadlineSignal } from "../../web/requests/request-signal.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { sendRedirect } from "../../web/responses/send-redirect.ts";
 import { searchPath } from "../../web/ui/paths.ts";
-import type { FeatureOptions } from "../options.ts";
+import { call } from "../calls.ts";
+import type { Routes } from "../feature.ts";
 import { noteFormPage, notesPage, SHOWN } from "./note-forms.ts";
-import { SITE_OPERATIONS } from "./operations.ts";
 import { NOTES_PATH, notesPath, SITE_PATH, sitePath } from "./paths.ts";
 import { sitePage, unknownSitePage } from "./site-page.ts";
 
@@ -31,7 +29,7 @@ const Form = Type.Object({
   do: Type.Optional(Type.Enum(["save", "reset"])),
 });
 
-export const siteListPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const siteListPageRoutes: Routes = async (app, options) => {
   const { access, callerOf, readerFor, services, settings, deadlineMs } = options;
   const placeOf = (collection: string) => ({
     collection,
@@ -63,8 +61,7 @@ export const siteListPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asy
     },
   );
 
-  const curating = { role: "contributor", runsOn: "primary" } as const;
-  const listing = pageRoute({ ...curating, in: "query.collection" }, { querystring: NotesQuery });
+  const listing = pageRoute(contributorIn("query.collection"), { querystring: NotesQuery });
   app.get(NOTES_PATH, listing, async (request, reply) => {
     const { name: collection } = access.writable(callerOf(request), request.query.collection);
     if (request.query.host !== undefined) {
@@ -75,7 +72,7 @@ export const siteListPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asy
     return sendPage(reply, (language) => notesPage(placeOf(collection), entries, language));
   });
 
-  app.post(NOTES_PATH, formRoute({ ...curating, in: "body.collection" }, { body: Form }), async (request, reply) => {
+  app.post(NOTES_PATH, formRoute(contributorIn("body.collection"), { body: Form }), async (request, reply) => {
     const { collection, show } = request.body;
     // Browsers send line breaks as CR LF, and count them as one character.
     const [title, description] = [request.body.title.trim(), request.body.description.replaceAll("\r\n", "\n").trim()];
@@ -83,8 +80,8 @@ export const siteListPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asy
     const note = { collection, host, title, description, featured: show === "featured", unlisted: show === "unlisted" };
     const refusal = await refusalOf(request, () =>
       request.body.do === "reset"
-        ? perform(options, request, SITE_OPERATIONS["site-reset"], { collection, host })
-        : perform(options, request, SITE_OPERATIONS["site-save"], note),
+        ? call(options, request, "site-reset", { collection, host })
+        : call(options, request, "site-save", note),
     );
     if (refusal !== undefined) return sendForm(reply.code(400), note, refusal);
     const { site } = await readerFor(callerOf(request)).site(collection, host, deadlineSignal(request, deadlineMs));

@@ -1,18 +1,15 @@
 /** The operations on sources. */
+
 import Type from "typebox";
 import type { ChangeDetails } from "../../archive/edits/audit-log.ts";
 import { NAME } from "../../contract/settings/fields.ts";
 import type { SourceConfig } from "../../contract/settings/sources.ts";
 import { type SourceView, SourceViewSchema } from "../../contract/source-view.ts";
 import { OperationError } from "../../operations/errors.ts";
-import { operationsWith } from "../../operations/operation.ts";
-import { NoInput } from "../../operations/setting-operations.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
+import { operation } from "../declare.ts";
 import type { FeatureOptions } from "../options.ts";
 import { storageOf } from "./forms.ts";
-
-type Needs = Pick<FeatureOptions, "settings" | "sources">;
-const operation = operationsWith<Needs>();
 
 const Named = Type.Object({ name: Type.String({ ...NAME, description: "Name of the source" }) });
 /** The settings model validates the rest, and names the field. */
@@ -31,27 +28,23 @@ const STORAGE_NOTES = { "": "", inPlace: ", in place", copy: ", in place until c
 const RELEASED = { params: { source: "name" }, isReleased: true } as const;
 const version = {
   key: "name",
-  read: ({ settings }: Needs, { name }: { readonly name: string }): unknown => settings.get("sources", name)?.value,
+  read: ({ settings }: FeatureOptions, { name }: { readonly name: string }): unknown =>
+    settings.get("sources", name)?.value,
 } as const;
 
 export const SOURCE_OPERATIONS = {
-  "source-list": operation({
+  "source-list": operation.readOnly({
     summary: "Sources with their status",
-    input: NoInput,
     output: Type.Array(SourceViewSchema),
-    role: "administrator",
     run: async ({ sources }) => sources.views(),
-    audit: "read-only",
     http: { route: "GET /api/v1/sources", list: { name: "sources", keyOf: ({ name }) => name }, isReleased: true },
   }),
-  "source-show": operation({
+  "source-show": operation.readOnly({
     summary: "The status of a source, with the progress of a load",
     input: Named,
     output: SourceViewSchema,
-    role: "administrator",
     version,
     run: async (needs, { name }) => viewOf(needs, name),
-    audit: "read-only",
     http: { route: "GET /api/v1/sources/:source", ...RELEASED },
   }),
   "source-add": operation({
@@ -59,7 +52,6 @@ export const SOURCE_OPERATIONS = {
     description: "It may use only what `allowInBrowser` allows.",
     input: Source,
     output: SourceViewSchema,
-    role: "administrator",
     version,
     run: async (needs, source, { author }) => {
       await needs.sources.accept(source, author);
@@ -68,16 +60,14 @@ export const SOURCE_OPERATIONS = {
     audit: (source, saved) => ({ action: "save-source", ...describe(saved, storageOf(source)) }),
     http: { route: "PUT /api/v1/sources/:source", ...RELEASED },
   }),
-  "source-check": operation({
+  "source-check": operation.readOnly({
     summary: "Start a check of all files of a source",
     input: Named,
     output: SourceViewSchema,
-    role: "administrator",
     run: async (needs, { name }) => {
       needs.sources.checkNow(name);
       return viewOf(needs, name);
     },
-    audit: "read-only",
     http: { route: "POST /api/v1/sources/:source/check", ...RELEASED },
   }),
   "source-remove": operation({
@@ -88,7 +78,6 @@ export const SOURCE_OPERATIONS = {
       ...SourceViewSchema.properties,
       storage: Type.Enum(["", "inPlace", "copy"], { description: "Its files stayed in place, or did until copied" }),
     }),
-    role: "administrator",
     version,
     run: async (needs, { name }, { author }) => {
       const view = viewOf(needs, name);
@@ -108,7 +97,7 @@ export const SOURCE_OPERATIONS = {
   }),
 };
 
-function viewOf({ sources }: Needs, name: string): SourceView {
+function viewOf({ sources }: FeatureOptions, name: string): SourceView {
   const view = sources.views().find((source) => source.name === name);
   if (view === undefined) throw new OperationError("SOURCE_UNKNOWN", { name });
   return view;

@@ -1,21 +1,18 @@
 /** `/sources` lists the sources and checks or removes one. `/source` creates or edits one. */
 
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import { allowanceOf } from "../../contract/settings/allowances.ts";
-import { previewOf } from "../../operations/preview.ts";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { checkNewEntry, knownEntry, refusalOf, TypedFields } from "../../web/requests/entry-forms.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
-import { perform } from "../../web/requests/perform.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { shownOwner } from "../../web/ui/entries.ts";
-import type { FeatureOptions } from "../options.ts";
+import { call, previewCall } from "../calls.ts";
+import type { Routes } from "../feature.ts";
 import { REVIEW } from "../previews/pages.ts";
 import { sendReview } from "../previews/send-review.ts";
 import { SOURCE_TYPES, sourceOf, typeOf, valuesOf } from "./forms.ts";
-import { SOURCE_OPERATIONS } from "./operations.ts";
 import { type SourceForm, sourcePage, sourcesPage, TEXTS } from "./pages.ts";
 
 const Action = Type.Object({ key: Type.String(), do: Type.Enum(["check", "remove"]) });
@@ -24,7 +21,7 @@ const querystring = Type.Object({
   type: Type.Enum(SOURCE_TYPES, { default: "urls" }),
 });
 
-export const sourcePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const sourcePageRoutes: Routes = async (app, options) => {
   const { settings, sources } = options;
   const allowance = () => allowanceOf(settings.entries("allowInBrowser"));
   const collections = () => options.collectionList.own().map(({ name }) => name);
@@ -49,14 +46,13 @@ export const sourcePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async
 
   app.post("/sources", formRoute(ADMINISTRATION, { body: Action }), async (request, reply) => {
     const { key: name, do: action } = request.body;
-    if (action === "check") await perform(options, request, SOURCE_OPERATIONS["source-check"], { name });
-    else await perform(options, request, SOURCE_OPERATIONS["source-remove"], { name });
+    await call(options, request, `source-${action}`, { name });
     return reply.redirect("/sources", 303);
   });
 
   app.post(`/sources${REVIEW}`, formRoute(ADMINISTRATION, { body: Action }), async (request, reply) => {
     const { key: name } = request.body;
-    const effects = await perform(options, request, previewOf(SOURCE_OPERATIONS["source-remove"]), { name });
+    const effects = await previewCall(options, request, "source-remove", { name });
     return sendReview(reply, { effects, question: "remove", subject: name, back: "/sources" });
   });
 
@@ -74,7 +70,7 @@ export const sourcePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async
     const refusal = await refusalOf(request, () => {
       const source = sourceOf(query.type, values);
       (isNew ? checkNewEntry : knownEntry)(settings, "sources", source.name);
-      return perform(options, request, SOURCE_OPERATIONS["source-add"], source);
+      return call(options, request, "source-add", source);
     });
     if (refusal === undefined) return reply.redirect("/sources", 303);
     return sendForm(reply.code(400), { type: query.type, isNew, values, refusal });

@@ -1,18 +1,15 @@
 /** The operation that reports the status of the archive. */
-import { operationsWith } from "../../operations/operation.ts";
-import { NoInput } from "../../operations/setting-operations.ts";
+
 import { html, type Part, plainText } from "../../web/ui/html.ts";
-import type { FeatureOptions } from "../options.ts";
+import { operation } from "../declare.ts";
 import { StatusSchema } from "./schemas.ts";
 
 const textOf = (part: Part): string => plainText(html`${part}`);
 
 export const STATUS_OPERATIONS = {
-  status: operationsWith<FeatureOptions>()({
+  status: operation.readOnly({
     summary: "The size and the problems of the archive",
-    input: NoInput,
     output: StatusSchema,
-    role: "administrator",
     run: async (needs) => {
       const [problems, totals] = await Promise.all([needs.problems.read("en"), needs.collections.totals()]);
       const { status, peers } = needs.archiveState();
@@ -36,7 +33,6 @@ export const STATUS_OPERATIONS = {
         }),
       };
     },
-    audit: "read-only",
     http: "GET /api/v1/status",
   }),
 };

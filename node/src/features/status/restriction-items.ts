@@ -1,4 +1,5 @@
 /** Settings and withdrawals that do not have the effect that their author intended, or that wait for a decision. */
+
 import type { ArchiveServices } from "../../archive/archive.ts";
 import type { WithdrawnPage } from "../../archive/withdrawals/withdrawn-pages.ts";
 import { hasInvalidDate } from "../../contract/address-in-time.ts";
@@ -6,8 +7,8 @@ import type { ConfigProblem } from "../../platform/config/config-problems.ts";
 import { shownOwner } from "../../web/ui/entries.ts";
 import { html } from "../../web/ui/html.ts";
 import { inEnglish } from "../../web/ui/language.ts";
+import type { FeatureOptions } from "../options.ts";
 import { WITHDRAWAL_REQUESTS_PATH } from "../withdrawal-requests/pages.ts";
-import type { WithdrawalRequestPagesOptions } from "../withdrawal-requests/routes.ts";
 import { withdrawnPagesPath } from "../withdrawn-pages/pages.ts";
 import { STATE_TEXTS, type StateItem, stepAt } from "./archive-state.ts";
 import type { ProblemSource } from "./problems.ts";
@@ -45,7 +46,7 @@ export const settingProblems: ProblemSource<Pick<ArchiveServices, "settings">> =
 const misdatedAmong = new WeakMap<readonly WithdrawnPage[], readonly WithdrawnPage[]>();
 
 export const withdrawalProblems: ProblemSource<
-  Pick<ArchiveServices, "collectionList" | "withdrawnPages"> & Pick<WithdrawalRequestPagesOptions, "withdrawalRequests">
+  Pick<ArchiveServices, "collectionList" | "withdrawnPages"> & Pick<FeatureOptions, "withdrawalRequests">
 > = ({ collectionList, withdrawnPages, withdrawalRequests }, { language }) => {
   const { misdated: t, tasks } = STATE_TEXTS[language];
   const misdated = collectionList.all().flatMap(({ name }) => {

@@ -1,8 +1,7 @@
 /** JSON schemas of the archive's status in the API. */
-import Type from "typebox";
 
-const count = (description: string) => Type.Integer({ minimum: 0, description });
-const text = (description: string) => Type.String({ description });
+import Type from "typebox";
+import { count, text } from "../../contract/schema-fields.ts";
 
 const ProblemSchema = Type.Object({
   code: text("The kind of problem. Codes are never renamed, and releases add new ones"),

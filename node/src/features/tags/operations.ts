@@ -1,13 +1,13 @@
 /** The operations on the tags of a page or a file. */
+
 import Type from "typebox";
 import type { TagSubject } from "../../archive/edits/tags.ts";
 import { TAG_LIMITS } from "../../contract/tag-limits.ts";
 import { OperationError } from "../../operations/errors.ts";
-import { operationsWith } from "../../operations/operation.ts";
+import { contributorOf } from "../../operations/operation.ts";
 import { CollectionName, Hash } from "../../web/responses/schemas.ts";
+import { operation } from "../declare.ts";
 import type { FeatureOptions } from "../options.ts";
-
-const operation = operationsWith<Pick<FeatureOptions, "tags">>();
 
 const PATH = "/api/v1/collections/:collection/tags";
 export const TaggedSchema = Type.Object({
@@ -46,28 +46,25 @@ export function distinctTags(typed: readonly string[]): readonly string[] {
 
 const version = {
   key: "collection",
-  read: ({ tags }: Pick<FeatureOptions, "tags">, input: Named & { readonly collection: string }) =>
+  read: ({ tags }: FeatureOptions, input: Named & { readonly collection: string }) =>
     tags.of(input.collection, requiredSubject(input)),
 } as const;
 
 export const TAG_OPERATIONS = {
-  "tag-show": operation({
+  "tag-show": operation.readOnly({
     summary: "The tags of a page or a file",
     input: TaggedSchema,
     output: Tags,
-    role: "contributor",
-    in: "collection",
+    ...contributorOf("collection"),
     version,
     run: async (needs, input) => ({ tags: version.read(needs, input) }),
-    audit: "read-only",
     http: `GET ${PATH}`,
   }),
   "tag-save": operation({
     summary: "Replace the tags of a page or a file",
     input: Type.Object({ ...TaggedSchema.properties, ...Tags.properties }),
     output: Tags,
-    role: "contributor",
-    in: "collection",
+    ...contributorOf("collection"),
     version,
     run: async (needs, input, { author }) => {
       await needs.tags.set(input.collection, requiredSubject(input), distinctTags(input.tags), author);

@@ -1,21 +1,20 @@
 /** `/tags`: edits the tags of pages and files, and lists tagged items. */
 
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import type { Tagged } from "../../archive/edits/tags.ts";
 import { TAG_LIMITS } from "../../contract/tag-limits.ts";
 import { COSTLY } from "../../web/limits/limit-untrusted.ts";
-import { PUBLIC } from "../../web/requests/declarations.ts";
+import { contributorIn, PUBLIC } from "../../web/requests/declarations.ts";
 import { redirectToLogin } from "../../web/requests/enforce-roles.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
-import { perform } from "../../web/requests/perform.ts";
 import { deadlineSignal } from "../../web/requests/request-signal.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
+import { call } from "../calls.ts";
 import { headOf } from "../collections/head.ts";
-import type { FeatureOptions } from "../options.ts";
+import type { Routes } from "../feature.ts";
 import { tagsPage } from "./list-page.ts";
-import { distinctTags, subjectOf, TAG_OPERATIONS, TaggedSchema } from "./operations.ts";
+import { distinctTags, subjectOf, TaggedSchema } from "./operations.ts";
 import { editTagsPage, TAGS_PATH, type TaggedItems, tagsPath } from "./pages.ts";
 import { taggedFiles } from "./tagged-files.ts";
 
@@ -27,7 +26,7 @@ const Query = Type.Object({
 });
 const Form = Type.Object({ ...Subject, tags: Type.String({ default: "", maxLength: 10_000 }) });
 
-export const tagPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const tagPageRoutes: Routes = async (app, options) => {
   const { access, callerOf, services } = options;
   const { tags } = services;
 
@@ -61,21 +60,17 @@ export const tagPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (a
     );
   });
 
-  app.post(
-    TAGS_PATH,
-    formRoute({ role: "contributor", in: "body.collection", runsOn: "primary" }, { body: Form }),
-    async (request, reply) => {
-      const { collection } = request.body;
-      const subject = subjectOf(request.body);
-      if (subject === undefined) throw new HttpProblem("bad-query", "specify either url or file");
-      const written = distinctTags(request.body.tags.split("\n"));
-      if (written.length > TAG_LIMITS.tags || written.some((tag) => tag.length > TAG_LIMITS.characters)) {
-        const { formToken } = request;
-        const page = { collection, subject, tags: written, outcome: "over-limit", formToken } as const;
-        return sendPage(reply.code(400), (language) => editTagsPage(page, language));
-      }
-      await perform(options, request, TAG_OPERATIONS["tag-save"], { collection, ...subject, tags: written });
-      return reply.redirect(`${tagsPath(collection, subject)}&saved`, 303);
-    },
-  );
+  app.post(TAGS_PATH, formRoute(contributorIn("body.collection"), { body: Form }), async (request, reply) => {
+    const { collection } = request.body;
+    const subject = subjectOf(request.body);
+    if (subject === undefined) throw new HttpProblem("bad-query", "specify either url or file");
+    const written = distinctTags(request.body.tags.split("\n"));
+    if (written.length > TAG_LIMITS.tags || written.some((tag) => tag.length > TAG_LIMITS.characters)) {
+      const { formToken } = request;
+      const page = { collection, subject, tags: written, outcome: "over-limit", formToken } as const;
+      return sendPage(reply.code(400), (language) => editTagsPage(page, language));
+    }
+    await call(options, request, "tag-save", { collection, ...subject, tags: written });
+    return reply.redirect(`${tagsPath(collection, subject)}&saved`, 303);
+  });
 };

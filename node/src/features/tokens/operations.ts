@@ -6,15 +6,12 @@ import { grantsOf, hasRole, identityOf, ROLES } from "../../archive/caller.ts";
 import type { ValueOf } from "../../contract/schema-fields.ts";
 import { text } from "../../contract/schema-fields.ts";
 import { OperationError } from "../../operations/errors.ts";
-import { type Call, operationsWith } from "../../operations/operation.ts";
+import type { Call } from "../../operations/operation.ts";
 import { entryRemoved } from "../../operations/preview.ts";
-import { NoInput, NoResult } from "../../operations/setting-operations.ts";
 import type { PersonalToken } from "../../web/login/personal-tokens.ts";
+import { operation } from "../declare.ts";
 import type { FeatureOptions } from "../options.ts";
 import { credentialOf, issuableRoles, mayManage } from "./permissions.ts";
-
-type Needs = Pick<FeatureOptions, "logins">;
-const operation = operationsWith<Needs>();
 
 const RoleSchema = Type.Enum([...ROLES]);
 const Id = Type.Object({ id: Type.String({ minLength: 1, maxLength: 64, description: "Id of the token" }) });
@@ -50,9 +47,8 @@ const CREATING = {
 };
 
 export const TOKEN_OPERATIONS = {
-  "token-list": operation({
+  "token-list": operation.readOnly({
     summary: "The caller's personal tokens; for an administrator, all of them",
-    input: NoInput,
     output: Type.Array(TokenSchema),
     ...USERS,
     run: async (needs, _input, call) =>
@@ -60,16 +56,14 @@ export const TOKEN_OPERATIONS = {
         .all()
         .filter((token) => mayManage(call.caller, token))
         .map((token) => viewOf(needs, token, call)),
-    audit: "read-only",
     http: { route: "GET /api/v1/tokens", list: { name: "tokens", keyOf: ({ id }) => id } },
   }),
-  "token-show": operation({
+  "token-show": operation.readOnly({
     summary: "One personal token, without its secret",
     input: Id,
     output: TokenSchema,
     ...USERS,
     run: async (needs, { id }, call) => managedToken(needs, id, call),
-    audit: "read-only",
     http: "GET /api/v1/tokens/:id",
   }),
   "token-create": operation({
@@ -109,7 +103,6 @@ export const TOKEN_OPERATIONS = {
     summary: "End the logins of a user in all browsers",
     description: "Users with an account can end their own. Administrators end all logins with the name.",
     input: Type.Object({ name: Type.String({ maxLength: 100, description: "The name that the audit log shows" }) }),
-    output: NoResult,
     ...USERS,
     run: async ({ logins: { ended } }, { name }, { caller, author }) => {
       // Several people can share a token, as with a link to a collection. Revoking the token ends their logins.
@@ -127,7 +120,7 @@ export const TOKEN_OPERATIONS = {
 };
 
 async function create(
-  { logins: { tokens } }: Needs,
+  { logins: { tokens } }: FeatureOptions,
   { name, role, collection, days }: Static<typeof NewToken>,
   { caller, author }: Call,
 ): Promise<string> {
@@ -140,7 +133,7 @@ async function create(
   return tokens.create({ name, grants: grantsOf(role, collection), days, author, owner, issuer, groupIds });
 }
 
-function managedToken(needs: Needs, id: string, call: Call): TokenView {
+function managedToken(needs: FeatureOptions, id: string, call: Call): TokenView {
   const token = needs.logins.tokens.all().find((one) => one.id === id);
   if (token === undefined) throw new OperationError("TOKEN_UNKNOWN", { id });
   if (!mayManage(call.caller, token)) requireRole(call.caller, "administrator");
@@ -148,7 +141,7 @@ function managedToken(needs: Needs, id: string, call: Call): TokenView {
 }
 
 /** Only a local user also gets the account and the groups of the token's author. */
-function viewOf({ logins }: Needs, token: PersonalToken, { isLocal }: Call): TokenView {
+function viewOf({ logins }: FeatureOptions, token: PersonalToken, { isLocal }: Call): TokenView {
   const { id, name, grants, author, createdAt, expiresAt } = token;
   const isSuspended = logins.tokens.valid(id) === undefined && Date.parse(expiresAt) > Date.now();
   const shown = isLocal ? token : { id, name, grants, author, createdAt, expiresAt };

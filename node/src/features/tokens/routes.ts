@@ -3,17 +3,16 @@
  * logged in with a personal token, only administrators can. Administrators also revoke those of others, and end the logins of a user.
  */
 
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
 import { ROLES } from "../../archive/caller.ts";
 import { originOf } from "../../web/links.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
-import { perform } from "../../web/requests/perform.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
-import type { FeatureOptions } from "../options.ts";
-import { NewToken, TOKEN_OPERATIONS } from "./operations.ts";
+import { call } from "../calls.ts";
+import type { Routes } from "../feature.ts";
+import { NewToken } from "./operations.ts";
 import { SHARED_PATH, TEXTS, type TokensPage, tokensPage } from "./pages.ts";
 import { credentialOf, issuableRoles } from "./permissions.ts";
 
@@ -23,7 +22,7 @@ const New = Type.Object({ ...NewToken.properties, collection: Type.String({ maxL
 const Revoked = Type.Object({ id: Type.String({ maxLength: 64 }) });
 const Ended = Type.Object({ name: Type.String({ maxLength: 100 }) });
 
-export const tokenPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const tokenPageRoutes: Routes = async (app, options) => {
   const { logins, access, callerOf } = options;
   const { tokens } = logins;
   const rolesIn = (request: FastifyRequest, collection: string | undefined) =>
@@ -38,7 +37,7 @@ export const tokenPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async 
     const names = access.allReadable(caller).map(({ name }) => name);
     const offered = new Set([undefined, ...names].flatMap((place) => rolesIn(request, place)));
     const issuer = credentialOf(caller).tokenId;
-    const listed = await perform(options, request, TOKEN_OPERATIONS["token-list"], {});
+    const listed = await call(options, request, "token-list", {});
     const page = {
       tokens: listed.map((token) => ({
         ...token,
@@ -66,12 +65,7 @@ export const tokenPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async 
       throw new HttpProblem("role-too-low", "this form needs a login: with a token, use POST /api/v1/tokens");
     }
     if (!rolesIn(request, place).includes(role)) return show(request, reply.code(403), { refused: request.body });
-    const token = await perform(options, request, TOKEN_OPERATIONS["token-create"], {
-      name,
-      role,
-      collection: place,
-      days,
-    });
+    const token = await call(options, request, "token-create", { name, role, collection: place, days });
     const isShared = role === "reader" && place !== undefined;
     const link = isShared ? `${originOf(request)}${SHARED_PATH}${token}` : undefined;
     return show(request, reply, { made: { token, link } });
@@ -79,13 +73,12 @@ export const tokenPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async 
 
   app.post("/tokens/revoke", formRoute(USERS, { body: Revoked }), async (request, reply) => {
     const { id } = request.body;
-    if (tokens.all().some((token) => token.id === id))
-      await perform(options, request, TOKEN_OPERATIONS["token-revoke"], { id });
+    if (tokens.all().some((token) => token.id === id)) await call(options, request, "token-revoke", { id });
     return reply.redirect("/tokens", 303);
   });
 
   app.post("/logins/end", formRoute(USERS, { body: Ended }), async (request, reply) => {
-    await perform(options, request, TOKEN_OPERATIONS["login-end"], { name: request.body.name });
+    await call(options, request, "login-end", { name: request.body.name });
     return reply.redirect("/manage", 303);
   });
 };

@@ -1,25 +1,17 @@
 /** The operations on watches. */
+
 import { isDeepStrictEqual } from "node:util";
 import Type from "typebox";
 import { SettingsError } from "../../archive/errors.ts";
 import { WatchSchema } from "../../contract/settings/watches.ts";
-import { operationsWith } from "../../operations/operation.ts";
 import { Named, OwnerSchema, settingOperationsWith } from "../../operations/setting-operations.ts";
+import { operation } from "../declare.ts";
 import type { FeatureOptions } from "../options.ts";
+import { WatchStatusSchema } from "./service.ts";
 
-type Needs = Pick<FeatureOptions, "settings" | "staffWatches">;
-const operation = operationsWith<Needs>();
+const WatchViewSchema = Type.Object({ ...WatchSchema.properties, owner: OwnerSchema, ...WatchStatusSchema.properties });
 
-const WatchViewSchema = Type.Object({
-  ...WatchSchema.properties,
-  owner: OwnerSchema,
-  checkedMs: Type.Optional(Type.Number({ description: "End of the last successful check, epoch milliseconds" })),
-  sentMs: Type.Optional(Type.Number({ description: "Time of the last notification, epoch milliseconds" })),
-  isWaiting: Type.Boolean({ description: "Something was found that a destination has not heard of yet" }),
-  problems: Type.Array(Type.String(), { description: "Why the last check failed, or why nobody is notified" }),
-});
-
-const { list, show, save, remove } = settingOperationsWith<Needs>()({
+const { list, show, save, remove } = settingOperationsWith<FeatureOptions>()({
   kind: "watches",
   noun: "watch",
   listedBy: "watch list",
@@ -42,7 +34,6 @@ export const WATCH_OPERATIONS = {
     description: "Fails if another watch has the name.",
     input: WatchSchema,
     output: WatchViewSchema,
-    role: "administrator",
     run: async (needs, watch, call) => {
       const { value = watch } = needs.settings.get("watches", watch.name) ?? {};
       if (!isDeepStrictEqual(value, watch))
@@ -54,17 +45,15 @@ export const WATCH_OPERATIONS = {
     },
     audit: save.audit,
   }),
-  "watch-check": operation({
+  "watch-check": operation.readOnly({
     summary: "Check a watch now, and send what its pause allows",
     input: Named,
     output: WatchViewSchema,
-    role: "administrator",
     timeoutMs: 10 * 60_000,
     run: async (needs, watch, call) => {
       await needs.staffWatches.check(watch.name, call.signal);
       return show.run(needs, watch, call);
     },
-    audit: "read-only",
     http: "POST /api/v1/watches/:name/check",
   }),
 };

@@ -1,17 +1,16 @@
 /** `/_watches` lists the watches and checks or removes one. `/_watches/edit` creates or edits one. */
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { checkNewEntry, knownEntry, refusalOf, TypedFields } from "../../web/requests/entry-forms.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
-import { perform } from "../../web/requests/perform.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { shownOwner } from "../../web/ui/entries.ts";
 import { withoutUndefined } from "../../web/ui/typed-values.ts";
-import type { FeatureOptions } from "../options.ts";
+import { call } from "../calls.ts";
+import type { Routes } from "../feature.ts";
 import { valuesOf, watchOf } from "./forms.ts";
-import { WATCH_OPERATIONS } from "./operations.ts";
 import { type WatchForm, watchesPage, watchFormPage } from "./pages.ts";
 import { WATCH_FORM_PATH, WATCHES_PATH } from "./paths.ts";
 import { TEXTS } from "./watch-items.ts";
@@ -26,7 +25,7 @@ const querystring = Type.Object({
   collection: Type.Optional(Type.Array(Type.String(), { maxItems: 64 })),
 });
 
-export const watchPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const watchPageRoutes: Routes = async (app, options) => {
   const { settings, staffWatches, access, callerOf } = options;
   const sendForm = (reply: FastifyReply, form: Omit<WatchForm, "choices" | "formToken">) => {
     const choices = {
@@ -53,7 +52,7 @@ export const watchPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async 
 
   app.post(WATCHES_PATH, formRoute(ADMINISTRATION, { body: Action }), async (request, reply) => {
     const { key: name, do: action } = request.body;
-    await perform(options, request, WATCH_OPERATIONS[`watch-${action}`], { name });
+    await call(options, request, `watch-${action}`, { name });
     return reply.redirect(WATCHES_PATH, 303);
   });
 
@@ -72,7 +71,7 @@ export const watchPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async 
     const refusal = await refusalOf(request, () => {
       const watch = watchOf(values);
       (isNew ? checkNewEntry : knownEntry)(settings, "watches", watch.name);
-      return perform(options, request, WATCH_OPERATIONS["watch-save"], watch);
+      return call(options, request, "watch-save", watch);
     });
     if (refusal === undefined) return reply.redirect(WATCHES_PATH, 303);
     return sendForm(reply.code(400), { kind: "query" in values ? "search" : "page", isNew, values, refusal });

@@ -1,16 +1,16 @@
 /** What pages and commands need of the component that checks watches. */
+
+import Type from "typebox";
+import type { ValueOf } from "../../contract/schema-fields.ts";
 import type { WatchEntry } from "../../contract/settings/watches.ts";
 
-export interface WatchStatus {
-  /** End of the last successful check in this process, epoch milliseconds. */
-  readonly checkedMs?: number | undefined;
-  /** Of the last notification. */
-  readonly sentMs?: number | undefined;
-  /** Something was found that a destination has not heard of yet. */
-  readonly isWaiting: boolean;
-  /** Why the last check failed, or why nobody is notified. */
-  readonly problems: readonly string[];
-}
+export const WatchStatusSchema = Type.Object({
+  checkedMs: Type.Optional(Type.Number({ description: "End of the last successful check, epoch milliseconds" })),
+  sentMs: Type.Optional(Type.Number({ description: "Time of the last notification, epoch milliseconds" })),
+  isWaiting: Type.Boolean({ description: "Something was found that a destination has not heard of yet" }),
+  problems: Type.Array(Type.String(), { description: "Why the last check failed, or why nobody is notified" }),
+});
+export type WatchStatus = ValueOf<typeof WatchStatusSchema>;
 
 export interface Watches {
   readonly statusOf: (watch: WatchEntry) => WatchStatus;

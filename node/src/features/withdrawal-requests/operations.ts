@@ -1,37 +1,20 @@
 /** The operations on withdrawal requests from peers, and on those that this archive has sent. */
 
 import Type from "typebox";
-import type { ArchiveServices } from "../../archive/archive.ts";
-import type { FederationEditors } from "../../federation/settings/editors.ts";
 import type { ReceivedRequest, ReceivedRequests } from "../../federation/withdrawals/received-requests.ts";
 import { collectionsWith, pageOf } from "../../federation/withdrawals/requested-content.ts";
-import type { SentRequests } from "../../federation/withdrawals/sent-requests.ts";
 import { OperationError } from "../../operations/errors.ts";
-import { operationsWith, type Previewed } from "../../operations/operation.ts";
-import { NoInput, NoResult } from "../../operations/setting-operations.ts";
+import type { Previewed } from "../../operations/operation.ts";
 import { SignedWithdrawalRequestSchema, WithdrawalResponseSchema } from "../../protocol/withdrawal-request.ts";
-import { type ContentNeeds, combined, fileEffects, pageEffects } from "../previews/content-effects.ts";
+import { operation } from "../declare.ts";
+import { combined, fileEffects, pageEffects } from "../previews/content-effects.ts";
 import { erasureEffects } from "../trash/deletions.ts";
 
-export interface WithdrawalRequestNeeds {
-  readonly federation: Pick<FederationEditors, "names">;
-  readonly withdrawalRequests: {
-    readonly received: Pick<ReceivedRequests, "all" | "decide">;
-    readonly sent: Pick<SentRequests, "all" | "send" | "sendAll" | "recipients">;
-  };
-}
-
-export type RequestPreviewNeeds = WithdrawalRequestNeeds &
-  ContentNeeds &
-  Pick<ArchiveServices, "collectionList" | "holdings" | "trash">;
-
-const operation = operationsWith<WithdrawalRequestNeeds, RequestPreviewNeeds>();
 const { request } = SignedWithdrawalRequestSchema.properties;
 
 export const WITHDRAWAL_REQUEST_OPERATIONS = {
-  "withdrawal-request-list": operation({
+  "withdrawal-request-list": operation.readOnly({
     summary: "The withdrawal requests that peers have sent",
-    input: NoInput,
     output: Type.Array(
       Type.Object({
         request,
@@ -39,9 +22,7 @@ export const WITHDRAWAL_REQUEST_OPERATIONS = {
         author: Type.String({ description: "Who decided; may be empty" }),
       }),
     ),
-    role: "administrator",
     run: async ({ withdrawalRequests }) => withdrawalRequests.received.all().map(({ sig: _sig, ...shown }) => shown),
-    audit: "read-only",
     http: {
       route: "GET /api/v1/withdrawal-requests/received",
       list: { name: "requests", keyOf: ({ request: { from, id } }) => `${from}/${id}` },
@@ -58,7 +39,6 @@ export const WITHDRAWAL_REQUEST_OPERATIONS = {
       note: Type.Optional(Type.String({ maxLength: 500, description: "A comment for the peer" })),
     }),
     output: Type.Object({ request, isNew: Type.Boolean({ description: "False if it was already decided this way" }) }),
-    role: "administrator",
     // Text is removed from the search index of each collection.
     timeoutMs: 10 * 60_000,
     run: async ({ withdrawalRequests: { received } }, { peer, id, decision, note = "" }, { author, signal }) => {
@@ -90,9 +70,8 @@ export const WITHDRAWAL_REQUEST_OPERATIONS = {
     },
     http: "PUT /api/v1/withdrawal-requests/received/:peer/:id/decision",
   }),
-  "withdrawal-request-list-sent": operation({
+  "withdrawal-request-list-sent": operation.readOnly({
     summary: "The withdrawal requests that this archive has sent, with the responses of the peers",
-    input: NoInput,
     output: Type.Array(
       Type.Object({
         request,
@@ -101,24 +80,18 @@ export const WITHDRAWAL_REQUEST_OPERATIONS = {
         lastError: Type.Optional(Type.String({ description: "Why the last attempt failed" })),
       }),
     ),
-    role: "administrator",
     run: async ({ withdrawalRequests }) => withdrawalRequests.sent.all(),
-    audit: "read-only",
     http: {
       route: "GET /api/v1/withdrawal-requests/sent",
       list: { name: "requests", keyOf: ({ request }) => request.id },
     },
   }),
-  "withdrawal-request-refresh": operation({
+  "withdrawal-request-refresh": operation.readOnly({
     summary: "Ask the peers now whether they have decided",
     description: "Does not wait for their responses.",
-    input: NoInput,
-    output: NoResult,
-    role: "administrator",
     run: async ({ withdrawalRequests }) => {
       void withdrawalRequests.sent.sendAll();
     },
-    audit: "read-only",
     http: "POST /api/v1/withdrawal-requests/sent/refresh",
   }),
 };

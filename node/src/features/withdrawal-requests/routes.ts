@@ -1,19 +1,15 @@
 /** `/withdrawal-requests`: withdrawal requests from peers, and their responses to this archive's requests. */
 
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { OperationError } from "../../operations/errors.ts";
-import { previewOf } from "../../operations/preview.ts";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
-import { type PerformServices, perform } from "../../web/requests/perform.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
+import { call, previewCall } from "../calls.ts";
+import type { Routes } from "../feature.ts";
 import { REVIEW } from "../previews/pages.ts";
 import { sendReview } from "../previews/send-review.ts";
-import { type RequestPreviewNeeds, WITHDRAWAL_REQUEST_OPERATIONS } from "./operations.ts";
 import { TEXTS, WITHDRAWAL_REQUESTS_PATH, withdrawalRequestsPage } from "./pages.ts";
-
-export interface WithdrawalRequestPagesOptions extends RequestPreviewNeeds, PerformServices {}
 
 const Decision = Type.Object({
   peer: Type.String({ maxLength: 128 }),
@@ -22,10 +18,7 @@ const Decision = Type.Object({
   decision: Type.Union([Type.Literal("accept"), Type.Literal("reject")]),
 });
 
-export const withdrawalRequestPageRoutes: FastifyPluginAsyncTypebox<WithdrawalRequestPagesOptions> = async (
-  app,
-  options,
-) => {
+export const withdrawalRequestPageRoutes: Routes = async (app, options) => {
   const { federation } = options;
   const { received, sent } = options.withdrawalRequests;
 
@@ -45,7 +38,7 @@ export const withdrawalRequestPageRoutes: FastifyPluginAsyncTypebox<WithdrawalRe
   );
 
   app.post(`${WITHDRAWAL_REQUESTS_PATH}/ask`, formRoute(ADMINISTRATION), async (request, reply) => {
-    await perform(options, request, WITHDRAWAL_REQUEST_OPERATIONS["withdrawal-request-refresh"], {});
+    await call(options, request, "withdrawal-request-refresh", {});
     return reply.redirect(WITHDRAWAL_REQUESTS_PATH, 303);
   });
 
@@ -56,8 +49,7 @@ export const withdrawalRequestPageRoutes: FastifyPluginAsyncTypebox<WithdrawalRe
       const { peer, id } = request.body;
       const found = received.all().find(({ request: one }) => one.from === peer && one.id === id);
       if (found?.state !== "received") return reply.redirect(WITHDRAWAL_REQUESTS_PATH, 303);
-      const preview = previewOf(WITHDRAWAL_REQUEST_OPERATIONS["withdrawal-request-decide"]);
-      const effects = await perform(options, request, preview, request.body);
+      const effects = await previewCall(options, request, "withdrawal-request-decide", request.body);
       const subject = found.request.address ?? found.request.file ?? "";
       return sendReview(reply, { effects, question: "withdraw", subject, back: WITHDRAWAL_REQUESTS_PATH });
     },
@@ -65,7 +57,7 @@ export const withdrawalRequestPageRoutes: FastifyPluginAsyncTypebox<WithdrawalRe
 
   app.post(WITHDRAWAL_REQUESTS_PATH, formRoute(ADMINISTRATION, { body: Decision }), async (request, reply) => {
     try {
-      await perform(options, request, WITHDRAWAL_REQUEST_OPERATIONS["withdrawal-request-decide"], request.body);
+      await call(options, request, "withdrawal-request-decide", request.body);
     } catch (error) {
       // Another user may have decided in the meantime. The page shows how.
       if (!(error instanceof OperationError && ["REFUSED", "WITHDRAWAL_REQUEST_UNKNOWN"].includes(error.code)))

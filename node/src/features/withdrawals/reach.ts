@@ -3,11 +3,11 @@
 import { type AccessPolicy, requireRole } from "../../archive/access.ts";
 import type { AuditLogService } from "../../archive/edits/audit-log.ts";
 import type { Candidate } from "../../archive/withdrawals/other-collections.ts";
-import type { PeerNames } from "../../federation/names/peer-names.ts";
 import type { SentRequests } from "../../federation/withdrawals/sent-requests.ts";
 import { OperationError } from "../../operations/errors.ts";
 import type { Call, Previewed } from "../../operations/operation.ts";
-import { type ContentNeeds, combined } from "../previews/content-effects.ts";
+import type { FeatureOptions } from "../options.ts";
+import { combined } from "../previews/content-effects.ts";
 
 /** A stopped node lacks the optional members. */
 export interface ReachNeeds {
@@ -15,11 +15,6 @@ export interface ReachNeeds {
   readonly withdrawalRequests?: { readonly sent: Pick<SentRequests, "send"> };
   readonly collectionList: { readonly all: () => readonly Candidate[]; readonly checkOwn: (name: string) => void };
   readonly changes: Pick<AuditLogService, "record">;
-}
-
-export interface ReachPreviewNeeds extends ContentNeeds {
-  readonly withdrawalRequests: { readonly sent: Pick<SentRequests, "recipients"> };
-  readonly federation: { readonly names: Pick<PeerNames, "of"> };
 }
 
 export const ASK_PEERS =
@@ -38,7 +33,7 @@ export function requestSender({ withdrawalRequests }: ReachNeeds, { caller }: Ca
 
 /** Adds the peers that would be asked, and the collections that the withdrawal does not reach, to its effects. */
 export function withReach(
-  { withdrawalRequests, federation }: ReachPreviewNeeds,
+  { withdrawalRequests, federation }: FeatureOptions,
   effects: Previewed,
   { askPeers, stillIn }: { readonly askPeers: boolean | undefined; readonly stillIn: readonly string[] },
 ): Previewed {

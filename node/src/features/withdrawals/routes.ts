@@ -1,19 +1,17 @@
 /** `/withdraw`: withdraws a file from a collection, with a reason. */
 
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { originFor } from "../../archive/access.ts";
 import { hasRole } from "../../archive/caller.ts";
-import { previewOf } from "../../operations/preview.ts";
+import { adminIn } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
-import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
 import { CollectionName, Hash } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { filesPath } from "../../web/ui/paths.ts";
-import { FILE_OPERATIONS } from "../files/operations.ts";
-import type { FeatureOptions } from "../options.ts";
+import { call, previewCall } from "../calls.ts";
+import type { Routes } from "../feature.ts";
 import { withdrawPage } from "./pages.ts";
 
 const OfFile = Type.Object({ collection: CollectionName, hash: Hash });
@@ -25,44 +23,32 @@ const Form = Type.Object({
   ask: Type.Optional(Type.String()),
 });
 
-export const withdrawPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const withdrawPageRoutes: Routes = async (app, options) => {
   const { callerOf, services } = options;
 
-  app.get(
-    "/withdraw",
-    pageRoute({ role: "administrator", in: "query.collection", runsOn: "primary" }, { querystring: OfFile }),
-    async (request, reply) => {
-      const { formToken } = request;
-      const { hash } = request.query;
-      const caller = callerOf(request);
-      const { collection } = request.query;
-      const file = await services.blobs.blob(collection, hash, requestSignal(request));
-      if (file === undefined) throw new HttpProblem("blob-unknown", `${collection} does not have this file`);
-      const mayAskPeers = hasRole(caller, "administrator");
-      const effects = await perform(options, request, previewOf(FILE_OPERATIONS.withdraw), {
-        collection,
-        hash,
-        trash: true,
-      });
-      const origin = originFor(caller, file.origin);
-      const page = { collection, file, origin, peerName: options.peerName, effects, mayAskPeers, formToken };
-      return sendPage(reply, (language) => withdrawPage(page, language));
-    },
-  );
+  app.get("/withdraw", pageRoute(adminIn("query.collection"), { querystring: OfFile }), async (request, reply) => {
+    const { formToken } = request;
+    const { hash } = request.query;
+    const caller = callerOf(request);
+    const { collection } = request.query;
+    const file = await services.blobs.blob(collection, hash, requestSignal(request));
+    if (file === undefined) throw new HttpProblem("blob-unknown", `${collection} does not have this file`);
+    const mayAskPeers = hasRole(caller, "administrator");
+    const effects = await previewCall(options, request, "withdraw", { collection, hash, trash: true });
+    const origin = originFor(caller, file.origin);
+    const page = { collection, file, origin, peerName: options.peerName, effects, mayAskPeers, formToken };
+    return sendPage(reply, (language) => withdrawPage(page, language));
+  });
 
-  app.post(
-    "/withdraw",
-    formRoute({ role: "administrator", in: "body.collection", runsOn: "primary" }, { body: Form }),
-    async (request, reply) => {
-      const { collection, hash, reason, ask } = request.body;
-      await perform(options, request, FILE_OPERATIONS.withdraw, {
-        collection,
-        hash,
-        reason,
-        trash: request.body.trash === "true",
-        askPeers: ask !== undefined,
-      });
-      return reply.redirect(filesPath(collection), 303);
-    },
-  );
+  app.post("/withdraw", formRoute(adminIn("body.collection"), { body: Form }), async (request, reply) => {
+    const { collection, hash, reason, ask } = request.body;
+    await call(options, request, "withdraw", {
+      collection,
+      hash,
+      reason,
+      trash: request.body.trash === "true",
+      askPeers: ask !== undefined,
+    });
+    return reply.redirect(filesPath(collection), 303);
+  });
 };

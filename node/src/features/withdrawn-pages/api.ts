@@ -1,21 +1,21 @@
 /** The routes below `/api/v1/collections/{name}/withdrawn-pages` that accept dates as people type them. */
+
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import Value from "typebox/value";
 import { type AddressInTime, addressProblem } from "../../contract/address-in-time.ts";
 import { type Bounds, dateProblemText, parseBounds } from "../../contract/date-input.ts";
-import type { AnyOperation } from "../../operations/operation.ts";
-import { type PerformServices, perform } from "../../web/requests/perform.ts";
+import { adminIn } from "../../web/requests/declarations.ts";
+import type { PerformServices } from "../../web/requests/perform.ts";
 import { typedDate } from "../../web/requests/typed-date.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
-import { CollectionName, ProblemReplies } from "../../web/responses/schemas.ts";
+import { CollectionName } from "../../web/responses/schemas.ts";
+import { call, describedAs, tokenRoute } from "../calls.ts";
 import { ASK_PEERS } from "../withdrawals/reach.ts";
 import { type PageWithdrawalNeeds, WITHDRAWN_PAGE_OPERATIONS, WITHDRAWN_PAGES_API } from "./operations.ts";
 
-const { "withdraw-page": withdraw, "withdrawn-page-preview": preview } = WITHDRAWN_PAGE_OPERATIONS;
-
-const MANAGING = { role: "administrator", in: "params.name", runsOn: "primary" } as const;
-const { address, reason, tellReaders } = withdraw.input.properties;
+const MANAGING = adminIn("params.name");
+const { address, reason, tellReaders } = WITHDRAWN_PAGE_OPERATIONS["withdraw-page"].input.properties;
 const from = Type.Optional(typedDate("Only captures from this time on"));
 const to = Type.Optional(typedDate("Only captures up to this time, inclusive"));
 const Typed = Type.Object({ address, from, to }, { additionalProperties: false });
@@ -25,42 +25,33 @@ const AskPeers = Type.Object(
 );
 const Body = Type.Object({ address, from, to, reason, tellReaders });
 
-const described = ({ summary, description, output }: AnyOperation) => ({
-  summary,
-  ...(description !== undefined && { description }),
-  security: [{ token: [] }],
+const described = (name: keyof typeof WITHDRAWN_PAGE_OPERATIONS) => ({
+  ...describedAs(name),
   params: Type.Object({ name: CollectionName }),
-  response: { 200: output, ...ProblemReplies },
+  response: { 200: WITHDRAWN_PAGE_OPERATIONS[name].output },
 });
 
-export const withdrawnPageRoutes: FastifyPluginAsyncTypebox<PageWithdrawalNeeds & PerformServices> = async (
-  app,
-  options,
-) => {
-  app.get(
-    `${WITHDRAWN_PAGES_API}/preview`,
-    { config: { ...MANAGING, runsOn: "any" }, schema: { ...described(preview), querystring: Typed } },
-    (request) => perform(options, request, preview, { collection: request.params.name, ...withdrawnBy(request.query) }),
-  );
+type Needs = PageWithdrawalNeeds & PerformServices;
 
-  app.post(
-    WITHDRAWN_PAGES_API,
-    {
-      config: MANAGING,
-      // Runs before the standard validation, which coerces `null` to `false`.
-      preValidation: async ({ body }) => {
-        if (Value.Check(Body, body)) return;
-        throw new HttpProblem("bad-query", "the body does not match the schema");
-      },
-      schema: { ...described(withdraw), querystring: AskPeers, body: Body },
-    },
-    (request) => {
-      const { params, query, body } = request;
-      const page = { ...withdrawnBy(body), reason: body.reason, tellReaders: body.tellReaders };
-      return perform(options, request, withdraw, { collection: params.name, ...page, askPeers: query.askPeers });
-    },
-  );
+export const withdrawnPageRoutes: FastifyPluginAsyncTypebox<Needs> = async (app, options) => {
+  const preview = { ...described("withdrawn-page-preview"), querystring: Typed };
+  app.get(`${WITHDRAWN_PAGES_API}/preview`, tokenRoute({ ...MANAGING, runsOn: "any" }, preview), (request) => {
+    const page = { collection: request.params.name, ...withdrawnBy(request.query) };
+    return call(options, request, "withdrawn-page-preview", page);
+  });
+
+  const withdraw = tokenRoute(MANAGING, { ...described("withdraw-page"), querystring: AskPeers, body: Body });
+  app.post(WITHDRAWN_PAGES_API, { ...withdraw, preValidation: checkBody }, (request) => {
+    const { params, query, body } = request;
+    const page = { ...withdrawnBy(body), reason: body.reason, tellReaders: body.tellReaders };
+    return call(options, request, "withdraw-page", { collection: params.name, ...page, askPeers: query.askPeers });
+  });
 };
+
+/** Runs before the standard validation, which coerces `null` to `false`. */
+async function checkBody({ body }: { readonly body: unknown }): Promise<void> {
+  if (!Value.Check(Body, body)) throw new HttpProblem("bad-query", "the body does not match the schema");
+}
 
 /** The address and the period as typed, with the dates as digits. @throws {HttpProblem} `bad-query` */
 export function withdrawnBy(typed: AddressInTime): Bounds & { readonly address: string } {

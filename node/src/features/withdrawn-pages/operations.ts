@@ -3,17 +3,17 @@
 import Type from "typebox";
 import type { PageWithdrawalService, WithdrawnPage } from "../../archive/services/withdrawal-service.ts";
 import { type AddressInTime, addressProblem, hasInvalidDate } from "../../contract/address-in-time.ts";
-import { PageWithdrawalSchema } from "../../contract/page-withdrawal.ts";
+import { HiddenPreviewSchema, PageWithdrawalSchema } from "../../contract/page-withdrawal.ts";
 import { OperationError } from "../../operations/errors.ts";
-import { type Call, operationsWith } from "../../operations/operation.ts";
+import { adminOf, type Call, operationsWith } from "../../operations/operation.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
+import type { FeatureOptions } from "../options.ts";
 import { pageEffects } from "../previews/content-effects.ts";
 import {
   ASK_PEERS,
   collectionsFor,
   PEERS_ASKED,
   type ReachNeeds,
-  type ReachPreviewNeeds,
   requestSender,
   withReach,
 } from "../withdrawals/reach.ts";
@@ -21,7 +21,7 @@ import {
 export interface PageWithdrawalNeeds extends ReachNeeds {
   readonly withdrawnPages: PageWithdrawalService;
 }
-const operation = operationsWith<PageWithdrawalNeeds>();
+const operation = operationsWith<PageWithdrawalNeeds, FeatureOptions>();
 
 export const WITHDRAWN_PAGES_API = "/api/v1/collections/:name/withdrawn-pages";
 const params = { name: "collection" };
@@ -40,14 +40,12 @@ const INVALID_DATE =
   "the page with the right dates, then restore this withdrawal";
 
 export const WITHDRAWN_PAGE_OPERATIONS = {
-  "withdrawn-page-list": operation({
+  "withdrawn-page-list": operation.readOnly({
     summary: "Pages that were withdrawn from a collection, newest first",
     input: Type.Object({ collection: CollectionName }),
     output: Type.Array(WithdrawnPageSchema),
-    role: "administrator",
-    in: "collection",
+    ...adminOf("collection"),
     run: async ({ withdrawnPages }, { collection }) => withdrawnPages.of(collection).map(viewOf),
-    audit: "read-only",
     http: {
       route: `GET ${WITHDRAWN_PAGES_API}`,
       params,
@@ -56,25 +54,17 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
       runsOn: "any",
     },
   }),
-  "withdrawn-page-preview": operation({
+  "withdrawn-page-preview": operation.readOnly({
     summary: "What a withdrawal would hide",
     input: Type.Object({ collection: CollectionName, address, from, to }),
-    output: Type.Object({
-      captures: Type.Integer({ minimum: 0, description: "Currently visible captures that would be hidden" }),
-      isCut: Type.Boolean({ description: "Whether there are more" }),
-      addresses: Type.Array(Type.String(), { description: "The first of their URLs" }),
-      first: Type.Optional(Type.String({ description: "Time of the oldest" })),
-      last: Type.Optional(Type.String({ description: "Time of the newest" })),
-    }),
-    role: "administrator",
-    in: "collection",
+    output: HiddenPreviewSchema,
+    ...adminOf("collection"),
     run: async ({ withdrawnPages }, { collection, ...page }, call) => {
       checkAddress(page, call);
       return withdrawnPages.preview(collection, page, call.signal);
     },
-    audit: "read-only",
   }),
-  "withdraw-page": operationsWith<PageWithdrawalNeeds, PageWithdrawalNeeds & ReachPreviewNeeds>()({
+  "withdraw-page": operation({
     summary: "Withdraw a page",
     description:
       "Its captures are hidden in lists, searches and archived pages, including future captures and those of " +
@@ -94,8 +84,7 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
         description: "Other collections that the caller may read and that still show such captures",
       }),
     }),
-    role: "administrator",
-    in: "collection",
+    ...adminOf("collection"),
     whenStopped: "withdrawals",
     run: async (needs, { collection, askPeers, tellReaders = true, ...withdrawal }, call) => {
       const { withdrawnPages } = needs;
@@ -135,8 +124,7 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
       id: Type.String({ pattern: "^[0-9a-f]{16}$", description: "`id` of the withdrawal" }),
     }),
     output: WithdrawnPageSchema,
-    role: "administrator",
-    in: "collection",
+    ...adminOf("collection"),
     run: async ({ withdrawnPages }, { collection, id }, { author }) => {
       const page = await withdrawnPages.restore(collection, id, author);
       if (page === undefined) throw new OperationError("WITHDRAWAL_UNKNOWN", { collection });

@@ -1,6 +1,6 @@
 /** Withdraws pages by their address: the form, what it would hide, and what is withdrawn already. Pure. */
 
-import type { HiddenPreview, WithdrawnPage } from "../../archive/services/withdrawal-service.ts";
+import type { WithdrawnPage } from "../../archive/services/withdrawal-service.ts";
 import { hasInvalidDate, hiddenPeriod } from "../../contract/address-in-time.ts";
 import {
   type Bounds,
@@ -9,6 +9,7 @@ import {
   parseBounds,
   writtenDate,
 } from "../../contract/date-input.ts";
+import type { HiddenPreview } from "../../contract/page-withdrawal.ts";
 import { errorNotice, formTokenField, joined, successNotice, table } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";

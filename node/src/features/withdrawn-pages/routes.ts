@@ -1,19 +1,17 @@
 /** `/withdraw-page`: hides captures by their address, with a reason, and shows them again. */
 
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { hasRole } from "../../archive/caller.ts";
 import { type AddressInTime, addressProblem } from "../../contract/address-in-time.ts";
 import { MAX_DATE_CHARS, parseBounds } from "../../contract/date-input.ts";
-import { previewOf } from "../../operations/preview.ts";
+import { adminIn } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
-import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
-import type { FeatureOptions } from "../options.ts";
+import { call, previewCall } from "../calls.ts";
+import type { Routes } from "../feature.ts";
 import { withdrawnBy } from "./api.ts";
-import { WITHDRAWN_PAGE_OPERATIONS } from "./operations.ts";
 import {
   listPath,
   type TypedAddress,
@@ -44,15 +42,14 @@ const Form = Type.Object({
   tell: Type.Optional(Type.String()),
   ask: Type.Optional(Type.String()),
 });
-const PREVIEW = previewOf(WITHDRAWN_PAGE_OPERATIONS["withdraw-page"]);
 const Restored = Type.Object({ collection: CollectionName, page: PageNumber, id: Type.String({ maxLength: 64 }) });
 
-export const withdrawnPagesRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const withdrawnPagesRoutes: Routes = async (app, options) => {
   const { access, callerOf, withdrawnPages } = options;
 
   app.get(
     WITHDRAWN_PAGES_PATH,
-    pageRoute({ role: "administrator", in: "query.collection", runsOn: "primary" }, { querystring: Query }),
+    pageRoute(adminIn("query.collection"), { querystring: Query }),
     async (request, reply) => {
       const { formToken } = request;
       const caller = callerOf(request);
@@ -61,7 +58,8 @@ export const withdrawnPagesRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = a
       const signal = requestSignal(request);
       const { refusal, asked } = readTyped(typed);
       const preview =
-        asked && (await perform(options, request, PREVIEW, { collection, ...asked, reason: "not typed yet" }));
+        asked &&
+        (await previewCall(options, request, "withdraw-page", { collection, ...asked, reason: "not typed yet" }));
       const withdrawn = withdrawnPages.of(collection);
       const done = withdrawn.find(({ id }) => id === typed.done);
       const hidden = done && (await withdrawnPages.covered(collection, done, signal));
@@ -84,26 +82,22 @@ export const withdrawnPagesRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = a
     },
   );
 
-  app.post(
-    WITHDRAWN_PAGES_PATH,
-    formRoute({ role: "administrator", in: "body.collection", runsOn: "primary" }, { body: Form }),
-    async (request, reply) => {
-      const { collection, reason, tell, ask } = request.body;
-      const choices = { tellReaders: tell !== undefined, askPeers: ask !== undefined };
-      const withdrawal = { collection, ...withdrawnBy(request.body), reason, ...choices };
-      const { id } = await perform(options, request, WITHDRAWN_PAGE_OPERATIONS["withdraw-page"], withdrawal);
-      return reply.redirect(`${withdrawnPagesPath(collection)}&done=${id}`, 303);
-    },
-  );
+  app.post(WITHDRAWN_PAGES_PATH, formRoute(adminIn("body.collection"), { body: Form }), async (request, reply) => {
+    const { collection, reason, tell, ask } = request.body;
+    const choices = { tellReaders: tell !== undefined, askPeers: ask !== undefined };
+    const withdrawal = { collection, ...withdrawnBy(request.body), reason, ...choices };
+    const { id } = await call(options, request, "withdraw-page", withdrawal);
+    return reply.redirect(`${withdrawnPagesPath(collection)}&done=${id}`, 303);
+  });
 
   app.post(
     `${WITHDRAWN_PAGES_PATH}/restore`,
-    formRoute({ role: "administrator", in: "body.collection", runsOn: "primary" }, { body: Restored }),
+    formRoute(adminIn("body.collection"), { body: Restored }),
     async (request, reply) => {
       const { collection, id } = request.body;
       // Another user may have done it in the meantime.
       if (withdrawnPages.of(collection).some((page) => page.id === id))
-        await perform(options, request, WITHDRAWN_PAGE_OPERATIONS["withdrawn-page-restore"], { collection, id });
+        await call(options, request, "withdrawn-page-restore", { collection, id });
       return reply.redirect(listPath(collection, request.body.page), 303);
     },
   );

@@ -6,7 +6,6 @@ import { json } from "node:stream/consumers";
 import { messageOf } from "../../contract/coded-error.ts";
 import type { OperationInput, OperationName, OperationResult } from "../../features/operations.ts";
 import { OperationError } from "../../operations/errors.ts";
-import { timeoutOf } from "../../operations/operation.ts";
 import { API_ACCESS_PATH, type ApiAccess, withSocketPath } from "./socket-path.ts";
 
 /** Errors that mean that no node is running: there is no socket, or a killed process left one. */
@@ -51,8 +50,8 @@ async function post(socketPath: string, path: string, body: string) {
   // Most commands end sooner, and so never load the operations.
   call.once("timeout", () => {
     import("../../features/operations.ts").then(
-      ({ operationNamed }) => {
-        const limitMs = timeoutOf(operationNamed(path.slice(1)));
+      ({ timeoutOfNamed }) => {
+        const limitMs = timeoutOfNamed(path.slice(1));
         const giveUp = () => call.destroy(new Error(`it was silent for ${(REFUSAL_MS + limitMs) / 1_000} seconds`));
         if (!call.destroyed) call.socket?.setTimeout(limitMs, giveUp);
       },

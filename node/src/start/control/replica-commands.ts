@@ -10,7 +10,6 @@ import { messageOf } from "../../contract/coded-error.ts";
 import { type CommandResponse, MEMBER_PATHS } from "../../contract/member-api.ts";
 import type { NodeIdentity } from "../../federation/identity/node-identity.ts";
 import { OperationError } from "../../operations/errors.ts";
-import { timeoutOf } from "../../operations/operation.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import type { MemberConnection } from "../../platform/outgoing/member-connection.ts";
 import type { CommandHandler } from "./command-handler.ts";
@@ -49,8 +48,8 @@ async function forward(parts: ReplicaCommandParts, name: string, params: unknown
 async function send({ connection, identity }: ReplicaCommandParts, name: string, params: unknown) {
   const headers = { ...(await memberCredentials(identity)()), "content-type": "application/json" };
   const body = Readable.from([Buffer.from(JSON.stringify({ name, params }))]);
-  const { operationNamed } = await import("../../features/operations.ts");
-  const signal = AbortSignal.timeout(timeoutOf(operationNamed(name)) + REFUSAL_MS);
+  const { timeoutOfNamed } = await import("../../features/operations.ts");
+  const signal = AbortSignal.timeout(timeoutOfNamed(name) + REFUSAL_MS);
   const response = await connection.request({ method: "POST", path: MEMBER_PATHS.commands, headers, body }, signal);
   return { status: response.status, body: await json(response.body) };
 }

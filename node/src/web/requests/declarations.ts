@@ -21,10 +21,12 @@ export type RequiredRole = "anyone" | Role | "trusted" | "peer" | "trusted-peer"
  */
 export type Member = "any" | "primary" | "primary-if-reachable" | "primary-if-divided";
 
+type CollectionField = "any-collection" | `${"params" | "query" | "body"}.${string}`;
+
 export interface RouteDeclaration {
   readonly role: RequiredRole;
   /** Where a user needs the role: in at least one collection, or in the one that this field of the request names. */
-  readonly in?: "any-collection" | `${"params" | "query" | "body"}.${string}`;
+  readonly in?: CollectionField;
   /** With the role `administrator` in a collection: it may be a mirror, also a dark one. Such a route shows no content. */
   readonly allowsMirrors?: boolean;
   readonly runsOn: Member | ((request: FastifyRequest) => Member);
@@ -48,6 +50,10 @@ declare module "fastify" {
 
 export const PUBLIC = { role: "anyone", runsOn: "any" } as const;
 export const ADMINISTRATION = { role: "administrator", runsOn: "primary" } as const;
+
+/** For a route of the primary that needs the role in one collection. */
+export const adminIn = (field: CollectionField) => ({ ...ADMINISTRATION, in: field });
+export const contributorIn = (field: CollectionField) => ({ ...adminIn(field), role: "contributor" }) as const;
 
 /** For a route with the parameter `collection`. Only the primary can query peers for the view of all archives. */
 export const PUBLIC_VIEW = {

@@ -1,4 +1,4 @@
-/** Runs an operation for the sender of a request. Forms and hand-written API routes change the archive only this way. */
+/** Runs an operation for the sender of a request. Routes change the archive only this way. */
 import type { FastifyRequest } from "fastify";
 import type { Static, TObject } from "typebox";
 import type { Accepted } from "../../contract/schema-fields.ts";

@@ -1,0 +1,44 @@
+/** Lets a form or a hand-written API route call an operation by its name, as commands and the client do. */
+
+import type { FastifyRequest, FastifySchema } from "fastify";
+import type { AnyOperation } from "../operations/operation.ts";
+import { previewOf } from "../operations/preview.ts";
+import type { RouteDeclaration } from "../web/requests/declarations.ts";
+import { type PerformServices, perform } from "../web/requests/perform.ts";
+import { ProblemReplies } from "../web/responses/schemas.ts";
+import { OPERATIONS, type OperationInput, type OperationName, type OperationResult } from "./operations.ts";
+import type { FeatureOptions } from "./options.ts";
+
+export function call<N extends OperationName>(
+  services: NoInfer<Parameters<(typeof OPERATIONS)[N]["run"]>[0]> & PerformServices,
+  request: FastifyRequest,
+  name: N,
+  input: OperationInput<N>,
+): Promise<OperationResult<N>> {
+  return perform(services as never, request, OPERATIONS[name] as AnyOperation, input) as Promise<OperationResult<N>>;
+}
+
+/** What the call would take away. */
+export function previewCall<N extends OperationName>(
+  services: FeatureOptions,
+  request: FastifyRequest,
+  name: N,
+  input: OperationInput<N>,
+) {
+  return perform(services, request, previewOf(OPERATIONS[name] as AnyOperation<FeatureOptions>), input);
+}
+
+/** The options of an API route that needs a token, and does not derive from an operation. */
+export function tokenRoute<const Schema extends FastifySchema & { readonly response: object }>(
+  config: RouteDeclaration,
+  schema: Schema,
+) {
+  const response = { ...schema.response, ...ProblemReplies };
+  return { config, schema: { security: [{ token: [] }], ...schema, response } as Schema };
+}
+
+/** For the schema of a route that does what an operation does, with another request or response. */
+export function describedAs(name: OperationName): { readonly summary: string; readonly description?: string } {
+  const { summary, description } = OPERATIONS[name];
+  return { summary, ...(description !== undefined && { description }) };
+}
