@@ -24,7 +24,7 @@ const PROGRAMS = {
       arguments: /src\/cli\/command-line\.ts$/,
       warc: /src\/cli\/commands\/warc\.ts$/,
       commands: /src\/cli\/commands\/(?:files|serve|session|token)\.ts$/,
-      archive: /src\/cli\/(?:commands\/(?:backup|crawl|identity)|stopped-node)\.ts$/,
+      archive: /src\/cli\/commands\/(?:backup|crawl|identity)\.ts$/,
       // Without a compile cache, parsing takes seven times the size of a file, and glibc keeps that of the largest one.
       http: /src\/web\/app\.ts$/,
       base: /src\/start\/base\.ts$/,

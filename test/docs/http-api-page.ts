@@ -84,7 +84,7 @@ function operationSection(name: string, operation: Operation): readonly string[]
   const { summary = "", description = "", parameters = [], security = [] } = operation;
   return [
     `## ${name}`,
-    [sentence(summary), description, security.length === 0 ? "" : "Needs the access token."].filter(Boolean).join(" "),
+    [sentence(summary), description, security.length === 0 ? "" : "Needs a token."].filter(Boolean).join(" "),
     GUIDES[name.replace(/^\S+ /, "")] ?? "",
     ...(parameters.length === 0 ? [] : [parameterTable(parameters)]),
     ...answerSections(operation.responses),

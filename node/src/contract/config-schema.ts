@@ -214,7 +214,7 @@ export const NodeConfigSchema = Type.Object({
   participations: Type.Optional(
     Type.Array(ParticipationSchema, {
       maxItems: 256,
-      description: "[Campaigns](../curate/crawl.md) of peers in which this archive takes part.",
+      description: "[Campaigns](../federate/crawl-together.md) of peers in which this archive takes part.",
       "x-absent": "none",
     }),
   ),
