@@ -104,6 +104,8 @@ test.each([true, false])("a recovery hides what was withdrawn elsewhere meanwhil
   expect((await owner.api.get("/api/v1/collections/news/withdrawn-pages")).text).not.toMatch(/never|privacy/);
   await owner.place.ask("collection-recover", { name: "news", files: [first.sha256] });
   await owner.untilShown("news", first.urls[0]);
+  // It is no error that the file is back already.
+  await owner.place.command("collection", "recover", "news", "--file", first.sha256);
 });
 
 test("a collection in its owner's trash cannot be adopted until it is erased", async () => {

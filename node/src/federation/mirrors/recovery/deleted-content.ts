@@ -161,7 +161,10 @@ export class DeletedContent {
     const { services } = this.#parts;
     const held = await services.holdings.heldOf(collection, hashes, signal);
     const absent = [...new Set(hashes)].filter((hash) => !held.has(hash));
-    if (absent.length === 0) throw refusal(collection, "it has these files already");
+    for (const hash of held) {
+      if ((await services.blobs.blob(collection, hash, signal))?.fault !== undefined)
+        throw refusal(collection, `it has a damaged copy of the file ${hash}; repair that instead`);
+    }
     const trashed = await Promise.all(absent.map((hash) => services.trash.file({ collection, hash })));
     const wanted = absent.filter((_hash, at) => trashed[at] === undefined);
     if (wanted.length > 0) await this.#requestFiles(collection, wanted, author, signal);
