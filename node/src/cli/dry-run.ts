@@ -14,6 +14,7 @@ export const LOOKUPS: ReadonlySet<OperationName> = new Set([
   "peer-self",
   "source-show",
   "group-show",
+  "mirror-show",
 ]);
 
 type CallIfRunning = (name: never, input: never) => Promise<{ readonly result: unknown } | undefined>;

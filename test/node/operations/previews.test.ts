@@ -177,6 +177,28 @@ test("a mirror does what the preview expects of it", async () => {
   await holder.until("the mirror to close", async () => !(await holder.shows("town", urls[1])));
 });
 
+test("a holder sees first what its own rules hide, and what a consent in advance erases", async () => {
+  const { urls, sha256: hash } = await mirrored("own");
+  const mirror = { name: "own", peer: owner.id, collection: "own" };
+  const [exclude = ""] = urls;
+  const dryRun = async (...options: string[]) =>
+    (await run("mirror", "set", "own", ...options, "--dry-run", "--data", holder.place.dataDir)).stdout;
+  expect(await dryRun("--exclude", exclude)).toContain("This hides 1 capture");
+  expect(await dryRun("--access", "Private")).toContain("now lose access");
+  await expect(preview("mirror-save", { ...mirror, collection: "other" }, holder)).rejects.toThrow("cannot change");
+  const user = await holder.user();
+  const save = (path: string, fields: Record<string, string>) => user.send("/peers", path, { name: "own", ...fields });
+  expect(await save("/mirror/review", { bandwidth: "1Mi" })).toBe(303);
+  expect([await save("/mirror/review", { exclude }), await holder.shows("own", exclude)]).toEqual([200, true]);
+  expect([await save("/mirror", { exclude }), await holder.shows("own", exclude)]).toEqual([303, false]);
+  expect(await save("/mirror/review", { exclude })).toBe(303);
+
+  await owner.api.withdraw(hash, "own");
+  await holder.untilPending("own", { kind: "deletions" });
+  const consenting = await preview("mirror-set", { ...mirror, consent: { deletions: true } }, holder);
+  expect(consenting).toMatchObject({ files: 1, canUndo: false });
+});
+
 test("accepting a withdrawal request is announced as final, also for a file in the trash", async () => {
   const file = sampleFile({ name: "requested", pages: 2 });
   const input = { collection: "default", hash: file.sha256 };

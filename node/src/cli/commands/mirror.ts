@@ -74,6 +74,7 @@ export const COMMANDS: Commands = {
     },
   }),
   "mirror set": archiveCommand({
+    hasPreview: true,
     description: "Changes the given options of a mirror. An empty value restores the default.",
     operands: ["NAME"],
     options: {

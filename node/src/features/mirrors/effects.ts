@@ -1,11 +1,39 @@
-/** What removing a mirror, or consenting to a change of its owner, takes away. */
+/** What changing or removing a mirror, or consenting to a change of its owner, takes away. */
+import { areAsStrict, rulesOf, stricterRules } from "../../contract/collection-rules.ts";
 import type { PartnerEffect } from "../../contract/effects.ts";
 import type { MirrorStatus } from "../../contract/mirror-status.ts";
+import { localRulesOf, type MirrorSetting } from "../../contract/settings/mirrors.ts";
 import { MirrorError } from "../../federation/mirrors/follow/errors.ts";
 import type { Call, Previewed } from "../../operations/operation.ts";
 import type { FeatureOptions } from "../options.ts";
+import { combined } from "../previews/content-effects.ts";
 
-export type MirrorEffectNeeds = Pick<FeatureOptions, "access" | "collections" | "federation" | "mirrors">;
+export type MirrorEffectNeeds = Pick<
+  FeatureOptions,
+  "access" | "collections" | "federation" | "mirrors" | "settings" | "withdrawnPages"
+>;
+
+export async function changeEffects(needs: MirrorEffectNeeds, setting: MirrorSetting, call: Call): Promise<Previewed> {
+  const { name, consent = {} } = setting;
+  const before = localRulesOf(needs.mirrors.checkChange(setting).value);
+  const after = localRulesOf(setting);
+  // A consent in advance also accepts what is waiting.
+  const waiting = [...(needs.mirrors.pendingOf(name) ?? []), ...needs.mirrors.declinedOf(name)];
+  const accepted = waiting.filter(({ kind }) => kind !== "handover" && consent[kind] === true);
+  const all = await Promise.all(accepted.map(({ id }) => consentEffects(needs, { name, id }, call)));
+  const inForce = needs.settings.get("collections", name)?.value;
+  if (inForce === undefined) return combined(all);
+  if (!areAsStrict({ ...before, access: after.access }, after)) {
+    const rules = stricterRules(rulesOf(inForce), after);
+    // Nobody here may know what a dark copy contains.
+    const isReadable = needs.access.isReadable(call.caller, name);
+    const loss = isReadable && (await needs.withdrawnPages.previewLoss(name, { rules }, call.signal));
+    all.push({ ...loss, notes: [{ code: "future-captures" }], canUndo: true });
+  }
+  if (!areAsStrict(inForce, { ...inForce, access: after.access }))
+    all.push({ notes: [{ code: "fewer-readers", subject: name }], canUndo: true });
+  return combined(all);
+}
 
 export async function removalEffects(
   needs: MirrorEffectNeeds,

@@ -13,7 +13,7 @@ import { type Call, operationsWith } from "../../operations/operation.ts";
 import { Named, NoInput, NoResult, OwnerSchema } from "../../operations/setting-operations.ts";
 import type { FeatureOptions } from "../options.ts";
 import { knownPeer } from "../peers/operations.ts";
-import { consentEffects, type MirrorEffectNeeds, removalEffects } from "./effects.ts";
+import { changeEffects, consentEffects, type MirrorEffectNeeds, removalEffects } from "./effects.ts";
 import { withoutUnchangedRules } from "./shown-status.ts";
 
 type Needs = Pick<FeatureOptions, "federation" | "mirrors" | "mirrorFiles" | "settings">;
@@ -103,6 +103,10 @@ export const MIRROR_OPERATIONS = {
       return rowNamed(needs, setting.name, call);
     },
     version,
+    preview: async (needs, setting, call) =>
+      needs.settings.get("mirrors", setting.name) === undefined
+        ? { canUndo: true }
+        : changeEffects(needs, setting, call),
     http: "PUT /api/v1/mirrors/:name",
   }),
   "mirror-add": operation({
@@ -124,6 +128,7 @@ export const MIRROR_OPERATIONS = {
     output: NoResult,
     run: ({ mirrors }, setting, { author }) => mirrors.change(setting, author),
     version,
+    preview: changeEffects,
   }),
   "mirror-remove": operation({
     ...CHANGE,

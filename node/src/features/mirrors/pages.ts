@@ -135,7 +135,7 @@ function settingsSection(page: MirrorPage, language: Language): Html | undefined
   if (entry === undefined) return undefined;
   const fields = typed ?? mirrorFieldsOf(entry.value);
   if (entry.owner === "user") {
-    return html`<section><h2>${t.settings}</h2>${formStart("/mirror", page, typed && html` data-unsaved`)}
+    return html`<section><h2>${t.settings}</h2>${formStart(`/mirror${REVIEW}`, page, typed && html` data-unsaved`)}
 ${mirrorInputs(fields, language, page.status.indexOnly)}${checkbox("suspend", labels.suspend, fields.suspend === "true")}<button>${t.save}</button></form>${unsavedInputGuard(language)}</section>`;
   }
   const rows = MIRROR_FIELDS.map((name) => {

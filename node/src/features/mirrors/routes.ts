@@ -12,7 +12,8 @@ import { requestSignal } from "../../web/requests/request-signal.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { collectionPath, mirrorPath } from "../../web/ui/paths.ts";
 import type { FeatureOptions } from "../options.ts";
-import { REVIEW } from "../previews/pages.ts";
+import { takesAway } from "../previews/effect-items.ts";
+import { REVIEW, type Review } from "../previews/pages.ts";
 import { sendReview } from "../previews/send-review.ts";
 import { MIRROR_TEXTS, type MirrorRefusal, sentFields } from "./forms.ts";
 import { MirrorForm } from "./offer-routes.ts";
@@ -72,17 +73,24 @@ export const mirrorRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (ap
     sendMirror(reply, query.name),
   );
 
-  app.post("/mirror", formRoute(ADMINISTRATION, { body: MirrorForm }), async ({ body }, reply) => {
-    const { name = "" } = body;
-    const entry = (await list(reply)).find(({ status }) => status.name === name)?.entry;
-    if (entry === undefined) return sendMirror(reply, name);
-    const typed = { ...sentFields(body), takeOver: undefined };
-    const refusal = await saveTyped(entry.value, typed, (setting) =>
-      perform(options, reply.request, MIRROR_OPERATIONS["mirror-set"], setting),
-    );
-    if (refusal === undefined) return reply.redirect("/mirrors", 303);
-    return sendMirror(reply.code(400), name, { refusal, typed });
-  });
+  for (const path of ["/mirror", `/mirror${REVIEW}`]) {
+    app.post(path, formRoute(ADMINISTRATION, { body: MirrorForm }), async ({ body }, reply) => {
+      const { name = "" } = body;
+      const entry = (await list(reply)).find(({ status }) => status.name === name)?.entry;
+      if (entry === undefined) return sendMirror(reply, name);
+      const typed = { ...sentFields(body), takeOver: undefined };
+      const change = MIRROR_OPERATIONS["mirror-set"];
+      let review: Review | undefined;
+      const refusal = await saveTyped(entry.value, typed, async (setting) => {
+        const effects = path.endsWith(REVIEW) && (await perform(options, reply.request, previewOf(change), setting));
+        if (effects && takesAway(effects))
+          review = { effects, question: "change", subject: name, back: mirrorPath(name) };
+        else await perform(options, reply.request, change, setting);
+      });
+      if (refusal !== undefined) return sendMirror(reply.code(400), name, { refusal, typed });
+      return review === undefined ? reply.redirect("/mirrors", 303) : sendReview(reply, review);
+    });
+  }
 
   for (const decision of ["consent", "decline"] as const) {
     app.post(`/mirror/${decision}`, formRoute(ADMINISTRATION, { body: Consent }), (request, reply) => {

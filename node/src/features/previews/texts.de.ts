@@ -87,6 +87,7 @@ export const de: typeof en = {
   cancel: "Abbrechen",
   questions: {
     block: (name) => `${name} sperren?`,
+    change: (name) => `${name} ändern?`,
     handOver: (name) => `${name} übergeben?`,
     leave: (name) => `${name} verlassen?`,
     unapprove: (name) => `Freigabe von ${name} zurückziehen?`,

@@ -85,6 +85,7 @@ export const en = {
   cancel: "Cancel",
   questions: {
     block: (name: string) => `Block ${name}?`,
+    change: (name: string) => `Change ${name}?`,
     handOver: (name: string) => `Hand ${name} over?`,
     leave: (name: string) => `Leave ${name}?`,
     unapprove: (name: string) => `Withdraw the approval of ${name}?`,

@@ -60,6 +60,7 @@ export function createMirrors(given: MirrorsParts): {
     discard,
     pendingOf: (name) => keeper.appliedTo(name) && keeper.pendingOf(name),
     declinedOf: (name) => keeper.declinedOf(name),
+    checkChange: editor.checkChange,
     checkRemoval,
     consent,
     decline,

@@ -71,18 +71,28 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
     await this.#record(author, "add-mirror", name, this.#origin(setting.peer, setting.collection));
   };
 
-  readonly change: Mirrors["change"] = async (setting, author) => {
-    const { services, federation, presentId, keeper, follower } = this.#parts;
+  readonly checkChange: Mirrors["checkChange"] = (setting) => {
+    const { services, federation, presentId } = this.#parts;
     const { name } = setting;
     const entry = services.settings.get("mirrors", name);
     if (entry === undefined) throw new MirrorError("MIRROR_UNKNOWN", { name });
-    if (entry.owner === "group") return this.#restrict(entry.value, setting, author);
-    checkUserEntry(federation, "mirrors", entry);
+    const decided = ({ rules: _rules, placed: _placed, quota: _quota, ...others }: MirrorSetting) => others;
+    if (entry.owner !== "group") checkUserEntry(federation, "mirrors", entry);
+    else if (!isDeepStrictEqual(decided(entry.value), decided(setting))) services.settings.checkOwner("mirrors", name);
     if (!follows(setting, { owner: entry.value.peer, collection: entry.value.collection }, presentId)) {
       const problem = "the owner and the collection of a mirror cannot change: remove it, and add another";
       throw new SettingsError("INVALID", { kind: "mirrors", path: "/peer", problem });
     }
-    this.#checkKind(setting);
+    if (entry.owner !== "group") this.#checkKind(setting);
+    const found = entryProblem("mirrors", setting);
+    if (found !== undefined) throw new SettingsError("INVALID", { kind: "mirrors", ...found });
+    return entry;
+  };
+
+  readonly change: Mirrors["change"] = async (setting, author) => {
+    const { services, keeper, follower } = this.#parts;
+    const { name } = setting;
+    if (this.checkChange(setting).owner === "group") return this.#restrict(setting, author);
     await services.settings.save("mirrors", setting, author);
     const accepted = Object.entries(setting.consent ?? {}).flatMap(([kind, isGiven]) => (isGiven ? kind : []));
     await this.#record(author, "change-mirror", name, accepted.length === 0 ? name : `${name}: ${accepted.join(", ")}`);
@@ -218,13 +228,9 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
   }
 
   /** A group decides about its mirrors, but the holder can always hide more. */
-  async #restrict(before: MirrorSetting, setting: MirrorSetting, author: string): Promise<void> {
+  async #restrict(setting: MirrorSetting, author: string): Promise<void> {
     const { services, keeper, follower } = this.#parts;
-    const { name } = before;
-    const decided = ({ rules: _rules, placed: _placed, quota: _quota, ...others }: MirrorSetting) => others;
-    if (!isDeepStrictEqual(decided(before), decided(setting))) services.settings.checkOwner("mirrors", name);
-    const found = entryProblem("mirrors", setting);
-    if (found !== undefined) throw new SettingsError("INVALID", { kind: "mirrors", ...found });
+    const { name } = setting;
     using _lock = await keeper.lock(name, follower.lifetime);
     if (!services.mirrorStates.all.has(name)) throw new MirrorError("MIRROR_UNKNOWN", { name });
     await updateState(services, name, { localRules: setting.rules && localRulesOf(setting) });
