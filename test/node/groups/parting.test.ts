@@ -1,5 +1,7 @@
 /** What stays protected when members block each other, lose an approval or leave. */
+import { rm } from "node:fs/promises";
 import { expect, test } from "vitest";
+import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { formGroup, GROUP, joinGroup, untilGroup, untilMember, untilNoMember } from "../../testkit/group-archives.ts";
 import { MirrorArchive } from "../../testkit/mirror-archives.ts";
 import { scriptedPeer } from "../../testkit/scripted-peer.ts";
@@ -19,7 +21,7 @@ async function place(owner: MirrorArchive, holder: MirrorArchive, access: "Publi
 }
 
 test(
-  "a takedown closes the copy of an owner that has left, and neither waits for the other's approval",
+  "the copy of an owner that has left is closed until they are peers, and neither waits for the other's approval",
   SLOW,
   async () => {
     await using cleanUp = new AsyncDisposableStack();
@@ -32,14 +34,52 @@ test(
     await untilGroup(owner, { members: [{ isSelf: true }] });
     await network.advance("10s");
     for (const archive of [holder, owner]) expect(await archive.place.ask("peer-list", {})).toEqual([]);
-    expect(await holder.shows(local, file.urls[0])).toBe(true);
-
-    await owner.saveCollection("news", { access: "Private" });
-    await network.skipDays(0.01);
     await holder.untilShown(local, file.urls[0], false);
     expect(await holder.stores(file)).toBe(true);
+
+    await owner.place.addPeer(holder.place);
+    await holder.place.addPeer(owner.place);
+    await holder.untilShown(local, file.urls[0]);
+    await owner.place.ask("withdraw-page", { collection: "news", address: file.urls[0] ?? "", reason: "a request" });
+    await holder.untilShown(local, file.urls[0], false);
   },
 );
+
+test("a holder that removes the group closes the copies of an owner that it cannot reach", SLOW, async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { holder } = await MirrorArchive.startApart(cleanUp, ["holder"]);
+  const { owner } = await MirrorArchive.startApart(cleanUp, ["owner"], ["--advertise", "none"]);
+  await formGroup([holder, owner]);
+  const local = await place(owner, holder, "Public");
+  const [first = ""] = file.urls;
+  await owner.upload("default", file);
+  await holder.addMirror("by-hand", owner, { collection: "default" });
+  for (const mirror of [local, "by-hand"]) await holder.untilShown(mirror, first);
+  await owner.untilHolder("news", holder, { state: "confirmed" });
+
+  await holder.place.ask("group-remove", { name });
+  for (const mirror of [local, "by-hand"]) await holder.untilShown(mirror, first, false);
+  await holder.restart();
+  await owner.place.ask("withdraw-page", { collection: "news", address: first, reason: "a request" });
+  await owner.untilHolder("news", holder, { state: "not-confirmed" });
+  await holder.untilMirror(local, { message: expect.stringContaining("kept and hidden") });
+  expect([await holder.shows(local, first), await holder.stores(file)]).toEqual([false, true]);
+});
+
+test("a holder without its cache of peers gets the notice of an owner that has removed the group", SLOW, async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { holder, owner } = await MirrorArchive.startApart(cleanUp, ["holder", "owner"]);
+  await formGroup([holder, owner]);
+  await holder.place.ask("group-unapprove", { name, member: owner.id });
+  const local = await place(owner, holder, "Public");
+  await holder.untilShown(local, file.urls[0]);
+  await holder.restart(async () => {
+    await rm(dataFiles(holder.place.dataDir).peers, { force: true });
+    await owner.place.ask("group-remove", { name });
+    await owner.saveCollection("news", { access: "Private" });
+  });
+  await holder.untilShown(local, file.urls[0], false);
+});
 
 test("a holder that blocks the owner does not name its private collection to other members", SLOW, async () => {
   await using cleanUp = new AsyncDisposableStack();

@@ -56,6 +56,10 @@ const MirrorStateSchema = Type.Object({
   isHandingOver: Type.Optional(Type.Boolean()),
   /** Closes the collection: a new owner hides more, and the holder has not consented to following it. */
   isOvertaken: Type.Optional(Type.Boolean()),
+  /** Its owner is in a group with this archive, or has been. */
+  isOfMember: Type.Optional(Type.Boolean()),
+  /** Closes the collection: that owner is no longer a member or a peer, so its restrictions would not arrive. */
+  isParted: Type.Optional(Type.Boolean()),
   ownFilesIn: Type.Optional(Type.String()),
   /** It is a collection of this archive now. */
   isAdopted: Type.Optional(Type.Boolean()),
@@ -143,7 +147,7 @@ function layersInForce(state: MirrorState, entry: MirrorSetting | undefined): La
 
 function mirroredCollection(name: string, state: MirrorState, entry: MirrorSetting | undefined): CollectionConfig {
   const { owner, movedTo = owner, collection, custodians = [], holders, enforcers, contributors, copies } = state;
-  const isClosed = state.isHiding === true || state.isOvertaken === true || state.takingOver !== undefined;
+  const isClosed = [state.isHiding, state.isOvertaken, state.isParted].includes(true) || state.takingOver !== undefined;
   const { rules, layers }: LayeredRules = isClosed ? { rules: CLOSED_RULES } : layersInForce(state, entry);
   return {
     name,

@@ -180,10 +180,7 @@ export class PeerLink {
     if (trust.admits(this.#nodeId).kind === "refused" && !trust.mayDial(this.#nodeId)) return undefined;
     const outgoing = await import("../../platform/outgoing/channel.ts");
     const entry = this.#parts.table.get(this.#nodeId);
-    // Other addresses are unverified, and are called only within the limits of `DialBacks`.
-    const isKnown = ({ isAuthored, endpoint }: Route) =>
-      isAuthored === true || entry?.lastWorked === endpoint || trust.isNamed(this.#nodeId);
-    for (const route of rememberedFirst(this.routes(), entry).filter(isKnown)) {
+    for (const route of rememberedFirst(this.routes(), entry).filter((one) => this.#isKnown(one))) {
       const channel = new outgoing.Channel(targetOf(route, this.#parts));
       channel.accept((spki) => this.#pinned(route.endpoint, spki));
       try {
@@ -382,12 +379,19 @@ export class PeerLink {
     return (error.details as { readonly actual?: string }).actual === this.#nodeId;
   }
 
+  /** Other addresses are unverified, and are called only within the limits of `DialBacks`. */
+  #isKnown({ endpoint, isAuthored }: Route): boolean {
+    const { trust, table } = this.#parts;
+    if (isAuthored === true || trust.isNamed(this.#nodeId)) return true;
+    const isSigned = trust.signedAddressesOf(this.#nodeId)?.includes(endpoint) === true;
+    return isSigned || table.get(this.#nodeId)?.lastWorked === endpoint;
+  }
+
   /** @throws {PeerError} `UNPROVEN` */
-  #dialBackFor({ endpoint, isAuthored, stream }: Route, begun: DialBacksBegun): DialBack | undefined {
-    const { trust, table, dialBacks } = this.#parts;
-    const isKnown = isAuthored || trust.isNamed(this.#nodeId) || table.get(this.#nodeId)?.lastWorked === endpoint;
-    if (isKnown || stream !== undefined || trust.signedAddressesOf(this.#nodeId)?.includes(endpoint) === true)
-      return undefined;
+  #dialBackFor(route: Route, begun: DialBacksBegun): DialBack | undefined {
+    const { dialBacks } = this.#parts;
+    const { endpoint, stream } = route;
+    if (stream !== undefined || this.#isKnown(route)) return undefined;
     const { host } = new URL(endpoint);
     const dialBack = begun.get(host) ?? dialBacks.begin(this.#nodeId, endpoint);
     begun.set(host, dialBack);

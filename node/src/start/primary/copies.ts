@@ -86,6 +86,8 @@ export function addCopies(node: WithPeers) {
     spoolFolder: dataFiles(config.dataDir).incoming,
     maxBytes: config.limits.uploadBytes,
     federation: peerSettings,
+    trust: peers.trust,
+    onPeersChange: (listener) => peerSettings.onChange(listener),
     compare: sync.mirrors.compare,
     isKnownPeer: (id) => peers.trust.isNamed(id) || peers.table.get(id) !== undefined,
     peerName: peers.names.of,

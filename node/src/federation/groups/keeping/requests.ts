@@ -168,7 +168,7 @@ class Reports {
     const hasLeft = reported !== undefined && this.statusOf(ownerId)?.departure === "left";
     return {
       self: this.#self,
-      placement: { ...known, collection, holders, substitutes, bytes },
+      placement: { ...known, collection, holders, substitutes, bytes, restricted: this.#needsCustodians(known, local) },
       owner: {
         isLost: member === undefined || this.#healthOf(ownerId) === "lost" || hasLeft,
         isApproved: member?.isApproved === true,
@@ -184,6 +184,11 @@ class Reports {
       isReported: isConnected && reported !== undefined,
       isSecured: isConnected && reported?.secured === true && !holders.includes(this.#self),
     };
+  }
+
+  /** The copies of a former member are closed, like those of a restricted collection. */
+  #needsCustodians({ restricted }: OwnCollection, local = ""): boolean {
+    return restricted || this.#parts.services.mirrorStates.all.get(local)?.isParted === true;
   }
 
   /** The new owner of a collection of this archive reports it only once it has taken it over. */

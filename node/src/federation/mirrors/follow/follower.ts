@@ -24,12 +24,14 @@ import type { KeeperParts, MirrorKeeper } from "./mirror-keeper.ts";
 import type { FollowedMirror, FollowedMirrors } from "./mirrors.ts";
 import type { PlacedMirrors } from "./placed-mirrors.ts";
 
-export interface FollowerParts extends Pick<KeeperParts, "services" | "records" | "presentId" | "entries" | "nodeId"> {
+export interface FollowerParts
+  extends Pick<KeeperParts, "services" | "records" | "presentId" | "entries" | "nodeId" | "trust"> {
   readonly keeper: MirrorKeeper;
   readonly placed: PlacedMirrors;
   readonly client: CollectionClient;
   readonly watches: PeerWatches;
   readonly directory: PeerDirectory;
+  readonly onPeersChange: (listener: () => void) => void;
   readonly logger: Pick<Logger, "warn">;
 }
 
@@ -75,6 +77,7 @@ export class Follower implements Component, FollowedMirrors {
     settings.onChange("mirrors", () => this.#entriesChanged());
     settings.onChange("groups", () => this.#entriesChanged());
     settings.onChange("participations", () => this.#updateSoon(() => true));
+    this.#parts.onPeersChange(() => this.#updateSoon((name) => this.#parts.keeper.hasNewTies(name)));
     this.#parts.placed.onChange((names) => {
       this.refresh();
       this.#updateSoon((name) => names.includes(name));

@@ -14,6 +14,7 @@ export interface MirrorFacts {
   readonly stored: StoredRecord | undefined;
   readonly isApplied: boolean;
   readonly isOvertaken?: boolean | undefined;
+  readonly isParted?: boolean | undefined;
   /** See `FollowedMirror`. */
   readonly getsFiles: boolean;
   readonly contact: Contact | undefined;
@@ -31,7 +32,9 @@ export function isDeletedByOwner(stored: StoredRecord | undefined): boolean {
 
 export function conditionOf(facts: MirrorFacts): Condition {
   const { hasEntry, conflict, failure, stored, peer } = facts;
-  if (!hasEntry) return { state: "Removed", message: "its files are kept; mirror it again, adopt it, or delete them" };
+  const parted = `its files are kept and hidden, because ${peer} is no longer a member or a peer, so its takedowns would not arrive; add each other as peers, adopt it, or delete them`;
+  const removed = facts.isParted === true ? parted : "its files are kept; mirror it again, adopt it, or delete them";
+  if (!hasEntry) return { state: "Removed", message: removed };
   if (conflict !== undefined) return { state: "Conflict", message: conflict };
   if (failure !== undefined) return { state: "Waiting", message: `cannot apply the owner's record: ${failure}` };
   if (facts.isOvertaken === true) {
@@ -50,7 +53,7 @@ export function conditionOf(facts: MirrorFacts): Condition {
   if (stored !== undefined && recordRules(stored.record) === undefined) {
     return { state: "Closed", message: `${peer} uses a rule that this version does not know; upgrade this archive` };
   }
-  return connectionOf(facts);
+  return facts.isParted === true ? { state: "Closed", message: parted } : connectionOf(facts);
 }
 
 function connectionOf({ contact, isApplied, getsFiles, stored, peer, collection }: MirrorFacts): Condition {

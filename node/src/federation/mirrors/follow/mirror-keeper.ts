@@ -15,6 +15,7 @@ import {
 import { type Permit, Semaphore } from "../../../platform/limits/semaphore.ts";
 import type { HolderReport } from "../../../protocol/collection-messages.ts";
 import type { CollectionRef } from "../../../protocol/collection-record.ts";
+import type { Trust } from "../../peers/trust.ts";
 import type { StoredRecord } from "../records/interfaces.ts";
 import { type ApplyParts, applyRecord, refOf, updateState, wantedTerms } from "./apply-record.ts";
 import { type Binding, bindingOf, follows } from "./binding.ts";
@@ -28,6 +29,7 @@ export interface KeeperParts extends ApplyParts {
   readonly services: ApplyParts["services"] & Pick<ArchiveServices, "collections" | "withdrawals">;
   /** The entries that may have an effect. */
   readonly entries: () => readonly MirrorSetting[];
+  readonly trust: Pick<Trust, "memberOf" | "isNamed" | "isAdmitted">;
 }
 
 interface Applied {
@@ -59,6 +61,24 @@ export class MirrorKeeper {
   /** Where the record of the mirror's new owner is expected. */
   newOwnerRefOf(name: string): CollectionRef | undefined {
     return newOwnerRefOf(this.#parts, name);
+  }
+
+  /** Whether the owner has joined or left the members and peers since the state was stored. */
+  hasNewTies(name: string): boolean {
+    const state = this.#parts.services.mirrorStates.all.get(name);
+    if (state === undefined || state.isAdopted === true) return false;
+    const { isOfMember, isParted } = this.#tiesOf(name, state);
+    return isOfMember !== state.isOfMember || isParted !== state.isParted;
+  }
+
+  /** Only its group may have told this archive how to reach the owner, and made the owner respond. */
+  #tiesOf(name: string, state: MirrorState) {
+    const { trust, placed, presentId } = this.#parts;
+    const owner = presentId(state.owner);
+    const isMember = trust.memberOf(owner) !== undefined;
+    const isOfMember = state.isOfMember === true || isMember || placed.all.has(name);
+    const isFollowed = trust.isNamed(owner) || (isMember && trust.isAdmitted(owner));
+    return { isOfMember: isOfMember || undefined, isParted: (isOfMember && !isFollowed) || undefined };
   }
 
   /** The changes that wait for a decision. */
@@ -189,6 +209,7 @@ export class MirrorKeeper {
       custodians: state.custodians?.map(presentId),
       contributors: this.#contributorsOf(owner, stored),
       movedTo: owner === state.owner ? undefined : owner,
+      ...this.#tiesOf(name, state),
       ...(setting ? storedOf(setting) : { show: this.#parts.placed.showOf(name) ?? state.show }),
     });
     // It has no files before its first record.

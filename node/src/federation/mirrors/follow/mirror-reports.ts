@@ -74,6 +74,7 @@ function statusOf(
       getsFiles: follower.get(name)?.getsFiles !== false,
       isApplied: version !== undefined,
       isOvertaken: state?.isOvertaken,
+      isParted: state?.isParted,
       contact: watch?.owner,
       peer: peerName(peer),
       collection,
