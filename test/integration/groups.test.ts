@@ -94,7 +94,13 @@ test("a group may come before its archives, and nothing crosses a namespace with
   await expect
     .poll(() => entryOf("museum"), POLL)
     .toMatchObject({
-      ...{ space: GIB, site: "North", approve: [library, OUTSIDE].map(String).sort(), members: [outside] },
+      ...{
+        space: GIB,
+        graceSeconds: 3_600,
+        site: "North",
+        approve: [library, OUTSIDE].map(String).sort(),
+        members: [outside],
+      },
       joins: { nodeID: library, group: "heritage", endpoints: [containing(`library.${world.namespace}.svc`)] },
     });
   expect(documentOf("library")?.entries.collections).toMatchObject([{ group: "heritage", quota: GIB }]);

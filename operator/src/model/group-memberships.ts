@@ -114,12 +114,12 @@ function wayInCluster(
   const [founder] = listing.archives;
   const others = othersIn(listing, node, around).filter((one) => one.approved && one.nodeID !== founder?.nodeID);
   const members = others.length > 0 && { members: others.map(archiveOf) };
-  if (founder?.name === keyText(node)) {
-    const { gracePeriod } = group.spec;
-    return { ...members, ...(gracePeriod && { graceSeconds: Math.ceil(durationMs(gracePeriod) / 1_000) }) };
-  }
+  const { gracePeriod } = group.spec;
+  // A member accepts a shorter period only if its own entry has it.
+  const grace = gracePeriod && { graceSeconds: Math.ceil(durationMs(gracePeriod) / 1_000) };
+  if (founder?.name === keyText(node)) return { ...members, ...grace };
   if (founder === undefined || !isKnown(founder)) return undefined;
-  return { joins: { ...archiveOf(founder), group: listing.groupName }, ...members };
+  return { joins: { ...archiveOf(founder), group: listing.groupName }, ...members, ...grace };
 }
 
 type Known = ListedArchive & { readonly nodeID: string };

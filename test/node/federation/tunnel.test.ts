@@ -88,8 +88,8 @@ describe.skipIf(!hasNginx())("behind nginx", { tags: "system" }, () => {
       return view.graceSeconds === graceSeconds && view.members.at(-1)?.space === space;
     };
     await waitUntil("the status", shows(1_000, 7 * 86_400), MEET);
-    await founder.ask("group-set", { name, space: 2_000, graceSeconds: 600 });
-    await waitUntil("the next status and list", shows(2_000, 600), MEET);
+    await founder.ask("group-set", { name, space: 2_000, graceSeconds: 14 * 86_400 });
+    await waitUntil("the next status and list", shows(2_000, 14 * 86_400), MEET);
   });
 
   test("an archive is a full peer at its web address with a path prefix, also after restarts", async () => {

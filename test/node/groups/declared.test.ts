@@ -69,10 +69,10 @@ test("an entry confirms the removal of a member", async () => {
 
 test("the lists of a blocked coordinator are ignored", async () => {
   await portless.place.ask("peer-block", { nodeId: founder.id });
-  await founder.configure({ groups: [{ ...entry, members: [{ nodeID: listed.id }], graceSeconds: 600 }] });
+  await founder.configure({ groups: [{ ...entry, members: [{ nodeID: listed.id }], graceSeconds: 14 * 86_400 }] });
   await untilGroup(portless, { graceSeconds: 7 * 86_400, message: expect.stringContaining("blocked") }, "ours");
   await portless.place.ask("peer-unblock", { nodeId: founder.id });
-  await untilGroup(portless, { graceSeconds: 600 }, "ours");
+  await untilGroup(portless, { graceSeconds: 14 * 86_400 }, "ours");
 });
 
 test("a listed archive joins over the connection of a founder without an incoming port", async () => {

@@ -110,9 +110,16 @@ test("a coordinator with an older data folder catches up before it signs", async
   await a.restart(() => rm(dataFiles(a.place.dataDir).invitationEpoch));
   await expect(a.place.ask("group-invite", { name })).rejects.toThrow("may be outdated");
   for (const archive of [b, c, d]) await archive.start();
-  await a.place.ask("group-set", { name, graceSeconds: 3_600 });
-  const { members } = await untilGroup(d, { graceSeconds: 3_600, state: "Member" });
+  await a.place.ask("group-set", { name, graceSeconds: 14 * 86_400 });
+  const { members } = await untilGroup(d, { graceSeconds: 14 * 86_400, state: "Member" });
   expect(members).toHaveLength(4);
+});
+
+test("a member accepts no shorter grace period than it has agreed to", async () => {
+  await a.place.ask("group-set", { name, graceSeconds: 3_600 });
+  await untilGroup(d, { graceSeconds: 7 * 86_400 });
+  await d.place.ask("group-set", { name, graceSeconds: 60 });
+  await untilGroup(d, { graceSeconds: 3_600 });
 });
 
 test("a removal changes nothing until each administrator confirms it", async () => {

@@ -48,3 +48,28 @@ test("the grace period runs only while an archive runs, and its last knowledge s
   await network.skipDays(2);
   for (const at of [founder, restarted]) expect((await seen(at, gone))?.health).toBe("lost");
 });
+
+test("a removed member goes on giving its status, and is not lost until its removal is confirmed", async () => {
+  await using network = await testNetwork(0);
+  await using cleanUp = new AsyncDisposableStack();
+  const start = async () => cleanUp.use(await startTestNode({ args }));
+  const [founder, watcher, removed] = [await start(), await start(), await start()];
+  const until = (what: string, members: object) =>
+    network.until(what, async () => expect(await seen(watcher, removed)).toMatchObject(members) ?? true, SOON);
+  await sendNodeCommand(founder.dataDir, "group-create", { name, space: 1_000 });
+  for (const { dataDir } of [watcher, removed]) {
+    const { text: invitation } = await sendNodeCommand(founder.dataDir, "group-invite", { name });
+    await sendNodeCommand(dataDir, "group-join", { invitation, space: 2_000 });
+  }
+  await until("the member", { health: "connected" });
+  await sendNodeCommand(founder.dataDir, "group-remove-member", { name, member: removed.nodeId });
+  const isTold = async () => (await sendNodeCommand(removed.dataDir, "group-show", { name })).state === "Removed";
+  await network.until("the notice", isTold, SOON);
+  await sendNodeCommand(removed.dataDir, "group-set", { name, site: "North" });
+  await until("its status", { health: "connected", departure: "removed", site: "North" });
+
+  await removed.stop();
+  await until("it to be away", { health: "away" });
+  await network.skipDays(8);
+  expect((await seen(watcher, removed))?.health).toBe("away");
+});

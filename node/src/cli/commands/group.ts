@@ -27,7 +27,8 @@ const CHOICES = {
     "Accept these changes of owners in advance: `deletions`, `fewerCopies`, `opening`, `handovers`, or `none`.",
 } as const;
 const GRACE = {
-  "--grace TIME": "For the coordinator: how long a member may be away until its copies are replaced. Default: `7d`.",
+  "--grace TIME":
+    "How long a member may be away until its copies are replaced. The coordinator sets it; each member must also set a shorter one. Default: `7d`.",
 } as const;
 const POLL_MS = 1_000;
 

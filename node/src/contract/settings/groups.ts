@@ -65,7 +65,10 @@ export const GroupSettingSchema = Type.Object({
     Type.Integer({
       minimum: 1,
       maximum: 31_536_000,
-      ...described("For the coordinator: how long a member may be away until its copies are replaced.", "7 days"),
+      ...described(
+        "How long a member may be away until its copies are replaced. At a member that is not the coordinator: the shortest period that it accepts.",
+        "7 days, or the period with which it joined",
+      ),
     }),
   ),
   approve: Type.Optional(

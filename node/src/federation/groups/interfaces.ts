@@ -35,6 +35,7 @@ export interface HeldGroup {
   readonly id?: string | undefined;
   readonly coordinator?: string | undefined;
   readonly successors: readonly string[];
+  /** That of the list, unless this archive has only agreed to a longer one. */
   readonly graceSeconds: number;
   /** Without this archive. */
   readonly members: readonly Member[];
@@ -93,7 +94,7 @@ export interface JoinFields extends Pick<GroupSetting, "space" | "site" | "appro
 
 export interface HeldList {
   readonly signed: SignedGroupList;
-  /** Of a later version that no longer lists this archive. Nothing of the group is served then. */
+  /** Of a later version that no longer lists this archive. The list is not served then. */
   readonly removedBy?: GroupNotice | undefined;
 }
 
@@ -136,7 +137,7 @@ export interface MemberStatuses extends Changing {
   readonly of: (group: string, member: string) => MemberStatus | undefined;
   /**
    * `awayMs` counts only the time in which this archive ran and tried to reach it, over restarts. `lost`: for longer than
-   * the grace period. A member becomes `lost` with a call of the listeners.
+   * the grace period, without the time since its removal. A member becomes `lost` with a call of the listeners.
    */
   readonly presenceOf: (group: string, member: string) => Presence;
 }

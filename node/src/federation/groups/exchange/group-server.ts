@@ -16,9 +16,10 @@ interface ServerParts {
 }
 
 export class GroupServer {
-  readonly tags = new DocumentTags((caller) =>
-    this.#sharedWith(caller).flatMap(([group, { signed }]) => [signed.sig, this.#statusVersion(group)]),
-  );
+  readonly tags = new DocumentTags((caller) => [
+    ...this.#sharedWith(caller).map(([, { signed }]) => signed.sig),
+    ...this.#sharedWith(caller, this.#parts.lists.all()).map(([group]) => this.#statusVersion(group)),
+  ]);
   readonly #parts: ServerParts;
 
   constructor(parts: ServerParts) {
@@ -45,8 +46,10 @@ export class GroupServer {
     return this.#served().find(([, one]) => one.signed.list.id === id)?.[1].signed.notice;
   }
 
+  /** Also after this archive's removal: members that were not told of that would take it for lost. */
   status(caller: PeerCaller, id: string): StatusResponse | undefined {
-    const [group] = this.#sharedWith(caller).find(([, { signed }]) => signed.list.id === id) ?? [];
+    const [group] =
+      this.#sharedWith(caller, this.#parts.lists.all()).find(([, { signed }]) => signed.list.id === id) ?? [];
     if (group === undefined) return undefined;
     const status = this.#parts.own.statusFor(group, caller.nodeId);
     return status && { tag: this.tags.tagOf(this.#statusVersion(group)), status };
@@ -60,7 +63,7 @@ export class GroupServer {
     return this.#parts.lists.all().filter(([, { removedBy }]) => removedBy === undefined);
   }
 
-  #sharedWith({ nodeId }: PeerCaller): readonly (readonly [string, HeldList])[] {
-    return this.#served().filter(([, { signed }]) => isListed(signed.list, nodeId, this.#parts.presentId));
+  #sharedWith({ nodeId }: PeerCaller, lists = this.#served()): readonly (readonly [string, HeldList])[] {
+    return lists.filter(([, { signed }]) => isListed(signed.list, nodeId, this.#parts.presentId));
   }
 }

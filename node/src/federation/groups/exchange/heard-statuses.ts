@@ -117,10 +117,12 @@ export class HeardStatuses implements MemberStatuses {
     // If nobody responds, it is probably this archive that is cut off. With one other member, nothing can tell.
     const isOnline = [...this.#heard.values()].some(({ outcome }) => outcome === "status" || outcome === "silent");
     const all = [...this.#groups.values()].flatMap(({ setting, members, graceSeconds }) =>
-      members.flatMap(({ nodeId }) => {
+      members.flatMap(({ nodeId, isRemoved }) => {
         const heard = this.#get(setting.name, nodeId);
         const leftMs = graceSeconds * 1_000 - (heard?.away?.countedMs ?? 0);
-        const counts = heard?.away !== undefined && heard.outcome !== undefined && (isOnline || members.length === 1);
+        // A removal can cut a member off, and must move no copies until it is confirmed.
+        const isAsked = heard?.outcome !== undefined && !isRemoved;
+        const counts = heard?.away !== undefined && isAsked && (isOnline || members.length === 1);
         return heard ? { heard, leftMs, counts, presence: presenceOf(heard, leftMs) } : [];
       }),
     );

@@ -1,12 +1,11 @@
 /** The groups as the other parts see them. It also declares their members as peers. */
 import { isDeepStrictEqual } from "node:util";
 import type { GroupState } from "../../../contract/group-view.ts";
-import { GROUP_LIMITS } from "../../../contract/settings/groups.ts";
 import { coordinatorOf } from "../../../protocol/group-list.ts";
 import type { Peering } from "../../create-peering.ts";
 import type { FederationSettings } from "../../settings/federation-settings.ts";
 import type { HeldGroup, Keeping, Memberships } from "../interfaces.ts";
-import { type DerivedPeers, peersOf, type Roster } from "./roster.ts";
+import { type DerivedPeers, graceSecondsOf, peersOf, type Roster } from "./roster.ts";
 import type { Rosters } from "./rosters.ts";
 
 interface HeldGroupsParts {
@@ -138,7 +137,7 @@ export class HeldGroups implements Memberships {
       id: list?.id,
       coordinator: list && rosters.presentId(coordinatorOf(list)),
       successors: successorsOf(roster),
-      graceSeconds: list?.grace_seconds ?? GROUP_LIMITS.defaultGraceSeconds,
+      graceSeconds: graceSecondsOf(roster),
       members: members.map(({ nodeId, addresses, isChosen, isRemoved }) => ({
         ...{ nodeId, addresses, isRemoved },
         // Neither an approval in another group nor a certificate counts.

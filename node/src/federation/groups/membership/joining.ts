@@ -102,6 +102,7 @@ export class Joining {
         SELF,
         {
           ...recordOf(SELF),
+          graceSeconds: signed.list.grace_seconds,
           ...(joins && { joins: joinsMark(joins) }),
           ...(invitation && { invitation: invitationId(invitation.secret) }),
         },

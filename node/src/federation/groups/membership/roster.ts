@@ -2,7 +2,7 @@
 import type { TrustDocument } from "../../../contract/documents.ts";
 import { INVITATION_LIMITS } from "../../../contract/invitation.ts";
 import { isAmong, type PresentId } from "../../../contract/present-id.ts";
-import type { GroupSetting } from "../../../contract/settings/groups.ts";
+import { GROUP_LIMITS, type GroupSetting } from "../../../contract/settings/groups.ts";
 import type { PeerSetting } from "../../../contract/settings/peers.ts";
 import { coordinatorOf, type GroupList } from "../../../protocol/group-list.ts";
 import { addressesOf } from "../../invitations/invitations.ts";
@@ -64,6 +64,12 @@ export function rosterOf(
     isCoordinator: isListed && presentId(coordinatorOf(list)) === self,
     awaited: awaitedBy(setting, isListed ? recordOf(SELF).joins : undefined, presentId),
   };
+}
+
+/** A shorter period moves copies, so the coordinator's key alone cannot bring it about. */
+export function graceSecondsOf({ setting, list, recordOf }: Roster): number {
+  const agreed = setting.graceSeconds ?? recordOf(SELF).graceSeconds ?? GROUP_LIMITS.defaultGraceSeconds;
+  return Math.max(agreed, list?.grace_seconds ?? 0);
 }
 
 function membersOf(setting: GroupSetting, list: GroupList, records: MemberRecords, presentId: PresentId) {
