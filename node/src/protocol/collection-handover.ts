@@ -49,6 +49,10 @@ export function signHandover(handover: SignedHandover["handover"], serviceKey: K
   return { handover, sig: signValue(DOMAINS.collectionHandover, handover, serviceKey) };
 }
 
+export function isValidHandover({ handover, sig }: SignedHandover, nowMs: number): boolean {
+  return !ownerStatementFlaw(DOMAINS.collectionHandover, handover, sig, { nowMs, maxBytes: HANDOVER_BYTES });
+}
+
 /** @returns the handover with which `from` gave the collection away, if valid ones lead from there to `to` */
 export function handoverBetween(
   chain: readonly SignedHandover[],
@@ -64,7 +68,7 @@ export function handoverBetween(
   const isValid = links.every(({ handover, sig }, at) => {
     const next = links[at + 1]?.handover;
     if (!isSame(handover.to, next ?? to) || (next !== undefined && next.version <= handover.version)) return false;
-    return !ownerStatementFlaw(DOMAINS.collectionHandover, handover, sig, { nowMs, maxBytes: HANDOVER_BYTES });
+    return isValidHandover({ handover, sig }, nowMs);
   });
   return isValid ? links[0] : undefined;
 }

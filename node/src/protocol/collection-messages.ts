@@ -5,6 +5,7 @@ import { NodeIdSchema } from "../contract/documents.ts";
 import { NAME } from "../contract/settings/fields.ts";
 import { Sha256Hex } from "../contract/sha256.ts";
 import { FeedBlockSchema } from "./collection-feed.ts";
+import { SignedHandoverSchema } from "./collection-handover.ts";
 import { RecordDescriptionSchema, SignedCollectionRecordSchema, SignedNoticeSchema } from "./collection-record.ts";
 import { CursorSchema } from "./document-messages.ts";
 
@@ -92,6 +93,8 @@ export const RecordResponseSchema = Type.Object({
   version: Count,
   signed: Type.Optional(SignedCollectionRecordSchema),
   notice: Type.Optional(SignedNoticeSchema),
+  /** Only for the owner that is asked about: it has signed the collection over. */
+  handover: Type.Optional(SignedHandoverSchema),
 });
 export type RecordResponse = Static<typeof RecordResponseSchema>;
 

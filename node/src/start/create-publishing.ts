@@ -16,6 +16,7 @@ import { contributorsOf } from "../federation/mirrors/owner/record-content.ts";
 import { RecordCalls } from "../federation/mirrors/records/record-calls.ts";
 import { RecordServer } from "../federation/mirrors/records/record-server.ts";
 import type { RecordStore } from "../federation/mirrors/records/record-store.ts";
+import { LostHandovers } from "../federation/mirrors/recovery/lost-handovers.ts";
 import { Recovery, type RecoveryParts } from "../federation/mirrors/recovery/recovery.ts";
 import { ReturningFiles } from "../federation/mirrors/recovery/returning-files.ts";
 import { RollbackCheck, type RollbackCheckParts } from "../federation/mirrors/recovery/rollback-check.ts";
@@ -62,9 +63,12 @@ export function createPublishing(parts: PublishingParts) {
     report: state.reporter("record-not-published"),
   });
   const rollback = new RollbackCheck({ ...parts, dataDir: parts.config.dataDir, peers: ofOwner });
+  const ownIds = () => [nodeId(), ...identity.keys().moves.map((move) => endsOf(move).old)];
+  const lostHandovers = new LostHandovers({ ...parts, ownIds, nameOf: peers.names.of });
   const recovery = new Recovery({
     ...parts,
     rollback,
+    lostHandovers,
     resetBackoff: (id) => peers.links.resetBackoff(id),
     publisher,
     returning,
@@ -73,7 +77,7 @@ export function createPublishing(parts: PublishingParts) {
     isTrusted,
     calls: new RecordCalls(peers.links, store),
     withdraw: sync.keeping.withdraw,
-    ownIds: () => [nodeId(), ...identity.keys().moves.map((move) => endsOf(move).old)],
+    ownIds,
     nameOf: peers.names.of,
     connected: () =>
       peers.table
@@ -117,5 +121,6 @@ export function createPublishing(parts: PublishingParts) {
   const routes = { server, noticeFor, hasStore: parts.config.capabilities.includes("store"), draining: state.draining };
   const { settings, collectionList, nameConflictOf } = services;
   const ownCollections = { settings, collectionList, nameConflictOf, recovery, holders, isTrusted, changes };
-  return { ownCollections, returning, routes, recovery, rollback, holders, components: [publisher, recovery] };
+  const components = [publisher, recovery];
+  return { ownCollections, returning, routes, recovery, rollback, lostHandovers, holders, components };
 }

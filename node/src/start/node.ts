@@ -95,6 +95,7 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
     recovery,
     buckets.restrictionRecovery,
     publishing.rollback,
+    publishing.lostHandovers,
     archive.collectionHistory,
     node.peerObjects,
     checkpointAdoption(config.dataDir, logger),

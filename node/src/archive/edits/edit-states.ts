@@ -14,6 +14,8 @@ import {
   permanenceWins,
   presenceWins,
   removalWins,
+  signedHandoverWins,
+  signedOverIn,
   silenceWins,
   stricterCollection,
   stricterCrawl,
@@ -151,6 +153,7 @@ export const EDIT_STATES: readonly EditState[] = [
     kind: "group-member",
     merge: stricterMember,
     liveRestore: "restrictions",
+    mustContinue: (value) => membersOf(value)["approved"] === false || membersOf(value)["confirmedIn"] !== undefined,
     contents: "approvals of their members, and confirmed removals",
   }),
   defineState({ kind: "group-list", merge: partsStay, liveRestore: "skipped", contents: "lists of groups" }),
@@ -322,8 +325,9 @@ export const EDIT_STATES: readonly EditState[] = [
   }),
   defineState({
     kind: "collection-handover",
-    merge: latestWins,
-    liveRestore: "skipped",
+    merge: signedHandoverWins,
+    liveRestore: "restrictions",
+    mustContinue: (value) => signedOverIn(value) > 0,
     contents: "the collections that it hands to other members of groups, or takes over from them",
   }),
   defineState({

@@ -91,6 +91,16 @@ test("the later end of a person's logins applies", () => {
   expect(restrictedEdits([first], [second])).toEqual([second]);
 });
 
+test("a handover stays signed, unless the collection came back later", () => {
+  const signed = (version: number) => ({ handover: { version } });
+  const of = (day: number, value: unknown) => editOn(day, "collection-handover", value);
+  const later = of(2, { offer: { signed: signed(2) } });
+  for (const own of [[], [of(1, { offer: {} })], [of(1, { received: [signed(1)] })]])
+    expect(restrictedEdits(own, [later])).toEqual([later]);
+  expect(restrictedEdits([of(3, { received: [signed(2), signed(3)] })], [later])).toEqual([]);
+  expect(restrictedEdits([], [of(2, { offer: {} })])).toEqual([]);
+});
+
 test("the first recovery key of a peer stays", () => {
   const [first, second] = [editOn(1, "recovery-key", "owner"), editOn(2, "recovery-key", "thief")];
   expect(mergeReturned(first, second)).toBeUndefined();

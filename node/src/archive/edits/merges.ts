@@ -161,6 +161,20 @@ export const stricterMember: Merge = {
   },
 };
 
+const handoverVersion = (signed: unknown): number => Number(membersOf(membersOf(signed)["handover"])["version"] ?? 0);
+
+/** The version with which a collection was signed over; 0 if it was not. */
+export const signedOverIn = (state: unknown): number => handoverVersion(membersOf(membersOf(state)["offer"])["signed"]);
+
+/** The new owner may have restricted the collection since. */
+export const signedHandoverWins: Merge = {
+  description: "that a collection was signed over, unless it came back later",
+  restrict: (preferred, other) => {
+    const received = [membersOf(preferred)["received"]].flat().map(handoverVersion);
+    return signedOverIn(other) > Math.max(signedOverIn(preferred), ...received) ? other : preferred;
+  },
+};
+
 /** A recipient who was replaced must get no more messages. */
 export const latestRecipients: Merge = {
   description: "removals, and the latest recipients",

@@ -331,3 +331,16 @@ test("what a namesake without a namespace has withdrawn stays in the archive's o
   const own = await selectBackup(reader, as("b", EAST), "bucket");
   expect(own && (await laterRestrictions(reader, own)).withdrawals).toBe("");
 });
+
+test.each([
+  ["group-member", { approved: false }],
+  ["group-member", { confirmedIn: 5 }],
+  ["collection-handover", { offer: { signed: { handover: { version: 5 } } } }],
+])("a volume that was rolled back does not replace the backup with a later %s %j", async (kind, value) => {
+  const before = files("1") + edit("group-member", "a", { approved: true });
+  const made = [before, before + edit(kind, "a", value), before].map((journal): Made => ["a", journal, L]);
+  const reader = await bucketWith(...made);
+  const chosen = await selectBackup(reader, { ...as("a"), at: time(3) }, "bucket");
+  const { withdrawals } = await laterRestrictions(reader, chosen ?? expect.unreachable());
+  expect(withdrawals).toContain(JSON.stringify(value));
+});

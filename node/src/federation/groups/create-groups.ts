@@ -20,7 +20,7 @@ export interface GroupsParts
   readonly sync: { readonly mirrors: Pick<KeepingParts, "compare"> };
   readonly mirrorFiles: KeepingParts["filesOf"];
   readonly copyMap: { readonly service: KeepingParts["copyMap"] & PlacerParts["copyMap"] };
-  readonly publishing: Pick<PlacerParts, "holders">;
+  readonly publishing: Pick<PlacerParts, "holders"> & Pick<HandoverParts, "lostHandovers">;
 }
 
 export type Groups = ReturnType<typeof createGroups>;
@@ -53,6 +53,7 @@ export function createGroups(parts: GroupsParts) {
     ...{ ...parts, memberships, statuses },
     mirrors: parts.mirrors.service,
     placed: parts.mirrors.placed,
+    lostHandovers: parts.publishing.lostHandovers,
     nameOf: parts.peers.names.of,
     statusChanged: exchange.statusChanged,
     report: parts.state.reporter("handover-failed"),

@@ -13,8 +13,10 @@ import { type Offer, signHandover } from "../../../protocol/collection-handover.
 import type { Acceptance } from "../../../protocol/group-status.ts";
 import type { NodeIdentity } from "../../identity/node-identity.ts";
 import { updateState } from "../../mirrors/follow/apply-record.ts";
-import { placedEdit } from "../../mirrors/follow/placed-mirrors.ts";
+import { formerOwnEdit } from "../../mirrors/follow/placed-mirrors.ts";
+import { versionEdit } from "../../mirrors/owner/known-versions.ts";
 import type { CollectionRecords } from "../../mirrors/records/interfaces.ts";
+import type { LostHandovers } from "../../mirrors/recovery/lost-handovers.ts";
 import { GroupError } from "../errors.ts";
 import type { HeldGroup, MemberStatuses } from "../interfaces.ts";
 
@@ -22,6 +24,7 @@ export interface GivingParts {
   readonly services: Pick<ArchiveServices, "settings" | "edits" | "collectionList" | "mirrorStates">;
   readonly records: Pick<CollectionRecords, "own">;
   readonly statuses: MemberStatuses;
+  readonly lostHandovers: Pick<LostHandovers, "repeat" | "close">;
   readonly identity: Pick<NodeIdentity, "keys">;
   readonly changes: Pick<AuditLogService, "record">;
   readonly nodeId: () => string;
@@ -99,6 +102,7 @@ export class Giving {
 
   /** Makes the offers of a member that leaves, and signs those that are accepted. */
   async advance(group: HeldGroup, author: string): Promise<void> {
+    await this.#noticeLost(group);
     for (const { collection, to } of this.list(group)) {
       if (!this.#mayOffer(group, collection, to)) continue;
       await this.offer(group, collection, to, author);
@@ -106,6 +110,21 @@ export class Giving {
       const accepted = this.#acceptanceOf(group, collection, to);
       const isThere = this.#parts.statuses.presenceOf(group.setting.name, to).health === "connected";
       if (offer !== undefined && accepted !== undefined && isThere) await this.#sign(group, offer, accepted, author);
+    }
+  }
+
+  /** After a restore, a member may own what this archive takes for its own. A former key may have been stolen. */
+  async #noticeLost({ setting, members }: HeldGroup): Promise<void> {
+    const { services, statuses, lostHandovers, nodeId: self } = this.#parts;
+    for (const { nodeId, isApproved } of members.filter(({ isBlocked }) => !isBlocked)) {
+      const reported = statuses.of(setting.name, nodeId)?.collections.flatMap(({ handovers = [] }) => handovers) ?? [];
+      const ofSelf = reported.filter(({ handover }) => handover.owner === self());
+      // One for each collection, however many a member makes up.
+      for (const [name, signed] of new Map(ofSelf.map((one) => [one.handover.collection, one]))) {
+        const entry = services.settings.get("collections", name)?.value;
+        if (entry === undefined || entry.mirror !== undefined) continue;
+        await (isApproved ? lostHandovers.repeat(signed) : lostHandovers.close(signed));
+      }
     }
   }
 
@@ -158,13 +177,13 @@ export class Giving {
     const { custodians = [], holders, enforcers, copies } = entry;
     const rules = rulesOf({ ...entry, networks: [] });
     const custody = { custodians, ...(holders && { holders }), ...(enforcers && { enforcers: [...enforcers] }) };
-    const place = { group: group.setting.name, sinceMs: Date.now(), quota: 0, approved: [] };
     await mirrorStates.save(
       name,
       { ...to, ...custody, ...(copies && { copies: copyCountsOf(copies) }), rules, version: 0, isHandingOver: true },
       handoverEdit(name, { offer: { ...offer, signed }, ...(received && { received }) }),
       placementEdit(name, undefined),
-      placedEdit(name, { ...to, ...place, role: "holder", wasOwn: true }),
+      versionEdit(name, version),
+      formerOwnEdit(name, to, group.setting.name),
     );
     // A restriction may have been saved while this was written.
     const written = settings.of("user", "collections")?.get(name);

@@ -44,6 +44,10 @@ const isCopy = lazyValidator(PlacedCopySchema);
 
 export const placedEdit = (name: string, copy: PlacedCopy | null): NewEdit => internalEdit(GROUP_COPY, name, copy);
 
+/** For a collection that this archive has signed over. */
+export const formerOwnEdit = (name: string, to: Pick<PlacedCopy, "owner" | "collection">, group: string): NewEdit =>
+  placedEdit(name, { ...to, group, sinceMs: Date.now(), quota: 0, approved: [], role: "holder", wasOwn: true });
+
 export class PlacedMirrors {
   readonly #services: Pick<ArchiveServices, "settings" | "edits" | "mirrorStates">;
   readonly #stored: CachedEdits;

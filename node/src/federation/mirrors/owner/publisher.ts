@@ -43,7 +43,8 @@ import {
 import { type WatchedPeers, watchedPeers } from "./watched-peers.ts";
 
 export interface PublisherParts extends TrackerParts {
-  readonly services: TrackerParts["services"] & Pick<ArchiveServices, "settings" | "collectionList" | "withdrawnPages">;
+  readonly services: TrackerParts["services"] &
+    Pick<ArchiveServices, "settings" | "collectionList" | "withdrawnPages" | "mirrorStates">;
   readonly confirmations: Pick<Confirmations, "of" | "editsToKeep">;
   readonly store: RecordStore;
   readonly keys: () => Pick<NodeKeys, "nodeId" | "serviceKey" | "delegation">;
@@ -206,8 +207,16 @@ export class Publisher implements Component {
 
   /** A closed collection stays active: custodians do not notice the closing, so nobody may ask when it opens again. */
   #pause(name: string): void {
-    if (!this.#parts.services.collectionList.overrides.isClosed(name)) this.#active.delete(name);
+    if (this.#awaitsNewOwner(name)) this.#active.set(name, undefined);
+    else if (!this.#parts.services.collectionList.overrides.isClosed(name)) this.#active.delete(name);
     else if (this.#active.has(name)) this.#active.set(name, undefined);
+  }
+
+  /** After a handover was repeated, the mirror has no rules to pass on until those of the new owner are applied. */
+  #awaitsNewOwner(name: string): boolean {
+    const { collectionList, mirrorStates } = this.#parts.services;
+    const isSignedOver = collectionList.handovers.of(name).offer?.signed !== undefined;
+    return isSignedOver && mirrorStates.all.get(name)?.takingOver !== undefined;
   }
 
   /** @returns `undefined` if it is no collection of this archive, or a later record of it may be lost */
@@ -221,7 +230,7 @@ export class Publisher implements Component {
     const isTrashed = collectionList.isTrashed(name);
     const before = last && !isTrashed ? beforeDeletion(last) : last;
     const entry = this.#entryOf(name, last);
-    if (entry === undefined || collectionList.overrides.isClosed(name)) return undefined;
+    if (entry === undefined || collectionList.overrides.isClosed(name) || this.#awaitsNewOwner(name)) return undefined;
     const mirrors = before?.mirrors ?? [];
     const addresses = mirrors.find(({ node_id }) => node_id === mirror?.node_id)?.addresses ?? [];
     const state = {

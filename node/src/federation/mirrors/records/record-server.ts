@@ -5,6 +5,7 @@ import type { PeerCaller } from "../../../archive/caller.ts";
 import type { CollectionTotals } from "../../../archive/collections/collection-totals.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import type { FeedBlock } from "../../../protocol/collection-feed.ts";
+import { isValidHandover, type SignedHandover } from "../../../protocol/collection-handover.ts";
 import {
   COLLECTION_RECORDS,
   type CollectionOffer,
@@ -91,6 +92,33 @@ export class RecordServer {
   /** @returns `undefined` if there is no such collection, or the caller must not know of it */
   readonly record = async (caller: PeerCaller, query: RecordQuery): Promise<RecordResponse | undefined> => {
     if (query.owner === this.#parts.nodeId()) await this.#prepare(caller, query);
+    const [response, handover] = [await this.#recordFor(caller, query), this.#handoverBy(caller, query)];
+    if (handover === undefined) return response;
+    return {
+      ...(response ?? { state: this.tags.tagsFor(caller).state, version: handover.handover.version }),
+      handover,
+    };
+  };
+
+  /** A former owner asks for its own record after a restore, which may have undone the handover. */
+  #handoverBy({ nodeId }: PeerCaller, { owner, collection }: CollectionRef): SignedHandover | undefined {
+    const { store, services, current } = this.#parts;
+    const isAsked = (ref: CollectionRef) => ref.collection === collection && current(ref.owner) === nodeId;
+    if (!isAsked({ owner, collection })) return undefined;
+    const { handovers } = services.collectionList;
+    const chains = [
+      ...handovers.names().map((name) => handovers.of(name).received ?? []),
+      ...store.allMirrored().map(({ record }) => record.handovers ?? []),
+    ];
+    const given = chains.flatMap((chain) => {
+      // A later one may have given the collection back.
+      const last = chain.findLast(({ handover }) => isAsked(handover) || isAsked(handover.to));
+      return last !== undefined && isAsked(last.handover) && isValidHandover(last, Date.now()) ? last : [];
+    });
+    return given.toSorted((one, other) => other.handover.version - one.handover.version)[0];
+  }
+
+  async #recordFor(caller: PeerCaller, query: RecordQuery): Promise<RecordResponse | undefined> {
     const served = this.#find(caller, query);
     if (served === undefined) return undefined;
     const { held, local, isAdmitted } = served;
@@ -103,7 +131,7 @@ export class RecordServer {
       return { ...cursor(), local, version, signed: await this.#parts.excerptOf(held) };
     const notice = held.record.id === query.id ? this.#noticeFor(caller, held) : undefined;
     return notice && { state: this.tags.tagsFor(caller).state, version: notice.notice.version, notice };
-  };
+  }
 
   /** From `block` backwards, and not as far as `until`. */
   readonly blocks = async (

@@ -1,5 +1,6 @@
 /** Restores one collection of this archive from the newest record that its mirrors have. */
 import type { ArchiveServices } from "../../../archive/archive.ts";
+import { handoverEdit } from "../../../archive/collections/collection-handovers.ts";
 import { placementEdit } from "../../../archive/collections/collection-overrides.ts";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import { editOf } from "../../../archive/settings/user-entries.ts";
@@ -26,6 +27,7 @@ import type { RecordCalls } from "../records/record-calls.ts";
 import { ownRef, type RecordStore } from "../records/record-store.ts";
 import { absentFiles, disputedFiles } from "./absent-files.ts";
 import { type ApplyParts, applyRecord } from "./apply-record.ts";
+import type { LostHandovers } from "./lost-handovers.ts";
 import { type Returning, type ReturningFiles, returningEdit } from "./returning-files.ts";
 
 export interface RestorerParts extends ApplyParts {
@@ -33,6 +35,7 @@ export interface RestorerParts extends ApplyParts {
   readonly store: RecordStore;
   readonly calls: RecordCalls;
   readonly returning: ReturningFiles;
+  readonly lostHandovers: Pick<LostHandovers, "repeat">;
   readonly publisher: Pick<Publisher, "publish" | "suspend">;
   readonly peerEditor: Pick<PeerEditor, "add" | "remove" | "entryOf">;
   readonly isTrusted: (nodeId: string) => boolean;
@@ -149,11 +152,12 @@ export class CollectionRestorer {
     if (notice?.owner === owner && notice.version <= beforeMs) await this.#awaitRecord(collection, notice.version);
   }
 
-  /** Closes the collection if the holder has a record or a notice that is unknown here. @returns the record's version */
+  /** Closes the collection if the holder has a record, a notice or a handover that is unknown here. @returns the record's version */
   async checkHolder({ collection, peer }: RestoreRequest, signal: AbortSignal): Promise<number | undefined> {
-    const { calls, ownIds } = this.#parts;
+    const { calls, ownIds, lostHandovers } = this.#parts;
     const [owner = ""] = ownIds();
-    const { signed, notice } = (await calls.record(peer, { owner, collection }, signal)) ?? {};
+    const { signed, notice, handover } = (await calls.record(peer, { owner, collection }, signal)) ?? {};
+    if (handover?.handover.collection === collection) await lostHandovers.repeat(handover);
     for (const found of [signed?.record, notice?.notice]) {
       if (found !== undefined && ownIds().includes(found.owner)) await this.#awaitRecord(collection, found.version);
     }
@@ -251,6 +255,13 @@ export class CollectionRestorer {
       await services.edits.write(returning);
       return version;
     }
+    if (record.offer?.signed !== undefined) {
+      // The rules and files come from the new owner. The record is only kept up for the holders that still follow it.
+      await this.#parts.lostHandovers.repeat(record.offer.signed, record.offer.since);
+      await calls.fetchBlocks(peer, ref, record, signal);
+      await store.save(ref, { signed }, signal, restoredEdit(collection, version));
+      return version;
+    }
     const rules = this.#rulesOf(record);
     await calls.fetchBlocks(peer, ref, record, signal);
     if (deletedIn !== undefined && services.settings.get("collections", collection) === undefined) {
@@ -268,7 +279,8 @@ export class CollectionRestorer {
       await services.collectionList.overrides.awaitRecord(collection, version + 1);
     await this.restoreImage(collection, image);
     const placement = placementEdit(collection, record.placement);
-    await store.save(ref, { signed }, signal, restoredEdit(collection, version), returning, placement);
+    const received = record.handovers === undefined ? [] : [handoverEdit(collection, { received: record.handovers })];
+    await store.save(ref, { signed }, signal, restoredEdit(collection, version), returning, placement, ...received);
     const subject = `${collection} from its mirrors, as of ${new Date(version).toISOString()}`;
     await changes.record(request.author ?? "", { action: "restore", collection, subject });
     return version;
