@@ -7,10 +7,11 @@ import { sampleFile } from "../../testkit/uploads.ts";
 const cleanUp = new AsyncDisposableStack();
 let archives: Readonly<Record<"first" | "second" | "holder", MirrorArchive>>;
 
-beforeAll(async () => {
+async function startGroup(): Promise<void> {
   archives = await MirrorArchive.startApart(cleanUp, ["first", "second", "holder"]);
   await formGroup([archives.holder, archives.first, archives.second]);
-}, 120_000);
+}
+beforeAll(startGroup, 120_000);
 afterAll(() => cleanUp.disposeAsync());
 
 const mirrorOf = (collection: string): string => `${collection}-${archives.first.id.slice(0, 8)}`;
@@ -121,47 +122,6 @@ test("a mirror of an administrator follows too, and a former owner that deletes 
   expect(await holder.shows("maps", file.urls[0])).toBe(true);
 }, 240_000);
 
-test("a former owner that is restored from before its handovers shows nothing that the new owner hides", async () => {
-  const { first, second, holder } = archives;
-  // The holder follows the first to its new owner, and not the second. The third is not in the group yet.
-  const names = ["followed", "relayed", "unplaced"];
-  const files = [await place("followed", "Public", "3"), await place("relayed", "Public", "3")];
-  for (const name of names.slice(0, 2)) await untilCopies(first, name, 3);
-  files.push(sampleFile({ name: "unplaced", pages: 3 }));
-  await first.place.ask("collection-add", { name: "unplaced", access: "Public" });
-  await first.upload("unplaced", ...files.slice(2));
-  const urlOf = (name: string, page: number) => files[names.indexOf(name)]?.urls[page] ?? "";
-  const withdraw = (collection: string, page: number) =>
-    second.place.ask("withdraw-page", { collection, address: urlOf(collection, page), reason: "a request" });
-  const restore = await first.snapshot();
-  await first.place.ask("collection-set", { name: "unplaced", fields: { group: GROUP, minCopies: "2" } });
-  for (const name of names) {
-    await offer(first, name, second);
-    await accept(second, mirrorOf(name));
-    await first.untilMirror(name, { peer: second.id, state: "Following" });
-    await withdraw(name, 0);
-  }
-  await holder.consent(mirrorOf("followed"), await holder.untilPending(mirrorOf("followed"), { kind: "handover" }));
-
-  await second.stop();
-  await restore();
-  expect(await first.shows("followed", urlOf("followed", 0))).toBe(false);
-  for (const name of names.slice(0, 2)) {
-    await first.untilMirror(name, { peer: second.id });
-    expect(await first.shows(name, urlOf(name, 0))).toBe(false);
-  }
-  await second.start();
-  for (const name of names) {
-    await first.untilMirror(name, { peer: second.id, state: "Following", files: 1 });
-    await first.untilShown(name, urlOf(name, 1));
-    expect(await first.shows(name, urlOf(name, 0))).toBe(false);
-  }
-  await withdraw("relayed", 1);
-  await holder.untilShown(mirrorOf("relayed"), urlOf("relayed", 1), false);
-  await holder.untilShown(mirrorOf("relayed"), urlOf("relayed", 2));
-  for (const name of names) await second.place.ask("collection-set", { name, fields: { group: "" } });
-}, 300_000);
-
 test("an owner that leaves hands a private collection over while its holder is away", async () => {
   const { first, second, holder } = archives;
   const local = mirrorOf("papers");
@@ -191,3 +151,45 @@ test("an owner that leaves hands a private collection over while its holder is a
   await first.start();
   await untilGroup(first, { state: "Left" });
 }, 240_000);
+
+test("a former owner that is restored from before its handovers shows nothing that the new owner hides", async () => {
+  await Promise.all(Object.values(archives).map((archive) => archive.stop()));
+  await startGroup();
+  const { first, second, holder } = archives;
+  // The holder follows the first to its new owner, and not the second. The third is not in the group yet.
+  const names = ["followed", "relayed", "unplaced"];
+  const files = [await place("followed", "Public", "3"), await place("relayed", "Public", "3")];
+  for (const name of names.slice(0, 2)) await untilCopies(first, name, 3);
+  files.push(sampleFile({ name: "unplaced", pages: 3 }));
+  await first.place.ask("collection-add", { name: "unplaced", access: "Public" });
+  await first.upload("unplaced", ...files.slice(2));
+  const urlOf = (name: string, page: number) => files[names.indexOf(name)]?.urls[page] ?? "";
+  const withdraw = (collection: string, page: number) =>
+    second.place.ask("withdraw-page", { collection, address: urlOf(collection, page), reason: "a request" });
+  const restore = await first.snapshot();
+  await first.place.ask("collection-set", { name: "unplaced", fields: { group: GROUP, minCopies: "3" } });
+  for (const name of names) {
+    await offer(first, name, second);
+    await accept(second, mirrorOf(name));
+    await first.untilMirror(name, { peer: second.id, state: "Following" });
+    await withdraw(name, 0);
+  }
+  await holder.consent(mirrorOf("followed"), await holder.untilPending(mirrorOf("followed"), { kind: "handover" }));
+
+  await second.stop();
+  await restore();
+  expect(await first.shows("followed", urlOf("followed", 0))).toBe(false);
+  for (const name of names.slice(0, 2)) {
+    await first.untilMirror(name, { peer: second.id });
+    expect(await first.shows(name, urlOf(name, 0))).toBe(false);
+  }
+  await second.start();
+  for (const name of names) {
+    await first.untilMirror(name, { peer: second.id, state: "Following", files: 1 });
+    await first.untilShown(name, urlOf(name, 1));
+    expect(await first.shows(name, urlOf(name, 0))).toBe(false);
+  }
+  await withdraw("relayed", 1);
+  await holder.untilShown(mirrorOf("relayed"), urlOf("relayed", 1), false);
+  await holder.untilShown(mirrorOf("relayed"), urlOf("relayed", 2));
+}, 300_000);
