@@ -66,6 +66,8 @@ const terms = new WeakMap<CollectionRecord, { admitted: readonly string[] | unde
 export class RecordServer {
   readonly tags = new DocumentTags((caller) => this.#versionsFor(caller));
   readonly #parts: RecordServerParts;
+  /** The trusted peers that got a notice instead of an own record, by the record's id. After a restart they ask again. */
+  readonly #notified = new Map<string, Set<string>>();
 
   constructor(parts: RecordServerParts) {
     this.#parts = parts;
@@ -130,7 +132,16 @@ export class RecordServer {
     if (this.#getsExcerpt(caller, held))
       return { ...cursor(), local, version, signed: await this.#parts.excerptOf(held) };
     const notice = held.record.id === query.id ? this.#noticeFor(caller, held) : undefined;
+    if (notice !== undefined && caller.isTrusted && isOwn(held)) this.#noteNotified(caller, held.record);
     return notice && { state: this.tags.tagsFor(caller).state, version: notice.notice.version, notice };
+  }
+
+  /** Its long poll then tells it of the next notice, which may say that the collection is no longer deleted. */
+  #noteNotified({ nodeId }: PeerCaller, { id }: CollectionRecord): void {
+    const notified = this.#notified.get(id) ?? new Set();
+    if (notified.has(nodeId)) return;
+    this.#notified.set(id, notified.add(nodeId));
+    this.tags.changed();
   }
 
   /** From `block` backwards, and not as far as `until`. */
@@ -190,7 +201,9 @@ export class RecordServer {
     const { store, access, services, isInvited } = this.#parts;
     const versions = [...store.allOwn(), ...store.allMirrored()].flatMap((held) => {
       const isAdmitted = this.#served(caller, held)?.isAdmitted === true;
-      const isTold = isAdmitted || this.#getsExcerpt(caller, held) || this.#isAmong(caller, held.record.closed);
+      const isNotified = caller.isTrusted && this.#notified.get(held.record.id)?.has(caller.nodeId) === true;
+      const isTold =
+        isAdmitted || isNotified || this.#getsExcerpt(caller, held) || this.#isAmong(caller, held.record.closed);
       return isTold ? versionOf(held, caller, isAdmitted) : [];
     });
     const mayHave = (name: string) =>

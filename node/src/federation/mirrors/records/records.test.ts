@@ -253,6 +253,25 @@ test("a holder that loses the right learns only that, also from another holder",
   expect(former.store.get(owner.ref)?.isRevoked).toBe(false);
 });
 
+test("the long poll of a former holder tells it of the next notice, and that of a stranger does not", async () => {
+  const [owner, former, stranger] = [new Archive(), new Archive(), new Archive()];
+  const states = () => {
+    owner.server.tags.changed();
+    return [former, stranger].map(
+      ({ id }) => owner.server.tags.tagsFor({ kind: "peer", nodeId: id, isTrusted: true }).state,
+    );
+  };
+  await owner.own({});
+  await former.pull(owner, owner);
+  await owner.own({ access: "Private" });
+  expect(await former.pull(owner, owner)).toBe("revoked");
+  expect(await stranger.pull(owner, owner)).toBe("not-offered");
+  const [ofFormer, ofStranger] = states();
+  await owner.own({ access: "Private", exclude: ["secret.example.org"] });
+  await owner.publisher.publish("news", {});
+  expect(states()).toEqual([expect.not.stringMatching(`^${ofFormer}$`), ofStranger]);
+});
+
 test.each([
   ["rules", (text: string) => text.replace('"embargo_seconds":0', '"embargo_seconds":1'), "signature"],
   ["files", (text: string) => text.replace(fileOf(1), fileOf(2)), "hash"],
