@@ -62,7 +62,7 @@ test("an offered collection is reported, and accepted with a command", async () 
   await founder.upload("news", file);
   await founder.place.ask("collection-set", { name: "news", fields: { group: name, minCopies: "2" } });
   await founder.place.ask("group-hand-over", { name, collection: "news", member: pod.place.node.nodeId });
-  await expect.poll(report, POLL).toMatchObject({ digest: expect.any(String), offeredBy: [founder.id] });
+  await expect.poll(report, POLL).toMatchObject({ digest: expect.any(String) as unknown, offeredBy: [founder.id] });
   expect(await run("accept", name, `news-${founder.id.slice(0, 8)}`)).toMatchObject({ exitCode: 0 });
   await founder.untilMirror("news", { peer: pod.place.node.nodeId, state: "Following", files: 1 });
   expect(await archive.hashes("news")).toEqual([file.sha256]);

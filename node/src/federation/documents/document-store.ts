@@ -110,7 +110,7 @@ export function joinDocument<Held>(
   before?: Held,
 ): Held | undefined {
   if (!chunksIn(index).every((name) => typeof chunkOf(name) === "string")) return undefined;
-  return read({ key, index, join: (names) => JSON.parse(names.map(chunkOf).join("") || "null") }, before);
+  return read({ key, index, join: (names): unknown => JSON.parse(names.map(chunkOf).join("") || "null") }, before);
 }
 
 /** The documents of one kind in memory, by key. */
