@@ -82,6 +82,8 @@ export async function unsettledGroup(consortium: Consortium): Promise<readonly s
     const owner = OWNERS[collection];
     const { view, placed } = await ownersView(group, collection);
     if (placed === undefined) return [`the group does not have ${collection}: ${JSON.stringify(view)}`];
+    const departed = all.filter((at) => states[at]?.state === "Left");
+    for (const at of departed) await group.confirmRemoval(owner, at);
     const approvesNewcomer = view.members.some(
       (one) => one.nodeId === group.member(group.newcomer).nodeId && one.isApproved,
     );

@@ -135,6 +135,15 @@ export class ConsortiumGroup {
     if (state !== "Member" && at === this.newcomer) this.model.storedAt(at).clear();
   }
 
+  /** An owner that has not heard the farewell of a member counts on its copies until its administrator does this. */
+  async confirmRemoval(at: number, departed: number): Promise<void> {
+    const { nodeIds } = this.member(departed);
+    const { members } = await this.view(at);
+    const member = members.find(({ nodeId, departure }) => nodeIds.has(nodeId) && departure === "removed")?.nodeId;
+    if (member === undefined) return;
+    await sendNodeCommand(this.member(at).dataDir, "group-remove-member", { name: GROUP, member });
+  }
+
   async view(at: number) {
     return sendNodeCommand((await this.member(at).start()).dataDir, "group-show", { name: GROUP });
   }
