@@ -2,8 +2,9 @@
 import { expect, test } from "vitest";
 import { testAuthority } from "../../../../test/testkit/certificate-authority.ts";
 import type { TrustDocument } from "../../contract/documents.ts";
+import { firstTrustDocument } from "../identity/first-documents.ts";
 import { certificateDigest } from "./certificate-path.ts";
-import { type Admission, admission, type Presented } from "./trust.ts";
+import { type Admission, admission, type Presented, Trust } from "./trust.ts";
 
 const NAMED = "a".repeat(64);
 const UNKNOWN_PEER = "b".repeat(64);
@@ -71,3 +72,21 @@ test("a peer that supports only older versions is refused", () => {
   const speaking = (...versions: readonly string[]) => asked({})(NARROWED, { ...byPartner, versions });
   expect([speaking("1.0", "1.1"), speaking("1.0", "1.10"), speaking("2.0")]).toEqual(["version", "trusted", "trusted"]);
 });
+
+test.for(["CA", "KeyAndCA"] as const)(
+  "with %s, a member is a partner before it presents its certificate",
+  (require) => {
+    const isPartner = (change: Partial<TrustDocument>) => {
+      const document = { ...firstTrustDocument("n", new Date(0)), require, authorities: [company], ...change };
+      const trust = new Trust(
+        () => document,
+        () => "",
+        () => 0,
+      );
+      return trust.isPartner(UNKNOWN_PEER);
+    };
+    const members = [{ nodeID: UNKNOWN_PEER, groups: ["heritage"], addresses: [] }];
+    expect(isPartner({ members })).toBe(true);
+    expect([isPartner({}), isPartner({ members, revoked: [UNKNOWN_PEER] })]).toEqual([false, false]);
+  },
+);

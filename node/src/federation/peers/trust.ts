@@ -235,6 +235,13 @@ export class Trust {
     return admission.kind === "trusted" || (admission.kind === "refused" && admission.reason === "certificate");
   }
 
+  /** Whether it is a peer or a member of a group. A member may still have to present its certificate, as after a restart. */
+  isPartner(nodeId: string): boolean {
+    if (this.isNamed(nodeId)) return true;
+    const admission = this.admits(nodeId);
+    return this.memberOf(nodeId) !== undefined && (admission.kind !== "refused" || needsCertificate(admission));
+  }
+
   /** Whether a globally trusted CA validates the node's certificate. */
   isVouched(nodeId: string): boolean {
     const document = this.#document();

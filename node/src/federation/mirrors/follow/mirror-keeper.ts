@@ -29,7 +29,7 @@ export interface KeeperParts extends ApplyParts {
   readonly services: ApplyParts["services"] & Pick<ArchiveServices, "collections" | "withdrawals">;
   /** The entries that may have an effect. */
   readonly entries: () => readonly MirrorSetting[];
-  readonly trust: Pick<Trust, "memberOf" | "isNamed" | "isAdmitted">;
+  readonly trust: Pick<Trust, "memberOf" | "isPartner">;
 }
 
 interface Applied {
@@ -75,10 +75,8 @@ export class MirrorKeeper {
   #tiesOf(name: string, state: MirrorState) {
     const { trust, placed, presentId } = this.#parts;
     const owner = presentId(state.owner);
-    const isMember = trust.memberOf(owner) !== undefined;
-    const isOfMember = state.isOfMember === true || isMember || placed.all.has(name);
-    const isFollowed = trust.isNamed(owner) || (isMember && trust.isAdmitted(owner));
-    return { isOfMember: isOfMember || undefined, isParted: (isOfMember && !isFollowed) || undefined };
+    const isOfMember = state.isOfMember === true || trust.memberOf(owner) !== undefined || placed.all.has(name);
+    return { isOfMember: isOfMember || undefined, isParted: (isOfMember && !trust.isPartner(owner)) || undefined };
   }
 
   /** The changes that wait for a decision. */
