@@ -13,7 +13,7 @@ import { type Decision, type Holding, hasFiles } from "./plan.ts";
 export interface UpkeepParts {
   readonly services: Pick<ArchiveServices, "mirrorStates">;
   readonly placed: PlacedMirrors;
-  readonly mirrors: Pick<Mirrors, "remove" | "consent" | "pendingOf">;
+  readonly mirrors: Pick<Mirrors, "remove" | "consent" | "pendingOf" | "hasDoubtfulWithdrawals">;
 }
 
 const DELAY_MS = GROUP_LIMITS.deletionDays * 86_400_000;
@@ -109,7 +109,9 @@ async function consentWhenDue(
   const delayed = Object.fromEntries(accepted.map(({ id }) => [id, before[id] ?? Date.now()]));
   if (!isDeepStrictEqual(delayed, before))
     await placed.save([[local, { ...copy, ...(accepted.length > 0 && { delayed }) }]]);
-  for (const [id, sinceMs] of Object.entries(delayed)) {
-    if (mayDelete && Date.now() - sinceMs >= DELAY_MS) await mirrors.consent(local, id, authorOf(setting));
+  for (const { id, kind } of accepted) {
+    if (!mayDelete || Date.now() - (before[id] ?? Date.now()) < DELAY_MS) continue;
+    if (kind === "deletions" && (await mirrors.hasDoubtfulWithdrawals(local))) continue;
+    await mirrors.consent(local, id, authorOf(setting));
   }
 }

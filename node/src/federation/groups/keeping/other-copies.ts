@@ -2,16 +2,18 @@
  * Decides whether a collection has its copies without that of this archive. The evidence is this archive's own copy map,
  * because whoever has stolen the owner's key can claim anything.
  */
+import { isDeepStrictEqual } from "node:util";
 import type { KeptState } from "../../../contract/group-view.ts";
 import type { PresentId } from "../../../contract/present-id.ts";
 import type { MemberStatus } from "../../../protocol/group-status.ts";
 import type { CopyMapService } from "../../copy-map/copy-map-service.ts";
-import type { FetchStatus, HeldGroup } from "../interfaces.ts";
+import type { FetchStatus, HeldGroup, Memberships } from "../interfaces.ts";
 import type { Holding } from "./plan.ts";
 
 export interface EvidenceParts {
   readonly copyMap: Pick<CopyMapService, "summaries" | "verifiedAmong">;
   readonly fetchStatus: FetchStatus;
+  readonly memberships: Pick<Memberships, "get">;
   readonly presentId: PresentId;
 }
 
@@ -48,7 +50,14 @@ export class OtherCopies {
     const members = stayingMembers(holding, purpose);
     const keeps = await Promise.all(members.map((nodeId) => this.#stillKeeps(nodeId, holding)));
     const confirmed = members.filter((_nodeId, at) => keeps[at]);
-    return this.#areVerifiedAt(confirmed, holding, purpose);
+    return (await this.#areVerifiedAt(confirmed, holding, purpose)) && this.#isCurrent();
+  }
+
+  /** While the members were asked, an administrator may have cancelled the departure, or ended a consent or an approval. */
+  #isCurrent(): boolean {
+    const { setting, members } = this.#group;
+    const now = this.#parts.memberships.get(setting.name);
+    return isDeepStrictEqual([now?.setting, now?.members], [setting, members]);
   }
 
   async #areVerifiedAt(nodeIds: readonly string[], holding: Holding, purpose: Purpose): Promise<boolean> {

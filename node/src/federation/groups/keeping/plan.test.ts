@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import type { MemberStatus } from "../../../protocol/group-status.ts";
 import type { HeldGroup } from "../interfaces.ts";
+import { keepUp, type UpkeepParts } from "./copy-upkeep.ts";
 import { type EvidenceParts, OtherCopies } from "./other-copies.ts";
 import { type Holding, planKeeping } from "./plan.ts";
 
@@ -44,12 +45,22 @@ const KEEPING: MemberStatus = {
 };
 const APPROVED: Holding = { ...HOLDING, memberOf: (nodeId) => ({ ...HOLDING.memberOf(nodeId), isApproved: true }) };
 
-/** The owner and the other holder have verified all files. @param now - what they respond when they are asked */
-function otherCopies(now: Readonly<Record<string, MemberStatus | undefined>> = {}): OtherCopies {
+/**
+ * The owner and the other holder have verified all files.
+ *
+ * @param now - what they respond when they are asked
+ * @param changed - the group from then on
+ */
+function otherCopies(now: Readonly<Record<string, MemberStatus | undefined>> = {}, changed = GROUP): OtherCopies {
   const summary = { collection: "news", state: "Enough", isMirror: true, fewestCopies: 3, bytes: 100 } as const;
+  let group = GROUP;
   const parts: EvidenceParts = {
     copyMap: { summaries: () => [summary], verifiedAmong: async (_name, nodeIds) => nodeIds.length },
-    fetchStatus: async (member) => (member in now ? now[member] : KEEPING),
+    fetchStatus: async (member) => {
+      group = changed;
+      return member in now ? now[member] : KEEPING;
+    },
+    memberships: { get: () => group },
     presentId: (nodeId) => nodeId,
   };
   return new OtherCopies(parts, GROUP, new AbortController().signal);
@@ -74,4 +85,30 @@ test.for<[string, Record<string, MemberStatus | undefined>]>([
   expect(await otherCopies().areConfirmed(APPROVED, "delete")).toBe(true);
   expect(await otherCopies(now).areVerified(APPROVED, "delete")).toBe(true);
   expect(await otherCopies(now).areConfirmed(APPROVED, "leave")).toBe(false);
+});
+
+test.for<[string, Partial<HeldGroup>]>([
+  ["the group's entry", { setting: { ...GROUP.setting, consent: {} } }],
+  ["an approval", { members: GROUP.members.map((member) => ({ ...member, isApproved: false })) }],
+])("no copy is deleted if %s changes while the members are asked", async ([, changes]) => {
+  expect(await otherCopies({}, { ...GROUP, ...changes }).areConfirmed(APPROVED, "delete")).toBe(false);
+});
+
+test.for([
+  [false, ["change"]],
+  [true, []],
+] as const)("a consent in advance is used unless a withdrawal may be outdated: %s", async ([isDoubtful, expected]) => {
+  const group = { ...GROUP, setting: { ...GROUP.setting, consent: { deletions: true } } };
+  const copy = { role: "holder", sinceMs: 0, delayed: { change: 0 } };
+  const given: string[] = [];
+  const parts = {
+    placed: { all: new Map([["news", copy]]) },
+    mirrors: {
+      pendingOf: () => [{ kind: "deletions", id: "change" }],
+      hasDoubtfulWithdrawals: async () => isDoubtful,
+      consent: async (_name: string, id: string) => void given.push(id),
+    },
+  } as unknown as UpkeepParts;
+  await keepUp(parts, group, { holding: HOLDING, copy: undefined, state: "complete" }, otherCopies());
+  expect(given).toEqual(expected);
 });

@@ -60,6 +60,7 @@ export function createMirrors(given: MirrorsParts): {
     discard,
     pendingOf: (name) => keeper.appliedTo(name) && keeper.pendingOf(name),
     declinedOf: (name) => keeper.declinedOf(name),
+    hasDoubtfulWithdrawals: (name) => shared.withdrawals.hasDoubtful(name, follower.lifetime),
     checkChange: editor.checkChange,
     checkRemoval,
     consent,

@@ -139,11 +139,21 @@ export class OwnerWithdrawals {
    * @param isReviewed - false for a consent in advance, which spares the files whose withdrawal may be outdated
    */
   async delete(name: string, isDeleted: boolean, isReviewed: boolean, signal: AbortSignal): Promise<void> {
-    const { services, withdraw } = this.#parts;
     for await (const { collection, hash: file } of this.#filesToDelete(name, isDeleted, signal)) {
-      const isSpared = !isReviewed && !isDeleted && (await services.edits.get(RETURNED, `${name}/${file}`, signal));
-      if (!isSpared) await withdraw(collection, file, WITHOUT_WAITING);
+      const isSpared = !isReviewed && !isDeleted && (await this.#hasReturned(name, file, signal));
+      if (!isSpared) await this.#parts.withdraw(collection, file, WITHOUT_WAITING);
     }
+  }
+
+  /** Whether a file waits for deletion that a consent in advance spares. */
+  async hasDoubtful(name: string, signal: AbortSignal): Promise<boolean> {
+    for await (const { hash } of this.#filesToDelete(name, false, signal))
+      if (await this.#hasReturned(name, hash, signal)) return true;
+    return false;
+  }
+
+  async #hasReturned(name: string, file: string, signal: AbortSignal): Promise<boolean> {
+    return (await this.#parts.services.edits.get(RETURNED, `${name}/${file}`, signal)) !== undefined;
   }
 
   /** Ends the withdrawals that the owner has ended. */
