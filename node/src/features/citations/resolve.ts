@@ -9,6 +9,7 @@ import type { ViewReader } from "../../archive/reader.ts";
 import type { PageService } from "../../archive/services/page-service.ts";
 import type { View } from "../../archive/services/view.ts";
 import { ALL_ARCHIVES } from "../../contract/replay-path.ts";
+import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { Citation } from "./link.ts";
 import { type ReadCopy, readCopy } from "./read-copy.ts";
@@ -50,6 +51,8 @@ type Reading = Copy | "unreadable" | undefined;
 const LISTED = 100;
 /** For all unapproved members together, so that none of them can keep the reader from getting a result. */
 const MEMBERS_MS = 10_000;
+/** How long a member is read before the next one is read too. */
+const HEAD_START_MS = 500;
 
 /** For a new citation: the capture that replay shows in this view at exactly this time. */
 export async function findShown(lookup: Lookup, view: ViewReader, wanted: Wanted): Promise<Resolution> {
@@ -63,9 +66,11 @@ export async function findShown(lookup: Lookup, view: ViewReader, wanted: Wanted
 export async function resolveCitation(lookup: Lookup, all: ViewReader, cited: Citation): Promise<Resolution> {
   const known = await resolveAmongTrusted(lookup, all, cited);
   if (known.kind !== "absent" && known.kind !== "unreadable") return known;
-  const { copy, peerCount, unaskedCount } = await readAtMembers(lookup, all, cited);
+  const { copy, isUnreadable, peerCount, unaskedCount } = await readAtMembers(lookup, all, cited);
   return {
-    ...(copy === undefined ? known : { kind: "unconfirmed", others: [copy] }),
+    ...(copy === undefined
+      ? { ...known, kind: isUnreadable ? "unreadable" : known.kind }
+      : { kind: "unconfirmed", others: [copy] }),
     peerCount: (known.peerCount ?? 0) + peerCount,
     unaskedCount: (known.unaskedCount ?? 0) + unaskedCount,
   };
@@ -78,7 +83,7 @@ async function resolveAmongTrusted(lookup: Lookup, all: ViewReader, cited: Citat
     if (isCited(copy, cited)) return { kind: "found", copy };
     readings.push(copy);
   }
-  const { readings: atPeers, ...counts } = await readAtPeers(lookup, all, "trusted", cited);
+  const { readings: atPeers, ...counts } = await readAtTrusted(lookup, all, cited);
   readings.push(...atPeers);
   const copies = readings.filter((one) => typeof one === "object").filter((one) => one.timestamp === cited.timestamp);
   // The view of all archives chooses among the captures of one second by itself.
@@ -115,43 +120,69 @@ async function localViews({ signal }: Lookup, all: ViewReader, wanted: Wanted): 
 
 /** Only the cited content counts. Whatever else a member sends, it cannot make a citation look wrong. */
 async function readAtMembers(lookup: Lookup, all: ViewReader, cited: Citation) {
-  const hurried = { ...lookup, signal: AbortSignal.any([lookup.signal, AbortSignal.timeout(MEMBERS_MS)]) };
-  const unlessLate = (error: unknown): undefined => {
-    if (lookup.signal.aborted || !hurried.signal.aborted) throw error;
-  };
-  const found = await readAtPeers(hurried, all, "unapproved-members", cited).catch(unlessLate);
-  const { readings = [], peerCount = 0, unaskedCount = 0 } = found ?? {};
+  const timeout = AbortSignal.timeout(MEMBERS_MS);
+  const hurried = { ...lookup, signal: AbortSignal.any([lookup.signal, timeout]) };
+  const { holders, others, viewOf, counts } = await listAtPeers(lookup, all, "unapproved-members", cited);
+  const readings = await readOverlapping(hurried, [...holders, ...others].map(viewOf), cited);
   const copy = readings.find((one) => isCited(one, cited));
   // Replay prefers a capture of this archive or a trusted peer, even of another time.
-  const shown = copy && (await read(hurried, all, cited).catch(unlessLate));
-  return { copy: copy && (isCited(shown, cited) ? copy : { ...copy, shownIn: undefined }), peerCount, unaskedCount };
+  const shown = copy && (await untilAborted(read(hurried, all, cited), timeout));
+  lookup.signal.throwIfAborted();
+  return {
+    copy: copy && (isCited(shown, cited) ? copy : { ...copy, shownIn: undefined }),
+    isUnreadable: readings.includes("unreadable") || holders.some((_nodeId, at) => readings[at] === undefined),
+    ...counts,
+  };
 }
 
-async function readAtPeers(
-  lookup: Lookup,
+/** In the order of the views, until one has the cited content or the signal aborts. A slow one holds up no other. */
+async function readOverlapping(lookup: Lookup, views: readonly ViewReader[], cited: Citation) {
+  const found = new AbortController();
+  const signal = AbortSignal.any([lookup.signal, found.signal]);
+  const readOne = async (view: ViewReader): Promise<Reading> => {
+    // It throws only when the signal has aborted.
+    const reading = await read({ ...lookup, signal }, view, cited).catch(() => "unreadable" as const);
+    if (isCited(reading, cited)) found.abort();
+    return reading;
+  };
+  const readings: Promise<Reading>[] = [];
+  for (const view of views) {
+    const reading = signal.aborted ? Promise.resolve("unreadable" as const) : readOne(view);
+    readings.push(reading);
+    await untilAborted(reading, AbortSignal.timeout(HEAD_START_MS));
+  }
+  return Promise.all(readings);
+}
+
+async function readAtTrusted(lookup: Lookup, all: ViewReader, cited: Citation) {
+  const { holders, others, viewOf, counts } = await listAtPeers(lookup, all, "trusted", cited);
+  const readings: Reading[] = [];
+  for (const nodeId of holders) readings.push((await read(lookup, viewOf(nodeId), cited)) ?? "unreadable");
+  for (const nodeId of others) {
+    if (readings.some((one) => isCited(one, cited))) break;
+    readings.push(await read(lookup, viewOf(nodeId), cited));
+  }
+  return { readings, ...counts };
+}
+
+/** The peers that may have a capture of that second. */
+async function listAtPeers(
+  { signal }: Lookup,
   all: ViewReader,
   kind: NonNullable<View["peers"]>["kind"],
   cited: Citation,
-): Promise<{ readonly readings: readonly Reading[]; readonly peerCount: number; readonly unaskedCount: number }> {
+) {
   const peers = all.narrowed({ collections: [], otherArchives: undefined, peers: { kind } });
-  const page = { from: cited.timestamp, limit: LISTED };
-  const { captures, archives } = await peers.listAll(cited.url, page, lookup.signal);
+  const { captures, archives } = await peers.listAll(cited.url, { from: cited.timestamp, limit: LISTED }, signal);
   const answered = archives.flatMap(({ nodeId, hasAnswered }) => (hasAnswered ? (nodeId ?? []) : []));
   const holders = new Set(captures.flatMap((one) => (one.timestamp === cited.timestamp ? (one.heldBy ?? []) : [])));
-  const readAt = (nodeId: string) => read(lookup, peers.narrowed({ peers: { kind, nodeId } }), cited);
-  const readings: Reading[] = [];
-  const isFound = () => readings.some((one) => isCited(one, cited));
-  for (const nodeId of holders) {
-    // Other content of that second matters only at trusted peers.
-    if (kind !== "trusted" && isFound()) break;
-    readings.push((await readAt(nodeId)) ?? "unreadable");
-  }
-  // The list names only one of the peers that claim the same digest, and its copy may be damaged.
-  for (const nodeId of holders.size === 0 ? [] : answered.filter((id) => !holders.has(id))) {
-    if (isFound()) break;
-    readings.push(await readAt(nodeId));
-  }
-  return { readings, peerCount: answered.length, unaskedCount: archives.filter(({ isUnasked }) => isUnasked).length };
+  return {
+    holders: [...holders],
+    // The list names only one of the peers that claim the same digest, and its copy may be damaged.
+    others: holders.size === 0 ? [] : answered.filter((nodeId) => !holders.has(nodeId)),
+    viewOf: (nodeId: string) => peers.narrowed({ peers: { kind, nodeId } }),
+    counts: { peerCount: answered.length, unaskedCount: archives.filter(({ isUnasked }) => isUnasked).length },
+  };
 }
 
 /** Reads the capture of the view that is nearest to the time. */
