@@ -133,17 +133,25 @@ describe.skipIf(!hasBrowser())("in Chromium", () => {
     proxy.close();
   });
 
-  test("an upload that is cancelled too late is shown as stored", async () => {
+  test.each([
+    ["late", "Uploaded: 1 of 1"],
+    ["unanswered", "Uploaded: 0 of 1. With problems: 1"],
+    ["forgotten", "Uploaded: 0 of 1. With problems: 1"],
+  ])("a stored upload is not shown as cancelled if the cancellation is %s", async (how, summary) => {
     const page = await browser.newPage();
     page.setDefaultTimeout(WAIT_MS);
     await page.goto(`${node.webUrl}/login?next=/upload`);
     await page.getByLabel("Access token").fill(node.token);
     await page.getByRole("button", { name: "Log in" }).click();
     const stored = Promise.withResolvers<void>();
-    const buffer = gzipEach([pageRecord("http://late.example.org/")]);
+    const buffer = gzipEach([pageRecord(`http://${how}.example.org/`)]);
     // The page never gets the response to its last part.
     await page.route("**/uploads/*", async (route) => {
-      if (route.request().method() !== "PATCH") return route.continue();
+      const [method, url] = [route.request().method(), route.request().url()];
+      if (method === "DELETE" && how === "unanswered") return route.abort();
+      if (method === "DELETE" && how === "forgotten")
+        return route.continue({ url: url.replace(/[^/]+$/, "00000000-0000-4000-8000-000000000000") });
+      if (method !== "PATCH") return route.continue();
       await route.fetch({ postData: buffer });
       stored.resolve();
     });
@@ -151,7 +159,7 @@ describe.skipIf(!hasBrowser())("in Chromium", () => {
     await page.getByLabel("Choose files").setInputFiles([file]);
     await stored.promise;
     await page.getByRole("button", { name: "Cancel" }).click();
-    await page.getByText("Uploaded: 1 of 1", { exact: true }).waitFor();
+    await page.getByText(summary, { exact: true }).waitFor();
   });
 
   test("a dropped folder is uploaded with its subfolders and without hidden files", async () => {

@@ -21,7 +21,10 @@ export const de: typeof en = {
     resume: "Fortsetzen",
     waiting: "Wartet",
     paused: "Angehalten",
+    cancelling: "Wird abgebrochen",
     cancelled: "Abgebrochen",
+    maybeStored:
+      "Das Archiv hat den Abbruch nicht bestätigt. Die Datei kann gespeichert sein: Prüfen Sie die Sammlung.",
     uploading: "Wird hochgeladen",
     processing: "Wird verarbeitet",
     progress: "{state} · {sent} von {size}",

@@ -190,12 +190,16 @@
 
     async cancel() {
       const url = localStorage.getItem(this.key);
-      this.end("cancelled", texts.cancelled);
+      this.end("cancelled", url === null ? texts.cancelled : texts.cancelling);
       this.stopping?.abort();
       if (url === null) return;
       const answer = await send("DELETE", url).catch(() => undefined);
-      // The last byte had arrived, so the file is in the archive.
-      if (answer?.status !== 409) return;
+      // The result of the upload has arrived meanwhile.
+      if (this.state !== "cancelled") return;
+      if (answer?.status === 204) return this.describe(texts.cancelled);
+      // After a restart, the archive responds with 404 also for a file that it has stored.
+      if (answer === undefined || problemOf(answer).code !== "operation-refused")
+        return this.end("warned", texts.maybeStored);
       await this.showResult(url).catch(() => this.end("done", fill(texts.done, { size: sizeOf(this.file.size) })));
     }
 
