@@ -8,12 +8,12 @@ import type { NodeIdentity } from "../federation/identity/node-identity.ts";
 import type { PeerDirectory } from "../federation/peers/peer-calls.ts";
 import { serviceKeyOf } from "../federation/peers/signed-calls.ts";
 import { ReceivedRequests } from "../federation/withdrawals/received-requests.ts";
-import { collectionsWith, pageOf } from "../federation/withdrawals/requested-content.ts";
+import { collectionsReached, collectionsWith, pageOf } from "../federation/withdrawals/requested-content.ts";
 import { SentRequests } from "../federation/withdrawals/sent-requests.ts";
 import type { Logger } from "../platform/observability/logging.ts";
 
 export interface WithdrawalRequestParts {
-  readonly services: Pick<ArchiveServices, "edits" | "holdings" | "withdrawnPages" | "trash">;
+  readonly services: Pick<ArchiveServices, "edits" | "holdings" | "withdrawnPages" | "trash" | "withdrawals">;
   readonly withdraw: WithdrawalService["withdraw"];
   readonly collections: () => readonly CollectionConfig[];
   readonly identity: NodeIdentity;
@@ -44,7 +44,7 @@ export function createWithdrawalRequests(parts: WithdrawalRequestParts): Withdra
       },
       execute: async (request, author, signal) => {
         const { file, reason } = request;
-        for (const collection of await collectionsWith(request, parts.collections(), services, signal)) {
+        for (const collection of await collectionsReached(request, parts.collections(), services, signal)) {
           if (file !== undefined) await parts.withdraw(collection, file, signal);
           else {
             const requested = `${peers.names.of(request.from)} asked for it: ${reason}`.slice(0, REASON_CHARS);

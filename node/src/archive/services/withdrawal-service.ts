@@ -54,6 +54,8 @@ export interface WithdrawalService {
   withdrawnAt(collection: string, hash: string, signal: AbortSignal): Promise<string | undefined>;
   /** The same for the last file of these collections that had a capture of the URL. */
   urlWithdrawnAt(collections: readonly string[], url: string, signal: AbortSignal): Promise<string | undefined>;
+  /** Whether a file that was withdrawn from the collection had a capture of the page. */
+  hadPage(collection: string, page: AddressInTime, signal: AbortSignal): Promise<boolean>;
   /** Identifies the last withdrawal of a file from the collection, also after a restart; `undefined` if there was none. */
   lastIn(collection: string, signal: AbortSignal): Promise<string | undefined>;
   /**

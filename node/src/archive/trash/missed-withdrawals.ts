@@ -2,6 +2,7 @@
  * Finds what was withdrawn from the archive's other collections while one was in the trash or erased, so that nobody could
  * withdraw it there too. Mirrors do not count: their owners do not decide about other collections.
  */
+import type { AddressInTime } from "../../contract/address-in-time.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
 import type { CaptureReader } from "../catalog/stored-capture.ts";
 import type { CollectionList } from "../collections/collection-list.ts";
@@ -30,6 +31,17 @@ const othersThan = ({ collectionList }: MissedParts, { name }: DeletedCollection
 const isMissed = (withdrawnAt: string, { deletedAt }: DeletedCollection): boolean =>
   Date.parse(withdrawnAt) >= Date.parse(deletedAt);
 
+/** See `WithdrawalService`. */
+export async function hadPage(
+  index: Pick<CaptureIndex, "read">,
+  collection: string,
+  page: AddressInTime,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const asked = hiddenCaptures(page).map((range) => index.read("hadCapture", { collection, ...range }, signal));
+  return (await Promise.all(asked)).includes(true);
+}
+
 /** Those of which the collection would show a capture, also from files that it gets back from other archives. */
 export async function* missedPages(
   parts: MissedParts,
@@ -43,8 +55,8 @@ export async function* missedPages(
       continue;
     const before = [withdrawnPages.hiddenIn(collection) ?? []].flat();
     const ranges = hiddenCaptures(page);
-    const had = await Promise.all(ranges.map((range) => index.read("hadCapture", { collection, ...range }, signal)));
-    if (had.includes(true) || (await showsAny(index, { collection, ranges, before }, signal))) yield page;
+    const had = await hadPage(index, collection, page, signal);
+    if (had || (await showsAny(index, { collection, ranges, before }, signal))) yield page;
   }
 }
 

@@ -2,7 +2,7 @@
 
 import Type from "typebox";
 import type { ReceivedRequest, ReceivedRequests } from "../../federation/withdrawals/received-requests.ts";
-import { collectionsWith, pageOf } from "../../federation/withdrawals/requested-content.ts";
+import { collectionsReached, pageOf } from "../../federation/withdrawals/requested-content.ts";
 import { OperationError } from "../../operations/errors.ts";
 import type { Previewed } from "../../operations/operation.ts";
 import { SignedWithdrawalRequestSchema, WithdrawalResponseSchema } from "../../protocol/withdrawal-request.ts";
@@ -52,7 +52,7 @@ export const WITHDRAWAL_REQUEST_OPERATIONS = {
       const { request, state } = requestFor(needs.withdrawalRequests.received, input);
       if (state !== "received" || input.decision !== "accept") return { canUndo: false };
       const all: Previewed[] = [];
-      for (const name of await collectionsWith(request, needs.collectionList.asIfRestored(), needs, signal)) {
+      for (const name of await collectionsReached(request, needs.collectionList.asIfRestored(), needs, signal)) {
         // A collection that is listed without showing the file has it in the trash.
         const effects =
           request.file === undefined

@@ -1,6 +1,8 @@
 /** Finds what a peer's withdrawal request concerns in this archive. */
+import { isDeepStrictEqual } from "node:util";
 import type { ArchiveServices } from "../../archive/archive.ts";
 import { withoutTrash } from "../../archive/trash/trashed-files.ts";
+import { hiddenCaptures } from "../../archive/withdrawals/hidden-captures.ts";
 import { addressProblem } from "../../contract/address-in-time.ts";
 import type { PageWithdrawal } from "../../contract/page-withdrawal.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
@@ -31,6 +33,30 @@ export async function collectionsWith(
     if (captures > 0 || (await trash.hasFiles(name, signal))) matching.push(name);
   }
   return matching;
+}
+
+/**
+ * The collections to which an accepted request applies. These include the ones whose erased files had the page, because
+ * mirrors can give such a file back. The peer is not told of those.
+ */
+export async function collectionsReached(
+  request: WithdrawalRequest,
+  collections: readonly CollectionConfig[],
+  services: Pick<ArchiveServices, "holdings" | "withdrawnPages" | "trash" | "withdrawals">,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const matching = await collectionsWith(request, collections, services, signal);
+  const page = pageOf(request);
+  if (request.file !== undefined || addressProblem(page) !== undefined) return matching;
+  const ranges = hiddenCaptures(page);
+  const reached: string[] = [];
+  for (const { name, mirror } of collections) {
+    // Withdrawing it again would replace the reason, and tell readers of a silent withdrawal.
+    const isWithdrawn = services.withdrawnPages.of(name).some((one) => isDeepStrictEqual(hiddenCaptures(one), ranges));
+    if (mirror !== undefined || isWithdrawn) continue;
+    if (matching.includes(name) || (await services.withdrawals.hadPage(name, page, signal))) reached.push(name);
+  }
+  return reached;
 }
 
 export function pageOf({ address = "", since, until, reason }: WithdrawalRequest): PageWithdrawal {

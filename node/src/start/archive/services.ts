@@ -27,6 +27,7 @@ import type { PeerMarks } from "../../archive/settings/peer-marks.ts";
 import type { Settings } from "../../archive/settings/settings.ts";
 import type { FileEvents } from "../../archive/storage/file-events.ts";
 import type { LostObjects } from "../../archive/storage/lost-objects.ts";
+import { hadPage } from "../../archive/trash/missed-withdrawals.ts";
 import { Trash } from "../../archive/trash/trash.ts";
 import { type Hiding, hiddenCaptures, hidingOf } from "../../archive/withdrawals/hidden-captures.ts";
 import { previewHidden } from "../../archive/withdrawals/hidden-preview.ts";
@@ -180,6 +181,7 @@ function withdrawalService(engines: Engines, others: OtherCollections, trash: Tr
       (await index.read("withdrawn", { collection, hash }, signal))?.withdrawnAt,
     urlWithdrawnAt: (collections, url, signal) =>
       index.read("keyWithdrawnAt", { collections, urlkey: surt(url) }, signal),
+    hadPage: (collection, page, signal) => hadPage(index, collection, page, signal),
     lastIn: async (collection, signal) => {
       const last = await index.read("lastWithdrawn", collection, signal);
       return last && `${last.sequence} ${last.hash} ${last.withdrawnAt}`;
