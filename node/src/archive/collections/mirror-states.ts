@@ -50,6 +50,8 @@ const MirrorStateSchema = Type.Object({
   isHiding: Type.Optional(Type.Boolean()),
   /** The record that is applied is that of a deletion. */
   isDeleted: Type.Optional(Type.Boolean()),
+  /** The version of the last applied record in which the collection was neither deleted nor in the trash. */
+  liveVersion: Type.Optional(Type.Integer()),
   /** The rules of the local collection, until the files that the owner lacks have left it. */
   takingOver: Type.Optional(CollectionRulesSchema),
   /** This archive has handed the collection over, and no record of the new owner is applied yet. */

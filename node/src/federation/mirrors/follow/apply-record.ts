@@ -7,7 +7,12 @@ import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { MirrorState } from "../../../archive/collections/mirror-states.ts";
 import type { ConsentKind } from "../../../contract/settings/mirrors.ts";
 import { type CollectionChange, subjectOf } from "../../../protocol/collection-feed.ts";
-import { type CollectionRecord, type CollectionRef, recordDescription } from "../../../protocol/collection-record.ts";
+import {
+  type CollectionRecord,
+  type CollectionRef,
+  isDeletion,
+  recordDescription,
+} from "../../../protocol/collection-record.ts";
 import type { CollectionRecords, StoredRecord } from "../records/interfaces.ts";
 import { type Terms, termsInForce, termsOf } from "./consent.ts";
 import { followSiteNotes } from "./follow-site-notes.ts";
@@ -88,6 +93,7 @@ export async function applyRecord(
     feedHead: record.feed?.head,
     signer: record.owner === before.owner ? undefined : record.owner,
     isDeleted: record.deleted || undefined,
+    liveVersion: isDeletion(record) ? before.liveVersion : record.version,
     isHiding: undefined,
     takingOver: undefined,
     isHandingOver: undefined,

@@ -14,7 +14,7 @@ import {
 } from "../../../contract/settings/mirrors.ts";
 import { type Permit, Semaphore } from "../../../platform/limits/semaphore.ts";
 import type { HolderReport } from "../../../protocol/collection-messages.ts";
-import type { CollectionRef } from "../../../protocol/collection-record.ts";
+import { type CollectionRef, rulesVersionOf } from "../../../protocol/collection-record.ts";
 import type { Trust } from "../../peers/trust.ts";
 import type { StoredRecord } from "../records/interfaces.ts";
 import { type ApplyParts, applyRecord, refOf, updateState, wantedTerms } from "./apply-record.ts";
@@ -249,7 +249,8 @@ export class MirrorKeeper {
       const isSame = known !== undefined && !hasChanged && isDeleted === (known.stored.record.deleted === true);
       let backlogs = isSame ? known.backlogs : await count();
       const reopens = accepted.has("opening") && backlogs.reopenings.files + backlogs.reopenings.pages > 0;
-      const deletes = accepted.has("deletions") && backlogs.deletions.files > 0;
+      const mayDelete = accepted.has("deletions") && (isReviewed || !this.#isUndoneDeletion(name, stored));
+      const deletes = mayDelete && backlogs.deletions.files > 0;
       if (reopens) await withdrawals.reopen(name, signal);
       if (deletes) await withdrawals.delete(name, isDeleted, isReviewed, signal);
       if (reopens || deletes) backlogs = await count();
@@ -258,6 +259,15 @@ export class MirrorKeeper {
       this.#applied.delete(name);
       throw error;
     }
+  }
+
+  /**
+   * An owner that has lost a recovery signs the old deletion again when it changes its key. The rules of that record keep
+   * their version, which is older than the recovery.
+   */
+  #isUndoneDeletion(name: string, { record }: StoredRecord): boolean {
+    const { liveVersion = 0 } = this.#parts.services.mirrorStates.all.get(name) ?? {};
+    return record.deleted === true && rulesVersionOf(record) < liveVersion;
   }
 
   /** Notes what waits for consent after a record was applied. */
