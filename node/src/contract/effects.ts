@@ -55,6 +55,9 @@ const NoteSchema = Type.Object({
     "taken-from-group",
     "handed-over",
     "becomes-mirror",
+    "settings-apply",
+    "restore-ended",
+    "withdrawn-at-mirrors",
   ]),
   subject: Type.Optional(Type.String({ description: "The name or the number that it is about" })),
 });

@@ -91,7 +91,18 @@ export const ON_REPLICA = {
   readers: service<ReportReaders>(),
   recovery:
     service<
-      Pick<Recovery, "restoreFrom" | "status" | "end" | "reopen" | "recover" | "recoverable" | "prepareDeletion">
+      Pick<
+        Recovery,
+        | "restoreFrom"
+        | "status"
+        | "end"
+        | "previewEnd"
+        | "reopen"
+        | "previewReopening"
+        | "recover"
+        | "recoverable"
+        | "prepareDeletion"
+      >
     >(),
   collectionHolders:
     service<Pick<Holders, "report" | "admit" | "known" | "hasWithdrawals" | "custodyNeed" | "admittedUnder">>(),

@@ -1,6 +1,7 @@
 /** A record that lacks the owner's last decisions makes nobody erase, adopt or show more than the owner wanted. */
 import { expect, test } from "vitest";
 import { MirrorArchive } from "../../testkit/mirror-archives.ts";
+import { runCommandInProcess } from "../../testkit/node-command.ts";
 import { testNetwork } from "../../testkit/test-network.ts";
 import { type SampleFile, sampleFile } from "../../testkit/uploads.ts";
 
@@ -41,7 +42,11 @@ test("a rebuilt owner does not repeat a withdrawal that the first holder believe
   expect(await current.stores(first)).toBe(true);
   await owner.restart();
   expect(await owner.place.ask("collection-recoverable", {})).toMatchObject([{ files: [{ hash: first.sha256 }] }]);
+  const dryRun = async () =>
+    (await runCommandInProcess("collection", "reopen", "news", "--dry-run", "--data", owner.place.dataDir)).stdout;
+  expect(await dryRun()).toMatch(/withdrawn at the mirrors too: 1\..*erases it/s);
   await owner.place.ask("collection-recover", { name: "news", files: [first.sha256] });
+  expect(await dryRun()).toMatch(/^The present settings of news(?!.*erases it)/s);
   await owner.place.command("collection", "reopen", "news");
   for (const archive of [owner, stale, current]) await archive.untilShown("news", first.urls[0]);
 });
@@ -106,6 +111,58 @@ test.each([true, false])("a recovery hides what was withdrawn elsewhere meanwhil
   await owner.untilShown("news", first.urls[0]);
   // It is no error that the file is back already.
   await owner.place.command("collection", "recover", "news", "--file", first.sha256);
+});
+
+test("a consent in advance does not erase a collection whose undone deletion is signed again with a new key", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { owner, holder } = await MirrorArchive.startAll(cleanUp, "owner", "holder");
+  await mirrored(owner, [holder], first);
+  await owner.place.ask("collection-set", { name: "news", fields: { custodians: [holder.id] } });
+  const recover = async () => {
+    await owner.until("the erasure", async () => !(await owner.stores(first)));
+    await owner.until("the recovery", () => owner.place.ask("collection-recover", { name: "news" }));
+    for (const archive of [owner, holder]) await archive.untilShown("news", first.urls[0]);
+  };
+  await owner.place.ask("collection-remove", { name: "news" });
+  await holder.untilPending("news", { kind: "deletions" });
+  const lose = await owner.snapshot();
+  await recover();
+  const consent = { opening: true, deletions: true };
+  await holder.place.ask("mirror-set", { name: "news", peer: owner.id, collection: "news", consent });
+  await holder.stop();
+  await lose();
+  await owner.restart(() => owner.place.command("identity", "rotate"));
+  await holder.start();
+  await holder.untilPending("news", { kind: "deletions", files: 1 });
+  expect(await holder.stores(first)).toBe(true);
+
+  await recover();
+  await owner.place.ask("collection-remove", { name: "news", trash: true });
+  await holder.untilShown("news", first.urls[0], false);
+  await owner.place.ask("trash-erase-collection", { collection: "news" });
+  await holder.until("an intended deletion to be erased", async () => !(await holder.stores(first)));
+});
+
+test("a recovered file hides the pages that it would hide if it had never been deleted", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { owner, holder } = await MirrorArchive.startAll(cleanUp, "owner", "holder");
+  await mirrored(owner, [holder], first, second);
+  await owner.upload("default", first, second);
+  await owner.api.withdraw(first.sha256, "news");
+  for (const { urls } of [first, second]) {
+    const page = { collection: "default", reason: "privacy" };
+    await owner.place.ask("withdraw-page", { ...page, address: urls[0] ?? "" });
+    await holder.place.ask("withdraw-page", { ...page, address: urls[1] ?? "", askPeers: true });
+  }
+  const requests = () => owner.place.ask("withdrawal-request-list", {});
+  await owner.until("the requests", async () => (await requests()).length === 2);
+  for (const { request } of await requests())
+    await owner.place.ask("withdrawal-request-decide", { peer: request.from, id: request.id, decision: "accept" });
+
+  await owner.place.ask("collection-recover", { name: "news", files: [first.sha256] });
+  await owner.untilShown("news", first.urls[0]);
+  for (const { urls } of [first, second])
+    expect(await Promise.all(urls.map((url) => owner.shows("news", url)))).toEqual([true, false]);
 });
 
 test("a collection in its owner's trash cannot be adopted until it is erased", async () => {

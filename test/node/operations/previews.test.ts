@@ -199,6 +199,23 @@ test("a holder sees first what its own rules hide, and what a consent in advance
   expect(consenting).toMatchObject({ files: 1, canUndo: false });
 });
 
+test("ending a recovery shows first that its files are withdrawn at the mirrors again", async () => {
+  const { sha256: hash } = await mirrored("ended");
+  const name = { name: "ended" };
+  await owner.api.withdraw(hash, "ended");
+  await holder.consent("ended", await holder.untilPending("ended", { kind: "deletions" }));
+  await owner.place.ask("collection-recover", { ...name, files: [hash] });
+  const { stdout } = await run("collection", "end-restore", "ended", "--dry-run", "--data", owner.place.dataDir);
+  expect(stdout).toMatch(/withdrawn at the mirrors too: 1\..*erases it/s);
+  const user = await owner.user();
+  expect((await user.get("/restore")).text).toContain('action="/restore/end/review"');
+  expect(await user.send("/peers", "/restore/end/review", name)).toBe(200);
+  expect(await owner.place.ask("collection-restores", {})).toHaveLength(1);
+  expect(await user.send("/peers", "/restore/end", name)).toBe(303);
+  for (const operation of ["collection-end-restore", "collection-reopen"] as const)
+    expect(await preview(operation, name)).toMatchObject({ notes: [], partners: [] });
+});
+
 test("accepting a withdrawal request is announced as final, also for a file in the trash", async () => {
   const file = sampleFile({ name: "requested", pages: 2 });
   const input = { collection: "default", hash: file.sha256 };

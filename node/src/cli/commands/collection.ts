@@ -275,12 +275,14 @@ export const COMMANDS: Commands = {
     ),
   }),
   "collection reopen": archiveCommand({
+    hasPreview: true,
     description:
       "Applies the present settings of a collection that is closed because its latest rules are lost. Check them first.",
     operands: ["NAME"],
     run: changing("collection-reopen", ({ name }) => `the settings of ${name} apply again`),
   }),
   "collection end-restore": archiveCommand({
+    hasPreview: true,
     description: "Stops waiting for the files and holders of a collection that have not come back.",
     operands: ["NAME"],
     run: changing("collection-end-restore", ({ name }) => `the restore of ${name} is ended`),

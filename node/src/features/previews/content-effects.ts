@@ -27,6 +27,10 @@ export function atHolders(
   });
 }
 
+/** An index has no file to erase, and a removed mirror follows only restrictions. */
+export const ofWithdrawnFile = ({ role }: CollectionHolder): Effect =>
+  role === "holder" || role === "custodian" ? "erases" : "hides";
+
 export async function pageEffects(
   needs: ContentNeeds,
   collection: string,
@@ -56,13 +60,11 @@ export async function fileEffects(
   const { signal } = call;
   const file = await needs.blobs.blob(collection, hash, signal);
   if (file === undefined) return undefined;
-  // An index has no file to erase, and a removed mirror follows only restrictions.
-  const erases = ({ role }: CollectionHolder) => role === "holder" || role === "custodian";
   return {
     ...(await needs.withdrawnPages.previewLoss(collection, { file: hash }, signal)),
     files: 1,
     bytes: file.size,
-    partners: atHolders(needs, collection, (holder) => (erases(holder) ? "erases" : "hides")),
+    partners: atHolders(needs, collection, ofWithdrawnFile),
     notes: [bytesNote(file, call), { code: "other-copies" }],
     canUndo: false,
   };

@@ -61,6 +61,11 @@ export const de: typeof en = {
     "becomes-mirror": (name) =>
       `${name} bleibt hier als schreibgeschützter Spiegel. Er nimmt keine Dateien mehr an, und Ihr Personal sieht nur, was die Öffentlichkeit sieht.`,
     "handed-over": (name) => `${name} erhält einen neuen Eigentümer, der dann über Regeln und Kopien entscheidet.`,
+    "settings-apply": (name) =>
+      `Die jetzigen Einstellungen von ${name} gelten wieder, und die Spiegel erhalten sie samt den zurückgezogenen Seiten. Sie können mehr zeigen als die verlorenen.`,
+    "restore-ended": (name) => `Die fehlenden Dateien von ${name} werden nicht mehr zurückkopiert.`,
+    "withdrawn-at-mirrors": (count) =>
+      `Dateien, die auch bei den Spiegeln zurückgezogen werden: ${count}. Die Kopien dort können die letzten sein.`,
   },
   atPartners: "Bei Partnerarchiven zu erwarten",
   partners: {
@@ -88,10 +93,12 @@ export const de: typeof en = {
   questions: {
     block: (name) => `${name} sperren?`,
     change: (name) => `${name} ändern?`,
+    endRestore: (name) => `Wiederherstellung von ${name} beenden?`,
     handOver: (name) => `${name} übergeben?`,
     leave: (name) => `${name} verlassen?`,
     unapprove: (name) => `Freigabe von ${name} zurückziehen?`,
     remove: (name) => `${name} entfernen?`,
+    reopen: (name) => `${name} wieder öffnen?`,
     restrict: (name) => `${name} einschränken?`,
     withdraw: (name) => `${name} zurückziehen?`,
   },

@@ -47,6 +47,11 @@ const notes: Readonly<Record<EffectNote["code"], (subject: string) => string>> =
   "becomes-mirror": (name) =>
     `${name} stays here as a read-only mirror. It takes no more files, and your staff see only what the public sees.`,
   "handed-over": (name) => `${name} gets a new owner, who then decides on its rules and copies.`,
+  "settings-apply": (name) =>
+    `The present settings of ${name} apply again, and its mirrors get them with its withdrawn pages. They can show more than the lost ones.`,
+  "restore-ended": (name) => `The missing files of ${name} are no longer copied back.`,
+  "withdrawn-at-mirrors": (count) =>
+    `Files that are withdrawn at the mirrors too: ${count}. Their copies there may be the last ones.`,
 };
 
 export const en = {
@@ -86,10 +91,12 @@ export const en = {
   questions: {
     block: (name: string) => `Block ${name}?`,
     change: (name: string) => `Change ${name}?`,
+    endRestore: (name: string) => `End the restore of ${name}?`,
     handOver: (name: string) => `Hand ${name} over?`,
     leave: (name: string) => `Leave ${name}?`,
     unapprove: (name: string) => `Withdraw the approval of ${name}?`,
     remove: (name: string) => `Remove ${name}?`,
+    reopen: (name: string) => `Reopen ${name}?`,
     restrict: (name: string) => `Restrict ${name}?`,
     withdraw: (name: string) => `Withdraw ${name}?`,
   },

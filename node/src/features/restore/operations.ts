@@ -4,12 +4,15 @@ import { CodedError } from "../../contract/coded-error.ts";
 import { RecoverableSchema, RestoreStatusSchema } from "../../contract/restore-status.ts";
 import { Sha256Hex } from "../../contract/sha256.ts";
 import { OperationError } from "../../operations/errors.ts";
-import { operationsWith } from "../../operations/operation.ts";
+import { type Call, operationsWith, type Previewed } from "../../operations/operation.ts";
 import { NoInput } from "../../operations/setting-operations.ts";
 import { TypedName } from "../collection-settings/schemas.ts";
 import type { FeatureOptions } from "../options.ts";
+import { atHolders, combined, ofWithdrawnFile } from "../previews/content-effects.ts";
 
-const operation = operationsWith<Pick<FeatureOptions, "access" | "recovery">>();
+type Needs = Pick<FeatureOptions, "access" | "recovery">;
+type PreviewNeeds = Needs & Pick<FeatureOptions, "collectionHolders">;
+const operation = operationsWith<Needs, PreviewNeeds>();
 
 const PATH = "/api/v1/collection-restores";
 const OfCollection = Type.Object({ name: TypedName });
@@ -19,6 +22,19 @@ const REFUSALS: ReadonlySet<string> = new Set(["RecordError", "PeerError", "Peer
 function refuse(error: unknown): never {
   const isRefusal = error instanceof CodedError && REFUSALS.has(error.name);
   throw isRefusal ? new OperationError("REFUSED", { message: error.message }) : error;
+}
+
+/** For a collection that waits for no files. It is refused if its restore has not come that far. */
+async function checkEnded({ access, recovery }: Needs, name: string, { caller, signal }: Call): Promise<void> {
+  if ((await recovery.status(signal)).some(({ collection }) => collection === name))
+    throw new OperationError("BAD_COLLECTION_CHANGE", { problem: `no restore of "${name}" is waiting for files` });
+  access.manageable(caller, name);
+}
+
+function withdrawnAtMirrors(needs: PreviewNeeds, name: string, files: number): Previewed {
+  if (files === 0) return { canUndo: true };
+  const partners = atHolders(needs, name, ofWithdrawnFile);
+  return { partners, notes: [{ code: "withdrawn-at-mirrors", subject: String(files) }], canUndo: false };
 }
 
 export const RESTORE_OPERATIONS = {
@@ -85,12 +101,20 @@ export const RESTORE_OPERATIONS = {
     input: OfCollection,
     output: Type.Boolean({ description: "Whether it was waiting" }),
     role: "administrator",
-    run: async ({ access, recovery }, { name }, { caller, signal }) => {
-      if (await recovery.end(name)) return true;
-      if ((await recovery.status(signal)).some(({ collection }) => collection === name))
-        throw new OperationError("BAD_COLLECTION_CHANGE", { problem: `no restore of "${name}" is waiting for files` });
-      access.manageable(caller, name);
+    run: async (needs, { name }, call) => {
+      if (await needs.recovery.end(name)) return true;
+      await checkEnded(needs, name, call);
       return false;
+    },
+    preview: async (needs, { name }, call) => {
+      const ending = await needs.recovery.previewEnd(name, call.signal);
+      if (ending === undefined) return checkEnded(needs, name, call).then(() => ({ canUndo: true }));
+      // They are not trusted, so they lose their place in the record.
+      const partners = ending.holders.map((holder) => ({ ...holder, collection: name, effect: "loses-copy" as const }));
+      return combined([
+        { partners, notes: [{ code: "restore-ended", subject: name }], canUndo: true },
+        withdrawnAtMirrors(needs, name, ending.files),
+      ]);
     },
     audit: ({ name }, isEnded) =>
       isEnded
@@ -105,6 +129,14 @@ export const RESTORE_OPERATIONS = {
     role: "administrator",
     run: ({ access, recovery }, { name }, { caller, author }) =>
       recovery.reopen(access.manageable(caller, name).name, author),
+    preview: async (needs, { name }, { caller, signal }) => {
+      const files = await needs.recovery.previewReopening(needs.access.manageable(caller, name).name, signal);
+      if (files === undefined) return { canUndo: true };
+      return combined([
+        { notes: [{ code: "settings-apply", subject: name }], canUndo: false },
+        withdrawnAtMirrors(needs, name, files),
+      ]);
+    },
     audit: "by-service",
     http: { route: "POST /api/v1/collections/:name/reopen", status: 204 },
   }),

@@ -8,6 +8,7 @@ import type { Catalog, Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { collectionSettingsPath } from "../collection-settings/pages.ts";
 import { inputField } from "../crawls/forms.ts";
+import { REVIEW } from "../previews/pages.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
 
@@ -55,9 +56,9 @@ function section(status: RestoreStatus, formToken: string, language: Language): 
     html`<li>${isTrusted ? name : t.untrusted(urlText(nodeId))}</li>`;
   const details = html`<p>${t.files(number(Math.min(files, totalFiles)), number(totalFiles))}</p>
 <ul aria-label="${t.holders}">${holders.map(holder)}</ul>
-<form method="post" action="${END_RESTORE_PATH}">${formTokenField(formToken)}<input type="hidden" name="name" value="${collection}"><button class="minor">${t.end}</button></form>`;
+<form method="post" action="${END_RESTORE_PATH}${REVIEW}">${formTokenField(formToken)}<input type="hidden" name="name" value="${collection}"><button class="minor">${t.end}</button></form>`;
   const reopening = html`<p>${t.closed(collectionSettingsPath(collection))}</p>
-<form method="post" action="${REOPEN_PATH}">${formTokenField(formToken)}<input type="hidden" name="name" value="${collection}"><button class="minor danger">${t.reopen}</button></form>`;
+<form method="post" action="${REOPEN_PATH}${REVIEW}">${formTokenField(formToken)}<input type="hidden" name="name" value="${collection}"><button class="minor danger">${t.reopen}</button></form>`;
   return html`<section><h2>${collection}: ${t.states[state]}</h2>${errorNotice(problem && english(problem))}
 ${state === "Copying" || state === "Restored" ? details : undefined}${status.isClosed === true ? reopening : undefined}</section>`;
 }

@@ -4,6 +4,7 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import { messageOf } from "../../contract/coded-error.ts";
+import { previewOf } from "../../operations/preview.ts";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
 import { perform } from "../../web/requests/perform.ts";
@@ -11,6 +12,8 @@ import { requestSignal } from "../../web/requests/request-signal.ts";
 import { CollectionName, Hash } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import type { FeatureOptions } from "../options.ts";
+import { REVIEW } from "../previews/pages.ts";
+import { sendReview } from "../previews/send-review.ts";
 import { RESTORE_OPERATIONS } from "./operations.ts";
 import {
   END_RESTORE_PATH,
@@ -68,10 +71,15 @@ export const restorePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asyn
   });
 
   const body = Type.Object({ name: CollectionName });
-  for (const [path, name] of [
-    [REOPEN_PATH, "collection-reopen"],
-    [END_RESTORE_PATH, "collection-end-restore"],
+  for (const [path, name, question] of [
+    [REOPEN_PATH, "collection-reopen", "reopen"],
+    [END_RESTORE_PATH, "collection-end-restore", "endRestore"],
   ] as const) {
+    app.post(`${path}${REVIEW}`, formRoute(ADMINISTRATION, { body }), async (request, reply) => {
+      const subject = request.body.name;
+      const effects = await perform(options, request, previewOf(RESTORE_OPERATIONS[name]), { name: subject });
+      return sendReview(reply, { effects, question, subject, back: RESTORE_PATH });
+    });
     app.post(path, formRoute(ADMINISTRATION, { body }), async (request, reply) => {
       await perform(options, request, RESTORE_OPERATIONS[name], { name: request.body.name });
       return reply.redirect(RESTORE_PATH, 303);

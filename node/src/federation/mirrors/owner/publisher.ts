@@ -136,6 +136,16 @@ export class Publisher implements Component {
     });
   }
 
+  /** The number of files that its next record would withdraw. It changes nothing. */
+  async countUnsignedWithdrawals(name: string, signal: AbortSignal): Promise<number> {
+    if (this.#parts.store.own(name) === undefined) return 0;
+    const feed = await this.#parts.store.feed(ownRef(name), signal);
+    let count = 0;
+    for await (const entries of new FeedTracker(this.#parts, name, feed).entries(feed, signal))
+      count += entries.filter((entry) => "file" in entry && "withdrawn" in entry && entry.withdrawn).length;
+    return count;
+  }
+
   /** Stops publishing a collection until the next `publish`, which waits for the permit. */
   async suspend(name: string): Promise<Permit> {
     const permit = await this.#locks.acquire(name, this.#lifetime.signal);

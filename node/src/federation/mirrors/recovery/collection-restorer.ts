@@ -36,7 +36,7 @@ export interface RestorerParts extends ApplyParts {
   readonly calls: RecordCalls;
   readonly returning: ReturningFiles;
   readonly lostHandovers: Pick<LostHandovers, "repeat">;
-  readonly publisher: Pick<Publisher, "publish" | "suspend">;
+  readonly publisher: Pick<Publisher, "publish" | "suspend" | "countUnsignedWithdrawals">;
   readonly peerEditor: Pick<PeerEditor, "add" | "remove" | "entryOf">;
   readonly isTrusted: (nodeId: string) => boolean;
   /** This node's id, then its former ones. */

@@ -157,6 +157,10 @@ export class Recovery implements Component {
     return true;
   };
 
+  /** @returns the number of files that `reopen` would withdraw at the mirrors; `undefined` if it would do nothing */
+  readonly previewReopening = async (collection: string, signal: AbortSignal): Promise<number | undefined> =>
+    this.#isClosed(collection) ? this.#parts.publisher.countUnsignedWithdrawals(collection, signal) : undefined;
+
   /**
    * Trusts the archive at an address, and restores all collections of this archive that it or their other mirrors keep.
    * Resolves when their settings are back. The files follow.
@@ -246,6 +250,19 @@ export class Recovery implements Component {
 
   /** Stops waiting for files that no mirror has. @returns whether the collection was waiting */
   readonly end = (collection: string): Promise<boolean> => this.#parts.returning.end(collection);
+
+  /** @returns the files that `end` would withdraw again, and the holders that it would give up; `undefined` if it would do nothing */
+  readonly previewEnd = async (collection: string, signal: AbortSignal) => {
+    const { returning, services, nameOf } = this.#parts;
+    const running = returning.all().find((one) => one.collection === collection);
+    if (running === undefined) return undefined;
+    const { withdrawn = [], awaited } = running;
+    const held = await services.holdings.heldOf(collection, withdrawn, signal);
+    return {
+      files: withdrawn.length - held.size,
+      holders: awaited.map((nodeId) => ({ nodeId, name: nameOf(nodeId) })),
+    };
+  };
 
   /** The present ids of the trusted mirrors in its record. */
   #mirrorsOf(collection: string): readonly string[] {
