@@ -4,6 +4,7 @@ import { untilGroup, untilMember } from "../../testkit/group-archives.ts";
 import { MirrorArchive } from "../../testkit/mirror-archives.ts";
 import { runCommandInProcess } from "../../testkit/node-command.ts";
 import { sampleFile } from "../../testkit/uploads.ts";
+import { waitUntil } from "../../testkit/wait-until.ts";
 
 const PAGE = "/_group?name=heritage";
 
@@ -37,13 +38,18 @@ class Administrator {
     });
     const { webUrl = "" } = this.archive.node;
     const { cookie } = await this.archive.user();
-    const response = await fetch(`${webUrl}${attribute(button, "formaction") ?? attribute(form, "action")}`, {
-      method: "POST",
-      headers: { cookie, origin: webUrl, "sec-fetch-site": "same-origin", accept: "text/html" },
-      body: new URLSearchParams({ ...Object.fromEntries(shown), ...typed }),
-    });
+    const send = async () => {
+      const response = await fetch(`${webUrl}${attribute(button, "formaction") ?? attribute(form, "action")}`, {
+        method: "POST",
+        headers: { cookie, origin: webUrl, "sec-fetch-site": "same-origin", accept: "text/html" },
+        body: new URLSearchParams({ ...Object.fromEntries(shown), ...typed }),
+      });
+      this.page = await response.text();
+      return !this.page.includes("has seen too many attempts") && response;
+    };
+    // Unlike institutions, these archives share one address, from which an inviter allows ten handshakes a minute.
+    const response = await waitUntil("the inviter to allow a handshake", send, { deadlineMs: 120_000, everyMs: 7_000 });
     this.forms += 1;
-    this.page = await response.text();
     expect(response.status, this.page.split("<main")[1]).toBe(status);
     return this.page;
   }
