@@ -145,7 +145,9 @@ test("a member decides on a newcomer, which changes its space and leaves", { tim
   expect(await member.press("Do not approve")).not.toContain("waits for your approval");
   const { name: shown } = await untilMember(member.archive, newcomer.archive, { isApproved: false });
   expect(await run(member, "approve", "heritage", shown.replace(/ \(\w{8}\)$/, ""))).toContain("is approved");
-  expect(await run(member, "approve", "heritage", newcomer.archive.id.slice(0, 8))).toContain("is approved");
+  const { name: approved } = await untilMember(member.archive, newcomer.archive, { isApproved: true });
+  for (const typed of [shown, newcomer.archive.id.slice(0, 8)])
+    expect(await run(member, "approve", "heritage", typed)).toContain(`${approved} is approved`);
   await member.open(`${PAGE}&member=${newcomer.archive.id}`);
   expect(await member.press("Withdraw approval")).toContain("can then search and copy only public collections");
   await untilMember(member.archive, newcomer.archive, { isApproved: true });
@@ -159,6 +161,7 @@ test("a member decides on a newcomer, which changes its space and leaves", { tim
   expect(await run(founder, "what-if", "heritage", "self")).toContain("owns and keeps no collection");
   expect(await run(newcomer, "leave", "heritage", "--dry-run")).toContain("nothing was changed");
   expect(await run(newcomer, "leave", "heritage")).toContain("has left heritage");
+  expect(await run(newcomer, "show", "heritage")).toContain("this archive, left");
   await newcomer.open(PAGE);
   await newcomer.press("Remove group");
   expect(await newcomer.press("Confirm")).toContain("This archive is in no group yet.");

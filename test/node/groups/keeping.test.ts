@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { formGroup, GROUP, untilMember } from "../../testkit/group-archives.ts";
 import { MirrorArchive } from "../../testkit/mirror-archives.ts";
+import { runCommandInProcess } from "../../testkit/node-command.ts";
 import { type TestNetwork, testNetwork } from "../../testkit/test-network.ts";
 import { type SampleFile, sampleFile } from "../../testkit/uploads.ts";
 
@@ -51,6 +52,9 @@ describe("a kept collection", { shuffle: false }, () => {
   });
 
   test("can be restricted further by its holder, and changed in no other way", async () => {
+    expect((await runCommandInProcess("mirror", "show", local, "--data", holder.node.dataDir)).stdout).toMatch(
+      /quota: +\S+, which the group adjusts/,
+    );
     await holder.place.command("mirror", "set", local, "--exclude", first.urls[0] ?? "");
     await holder.restart();
     expect([await holder.shows(local, first.urls[0]), await holder.shows(local, first.urls[1])]).toEqual([false, true]);

@@ -98,7 +98,7 @@ test("copies at an unapproved member count until the collection is restricted", 
   const { owner, large, medium, small } = archives;
   await owner.place.ask("group-unapprove", { name: GROUP, member: small.id });
   await large.place.ask("group-unapprove", { name: GROUP, member: small.id });
-  const { bytes } = await collectionWithFile("news", "Public");
+  await collectionWithFile("news", "Public");
   await set("news", { group: GROUP, minCopies: "4" });
   await untilPlaced("news", { verifiedCopies: 4, holders: complete(large, medium, small) });
   await untilMap(large, "news", [owner, large, medium, small]);
@@ -106,8 +106,10 @@ test("copies at an unapproved member count until the collection is restricted", 
   expect(await custodiansOf("news")).toEqual([large.id, medium.id].toSorted());
 
   await owner.place.ask("collection-set", { name: "news", access: "Private" });
-  await untilPlaced("news", { verifiedCopies: 3, holders: complete(large, medium), missingBytes: bytes.length });
+  await untilPlaced("news", { verifiedCopies: 3, holders: complete(large, medium), missingBytes: 0 });
   await owner.untilHolder("news", small, { role: "not-admitted" });
+  const { missingApprovals } = await owner.place.ask("group-show", { name: GROUP });
+  expect(missingApprovals).toContainEqual(expect.objectContaining({ by: owner.id, of: small.id }));
   await owner.place.ask("group-approve", { name: GROUP, member: small.id });
   await large.place.ask("group-approve", { name: GROUP, member: small.id });
   await untilPlaced("news", { verifiedCopies: 4, holders: complete(large, medium, small) });

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import type { CopyHolder } from "../../../node/src/contract/copy-map.ts";
 import type { MirrorSetting } from "../../../node/src/contract/settings/mirrors.ts";
 import { MirrorArchive } from "../../testkit/mirror-archives.ts";
+import { runCommandInProcess } from "../../testkit/node-command.ts";
 import { type SampleFile, sampleFile } from "../../testkit/uploads.ts";
 
 const cleanUp = new AsyncDisposableStack();
@@ -100,8 +101,14 @@ test("copies of a private collection count, and a new holder needs an admission"
   );
   expect((await owner.place.ask("collection-holders", { name: "letters" })).needCustodian.files).toBe(1);
   expect(await other.stores(file)).toBe(false);
+  const advice = async () =>
+    (await runCommandInProcess("collection", "holders", "letters", "--data", owner.node.dataDir)).stdout;
+  expect(await advice()).toContain("to name custodians");
   await owner.saveCollection("letters", { embargo: "36499", custodian: other.id });
   await other.until("the file", () => other.stores(file));
+  await owner.place.command("collection", "set", "letters", "--custodian", other.id, "--custodian", holder.id);
+  await owner.untilHolder("letters", holder, { role: "custodian" });
+  expect(await advice()).not.toContain("to name custodians");
 });
 
 test("long lists and allow lists that replace each other hide only what one of them hides", async () => {

@@ -108,6 +108,10 @@ test("the copy map of a holder is red", async () => {
   expect(await appears(holder.node, "mirror-at-risk")).toMatchObject({ severity: "error" });
   expect((await (await holder.user()).get("/state")).text).toContain('data-problem="mirror-at-risk"');
   await appears(owner.node, "copies-unattainable");
+  await owner.declare({ name: "town", copies: { minCopies: 2 } });
+  await holder.untilPending("town", { kind: "fewerCopies" });
+  expect((await appears(holder.node, "mirror-at-risk")).remedy).toMatch(/until you consent.*mirror show town/);
+  await owner.declare({ name: "town", copies: { minCopies: 3, targetCopies: 3, maxCopies: 3 } });
   await third.addMirror("town", owner);
   await clears(holder.node, "mirror-at-risk");
   await clears(owner.node, "copies-unattainable");

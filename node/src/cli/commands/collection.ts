@@ -181,6 +181,8 @@ export const COMMANDS: Commands = {
       if (files === 0 && !isCut) return EXIT_CODES.ok;
       await say(`\nfiles that only custodians can copy: ${isCut ? "at least " : ""}${files}`);
       await say(tableOf(examples, { HASH: ({ hash }) => hash, FILE: ({ filename = "-" }) => filename }));
+      const roles = new Set(report.holders.map(({ role }) => role));
+      if (roles.has("custodian") && !roles.has("holder")) return say("every holder that copies files is a custodian");
       return say(`to name custodians, run archive-node collection set ${name} --custodian PEER`);
     },
   }),

@@ -51,7 +51,9 @@ export function groupText(group: GroupView): string {
     OFFERED: (member) => (member.space === undefined ? "-" : size(member.space)),
     USED: ({ used }) => (used === undefined ? "-" : size(used)),
     NOTES: ({ isSelf, isCoordinator, departure }) =>
-      [isSelf && "this archive", isCoordinator && "coordinator", departure].filter(Boolean).join(", "),
+      [isSelf && "this archive", isCoordinator && "coordinator", isSelf && group.state === "Left" ? "left" : departure]
+        .filter(Boolean)
+        .join(", "),
   });
   const collections = tableOf(group.collections, {
     ...COLLECTION,
@@ -62,10 +64,10 @@ export function groupText(group: GroupView): string {
       holders.map(({ nodeId, state }) => `${nameOf(nodeId)} (${state ?? "unknown"})`).join(", ") || "-",
   });
   const notes = [
-    ...group.missingApprovals.map(
-      ({ by, of, collections: concerned }) =>
-        `missing approval: ${nameOf(by)} has not approved ${nameOf(of)} (${count(concerned, "collection", "collections")})`,
-    ),
+    ...group.missingApprovals.map(({ by, of, collections: concerned }) => {
+      const next = by === group.members[0]?.nodeId ? `; archive-node group approve ${name} ${of.slice(0, 8)}` : "";
+      return `missing approval: ${nameOf(by)} has not approved ${nameOf(of)} (${count(concerned, "collection", "collections")})${next}`;
+    }),
     ...group.successors.map((nodeId) => `offers to be the coordinator: ${nameOf(nodeId)}`),
     ...(group.handovers ?? []).map(({ collection, local, from, to, state }) => {
       const isOpen = state === "offered" && to === group.members[0]?.nodeId;

@@ -14,6 +14,7 @@ import { print, redrawLine, warn } from "../command-io.ts";
 import type { Commands } from "../declaration.ts";
 import { readInputText } from "../input-file.ts";
 import { given, oneOf } from "../option-values.ts";
+import { printable } from "../printable.ts";
 import { GROUP_COLUMNS, groupText, leavingText, whatIfText } from "./group-tables.ts";
 import { ask, readPasted } from "./invitation.ts";
 
@@ -253,13 +254,16 @@ function memberAmong(members: readonly { nodeId: string; name: string; isSelf?: 
   const rows = members.map(
     ({ nodeId, name }) => ({ node_id: nodeId, display_name: name, endpoint: null, origin: "discovered" }) as const,
   );
-  // The name of an unapproved member is shown with the start of its node id.
+  // The name of an unapproved member is shown with the start of its node id. Both forms name any member.
   const plain = rows.map((row) => ({
     ...row,
     display_name: row.display_name.replace(` (${row.node_id.slice(0, 8)})`, ""),
   }));
+  const withId = plain.map((row) => ({ ...row, display_name: `${row.display_name} (${row.node_id.slice(0, 8)})` }));
   const found =
-    typed === "self" ? members.find(({ isSelf }) => isSelf)?.nodeId : (findPeer(typed, rows) ?? findPeer(typed, plain));
+    typed === "self"
+      ? members.find(({ isSelf }) => isSelf)?.nodeId
+      : (findPeer(typed, withId) ?? findPeer(typed, rows) ?? findPeer(typed, plain));
   if (found !== undefined && members.some(({ nodeId }) => nodeId === found)) return found;
   const names = members.map(({ nodeId, name }) => name || shortId(nodeId));
   throw badUsage(`"${typed}" is not a member of the group, which has: ${names.join(", ")}`);
@@ -274,8 +278,11 @@ function ofMember(
   messageOf: (member: string) => string,
 ) {
   return async ({ name, member }: { readonly name: string; readonly member: string }, { call, say }: ArchiveIo) => {
-    await call(operation, { name, member: await memberOf(call, name, member) });
-    return say(messageOf(member === "self" ? "this archive" : member));
+    const { members } = await call("group-show", { name });
+    const nodeId = memberAmong(members, member);
+    await call(operation, { name, member: nodeId });
+    const shown = members.find((one) => one.nodeId === nodeId)?.name ?? member;
+    return say(messageOf(member === "self" ? "this archive" : printable(shown)));
   };
 }
 

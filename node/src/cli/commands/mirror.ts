@@ -117,7 +117,10 @@ export const COMMANDS: Commands = {
       if (json) return show({ ...status, copying, settings: entry?.value, managedBy: entry?.owner });
       const nameOf = await peerNames(call);
       const options = Object.entries(entry === undefined ? {} : mirrorFieldsOf(entry.value)).flatMap(
-        ([field, text = ""]) => text.split("\n").map((value) => `${optionOf(field)} ${value}`),
+        ([field, text = ""]) =>
+          field === "quota" && entry?.owner === "group"
+            ? `quota:       ${text}, which the group adjusts within the space that you offer`
+            : text.split("\n").map((value) => `${optionOf(field)} ${value}`),
       );
       const lines = [
         `follows:     ${status.collection} of ${nameOf(status.peer)}`,

@@ -1,5 +1,6 @@
 /** The copies of the collections, for the status and the problems of the archive. */
 import type { CopySummary } from "../../contract/copy-map.ts";
+import type { Mirrors } from "../../federation/mirrors/follow/mirrors.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { copiesPath } from "../../web/ui/paths.ts";
 import type { StateItem } from "../status/archive-state.ts";
@@ -12,9 +13,23 @@ export function ownCopyItems(summaries: readonly CopySummary[], language: Langua
   return own.map((summary) => itemOf(summary, language));
 }
 
+interface CopyNeeds {
+  readonly copies: Pick<CopyService, "summaries">;
+  readonly mirrors: Pick<Mirrors, "list">;
+}
+
 /** Every copy map that is red, also that of a mirror. */
-export const copyProblems: ProblemSource<{ readonly copies: Pick<CopyService, "summaries"> }> = ({ copies }, query) =>
-  copies.summaries().flatMap((summary) => (levelOf(summary) === "attention" ? itemOf(summary, query.language) : []));
+export const copyProblems: ProblemSource<CopyNeeds> = async ({ copies, mirrors }, { language, signal }) => {
+  const red = copies.summaries().filter((summary) => levelOf(summary) === "attention");
+  const all = red.some(({ isMirror }) => isMirror) ? await mirrors.list(signal, false) : [];
+  const lowered = new Set(
+    all.flatMap(({ status }) => (status.pending.some(({ kind }) => kind === "fewerCopies") ? status.name : [])),
+  );
+  return red.map((summary) => ({
+    ...itemOf(summary, language),
+    ...(lowered.has(summary.collection) && { nextStep: COPY_TEXTS[language].advice.lowered(summary.collection) }),
+  }));
+};
 
 function itemOf(summary: CopySummary, language: Language): StateItem {
   const { title, states, advice } = COPY_TEXTS[language];

@@ -42,6 +42,8 @@ export const de: typeof en = {
     TooFew:
       "Das ist normal, solange noch kopiert wird. Sehen Sie sonst die Archive und die gefährdeten Dateien durch. Dateien mit verborgenen Seiten kopieren nur Verwahrer.",
     Unattainable: "Bitten Sie ein weiteres Archiv, die Sammlung zu spiegeln, oder senken Sie die Mindestzahl.",
+    lowered: (mirror) =>
+      `Der Eigentümer hat die Zahl der Kopien gesenkt. Hier gilt die frühere Zahl, bis Sie zustimmen. Tun Sie das auf der Seite des Spiegels, oder siehe archive-node mirror show ${mirror}`,
     ofMirror: "Der Eigentümer legt die Zahl der Kopien fest. Er kennt möglicherweise weitere Archive mit Kopien.",
   },
   status: { heading: "Geprüfte Kopien", empty: "Keine Sammlung dieses Archivs hat eine Mindestzahl an Kopien." },

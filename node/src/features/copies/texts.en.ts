@@ -42,6 +42,8 @@ export const en = {
     TooFew:
       "This is expected while holders are still copying. Otherwise, check the holders and the files at risk. Files with hidden pages are copied only by custodians.",
     Unattainable: "Ask another archive to mirror the collection, or lower the minimum.",
+    lowered: (mirror: string) =>
+      `The owner has lowered the number of copies, but the earlier number applies here until you consent. Do that on the mirror's page, or see archive-node mirror show ${mirror}`,
     ofMirror: "The owner sets the number of copies. Its own map may show holders that this archive does not know.",
   },
   status: { heading: "Verified copies", empty: "No collection of this archive has a minimum number of copies." },

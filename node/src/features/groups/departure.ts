@@ -62,7 +62,7 @@ function reasonsOf(
   const reasons = others.flatMap((member) => {
     const state = states?.get(member.nodeId);
     const hidesList = deletes && known.restricted && approves(member.nodeId, self) === false;
-    const delay = hidesList ? "has not approved this archive" : delayOf(member, state, deletes);
+    const delay = hidesList ? "has not approved this archive" : delayOf(member, state, deletes, held.setting.name);
     const asHolder = known.holders.includes(member.nodeId) ? delay : undefined;
     const reason = refusalOf(state, known.handovers !== undefined) ?? asHolder;
     return reason === undefined ? [] : `${member.name} ${reason}`;
@@ -84,12 +84,15 @@ function refusalOf(state: KeptState | undefined, wasHandedOver: boolean): string
 }
 
 function delayOf(
-  { health, isApproved }: GroupMember,
+  { nodeId, health, isApproved }: GroupMember,
   state: KeptState | undefined,
   deletes: boolean,
+  group: string,
 ): string | undefined {
   if (health !== "connected") return "does not respond";
   if (state === "copying") return "lacks files";
   if (state !== "complete") return "has not accepted it yet";
-  return deletes && !isApproved ? "is not approved here" : undefined;
+  return deletes && !isApproved
+    ? `is not approved here: run archive-node group approve ${group} ${nodeId.slice(0, 8)}`
+    : undefined;
 }

@@ -115,14 +115,18 @@ function handoverTasks(group: GroupView, language: Language): readonly Task[] {
   });
 }
 
-/** Those of others are a problem here only if they keep a restricted collection of this archive. */
+/** Those of others are a problem here only if they keep a restricted collection of this archive, or could. */
 function approvalTasks(group: GroupView, waiting: readonly string[], language: Language): readonly Task[] {
   const t = GROUP_TEXTS[language].tasks;
   const nameOf = namesIn(group);
   const self = group.members[0]?.nodeId;
-  const keepers = group.collections
-    .filter(({ owner, isRestricted }) => owner === self && isRestricted)
-    .map(({ owner, holders, substitutes }) => [owner, ...holders.map(({ nodeId }) => nodeId), ...substitutes]);
+  const own = group.collections.filter(({ owner, isRestricted }) => owner === self && isRestricted);
+  const keepers = own.map(({ owner, holders, substitutes }) => [
+    owner,
+    ...holders.map(({ nodeId }) => nodeId),
+    ...substitutes,
+  ]);
+  const needsHolders = own.some(({ holders, copies }) => holders.length + 1 < copies);
   return group.missingApprovals
     .filter(({ by, of }) => by !== self || !waiting.includes(of))
     .map(({ by, of, collections }): Task => {
@@ -130,7 +134,7 @@ function approvalTasks(group: GroupView, waiting: readonly string[], language: L
       const task = { key: of, subject, code: "group-approval-missing" } as const;
       if (by === self)
         return { ...task, text: t.ownApproval(named(subject)), hint: blocks, actions: [["approve", t.approve]] };
-      const isOwn = keepers.some((ids) => ids.includes(by) && ids.includes(of));
+      const isOwn = (of === self && needsHolders) || keepers.some((ids) => ids.includes(by) && ids.includes(of));
       const text = t.missingApproval(named(nameOf(by)), named(subject));
       return { ...task, code: isOwn ? task.code : undefined, text, hint: `${blocks} ${t.askThem}`, actions: [] };
     })

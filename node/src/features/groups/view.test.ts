@@ -89,6 +89,23 @@ test("an approval is missing only among those who keep a restricted collection",
   expect(codesOf(members, restricted)).toEqual(["group-approval-missing"]);
 });
 
+test.for([
+  ["its owner has not approved a member", { isApproved: false, isDeclined: true }, 0, ["group-approval-missing"]],
+  ["its owner has not decided on a member", { isApproved: false }, 0, ["group-member-waiting"]],
+  ["a member has not approved its owner", { distrusts: [0] }, 0, ["group-approval-missing"]],
+  ["that member has no room either", { distrusts: [0], space: 50 }, 100, ["group-space-missing"]],
+] as const)("a restricted collection lacks an approval or space: %s", ([, member, missing, codes]) => {
+  const placed = [{ owner: 0, holders: [1], restricted: true, missing_bytes: 100 }];
+  expect(viewOf([{}, {}, member], placed).space.missing).toBe(missing);
+  expect(codesOf([{}, {}, member], placed)).toEqual(codes);
+});
+
+test("an archive that has left does not judge the collections whose files it still has", () => {
+  const facts = describedGroup(five(), [{ owner: 1, holders: [0, 2] }]);
+  const view = groupViewOf({ ...facts, held: { ...facts.held, state: "Left", members: [] } });
+  expect(view).toMatchObject({ collections: [], space: { missing: 0 } });
+});
+
 test("what if: repairs share the free space", () => {
   const placed = { owner: 0, holders: [1, 2], substitutes: [3] };
   const result = without(1, five({ 3: { space: 150 }, 4: { space: 50 } }), [placed, placed]);
@@ -148,7 +165,7 @@ function messageOf(state: "Leaving" | "Left", ...described: Described) {
 test.for([
   ["no further member has room and may keep it", { holders: [0, 2], missing_bytes: 100 }],
   ["m3 lacks files", { holders: [0, 2, 3], states: { 3: "copying" } }],
-  ["m4 is not approved here", { holders: [0, 2, 4] }],
+  ["m4 is not approved here: run archive-node group approve heritage 04040404", { holders: [0, 2, 4] }],
   ["some files lack verified copies at the other members", { holders: [0, 2, 3] }],
   [
     "m3 has an older copy, and may have to consent to the handover",

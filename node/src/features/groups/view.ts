@@ -37,14 +37,16 @@ export function groupViewOf(facts: GroupFacts): GroupView {
   const members = [ownMemberOf(facts), ...others.toSorted((a, b) => a.name.localeCompare(b.name))];
   const byId: Members = new Map(members.map((member) => [member.nodeId, member]));
   const states = keptStatesOf(facts);
-  const collections = members
-    .map(({ nodeId }) => nodeId)
-    .concat([...new Set(facts.kept.map(({ owner }) => owner))].filter((owner) => !byId.has(owner)))
-    .flatMap((owner) => ownedBy(owner, byId, facts).map((one) => collectionOf(one, byId, states, facts)));
+  // An archive that has left learns nothing more about the collections.
+  const owners = state === "Left" ? [] : [...new Set([...byId.keys(), ...facts.kept.map(({ owner }) => owner)])];
+  const reported = owners.flatMap((owner) =>
+    ownedBy(owner, byId, facts).map((one) => collectionOf(one, byId, states, facts)),
+  );
   const approves = approvalsOf(facts);
+  const offering = members.filter(takesCopies);
+  const collections = reported.map((one) => ({ ...one, missingBytes: missingSpaceOf(one, offering, approves) }));
   const departure = departureMessageOf({ ...facts, approves }, byId, (copy) => states(copy.owner, copy.collection));
   const message = [facts.held.message, departure].filter(Boolean).join("; ") || undefined;
-  const offering = members.filter(takesCopies);
   return {
     ...{ name: setting.name, state, message, id, coordinator, successors, graceSeconds, members, collections },
     space: {
@@ -57,7 +59,7 @@ export function groupViewOf(facts: GroupFacts): GroupView {
       .flatMap(({ owner, local, bytes, isSpare = false }) =>
         local === undefined ? [] : { owner, local, bytes, isSpare },
       ),
-    missingApprovals: missingApprovalsOf(collections, byId, approves),
+    missingApprovals: missingApprovalsOf(reported, offering, approves),
     handovers: facts.handovers,
     leaving: facts.leaving,
   };
@@ -196,22 +198,40 @@ function countOf(
   return local !== undefined && state === "complete" ? facts.verifiedHere(local) : undefined;
 }
 
+/** The further members that have room for a collection, if its owner is there to ask them. */
+function candidatesFor(collection: GroupCollection, active: readonly GroupMember[]): readonly string[] {
+  const { owner, holders, substitutes, bytes } = collection;
+  if (!active.some(({ nodeId }) => nodeId === owner)) return [];
+  const named = new Set([owner, ...holders.map(({ nodeId }) => nodeId), ...substitutes]);
+  return active.flatMap((one) => (!named.has(one.nodeId) && freeBytesOf(one) >= bytes ? one.nodeId : []));
+}
+
+/** An owner reports all copies that have no place. Those that only wait for an approval need no more space. */
+function missingSpaceOf(collection: GroupCollection, active: readonly GroupMember[], approves: Approves): number {
+  const { owner, bytes, isRestricted, missingBytes } = collection;
+  if (!isRestricted || missingBytes === 0) return missingBytes;
+  const barred = candidatesFor(collection, active).filter(
+    (member) => approves(owner, member) === false || approves(member, owner) === false,
+  );
+  return Math.max(0, missingBytes - barred.length * bytes);
+}
+
 /** Those who keep a restricted collection copy from each other, and its owner needs members to choose from. */
 function missingApprovalsOf(
   collections: readonly GroupCollection[],
-  members: Members,
+  active: readonly GroupMember[],
   approves: Approves,
 ): GroupView["missingApprovals"] {
-  const active = [...members.values()].filter(takesCopies);
   const pairs = collections
     .filter(({ isRestricted, copies }) => isRestricted && copies > 1)
-    .flatMap(({ owner, holders, substitutes, bytes }) => {
+    .flatMap((collection) => {
+      const { owner, holders, substitutes, missingBytes } = collection;
       const ids = new Set([owner, ...holders.map(({ nodeId }) => nodeId), ...substitutes]);
       const involved = active.filter(({ nodeId }) => ids.has(nodeId));
       const among = involved.flatMap((by) => involved.map((of) => ({ by: by.nodeId, of: of.nodeId })));
-      const needsMore = substitutes.length === 0 && involved.some(({ nodeId }) => nodeId === owner);
-      const further = needsMore ? active.filter((one) => !ids.has(one.nodeId) && freeBytesOf(one) >= bytes) : [];
-      return [...among, ...further.map(({ nodeId }) => ({ by: owner, of: nodeId }))].filter(
+      const further = substitutes.length === 0 || missingBytes > 0 ? candidatesFor(collection, active) : [];
+      const ofOwner = missingBytes > 0 ? further.map((by) => ({ by, of: owner })) : [];
+      return [...among, ...further.map((of) => ({ by: owner, of })), ...ofOwner].filter(
         ({ by, of }) => approves(by, of) === false,
       );
     });
