@@ -39,6 +39,7 @@ const NoteSchema = Type.Object({
     "tags-deleted",
     "intake-stops",
     "copies-kept",
+    "copy-stays",
     "mirror-kept",
     "fewer-copies",
     "holders-released",

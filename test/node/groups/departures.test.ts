@@ -57,6 +57,10 @@ test("a former holder of a private collection verifies the other copies itself b
   await untilGroup(holder, { released: [{ isSpare: true }] });
   await free();
   await untilStored(holder, file, false);
+
+  await offer(holder, 2 ** 28, owner);
+  await owner.place.ask("collection-set", { name: "papers", fields: { minCopies: "3" } });
+  await untilStored(holder, file);
 }, 300_000);
 
 test("a released copy does not count for its own deletion, and a refusal lasts", async () => {
@@ -83,6 +87,33 @@ test("a released copy does not count for its own deletion, and a refusal lasts",
   await joinGroup(holder, owner, { space: 2 ** 28 });
   await untilGroup(owner, { collections: [{ holders: [{ nodeId: holder.id, state: "complete" }], substitutes: [] }] });
   expect(await spare.stores(file)).toBe(false);
+}, 300_000);
+
+test("a holder decides on fewer copies before it leaves and deletes its own, and keeps it again after it returns", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, holder, spare } = await MirrorArchive.startApart(stack, ["owner", "holder", "spare"]);
+  await formGroup([owner, holder, spare]);
+  const file = await place(owner, "news", "Public");
+  const mirror = `news-${owner.id.slice(0, 8)}`;
+  const setCopies = (minCopies: string) => owner.place.ask("collection-set", { name: "news", fields: { minCopies } });
+  await setCopies("3");
+  for (const member of [holder, spare]) await untilStored(member, file);
+  await holder.untilMirror(mirror, { copies: { targetCopies: 3 } });
+  await setCopies("2");
+  const change = await holder.untilPending(mirror, { kind: "fewerCopies" });
+  await untilGroup(holder, { collections: [{ copies: 2 }] });
+  const leave = (option: string) => holder.place.command("group", "leave", GROUP, "--delete-copies", option);
+  for (const option of ["--dry-run", "--detach"]) await expect(leave(option)).rejects.toThrow("decide on that first");
+  await untilGroup(holder, { state: "Member" });
+
+  await holder.consent(mirror, change);
+  await leave("--detach");
+  await untilGroup(holder, { state: "Left" });
+  await untilStored(holder, file, false);
+  await holder.place.ask("group-remove", { name: GROUP });
+  await joinGroup(holder, owner);
+  await setCopies("3");
+  await untilStored(holder, file);
 }, 300_000);
 
 test("a holder that changes its key while the owner is away keeps its copy, and says why it cannot leave", async () => {

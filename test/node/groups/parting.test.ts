@@ -66,6 +66,24 @@ test("a holder that removes the group closes the copies of an owner that it cann
   expect([await holder.shows(local, first), await holder.stores(file)]).toEqual([false, true]);
 });
 
+test("a mirror that moves from a member to another owner no longer depends on ties to its owner", SLOW, async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { holder, owner, other } = await MirrorArchive.startApart(cleanUp, ["holder", "owner", "other"]);
+  await formGroup([holder, owner]);
+  for (const archive of [owner, other]) await archive.upload("default", file);
+  await holder.addMirror("moved", owner, { collection: "default" });
+  await holder.untilShown("moved", file.urls[0]);
+  await holder.place.ask("mirror-remove", { name: "moved", files: "keep" });
+  await holder.place.addPeer(other.place);
+  await other.place.addPeer(holder.place);
+  await holder.addMirror("moved", other, { collection: "default", takeOver: true });
+  await other.untilHolder("default", holder, { state: "confirmed" });
+
+  await holder.place.ask("peer-remove", { nodeId: other.id });
+  await holder.place.ask("mirror-remove", { name: "moved", files: "keep" });
+  expect(await holder.shows("moved", file.urls[0])).toBe(true);
+});
+
 test("a holder without its cache of peers gets the notice of an owner that has removed the group", SLOW, async () => {
   await using cleanUp = new AsyncDisposableStack();
   const { holder, owner } = await MirrorArchive.startApart(cleanUp, ["holder", "owner"]);

@@ -79,6 +79,8 @@ const UNREADABLE: MirrorState = { owner: "0".repeat(64), collection: "", rules: 
  */
 export const quarantineOf = (mirror: string): string => `withdrawn.${mirror}`;
 
+export const withoutQuarantine = (name: string): string => name.replace(/^withdrawn\./, "");
+
 export class MirrorStates {
   readonly #edits: Pick<EditService, "write">;
   readonly #stored: CachedEdits;

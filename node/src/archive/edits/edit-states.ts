@@ -300,6 +300,12 @@ export const EDIT_STATES: readonly EditState[] = [
     contents: "files that the owner of a mirror has brought back",
   }),
   defineState({
+    kind: "deleted-mirror",
+    merge: latestWins,
+    liveRestore: "skipped",
+    contents: "what deleted mirrors restricted, for later mirrors with their files",
+  }),
+  defineState({
     kind: "collection-record",
     merge: partsStay,
     liveRestore: "skipped",

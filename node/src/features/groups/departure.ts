@@ -25,12 +25,7 @@ const HANDOVERS = {
 
 export function departureMessageOf(facts: Departure, members: Members, statesOf: StatesOf): string | undefined {
   const { held, self, kept, leaving, handovers = [] } = facts;
-  const deletes = held.setting.leave?.deleteCopies === true;
-  if (held.state === "Left") {
-    const left = kept.flatMap(({ local, bytes }) => (deletes && bytes > 0 ? (local ?? []) : []));
-    if (left.length === 0) return undefined;
-    return `the files of ${listOf(left)} stay, because other copies can no longer be checked, or a change waits for your consent; to delete them, use archive-node mirror remove NAME --delete-files`;
-  }
+  if (held.state === "Left") return held.setting.leave?.deleteCopies === true ? undeletedOf(kept) : undefined;
   if (held.state !== "Leaving") return undefined;
   const copies = kept.filter(({ isAwaited }) => isAwaited);
   const awaited = [
@@ -42,6 +37,21 @@ export function departureMessageOf(facts: Departure, members: Members, statesOf:
   if (awaited.length > 0) return `waiting for ${listOf(awaited)}`;
   const mustHandOver = held.coordinator === self && leaving?.remaining === 0;
   return mustHandOver ? "waiting for a member to take over as the coordinator" : undefined;
+}
+
+function undeletedOf(kept: readonly KeptCopy[]): string | undefined {
+  const left = kept.filter(({ local, bytes }) => local !== undefined && bytes > 0);
+  if (left.length === 0) return undefined;
+  const byReason = Map.groupBy(left, ({ lacksConsent }) =>
+    lacksConsent === true
+      ? "you have not consented to the owner's withdrawals or lower number of copies"
+      : "other copies can no longer be checked",
+  );
+  const clauses = Array.from(
+    byReason,
+    ([reason, copies]) => `the files of ${listOf(copies.map(({ local = "" }) => local))} stay, because ${reason}`,
+  );
+  return `${clauses.join("; ")}; to delete them, use archive-node mirror remove NAME --delete-files`;
 }
 
 function listOf(items: readonly string[]): string {

@@ -253,18 +253,21 @@ export const GROUP_OPERATIONS = {
     run: async (needs, { name, ...how }, call) => {
       const setting = entryOf(needs, KIND, name).value;
       if (how.to !== undefined) (await needs.groups.handovers()).check(name, how.to);
+      if (how.deleteCopies === true) await needs.groups.checkDeletions(name, call.signal);
       return save(needs, { ...setting, leave: how }, call);
     },
-    preview: async (needs, { name, collections, to, deleteCopies }): Promise<Previewed> => {
+    preview: async (needs, { name, collections, to, deleteCopies }, { signal }): Promise<Previewed> => {
       const group = changeable(needs, name);
       if (to !== undefined) (await needs.groups.handovers()).check(name, to);
       const own = group.collections.filter(({ owner }) => collections !== "Keep" && owner === group.members[0]?.nodeId);
+      const copies = deleteCopies === true ? await needs.groups.checkDeletions(name, signal) : [];
       const code = collections === "Withdraw" ? "taken-from-group" : "handed-over";
       return {
         notes: [
           { code: "group-left", subject: name },
           ...own.map(({ local: subject }) => ({ code, subject }) as const),
-          { code: deleteCopies === true ? "bytes-erased" : "copies-kept" },
+          { code: copies.some(({ stays }) => !stays) ? "bytes-erased" : "copies-kept" },
+          ...copies.flatMap(({ local: subject, stays }) => (stays ? ({ code: "copy-stays", subject } as const) : [])),
         ],
         canUndo: false,
       };

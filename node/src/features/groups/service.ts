@@ -18,6 +18,7 @@ export interface GroupService {
   readonly handovers: () => Promise<Handovers>;
   readonly free: Keeping["free"];
   readonly checkFree: Keeping["checkFree"];
+  readonly checkDeletions: Keeping["checkDeletions"];
   readonly views: () => readonly GroupView[];
   /** For the operator. Their messages name no collections, because some may be restricted. */
   readonly reportedViews: () => readonly GroupView[];
@@ -78,6 +79,7 @@ export function groupService(
     handovers: async () => (await groups.load()).handovers,
     free: async (...copy) => (await groups.load()).keeping.free(...copy),
     checkFree: async (...copy) => (await groups.load()).keeping.checkFree(...copy),
+    checkDeletions: async (...group) => (await groups.load()).keeping.checkDeletions(...group),
     views,
     reportedViews: () =>
       views().map((view) => ({ ...view, message: groups.current?.memberships.get(view.name)?.message })),

@@ -177,5 +177,12 @@ test.for([
 });
 
 test("an archive that has left says how to delete the copies that remain", () => {
-  expect(messageOf("Left", five(), [{ owner: 1, holders: [0, 2] }])).toMatch(/kept-c0 stay.*mirror remove/);
+  expect(messageOf("Left", five(), [{ owner: 1, holders: [0, 2] }])).toMatch(
+    /kept-c0 stay, because other copies can no longer be checked; .*mirror remove/,
+  );
+  const { held, kept, ...facts } = describedGroup(five(), [{ owner: 1, holders: [0, 2] }]);
+  const setting = { ...held.setting, leave: { collections: "Keep", deleteCopies: true } } as const;
+  const undecided = kept.map((copy) => ({ ...copy, lacksConsent: true }));
+  const { message } = groupViewOf({ ...facts, held: { ...held, state: "Left", setting }, kept: undecided });
+  expect(message).toContain("kept-c0 stay, because you have not consented");
 });

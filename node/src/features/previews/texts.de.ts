@@ -34,6 +34,8 @@ export const de: typeof en = {
     "tags-deleted": (tagged) => `Seiten und Dateien, die ihre Schlagwörter verlieren: ${tagged}.`,
     "intake-stops": () => "Crawls, Quellen und Richtlinien, die sie befüllen, halten an und melden einen Fehler.",
     "copies-kept": () => "Was bisher kopiert oder aufgenommen wurde, bleibt in diesem Archiv.",
+    "copy-stays": (name) =>
+      `Die Dateien von ${name} werden nicht gelöscht, weil dieses Archiv nicht genug andere Kopien prüfen kann oder einer Änderung des Eigentümers nicht zugestimmt hat.`,
     "mirror-kept": () =>
       "Die Dateien bleiben schreibgeschützt erhalten. Neue Einschränkungen des Eigentümers gelten weiterhin für sie.",
     "holders-released": (count) =>

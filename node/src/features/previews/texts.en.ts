@@ -24,6 +24,8 @@ const notes: Readonly<Record<EffectNote["code"], (subject: string) => string>> =
   "tags-deleted": (tagged) => `Pages and files that lose their tags: ${tagged}.`,
   "intake-stops": () => "Crawls, sources and policies that fill it stop and report an error.",
   "copies-kept": () => "What was copied or captured so far stays in this archive.",
+  "copy-stays": (name) =>
+    `The files of ${name} are not deleted, because this archive cannot verify enough other copies, or has not consented to a change by the owner.`,
   "mirror-kept": () => "The files stay, read-only. The owner's new restrictions still apply to them.",
   "holders-released": (count) =>
     `Members of the group that will no longer be asked to keep a copy: ${count}. They get no new files, and may delete theirs.`,

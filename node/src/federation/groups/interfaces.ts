@@ -168,6 +168,8 @@ export interface KeptCopy {
   readonly isAwaited?: boolean;
   /** It is released, and this archive has verified enough other copies to delete it. */
   readonly isSpare?: boolean;
+  /** The owner has withdrawn files or wants fewer copies, and the holder has not consented. */
+  readonly lacksConsent?: boolean;
 }
 
 /** The holder's side. */
@@ -186,6 +188,11 @@ export interface Keeping extends Changing {
   readonly free: (group: string, local: string, author: string, signal: AbortSignal) => Promise<void>;
   /** Throws what `free` would throw. */
   readonly checkFree: (group: string, local: string, signal: AbortSignal) => Promise<void>;
+  /** The stored copies, and whether they would stay in a departure that deletes them. @throws {GroupError} `CONSENT_PENDING` */
+  readonly checkDeletions: (
+    group: string,
+    signal: AbortSignal,
+  ) => Promise<readonly { readonly local: string; readonly stays: boolean }[]>;
 }
 
 /** Changes of owner. The methods write the audit log, and can be repeated. @throws {GroupError} */

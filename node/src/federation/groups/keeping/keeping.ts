@@ -1,6 +1,7 @@
 /** Keeps the collections of other members: plans again whenever they, the group or the stored files have changed. */
 import { isDeepStrictEqual } from "node:util";
 import { messageOf } from "../../../contract/coded-error.ts";
+import type { PendingConsent } from "../../../contract/mirror-status.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
@@ -13,7 +14,7 @@ import type { HeldGroup, Keeping, KeptCopy, Memberships } from "../interfaces.ts
 import { authorOf, keepUp, type UpkeepParts } from "./copy-upkeep.ts";
 import { type HoldingParts, holdingsOf, mirrorName } from "./holdings.ts";
 import { awaitsConsent, type EvidenceParts, OtherCopies } from "./other-copies.ts";
-import { type Decision, type GroupPlan, planKeeping } from "./plan.ts";
+import { type Decision, type GroupPlan, hasFiles, planKeeping } from "./plan.ts";
 import { holdersWithoutOwner } from "./roles.ts";
 import { coarse } from "./space-plan.ts";
 import { StoredCopies, type StoredCopiesParts } from "./stored-copies.ts";
@@ -147,6 +148,27 @@ export class GroupKeeping implements Keeping, Component {
     throw new GroupError(isAsked ? "CONSENT_PENDING" : "STILL_NEEDED", { local });
   };
 
+  readonly checkDeletions: Keeping["checkDeletions"] = async (group, signal) => {
+    const held = this.#parts.memberships.get(group);
+    if (held?.id === undefined) return [];
+    const { decisions } = planKeeping(held, await holdingsOf(this.#parts, this.#stored, held, signal), Date.now());
+    const others = new OtherCopies(this.#parts, held, signal);
+    const stays = async (decision: Decision, local: string): Promise<boolean> => {
+      const { holding } = decision;
+      if (!["Member", "Leaving"].includes(held.state) || holding.otherEntry !== undefined) return true;
+      if (await others.areVerified(holding, "delete")) return false;
+      if (!awaitsConsent(holding)) return !isStillNeeded(decision);
+      if (this.#parts.mirrors.pendingOf(local)?.some(reducesCopies)) throw new GroupError("CONSENT_PENDING", { local });
+      return true;
+    };
+    const copies = [];
+    for (const decision of decisions.filter(({ holding, copy }) => copy !== undefined && hasFiles(holding))) {
+      const { local = "" } = decision.holding;
+      copies.push({ local, stays: await stays(decision, local) });
+    }
+    return copies;
+  };
+
   async #watchFiles(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       await untilAborted(this.#parts.services.holdings.nextChange(), signal);
@@ -250,6 +272,8 @@ function isStillNeeded({ holding, copy }: Decision): boolean {
   return isUnconfirmed && holding.stored > 0 && !holding.isDeleted && holding.otherEntry === undefined;
 }
 
+const reducesCopies = ({ kind }: PendingConsent): boolean => kind === "fewerCopies" || kind === "deletions";
+
 const mayBecomeSpare = ({ state, holding }: Decision): boolean =>
   state === "released" && holding.isSecured && !awaitsConsent(holding);
 
@@ -257,7 +281,11 @@ function keptCopyOf({ holding, copy, state }: Decision, mirrors: KeepingParts["m
   const { ownerId: owner, collection, local, stored: bytes, placement, self, signedMembers } = holding;
   if (state === undefined) return [];
   const isRefused = copy?.role === "refused";
-  const kept = { owner, collection, local: isRefused ? undefined : copy && local, state, bytes, signedMembers };
+  const changes = [...(mirrors.pendingOf(local ?? "") ?? []), ...mirrors.declinedOf(local ?? "")];
+  const kept = {
+    ...{ owner, collection, local: isRefused ? undefined : copy && local, state, bytes, signedMembers },
+    ...(awaitsConsent(holding) && changes.some(reducesCopies) && { lacksConsent: true }),
+  };
   if (holding.newOwner !== undefined) {
     const isDeclined = mirrors.declinedOf(local ?? "").some(({ kind }) => kind === "handover");
     return [

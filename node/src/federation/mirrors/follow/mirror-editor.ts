@@ -5,7 +5,8 @@ import { type MirrorState, quarantineOf, rulesInForce } from "../../../archive/c
 import type { AuditLogService, ChangeAction } from "../../../archive/edits/audit-log.ts";
 import { SettingsError } from "../../../archive/errors.ts";
 import { editOf } from "../../../archive/settings/user-entries.ts";
-import { areAsStrict, type CollectionRules, isRestricted } from "../../../contract/collection-rules.ts";
+import { prepareMirrorDeletion } from "../../../archive/withdrawals/deleted-mirrors.ts";
+import { areAsStrict, CLOSED_RULES, type CollectionRules, isRestricted } from "../../../contract/collection-rules.ts";
 import { collectionProblem } from "../../../contract/collection-settings.ts";
 import { custodyOf } from "../../../contract/custody.ts";
 import { entryProblem } from "../../../contract/settings/accept-entries.ts";
@@ -206,12 +207,13 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
     const rules = this.#rulesAsOwner(name, state, as);
     await this.#releaseQuarantine(name, as, author);
     await withdrawals.forgetReopenings(name, follower.lifetime);
+    const deletion = as === name ? [] : await this.#deletionOf(name, state, author);
     await services.mirrorStates.save(
       name,
       as === name ? { ...refOf(state), isAdopted: true } : null,
       ...edits,
       editOf("collections", as, { name: as, ...rules, ...custody }, author),
-      ...(as === name ? [] : [editOf("collections", name, null, author)]),
+      ...deletion,
       editOf("mirrors", name, null, author),
     );
   }
@@ -289,8 +291,18 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
     const { services, records, withdrawals, follower } = this.#parts;
     await deleteFiles(this.#parts, quarantineOf(name), follower.lifetime);
     await withdrawals.forgetReopenings(name, follower.lifetime);
-    await services.mirrorStates.save(name, null, editOf("collections", name, null, author));
+    await services.mirrorStates.save(name, null, ...(await this.#deletionOf(name, state, author)));
     await records.remove(refOf(state));
+  }
+
+  /** Rules cannot express withdrawn pages or the owner's deletion, so these count as closing the collection. */
+  async #deletionOf(name: string, state: MirrorState, author: string) {
+    const { services, withdrawals, follower } = this.#parts;
+    const hidesMore = state.isDeleted === true || services.withdrawnPages.of(name).length > 0;
+    const rules = hidesMore ? CLOSED_RULES : rulesInForce(state, undefined);
+    const localRules = withdrawals.hasLocalPages(name) ? CLOSED_RULES : state.localRules;
+    const note = await prepareMirrorDeletion(services, name, { ...refOf(state), rules, localRules }, follower.lifetime);
+    return [note, editOf("collections", name, null, author)];
   }
 
   #adoptable(name: string): MirrorState {

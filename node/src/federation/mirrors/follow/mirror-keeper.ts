@@ -26,7 +26,7 @@ import { hasFiles } from "./stored-files.ts";
 import { beginTakeOver } from "./take-over.ts";
 
 export interface KeeperParts extends ApplyParts {
-  readonly services: ApplyParts["services"] & Pick<ArchiveServices, "collections" | "withdrawals">;
+  readonly services: ApplyParts["services"] & Pick<ArchiveServices, "collections" | "holdings" | "withdrawals">;
   /** The entries that may have an effect. */
   readonly entries: () => readonly MirrorSetting[];
   readonly trust: Pick<Trust, "memberOf" | "isPartner">;
@@ -75,7 +75,9 @@ export class MirrorKeeper {
   #tiesOf(name: string, state: MirrorState) {
     const { trust, placed, presentId } = this.#parts;
     const owner = presentId(state.owner);
-    const isOfMember = state.isOfMember === true || trust.memberOf(owner) !== undefined || placed.all.has(name);
+    const copy = placed.all.get(name);
+    const isPlaced = copy !== undefined && presentId(copy.owner) === owner;
+    const isOfMember = state.isOfMember === true || trust.memberOf(owner) !== undefined || isPlaced;
     return { isOfMember: isOfMember || undefined, isParted: (isOfMember && !trust.isPartner(owner)) || undefined };
   }
 

@@ -62,6 +62,11 @@ export class OwnerWithdrawals {
     await Promise.all(changes.map(apply));
   }
 
+  /** Whether pages are withdrawn that the owner's feed would not withdraw again. */
+  hasLocalPages(name: string): boolean {
+    return this.#parts.services.withdrawnPages.of(name).some(({ reason }) => reason !== REASON);
+  }
+
   async applyFile(name: string, { file, withdrawn }: FileChange, signal: AbortSignal): Promise<void> {
     const { services, withdraw } = this.#parts;
     if (withdrawn) {

@@ -61,7 +61,8 @@ export async function changeOwner(
   const former = mirrorStates.all.get(name);
   if (first.done !== true || former === undefined || former.takingOver !== undefined)
     throw new MirrorError("FILES_NOT_OWNERS", { name });
-  const { movedTo: _movedTo, feedHead: _feedHead, ...kept } = former;
+  // A mirror that `isParted` stays closed until the ties to the new owner are known.
+  const { movedTo: _movedTo, feedHead: _feedHead, isOfMember: _isOfMember, ...kept } = former;
   await mirrorStates.save(name, { ...kept, ...ref, version: 0 }, ...others());
   await parts.records.remove({ owner: former.owner, collection: former.collection });
 }

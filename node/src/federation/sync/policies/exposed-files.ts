@@ -3,9 +3,13 @@
  * another one. A peer can list a file in a collection of any name, so files are recognised by their hash.
  */
 import type { HoldingQueries } from "../../../archive/archive.ts";
+import type { LocalCapture } from "../../../archive/catalog/calls.ts";
 import { excludedPrefixes } from "../../../archive/catalog/exclusion.ts";
 import type { CollectionList } from "../../../archive/collections/collection-list.ts";
+import { withoutQuarantine } from "../../../archive/collections/mirror-states.ts";
+import type { EditService } from "../../../archive/edits/edits.ts";
 import type { PageWithdrawalService } from "../../../archive/services/withdrawal-service.ts";
+import { rulesOfDeletedCopy } from "../../../archive/withdrawals/deleted-mirrors.ts";
 import { type LeftToPeers, withoutFreed } from "../../../archive/withdrawals/withheld.ts";
 import { areAsStrict, isRestricted } from "../../../contract/collection-rules.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
@@ -19,12 +23,13 @@ export type ExposedFiles = (
 
 export interface ExposureSources {
   readonly collectionList: Pick<CollectionList, "all" | "withTrashed" | "allAsWritten">;
+  readonly edits: Pick<EditService, "get" | "presentId">;
   readonly holdings: Pick<HoldingQueries, "filesOf" | "withdrawnAmong">;
   readonly withdrawnPages: Pick<PageWithdrawalService, "restrictedOf">;
 }
 
 export function createExposedFiles(archive: ExposureSources, leftToPeers: LeftToPeers): ExposedFiles {
-  const { collectionList, holdings, withdrawnPages } = archive;
+  const { collectionList, edits, holdings, withdrawnPages } = archive;
   const restrictedIn = async (
     source: CollectionConfig,
     name: string,
@@ -36,9 +41,21 @@ export function createExposedFiles(archive: ExposureSources, leftToPeers: LeftTo
     if (target === undefined || showsMore(target, source)) return new Set(hashes);
     return withdrawnPages.restrictedOf(source.name, hashes, signal);
   };
+  const withoutDeletedCopies = async (found: readonly LocalCapture[], name: string, signal: AbortSignal) => {
+    const target = found.length === 0 ? undefined : collectionList.allAsWritten().find((one) => one.name === name);
+    if (target === undefined) return found;
+    const kept: LocalCapture[] = [];
+    for (const one of found) {
+      const former = { name: withoutQuarantine(one.collection), hash: one.hash };
+      const needed = await rulesOfDeletedCopy(edits, former, target, signal);
+      if (needed?.every((rules) => !showsMore(target, { name: former.name, ...rules })) !== true) kept.push(one);
+    }
+    return kept;
+  };
   return async (name, hashes, signal) => {
     const files = hashes.map((file) => ({ urlkey: "", file }));
-    const { withdrawn, freed } = await withoutFreed(await holdings.withdrawnAmong(files, signal), leftToPeers);
+    const found = await withoutDeletedCopies(await holdings.withdrawnAmong(files, signal), name, signal);
+    const { withdrawn, freed } = await withoutFreed(found, leftToPeers);
     // A freed file still belongs to its collection.
     const own = Map.groupBy([...freed, ...(await holdings.filesOf(hashes, signal))], ({ collection }) => collection);
     const restricted = new Set(hashes.filter((_hash, place) => withdrawn.has(place)));
