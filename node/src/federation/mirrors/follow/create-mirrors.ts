@@ -60,7 +60,8 @@ export function createMirrors(given: MirrorsParts): {
     discard,
     pendingOf: (name) => keeper.appliedTo(name) && keeper.pendingOf(name),
     declinedOf: (name) => keeper.declinedOf(name),
-    hasDoubtfulWithdrawals: (name) => shared.withdrawals.hasDoubtful(name, follower.lifetime),
+    hasDoubtfulWithdrawals: async (name) =>
+      keeper.isUndoneDeletion(name) || (await shared.withdrawals.hasDoubtful(name, follower.lifetime)),
     checkChange: editor.checkChange,
     checkRemoval,
     consent,

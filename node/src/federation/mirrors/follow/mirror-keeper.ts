@@ -251,7 +251,7 @@ export class MirrorKeeper {
       const isSame = known !== undefined && !hasChanged && isDeleted === (known.stored.record.deleted === true);
       let backlogs = isSame ? known.backlogs : await count();
       const reopens = accepted.has("opening") && backlogs.reopenings.files + backlogs.reopenings.pages > 0;
-      const mayDelete = accepted.has("deletions") && (isReviewed || !this.#isUndoneDeletion(name, stored));
+      const mayDelete = accepted.has("deletions") && (isReviewed || !this.isUndoneDeletion(name, stored));
       const deletes = mayDelete && backlogs.deletions.files > 0;
       if (reopens) await withdrawals.reopen(name, signal);
       if (deletes) await withdrawals.delete(name, isDeleted, isReviewed, signal);
@@ -267,9 +267,9 @@ export class MirrorKeeper {
    * An owner that has lost a recovery signs the old deletion again when it changes its key. The rules of that record keep
    * their version, which is older than the recovery.
    */
-  #isUndoneDeletion(name: string, { record }: StoredRecord): boolean {
+  isUndoneDeletion(name: string, stored = this.appliedTo(name)): boolean {
     const { liveVersion = 0 } = this.#parts.services.mirrorStates.all.get(name) ?? {};
-    return record.deleted === true && rulesVersionOf(record) < liveVersion;
+    return stored?.record.deleted === true && rulesVersionOf(stored.record) < liveVersion;
   }
 
   /** Notes what waits for consent after a record was applied. */

@@ -96,7 +96,7 @@ export interface Mirrors {
   /** The changes that wait for consent; `undefined` until the record has been applied. */
   readonly pendingOf: (name: string) => readonly PendingConsent[] | undefined;
   readonly declinedOf: (name: string) => readonly PendingConsent[];
-  /** Whether the owner may have withdrawn a file only because it has lost that the file came back. A person must decide. */
+  /** Whether the owner may have withdrawn a file or the collection only because it has lost its recovery. A person must decide. */
   readonly hasDoubtfulWithdrawals: (name: string) => Promise<boolean>;
   /** Throws what `change` would throw. @returns the present entry */
   readonly checkChange: (setting: MirrorSetting) => NonNullable<ListedMirror["entry"]>;
