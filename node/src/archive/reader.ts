@@ -143,7 +143,7 @@ export class Reader {
 }
 
 /** No value makes a view show a collection or an archive that its caller may not read. */
-interface Narrowing extends Partial<Pick<View, "name" | "collections" | "peers">> {
+interface Narrowing extends Partial<Pick<View, "name" | "collections" | "peers" | "digest">> {
   readonly audience?: undefined;
   readonly otherArchives?: undefined;
 }

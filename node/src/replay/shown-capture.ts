@@ -3,6 +3,7 @@
  * or was recorded for another kind of request.
  */
 import { spelledLike } from "../archive/captures/capture-choice.ts";
+import { surt } from "../archive/captures/surt.ts";
 import { askedVariant } from "../archive/captures/variant-choice.ts";
 import { type AccessScope, isVisible } from "../archive/catalog/access.ts";
 import type { StoredCapture } from "../archive/catalog/stored-capture.ts";
@@ -21,6 +22,8 @@ const MAX_UNREADABLE = 12;
 interface WantedCapture extends WantedUrl {
   /** As in `View`. */
   readonly accept?: string | undefined;
+  /** As in `View`. */
+  readonly digest?: string | undefined;
 }
 
 interface Lookup {
@@ -43,6 +46,7 @@ export async function nearestCapture(
 ): Promise<RawCapture | undefined> {
   const scope = deps.scopeOf(collection);
   if (scope === undefined) return undefined;
+  if (asked.digest !== undefined) return openWithDigest({ deps, scope, wanted: asked, signal });
   const { accept, timestamp, use = "page" } = asked;
   const wanted = accept === undefined ? asked : { ...asked, seen: new Set<readonly StoredCapture[]>() };
   const found = await bestCapture(deps.captures, scope, wanted, signal);
@@ -54,6 +58,13 @@ export async function nearestCapture(
   const isPage = use === "page";
   const variant = { asked: () => askedVariant(accept, isPage), isPage, timestamp };
   return requestedVariant(variantSources(lookup, found), opened, variant);
+}
+
+async function openWithDigest({ deps, scope, wanted, signal }: Lookup): Promise<RawCapture | undefined> {
+  const { url, timestamp: at, digest } = wanted;
+  const fits = (one: StoredCapture) => one.timestamp === at && one.digest === digest && one.type !== "conversion";
+  const found = await nearest(deps.captures, scope, { urlkey: surt(url), at, fits, onlyBefore: true }, signal);
+  return found && openCapture(deps, scope, found, signal);
 }
 
 /** A program that asks for an exact time gets that capture or its error. */

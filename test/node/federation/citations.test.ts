@@ -16,6 +16,8 @@ const BODY = gzipSync(
   ),
 );
 const ZIPPED = { "Content-Encoding": "gzip", "Content-Type": "text/html; charset=iso-8859-1" };
+/** Of one address and second. */
+const VARIANTS = { "[1]": "application/json", "<p>page": "text/html", "[2]": "application/json" };
 const SLOW_MS = 180_000;
 const open = new AsyncDisposableStack();
 /** `partner` mirrors the collection of `origin`. `third` has no copy. */
@@ -61,6 +63,9 @@ beforeAll(async () => {
     record(`${SITE}moved`, { status: 301, headers: { Location: MINUTES }, body: "" }),
     record(`${SITE}twice`, { body: "first" }),
     record(`${SITE}withdrawn`, { body: "withdrawn" }),
+    ...Object.entries(VARIANTS).map(([body, type]) =>
+      record(`${SITE}varied`, { body, headers: { "Content-Type": type, Vary: "Accept" } }),
+    ),
   );
   await store(origin, "cite", record(`${SITE}twice`, { body: "second" }));
   await store(origin, "secret", record(`${SITE}secret`, { body: "secret" }));
@@ -96,6 +101,22 @@ test("of several captures of one second, the digest selects the cited one, also 
     expect(hrefOf(text, "Open the capture")).toBe(`/${collection}/${TIME}/${SITE}twice`);
   }
   expect((await get(archives.origin, "/cite")).headers["location"]).toBe("/cite/");
+});
+
+test("of the variants of one second, the shown page is cited, and each can be verified", {
+  timeout: SLOW_MS,
+}, async () => {
+  const { origin, third } = archives;
+  const url = `${SITE}varied`;
+  const cite = hrefOf((await get(origin, `/town/${TIME}/${url}`)).text, "Cite<");
+  expect((await get(origin, cite)).text).toContain(digestOf("<p>page"));
+  for (const body of Object.keys(VARIANTS)) {
+    const { status, text } = await get(origin, linkOf(url, body));
+    expect([body, status, text.includes("Open the capture")]).toEqual([body, 200, body === "<p>page"]);
+  }
+  const { status, text } = await get(origin, linkOf(url, "forged"));
+  expect([status, Object.keys(VARIANTS).every((body) => text.includes(digestOf(body)))]).toEqual([409, true]);
+  await untilVerified(third, linkOf(url, "<p>page"));
 });
 
 test("a peer's copy is verified, but not linked if replay would show other content", { timeout: SLOW_MS }, async () => {

@@ -21,6 +21,8 @@ export interface View {
    * request, and another capture in place of any that cannot be read.
    */
   readonly accept?: string;
+  /** Tells apart the captures of one second in this archive: only that with this digest in the index is opened. */
+  readonly digest?: string;
 }
 
 /** What this archive itself holds of one collection. */

@@ -130,7 +130,8 @@ function differenceOf(copy: Copy, { timestamp, digest }: Asked): keyof typeof en
   return copy.digest === digest ? "sameContent" : "otherTimeAndContent";
 }
 
-function openLink({ shownIn, timestamp, url }: Copy, label: string, language: Language): Html {
+function openLink({ shownIn, isPassedOver, timestamp, url }: Copy, label: string, language: Language): Html {
+  if (isPassedOver === true) return html`<p>${CITATION_TEXTS[language].passedOver}</p>`;
   if (shownIn === undefined) return html`<p>${CITATION_TEXTS[language].notShown}</p>`;
   return html`<p><a class="open" href="${pagePath(shownIn, timestamp, url)}">${label}</a></p>`;
 }

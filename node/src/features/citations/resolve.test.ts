@@ -23,6 +23,7 @@ function viewOf(members: readonly string[], peers?: View["peers"]): ViewReader {
   return {
     ...{ collections: [], spansArchives: true, nearest },
     narrowed: (narrowing: Pick<View, "peers">) => viewOf(members, narrowing.peers),
+    accepting: () => viewOf(members, peers),
     listLocal: async () => [],
     listAll: async () => ({
       captures: asked.slice(0, 1).map((heldBy) => ({ ...CITED, heldBy })),

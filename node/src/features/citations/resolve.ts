@@ -7,6 +7,7 @@
 import type { AccessPolicy } from "../../archive/access.ts";
 import type { ViewReader } from "../../archive/reader.ts";
 import type { PageService } from "../../archive/services/page-service.ts";
+import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
 import type { View } from "../../archive/services/view.ts";
 import { ALL_ARCHIVES } from "../../contract/replay-path.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
@@ -17,6 +18,8 @@ import { type ReadCopy, readCopy } from "./read-copy.ts";
 export interface Copy extends ReadCopy {
   /** The view in which replay shows it; absent: replay might show other content of the same second. */
   readonly shownIn: string | undefined;
+  /** That view shows another capture of the same second. */
+  readonly isPassedOver?: boolean;
   /** Anonymous readers may be unable to see it. */
   readonly isRestricted: boolean;
 }
@@ -78,10 +81,10 @@ export async function resolveCitation(lookup: Lookup, all: ViewReader, cited: Ci
 
 async function resolveAmongTrusted(lookup: Lookup, all: ViewReader, cited: Citation): Promise<Resolution> {
   const readings: Reading[] = [];
-  for (const view of await localViews(lookup, all, cited)) {
-    const copy = await read(lookup, view, cited);
-    if (isCited(copy, cited)) return { kind: "found", copy };
-    readings.push(copy);
+  for (const local of await localViews(lookup, all, cited)) {
+    readings.push(...(await readLocal(lookup, local, cited)));
+    const copy = readings.find((one) => isCited(one, cited));
+    if (copy !== undefined) return { kind: "found", copy };
   }
   const { readings: atPeers, ...counts } = await readAtTrusted(lookup, all, cited);
   readings.push(...atPeers);
@@ -108,14 +111,42 @@ function trusted(view: ViewReader): ViewReader {
   return view.narrowed({ otherArchives: undefined, peers: { kind: "trusted" } });
 }
 
+interface LocalView {
+  readonly view: ViewReader;
+  /** Of its captures of that second, as the index has them. */
+  readonly digests: readonly string[];
+}
+
 /** The collections that have a capture of that second, public ones first. */
-async function localViews({ signal }: Lookup, all: ViewReader, wanted: Wanted): Promise<readonly ViewReader[]> {
+async function localViews({ signal }: Lookup, all: ViewReader, wanted: Wanted): Promise<readonly LocalView[]> {
   const listed = await all.listLocal(wanted.url, { from: wanted.timestamp, limit: LISTED }, signal);
-  const names = new Set(listed.filter((one) => one.timestamp === wanted.timestamp).map((one) => one.collection));
+  const ofSecond = listed.filter((one) => one.timestamp === wanted.timestamp);
   return all.collections
-    .filter((name) => names.has(name))
-    .map((name) => all.only([name], name))
-    .sort((a, b) => Number(b.isPublic) - Number(a.isPublic));
+    .flatMap((name) => {
+      const digests = new Set(ofSecond.filter((one) => one.collection === name).map(({ digest }) => digest));
+      return digests.size === 0 ? [] : { view: all.only([name], name), digests: [...digests] };
+    })
+    .sort((a, b) => Number(b.view.isPublic) - Number(a.view.isPublic));
+}
+
+/** The capture that replay shows, and then the others of that second, until one has the cited content. */
+async function readLocal(lookup: Lookup, { view, digests }: LocalView, cited: Citation): Promise<readonly Reading[]> {
+  const shown = await read(lookup, view, cited);
+  const readings = [shown];
+  for (const digest of digests.length > 1 ? digests : []) {
+    if (readings.some((one) => isCited(one, cited))) break;
+    const other = await readUnshown(lookup, view.narrowed({ digest }), cited);
+    if (typeof other !== "object" || !readings.some((one) => isCited(one, other))) readings.push(other);
+  }
+  return readings;
+}
+
+/** Of several captures of one second, a peer sends one to browsers, and may send another to programs. */
+async function readAtPeer(lookup: Lookup, view: ViewReader, cited: Citation): Promise<Reading> {
+  const shown = await read(lookup, view, cited);
+  if (typeof shown !== "object" || shown.timestamp !== cited.timestamp || isCited(shown, cited)) return shown;
+  const other = await readUnshown(lookup, view, cited);
+  return isCited(other, cited) ? other : shown;
 }
 
 /** Only the cited content counts. Whatever else a member sends, it cannot make a citation look wrong. */
@@ -141,7 +172,7 @@ async function readOverlapping(lookup: Lookup, views: readonly ViewReader[], cit
   const signal = AbortSignal.any([lookup.signal, found.signal]);
   const readOne = async (view: ViewReader): Promise<Reading> => {
     // It throws only when the signal has aborted.
-    const reading = await read({ ...lookup, signal }, view, cited).catch(() => "unreadable" as const);
+    const reading = await readAtPeer({ ...lookup, signal }, view, cited).catch(() => "unreadable" as const);
     if (isCited(reading, cited)) found.abort();
     return reading;
   };
@@ -157,10 +188,10 @@ async function readOverlapping(lookup: Lookup, views: readonly ViewReader[], cit
 async function readAtTrusted(lookup: Lookup, all: ViewReader, cited: Citation) {
   const { holders, others, viewOf, counts } = await listAtPeers(lookup, all, "trusted", cited);
   const readings: Reading[] = [];
-  for (const nodeId of holders) readings.push((await read(lookup, viewOf(nodeId), cited)) ?? "unreadable");
+  for (const nodeId of holders) readings.push((await readAtPeer(lookup, viewOf(nodeId), cited)) ?? "unreadable");
   for (const nodeId of others) {
     if (readings.some((one) => isCited(one, cited))) break;
-    readings.push(await read(lookup, viewOf(nodeId), cited));
+    readings.push(await readAtPeer(lookup, viewOf(nodeId), cited));
   }
   return { readings, ...counts };
 }
@@ -185,11 +216,31 @@ async function listAtPeers(
   };
 }
 
-/** Reads the capture of the view that is nearest to the time. */
-async function read(lookup: Lookup, view: ViewReader, { url, timestamp }: Wanted): Promise<Reading> {
+/** Reads the capture that a browser is shown for the time. */
+function read(lookup: Lookup, view: ViewReader, { url, timestamp }: Wanted): Promise<Reading> {
+  return readOpened(lookup, view, async () => {
+    const shown = await view.accepting("text/html").nearest(timestamp, url, lookup.signal, "page");
+    if (shown?.insteadOf === undefined) return shown;
+    // A substitute must not be cited in place of the capture.
+    await shown[Symbol.asyncDispose]();
+    return view.nearest(timestamp, url, lookup.signal, "page");
+  });
+}
+
+/** Reads the capture that a program gets. Call it only if replay shows another. */
+async function readUnshown(lookup: Lookup, view: ViewReader, { url, timestamp }: Wanted): Promise<Reading> {
+  const copy = await readOpened(lookup, view, () => view.nearest(timestamp, url, lookup.signal, "page"));
+  return typeof copy === "object" ? { ...copy, isPassedOver: true } : copy;
+}
+
+async function readOpened(
+  lookup: Lookup,
+  view: ViewReader,
+  open: () => Promise<RawCapture | undefined>,
+): Promise<Reading> {
   const { pages, logger, signal } = lookup;
   try {
-    await using capture = await view.nearest(timestamp, url, signal, "page");
+    await using capture = await open();
     if (capture === undefined) return undefined;
     const copy = await readCopy(capture, pages, signal);
     return copy === undefined ? "unreadable" : { ...copy, ...(await placeOf(lookup, view, copy)) };

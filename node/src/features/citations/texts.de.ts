@@ -20,6 +20,8 @@ export const de: typeof en = {
   openOther: "Diese andere Aufnahme öffnen",
   notShown:
     "Sie kann hier nicht angezeigt werden, weil eine andere Aufnahme dieser Adresse Vorrang hat. Öffnen Sie den Zitierlink in dem Archiv, das diese Kopie besitzt.",
+  passedOver:
+    "Sie kann nicht angezeigt werden, weil eine andere Aufnahme dieser Adresse aus derselben Sekunde Vorrang hat.",
   restricted: "Diese Aufnahme ist nicht öffentlich. Der Link funktioniert nur für Personen, die Zugang zu ihr haben.",
   maybeRestricted:
     "Sie sind angemeldet. Das Archiv, das diese Aufnahme besitzt, zeigt sie möglicherweise nicht öffentlich.",

@@ -19,6 +19,7 @@ export const en = {
   openOther: "Open this other capture",
   notShown:
     "It cannot be displayed here, because another capture of this address takes precedence. Open the citation at the archive that holds this copy.",
+  passedOver: "It cannot be displayed, because another capture of this address from the same second takes precedence.",
   restricted: "This capture is not public. The link works only for readers who have access to it.",
   maybeRestricted: "You are logged in. The archive that holds this capture may not show it to the public.",
   link: "Permanent link",

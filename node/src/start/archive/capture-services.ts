@@ -223,7 +223,12 @@ function captureService({ integrity }: Parts, reading: (view: View) => Reading):
       try {
         const preferred = preferringIntact(preferringCopies(captures, integrity.damaged), integrity.damaged);
         const deps = { captures: preferred, scopeOf: () => scope, open, recent, reported };
-        const capture = await nearestCapture(deps, scope.name, { url, timestamp, use, accept: view.accept }, signal);
+        const capture = await nearestCapture(
+          deps,
+          scope.name,
+          { url, timestamp, use, accept: view.accept, digest: view.digest },
+          signal,
+        );
         // Other files may have been opened after the one with its body.
         const ofBody = (error: unknown) => reported(error, capture?.contentId?.split(" ").at(-3));
         return capture && { ...capture, body: withErrors(capture.body, ofBody) };
