@@ -22,6 +22,7 @@ export const TARGETS = {
   replay: { seconds: SMALL_SECONDS, load: async () => (await import("./targets/replay.ts")).replay },
   wacz: { seconds: SMALL_SECONDS, load: async () => (await import("./targets/wacz.ts")).wacz },
   office: { seconds: SMALL_SECONDS, load: async () => (await import("./targets/office.ts")).office },
+  legacy: { seconds: SMALL_SECONDS, load: async () => (await import("./targets/legacy.ts")).legacy },
   pdf: { seconds: SMALL_SECONDS, load: async () => (await import("./targets/pdf.ts")).pdf },
   /** Not a real parser: proves that coverage guidance works. */
   planted: { seconds: 0, load: async () => (await import("./targets/planted.ts")).planted },
