@@ -63,6 +63,21 @@ export function fullTextDatesCompliance(
     expect(yearsOf(await archive.ask("fern", { sort: "oldest", limit: 1 }))).toEqual(years);
     expect(yearsOf(await archive.ask("fern", { from: "201512", to: "201902" }))).toEqual({ 2018: 1, 2019: 1 });
 
+    expect(await sorted("fern year:2012 OR year:2019")).toEqual([
+      ["changed 201901", "often 201202"],
+      ["often 201202", "changed 201901"],
+    ]);
+    const apart = "fern -year:2010-2012 -year:2018 -year:2019-2020";
+    expect(await sorted(apart)).toEqual(await sorted("fern year:2015"));
+    expect(hitsOf(await archive.ask("old -year:2015"))).toEqual(["changed 201101"]);
+    expect(hitsOf(await archive.ask("moss year:2009 OR year:2011-2019 OR year:2021"))).toEqual([]);
+    expect(yearsOf(await archive.ask("fern year:2010-2012 OR year:2018"))).toEqual({
+      2010: 1,
+      2011: 1,
+      2012: 1,
+      2018: 1,
+    });
+
     const search = { q: "fern", collections: ["web"], from: "2012", to: undefined, sort: "oldest" } as const;
     const listed: string[] = [];
     for await (const { matches } of createMatchListing({ ...archive, scopeOf })(search, AbortSignal.timeout(60_000))) {
@@ -76,6 +91,8 @@ export function fullTextDatesCompliance(
 
     rules = { cutoff: undefined, hidden: [{ ...OFTEN, timeFrom: "20150101000000", timeTo: "20151231235959" }] };
     expect(yearsOf(await archive.ask("fern"))).toEqual({ ...years, 2015: 1 });
+    const beside = ["often 201202", "changed 201101"];
+    expect(await sorted("fern year:2011-2014 OR year:2021")).toEqual([beside, beside.toReversed()]);
     expect(await sorted("fern year:2013-2018")).toEqual([
       ["often 201802", "changed 201507"],
       ["changed 201501", "often 201802"],

@@ -278,6 +278,26 @@ export function fullTextIndexCompliance(
     expect(await Promise.all(suggestions)).toEqual(["replication archives", undefined, undefined, undefined]);
   });
 
+  test(`${name}: words of hidden pages affect neither prefixes nor suggestions`, async () => {
+    const hidden = hiddenKeys("org,example)/hidden");
+    await using archive = await make({ scopeOf: (name) => ({ name, cutoff: 20210101000000, hidden }) });
+    const many = (stem: string) => Array.from({ length: 70 }, (_none, n) => `${stem}${n}`).join(" ");
+    // These are nearer to the misspelt word.
+    const similar = Array.from("bcfhjkmpqvw", (letter) => `ozelotx${letter}`).join(" ");
+    const secret = `<html lang=en><p>${many("cod")} ${similar}`;
+    await archive.add([page("a", secret), page("b", secret)], "closed");
+    await archive.add([
+      page("open", "<html lang=en><p>codicil ozelot"),
+      page("hidden", secret),
+      page("embargoed", secret, { timestamp: "20220101000000" }),
+    ]);
+    const found = await archive.ask("cod*");
+    expect(found).toMatchObject({ total: 1, totalIsLowerBound: false, hits: [{ url: "https://example.org/open" }] });
+    expect(found).not.toHaveProperty("isPrefixCut");
+    expect((await archive.ask("ozelotxz")).suggestion).toBe("ozelot");
+    expect((await archive.ask("cod*", { collections: ["closed"] })).total).toBe(2);
+  });
+
   test(`${name}: hidden text matches, but ranks below all visible text`, async () => {
     await using archive = await make();
     const stuffed = `<div style="display:none"><h1>casino</h1>${"casino ".repeat(100)}</div>`;

@@ -27,7 +27,7 @@ const openToAll = (name: string): CollectionScope => ({ name, cutoff: undefined 
 /** Results must not depend on machine load. */
 const NO_DEADLINE_MS = Number.MAX_SAFE_INTEGER;
 
-export function openIndexInProcess(file: string, scopeOf = openToAll): IndexInProcess {
+export function openIndexInProcess(file: string, scopeOf = openToAll, isRenewing = () => false): IndexInProcess {
   const database = openWriter(file);
   const writer = new IndexWriter(database);
   const reader = openReader(file);
@@ -45,6 +45,7 @@ export function openIndexInProcess(file: string, scopeOf = openToAll): IndexInPr
     search: createLocalSearch({
       index,
       scopeOf,
+      isRenewing,
       metrics: createSearchMetrics(new Registry()),
       nowMs: () => performance.now(),
     }),

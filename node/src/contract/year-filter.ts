@@ -1,12 +1,13 @@
 /** Finds the filter by year in the text of a query in its plain spelling. Pure. */
 
-/** Phrases are matched too, so that their words are skipped. */
-const YEAR_FILTER = /"[^"]*"?|(?:^|\s)year:(\d{4})(?:(?:-|\.\.)(\d{4}))?(?=\s|$)/gi;
+const PERIOD = /year:(\d{4})(?:(?:-|\.\.)(\d{4}))?/gi;
+/** Phrases are matched too, so that their words are skipped. Excluded years are not part of the filter. */
+const YEAR_FILTER = new RegExp(String.raw`"[^"]*"?|(?:^|\s)${PERIOD.source}(?: OR ${PERIOD.source})*(?=\s|$)`, "gi");
 
-/** Both inclusive. Only the last filter counts, as in the parser. */
-export function yearsIn(q: string): { readonly from: string; readonly to: string } | undefined {
-  const [, from, to] = [...q.matchAll(YEAR_FILTER)].findLast(([, year]) => year !== undefined) ?? [];
-  return from === undefined ? undefined : { from, to: to ?? from };
+/** The alternative periods, each inclusive. Only the last filter counts, as in the parser. */
+export function yearsIn(q: string): readonly { readonly from: string; readonly to: string }[] {
+  const [filter = ""] = [...q.matchAll(YEAR_FILTER)].findLast(([, year]) => year !== undefined) ?? [];
+  return Array.from(filter.matchAll(PERIOD), ([, from = "", to = from]) => ({ from, to }));
 }
 
 export function withoutYears(q: string): string {

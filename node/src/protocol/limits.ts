@@ -45,6 +45,8 @@ export const MIRROR_RULES_FEATURE = "mirror-rules";
 export const CAMPAIGNS_FEATURE = "campaigns";
 /** The routes of `group-messages.ts`, and `placement` in records. */
 export const GROUPS_FEATURE = "groups";
+/** `condition` in search requests. */
+export const CONDITIONS_FEATURE = "conditions";
 export const ASFP_FEATURES: readonly string[] = [
   "token",
   "feed",
@@ -66,6 +68,7 @@ export const ASFP_FEATURES: readonly string[] = [
   MIRROR_RULES_FEATURE,
   DOCUMENTS.feature,
   GROUPS_FEATURE,
+  CONDITIONS_FEATURE,
 ];
 
 /** Whether a peer supports this node's major version. */

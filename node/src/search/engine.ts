@@ -19,7 +19,7 @@ export interface Indexing {
   /** The sequence numbers of those files. */
   readonly allSetAside: () => readonly number[];
   /** `undefined` on a read replica without an index. */
-  readonly omitted: () => Pick<OmissionReader, "list" | "samples"> | undefined;
+  readonly omitted: () => Pick<OmissionReader, "list" | "withVisible" | "unreadFiles"> | undefined;
   /** Whether documents of an earlier version are being replaced. */
   readonly isRenewing: () => boolean;
   /** Whether a file was passed while the full text of its collection was switched off, and may not be indexed yet. */

@@ -109,12 +109,12 @@ async function respond(
 
 /** Confirms the options that earlier versions ignore. A request of the original protocol gets no further member. */
 function appliedOptions({
-  query: { order, condition },
+  query: { order, condition, gaps },
   features,
 }: LeafQuery): Pick<SearchResponseMessage, "sort" | "condition"> {
   return {
     ...((order !== undefined || features) && { sort: order ?? "relevance" }),
-    ...(condition !== undefined && { condition: true }),
+    ...((condition ?? gaps) !== undefined && { condition: true }),
   };
 }
 

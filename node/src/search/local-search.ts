@@ -33,6 +33,8 @@ export interface LocalSearchDeps {
   readonly scopeOf: (collection: string) => CollectionScope | undefined;
   /** Keys of the pages in these collections that have a tag; absent: none has. */
   readonly taggedKeys?: (collections: readonly string[], tag: string) => readonly string[];
+  /** Whether documents of an earlier version are being replaced. */
+  readonly isRenewing?: () => boolean;
   readonly metrics: SearchMetrics;
   readonly nowMs: () => number;
 }
@@ -75,8 +77,9 @@ async function search(
   signal: AbortSignal,
 ): Promise<LocalResult> {
   const startedMs = deps.nowMs();
-  const upTo = request.snapshot === undefined ? undefined : deps.seal.open(request.snapshot);
-  const query = { ...indexQueryOf(deps, request), ...(upTo === undefined ? {} : { upTo }) };
+  const earlier = request.snapshot === undefined ? undefined : deps.seal.open(request.snapshot);
+  const isRenewing = earlier?.isRenewing === true || deps.isRenewing?.() === true;
+  const query = { ...indexQueryOf(deps, request), ...(earlier && { upTo: earlier.position }) };
   refuseDeeperPage(request);
   if (query.scopes.length === 0) return emptyResult(deps.nowMs() - startedMs);
   const { offset, limit, budgetMs } = request;
@@ -88,7 +91,8 @@ async function search(
     hits: matched.hits.map(toHit),
     ...shownFacets(matched.facets),
     documents: matched.documents,
-    snapshot: deps.seal.seal(matched.lastDocument),
+    snapshot: deps.seal.seal({ position: matched.lastDocument, isRenewing }),
+    ...(isRenewing && request.offset > 0 && { mayHaveShifted: true }),
     ...suggestionOf(request.q, matched.corrections),
     ...(matched.leftOut.length === 0 ? {} : { leftOut: matched.leftOut }),
     ...(matched.isCut ? { isCut: true } : {}),

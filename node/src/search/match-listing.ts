@@ -15,7 +15,7 @@ export type MatchListing = (search: ListedSearch, signal: AbortSignal) => AsyncI
 
 interface ListingDeps extends Pick<LocalSearchDeps, "scopeOf" | "taggedKeys"> {
   readonly index: Pick<FullTextIndex, "list">;
-  /** A replaced document moves to the start of the list, so a list of several parts can miss it. */
+  /** Documents are then removed and added again, so a list of several parts can miss one. */
   readonly isRenewing?: () => boolean;
 }
 

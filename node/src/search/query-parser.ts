@@ -5,10 +5,12 @@
  * is rewritten to it first, with its operators and brackets (`syntax/plain-form.ts`).
  */
 import { surt } from "../archive/captures/surt.ts";
+import type { TimeSpan } from "../archive/services/search-services.ts";
 import { earliestTimestamp, latestTimestamp } from "../contract/timestamp.ts";
 import { dateOrderOf, SEARCH_LIMITS, type SearchFilters, type SortOrder } from "../protocol/search-messages.ts";
 import { badQuery } from "./errors.ts";
-import type { Clause, CollectionScope, Condition, FacetFilter, IndexQuery } from "./query/index-query.ts";
+import { YEAR_UNIT } from "./query/capture-years.ts";
+import type { Clause, CollectionScope, FacetFilter, IndexQuery } from "./query/index-query.ts";
 import { joined } from "./syntax/expression.ts";
 import { plainFormOf } from "./syntax/plain-form.ts";
 import { badYears, QUERY_LIMITS, tooManyParts, WORD_CHARACTER, withinLimit, yearsOf } from "./syntax/typed-query.ts";
@@ -160,7 +162,7 @@ function parsePlain(
     excluded,
     filters: [...filters, ...(bounds.filters ?? [])],
     excludedFilters,
-    ...(condition && { condition: parseCondition(condition) }),
+    ...(condition && parseCondition(condition)),
     from: latest(
       bound(bounds.from, earliestTimestamp, "from"),
       bound(years?.from.toString().padStart(4, "0"), earliestTimestamp, "year"),
@@ -205,15 +207,18 @@ function parseText(text: string, hasCondition: boolean): QueryBuilder {
   return query;
 }
 
+/** What a condition says about texts, and about the times of captures. */
+type ParsedCondition = Pick<IndexQuery, "condition" | "gaps">;
+
 /** @param items - in postfix notation */
-function parseCondition(items: readonly string[]): Condition {
+function parseCondition(items: readonly string[]): ParsedCondition {
   const invalid = () =>
     badQuery("condition: send words, phrases, prefixes and filters, with AND and OR in postfix notation");
   if (items.length > SEARCH_LIMITS.conditionItems) throw tooManyParts();
-  const stack: Condition[] = [];
+  const stack: ParsedCondition[] = [];
   for (const item of items) {
     const isOperator = (item === "AND" || item === "OR") && stack.length >= 2;
-    const next = isOperator ? joined(item, stack.splice(-2)) : toLeaf(item);
+    const next = isOperator ? combined(item, stack.splice(-2)) : toLeaf(item);
     if (next === undefined) throw invalid();
     stack.push(next);
   }
@@ -222,15 +227,31 @@ function parseCondition(items: readonly string[]): Condition {
   return condition;
 }
 
-function toLeaf(item: string): Condition | undefined {
+/** Years select captures, so they cannot be alternatives to texts. */
+function combined(operator: "AND" | "OR", operands: readonly ParsedCondition[]): ParsedCondition | undefined {
+  const conditions = operands.flatMap(({ condition }) => condition ?? []);
+  const gaps = operands.flatMap((operand) => operand.gaps ?? []);
+  if (operator === "OR" && gaps.length > 0) return undefined;
+  return {
+    ...(conditions.length > 0 && { condition: joined(operator, conditions) }),
+    ...(gaps.length > 0 && { gaps }),
+  };
+}
+
+function toLeaf(item: string): ParsedCondition | undefined {
   const [part, ...more] = split(item);
-  if (part === undefined || more.length > 0 || part.field === "year" || item === "AND" || item === "OR")
-    return undefined;
+  if (part === undefined || more.length > 0 || item === "AND" || item === "OR") return undefined;
   const { negated } = part;
+  if (part.field === "year") return negated ? { gaps: [toGap(part)] } : undefined;
   const filter = toFilter(part);
-  if (filter !== undefined) return { negated, filters: [filter] };
+  if (filter !== undefined) return { condition: { negated, filters: [filter] } };
   const clause = toClause(part);
-  return clause && { negated, clause };
+  return clause && { condition: { negated, clause } };
+}
+
+function toGap({ phrase, word }: Part): TimeSpan {
+  const { from, to } = yearsOf(phrase ?? word);
+  return [from * YEAR_UNIT, (to + 1) * YEAR_UNIT - 1];
 }
 
 /** Interprets the digits of a bound as the first or last second of the period. */

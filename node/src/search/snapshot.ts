@@ -11,6 +11,12 @@ const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
 const POSITION_BYTES = 6;
 
+export interface Snapshot {
+  readonly position: number;
+  /** Whether texts were being read again. The matches and their order can then change before that position. */
+  readonly isRenewing: boolean;
+}
+
 /** Decrypts only its own snapshots: the key is never stored. */
 export class SnapshotSeal {
   readonly #random: (bytes: number) => Buffer;
@@ -24,17 +30,17 @@ export class SnapshotSeal {
   /**
    * The same position gives a different value each time, so clients cannot see whether anything was archived meanwhile.
    */
-  seal(position: number): string {
+  seal({ position, isRenewing }: Snapshot): string {
     const nonce = this.#random(NONCE_BYTES);
     const cipher = createCipheriv(CIPHER, this.#key, nonce, { authTagLength: TAG_BYTES });
     const bytes = Buffer.alloc(POSITION_BYTES);
-    bytes.writeUIntBE(position, 0, POSITION_BYTES);
+    bytes.writeUIntBE(2 * position + Number(isRenewing), 0, POSITION_BYTES);
     const sealed = Buffer.concat([cipher.update(bytes), cipher.final()]);
     return Buffer.concat([nonce, sealed, cipher.getAuthTag()]).toString("base64url");
   }
 
   /** `undefined` for what was not sealed here, such as a snapshot from before a restart. */
-  open(snapshot: string): number | undefined {
+  open(snapshot: string): Snapshot | undefined {
     const bytes = Buffer.from(snapshot, "base64url");
     if (bytes.length !== NONCE_BYTES + POSITION_BYTES + TAG_BYTES) return undefined;
     const decipher = createDecipheriv(CIPHER, this.#key, bytes.subarray(0, NONCE_BYTES), { authTagLength: TAG_BYTES });
@@ -45,6 +51,7 @@ export class SnapshotSeal {
     } catch {
       return undefined;
     }
-    return position.readUIntBE(0, POSITION_BYTES);
+    const sealed = position.readUIntBE(0, POSITION_BYTES);
+    return { position: Math.floor(sealed / 2), isRenewing: sealed % 2 === 1 };
   }
 }

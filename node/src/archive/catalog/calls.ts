@@ -317,6 +317,8 @@ export type CatalogReads = JournalReads & {
   readonly withFilesAfter: (input: {
     readonly collections: readonly string[];
     readonly sequence: number;
+    /** Later files do not count. */
+    readonly last?: number;
   }) => readonly string[];
   /** The collections that hold the files with these sequences. */
   readonly withFiles: (input: { readonly sequences: readonly number[] }) => readonly string[];

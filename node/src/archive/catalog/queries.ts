@@ -305,8 +305,8 @@ const NAMED = "c.name = :collection AND b.filename = :filename ORDER BY b.sequen
 
 const UNFINISHED_AFTER = `b.sequence > :sequence AND ${IS_UNFINISHED} ORDER BY b.sequence LIMIT :limit`;
 
-const WITH_FILES_AFTER = `SELECT name FROM collections c WHERE name IN (SELECT value FROM json_each(?))
-  AND EXISTS (SELECT 1 FROM blobs WHERE collection = c.id AND sequence > ?) ORDER BY name`;
+const WITH_FILES_AFTER = `SELECT name FROM collections c WHERE name IN (SELECT value FROM json_each(:names))
+  AND EXISTS (SELECT 1 FROM blobs WHERE collection = c.id AND sequence > :sequence AND sequence <= :last) ORDER BY name`;
 const OF_SEQUENCES = `SELECT name FROM collections
   WHERE id IN (SELECT collection FROM blobs WHERE sequence IN (SELECT value FROM json_each(?)))`;
 
@@ -393,9 +393,9 @@ export function catalogQueries(
       prepared(database, OF_SEQUENCES)
         .all(JSON.stringify(sequences))
         .map(({ name }) => String(name)),
-    withFilesAfter: ({ collections, sequence }) =>
+    withFilesAfter: ({ collections, sequence, last = Number.MAX_SAFE_INTEGER }) =>
       prepared(database, WITH_FILES_AFTER)
-        .all(JSON.stringify(collections), sequence)
+        .all({ names: JSON.stringify(collections), sequence, last })
         .map(({ name }) => String(name)),
     lastSequence: () => lastSequence(database),
     count: () => {

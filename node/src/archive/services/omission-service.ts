@@ -23,6 +23,6 @@ export interface OmissionList {
 export interface OmissionService {
   /** For administrators: it includes captures that rules hide. `undefined` on a read replica without an index. */
   list(collection: string, page: { limit: number; after: number | undefined }): OmissionList | undefined;
-  /** Those of the collections in which readers can see such a capture, or that have a file that could not be indexed. */
+  /** Those of the collections in which readers can see such a capture, or that have a file that could not be indexed or waits to be read again. */
   affected(collections: readonly string[], signal: AbortSignal): Promise<readonly string[]>;
 }

@@ -35,6 +35,9 @@ export type Expression<Leaf extends QueryLeaf> =
 export type ConditionLeaf = QueryLeaf & ({ readonly clause: Clause } | { readonly filters: readonly FacetFilter[] });
 export type Condition = Expression<ConditionLeaf>;
 
+/** Inclusive, 14 digits as numbers. */
+export type TimeSpan = readonly [from: number, to: number];
+
 /** The text and the time bounds of a search, as `search/query-parser.ts` parses them. */
 export interface ParsedQuery {
   /** All groups must match; a group matches when any of its clauses does. */
@@ -48,6 +51,8 @@ export interface ParsedQuery {
   /** Inclusive capture times, 14 digits as numbers. */
   readonly from: number | undefined;
   readonly to: number | undefined;
+  /** Captures of these times do not count. Each has whole years. Never empty. */
+  readonly gaps?: readonly TimeSpan[] | undefined;
   /** Absent: by relevance. With an order by date, only pages with all words match. */
   readonly order?: DateOrder | undefined;
 }
@@ -127,6 +132,8 @@ export interface SearchResult {
   readonly isCut?: boolean;
   /** True if a prefix stands for more words than were searched for. */
   readonly isPrefixCut?: boolean;
+  /** True if texts may have been replaced since the earlier pages of results, which can move hits between pages. */
+  readonly mayHaveShifted?: boolean;
   readonly tookMs: number;
 }
 
@@ -188,7 +195,8 @@ export interface FederatedHit extends SearchHit {
   readonly isOutOfReach?: boolean;
 }
 
-export interface FederatedResponse extends Omit<SearchResult, "hits" | "leftOut" | "isCut" | "isPrefixCut"> {
+export interface FederatedResponse
+  extends Omit<SearchResult, "hits" | "leftOut" | "isCut" | "isPrefixCut" | "mayHaveShifted"> {
   readonly hits: readonly FederatedHit[];
   readonly coverage: {
     /** Documents of the archives that responded, as a share of those of all archives whose number is known: 0 to 1. */

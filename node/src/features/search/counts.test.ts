@@ -9,6 +9,7 @@ import type { FederatedResponse } from "../../archive/archive.ts";
 import { ANONYMOUS } from "../../archive/caller.ts";
 import { createLogger } from "../../platform/observability/logging.ts";
 import { createRegistry } from "../../platform/observability/registry.ts";
+import { CONDITIONS_FEATURE } from "../../protocol/limits.ts";
 import { createApp } from "../../web/app.ts";
 import { createHttpMetrics } from "../../web/metrics.ts";
 import { searchRoutes } from "./api.ts";
@@ -99,6 +100,10 @@ test("the chart keeps all years when one is chosen, and its links keep the order
     ["/search?q=ivy+year%3A2022&amp;sort=oldest", "2022: 83 pages", false],
   ]);
   expect(body).toContain("/api/v1/search/export?q=ivy+year%3A2021&amp;sort=oldest");
+  const apart = (await get("/search?q=ivy+year:2020+OR+year:2022", {})).body;
+  const chosen = [...apart.matchAll(/q=ivy\+year%3A(\d{4})" title="[^>]*aria-current/g)];
+  expect(chosen.map(([, year]) => year)).toEqual(["2020", "2022"]);
+  expect(apart).toContain('title="2021: 83 pages"');
 });
 
 test("a CSV of several batches is in the order by date", async () => {
@@ -196,6 +201,7 @@ test("a peer of an earlier version takes part where the plain syntax can say the
 test.each([
   ["w7 OR (oak NOT moss)", 181, 1],
   ["url:a.example/7 OR (oak AND moss)", 21, 1],
+  ["moss year:2020 OR year:2022", 93, 79],
 ])("otherwise it is named, and its hits are not shown: %s", async (q, total, ownTotal) => {
   expect(await search(q, { paging })).toMatchObject({ total, peers: [{ status: "ok" }] });
   expect(await search(q, { earlier })).toMatchObject({
@@ -206,6 +212,26 @@ test.each([
   });
   const { body } = await get(`/search?q=${q}`, { earlier });
   expect(body).toMatch(/<p class="notice">These archives cannot evaluate [^<]*<bdi title="earlier">/);
+});
+
+test("a peer that supports conditions and rejects a query has refused it", async () => {
+  const rejecting: PeerHandler = async () => ({ status: 400, body: undefined });
+  const known = { rejecting: { features: [CONDITIONS_FEATURE] } };
+  const federated = federationOf(own, { peers: { rejecting }, known, settings: { timeoutMs: 60_000 } });
+  const found = (await get("/api/v1/search?q=w7 OR (oak NOT moss)", {}, { federated })).json<FederatedResponse>();
+  expect([found.peers[0]?.status, found.notice]).toEqual(["refused", undefined]);
+});
+
+test("a download says that its batches may have shifted", async () => {
+  const search: FullTextArchive["search"] = {
+    search: async (request, signal) => ({
+      ...(await own.search.search(request, signal)),
+      mayHaveShifted: request.offset > 0,
+    }),
+  };
+  const federated = federationOf({ ...own, search }, { settings: { timeoutMs: 60_000 } });
+  expect((await get("/search.csv?q=ivy", {}, { federated })).headers["results-incomplete"]).toBe("incomplete");
+  expect((await get("/api/v1/search?q=ivy&offset=20", {}, { federated })).body).toContain("hits may have moved");
 });
 
 test("the reader is told how OR was read beside AND", async () => {
@@ -275,6 +301,29 @@ test.each([
     expect(body).toMatch(hasMark ? /,"time zone"\r\n.*,"UTC"\r\n/ : /,"archived page"\r\n.*\/1200"\r\n/);
   },
 );
+
+test("with pages of any size, each hit is shown or counted once, and a link shows the similar ones", async () => {
+  const rushes = pages(2_000, 2_007).map((page, at) => ({
+    ...page,
+    // The words of an address count as text.
+    url: `https://a.example/${"-".repeat(at + 1)}`,
+    mime: "text/html",
+    text: `<title>${at % 3 === 0 ? at : "Copy"}</title><p>rush and sedge grow along the bank`,
+  }));
+  await own.add(rushes);
+  for (const peers of [{}, { paging }]) {
+    for (const limit of [1, 3, 20]) {
+      const hits = [];
+      for (let offset = 0; offset < 7; offset += limit) {
+        hits.push(...(await search(`rush&limit=${limit}&offset=${offset}`, peers)).hits);
+      }
+      expect(new Set(hits.map(({ url }) => url)).size).toBe(hits.length);
+      expect(hits.reduce((sum, { similar = 0 }) => sum + 1 + similar, 0)).toBe(7);
+    }
+  }
+  const link = /href="([^"]+)"[^>]*>3\ssimilar pages omitted/.exec((await get("/search?q=rush", {})).body)?.[1] ?? "";
+  expect((await get(link.replaceAll("&amp;", "&"), {})).body.match(/class="snippet"/g)).toHaveLength(7);
+});
 
 test("an invalid collection name is explained in words", async () => {
   const { detail } = (await get("/api/v1/search?q=ivy&collection=News")).json<{ detail: string }>();

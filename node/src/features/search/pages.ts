@@ -259,7 +259,9 @@ function hitItem(hit: FederatedHit, page: SearchPage, times: Html | undefined, l
     holdersOf(hit, page, language),
     hit.isOutOfReach ? t.outOfReach : undefined,
     omissionNote(hit.omission, language),
-    hit.similar === undefined ? undefined : t.similar(hit.similar),
+    hit.similar === undefined
+      ? undefined
+      : html`<a href="${searchPath({ ...page.link, collapse: "none" })}" rel="nofollow">${t.similar(hit.similar)}</a>`,
   ];
   return html`<li>
 <h2>${hit.isOutOfReach ? title : html`<a href="${pagePath(collection, timestamp, url)}">${title}</a>`}</h2>

@@ -88,7 +88,7 @@ async function unfilteredYears(
 ): Promise<readonly Facet[] | undefined> {
   const q = withoutYears(understood);
   // Excluded words alone would be searched for.
-  if (yearsIn(understood) === undefined || !/(?:^|\s)[^-\s]/.test(q)) return undefined;
+  if (yearsIn(understood).length === 0 || !/(?:^|\s)[^-\s]/.test(q)) return undefined;
   const all = await search.run(signal, { q, offset: 0, limit: 1 }).catch(() => undefined);
   return all?.facets.year.map((year) => (all.notice === undefined ? year : { ...year, isEstimate: true }));
 }

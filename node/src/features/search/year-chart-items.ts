@@ -23,8 +23,8 @@ export function yearChart(link: SearchLink, counts: readonly Facet[], language: 
   const rest = withoutYears(link.q);
   const column = ({ value, count, isEstimate }: Facet): Html => {
     if (count === 0) return html`<li class="none" aria-hidden="true"><span>${value}</span></li>`;
-    const isChosen = chosen !== undefined && value >= chosen.from && value <= chosen.to;
-    const isOnly = isChosen && chosen.from === chosen.to && rest !== "";
+    const isChosen = chosen.some(({ from, to }) => value >= from && value <= to);
+    const isOnly = isChosen && chosen.every(({ from, to }) => from === value && to === value) && rest !== "";
     const path = firstPagePath({ ...link, q: isOnly ? rest : `${rest} year:${value}`.trim() });
     const pages = isEstimate === true ? t.estimate(t.pages(count)) : t.pages(count);
     const number = `${isEstimate === true ? "≈" : ""}${FORMATS[language].number(count)}`;
@@ -33,7 +33,9 @@ export function yearChart(link: SearchLink, counts: readonly Facet[], language: 
 <svg role="img" aria-label="${pages}"><rect y="${100 - percent}%" width="100%" height="${percent}%" rx="2"/><text x="50%" y="${100 - percent}%" dy="-5">${number}</text></svg><span>${value}</span></a></li>`;
   };
   const columns = columnsOf(years);
-  const classes = ["year-chart", columns.length > MAX_LABELLED && "dense", chosen && "filtered"].filter(Boolean);
+  const classes = ["year-chart", columns.length > MAX_LABELLED && "dense", chosen.length > 0 && "filtered"].filter(
+    Boolean,
+  );
   return html`<nav class="${classes.join(" ")}" aria-labelledby="by-year">
 <p><strong id="by-year">${t.byYear}</strong> <span class="facts">${t.chooseYear}</span></p>
 <div><ol>${columns.map(column)}</ol></div></nav>`;

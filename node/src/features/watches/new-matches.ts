@@ -10,6 +10,7 @@ import type {
 } from "../../archive/services/watch-service.ts";
 import { timestampText } from "../../contract/timestamp.ts";
 import { parseQuery } from "../../search/query-parser.ts";
+import { gapAt } from "../../search/syntax/year-gaps.ts";
 import { historyOf, versionsOf } from "./page-history.ts";
 import type { HeldCapture, WatchParts } from "./parts.ts";
 
@@ -69,13 +70,13 @@ export async function describeMatches(
   signal: AbortSignal,
 ): Promise<readonly Finding[]> {
   const shown = await hitsOf(parts, search, pages, signal);
-  const { from = 0 } = strictQuery(search);
+  const period = strictQuery(search);
   const findings: Finding[] = [];
   for (const page of pages) {
     const hit = shown.get(hitKey(page));
     if (hit === undefined) continue;
     const { key, collection, url } = page;
-    const times = await timesOf(parts, page, from, signal);
+    const times = await timesOf(parts, page, period, signal);
     findings.push({ kind: "match", key, collection, url, title: hit.title, snippet: hit.snippet, ...times });
   }
   return findings;
@@ -108,13 +109,11 @@ async function hitsOf(
 /**
  * The index names the newest capture of a version in the period of the search. The first one in that period is wanted,
  * because later crawls do not change it.
- *
- * @param from - start of the period, 14 digits
  */
 async function timesOf(
   parts: WatchParts,
   { collection, urlkey, url, timestamp }: MatchedPage,
-  from: number,
+  { from = 0, gaps }: Pick<ParsedQuery, "from" | "gaps">,
   signal: AbortSignal,
 ): Promise<Pick<Finding, "timestamp" | "availableAt" | "before">> {
   const collections = [collection];
@@ -123,7 +122,8 @@ async function timesOf(
   // The text that a browser showed has a record and a time of its own.
   const rendered = async () =>
     (await historyOf(parts, { urlkey: surt(`urn:text:${url}`), collections }, signal)).captures;
-  const isInPeriod = (capture: HeldCapture) => Number(capture.timestamp) >= from;
+  const isInPeriod = (capture: HeldCapture) =>
+    Number(capture.timestamp) >= from && gapAt(gaps, Number(capture.timestamp)) === undefined;
   const first = version.findLast(isInPeriod) ?? (await rendered()).findLast(isInPeriod);
   const availableAt = await parts.availableAt(first ?? { collection, timestamp, hash: "" }, signal);
   const before = earlier[0] && { collection, url: earlier[0].url, timestamp: earlier[0].timestamp };

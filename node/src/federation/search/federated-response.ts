@@ -220,6 +220,8 @@ export const NOTICES = {
   prefixCut: `too many words begin with the letters before *, so only up to ${PREFIX_TERMS} common ones were searched for: add letters`,
   unlisted:
     "some matching pages are not listed, because the best ones have very many versions: add a word, or a filter such as year:",
+  shifted:
+    "this archive is reading the texts of its files again, so hits may have moved between pages of results: some may be missing or repeated",
   unsupported: (peers: number) =>
     `${peers} of the peers cannot evaluate this combination of AND, OR and NOT: search for its alternatives one by one`,
 } as const;

@@ -106,7 +106,11 @@ function noticeOf(status: PeerSearchStatus, ignoredWords: readonly string[] | un
 function limitNotice({ offset, limit }: FederatedRequest, result: SearchResult | undefined): string | undefined {
   if (result === undefined) return undefined;
   const isShort = result.isCut !== true && result.hits.length < Math.min(limit, result.total - offset);
-  return joinNotices(result.isPrefixCut && NOTICES.prefixCut, isShort && NOTICES.unlisted);
+  return joinNotices(
+    result.isPrefixCut && NOTICES.prefixCut,
+    isShort && NOTICES.unlisted,
+    result.mayHaveShifted && NOTICES.shifted,
+  );
 }
 
 /** The search of a read replica. Federated queries go to the primary first, and arrive here only if that failed. */

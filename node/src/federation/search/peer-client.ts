@@ -8,6 +8,7 @@ import { requestedWaitMs } from "../../contract/retry-after.ts";
 import { type Clock, Deadline } from "../../platform/lifecycle/deadline.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { PeerError } from "../../platform/outgoing/errors.ts";
+import { CONDITIONS_FEATURE } from "../../protocol/limits.ts";
 import { SEARCH_LIMITS, type SearchRequestMessage } from "../../protocol/search-messages.ts";
 import { isTimeout, SearchError } from "../../search/errors.ts";
 import type { KnownPeer, PeerCall, PeerCalls } from "../peers/peer-calls.ts";
@@ -108,7 +109,7 @@ export class PeerClient {
     const body = { ...message, timeout_ms: Math.max(SEARCH_LIMITS.minTimeoutMs, budgetMs) };
     try {
       const response = await this.#send(peer.nodeId, { method: "POST", path: "/search", body }, deadline.signal);
-      if (lacksCondition(message, response)) return { status: "unsupported", tookMs: tookMs() };
+      if (lacksCondition(peer, message, response)) return { status: "unsupported", tookMs: tookMs() };
       if (response.status !== 200) {
         return {
           status: statusOfHttpError(response.status),
@@ -223,10 +224,14 @@ export class PeerClient {
 }
 
 /** Earlier versions ignore a condition. They find too many pages, or refuse what remains of the query. */
-function lacksCondition({ condition }: SearchRequestMessage, { status, body }: PeerResponse): boolean {
+function lacksCondition(
+  { features }: KnownPeer,
+  { condition }: SearchRequestMessage,
+  { status, body }: PeerResponse,
+): boolean {
   if (condition === undefined) return false;
   const isConfirmed = typeof body === "object" && body !== null && "condition" in body && body.condition === true;
-  return status === 400 || (status === 200 && !isConfirmed);
+  return status === 400 ? features?.includes(CONDITIONS_FEATURE) !== true : status === 200 && !isConfirmed;
 }
 
 /** The status of an archive that responded. */

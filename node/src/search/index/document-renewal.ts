@@ -4,43 +4,37 @@
  * have no text, or only a part for a transient reason, can be replaced in the same way.
  */
 import type { DatabaseSync } from "node:sqlite";
+import type { TextKey } from "./borrowed-texts.ts";
 import type { DocumentWriter } from "./document-writer.ts";
 import { isTransient } from "./omissions.ts";
 import type { PackedDocument } from "./packed-document.ts";
 import { PASSAGE_IDS } from "./passages.ts";
-
-/** Changes when this version extracts other text than earlier ones, so that all files are read again. */
-const READER = 5;
-const STATE = "documents";
-
-interface RenewalState {
-  /** Files up to this sequence number are done. */
-  readonly done: number;
-  /** Files after this one were indexed by this version. 0: nothing is left to do. */
-  readonly last: number;
-  /** Documents up to this id are those of an earlier version. */
-  readonly lastDoc: number;
-  /** Attempts at the next file that have not ended. */
-  readonly attempts: number;
-}
+import { type RenewalState, renewalStateIn, storeRenewalState } from "./renewal-state.ts";
 
 /** Files that are set aside or skipped get their turn elsewhere. */
 const BLOBS = `FROM blob_stats WHERE blob > :done AND blob <= :last
   AND blob NOT IN (SELECT sequence FROM failures) AND blob NOT IN (SELECT blob FROM skipped)`;
 
 const statements = (database: DatabaseSync) => ({
-  state: database.prepare("SELECT value FROM meta WHERE key = ?"),
-  setState: database.prepare("INSERT OR REPLACE INTO meta(key, value) VALUES (:key, :value)"),
   count: database.prepare(`SELECT count(*) AS files ${BLOBS}`),
   next: database.prepare(`SELECT blob ${BLOBS} ORDER BY blob LIMIT 1`),
   retryFailures: database.prepare("UPDATE failures SET program = ''"),
   lastBegun: database.prepare("SELECT coalesce(max(blob), 0) AS blob FROM blob_stats"),
   lastDoc: database.prepare("SELECT coalesce(max(id), 0) AS doc FROM docs"),
   former: database.prepare(
-    `SELECT length, title_words, first, last, blob, reason, coalesce(retries, 0) AS retries
-     FROM docs LEFT JOIN omissions ON doc = id WHERE id = ?`,
+    `SELECT length, title_words, first, last, blob, reason, coalesce(retries, 0) AS retries, coalesce(arrival, id) AS arrival
+     FROM docs LEFT JOIN omissions o ON o.doc = id LEFT JOIN arrivals a ON a.doc = id WHERE id = ?`,
   ),
-  borrowed: database.prepare("SELECT doc, page FROM borrowed JOIN docs ON id = doc WHERE doc <= ? LIMIT ?"),
+  borrowed: database.prepare(
+    `SELECT d.id AS doc, page, p.collection, p.urlkey, digest, coalesce(arrival, d.id) AS arrival
+     FROM borrowed b JOIN docs d ON d.id = b.doc JOIN pages p ON p.id = page LEFT JOIN arrivals a ON a.doc = d.id
+     WHERE b.doc <= ? LIMIT ?`,
+  ),
+  docOf: database.prepare(
+    `SELECT d.id FROM pages p JOIN docs d ON d.page = p.id
+     WHERE collection = :collection AND urlkey = :urlkey AND digest = :digest`,
+  ),
+  keepArrival: database.prepare("INSERT OR IGNORE INTO arrivals(doc, arrival) VALUES (?, ?)"),
   drop: database.prepare("DELETE FROM docs WHERE id = ?"),
   dropText: database.prepare("DELETE FROM passages WHERE id >= ?1 AND id < ?1 + ?2"),
   noteRemoved: database.prepare("INSERT INTO removed_docs(rev, doc) VALUES (?, ?)"),
@@ -59,13 +53,19 @@ export interface RenewedDocument {
   readonly document: PackedDocument;
 }
 
+const keyOf = ({ collection, urlkey, digest }: TextKey): string => JSON.stringify([collection, urlkey, digest]);
+
 export class DocumentRenewal {
+  readonly #database: DatabaseSync;
   readonly #sql: ReturnType<typeof statements>;
   readonly #documents: DocumentWriter;
   readonly #nextRev: () => number;
+  /** Of the outdated borrowers that have no new document yet. */
+  readonly #arrivals = new Map<string, number>();
   #lastDoc = 0;
 
   constructor(database: DatabaseSync, documents: DocumentWriter, nextRev: () => number) {
+    this.#database = database;
     this.#sql = statements(database);
     this.#documents = documents;
     this.#nextRev = nextRev;
@@ -73,7 +73,7 @@ export class DocumentRenewal {
 
   /** Starts a renewal, unless this version already did. Files that were set aside get another attempt too. */
   begin(): void {
-    if (this.#stored() === undefined) {
+    if (renewalStateIn(this.#database) === undefined) {
       this.#sql.retryFailures.run();
       const last = Number(this.#sql.lastBegun.get()?.["blob"]);
       this.#note({ last, lastDoc: Number(this.#sql.lastDoc.get()?.["doc"]) });
@@ -115,10 +115,22 @@ export class DocumentRenewal {
     return row && Number(row["blob"]);
   }
 
-  /** Documents of an earlier version that have the text of another URL. */
+  /** Documents of an earlier version that have the text of another URL. The caller removes them. */
   outdatedBorrowers(limit: number): readonly { readonly doc: number; readonly page: number }[] {
     const rows = this.#sql.borrowed.all(this.#lastDoc, limit);
+    // The columns include those of the type.
+    for (const row of rows) this.#arrivals.set(keyOf(row as unknown as TextKey), Number(row["arrival"]));
     return rows.map((row) => ({ doc: Number(row["doc"]), page: Number(row["page"]) }));
+  }
+
+  /** Call it when a document with a borrowed text was added. It may take the place of an outdated one. */
+  noteBorrowed({ collection, urlkey, digest }: TextKey): void {
+    const text = { collection, urlkey, digest };
+    const arrival = this.#arrivals.get(keyOf(text));
+    if (arrival === undefined) return;
+    this.#arrivals.delete(keyOf(text));
+    const doc = this.#sql.docOf.get(text)?.["id"];
+    if (doc !== undefined) this.#sql.keepArrival.run(doc, arrival);
   }
 
   /** Whether reading a document again may give a better text. */
@@ -146,23 +158,17 @@ export class DocumentRenewal {
     this.#sql.noteRemoved.run(this.#nextRev(), doc);
     const location = { page, urlkey, blob, digest, timestamp: first, rev: this.#nextRev() };
     const added = this.#documents.add(location, document, Number(former["retries"]));
+    this.#sql.keepArrival.run(added.doc, Number(former["arrival"]));
     this.#sql.keepTimes.run({ first, last, doc: added.doc });
     this.#sql.moveSightings.run({ newDoc: added.doc, page, oldDoc: doc });
     this.#sql.lengthen.run({ added: added.length - Number(former["length"]), blob });
   }
 
   get #state(): RenewalState {
-    return this.#stored() ?? { done: 0, last: 0, lastDoc: 0, attempts: 0 };
-  }
-
-  #stored(): RenewalState | undefined {
-    const numbers = String(this.#sql.state.get(STATE)?.["value"] ?? "").split(" ");
-    const [reader, done = 0, last = 0, lastDoc = 0, attempts = 0] = numbers.map(Number);
-    return reader === READER ? { done, last, lastDoc, attempts } : undefined;
+    return renewalStateIn(this.#database) ?? { done: 0, last: 0, lastDoc: 0, attempts: 0 };
   }
 
   #note(change: Partial<RenewalState>): void {
-    const { done, last, lastDoc, attempts } = { ...this.#state, ...change };
-    this.#sql.setState.run({ key: STATE, value: [READER, done, last, lastDoc, attempts].join(" ") });
+    storeRenewalState(this.#database, { ...this.#state, ...change });
   }
 }

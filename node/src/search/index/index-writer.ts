@@ -259,6 +259,7 @@ export class IndexWriter {
     this.#inBatch(() => {
       this.#addEntry(blob, { ...entry, bringsText: false });
       this.#borrowed.noteBorrowed({ ...entry, collection: blob.collection }, original);
+      this.#renewal.noteBorrowed({ ...entry, collection: blob.collection });
     });
   }
 

@@ -23,9 +23,10 @@ CREATE TABLE IF NOT EXISTS export(id INTEGER PRIMARY KEY CHECK (id = 1), source 
 
 const CHANGES = `SELECT rev, id AS doc, 0 AS is_removed FROM docs WHERE rev > ?1
   UNION ALL SELECT rev, doc, 1 FROM removed_docs WHERE rev > ?1 ORDER BY rev LIMIT ?2`;
-const DOCUMENT = `SELECT page, collection, urlkey, digest, url, tie, json,
+const DOCUMENT = `SELECT page, collection, urlkey, digest, url, tie, json, coalesce(arrival, d.id) AS arrival,
     EXISTS (SELECT 1 FROM docs o WHERE o.page = d.page AND o.id < d.id) AS is_repeat
-  FROM docs d JOIN pages p ON p.id = d.page LEFT JOIN outbox ON outbox.doc = d.id WHERE d.id = ?`;
+  FROM docs d JOIN pages p ON p.id = d.page LEFT JOIN outbox ON outbox.doc = d.id
+  LEFT JOIN arrivals ON arrivals.doc = d.id WHERE d.id = ?`;
 const SIGHTINGS = `SELECT timestamp, hash, text FROM sightings JOIN blob_stats USING (blob)
   WHERE page = ? AND doc = ? ORDER BY timestamp, blob`;
 const ORIGINAL = "SELECT urlkey, timestamp, hash FROM borrowed JOIN blob_stats USING (blob) WHERE doc = ?";
@@ -43,6 +44,8 @@ export interface Sighting {
 }
 
 export interface LedgerDocument {
+  /** The id that it had before it was read again. */
+  readonly arrival: number;
   readonly page: number;
   readonly collection: string;
   readonly urlkey: string;
@@ -175,6 +178,7 @@ export class Ledger implements Disposable {
     const sightings = prepared(this.#committed, SIGHTINGS).all(page, doc);
     const original = prepared(this.#committed, ORIGINAL).get(doc);
     return {
+      arrival: Number(row["arrival"]),
       page,
       original: original && {
         urlkey: String(original["urlkey"]),

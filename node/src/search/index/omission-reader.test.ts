@@ -2,28 +2,58 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
-import { keysOf } from "../../archive/catalog/access.ts";
+import { scopeOf } from "../../archive/catalog/access.ts";
 import { makeDocument } from "./document.ts";
 import { IndexWriter } from "./index-writer.ts";
 import { OmissionReader } from "./omission-reader.ts";
 import { openWriter } from "./schema.ts";
+
+const BLOB = { sequence: 1, hash: "a".repeat(64), collection: "web" };
+const TEXT = { title: "", headings: "", body: "", declaredLanguage: undefined, omission: "encrypted" } as const;
+
+function entryOf(url: string, urlkey: string, timestamp = "20190101000000") {
+  const document = makeDocument({ url, mime: "application/pdf" }, TEXT);
+  return { urlkey, timestamp, digest: "a", bringsText: true, document };
+}
+
+async function isAffected(reader: OmissionReader, exclude: string[], cutoff?: string): Promise<boolean> {
+  const scope = scopeOf({ name: "web", access: "Public", embargoSeconds: 0, exclude }, new Date());
+  return (await reader.withVisible(["web"], () => ({ ...scope, cutoff }))).length > 0;
+}
 
 test("a rule that hides the address of a form also hides its response, and the revisits of that", async () => {
   await using dir = await tempDir("omissions");
   const file = join(dir.path, "fulltext.db");
   using database = openWriter(file);
   const writer = new IndexWriter(database);
-  const blob = { sequence: 1, hash: "a".repeat(64), collection: "web" };
-  const text = { title: "", headings: "", body: "", declaredLanguage: undefined, omission: "encrypted" } as const;
-  const entryOf = (url: string, urlkey: string) => {
-    const document = makeDocument({ url, mime: "application/pdf" }, text);
-    return { urlkey, timestamp: "20190101000000", digest: "a", bringsText: true, document };
-  };
   const form = entryOf("https://a.example/?z=1", "example,a)/?__wb_method=post&z=1");
-  writer.add(blob, [form], writer.cursor);
-  const revisit = { blob, timestamp: form.timestamp, original: { ...form, blob } };
+  writer.add(BLOB, [form], writer.cursor);
+  const revisit = { blob: BLOB, timestamp: form.timestamp, original: { ...form, blob: BLOB } };
   writer.addBorrowed(revisit, entryOf("https://b.example/", "example,b)/"));
   writer.flush();
-  const [sample] = new OmissionReader(file).samples(["web"]);
-  expect(sample?.map(keysOf)).toEqual([[form.urlkey, "example,a)/?z=1"]]);
+  const reader = new OmissionReader(file);
+  expect([await isAffected(reader, ["example,a)/?z=1"]), await isAffected(reader, [])]).toEqual([false, true]);
+});
+
+test("a visible capture is found behind many hidden ones, and follows changes of the rules", async () => {
+  await using dir = await tempDir("omissions");
+  const file = join(dir.path, "fulltext.db");
+  using database = openWriter(file);
+  const writer = new IndexWriter(database);
+  const hidden = Array.from({ length: 80 }, (_none, n) => entryOf(`https://a.example/${n}`, `example,a)/${n}`));
+  writer.commit(BLOB, hidden, writer.cursor);
+  const reader = new OmissionReader(file);
+  expect(await isAffected(reader, ["example,a)/"])).toBe(false);
+  writer.commit(BLOB, [entryOf("https://b.example/", "example,b)/", "20200101000000")], writer.cursor);
+  reader.changed();
+  expect(await isAffected(reader, ["example,a)/"])).toBe(true);
+  expect(await isAffected(reader, ["example,a)/"], "20191231000000")).toBe(false);
+  expect(await isAffected(reader, ["example,b)/"])).toBe(true);
+  expect(await isAffected(reader, ["example,"])).toBe(false);
+
+  database.exec("DELETE FROM meta WHERE key = 'documents'");
+  const { renewal } = new IndexWriter(database);
+  expect(reader.unreadFiles()).toMatchObject({ done: 0, last: 1 });
+  renewal.noteDone(1);
+  expect(reader.unreadFiles()).toMatchObject({ done: 1, last: 1 });
 });

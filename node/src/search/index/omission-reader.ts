@@ -1,25 +1,72 @@
 /** Reads from a full-text database which captures lack some or all of their text. Its queries are short, and use an index. */
 import type { DatabaseSync } from "node:sqlite";
-import type { SeenCapture } from "../../archive/catalog/access.ts";
+import { setImmediate } from "node:timers/promises";
+import { type AccessScope, hiddenRangesOf, isVisible, type SeenCapture } from "../../archive/catalog/access.ts";
 import type { OmissionList, OmittedText } from "../../archive/services/omission-service.ts";
 import { parseOmission } from "../../contract/text-omissions.ts";
 import { timestampText } from "../../contract/timestamp.ts";
+import { renewalStateIn, type UnreadFiles } from "./renewal-state.ts";
 import { hasOmissions, inodeOf, isDatabaseError, openReader } from "./schema.ts";
 
-const ROWS = `SELECT doc, reason, due_ms, url, urlkey, first, hash FROM omissions o CROSS JOIN docs d ON d.id = doc
-  CROSS JOIN pages p ON p.id = d.page CROSS JOIN blob_stats USING (blob) WHERE o.collection = :collection`;
-const NEWEST = `${ROWS} AND doc < :after ORDER BY doc DESC LIMIT :limit`;
-/** A borrowed text is hidden with its original, which has a row of its own. */
-const OLDEST = `${ROWS} AND doc NOT IN (SELECT doc FROM borrowed) ORDER BY doc LIMIT :limit`;
+const NEWEST = `SELECT doc, reason, due_ms, url, urlkey, first, hash FROM omissions o CROSS JOIN docs d ON d.id = doc
+  CROSS JOIN pages p ON p.id = d.page CROSS JOIN blob_stats USING (blob) WHERE o.collection = :collection
+  AND doc < :after ORDER BY doc DESC LIMIT :limit`;
+/** A borrowed text is hidden with its original, which has a row of its own. So is a revisit. */
+const OLDEST = `SELECT doc, url, urlkey,
+    (SELECT group_concat(timestamp) FROM sightings s WHERE s.page = d.page AND s.doc = d.id AND text > 0) AS times
+  FROM omissions o CROSS JOIN docs d ON d.id = doc CROSS JOIN pages p ON p.id = d.page
+  WHERE o.collection = :collection AND doc > :after AND doc NOT IN (SELECT doc FROM borrowed) ORDER BY doc LIMIT :limit`;
 const COUNT = "SELECT count(*) AS total FROM omissions WHERE collection = ?";
-/** Enough to find one that rules do not hide. */
-const SAMPLE_ROWS = 50;
+/** Usually the first is visible. A further batch blocks the thread for a few milliseconds. */
+const BATCH_ROWS = { first: 20, further: 1_000 } as const;
+/** For one search. The next one continues from there. */
+const MAX_BATCHES = 20;
+/** Of a timestamp. */
+const DAY_DIGITS = 8;
 
-type Sample = readonly SeenCapture[];
+interface OmittedDocument {
+  readonly doc: number;
+  readonly captures: readonly SeenCapture[];
+}
 
-/** A form response is also hidden by the address that the form was sent to. */
-function seenOf({ url, urlkey, timestamp }: OmittedText): SeenCapture {
-  return { urlkey, timestamp, ...(urlkey.includes("__wb_method=") && { url, method: "POST" }) };
+/** The search for a visible omission in one collection. */
+interface Scan {
+  /** The rules under which all documents up to `after` are hidden. */
+  rules: string;
+  after: number;
+  /** The next documents; `undefined` if they have to be read. */
+  next: readonly OmittedDocument[] | undefined;
+}
+
+function documentOf(row: Readonly<Record<string, unknown>>): OmittedDocument {
+  const urlkey = String(row["urlkey"]);
+  // A form response is also hidden by the address that the form was sent to.
+  const form = urlkey.includes("__wb_method=") && { url: String(row["url"]), method: "POST" };
+  const times = typeof row["times"] === "string" ? row["times"].split(",") : [];
+  return {
+    doc: Number(row["doc"]),
+    captures: times.map((time) => ({ urlkey, timestamp: timestampText(Number(time)), ...form })),
+  };
+}
+
+/** An embargo moves with the clock, so times count by their day. */
+function rulesOf(scope: AccessScope): string {
+  const ranges = hiddenRangesOf(scope);
+  const day = (time: string): string => time.slice(0, DAY_DIGITS);
+  return JSON.stringify(ranges.map((one) => [one.keyFrom, one.keyTo, day(one.timeFrom), day(one.timeTo)]));
+}
+
+/** @returns whether a visible document was found. Otherwise `scan.next` is empty at the end, or has to be read */
+function advance(scan: Scan, scope: AccessScope): boolean {
+  const { next = [] } = scan;
+  const visible = next.find(({ captures }) => captures.some((capture) => isVisible(scope, capture)));
+  if (visible !== undefined) return true;
+  const rules = rulesOf(scope);
+  const last = next.at(-1);
+  if (scan.after > 0 && rules !== scan.rules) Object.assign(scan, { after: 0, next: undefined });
+  else if (last !== undefined) Object.assign(scan, { after: last.doc, next: undefined });
+  scan.rules = rules;
+  return false;
 }
 
 function textOf(row: Readonly<Record<string, unknown>>): OmittedText {
@@ -35,7 +82,8 @@ function textOf(row: Readonly<Record<string, unknown>>): OmittedText {
 
 export class OmissionReader {
   readonly #file: string;
-  readonly #samples = new Map<string, Sample>();
+  readonly #scans = new Map<string, Scan>();
+  #inode: string | undefined;
 
   constructor(file: string) {
     this.#file = file;
@@ -43,7 +91,7 @@ export class OmissionReader {
 
   /** Call it when the database has changed. */
   changed(): void {
-    this.#samples.clear();
+    for (const scan of this.#scans.values()) scan.next = undefined;
   }
 
   list(collection: string, { limit, after }: { limit: number; after: number | undefined }): OmissionList {
@@ -58,24 +106,67 @@ export class OmissionReader {
     };
   }
 
-  /** Some captures of each collection. Each search asks, so they are cached. */
-  samples(collections: readonly string[]): readonly Sample[] {
-    const unknown = collections.filter((name) => !this.#samples.has(name));
-    try {
-      if (unknown.length > 0) this.#sample(unknown);
-    } catch (error) {
-      // The search notices a damaged index itself, or is answered by another one.
-      if (!isDatabaseError(error)) throw error;
+  /**
+   * The collections in which a reader can see such a capture. Each search asks, so what was read is cached.
+   *
+   * @param scopeOf - `undefined` for a collection that is not searched
+   */
+  async withVisible(
+    collections: readonly string[],
+    scopeOf: (collection: string) => AccessScope | undefined,
+  ): Promise<readonly string[]> {
+    const found = new Set<string>();
+    let open = collections;
+    for (let batch = 0; open.length > 0 && batch < MAX_BATCHES; batch += 1) {
+      if (batch > 0) await setImmediate();
+      if (!this.#read(open, batch === 0 ? BATCH_ROWS.first : BATCH_ROWS.further)) break;
+      open = open.filter((name) => {
+        const scan = this.#scanOf(name);
+        const scope = scan.after === 0 && scan.next?.length === 0 ? undefined : scopeOf(name);
+        if (scope !== undefined && advance(scan, scope)) found.add(name);
+        return scan.next === undefined;
+      });
     }
-    return collections.map((name) => this.#samples.get(name) ?? []);
+    return collections.filter((name) => found.has(name));
   }
 
-  #sample(collections: readonly string[]): void {
-    using database = this.#open();
-    const oldest = database?.prepare(OLDEST);
-    for (const collection of collections) {
-      const texts = oldest?.all({ collection, limit: SAMPLE_ROWS }).map(textOf) ?? [];
-      this.#samples.set(collection, texts.map(seenOf));
+  /** The files that an earlier version has indexed, and that wait to be read again. */
+  unreadFiles(): UnreadFiles | undefined {
+    return this.#unlessDamaged((database) => database && renewalStateIn(database));
+  }
+
+  #scanOf(collection: string): Scan {
+    const scan = this.#scans.get(collection) ?? { rules: "", after: 0, next: undefined };
+    this.#scans.set(collection, scan);
+    return scan;
+  }
+
+  /** @returns whether the next documents of all these collections are known */
+  #read(collections: readonly string[], limit: number): boolean {
+    const isUnread = (name: string): boolean => this.#scanOf(name).next === undefined;
+    if (!collections.some(isUnread)) return true;
+    // A rebuilt index numbers its documents anew.
+    const inode = inodeOf(this.#file);
+    if (inode !== this.#inode) this.#scans.clear();
+    this.#inode = inode;
+    this.#unlessDamaged((database) => {
+      const oldest = database?.prepare(OLDEST);
+      for (const collection of collections.filter(isUnread)) {
+        const scan = this.#scanOf(collection);
+        scan.next = oldest?.all({ collection, after: scan.after, limit }).map(documentOf) ?? [];
+      }
+    });
+    return !collections.some(isUnread);
+  }
+
+  /** The search notices a damaged index itself, or is answered by another one. */
+  #unlessDamaged<T>(read: (database: DatabaseSync | undefined) => T): T | undefined {
+    try {
+      using database = this.#open();
+      return read(database);
+    } catch (error) {
+      if (!isDatabaseError(error)) throw error;
+      return undefined;
     }
   }
 

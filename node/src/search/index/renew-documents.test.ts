@@ -5,12 +5,17 @@ import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { expect, test } from "vitest";
 import { pdfFile } from "../../../../test/testkit/document-builder.ts";
+import { federatedRequest } from "../../../../test/testkit/federation-in-process.ts";
 import { openFullTextArchive } from "../../../../test/testkit/full-text-archive.ts";
 import { IDLE_THREAD } from "../../../../test/testkit/idle-thread.ts";
+import { openIndexInProcess } from "../../../../test/testkit/index-in-process.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { waitUntil } from "../../../../test/testkit/wait-until.ts";
+import type { FederatedRequest } from "../../archive/archive.ts";
 import { StorageError } from "../../archive/storage/errors.ts";
 import { DAY_MS } from "../../contract/time-units.ts";
+import { bulkLines, exportedContent } from "../opensearch/documents.ts";
+import { parseQuery } from "../query-parser.ts";
 import { DEFAULT_CAPS } from "../text/extraction-caps.ts";
 import { extractText } from "../text/text-extractor.ts";
 import { makeDocument } from "./document.ts";
@@ -139,15 +144,55 @@ test("after an upgrade, pages and the revisits of other URLs get their new text"
     await using former = await openFullTextArchive({ dir: dir.path });
     await former.append([{ ...original, text: "<p>harbour1" }]);
     await former.add([{ ...original, url: "https://new.example/", revisit: true, refersTo: original.url }]);
+    await former.add([{ ...original, url: "https://last.example/", digest: "b", text: "<p>harbour" }]);
   }
   using database = new DatabaseSync(join(dir.path, "fulltext.db"));
   database.exec(`UPDATE meta SET value = '4 0 0' WHERE key = 'documents';
-    DROP TRIGGER omissions_of_removed; DROP TABLE omissions; ALTER TABLE docs DROP COLUMN main_words`);
+    DROP TRIGGER omissions_of_removed; DROP TABLE omissions; ALTER TABLE docs DROP COLUMN main_words;
+    DROP TRIGGER arrivals_of_removed; DROP TABLE arrivals`);
   await writeFile(list, (await readFile(list, "utf8")).replace("harbour1", "harbour<sup>1</sup>"));
   await using archive = await openFullTextArchive({ dir: dir.path });
   const isDone = () => archive.events.some((event) => event.kind === "renewing" && event.files === 0);
   await waitUntil("the files to be read again", isDone, { deadlineMs: DEADLINE_MS });
-  expect(await archive.ask("harbour")).toMatchObject({ total: 2, documents: 2 });
+  expect(await archive.ask("harbour")).toMatchObject({ total: 3, documents: 3 });
+  // Feeds list the pages that arrived last.
+  const query = parseQuery("harbour", {}, [{ name: "web", cutoff: undefined }]);
+  const { matches } = await archive.index.list(query, undefined, AbortSignal.timeout(DEADLINE_MS));
+  expect(matches.map(({ url }) => url)).toEqual(["https://last.example/", "https://new.example/", original.url]);
+});
+
+function entryOf(name: string, body: string) {
+  const text = { title: "", headings: "", body, declaredLanguage: undefined, omission: "too-slow" } as const;
+  const document = makeDocument({ url: `https://${name}.example/`, mime: "text/html" }, text);
+  return { urlkey: `example,${name})/`, timestamp: "20190101000000", digest: name, bringsText: true, document };
+}
+
+test("a snapshot keeps the documents that were replaced since, and says that hits may have moved", async () => {
+  await using dir = await tempDir("renewal");
+  let isRenewing = true;
+  using index = openIndexInProcess(join(dir.path, "fulltext.db"), undefined, () => isRenewing);
+  const ask = (request: Partial<FederatedRequest>) => index.search.search(federatedRequest("fern", request), NEVER);
+  index.add([entryOf("a", "fern"), entryOf("b", "fern")]);
+  const { snapshot } = await ask({});
+  index.add([entryOf("new", "fern"), entryOf("a", "fern and moss")]);
+  index.add([entryOf("a", "fern and moss and ivy")]);
+  isRenewing = false;
+  expect(await ask({ snapshot, offset: 1 })).toMatchObject({ total: 2, hits: [{}], mayHaveShifted: true });
+  expect(await ask({ snapshot: (await ask({})).snapshot, offset: 1 })).not.toHaveProperty("mayHaveShifted");
+});
+
+test("a document that was replaced keeps its number in OpenSearch", async () => {
+  await using dir = await tempDir("renewal");
+  using ledger = new Ledger(join(dir.path, "ledger.db"), "source", { encode: exportedContent, onFlush: () => {} });
+  const { writer } = ledger;
+  const blob = { sequence: 1, hash: "a".repeat(64), collection: "web" };
+  for (const body of ["fern", "fern and moss"]) writer.commit(blob, [entryOf("a", body)], writer.cursor);
+  const lines = [...ledger.changes(10)].flatMap((change) => bulkLines(change).toString().trim().split("\n"));
+  expect(lines.map((line) => JSON.parse(line) as unknown)).toMatchObject([
+    { delete: { _id: "1" } },
+    { index: { _id: "2" } },
+    { doc: 1 },
+  ]);
 });
 
 test("a text that got too little time is read again a few times, and replaced if more of it is found", () => {

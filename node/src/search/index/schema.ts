@@ -87,6 +87,13 @@ CREATE INDEX omissions_due ON omissions(due_ms) WHERE due_ms IS NOT NULL;
 CREATE TRIGGER omissions_of_removed AFTER DELETE ON docs BEGIN DELETE FROM omissions WHERE doc = old.id; END;
 `;
 
+/** Earlier programs can use a database that has these, too. */
+const ARRIVALS = `
+-- Documents that were read again, each with the id that it had first.
+CREATE TABLE arrivals(doc INTEGER PRIMARY KEY, arrival INTEGER NOT NULL);
+CREATE TRIGGER arrivals_of_removed AFTER DELETE ON docs BEGIN DELETE FROM arrivals WHERE doc = old.id; END;
+`;
+
 /** Has a ledger export its documents with revisits again, because OpenSearch must know which captures hold their texts. */
 const EXPORT_REVISITS = `
 UPDATE docs SET rev = changed.rev FROM (
@@ -101,6 +108,11 @@ export function hasBorrowedTexts(database: DatabaseSync): boolean {
 /** False for a snapshot that an earlier program wrote. It also lacks the column `main_words`. */
 export function hasOmissions(database: DatabaseSync): boolean {
   return hasTable(database, "omissions");
+}
+
+/** False for a snapshot that an earlier program wrote. */
+export function hasArrivals(database: DatabaseSync): boolean {
+  return hasTable(database, "arrivals");
 }
 
 function hasTable(database: DatabaseSync, name: string): boolean {
@@ -178,6 +190,7 @@ function migrate(database: DatabaseSync, version: string | undefined): void {
     version === undefined ? TABLES : "",
     ADDED_TABLES,
     hasOmissions(database) ? "" : OMISSIONS,
+    hasArrivals(database) ? "" : ARRIVALS,
     version !== VERSION && hasTable(database, "export") ? EXPORT_REVISITS : "",
   ];
   database.exec(`BEGIN; ${steps.join(";")}; INSERT OR REPLACE INTO meta VALUES ('version', '${VERSION}'); COMMIT`);
@@ -188,7 +201,7 @@ function openCurrent(file: string): Opened {
   try {
     configure(database, true);
     const version = versionOf(database);
-    if (version === VERSION && hasOmissions(database)) return database;
+    if (version === VERSION && hasOmissions(database) && hasArrivals(database)) return database;
     if (version === VERSION || version === FORMER_VERSION || version === undefined) {
       migrate(database, version);
       return database;

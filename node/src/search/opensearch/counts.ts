@@ -3,6 +3,7 @@ import type { Facet } from "../../archive/services/search-services.ts";
 import { YEAR_UNIT, yearOf } from "../query/capture-years.ts";
 import { commonest, SHOWN_YEARS } from "../query/facets.ts";
 import type { MatchCounts } from "../query/index-query.ts";
+import { gapAt } from "../syntax/year-gaps.ts";
 import { type Bounds, dependsOnTime, LAST_TIME, partlyHidden, type Span, visibleTimes } from "./filters.ts";
 import { all, type Buckets, type Hit, MAX_LISTED, type SearchResponse } from "./requests.ts";
 
@@ -94,7 +95,8 @@ function yearBuckets({ years }: CountAggregations, bounds: Bounds): FacetBuckets
   return periodsOf(bounds).flatMap(({ period: [from, to] }, at) => {
     const whole = (years[at]?.whole.buckets ?? []).map((bucket) => ({ ...bucket, key: yearOf(Number(bucket.key)) }));
     const ends = (years[at]?.ends.buckets ?? []).filter(({ doc_count }) => doc_count > 0);
-    return [...whole.filter(({ key }) => key > yearOf(from) && key < yearOf(to)), ...ends];
+    const inPeriod = [...whole.filter(({ key }) => key > yearOf(from) && key < yearOf(to)), ...ends];
+    return inPeriod.filter(({ key }) => gapAt(bounds.gaps, Number(key) * YEAR_UNIT) === undefined);
   });
 }
 

@@ -62,7 +62,8 @@ export async function firstPages(session: SearchSession, search: DateSearch): Pr
 /** Documents whose capture at the leading end of the order is visible. */
 function sortableDocuments({ order, bounds }: DateSearch): Query {
   if (order === "newest") return visibleDocuments(bounds, "last");
-  return all([], [{ range: { times: { lt: bounds.from ?? 0 } } }, partlyHidden(bounds.scopes)]);
+  const inGaps = (bounds.gaps ?? []).map(([gte, lte]) => ({ range: { times: { gte, lte } } }));
+  return all([], [{ range: { times: { lt: bounds.from ?? 0 } } }, ...inGaps, partlyHidden(bounds.scopes)]);
 }
 
 /** Each request asks only for documents that can come before the last page that is kept. */

@@ -42,6 +42,7 @@ export const PROPERTIES = {
   impacts: { type: "rank_features" },
   /** Size of the fields that never change. */
   text_bytes: LISTED,
+  /** Unlike `_id`, it stays the same when a document is read again. Searches use only this. */
   doc: { type: "long" },
   page: { type: "long" },
   collection: { type: "keyword" },
@@ -178,7 +179,7 @@ export function bulkLines({ rev, doc, document }: Change): Buffer {
   const captures = captureMembers(document, rev);
   const { json, page, collection, tie } = document;
   if (json === undefined) return Buffer.concat([line({ update: { _id: String(doc) } }), line({ doc: captures })]);
-  const place = { doc, page, collection, tie, is_repeat: document.isRepeat, text_bytes: json.length };
+  const place = { doc: document.arrival, page, collection, tie, is_repeat: document.isRepeat, text_bytes: json.length };
   const keys = { urlkey: keyOf(document.urlkey), digest: keywordOf(document.digest) };
   // Two JSON objects are joined into one.
   const more = line({ ...place, ...keys, ...captures }).subarray(1);

@@ -5,7 +5,7 @@ import type { CollectionScope, FacetFilter, IndexQuery } from "../query/index-qu
 import { FORM_MARK, KEY_CHARS, keyOf, keywordOf, PAYLOAD_MARK, payloadAt } from "./documents.ts";
 import { all, any, type Query } from "./requests.ts";
 
-export type Bounds = Pick<IndexQuery, "scopes" | "from" | "to">;
+export type Bounds = Pick<IndexQuery, "scopes" | "from" | "to" | "gaps">;
 /** Inclusive, 14 digits as numbers. */
 export type Span = readonly [from: number, to: number];
 type KeyRange = Pick<HiddenCaptures, "keyFrom" | "keyTo">;
@@ -17,9 +17,9 @@ const isAlways = (range: HiddenCaptures): boolean => Number(range.timeFrom) <= 0
 const covers = ({ keyFrom, keyTo }: KeyRange, key: string): boolean => key >= keyFrom && key < keyTo;
 
 /** Whether a document can have both visible and hidden captures. */
-export function dependsOnTime({ scopes, from, to }: Bounds): boolean {
+export function dependsOnTime({ scopes, from, to, gaps }: Bounds): boolean {
   const isTimed = ({ cutoff, hidden = [] }: CollectionScope) => cutoff !== undefined || !hidden.every(isAlways);
-  return from !== undefined || to !== undefined || scopes.some(isTimed);
+  return (from ?? to ?? gaps) !== undefined || scopes.some(isTimed);
 }
 
 /**
@@ -36,19 +36,21 @@ export function visibleDocuments(bounds: Bounds, field: "times" | "last" = "time
 function visibleIn(scopes: readonly CollectionScope[], bounds: Bounds, field: string): Query {
   const { cutoff, hidden: ranges = [], withdrawnFiles = [] } = scopes[0] ?? {};
   const requested: Span = [bounds.from ?? 0, Math.min(bounds.to ?? LAST_TIME, cutoff ?? LAST_TIME)];
+  const { gaps = [] } = bounds;
+  const isAnyTime = requested[0] === 0 && requested[1] === LAST_TIME && gaps.length === 0;
   const during = ([gte, lte]: Span): Query => ({ range: { [field]: { gte, lte } } });
   const payloadDuring = ([from, to]: Span): Query => ({
     range: { keys: { gte: payloadAt(from), lte: payloadAt(to) } },
   });
   const partly = disjoint(ranges.filter((range) => !isAlways(range))).map(({ keys, hidden }) => {
     const lacksPayload = all([{ prefix: { keys: PAYLOAD_MARK } }], without([0, LAST_TIME], hidden).map(payloadDuring));
-    const isShown = all([any(without(requested, hidden).map(during))], [lacksPayload]);
+    const isShown = all([any(without(requested, [...hidden, ...gaps]).map(during))], [lacksPayload]);
     return all([any(keyQueries(keys))], [isShown]);
   });
   return all(
     [
       { terms: { collection: scopes.map(({ name }) => name) } },
-      ...(requested[0] === 0 && requested[1] === LAST_TIME ? [] : [during(requested)]),
+      ...(isAnyTime ? [] : [any(without(requested, gaps).map(during))]),
     ],
     [
       ...keyQueries(ranges.filter(isAlways)),
@@ -113,7 +115,7 @@ function without(span: Span, hidden: readonly Span[]): readonly Span[] {
 
 /** The test for the capture times of one page. */
 export function visibleTimes(
-  { scopes, from = 0, to = LAST_TIME }: Bounds,
+  { scopes, from = 0, to = LAST_TIME, gaps = [] }: Bounds,
   page: { readonly collection: string; readonly keys: readonly string[] },
 ): (time: number) => boolean {
   const scope = scopes.find(({ name }) => name === page.collection);
@@ -122,7 +124,7 @@ export function visibleTimes(
     page.keys.some((key) => covers(range, key) || key === keyOf(range.keyFrom));
   const spans = without(
     [from, Math.min(to, scope.cutoff ?? LAST_TIME)],
-    (scope.hidden ?? []).filter(applies).map(spanOf),
+    [...(scope.hidden ?? []).filter(applies).map(spanOf), ...gaps],
   );
   return (time) => spans.some(([first, last]) => time >= first && time <= last);
 }

@@ -4,6 +4,7 @@
  * kept current by following `rev`.
  */
 import type { DatabaseSync } from "node:sqlite";
+import { Arrivals } from "./arrivals.ts";
 import { CaptureYears, grown, YEAR_UNIT, YearSets, yearOf } from "./capture-years.ts";
 
 /** Maps strings to small numbers; 0 = none. */
@@ -83,6 +84,7 @@ export class DocColumns {
   /** The years of all captures. */
   yearSet = new Uint32Array(FIRST_CAPACITY);
   readonly years = new CaptureYears();
+  readonly arrivals = new Arrivals();
   depth = new Uint8Array(FIRST_CAPACITY);
   simhashA = new Uint32Array(FIRST_CAPACITY);
   simhashB = new Uint32Array(FIRST_CAPACITY);
@@ -124,6 +126,7 @@ export class DocColumns {
     // node:sqlite types rows as objects; setReturnArrays makes them arrays in column order.
     for (const row of changed.iterate(since) as unknown as Iterable<Row>) this.#take(row);
     for (const row of removed) this.#drop(Number(row["doc"]), Number(row["rev"]));
+    this.arrivals.refresh(database);
   }
 
   /** Languages of the index by number of documents, most first. */

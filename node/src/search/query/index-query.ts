@@ -25,7 +25,7 @@ export interface IndexQuery extends ParsedQuery {
   readonly scopes: readonly CollectionScope[];
   /** Languages whose word forms are searched for in addition to those of this index. */
   readonly languages?: readonly string[];
-  /** Id of the last document to include. Later ones are left out, so that further pages continue the same list. */
+  /** Documents that arrived after this one are left out (`arrivals.ts`), so that further pages continue the same list. */
   readonly upTo?: number;
   /** A list needs only the first matching document of each page. An engine may list the others too. */
   readonly isFirstPerPage?: boolean;
@@ -158,12 +158,12 @@ export interface ListedMatch extends Pick<PresentedDocument, "collection" | "url
   readonly digest: string;
 }
 
-/** Where a list of matches continues. Lists run from the highest document id down, so new pages do not shift them. */
+/** Where a list of matches continues. Lists begin with the document that arrived last, so new pages do not shift them. */
 export interface ListPosition {
   /** Identifies the index, because another one numbers its documents differently. */
   readonly index: string;
   readonly level: Level;
-  /** The last document that was listed. */
+  /** The arrival of the last document that was listed. */
   readonly doc: number;
 }
 

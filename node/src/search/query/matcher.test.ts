@@ -144,6 +144,31 @@ test("facets and totals count every match, also those that are not ranked", asyn
   });
 });
 
+test("the order does not depend on the size of a page of results, although pages have many texts", async () => {
+  await using dir = await tempDir("matcher");
+  const file = `${dir.path}/fulltext.db`;
+  using writer = openWriter(file);
+  // Neither text is better in both words, so none of the versions is left out early.
+  const texts = ["zebra zebra zebra stripe", "zebra stripe stripe stripe"].map((body) => entry(0, "", body));
+  const versions = Array.from({ length: 30 * 100 }, (_none, at) => ({
+    ...texts[at % 2]!,
+    urlkey: `often/${Math.floor(at / 100)}`,
+    digest: String(at),
+  }));
+  const others = Array.from({ length: 10 }, (_none, at) => {
+    const other = entry(at + 1, "", `zebra stripe word${at} other${at} more${at}`);
+    return { ...other, document: { ...other.document, host: `${at}.example` } };
+  });
+  new IndexWriter(writer).commit(BLOB, [...versions, ...others], { sequence: 1, ordinal: 0 });
+  using reader = openReader(file);
+  const matcher = new Matcher(reader, () => 0);
+  const docsOf = (offset: number, limit: number) =>
+    matcher
+      .match(query({ groups: words("zebra", "stripe") }), { offset, limit }, NO_DEADLINE_MS)
+      .hits.map(({ doc }) => doc);
+  expect([0, 10, 20, 30].flatMap((offset) => docsOf(offset, 10))).toEqual(docsOf(0, 40));
+});
+
 test("suggestions do not reveal whether hidden pages contain a word", async () => {
   await using dir = await tempDir("matcher");
   const file = `${dir.path}/fulltext.db`;

@@ -49,6 +49,7 @@ import {
   weightsOf,
 } from "./ranking.ts";
 import { type LoadedQuery, loadQuery, QUERY_MEMORY_BYTES, type Unit } from "./resolve.ts";
+import { type SeenDocuments, seenDocuments } from "./seen-documents.ts";
 import { chooseShown, diversify, matchesVisibleText } from "./shown-hits.ts";
 import { hasSeparateSites } from "./site-overlap.ts";
 import { misspeltWords, nearestWord } from "./spelling.ts";
@@ -215,16 +216,17 @@ export class Matcher {
       };
       const { tried, leftOut, isPrefixCut } = this.#find(query, visibility, isLate);
       const { level, docs: all } = tried.at(-1) ?? NO_MATCHES;
-      const docs = listedOf(query, all, this.columns);
+      const { arrivals } = this.columns;
+      const docs = listedOf(query, arrivals.sorted(all), this.columns);
       if (after !== undefined && (after.index !== index || after.level !== level)) return BROKEN_LIST;
-      const rest = after === undefined ? docs : docs.filter((doc) => doc < after.doc);
+      const rest = after === undefined ? docs : docs.filter((doc) => arrivals.of(doc) < after.doc);
       const last = rest.length > LISTED ? rest[LISTED - 1] : undefined;
       return {
         matches: Array.from(rest.subarray(0, LISTED), (doc) => ({
           ...(this.#sql.listed.get(doc) as Omit<ListedMatch, "timestamp">),
           timestamp: visibility[query.order ?? "newest"](doc),
         })),
-        next: last === undefined ? undefined : { index, level, doc: last },
+        next: last === undefined ? undefined : { index, level, doc: arrivals.of(last) },
         isCut: isCut || leftOut.length > 0,
         isPrefixCut,
       };
@@ -294,9 +296,14 @@ export class Matcher {
     return loadQuery(query, this.#lists, {
       languages: [...new Set([...this.columns.commonLanguages(QUERY_LANGUAGES), ...(query.languages ?? [])])],
       documents: this.columns.maxDoc,
+      seen: this.#seen(query),
       isLate,
       budgetBytes: this.#budgetBytes,
     });
+  }
+
+  #seen({ scopes }: IndexQuery): SeenDocuments | undefined {
+    return this.#statistics.isAll(scopes) ? undefined : seenDocuments(scopes, this.columns, this.#excluded);
   }
 
   #find(query: IndexQuery, visibility: Visibility, isLate: () => boolean) {
@@ -333,7 +340,9 @@ export class Matcher {
     if (query.order !== undefined) return this.#evaluate(query, pages, deadlineMs);
     if (this.columns.isOneEach) return this.#evaluate(query, Math.max(WINDOW, pages), deadlineMs);
     const first = this.#evaluate(query, MAX_RANKED, deadlineMs);
-    const isShort = first.last.docs.length > MAX_RANKED && onePerPage(first.ranked, this.columns).length < pages;
+    // The whole window is reordered. With only a part of it, early and late pages of results would have different orders.
+    const needed = Math.max(WINDOW, pages);
+    const isShort = first.last.docs.length > MAX_RANKED && onePerPage(first.ranked, this.columns).length < needed;
     if (!isShort || first.isCut) return first;
     const second = this.#evaluate(query, TEXTS_PER_PAGE * MAX_RANKED, deadlineMs);
     return second.isCut ? { ...first, isCut: true } : second;
@@ -387,6 +396,7 @@ export class Matcher {
       lists,
       languages: this.columns.commonLanguages(QUERY_LANGUAGES),
       isKnown: (term) => known.has(term),
+      seen: this.#seen(query),
       isLate: () => this.#nowMs() > deadlineMs,
     });
     const written = (term: string): readonly string[] => {
@@ -474,7 +484,7 @@ function levelsByDocument(tried: readonly Matches[]): ReadonlyMap<number, Level>
   return levels;
 }
 
-/** All documents, or the lowest id of each page. @param docs - highest id first */
+/** All documents, or the first to arrive of each page. @param docs - the last to arrive first */
 function listedOf({ isFirstPerPage }: IndexQuery, docs: Uint32Array, { page, maxPage }: DocColumns): Uint32Array {
   if (isFirstPerPage !== true) return docs;
   const first = new Uint32Array(maxPage + 1);

@@ -17,10 +17,11 @@ import type { ExcludedPages, HiddenPages } from "./visibility.ts";
 
 /** Browser-rendered text does not count as a capture, unless the page has no other. */
 const CAPTURED = "iif(text < 2, timestamp, NULL)";
-/** Excludes hidden captures, which are rare. `:hidden` is a list of time ranges. */
-const IS_SHOWN = `(:hidden IS NULL
-  OR NOT EXISTS (SELECT 1 FROM json_each(:hidden) h WHERE timestamp BETWEEN h.value ->> 0 AND h.value ->> 1))`;
-const MATCHING = "CASE WHEN doc = :doc AND timestamp BETWEEN :from AND :to THEN timestamp END";
+/** @param spans - a parameter with a list of time ranges; usually `NULL` */
+const isOutside = (spans: string): string => `(${spans} IS NULL
+  OR NOT EXISTS (SELECT 1 FROM json_each(${spans}) h WHERE timestamp BETWEEN h.value ->> 0 AND h.value ->> 1))`;
+const IS_SHOWN = isOutside(":hidden");
+const MATCHING = `CASE WHEN doc = :doc AND timestamp BETWEEN :from AND :to AND ${isOutside(":gaps")} THEN timestamp END`;
 const TIMELINE = `SELECT max(1, count(DISTINCT ${CAPTURED})) AS count, coalesce(min(${CAPTURED}), min(timestamp)) AS first,
   coalesce(max(${CAPTURED}), max(timestamp)) AS last,
   max(${MATCHING}) AS newest, min(${MATCHING}) AS oldest
@@ -139,7 +140,7 @@ export class Presenter {
   }
 
   #times(
-    { scopes, from = 0, to = LAST_TIME, order = "newest" }: IndexQuery,
+    { scopes, from = 0, to = LAST_TIME, gaps, order = "newest" }: IndexQuery,
     doc: number,
     hiddenPages: HiddenPages | undefined,
   ): Times | undefined {
@@ -154,7 +155,15 @@ export class Presenter {
     }
     const hiddenTimes = hiddenPages?.times.get(page);
     const hidden = hiddenTimes === undefined ? null : JSON.stringify(hiddenTimes);
-    const timeline = this.#sql.timeline.get({ doc, from, to, page, cutoff, hidden });
+    const timeline = this.#sql.timeline.get({
+      doc,
+      from,
+      to,
+      gaps: gaps === undefined ? null : JSON.stringify(gaps),
+      page,
+      cutoff,
+      hidden,
+    });
     if (typeof timeline?.[order] !== "number") return undefined;
     const count = Number(timeline["count"]);
     const isShort = count <= SEARCH_LIMITS.captureTimes;

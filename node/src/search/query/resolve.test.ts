@@ -57,7 +57,7 @@ test("the commonest words of a query that is too large are dropped and reported"
   expect(() => ask(`zebra NOT (${common.slice(0, 31).join(" AND ")})`)).toThrow("use fewer or rarer words");
   // An expansion that ran out of time is not cached.
   const lists = new TermLists(termStatements(reader));
-  expect(lists.commonest("common", () => true).length).toBeLessThan(COMMON);
-  expect(lists.commonest("common", () => false)).toHaveLength(COMMON);
+  expect(lists.commonest("common", () => true).terms.length).toBeLessThan(COMMON);
+  expect(lists.commonest("common", () => false).terms).toHaveLength(COMMON);
   expect(() => ask(common.slice(0, 18).join("."), 10_000)).toThrow("use fewer or rarer words");
 });

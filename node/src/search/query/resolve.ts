@@ -8,6 +8,7 @@ import { leavesOf } from "../syntax/expression.ts";
 import { analyse, queryForms } from "../text/analyzer.ts";
 import { foldWord } from "../text/tokens.ts";
 import type { Clause, IndexQuery } from "./index-query.ts";
+import type { SeenDocuments } from "./seen-documents.ts";
 import { PREFIX_TERMS, type TermList, type TermLists } from "./term-lists.ts";
 
 /** What resolving needs from the index. */
@@ -158,6 +159,8 @@ interface ReadingOptions {
   readonly languages: readonly string[];
   /** Documents of the index. */
   readonly documents: number;
+  /** Prefixes expand only to words of these. `undefined`: the caller may see all. */
+  readonly seen: SeenDocuments | undefined;
   /** Whether the deadline has passed. A few lists are always read. */
   readonly isLate: () => boolean;
   readonly budgetBytes: number;
@@ -171,7 +174,7 @@ interface ReadingOptions {
 export function loadQuery(
   query: IndexQuery,
   lists: TermLists,
-  { languages, documents, isLate, budgetBytes }: ReadingOptions,
+  { languages, documents, seen, isLate, budgetBytes }: ReadingOptions,
 ): LoadedQuery {
   const costs: ReadingCosts = {
     // When time is up, only a few lists are read, regardless of their size.
@@ -184,9 +187,9 @@ export function loadQuery(
   const isSmall = termsOf(query, languages) * (UNPACKED_FACTOR * lists.longest(documents) + documents) <= budgetBytes;
   let isPrefixCut = false;
   const expand = (prefix: string): readonly string[] => {
-    const terms = lists.commonest(prefix, isLate);
+    const { terms, isCut } = lists.commonest(prefix, isLate, seen);
     const kept = isSmall ? terms : termsWithinBudget(terms, costs);
-    isPrefixCut ||= kept.length < terms.length || lists.isCut(prefix);
+    isPrefixCut ||= kept.length < terms.length || isCut;
     return kept;
   };
   const unread = new Set(isSmall ? [] : tooCommon(query, { languages, expand }, costs));

@@ -1,6 +1,7 @@
 /** Finds words of a query that the index does not know, and the words of its pages that are closest in spelling. */
 import { queryForms } from "../text/analyzer.ts";
 import type { IndexQuery } from "./index-query.ts";
+import type { SeenDocuments } from "./seen-documents.ts";
 import type { TermLists } from "./term-lists.ts";
 
 /** A word as typed, with suggested replacements, best first. */
@@ -11,7 +12,7 @@ export interface Misspelt {
 
 /** Maximum edits (substitutions, deletions, insertions, transpositions) by word length. */
 export const maxEdits = (length: number): number => (length < 4 ? 0 : length < 7 ? 1 : 2);
-/** Number of terms returned: some may occur only in hidden pages, or have unsuitable endings. */
+/** Number of terms returned: some may occur only in pages that filters exclude, or have unsuitable endings. */
 const MAX_SUGGESTED_TERMS = 10;
 /** Minimum stem length, and maximum number of letters that a stemmer removes. */
 export const MIN_STEM_CHARS = 3;
@@ -27,13 +28,13 @@ export interface Spelling {
   readonly languages: readonly string[];
   /** Whether the caller may see a page with this term. A term that is only on hidden pages counts as unknown. */
   readonly isKnown: (term: string) => boolean;
+  /** `undefined`: the caller may see all documents. */
+  readonly seen: SeenDocuments | undefined;
   readonly isLate: () => boolean;
 }
 
-export function misspeltWords(
-  { groups }: Pick<IndexQuery, "groups">,
-  { lists, languages, isKnown, isLate }: Spelling,
-): readonly Misspelt[] {
+export function misspeltWords({ groups }: Pick<IndexQuery, "groups">, spelling: Spelling): readonly Misspelt[] {
+  const { languages, isKnown, isLate } = spelling;
   const unknown = groups.flat().filter(({ kind, text }) => {
     const forms = queryForms(text, languages);
     return kind === "words" && !forms.some(([term = "", ...others]) => others.length > 0 || isKnown(term));
@@ -41,7 +42,7 @@ export function misspeltWords(
   const found: Misspelt[] = [];
   for (const { text } of unknown) {
     const forms = queryForms(text, languages.slice(0, COMPARED_LANGUAGES)).map(([term = ""]) => term);
-    const terms = similarTerms(forms, lists, isLate);
+    const terms = similarTerms(forms, spelling);
     if (terms.length > 0) found.push({ word: text, terms });
     // Each search scans all terms with the same first letter. The first word always gets one; the others get one while
     // there is time.
@@ -54,7 +55,7 @@ export function misspeltWords(
  * Finds the terms that are spelt most like a word. Terms are stems, so each is compared with all prefixes of the word,
  * and the best fit counts. Only terms with the same first letter are compared, because people rarely mistake it.
  */
-function similarTerms(forms: readonly string[], lists: TermLists, isLate: () => boolean): readonly string[] {
+function similarTerms(forms: readonly string[], { lists, seen, isLate }: Spelling): readonly string[] {
   const found = new Map<string, Similar>();
   for (const form of forms) {
     for (const similar of similarTo(form, lists, isLate)) {
@@ -62,10 +63,17 @@ function similarTerms(forms: readonly string[], lists: TermLists, isLate: () => 
         found.set(similar.term, similar);
     }
   }
-  return [...found.values()]
-    .toSorted((a, b) => a.edits - b.edits || b.term.length - a.term.length || b.documents - a.documents)
-    .slice(0, MAX_SUGGESTED_TERMS)
-    .map(({ term }) => term);
+  const sorted = [...found.values()].toSorted((a, b) => a.edits - b.edits || b.term.length - a.term.length);
+  const countOf = ({ term, documents }: Similar): number =>
+    seen?.countIn(lists.find(term)?.docs ?? new Uint32Array()) ?? documents;
+  const terms: string[] = [];
+  // Counting visible documents reads their lists, so it ends when there are enough terms.
+  for (const equal of Map.groupBy(sorted, ({ edits, term }) => `${edits} ${term.length}`).values()) {
+    const counted = equal.map((one) => ({ term: one.term, count: countOf(one) })).filter(({ count }) => count > 0);
+    terms.push(...counted.sort((a, b) => b.count - a.count).map(({ term }) => term));
+    if (terms.length >= MAX_SUGGESTED_TERMS || (seen !== undefined && isLate())) break;
+  }
+  return terms.slice(0, MAX_SUGGESTED_TERMS);
 }
 
 interface Similar {

@@ -6,6 +6,7 @@ import type { DatabaseSync } from "node:sqlite";
 import { MAX_INLINE_POSITION_BYTES, readChunks } from "../index/position-chunks.ts";
 import { PositionBuffer, positionOffsets, readDocs, readPositions, skipPositions } from "../index/postings.ts";
 import { compareTerms, findInBlock, readBlock, readCounts, type TermPostings } from "../index/term-blocks.ts";
+import type { SeenDocuments } from "./seen-documents.ts";
 
 /** A term with its documents, ids ascending, and its impact in each. */
 export interface TermList {
@@ -53,12 +54,19 @@ const READ_AT_ONCE_BYTES = 1024 * 1024;
 /** At most this many terms with the same prefix are counted. Each takes about 100 bytes. */
 const MAX_PREFIX_MATCHES = 250_000;
 
+/** The terms that a prefix stands for. */
+export interface Expansion {
+  /** The commonest first. */
+  readonly terms: readonly string[];
+  /** Whether it has further ones. */
+  readonly isCut: boolean;
+}
+
 export class TermLists {
   readonly #sql: ReturnType<typeof termStatements>;
   readonly #lists = new Map<string, TermList | undefined>();
   readonly #positions = new Map<string, PositionReader>();
-  readonly #commonest = new Map<string, readonly string[]>();
-  readonly #cutPrefixes = new Set<string>();
+  readonly #commonest = new Map<string, Expansion>();
   #bytes = 0;
 
   constructor(sql: ReturnType<typeof termStatements>) {
@@ -104,12 +112,14 @@ export class TermLists {
   /**
    * Terms with this prefix, with their number of documents. Some are missing when time is up or when there are too
    * many.
+   *
+   * @param seen - only these documents count; absent: all
    */
-  beginningWith(prefix: string, isLate: () => boolean): ReadonlyMap<string, number> {
+  beginningWith(prefix: string, isLate: () => boolean, seen?: SeenDocuments): ReadonlyMap<string, number> {
     const documents = new Map<string, number>();
     for (const [block] of this.#blocks(prefix)) {
-      for (const { term, count } of readCounts(block)) {
-        if (term.startsWith(prefix)) documents.set(term, (documents.get(term) ?? 0) + count);
+      for (const { term, count } of countsIn(block, prefix, seen)) {
+        documents.set(term, (documents.get(term) ?? 0) + count);
       }
       if (documents.size >= MAX_PREFIX_MATCHES || isLate()) break;
     }
@@ -133,29 +143,25 @@ export class TermLists {
     return Map.groupBy(found, ({ term }) => term);
   }
 
-  /** The commonest terms with this prefix, to which the prefix expands. */
-  commonest(prefix: string, isLate: () => boolean): readonly string[] {
-    if (prefix === "") return [];
-    const known = this.#commonest.get(prefix);
+  /** The commonest terms with this prefix, to which the prefix expands. @param seen - as for {@link beginningWith} */
+  commonest(prefix: string, isLate: () => boolean, seen?: SeenDocuments): Expansion {
+    if (prefix === "") return { terms: [], isCut: false };
+    const key = `${seen?.key() ?? ""} ${prefix}`;
+    const known = this.#commonest.get(key);
     if (known !== undefined) return known;
     const postings = this.#postings(prefix, isLate);
-    const counts = postings === undefined ? this.beginningWith(prefix, isLate) : countsOf(postings);
+    const counts = postings === undefined ? this.beginningWith(prefix, isLate, seen) : countsOf(postings, seen);
     const byCount = [...counts].toSorted(([a, before], [b, after]) => after - before || compareTerms(a, b));
-    const commonest = byCount.slice(0, PREFIX_TERMS).map(([term]) => term);
-    if (byCount.length > PREFIX_TERMS) this.#cutPrefixes.add(prefix);
+    const terms = byCount.slice(0, PREFIX_TERMS).map(([term]) => term);
+    const expansion = { terms, isCut: byCount.length > PREFIX_TERMS };
     if (postings !== undefined) {
-      for (const term of commonest) if (!this.#lists.has(term)) this.#cache(term, postings.get(term) ?? []);
+      for (const term of terms) if (!this.#lists.has(term)) this.#cache(term, postings.get(term) ?? []);
     }
     // A search that ran out of time is not cached for the next query.
-    if (isLate()) return commonest;
-    this.#commonest.set(prefix, commonest);
-    this.#bytes += TERM_BYTES * commonest.length;
-    return commonest;
-  }
-
-  /** Whether {@link commonest} has left out terms with this prefix. */
-  isCut(prefix: string): boolean {
-    return this.#cutPrefixes.has(prefix);
+    if (isLate()) return expansion;
+    this.#commonest.set(key, expansion);
+    this.#bytes += TERM_BYTES * (1 + terms.length);
+    return expansion;
   }
 
   /** Reads the positions of a term in its documents. */
@@ -176,8 +182,33 @@ function numberIn(row: unknown): number {
   return Number((row as [number | null] | undefined)?.[0] ?? 0);
 }
 
-function countsOf(postings: ReadonlyMap<string, readonly Postings[]>): Iterable<readonly [string, number]> {
-  return Array.from(postings, ([term, parts]) => [term, parts.reduce((sum, { count }) => sum + count, 0)] as const);
+function countsOf(
+  postings: ReadonlyMap<string, readonly Postings[]>,
+  seen: SeenDocuments | undefined,
+): Iterable<readonly [string, number]> {
+  const countOf = (parts: readonly Postings[]) => parts.reduce((sum, part) => sum + seenIn(part, seen), 0);
+  return Array.from(postings, ([term, parts]) => [term, countOf(parts)] as const).filter(([, count]) => count > 0);
+}
+
+/** The terms of a block that have the prefix, with their numbers of visible documents. */
+function* countsIn(block: Uint8Array, prefix: string, seen: SeenDocuments | undefined): ReturnType<typeof readCounts> {
+  if (seen === undefined) {
+    for (const counted of readCounts(block)) if (counted.term.startsWith(prefix)) yield counted;
+  } else yield* seenCountsIn(block, prefix, seen);
+}
+
+function* seenCountsIn(block: Uint8Array, prefix: string, seen: SeenDocuments): ReturnType<typeof readCounts> {
+  for (const part of readBlock(block)) {
+    const count = part.term.startsWith(prefix) ? seenIn(part, seen) : 0;
+    if (count > 0) yield { term: part.term, count };
+  }
+}
+
+function seenIn({ count, docs }: Postings, seen: SeenDocuments | undefined): number {
+  if (seen === undefined) return count;
+  const list = { docs: new Uint32Array(count), impacts: new Uint8Array(count) };
+  readDocs(docs, list, 0);
+  return seen.countIn(list.docs);
 }
 
 function memoryOf({ docs, positions }: TermList): number {

@@ -7,7 +7,8 @@ import { surt } from "../../archive/captures/surt.ts";
 import { prepared } from "../../archive/storage/database.ts";
 import type { HiddenCaptures } from "../../archive/withdrawals/hidden-captures.ts";
 import { hasBorrowedTexts } from "../index/schema.ts";
-import { yearOf } from "./capture-years.ts";
+import { gapAt } from "../syntax/year-gaps.ts";
+import { YEAR_UNIT, yearOf } from "./capture-years.ts";
 import type { DocColumns } from "./doc-columns.ts";
 import type { CollectionScope, IndexQuery } from "./index-query.ts";
 
@@ -148,7 +149,7 @@ function hide({ pages, times }: Hiding, page: number, hidden: HiddenTimes): void
 }
 
 /** What decides which captures a query may see. */
-type Bounds = Pick<IndexQuery, "scopes" | "from" | "to" | "upTo">;
+type Bounds = Pick<IndexQuery, "scopes" | "from" | "to" | "gaps" | "upTo">;
 
 /** The newest visible capture time of a document, given its collection's embargo and the requested period. */
 function bounds({ scopes, to = Number.POSITIVE_INFINITY }: Bounds, columns: DocColumns): (doc: number) => number {
@@ -173,6 +174,7 @@ export class Visibility {
   readonly #hidden: HiddenPages | undefined;
   readonly #lastSeen: (doc: number) => number;
   readonly #from: number;
+  readonly #gaps: Bounds["gaps"];
   readonly #upTo: number;
   readonly #maxLookUps: number;
   readonly #database: DatabaseSync;
@@ -202,9 +204,10 @@ export class Visibility {
     this.#hidden = hidden;
     this.#lastSeen = bounds(query, columns);
     this.#from = query.from ?? 0;
+    this.#gaps = query.gaps;
     this.#upTo = query.upTo ?? Number.POSITIVE_INFINITY;
     this.#database = database;
-    const isAlways = query.scopes.every(({ cutoff }) => cutoff === undefined) && query.to === undefined;
+    const isAlways = query.scopes.every(({ cutoff }) => cutoff === undefined) && (query.to ?? query.gaps) === undefined;
     this.isEveryCapture = isAlways && hidden === undefined && this.#from === 0 && this.#upTo >= columns.maxDoc;
   }
 
@@ -212,14 +215,14 @@ export class Visibility {
   newest(doc: number): number {
     const page = this.#columns.page[doc] ?? 0;
     const hidden = this.#hidden?.pages[page] ?? 0;
-    if (page === 0 || doc > this.#upTo || hidden === 1) return 0;
+    if (page === 0 || hidden === 1 || (doc > this.#upTo && this.#columns.arrivals.of(doc) > this.#upTo)) return 0;
     const last = this.#columns.last[doc] ?? 0;
     const to = this.#lastSeen(doc);
     if (last < this.#from || (this.#columns.first[doc] ?? 0) > to) return 0;
     if (hidden !== 0 && this.#meetsHiddenTime(page, doc)) return this.#newestBeside(page, doc, to);
     // Most documents have one capture, or none after the bound.
-    if (last <= to) return last;
-    return this.#newestBefore(page, doc, to);
+    const newest = last <= to ? last : this.#newestBefore(page, doc, to);
+    return this.#beforeGaps(doc, newest);
   }
 
   /** Oldest capture that the query may see of a document for which {@link newest} found one; 0 = undecided. */
@@ -227,14 +230,16 @@ export class Visibility {
     const shown = this.#hidden && this.#shownTimes.get(doc);
     if (shown !== undefined) return shown.at(-1) ?? 0;
     const first = this.#columns.first[doc] ?? 0;
-    if (first >= this.#from) return first;
+    if (first >= this.#from) return this.#afterGaps(doc, first);
     // The negative key keeps it apart from the look-up of the newest capture.
-    return this.#columns.years.firstFrom(doc, this.#from) ?? this.#lookUp(-doc, () => this.#oldestInPeriod(doc));
+    const oldest =
+      this.#columns.years.firstFrom(doc, this.#from) ?? this.#lookUp(-doc, () => this.#oldestInPeriod(doc));
+    return this.#afterGaps(doc, oldest);
   }
 
   /** Whether the query may see all captures of a document up to the one that {@link newest} found. */
   seesAllEarlier(doc: number): boolean {
-    const hasGaps = this.#shownTimes.size > 0 && this.#shownTimes.has(doc);
+    const hasGaps = this.#gaps !== undefined || (this.#shownTimes.size > 0 && this.#shownTimes.has(doc));
     return (this.#columns.first[doc] ?? 0) >= this.#from && !hasGaps;
   }
 
@@ -243,8 +248,22 @@ export class Visibility {
     const { years } = this.#columns;
     const shown = this.#hidden && this.#shownTimes.get(doc);
     if (shown !== undefined) for (const time of shown) visit(yearOf(time));
-    else if (years.has(doc)) years.visit(doc, this.#from, newest, visit);
-    else visit(yearOf(newest));
+    else if (!years.has(doc)) visit(yearOf(newest));
+    else if (this.#gaps === undefined) years.visit(doc, this.#from, newest, visit);
+    else years.visit(doc, this.#from, newest, (year) => gapAt(this.#gaps, year * YEAR_UNIT) ?? visit(year));
+  }
+
+  /** Gaps are whole years, so the captures next to them need no look-up. @param time - of a capture; 0 = none */
+  #beforeGaps(doc: number, time: number): number {
+    if (this.#gaps === undefined || time === 0) return time;
+    const gap = gapAt(this.#gaps, time);
+    if (gap === undefined) return time >= this.#from ? time : 0;
+    return this.#beforeGaps(doc, this.#columns.years.lastUntil(doc, gap[0] - 1) ?? 0);
+  }
+
+  #afterGaps(doc: number, time: number): number {
+    const gap = time === 0 ? undefined : gapAt(this.#gaps, time);
+    return gap === undefined ? time : this.#afterGaps(doc, this.#columns.years.firstFrom(doc, gap[1] + 1) ?? 0);
   }
 
   #newestBefore(page: number, doc: number, to: number): number {
@@ -298,7 +317,7 @@ export class Visibility {
     const payloads = this.#payloadTimes.all(page, doc);
     if (payloads.length > 0 && payloads.every((row) => isHidden(Number(row["timestamp"])))) return 0;
     const times = this.#timesBetween.all(page, this.#from, to, doc).map((row) => Number(row["timestamp"]));
-    const shown = times.filter((time) => !isHidden(time));
+    const shown = times.filter((time) => !isHidden(time) && gapAt(this.#gaps, time) === undefined);
     this.#shownTimes.set(doc, shown);
     return shown[0] ?? 0;
   }

@@ -43,6 +43,10 @@ test.each([
   ["a OR (b NOT c) lang:en", 'lang:en "a" OR "b"', '"a" "b" -"c" AND OR'],
   ["a OR site:a.org", "*", '"a" site:a.org OR'],
   ["tag:a AND tag:b", "tag:a", "tag:b"],
+  ["a b year:2016 OR year:2014", "a b year:2014-2016", "-year:2015-2015"],
+  ["year:2010-2013 OR year:2011 OR year:2016 OR year:2020", "year:2010-2020", "-year:2014-2015 -year:2017-2019 AND"],
+  ["a NOT (year:2014 OR year:2016)", '"a"', "-year:2014 -year:2016 AND"],
+  ["a NOT (b AND c) -year:2014", '"a"', '-"b" -"c" OR -year:2014 AND'],
 ])("%s needs a condition", (typed, query, condition) => {
   expect(plainFormOf(typed)).toEqual({ query, condition: condition.split(" ") });
 });
@@ -61,17 +65,19 @@ test.each([
   ["(a NOT) b", "NOT needs a word after it"],
   ["NOT a", "only excludes"],
   ["-(a b)", "only excludes"],
-  ["year:2016 OR year:2014", "write year:2014-2016, or search for each period separately"],
+  ["-a -year:2014", "only excludes"],
+  ["a -year:soon", "write year:2014 or"],
+  ["year:2014 AND year:2016", "year: applies to the whole query"],
   ["year:2014 OR year:soon", "write year:2014 or"],
   ["a OR year:2014", "year: applies to the whole query"],
-  ["a NOT year:2014", "year: applies to the whole query"],
+  ["a NOT (b AND year:2014)", "year: applies to the whole query"],
   [`${"(".repeat(400)}a OR b${")".repeat(400)}`, "at most 8 within each other"],
   [Array.from({ length: 33 }, (_none, n) => `w${n}`).join(" AND "), "at most 32"],
 ])("%s is refused with the cause", (typed, cause) => {
   expect(() => parseQuery(typed)).toThrow(cause);
 });
 
-test.each([[[]], [["a", "b"]], [["a", "OR"]], [["a b"]], [["year:2014"]], [["&"]]])(
+test.each([[[]], [["a", "b"]], [["a", "OR"]], [["a b"]], [["year:2014"]], [["a", "-year:2014", "OR"]], [["&"]]])(
   "a peer's condition %j is refused",
   (condition) => expect(() => parsePeerQuery("a", {}, condition)).toThrow("postfix notation"),
 );
@@ -90,5 +96,9 @@ test("only filters that every hit passes can be removed, and the rest keeps its 
     ],
   });
   expect(understoodQuery("a site:a.org OR site:b.org").filters[0]?.rest).toBe("a site:b.org");
+  expect(understoodQuery("a NOT year:2015 AND (year:2012 OR year:2014-2016)")).toMatchObject({
+    text: "a -year:2015 year:2012 OR year:2014-2016",
+    filters: [{ rest: "a -year:2015 year:2014-2016" }, { rest: "a -year:2015 year:2012" }],
+  });
   expect(understoodQuery("site:a.org NOT a").filters).toEqual([]);
 });

@@ -14,6 +14,7 @@ import {
   readQuery,
   textOf,
 } from "./typed-query.ts";
+import { withOnePeriod } from "./year-gaps.ts";
 
 export type PlainForm = Pick<SearchRequestMessage, "query" | "condition">;
 
@@ -24,8 +25,16 @@ const NO_PARTS = "*";
 
 /** @throws {SearchError} `BAD_QUERY` with what to change */
 export function plainFormOf(typed: string): PlainForm {
-  const { required, isBoolean } = readQuery(typed);
-  if (!isBoolean) return { query: plainText(required) };
+  const { required: all, isBoolean } = readQuery(typed);
+  const { required, gaps } = withOnePeriod(all);
+  const form = isBoolean ? exactFormOf(required) : { query: plainText(required) };
+  if (gaps.length === 0) return form;
+  if (required.every((one) => "negated" in one && one.negated)) throw onlyExclusions();
+  const without = postfixOf(joined("AND", gaps));
+  return { ...form, condition: form.condition === undefined ? without : [...form.condition, ...without, "AND"] };
+}
+
+function exactFormOf(required: Requirements): PlainForm {
   const exact = required.map((one) => fold<Part, Expression<Part>>(one, exactly, joined));
   const { plain, others } = divided(exact);
   const equivalent = others.length === 0 ? plain : plainEquivalent(exact);
@@ -43,7 +52,7 @@ export function plainText(required: Requirements): string {
   const texts = required.map((one) =>
     leavesOf(one)
       .map(textOf)
-      .join(kindOfAlternatives(one) === "words" ? " OR " : " "),
+      .join(["words", "year"].includes(kindOfAlternatives(one) ?? "") ? " OR " : " "),
   );
   return texts.join(" ");
 }

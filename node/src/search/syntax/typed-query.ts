@@ -45,6 +45,11 @@ export function kindOfAlternatives(expression: Expression<Part>): string | undef
   return kinds.size === 1 && kind !== "" ? kind : undefined;
 }
 
+/** Whether it is a year, alternative years, or the exclusion of one. */
+export function isAboutYears(expression: Expression<Part>): boolean {
+  return "operator" in expression ? kindOfAlternatives(expression) === "year" : expression.field === "year";
+}
+
 export function textOf({ negated, field, value, isQuoted }: Part): string {
   return `${negated ? "-" : ""}${field === undefined ? "" : `${field}:`}${isQuoted ? `"${value}"` : value}`;
 }
@@ -63,7 +68,7 @@ export function readQuery(text: string): TypedQuery {
   // Without operators, brackets are punctuation and need not be balanced.
   const tokens = hasOperators ? tidied(all) : all.filter(({ kind }) => kind === "part");
   const parser = new Parser(tokens);
-  const required = operandsOf("AND", parser.query()).map(withYearsJoined);
+  const required = operandsOf("AND", parser.query());
   const isBoolean = tokens.some(({ kind }) => kind !== "part" && kind !== "OR") || !required.every(isPlain);
   if (isBoolean) refuseUnsuitable(required);
   return { required, isBoolean, isAmbiguous: parser.isAmbiguous };
@@ -75,20 +80,6 @@ const isExclusion = (token: Token): boolean => token.kind === "(" && token.negat
 
 function isPlain(expression: Expression<Part>): boolean {
   return !("operator" in expression) || kindOfAlternatives(expression) !== undefined;
-}
-
-/** `year:2014 OR year:2015` is one period. Indexes and peers cannot search a period with gaps. */
-function withYearsJoined(expression: Expression<Part>): Expression<Part> {
-  if (!("operator" in expression) || kindOfAlternatives(expression) !== "year") return expression;
-  const periods = leavesOf(expression)
-    .map(({ value }) => yearsOf(value))
-    .sort((a, b) => a.from - b.from);
-  const ends = periods.map(({ to }) => to);
-  const value = [periods[0]?.from, Math.max(...ends)].map((year) => String(year).padStart(4, "0")).join("-");
-  if (periods.some(({ from }, at) => at > 0 && from > Math.max(...ends.slice(0, at)) + 1)) {
-    throw badQuery(`year: takes one period without gaps: write year:${value}, or search for each period separately`);
-  }
-  return { negated: false, field: "year", value, isQuoted: false };
 }
 
 export const badYears = (): Error => badQuery("write year:2014 or year:2010-2014, with the earlier year first");
@@ -130,10 +121,11 @@ function refuseUnsuitable(required: readonly Expression<Part>[]): void {
   const parts = required.flatMap((one) => leavesOf(one));
   if (parts.length > QUERY_LIMITS.parts) throw tooManyParts();
   // A period selects captures, whereas operators combine texts.
-  const years = parts.filter(({ field }) => field === "year");
-  if (years.length > 1 || years.some((year) => year.negated || !required.includes(year))) {
+  const { years = [], others = [] } = Object.groupBy(required, (one) => (isAboutYears(one) ? "years" : "others"));
+  const isWithin = others.some((one) => leavesOf(one).some(({ field }) => field === "year"));
+  if (isWithin || years.filter((one) => kindOfAlternatives(one) === "year").length > 1) {
     throw badQuery(
-      "year: applies to the whole query: write it once, outside alternatives and without NOT, such as year:2010-2014",
+      "year: applies to the whole query: join years only to each other, with OR, such as year:2010-2014 OR year:2016",
     );
   }
   if (parts.every(({ negated }) => negated)) throw onlyExclusions();

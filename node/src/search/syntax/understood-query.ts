@@ -3,7 +3,7 @@ import type { Expression } from "../../archive/services/search-services.ts";
 import { SearchError } from "../errors.ts";
 import { fold, joined, leavesOf } from "./expression.ts";
 import { plainText } from "./plain-form.ts";
-import { kindOfAlternatives, type Part, readQuery, type TypedQuery, textOf } from "./typed-query.ts";
+import { isAboutYears, kindOfAlternatives, type Part, readQuery, type TypedQuery, textOf } from "./typed-query.ts";
 
 export interface UnderstoodQuery {
   /** It finds the same pages, and a further filter can be appended. A filter by year is outside all operators. */
@@ -42,7 +42,7 @@ function filtersOf(query: TypedQuery): UnderstoodQuery["filters"] {
 
 function written({ required, isBoolean }: TypedQuery): string {
   if (!isBoolean) return plainText(required);
-  const years = required.filter((one) => kindOfAlternatives(one) === "year");
+  const years = required.filter(isAboutYears);
   const others = required.filter((one) => !years.includes(one));
   return `${others.map(bracketed).join(" AND ")} ${plainText(years)}`.trim();
 }

@@ -1,7 +1,7 @@
 /** Chooses the full-text engine, embedded or OpenSearch, and creates the searches over it. */
 import type { Registry } from "prom-client";
 import type { LeafSearchService, SearchService } from "../../archive/archive.ts";
-import { type AccessScope, isVisible } from "../../archive/catalog/access.ts";
+import type { AccessScope } from "../../archive/catalog/access.ts";
 import type { CaptureIndex } from "../../archive/catalog/capture-index.ts";
 import type { OmissionService } from "../../archive/services/omission-service.ts";
 import type { AdminStatus } from "../../contract/admin-api.ts";
@@ -78,6 +78,7 @@ export function createFullText(
     search: createLocalSearch({
       ...requested,
       taggedKeys,
+      isRenewing: indexing.isRenewing,
       metrics: createSearchMetrics(registry),
       nowMs: () => performance.now(),
     }),
@@ -88,13 +89,14 @@ export function createFullText(
       affected: async (collections, signal) => {
         const sequences = indexing.allSetAside();
         const unread = sequences.length === 0 ? [] : await parts.catalog.read("withFiles", { sequences }, signal);
-        const samples = indexing.omitted()?.samples(collections) ?? [];
-        return collections.filter((name, at) => {
-          if (unread.includes(name)) return !isOff(name);
-          const sample = samples[at] ?? [];
-          const scope = sample.length === 0 || isOff(name) ? undefined : scopeOf(name);
-          return scope !== undefined && sample.some((capture) => isVisible(scope, capture));
-        });
+        const searched = collections.filter((name) => !isOff(name));
+        const omitted = indexing.omitted();
+        // What the earlier version has left out of a file is not known before it is read again.
+        const files = indexing.isRenewing() ? omitted?.unreadFiles() : undefined;
+        const range = files && { collections: searched, sequence: files.done, last: files.last };
+        const outdated = range === undefined ? [] : await parts.catalog.read("withFilesAfter", range, signal);
+        const visible = (await omitted?.withVisible(searched, scopeOf)) ?? [];
+        return searched.filter((name) => [unread, outdated, visible].some((names) => names.includes(name)));
       },
     },
     isOff,
