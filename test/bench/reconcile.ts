@@ -53,7 +53,9 @@ function compare(requester: ItemSet, responder: ItemSet) {
 
 export async function run(): Promise<void> {
   const before = process.cpuUsage();
-  const base = ItemSet.of(items(SIZE, (at) => FIRST_S + at * STEP_S));
+  const common = items(SIZE, (at) => FIRST_S + at * STEP_S);
+  const base = ItemSet.of(common);
+  base.fingerprint(0, SIZE);
   const buildMs = cpuMsSince(before);
   const rows: (string | number)[][] = [];
   for (const [size, where, timeOf] of [
@@ -64,7 +66,8 @@ export async function run(): Promise<void> {
     [10_000, "anywhere", anywhere],
     [10_000, "the latest", latest],
   ] as const) {
-    const other = base.changed(items(size, timeOf), new Set());
+    const other = ItemSet.of(common);
+    other.add(items(size, timeOf));
     // Warms up the JIT compiler.
     compare(base, other);
     const { messages, bytes, requesterMs, responderMs, found } = compare(base, other);

@@ -21,8 +21,6 @@ export interface InventoryInput {
   readonly limit: number;
 }
 
-const ID_BYTES = 32;
-
 export function inventoryOf(
   database: DatabaseSync,
   { collection, after, limit }: InventoryInput,
@@ -30,19 +28,17 @@ export function inventoryOf(
 ): CatalogInventory {
   const collections = database.prepare("SELECT id FROM collections WHERE name = ?").get(collection);
   const id = Number(collections?.["id"] ?? -1);
-  const rows = database
+  // A row for each file would take ten times the memory of the result.
+  const files = database
     .prepare(
-      `SELECT sequence, unhex(hash) AS id, coalesce(created_seconds, 0) AS time FROM blobs INDEXED BY blobs_by_collection
-       WHERE collection = :id AND sequence > :after AND sequence <= :lastGiven ORDER BY sequence LIMIT :limit`,
+      `SELECT count(*) AS count, max(sequence) AS last, unhex(group_concat(hash, '')) AS ids, json_group_array(time) AS times
+       FROM (SELECT sequence, hash, coalesce(created_seconds, 0) AS time FROM blobs INDEXED BY blobs_by_collection
+         WHERE collection = :id AND sequence > :after AND sequence <= :lastGiven ORDER BY sequence LIMIT :limit)`,
     )
-    .all({ id, after, lastGiven, limit });
-  const through = rows.length < limit ? lastGiven : Number(rows.at(-1)?.["sequence"]);
-  const times = new Float64Array(rows.length);
-  const ids = new Uint8Array(rows.length * ID_BYTES);
-  for (const [at, row] of rows.entries()) {
-    times[at] = Number(row["time"]);
-    ids.set(row["id"] as Uint8Array, at * ID_BYTES);
-  }
+    .get({ id, after, lastGiven, limit });
+  const through = Number(files?.["count"]) < limit ? lastGiven : Number(files?.["last"]);
+  const times = Float64Array.from(JSON.parse(String(files?.["times"])) as number[]);
+  const ids = (files?.["ids"] as Uint8Array | null) ?? new Uint8Array(0);
   const withdrawn = database
     .prepare(
       `SELECT DISTINCT w.hash FROM withdrawn w WHERE w.collection = :id AND w.sequence > :after AND w.sequence <= :through

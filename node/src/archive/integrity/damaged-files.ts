@@ -18,6 +18,9 @@ export interface Damage {
   readonly version: string | undefined;
 }
 
+/** An error with its stack and its cause takes kilobytes, and all files of a volume may be lost at once. */
+type Entry = Pick<StorageError, "code" | "details"> & Pick<Damage, "version">;
+
 export interface DamagedFile {
   readonly hash: string;
   readonly fault: FileFault;
@@ -45,7 +48,7 @@ export function pauseAfterListMs(length: number): number {
 export class DamagedFiles {
   readonly #file: string;
   readonly #monotonicMs: () => number;
-  readonly #entries = new Map<string, Damage>();
+  readonly #entries = new Map<string, Entry>();
   readonly #events = new FileEvents();
   readonly #changed: () => void;
   #snapshot: { readonly hashes: ReadonlySet<string>; readonly atMs: number } = { hashes: new Set(), atMs: 0 };
@@ -66,8 +69,8 @@ export class DamagedFiles {
   async load(): Promise<void> {
     const text = (await readIfExists(this.#file)) ?? "";
     for (const hash of text.split("\n").filter(isSha256Hex)) {
-      const error = new StorageError("BLOB_CORRUPT", { hash, reason: "found before the last start" });
-      this.#entries.set(hash, { error, version: UNCHECKED });
+      const details = { hash, reason: "found before the last start" };
+      this.#entries.set(hash, { code: "BLOB_CORRUPT", details, version: UNCHECKED });
     }
     this.#isSnapshotOld = true;
   }
@@ -77,11 +80,12 @@ export class DamagedFiles {
   }
 
   damageOf(hash: string): Damage | undefined {
-    return this.#entries.get(hash);
+    const entry = this.#entries.get(hash);
+    return entry && { error: new StorageError(entry.code, entry.details as never), version: entry.version };
   }
 
   find(hash: string): DamagedFile | undefined {
-    const error = this.#entries.get(hash)?.error;
+    const error = this.damageOf(hash)?.error;
     if (error === undefined) return undefined;
     const isMissing = ["BLOB_MISSING", "BUCKET_LOST", "SOURCE_LOST"].includes(error.code);
     return { hash, fault: isMissing ? "missing" : "damaged", reason: error.message };
@@ -130,7 +134,7 @@ export class DamagedFiles {
   note(hash: string, damage: Damage | undefined): boolean {
     const isChanged = this.#entries.has(hash) === (damage === undefined);
     if (damage === undefined) this.#entries.delete(hash);
-    else this.#entries.set(hash, damage);
+    else this.#entries.set(hash, { code: damage.error.code, details: damage.error.details, version: damage.version });
     if (!isChanged) return false;
     this.#isSaved = false;
     this.#isSnapshotOld = true;

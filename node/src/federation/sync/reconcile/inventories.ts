@@ -38,7 +38,7 @@ export interface FeedPosition {
   readonly sequence: number;
 }
 
-/** Idle timeout of the thread. For a million files, rebuilding a set takes a second and keeping it takes 72 MB. */
+/** Idle timeout of the thread. For a million files, rebuilding a set takes a second and keeping it takes 42 MB. */
 const IDLE_MS = 10 * 60_000;
 const CALL_MS = 60_000;
 
@@ -90,28 +90,21 @@ export class Inventories {
     await this.#end();
   }
 
+  /** Passes on each part as it is read, so that the whole list is in memory only once. */
   async #update(collection: string, signal: AbortSignal): Promise<FeedPosition> {
-    const before = this.#places.get(collection);
-    let place = before;
-    const parts: Items[] = [];
-    const removed: string[] = [];
+    let place = this.#places.get(collection);
+    // The position is valid only once the thread has applied the changes.
+    this.#places.delete(collection);
     for (;;) {
       const part = await this.#holdings.inventory(collection, place?.sequence ?? 0, signal);
-      if (place !== undefined && part.epoch !== place.epoch) {
-        // The index was rebuilt.
-        this.#places.delete(collection);
-        return this.#update(collection, signal);
-      }
-      parts.push(part);
-      removed.push(...part.withdrawn);
+      // The index was rebuilt.
+      if (place !== undefined && part.epoch !== place.epoch) return this.#update(collection, signal);
+      const { times, ids, withdrawn: removed } = part;
+      const isFresh = place === undefined;
+      if (isFresh || times.length > 0 || removed.length > 0)
+        await this.#running.call("update", { collection, isFresh, added: { times, ids }, removed }, signal);
       place = { epoch: part.epoch, sequence: part.through };
       if (!part.more) break;
-    }
-    const added = joined(parts);
-    if (before === undefined || added.times.length > 0 || removed.length > 0) {
-      // The position is valid only once the thread has applied the change.
-      this.#places.delete(collection);
-      await this.#running.call("update", { collection, isFresh: before === undefined, added, removed }, signal);
     }
     this.#places.set(collection, place);
     return place;
@@ -134,18 +127,4 @@ export class Inventories {
     this.#places.clear();
     await calls?.close();
   }
-}
-
-function joined(parts: readonly Items[]): Items {
-  const [only] = parts;
-  if (only !== undefined && parts.length === 1) return { times: only.times, ids: only.ids };
-  const length = parts.reduce((sum, { times }) => sum + times.length, 0);
-  const all = { times: new Float64Array(length), ids: new Uint8Array(length * 32) };
-  let at = 0;
-  for (const { times, ids } of parts) {
-    all.times.set(times, at);
-    all.ids.set(ids, at * 32);
-    at += times.length;
-  }
-  return all;
 }

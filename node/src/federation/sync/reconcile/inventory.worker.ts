@@ -1,18 +1,17 @@
-/** The reconciliation thread. For a million files it needs one second to prepare, and 72 MB. */
+/** The reconciliation thread. For a million files it needs one second to prepare, and 42 MB. */
 
 import { handleCalls } from "../../../platform/threads/worker-calls.ts";
 import { ReconcileError } from "../../../protocol/errors.ts";
 import { RECONCILE_LIMITS } from "../../../protocol/reconcile-message.ts";
 import type { InventoryCalls } from "./inventories.ts";
-import { ItemSet, type Items } from "./item-set.ts";
+import { ItemSet } from "./item-set.ts";
 import { answer, firstMessage, processReply } from "./reconcile.ts";
 
 const { messageBytes } = RECONCILE_LIMITS;
-const NOTHING: Items = { times: new Float64Array(0), ids: new Uint8Array(0) };
 const sets = new Map<string, ItemSet>();
 
 function setOf(collection: string): ItemSet {
-  return sets.get(collection) ?? ItemSet.of(NOTHING);
+  return sets.get(collection) ?? new ItemSet();
 }
 
 function unlessInvalid<T>(work: () => T): T | undefined {
@@ -26,7 +25,10 @@ function unlessInvalid<T>(work: () => T): T | undefined {
 
 const calls: InventoryCalls = {
   update: ({ collection, isFresh, added, removed }) => {
-    const set = isFresh ? ItemSet.of(added) : setOf(collection).changed(added, new Set(removed));
+    const set = setOf(collection);
+    if (isFresh) set.clear();
+    set.remove(new Set(removed));
+    set.add(added);
     sets.set(collection, set);
   },
   size: (collection) => setOf(collection).size,

@@ -1,6 +1,6 @@
 /**
- * The files of a collection, prepared for fast comparison: a sorted list of (time, id) with prefix sums of the ids. The
- * fingerprint of any range is then a single subtraction. An item takes 72 bytes.
+ * The files of a collection, prepared for fast comparison: a sorted list of (time, id) with prefix sums of the ids, so
+ * that a fingerprint takes the same time for any range. An item takes 42 bytes, and changes need no copy of the list.
  */
 import { hash } from "node:crypto";
 import { type Bound, encodeNumber, FINGERPRINT_BYTES, ID_BYTES } from "../../../protocol/reconcile-message.ts";
@@ -14,59 +14,81 @@ export interface Items {
 /** A sum has 256 bits: eight words, lowest first. */
 const WORDS = 8;
 const WORD = 2 ** 32;
+/** Items between two stored sums. A sum for each item would take as much memory as the ids. */
+const STRIDE = 16;
 
 export class ItemSet {
-  readonly size: number;
-  readonly #times: Float64Array;
-  readonly #ids: Uint8Array;
-  readonly #sums: Uint32Array;
-
-  /** @param items - sorted, without duplicates */
-  private constructor({ times, ids }: Items) {
-    this.size = times.length;
-    this.#times = times;
-    this.#ids = ids;
-    this.#sums = sumsOf(ids, times.length);
-  }
+  #size = 0;
+  /** These two have room for more items, which takes no memory until it is used. */
+  #times = new Float64Array(0);
+  #ids = new Uint8Array(0);
+  /** The ids as little-endian numbers, which is the byte order of all supported processors. */
+  #words = new Uint32Array(0);
+  #sums = new Uint32Array(WORDS);
+  /** How many of the sums are up to date. The first is that of no items. */
+  #summed = 1;
 
   static of(items: Items): ItemSet {
-    const order = Uint32Array.from(items.times.keys()).sort((one, other) => compareItems(items, one, items, other));
-    const isNew = (place: number, at: number) =>
-      at === 0 || compareItems(items, order[at - 1] ?? 0, items, place) !== 0;
-    return new ItemSet(pick(items, order.filter(isNew)));
+    const set = new ItemSet();
+    set.add(items);
+    return set;
   }
 
-  /**
-   * Returns a new set with items added and removed, in one pass over all items.
-   *
-   * @param without - ids as `idText` formats them
-   */
-  changed(more: Items, without: ReadonlySet<string>): ItemSet {
-    const added = ItemSet.of(more);
-    const times = new Float64Array(this.size + added.size);
-    const ids = new Uint8Array(times.length * ID_BYTES);
-    let length = 0;
-    const take = (from: ItemSet, at: number): void => {
-      if (without.size > 0 && from === this && without.has(idText(this.#ids, at))) return;
-      times[length] = from.#times[at] ?? 0;
-      ids.set(idOf(from.#ids, at), length * ID_BYTES);
-      length += 1;
-    };
-    let next = 0;
-    for (let at = 0; at < this.size; at += 1) {
-      while (next < added.size && compareItems(added.#items, next, this.#items, at) < 0) take(added, next++);
-      if (next < added.size && compareItems(added.#items, next, this.#items, at) === 0) next += 1;
-      take(this, at);
+  get size(): number {
+    return this.#size;
+  }
+
+  /** Keeps its memory for the next items. */
+  clear(): void {
+    this.#size = 0;
+    this.#summed = 1;
+  }
+
+  /** Merges from the end, so that only later items move. */
+  add(items: Items): void {
+    const order = Uint32Array.from(items.times.keys()).sort((one, other) => compareItems(items, one, items, other));
+    const added: { readonly from: number; readonly before: number }[] = [];
+    for (const from of order) {
+      const last = added.at(-1);
+      const before = this.lowerBound(
+        { time: items.times[from] ?? 0, prefix: idOf(items.ids, from) },
+        last?.before ?? 0,
+      );
+      const isHeld = before < this.#size && compareItems(this.#items, before, items, from) === 0;
+      if (!isHeld && (last === undefined || compareItems(items, last.from, items, from) !== 0))
+        added.push({ from, before });
     }
-    while (next < added.size) take(added, next++);
-    return new ItemSet({ times: times.slice(0, length), ids: ids.slice(0, length * ID_BYTES) });
+    this.#reserve(this.#size + added.length);
+    let [end, shift] = [this.#size, added.length];
+    this.#size += shift;
+    for (const { from, before } of added.reverse()) {
+      this.#move(before, end, before + shift);
+      [end, shift] = [before, shift - 1];
+      this.#times[before + shift] = items.times[from] ?? 0;
+      this.#ids.set(idOf(items.ids, from), (before + shift) * ID_BYTES);
+    }
+  }
+
+  /** @param ids - as `idText` formats them */
+  remove(ids: ReadonlySet<string>): void {
+    if (ids.size === 0) return;
+    const firstWords = new Set(Array.from(ids, (id) => Buffer.from(id, "hex").readUInt32LE()));
+    let [kept, from] = [0, 0];
+    for (let at = 0; at <= this.#size; at += 1) {
+      const stays =
+        at < this.#size && !(firstWords.has(this.#words[at * WORDS] ?? 0) && ids.has(idText(this.#ids, at)));
+      if (stays) continue;
+      if (kept !== from) this.#move(from, at, kept);
+      [kept, from] = [kept + at - from, at + 1];
+    }
+    this.#size = kept;
   }
 
   /** The fingerprint of a range: SHA-256 of the sum of its ids and their count, truncated. */
   fingerprint(from: number, to: number): Uint8Array {
-    const sum = new Uint32Array(WORDS);
+    const [sum, before] = [this.#sumBefore(to), this.#sumBefore(from)];
     for (let word = 0, borrow = 0; word < WORDS; word += 1) {
-      const left = (this.#sums[to * WORDS + word] ?? 0) - (this.#sums[from * WORDS + word] ?? 0) - borrow;
+      const left = (sum[word] ?? 0) - (before[word] ?? 0) - borrow;
       borrow = left < 0 ? 1 : 0;
       sum[word] = left;
     }
@@ -86,6 +108,7 @@ export class ItemSet {
     return low;
   }
 
+  /** Valid until the set changes. */
   ids(from: number, to: number): Uint8Array {
     return this.#ids.subarray(from * ID_BYTES, to * ID_BYTES);
   }
@@ -109,6 +132,43 @@ export class ItemSet {
     return { times: this.#times, ids: this.#ids };
   }
 
+  #reserve(size: number): void {
+    if (size <= this.#times.length) return;
+    const room = Math.max(size, 2 * this.#times.length);
+    const [times, ids] = [new Float64Array(room), new Uint8Array(room * ID_BYTES)];
+    times.set(this.#times.subarray(0, this.#size));
+    ids.set(this.ids(0, this.#size));
+    [this.#times, this.#ids, this.#words] = [times, ids, new Uint32Array(ids.buffer)];
+    this.#sums = new Uint32Array((Math.floor(room / STRIDE) + 1) * WORDS);
+    this.#summed = 1;
+  }
+
+  #move(from: number, to: number, target: number): void {
+    this.#times.copyWithin(target, from, to);
+    this.#ids.copyWithin(target * ID_BYTES, from * ID_BYTES, to * ID_BYTES);
+    this.#summed = Math.min(this.#summed, Math.floor(Math.min(from, target) / STRIDE) + 1);
+  }
+
+  /** The sum of the ids before an item. */
+  #sumBefore(at: number): Uint32Array {
+    const stored = Math.floor(at / STRIDE);
+    for (; this.#summed <= stored; this.#summed += 1)
+      this.#sums.set(this.#sumFrom(this.#summed - 1, this.#summed * STRIDE), this.#summed * WORDS);
+    return this.#sumFrom(stored, at);
+  }
+
+  /** Continues a stored sum up to an item. */
+  #sumFrom(stored: number, to: number): Uint32Array {
+    const sum = new Uint32Array(WORDS);
+    for (let word = 0, carry = 0; word < WORDS; word += 1) {
+      let total = carry + (this.#sums[stored * WORDS + word] ?? 0);
+      for (let at = stored * STRIDE; at < to; at += 1) total += this.#words[at * WORDS + word] ?? 0;
+      sum[word] = total;
+      carry = Math.floor(total / WORD);
+    }
+    return sum;
+  }
+
   #isBefore(at: number, { time, prefix }: Bound): boolean {
     const own = this.#times[at] ?? 0;
     if (own !== time) return own < time;
@@ -129,15 +189,6 @@ function idOf(ids: Uint8Array, at: number): Uint8Array {
   return ids.subarray(at * ID_BYTES, (at + 1) * ID_BYTES);
 }
 
-function pick({ times, ids }: Items, order: Uint32Array): Items {
-  const picked = { times: new Float64Array(order.length), ids: new Uint8Array(order.length * ID_BYTES) };
-  for (const [to, from] of order.entries()) {
-    picked.times[to] = times[from] ?? 0;
-    picked.ids.set(idOf(ids, from), to * ID_BYTES);
-  }
-  return picked;
-}
-
 function compareItems(items: Items, at: number, others: Items, other: number): number {
   const difference = (items.times[at] ?? 0) - (others.times[other] ?? 0);
   if (difference !== 0) return difference;
@@ -146,19 +197,4 @@ function compareItems(items: Items, at: number, others: Items, other: number): n
     if (byte !== 0) return byte;
   }
   return 0;
-}
-
-/** Sums the ids as little-endian numbers, which is the byte order of all supported processors. */
-function sumsOf(ids: Uint8Array, size: number): Uint32Array {
-  const words = new Uint32Array(ids.buffer, ids.byteOffset, size * WORDS);
-  const sums = new Uint32Array((size + 1) * WORDS);
-  for (let at = 0; at < size; at += 1) {
-    for (let word = 0, carry = 0; word < WORDS; word += 1) {
-      const place = at * WORDS + word;
-      const sum = (sums[place] ?? 0) + (words[place] ?? 0) + carry;
-      carry = sum >= WORD ? 1 : 0;
-      sums[place + WORDS] = sum;
-    }
-  }
-  return sums;
 }

@@ -64,16 +64,27 @@ test("whatever both hold, the initiator learns what only the other has, also in 
 
 test("an updated set equals a rebuilt one", () => {
   const items = Array.from({ length: 300 }, (_, at): Item => [at % 7, idOf(String(at))]);
-  const more = items.slice(150);
-  const gone = items.slice(20, 40).map(([, id]) => id);
-  const ids = new Uint8Array(Buffer.from(more.map(([, id]) => id).join(""), "hex"));
-  const changed = setOf(items.slice(0, 200)).changed(
-    { times: Float64Array.from(more, ([time]) => time), ids },
-    new Set(gone),
+  const some = fc.subarray(items);
+  fc.assert(
+    fc.property(fc.array(fc.tuple(some, some, fc.nat(9)), { maxLength: 6 }), (steps) => {
+      const changed = new ItemSet();
+      let held = new Set<Item>();
+      for (const [more, gone, chance] of steps) {
+        if (chance === 0) changed.clear();
+        changed.remove(new Set(gone.map(([, id]) => id)));
+        const ids = new Uint8Array(Buffer.from(more.map(([, id]) => id).join(""), "hex"));
+        changed.add({ times: Float64Array.from(more, ([time]) => time), ids });
+        held = new Set([...(chance === 0 ? [] : [...held].filter((item) => !gone.includes(item))), ...more]);
+        const anew = setOf([...held]);
+        expect([changed.size, changed.fingerprint(0, changed.size)]).toEqual([
+          held.size,
+          anew.fingerprint(0, anew.size),
+        ]);
+        expect(firstMessage(changed)).toEqual(firstMessage(anew));
+      }
+    }),
+    { numRuns: 30 },
   );
-  const anew = setOf(items.filter(([, id]) => !gone.includes(id)));
-  expect([changed.size, changed.fingerprint(0, changed.size)]).toEqual([280, anew.fingerprint(0, anew.size)]);
-  expect(firstMessage(changed)).toEqual(firstMessage(anew));
 });
 
 /** nostr-tools is the initiator. Its numbers are limited to 2^31, and so are the timestamps of this test. */
