@@ -3,9 +3,25 @@ import { isUtf8 } from "node:buffer";
 
 /** UTF-16 is recognised by its bytes. Anything else is UTF-8, and Windows-1252 wherever it is not valid as such. */
 export function decodeSavedText(bytes: Uint8Array): string {
-  if (!isUtf16(bytes)) return new TextDecoder().decode(isUtf8(bytes) ? bytes : toUtf8(bytes));
-  return new TextDecoder(bytes[0] === 0 || bytes[0] === 0xfe ? "utf-16be" : "utf-16le").decode(bytes);
+  if (!isUtf16(bytes)) return decodeNarrow(bytes);
+  return utf16Decoder(bytes).decode(bytes);
 }
+
+/** The same text in pieces of at least this many bytes. A piece does not end between CR and LF. */
+export function* decodeSavedPieces(bytes: Uint8Array, pieceBytes: number): Generator<string, void> {
+  const wide = isUtf16(bytes) ? utf16Decoder(bytes) : undefined;
+  const view = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  const lineFeed = wide === undefined ? Buffer.of(10) : Buffer.from(wide.encoding === "utf-16be" ? [0, 10] : [10, 0]);
+  for (let from = 0, to = 0; from < bytes.length; from = to) {
+    const found = view.indexOf(lineFeed, from + pieceBytes);
+    to = found === -1 ? bytes.length : found + lineFeed.length;
+    const piece = bytes.subarray(from, to);
+    yield wide?.decode(piece, { stream: to < bytes.length }) ?? decodeNarrow(piece);
+  }
+}
+
+const decodeNarrow = (bytes: Uint8Array): string => new TextDecoder().decode(isUtf8(bytes) ? bytes : toUtf8(bytes));
+const utf16Decoder = ([first]: Uint8Array) => new TextDecoder(first === 0 || first === 0xfe ? "utf-16be" : "utf-16le");
 
 /** Otherwise the characters outside ASCII are a guess: the bytes do not tell Windows-1252 from other code pages. */
 export function isUnicode(bytes: Uint8Array): boolean {

@@ -13,7 +13,11 @@ const ATTRIBUTE = /\s([\w:-]{1,32})\s*=\s*(?:"([^"]*)"|'([^']*)'|([^\s"'>]+))/g;
 const URL_ATTRIBUTES = ["href", "xmlurl", "htmlurl", "url"];
 const ENTITIES = new Map(Object.entries({ amp: "&", lt: "<", gt: ">", quot: '"', apos: "'" }));
 const URL_MEMBER = /^(?:ur[li]|href|link)$/i;
+const JSON_START = /^\s*(?:\{\s*"|\[\s*["{])/;
 const MAX_JSON_CHARS = 32 * 1024 ** 2;
+
+/** @param start - of a text */
+export const mayHaveBookmarks = (start: string): boolean => MARKUP.test(start) || JSON_START.test(start);
 
 /** @returns `undefined` if the text is not such an export */
 export function bookmarksIn(text: string): Iterable<Bookmark> | undefined {
@@ -51,7 +55,7 @@ function decoded(text: string): string {
 
 /** Members such as `url`, and the texts of a plain list. */
 function inJson(text: string): readonly Bookmark[] | undefined {
-  if (text.length > MAX_JSON_CHARS || !/^\s*(?:\{\s*"|\[\s*["{])/.test(text)) return undefined;
+  if (text.length > MAX_JSON_CHARS || !JSON_START.test(text)) return undefined;
   const found: Bookmark[] = [];
   try {
     const root: unknown = JSON.parse(text, (name, value: unknown) => {

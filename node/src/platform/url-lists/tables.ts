@@ -37,26 +37,47 @@ const ONLY_URLS =
 /** With a scheme or `www.`, which no name has. */
 export const isWrittenAsUrl = (cell: string): boolean => /https?:|www\./i.test(cell);
 
-/** Rows without empty ones and comments. @param text - with `\n` as line end */
-export function* rowsOf(text: string, delimiter: string | undefined): Generator<Row, void> {
-  for (let at = 0, line = 1; at < text.length; ) {
-    const first = text.slice(at, lineEnd(text, at)).trim();
-    // A column may be named `#`.
-    const isComment =
-      CODE_FENCE.test(first) || (first.startsWith("#") && (delimiter === undefined || first[1] !== delimiter));
-    const { cells, end } = cellsAt(text, at, isComment ? undefined : delimiter);
-    const row = text.slice(at, end);
-    if (!isComment && cells.some((cell) => cell !== "")) yield { line, text: row.trim(), cells };
-    line += row.split("\n").length;
-    at = end + 1;
+/**
+ * Rows without empty ones and comments. A quoted cell may reach into the next piece, but not beyond it.
+ *
+ * @param pieces - of the text, with `\n` as line end
+ */
+export function* rowsOf(pieces: Iterable<string>, delimiter: string | undefined): Generator<Row, void> {
+  const following = pieces[Symbol.iterator]();
+  let [text, at, line] = ["", 0, 1];
+  for (let isLast = false; !isLast; ) {
+    const next = following.next();
+    const rest = text.slice(at);
+    isLast = next.done === true;
+    [text, at] = [isLast ? rest : [rest, next.value].join(""), 0];
+    while (at < rest.length) {
+      const { cells, end } = cellsOfRow(text, at, delimiter);
+      const row = text.slice(at, end);
+      if (cells.some((cell) => cell !== "")) yield { line, text: row.trim(), cells };
+      line += row.includes("\n") ? row.split("\n").length : 1;
+      at = end + 1;
+    }
   }
 }
 
-function cellsAt(text: string, from: number, delimiter: string | undefined): { cells: string[]; end: number } {
+/** A comment has no cells. */
+function cellsOfRow(text: string, from: number, delimiter: string | undefined): { cells: string[]; end: number } {
+  const end = lineEnd(text, from);
+  const whole = text.slice(from, end);
+  const first = whole.trim();
+  // A column may be named `#`.
+  const isComment = first[0] === "#" && (delimiter === undefined || first[1] !== delimiter);
+  if (isComment || (first[0] === "`" && CODE_FENCE.test(first))) return { cells: [], end };
+  if (delimiter === undefined) return { cells: [first], end };
+  const isSimple = whole.length < MAX_CELLS && !whole.includes('"');
+  return isSimple ? { cells: whole.split(delimiter).map((cell) => cell.trim()), end } : cellsAt(text, from, delimiter);
+}
+
+function cellsAt(text: string, from: number, delimiter: string): { cells: string[]; end: number } {
   const cells: string[] = [];
   for (let at = from; ; ) {
     const { cell, end } =
-      delimiter === undefined || cells.length === MAX_CELLS
+      cells.length === MAX_CELLS
         ? plainCell(text, at, "\n")
         : (quotedCell(text, at, delimiter) ?? plainCell(text, at, delimiter));
     cells.push(cell.trim());
@@ -92,17 +113,19 @@ function quotedCell(text: string, from: number, delimiter: string): { cell: stri
 export function layoutOf(text: string): Layout {
   const sample = text.slice(0, SAMPLE.chars);
   const candidates = DELIMITERS.filter((delimiter) => sample.includes(delimiter)).map((one) =>
-    examine(firstRows(sample, one), one),
+    examine(firstRows(rowsOf([sample], one)), one),
   );
   const tables = candidates.filter(({ isTable }) => isTable);
   return (
-    tables.find(({ columns }) => columns.length > 0) ?? tables[0] ?? examine(firstRows(sample, undefined), undefined)
+    tables.find(({ columns }) => columns.length > 0) ??
+    tables[0] ??
+    examine(firstRows(rowsOf([sample], undefined)), undefined)
   );
 }
 
 /** For the rows of a workbook, which are like cells that were pasted from it. */
-export function layoutOfRows(rows: readonly Row[]): Layout {
-  const sample = rows.slice(0, SAMPLE.rows);
+export function layoutOfRows(rows: Iterable<Row>): Layout {
+  const sample = firstRows(rows);
   const width = Math.min(SAMPLE.columns, Math.max(2, ...sample.map(({ cells }) => cells.length)));
   const padded = ({ cells }: Row) => Array.from({ length: width }, (_none, at) => cells[at] ?? "");
   return examine(
@@ -113,9 +136,9 @@ export function layoutOfRows(rows: readonly Row[]): Layout {
 
 const hasUrl = (cell: string, expectsUrl = false): boolean => urlsIn(cell, expectsUrl).some(isUrl);
 
-function firstRows(text: string, delimiter: string | undefined): readonly Row[] {
+function firstRows(all: Iterable<Row>): readonly Row[] {
   const rows: Row[] = [];
-  for (const row of rowsOf(text, delimiter)) if (rows.push(row) === SAMPLE.rows) break;
+  for (const row of all) if (rows.push(row) === SAMPLE.rows) break;
   return rows;
 }
 

@@ -1,4 +1,5 @@
 import { gzipSync } from "node:zlib";
+import fc from "fast-check";
 import { expect, test } from "vitest";
 import { officeFile } from "../../../../test/testkit/document-builder.ts";
 import { AS_SEEDS, asWritten, readUrlFields, readUrlFile, readUrlList, skippedText } from "./url-list.ts";
@@ -197,3 +198,27 @@ test.each(['"', ",", ',"a', " ", "\n", "(", "a.", "<a ", `${"a".repeat(4_000)} `
     for (const start of ["", "<html>"]) expect(readUrlList(`${start}${text}`).skipped.length).toBeLessThan(1_001);
   },
 );
+
+test("plain addresses are read like those that need the parser", () => {
+  const part = (...choices: readonly string[]) => fc.constantFrom(...choices);
+  const host = part("a.org", "www.a-b.co.uk", "a.pdf", "a.lan", "xn--a.org", "1.2.3.org", "a-.org", "a.b.0x");
+  const path = fc.array(part(..."/ / . .. a ? = & % %2e ~ + _ - .pdf https".split(" ")), { maxLength: 6 });
+  fc.assert(
+    fc.property(part("", "http://", "https://"), host, path, part("", "7\t"), (scheme, name, parts, cell) => {
+      const rest = parts.length === 0 ? "" : `/${parts.join("")}`;
+      const [plain, parsed] = [name, name.replace(/[a-z]$/, (last) => last.toUpperCase())].map((written) => [
+        readUrlList(`${cell}${scheme}${written}${rest}`).urls,
+        readUrlFields([`${scheme}${written}${rest}`]).urls,
+      ]);
+      expect(plain).toEqual(parsed);
+    }),
+    { numRuns: 2_000 },
+  );
+});
+
+test.each(["utf8", "utf16le"] as const)("rows in %s continue across the pieces of a long file", (encoding) => {
+  const rows = Array.from({ length: 1_500 }, (_, at) => `"Łódź\r\n${"x".repeat(500)}\r\n,${B}",${A}${at}\r\n`);
+  const { urls, skipped } = readUrlFile(gzipSync(Buffer.from(`\ufefftitle,url\r\n${rows.join("")}end`, encoding)));
+  expect(urls.map(asWritten)).toEqual(rows.map((_, at) => `${A}${at}`));
+  expect(skipped.at(-1)).toMatchObject({ line: 2 + 3 * (skipped.length - 2) });
+});

@@ -3,20 +3,23 @@
  * files and sources all use it. Pure.
  */
 import { gunzipSync } from "node:zlib";
-import { decodeSavedText } from "../../contract/saved-text.ts";
+import { decodeSavedPieces } from "../../contract/saved-text.ts";
 import { type SeedCredentials, splitCredentials } from "../../contract/seed-credentials.ts";
-import { type Bookmark, bookmarksIn } from "./bookmarks.ts";
+import { type Bookmark, bookmarksIn, mayHaveBookmarks } from "./bookmarks.ts";
 import { isWrittenAsUrl, type Layout, layoutOf, layoutOfRows, type Row, rowsOf } from "./tables.ts";
 import { type Found, isUrl, type ListedUrl, type Refused, type SkipReason, urlOf, urlsIn } from "./urls-in-text.ts";
 import { type Sheet, type SheetRow, sheetsOf } from "./workbooks.ts";
 import { isZip } from "./zip-in-memory.ts";
 
 export type { ListedUrl, SkipReason };
+export { isUrl };
 
 export interface Skipped extends Refused {
   /** From 1; absent if the input has no lines. */
   readonly line?: number;
 }
+
+export type ListEntry = ListedUrl | Skipped;
 
 export interface UrlList {
   /** Each once, in the order of the input. */
@@ -39,6 +42,8 @@ export const AS_SEEDS: ListOptions = { takesCredentials: true };
 
 /** Decompressed. A million URLs take half of it. */
 const MAX_FILE_BYTES = 256 * 1024 ** 2;
+/** The text of a file is decoded in pieces, because one wide character doubles the size of a string. */
+const PIECE_BYTES = 512 * 1024;
 const MAX_SKIPPED = 1_000;
 const MAX_SKIPPED_CHARS = 200;
 /** Byte order marks of joined files, and what word processors and chats insert. */
@@ -58,17 +63,37 @@ export const SKIP_REASONS: Readonly<Record<SkipReason, string>> = {
 
 /** @param bytes - text or a workbook, plain or compressed with gzip. @throws if the compressed data is damaged or too large */
 export function readUrlFile(bytes: Uint8Array, maxBytes = MAX_FILE_BYTES, options: ListOptions = {}): UrlList {
-  const isCompressed = bytes[0] === 0x1f && bytes[1] === 0x8b;
-  const content = isCompressed ? gunzipSync(bytes, { maxOutputLength: maxBytes }) : bytes;
+  return listOf(entriesOfFile(bytes, maxBytes), options);
+}
+
+/** For lists that are too long to keep: what `readUrlFile` finds, one by one and with repetitions. */
+export function entriesOfFile(bytes: Uint8Array, maxBytes = MAX_FILE_BYTES): Iterable<ListEntry> {
+  const content = bytes[0] === 0x1f && bytes[1] === 0x8b ? gunzipped(bytes, maxBytes) : bytes;
   const sheets = isZip(content) ? sheetsOf(content, maxBytes) : undefined;
-  if (sheets !== undefined) return listOf(inSheets(sheets), options);
-  const text = decodeSavedText(content);
-  const isBinary = isZip(content) || text.startsWith("%PDF-") || text.slice(0, 1_024).split("\0").length > 3;
-  return isBinary ? listOf([{ text: "", reason: "binary" }]) : readUrlList(text, options);
+  if (sheets !== undefined) return inSheets(sheets);
+  const pieces = () => decodeSavedPieces(content, PIECE_BYTES);
+  const [start = ""] = pieces();
+  const isBinary = isZip(content) || start.startsWith("%PDF-") || start.slice(0, 1_024).split("\0").length > 3;
+  return isBinary ? [{ text: "", reason: "binary" }] : entriesOf(tidied(start), () => mapped(pieces(), tidied));
+}
+
+/** The last four bytes have the size, so that the result need not be joined from chunks. */
+function gunzipped(bytes: Uint8Array, maxOutputLength: number): Uint8Array {
+  const size = Buffer.from([...bytes.subarray(-4), 0, 0]).readUInt32LE();
+  return gunzipSync(bytes, { maxOutputLength, chunkSize: Math.max(16 * 1024, Math.min(size, maxOutputLength) + 1) });
 }
 
 export function readUrlList(input: string, options: ListOptions = {}): UrlList {
-  return listOf(entriesOf(tidied(input)), options);
+  const text = tidied(input);
+  return listOf(
+    entriesOf(text, () => [text]),
+    options,
+  );
+}
+
+function* mapped<From, To>(items: Iterable<From>, convert: (item: From, at: number) => To): Generator<To, void> {
+  let at = 0;
+  for (const item of items) yield convert(item, at++);
 }
 
 const tidied = (text: string): string => text.replace(INVISIBLE, "").replace(/\r\n?|[\u0085\u2028\u2029\f]/g, "\n");
@@ -78,17 +103,16 @@ const tidied = (text: string): string => text.replace(INVISIBLE, "").replace(/\r
  * the URL, unless the field clearly holds something else.
  */
 export function readUrlFields(fields: readonly string[], options: ListOptions = {}): UrlList {
-  return listOf(
-    fields.flatMap((field): readonly Found[] => {
-      const text = field.replace(INVISIBLE, "").trim();
-      const whole = urlOf(text);
-      const isAddress = isUrl(whole) || whole.reason === "password";
-      if (isAddress && !/[\r\n\t]|(?:\s["'<“„]?|^[^?]*[,;])https?:\/\//i.test(text)) return [whole];
-      const found = urlsIn(text, true);
-      return found.length > 0 ? found : [whole];
-    }),
-    options,
-  );
+  return listOf(fields.flatMap(entriesOfField), options);
+}
+
+export function entriesOfField(field: string): readonly ListEntry[] {
+  const text = field.replace(INVISIBLE, "").trim();
+  const whole = urlOf(text);
+  const isAddress = isUrl(whole) || whole.reason === "password";
+  if (isAddress && !/[\r\n\t]|(?:\s["'<“„]?|^[^?]*[,;])https?:\/\//i.test(text)) return [whole];
+  const found = urlsIn(text, true);
+  return found.length > 0 ? found : [whole];
 }
 
 /** The text that is read as this URL again. */
@@ -104,17 +128,14 @@ export function skippedText({ line, text, reason }: Skipped): string {
   return line === undefined ? what : `line ${line}: ${what}`;
 }
 
-function listOf(entries: Iterable<ListedUrl | Skipped>, { takesCredentials = false }: ListOptions = {}): UrlList {
+function listOf(entries: Iterable<ListEntry>, { takesCredentials = false }: ListOptions = {}): UrlList {
   const credentials: Record<string, string> = {};
   const list = collected(takesCredentials ? withoutCredentials(entries, credentials) : entries);
   return Object.keys(credentials).length === 0 ? list : { ...list, credentials };
 }
 
 /** @param taken - receives the credentials */
-function* withoutCredentials(
-  entries: Iterable<ListedUrl | Skipped>,
-  taken: Record<string, string>,
-): Generator<ListedUrl | Skipped, void> {
+function* withoutCredentials(entries: Iterable<ListEntry>, taken: Record<string, string>): Generator<ListEntry, void> {
   for (const entry of entries) {
     const split = isUrl(entry) || entry.reason !== "password" ? undefined : splitCredentials(entry.text);
     if (split !== undefined) taken[split.origin] ??= split.userInfo;
@@ -122,7 +143,7 @@ function* withoutCredentials(
   }
 }
 
-function collected(entries: Iterable<ListedUrl | Skipped>): UrlList {
+function collected(entries: Iterable<ListEntry>): UrlList {
   const urls = new Map<string, ListedUrl>();
   const skipped: Skipped[] = [];
   let problems = 0;
@@ -132,46 +153,56 @@ function collected(entries: Iterable<ListedUrl | Skipped>): UrlList {
       continue;
     }
     if (entry.reason !== "header") problems += 1;
-    if (skipped.length < MAX_SKIPPED) skipped.push({ ...entry, text: printable(entry.text) });
+    if (skipped.length < MAX_SKIPPED) skipped.push(printable(entry));
   }
   return { urls: [...urls.values()], skipped, problems };
 }
 
 /** Skipped text goes to logs, terminals and reports. */
-function printable(text: string): string {
-  const short = text.slice(0, MAX_SKIPPED_CHARS).replace(/\p{Cc}+/gu, " ");
-  return short.replace(/\/\/[^/\s]*@/g, "//…@").replace(/(?<!\S)[^\s:/]+(?<!mailto):[^\s/]+@/g, "…@");
+export function printable(entry: Skipped): Skipped {
+  const short = entry.text.slice(0, MAX_SKIPPED_CHARS).replace(/\p{Cc}+/gu, " ");
+  const text = short.replace(/\/\/[^/\s]*@/g, "//…@").replace(/(?<!\S)[^\s:/]+(?<!mailto):[^\s/]+@/g, "…@");
+  return { ...entry, text };
 }
 
-function entriesOf(text: string): Iterable<ListedUrl | Skipped> {
-  const bookmarks = bookmarksIn(text);
-  if (bookmarks === undefined) return inRows(text);
-  const entries = Array.from(bookmarks, inBookmark);
-  return entries.length > 0 ? entries : [{ text: text.trimStart(), reason: "no-url" }];
+/** @param start - the first of the pieces of the text */
+function entriesOf(start: string, pieces: () => Iterable<string>): Iterable<ListEntry> {
+  const bookmarks = mayHaveBookmarks(start) ? bookmarksIn([...pieces()].join("")) : undefined;
+  return bookmarks === undefined ? inRows(start, pieces()) : inBookmarks(bookmarks, start);
 }
 
-function inBookmark({ address, ...place }: Bookmark): ListedUrl | Skipped {
+function* inBookmarks(bookmarks: Iterable<Bookmark>, start: string): Generator<ListEntry, void> {
+  let isEmpty = true;
+  for (const bookmark of bookmarks) {
+    isEmpty = false;
+    yield inBookmark(bookmark);
+  }
+  if (isEmpty) yield { text: start.trimStart(), reason: "no-url" };
+}
+
+function inBookmark({ address, ...place }: Bookmark): ListEntry {
   // In a page, a link without a scheme is relative.
   const isRelative = place.line !== undefined && !/^(?:[a-z]+:|\/\/|www\.)/i.test(address);
   const found: Found = isRelative ? { text: address, reason: "no-url" } : urlOf(address);
   return isUrl(found) ? found : { ...found, ...place };
 }
 
-function* inRows(text: string): Generator<ListedUrl | Skipped, void> {
+function inRows(start: string, pieces: Iterable<string>): Iterable<ListEntry> {
   // Excel's hint at the delimiter is not a row.
-  const table = text.replace(/^"?sep=."?(?=\n)/i, "");
-  const layout = layoutOf(table);
-  yield* inTable(rowsOf(table, layout.delimiter), layout);
+  const first = start.replace(/^"?sep=."?(?=\n)/i, "");
+  const layout = layoutOf(first);
+  const table = mapped(pieces, (piece, at) => (at === 0 ? first : piece));
+  return inTable(rowsOf(table, layout.delimiter), layout);
 }
 
-function* inSheets(sheets: readonly Sheet[]): Generator<ListedUrl | Skipped, void> {
+function* inSheets(sheets: readonly Sheet[]): Generator<ListEntry, void> {
   for (const { name, rows } of sheets) {
     if (rows === undefined) yield { text: name, reason: "hidden" };
     else {
       const data = rows.filter(({ cells }) => cells.length > 1 || cells[0]?.startsWith("#") !== true);
-      const layout = layoutOfRows(data.map((row) => withLinks(row, [])));
+      const layout = layoutOfRows(mapped(data, (row) => withLinks(row, [])));
       yield* inTable(
-        data.map((row) => withLinks(row, layout.columns)),
+        mapped(data, (row) => withLinks(row, layout.columns)),
         layout,
       );
     }
@@ -196,7 +227,7 @@ function withLinks({ line, cells: shown, links }: SheetRow, columns: readonly nu
   return { line, cells, text: cells.join("\t").trim() };
 }
 
-function* inTable(rows: Iterable<Row>, layout: Layout): Generator<ListedUrl | Skipped, void> {
+function* inTable(rows: Iterable<Row>, layout: Layout): Generator<ListEntry, void> {
   for (const row of rows) {
     if (row.text === "") continue;
     const found = inRow(row, layout);
@@ -207,12 +238,17 @@ function* inTable(rows: Iterable<Row>, layout: Layout): Generator<ListedUrl | Sk
 
 const reasonOf = ({ text }: Row, { header }: Layout): SkipReason => (text === header?.text ? "header" : "no-url");
 
-function inRow({ line, text, cells }: Row, layout: Layout): readonly Found[] {
-  const { delimiter, header, columns } = layout;
+function inRow(row: Row, layout: Layout): readonly Found[] {
+  const [{ text, cells }, { header, columns }] = [row, layout];
   if (text === header?.text && columns.length > 0) return [];
   // Such as the lines of `pages.jsonl`.
   const members = text.startsWith("{") ? bookmarksIn(text) : undefined;
   if (members !== undefined) return Array.from(members, ({ address }) => urlOf(address));
+  return cells.length === 1 && columns.length === 0 ? inCell(cells[0] ?? "", true) : inCells(row, layout);
+}
+
+function inCells({ line, text, cells }: Row, layout: Layout): readonly Found[] {
+  const { delimiter, header, columns } = layout;
   const hasSurplus =
     delimiter !== "\t" && cells.slice(header?.cells.length ?? cells.length).some((cell) => cell !== "");
   const found = columns.length === 0 ? inAnyCell(cells) : inColumns(cells, layout, line > (header?.line ?? 0));
@@ -220,10 +256,19 @@ function inRow({ line, text, cells }: Row, layout: Layout): readonly Found[] {
   const mayContinue = (cell: string, next = "") =>
     /[^/:]\//.test(cell) && /^(?!https?:)\S+$/i.test(next) && !text.includes(`${cell}"`) && !text.includes(` ${next}`);
   const at = found.findIndex((ofCell) => ofCell.some(isUrl));
-  return hasSurplus && mayContinue(cells[at] ?? "", cells[at + 1]) ? [{ text, reason: "ambiguous" }] : found.flat();
+  if (hasSurplus && mayContinue(cells[at] ?? "", cells[at + 1])) return [{ text, reason: "ambiguous" }];
+  return flattened(found);
 }
 
-const inCell = (cell: string, expectsUrl: boolean) => cell.split("\n").flatMap((line) => urlsIn(line, expectsUrl));
+/** `flat` would take longer than all other work on a row. */
+function flattened(found: readonly (readonly Found[])[]): readonly Found[] {
+  const all: Found[] = [];
+  for (const ofCell of found) for (const one of ofCell) all.push(one);
+  return all;
+}
+
+const inCell = (cell: string, expectsUrl: boolean): readonly Found[] =>
+  cell.includes("\n") ? cell.split("\n").flatMap((line) => urlsIn(line, expectsUrl)) : urlsIn(cell, expectsUrl);
 
 function inAnyCell(cells: readonly string[]): readonly (readonly Found[])[] {
   const hasScheme = cells.length > 1 && cells.some((cell) => /^https?:/i.test(cell));

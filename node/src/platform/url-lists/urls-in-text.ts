@@ -64,8 +64,22 @@ const WITH_PASSWORD = /^https?:\/\/[^/?#:@,;|]+:(?!\d+[,;|])[^/?#@]*@/i;
 /** Between addresses that no space separates. */
 const BEFORE_NEXT_URL = /[,;|](?=["']?(?:https?:\/\/|www\.))|\](?=\(https?:)/i;
 
+/** An address that is normalised, except perhaps for its scheme and the path `/`, and has no punctuation around it. */
+const PLAIN = /^(?:https?:\/\/)?(?:[a-z\d][a-z\d-]{0,62}\.){1,8}[a-z]{2,24}(?:\/[\w\-./~%=&?+]{0,1500})?$/;
+const NEEDS_PARSER = /xn--|\/\.|%2e|\.$/i;
+
+/** Most lines of long lists are like this, and take a tenth of the time of others. */
+function plainUrl(text: string): ListedUrl | undefined {
+  if (!PLAIN.test(text) || NEEDS_PARSER.test(text)) return undefined;
+  const hasScheme = text.includes(":");
+  const hasPath = text.includes("/", hasScheme ? text.indexOf(":") + 3 : 0);
+  return { url: `${hasScheme ? "" : "https://"}${text}${hasPath ? "" : "/"}`, hasScheme };
+}
+
 /** One address, taken literally. */
-export function urlOf(text: string): Found {
+export const urlOf = (text: string): Found => plainUrl(text) ?? parsedUrl(text);
+
+function parsedUrl(text: string): Found {
   if (text.length > MAX_WORD_CHARS) return { text, reason: "too-long" };
   const scheme = SCHEME.exec(text);
   const hasScheme = scheme?.index === 0;
@@ -89,6 +103,8 @@ function listed({ href, port }: URL, hasScheme: boolean): ListedUrl {
  */
 export function urlsIn(text: string, expectsUrl: boolean): readonly Found[] {
   const line = text.trim();
+  const plain = plainUrl(line);
+  if (plain !== undefined && (plain.hasScheme || (expectsUrl && !FILE_NAME.test(line)))) return [plain];
   const spaced = withSpaces(line);
   if (spaced !== undefined) return [spaced];
   if (line.length <= MAX_WORD_CHARS && CELL_OR_PATH.test(line)) return [{ text: line, reason: "ambiguous" }];
