@@ -35,6 +35,7 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly run: () => Promi
   "peer-page": () => import("./federation/peer-page.ts"),
   "replica-reads": () => import("./federation/replica-reads.ts"),
   holdings: () => import("./federation/holdings.ts"),
+  "seed-lists": () => import("./federation/seed-lists.ts"),
   "copy-map": () => import("./federation/copy-map.ts"),
   group: () => import("./group.ts"),
   coverage: () => import("./federation/coverage.ts"),

@@ -8,8 +8,8 @@ import { lineText, seedBlockHash, seedBlocksOf } from "../../node/src/protocol/c
 export function sampleCampaign(delegation: Delegation, serviceKey: KeyObject, invited: string) {
   const { node_id: owner, not_before: version } = delegation.delegation;
   const seeds = { "example.org": "https://www.example.org/news/", "example.net": "example.net/" };
-  const lines = Object.entries(seeds).map(([site, url]) => [site, [lineText({ site, since: version, url })]] as const);
-  const [block = ""] = seedBlocksOf(new Map(lines));
+  const lines = Object.entries(seeds).map(([site, url]) => lineText({ site, since: version, url }));
+  const [block = ""] = seedBlocksOf(lines.length, (at) => lines[at] ?? "").blocks;
   const hash = seedBlockHash(block);
   const limits = { pages: 10_000, bytes: 1024 ** 3, seconds: 86_400 };
   const definition: CampaignDefinition = {

@@ -112,6 +112,7 @@ export const SAMPLE_PAGES: readonly string[] = [
   "/campaigns/new",
   "/campaign?name=rescue",
   "/campaigns/settings?name=rescue",
+  "/campaigns/omissions?name=rescue",
   `/save/${HOME}`,
   "/checks",
   `/check?collection=town&timestamp=20140506070809&url=${HOME}`,

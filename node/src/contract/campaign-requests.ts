@@ -133,6 +133,7 @@ export const COMMAND_ACTIONS = [
   "stop",
   "start",
   "retry",
+  "continue",
   "invite",
   "uninvite",
   "assign",

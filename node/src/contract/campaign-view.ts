@@ -23,7 +23,9 @@ export const SITE_REFUSALS = ["unreachable", "forbidden"] as const;
 export type SiteRefusal = (typeof SITE_REFUSALS)[number];
 
 const Problems = Type.Record(Type.String(), Count, {
-  description: "Number of URLs, by the kinds of a crawl's report.",
+  description:
+    "Number of URLs, by the kinds of a crawl's report. `incomplete`: something was left out of them. `cut-short`: " +
+    "those of them that the command `continue` captures again.",
 });
 
 export const CampaignSiteSchema = Type.Object({
@@ -96,6 +98,9 @@ export const CampaignParticipantSchema = Type.Object({
   refused: Count,
   pages: Count,
   bytes: Count,
+  incomplete: Type.Optional(
+    Type.Integer({ minimum: 1, description: "Its URLs of which something was left out. Only it can list them." }),
+  ),
   heardMs: Type.Optional(Time),
 });
 export type CampaignParticipant = Static<typeof CampaignParticipantSchema>;

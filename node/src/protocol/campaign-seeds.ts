@@ -25,8 +25,9 @@ export const lineText = ({ site, since, url }: SeedLine): string => `${site} ${s
 export const lineTexts = (block: string): readonly string[] => block.split("\n").slice(0, -1);
 
 export function parseLine(text: string): SeedLine {
-  const [site = "", since = "", url = ""] = text.split(" ");
-  return { site, since: Number(since), url };
+  const first = text.indexOf(" ");
+  const second = text.indexOf(" ", first + 1);
+  return { site: text.slice(0, first), since: Number(text.slice(first + 1, second)), url: text.slice(second + 1) };
 }
 
 export const seedLines = (block: string): readonly SeedLine[] => lineTexts(block).map(parseLine);
@@ -46,46 +47,70 @@ export function isValidBlock(block: string): boolean {
   return block.length <= SEED_BLOCK_BYTES && block.endsWith("\n") && lineTexts(block).every(isValidLine);
 }
 
-interface HashedSite {
-  readonly site: string;
-  readonly key: number;
-  readonly lines: readonly string[];
-  readonly bytes: number;
+/** A line's position in the list fits below the hash of its site in one number. */
+const POSITIONS = 2 ** 21;
+
+/**
+ * Divides lines into blocks. A line is asked for twice, so that the caller can keep them in any form.
+ *
+ * @param lineAt - in any order
+ * @returns the size of all blocks, and the blocks, which are made as they are read
+ */
+export function seedBlocksOf(
+  count: number,
+  lineAt: (position: number) => string,
+): { readonly bytes: number; readonly blocks: Generator<string, void> } {
+  const order = new Float64Array(count);
+  const lengths = new Uint16Array(count);
+  for (let position = 0; position < count; position += 1) {
+    const line = lineAt(position);
+    const key = Number.parseInt(hash("sha256", line.slice(0, line.indexOf(" "))).slice(0, 8), 16);
+    order[position] = key * POSITIONS + position;
+    lengths[position] = line.length + 1;
+  }
+  const bytesOf = (some: Float64Array) => some.reduce((sum, one) => sum + (lengths[one % POSITIONS] ?? 0), 0);
+  const fits = (some: Float64Array) => some.length <= SEED_BLOCK_BYTES && bytesOf(some) <= SEED_BLOCK_BYTES;
+  function* blocks(): Generator<string, void> {
+    for (const some of divided(order.sort(), 31, fits)) yield* filled(sortedLines(some, lineAt));
+  }
+  return { bytes: bytesOf(order), blocks: blocks() };
 }
 
-/** @param sites - the lines of each site, in any order */
-export function seedBlocksOf(sites: ReadonlyMap<string, readonly string[]>): readonly string[] {
-  const hashed = Array.from(sites, ([site, lines]) => ({
-    site,
-    key: Number.parseInt(hash("sha256", site).slice(0, 8), 16),
-    lines,
-    bytes: lines.reduce((sum, line) => sum + line.length + 1, 0),
-  }));
-  return divided(
-    hashed.sort((one, other) => one.key - other.key || (one.site < other.site ? -1 : 1)),
-    31,
-  );
-}
+const keyOf = (entry: number): number => Math.floor(entry / POSITIONS);
 
 /** Halves the range of hashes until its sites fit into a block. */
-function divided(sites: readonly HashedSite[], bit: number): readonly string[] {
-  const bytes = sites.reduce((sum, site) => sum + site.bytes, 0);
-  if (bytes <= SEED_BLOCK_BYTES || sites.length === 1 || bit < 0)
-    return filled(sites.flatMap(({ lines }) => lines.toSorted()));
-  const middle = sites.findLastIndex(({ key }) => ((key >>> bit) & 1) === 0) + 1;
-  return [...divided(sites.slice(0, middle), bit - 1), ...divided(sites.slice(middle), bit - 1)];
+function* divided(
+  order: Float64Array,
+  bit: number,
+  fits: (some: Float64Array) => boolean,
+): Generator<Float64Array, void> {
+  if (keyOf(order[0] ?? 0) === keyOf(order.at(-1) ?? 0) || fits(order)) return yield order;
+  const middle = order.findLastIndex((entry) => ((keyOf(entry) >>> bit) & 1) === 0) + 1;
+  yield* divided(order.subarray(0, middle), bit - 1, fits);
+  yield* divided(order.subarray(middle), bit - 1, fits);
 }
 
-function filled(lines: readonly string[]): readonly string[] {
-  const blocks: string[][] = [];
-  let room = 0;
+/** By the hash of their site, and then by their text, which begins with the site. */
+function* sortedLines(order: Float64Array, lineAt: (position: number) => string): Generator<string, void> {
+  let lines: string[] = [];
+  for (const [at, entry] of order.entries()) {
+    lines.push(lineAt(entry % POSITIONS));
+    if (keyOf(order[at + 1] ?? -1) === keyOf(entry)) continue;
+    yield* lines.sort();
+    lines = [];
+  }
+}
+
+function* filled(lines: Iterable<string>): Generator<string, void> {
+  let block: string[] = [];
+  let room = SEED_BLOCK_BYTES;
   for (const line of lines) {
     if (line.length >= room) {
-      blocks.push([]);
-      room = SEED_BLOCK_BYTES;
+      yield `${block.join("\n")}\n`;
+      [block, room] = [[], SEED_BLOCK_BYTES];
     }
-    blocks.at(-1)?.push(line);
+    block.push(line);
     room -= line.length + 1;
   }
-  return blocks.map((block) => `${block.join("\n")}\n`);
+  if (block.length > 0) yield `${block.join("\n")}\n`;
 }

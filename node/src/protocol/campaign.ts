@@ -105,6 +105,8 @@ const DefinitionSchema = Type.Object({
   stopped: Type.Optional(Time),
   /** The version in which a person last asked to retry failures. */
   retried: Type.Optional(Time),
+  /** The version in which a person last asked to continue the pages that were cut short. */
+  continued: Type.Optional(Time),
   paused: Type.Boolean(),
   /** The owner has it in a file or a manifest, so a restored owner does not create it again from this definition. */
   declared: Type.Boolean(),

@@ -2,8 +2,9 @@
 import { expect, test } from "vitest";
 import { DeclaredCampaign, holdPage, startSites } from "../../testkit/campaign-archives.ts";
 import { MirrorArchive } from "../../testkit/mirror-archives.ts";
+import { runCommandInProcess } from "../../testkit/node-command.ts";
 
-test("a participant that joins late takes what the owner has no capacity for, and a new seed fetches only itself", async () => {
+test("a participant that joins late takes what the owner has no capacity for, and a new seed or a continuation fetches only itself", async () => {
   await using cleanUp = new AsyncDisposableStack();
   const { owner, partner } = await MirrorArchive.startAll(cleanUp, "owner", "partner");
   const sites = await startSites(cleanUp, 8);
@@ -25,9 +26,33 @@ test("a participant that joins late takes what the owner has no capacity for, an
   for (const site of sites) expect(await partner.shows("rescue", site.seed)).toBe(ofPartner.includes(site));
 
   const [extended] = ofPartner;
-  if (extended !== undefined) extended.pages["/hidden"] = "<title>Hidden</title><p>No page links to the lichen.</p>";
-  await campaign.declare({ seeds: [...seeds, `${extended?.seed}hidden`] });
+  if (extended === undefined) throw new Error("the partner has no site");
+  const [hidden, text] = [`${extended.seed}hidden`, "<title>Hidden</title><p>No page links to the lichen.</p>"];
+  extended.pages["/hidden"] = ({ socket }) =>
+    void socket.end(`HTTP/1.1 200 OK\r\nContent-Type: text/html\r\nContent-Length: 9999\r\n\r\n${text}`);
+  await campaign.declare({ seeds: [...seeds, hidden] });
+  await campaign.until([owner, partner], { done: 8, pages: 25, problems: { incomplete: 1, "cut-short": 1 } });
+
+  const omissions = "/api/v1/campaigns/rescue/omissions";
+  const pages = [{ url: hidden, isCutShort: true, omissions: [{ kind: "truncated" }] }];
+  expect((await partner.api.get(`${omissions}?site=${extended.site}`)).json).toMatchObject({ pages, elsewhere: [] });
+  expect((await partner.api.get(`${omissions}?site=other.example`)).json).toMatchObject({ pages: [], isListed: true });
+  const elsewhere = [{ nodeId: partner.id, incomplete: 1 }];
+  expect((await owner.api.get(omissions)).json).toMatchObject({ pages: [], elsewhere });
+  const command = ({ place }: MirrorArchive, name: string) =>
+    runCommandInProcess("campaign", name, "rescue", "--data", place.dataDir);
+  expect((await command(partner, "omissions")).stdout).toMatch(/\/hidden +truncated/);
+  expect((await (await partner.user()).get("/campaigns/omissions?name=rescue")).text).toContain(hidden);
+  const { text: page } = await (await owner.user()).get("/campaign?name=rescue");
+  for (const part of ["/campaigns/omissions?name=rescue", "Continue with a larger budget"])
+    expect(page.includes(part), part).toBe(true);
+
+  extended.pages["/hidden"] = text;
+  expect((await command(owner, "continue")).exitCode).toBe(0);
+  await owner.until("the whole page", async () => !("incomplete" in (await campaign.progress(owner)).totals.problems));
+  await partner.until("the same", async () => !("incomplete" in (await campaign.progress(partner)).totals.problems));
   await campaign.until([owner, partner], { done: 8, pages: 25 });
+  expect((await partner.api.get(omissions)).json).toMatchObject({ pages: [], isListed: true });
   expect(sites.map(({ counts }) => counts())).toEqual(sites.map(() => [1, 1, 1]));
   expect(await campaign.sites(partner)).toEqual(await campaign.sites(owner));
   expect(await partner.place.metric('archivestream_campaign_sites{campaign="rescue",state="done"}')).toBe(8);

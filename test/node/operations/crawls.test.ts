@@ -161,6 +161,7 @@ test("operations of campaigns and checks apply the roles of their pages", async 
     "campaign-create": { creation: { capacity: 0, networks: "private" }, seeds },
     "campaign-sites": { name: "hidden", query: {} },
     "campaign-seeds": { name: "hidden", isPending: false },
+    "campaign-omissions": { name: "hidden" },
     "campaign-delete": { name: "hidden" },
     "check-start": page,
     "check-status": page,

@@ -63,7 +63,9 @@ export function campaignText(status: CampaignStatus): string {
     "own terms": ownTermsText(status),
     "managed by": status.managedBy,
   });
-  return [overview, pendingText(status), participantsTable(status), runsTable(status)].filter(Boolean).join("\n");
+  return [overview, pendingText(status), omissionsText(status), participantsTable(status), runsTable(status)]
+    .filter(Boolean)
+    .join("\n");
 }
 
 function progressFacts({ state, totals, remainingSeconds, run, endedMs, nextMs }: CampaignProgress) {
@@ -125,6 +127,14 @@ function pendingText({ name, pending }: CampaignStatus): string | undefined {
   return `waits for approval: new seeds on ${count(pending.sites, "site", "sites")}${wider}
   archive-node campaign seeds ${name} --pending
   archive-node campaign approve ${name} --digest ${pending.digest}\n`;
+}
+
+function omissionsText({ name, role, progress }: CampaignStatus): string | undefined {
+  const { incomplete = 0, "cut-short": cutShort = 0 } = progress?.totals.problems ?? {};
+  if (incomplete === 0) return undefined;
+  const list = `to list what each page lacks: archive-node campaign omissions ${name}\n`;
+  if (cutShort === 0 || role !== "owner") return list;
+  return `${list}to continue with a larger budget: archive-node campaign continue ${name}\n`;
 }
 
 function participantsTable(status: CampaignStatus): string | undefined {

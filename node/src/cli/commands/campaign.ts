@@ -20,6 +20,7 @@ import { given, oneOf } from "../option-values.ts";
 import { printable } from "../printable.ts";
 import { nameOf, optionsOf, termsOf } from "./campaign-options.ts";
 import { campaignsTable, campaignText, leftOutText, offersText, sitesTable } from "./campaign-tables.ts";
+import { showOmissions } from "./omissions.ts";
 import { nodeIdsOf, peerOperand } from "./peer-operands.ts";
 
 /** A shorter list is sent as it is, because the node starts a thread for a compressed one. */
@@ -136,6 +137,22 @@ export const COMMANDS: Commands = {
       return show(all, sitesTable(all, status));
     },
   }),
+  "campaign omissions": archiveCommand({
+    description:
+      "Lists what was cut short, held back or cannot be recorded, for each page that this archive has crawled in the " +
+      "current run.",
+    operands: ["NAME", "[SITE]"],
+    isInterruptible: true,
+    run: async ({ name, site }, io) => {
+      const wanted = { name, ...given({ site }) };
+      const first = await io.call("campaign-omissions", wanted);
+      if (!first.isListed) warn("this volume has no list for the run; `campaign sites` prints its totals");
+      const status = await io.call("campaign-show", { name });
+      for (const { nodeId, incomplete } of first.elsewhere)
+        warn(`${printable(nameIn(status, nodeId))} has its own list of incomplete URLs: ${incomplete}`);
+      return showOmissions(io, first, (after) => io.call("campaign-omissions", { ...wanted, after }));
+    },
+  }),
   "campaign seeds": archiveCommand({
     description: "Prints the seeds of a campaign, one in each line.",
     operands: ["NAME"],
@@ -229,6 +246,11 @@ export const COMMANDS: Commands = {
       ),
   }),
   "campaign retry": plain("retry", "Tries refused sites and failed URLs again.", "failures are tried again"),
+  "campaign continue": plain(
+    "continue",
+    "Captures the pages again that were cut short in this run, with four times their budget, at all participants.",
+    "the pages that were cut short are captured again",
+  ),
   "campaign pause": plain("pause", "Pauses the run and the schedule at all participants.", "paused"),
   "campaign resume": plain("resume", "Resumes a paused campaign.", "resumed"),
   "campaign stop": plain("stop", "Ends the current run at all participants.", "the run is stopped"),

@@ -8,7 +8,6 @@ import { CrawlError } from "../../collect/crawl/errors.ts";
 import { reportLines } from "../../collect/crawl/report/crawl-report.ts";
 import { isCutShort } from "../../contract/crawl-requests.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
-import { omissionDetail } from "../../contract/omission-detail.ts";
 import { archivedPath } from "../../contract/replay-path.ts";
 import { badUsage, StartError } from "../../platform/config/errors.ts";
 import {
@@ -26,8 +25,9 @@ import type { Command, Commands, Input } from "../declaration.ts";
 import { readInput } from "../input-file.ts";
 import { given } from "../option-values.ts";
 import type { StartedCrawl } from "../stopped/stopped-crawls.ts";
-import { columnsOf, tableOf } from "../table.ts";
+import { columnsOf } from "../table.ts";
 import { limitsOf, scopeOf } from "./crawl-limits.ts";
+import { showOmissions } from "./omissions.ts";
 
 const POLL_MS = 250;
 
@@ -118,18 +118,10 @@ export const COMMANDS: Commands = {
     description:
       "Lists for each page of a crawl what was cut short, held back or cannot be recorded. Needs a running node.",
     operands: ["ID"],
-    run: async ({ id }, { call, show }) => {
-      let part = await call("crawl-omissions", { id });
-      if (!part.isListed) warn("this volume has no list for the last run; `crawl show` prints its totals");
-      const pages = [...part.pages];
-      while (part.next !== undefined) {
-        part = await call("crawl-omissions", { id, after: part.next });
-        pages.push(...part.pages);
-      }
-      const rows = pages.flatMap(({ url, omissions }) =>
-        omissions.map((one) => ({ page: url, kind: one.kind, detail: omissionDetail(one, url) })),
-      );
-      return show(pages, tableOf(rows, columnsOf("page", "kind", "detail")));
+    run: async ({ id }, io) => {
+      const first = await io.call("crawl-omissions", { id });
+      if (!first.isListed) warn("this volume has no list for the last run; `crawl show` prints its totals");
+      return showOmissions(io, first, (after) => io.call("crawl-omissions", { id, after }));
     },
   }),
   "crawl continue": archiveCommand({

@@ -17,9 +17,16 @@ export const CAMPAIGN_TEXTS: Catalog<typeof en> = { en, de };
 
 type Query = Readonly<Record<string, string>>;
 
-export function partPath(part: "settings" | "sites.csv" | "seeds.txt", name: string, more: Query = {}): string {
+export function partPath(
+  part: "settings" | "omissions" | "sites.csv" | "seeds.txt",
+  name: string,
+  more: Query = {},
+): string {
   return `/campaigns/${part}?${new URLSearchParams({ name, ...more }).toString()}`;
 }
+
+export const omissionsLink = (name: string, query: Query, language: Language): Html =>
+  html`<a href="${partPath("omissions", name, query)}">${CAMPAIGN_TEXTS[language].omissions.link}</a>`;
 
 export function invitationPath({ owner, campaign }: Pick<Offer, "owner" | "campaign">, part = "invitation"): string {
   return `/campaigns/${part}?${new URLSearchParams({ peer: owner, campaign }).toString()}`;

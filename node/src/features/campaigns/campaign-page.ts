@@ -19,6 +19,7 @@ import {
   CAMPAIGN_TEXTS,
   factRows,
   isActive,
+  omissionsLink,
   partPath,
   stateText,
   TERM_NAMES,
@@ -79,6 +80,7 @@ function overview(status: CampaignStatus, progress: CampaignProgress, language: 
   const figure = (label: string, value: Part, detail?: Part) =>
     html`<div><dt>${label}</dt><dd><b>${value}</b><span class="facts">${detail}</span></dd></div>`;
   const at = (ms: number | undefined, text: (time: Html) => Html) => (ms ? text(timeOf(ms, language)) : undefined);
+  const lacks = totals.problems["incomplete"] ? omissionsLink(status.name, {}, language) : undefined;
   const finished = totals.done + totals.refused;
   const unknown = state === "running" || state === "blocked" ? t.notKnown : "–";
   return html`<progress class="campaign-progress" value="${finished}" max="${Math.max(1, totals.sites)}" aria-label="${t.progress}"></progress>
@@ -93,7 +95,7 @@ function overview(status: CampaignStatus, progress: CampaignProgress, language: 
     figure(t.remaining, remainingSeconds === undefined ? unknown : t.about(timeText(remainingSeconds))),
   ]}</dl>
 <p class="facts">${joined([status.role === "owner" ? ofSelf : of(nameIn(status, status.owner)), at(run, crawl.begun), at(endedMs, crawl.ended), at(nextMs, nextRun)])}</p>
-<p class="facts">${joined(problemsOf(totals.problems, language))}</p>`;
+<p class="facts">${joined([...problemsOf(totals.problems, language), lacks])}</p>`;
 }
 
 /** The action of a button, its text, and whether it is offered now. */
@@ -128,6 +130,7 @@ function retries({ status: { progress, definition, managedBy }, mayRun }: Campai
   const needsBrowser = definition?.browser === false && (problems["needs-scripts"] ?? 0) > 0;
   return [
     ["retry", t.retry, refused + failed > 0],
+    ["continue", CRAWL_TEXTS[language].results.continue, (problems["cut-short"] ?? 0) > 0],
     ["browser-for-scripts", t.useBrowser, needsBrowser && managedBy === "user"],
   ];
 }
@@ -163,6 +166,7 @@ function stateCell(one: CampaignParticipant, language: Language): Part {
   return [
     html`<span class="mark ${LEVELS[one.state]}">${participantStates[one.state]}</span>`,
     note(hasOnlyFailed(one) ? noPage : undefined, "attention"),
+    note(one.incomplete === undefined ? undefined : CRAWL_TEXTS[language].incomplete(one.incomplete)),
     note(one.awaitsApproval ? t.unapproved : undefined, "attention"),
     note(one.state === "silent" && one.heardMs ? t.heard(timeOf(one.heardMs, language)) : undefined),
     note(one.state === "silent" && one.crawling > 0 ? t.keepsSites : undefined),

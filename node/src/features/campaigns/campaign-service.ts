@@ -47,9 +47,9 @@ export interface CampaignRequest extends CampaignOptions {
   readonly invite?: readonly string[] | undefined;
 }
 
-/** Only the owner can make these. Commands and `retry` work whoever owns the entry; the others only for users' entries. */
+/** Only the owner can make these. The first line works whoever owns the entry, except `delete`; the others only for users'. */
 export type CampaignChange =
-  | { readonly action: CrawlCommand | "retry" | "delete" }
+  | { readonly action: CrawlCommand | "retry" | "continue" | "delete" }
   | { readonly action: "invite" | "uninvite"; readonly peers: readonly string[] }
   /** `peer`: the owner or an invited archive; `undefined` ends the assignment. */
   | { readonly action: "assign"; readonly sites: readonly string[]; readonly peer: string | undefined }

@@ -61,7 +61,8 @@ class Archive {
   }
 
   get sites(): readonly string[] {
-    return [...(this.held?.sites.keys() ?? [])].toSorted();
+    const sites = this.held?.sites;
+    return Array.from({ length: sites?.size ?? 0 }, (_, number) => sites?.nameAt(number) ?? "");
   }
 
   async seedsOf(site: string): Promise<readonly string[]> {

@@ -14,14 +14,17 @@ import { CampaignSiteSchema } from "../../contract/campaign-view.ts";
 import { NodeIdSchema } from "../../contract/documents.ts";
 import type { PartnerEffect } from "../../contract/effects.ts";
 import { COMMAND_BYTES } from "../../contract/member-api.ts";
+import { SITE } from "../../contract/settings/campaign.ts";
 import { OperationError } from "../../operations/errors.ts";
 import type { Call, Previewed } from "../../operations/operation.ts";
 import { CampaignStatusSchema, OffersSchema } from "../../protocol/campaign-status.ts";
+import { INCOMPLETE_PAGES, incompletePages } from "../crawls/incomplete-pages.ts";
 import { OF_CONTRIBUTORS } from "../crawls/permissions.ts";
 import { operation } from "../declare.ts";
 import type { FeatureOptions } from "../options.ts";
 import { seedsText } from "./downloads.ts";
 import { visibleCampaigns } from "./listed.ts";
+import { elsewhereOf, ownOmissions } from "./omissions.ts";
 import { authorizeChange, authorizedCreation, authorizeOptions, visibleCampaign } from "./permissions.ts";
 
 /** A campaign has up to a million seeds, which are sorted and stored, or fetched from its owner. */
@@ -90,6 +93,28 @@ export const CAMPAIGN_OPERATIONS = {
       return { total, sites: sites.slice(0, limit), ...(last && { next: last.site }) };
     },
   }),
+  "campaign-omissions": operation.readOnly({
+    ...OF_CONTRIBUTORS,
+    summary:
+      "For each page that this archive crawled in a campaign's run, what was cut short, held back or cannot be recorded",
+    input: Type.Object({
+      name,
+      site: Type.Optional(Type.String({ ...SITE, description: "Only the pages of this site" })),
+      ...INCOMPLETE_PAGES.input,
+    }),
+    output: Type.Object({
+      ...INCOMPLETE_PAGES.output,
+      elsewhere: Type.Array(Type.Object({ nodeId: NodeIdSchema, incomplete: Type.Integer({ minimum: 1 }) }), {
+        description: "The other participants that have incomplete pages, on any site. Each lists its own",
+      }),
+    }),
+    run: async (needs, { name, site, ...page }, { caller, signal }) => {
+      const status = visibleCampaign(needs, name, caller);
+      const own = await incompletePages((query) => ownOmissions(needs, status, { ...query, site }, signal), page);
+      return { ...own, elsewhere: elsewhereOf(status) };
+    },
+    http: "GET /api/v1/campaigns/:name/omissions",
+  }),
   // Open lists are only for administrators, because `readers` holds those of other features too.
   "campaign-seeds": operation.readOnly({
     summary: "Open the list of a campaign's seeds",
@@ -145,7 +170,7 @@ export const CAMPAIGN_OPERATIONS = {
   "campaign-remove-seeds": seedChange("removeSeeds", "Remove seeds, or whole sites, from a campaign"),
   "campaign-change": operation({
     ...CHANGING,
-    summary: "Pause, stop, start or retry a campaign, invite peers, or assign sites",
+    summary: "Pause, stop, start, retry or continue a campaign, invite peers, or assign sites",
     input: Type.Object({ name, command: CommandSchema }),
     run: async (needs, { name, command }, { caller, author }) => {
       authorizeChange(needs, name, command.action, caller);

@@ -72,6 +72,7 @@ export function revisionOf(change: CampaignChange, context: ChangeContext): Revi
       return { command: "repeat", isPaused: false };
     case "stop":
     case "retry":
+    case "continue":
       return { command: change.action };
     case "delete":
       return { crawl: null };

@@ -20,7 +20,7 @@ interface OwnerParts {
 }
 
 const MAX_CAMPAIGNS = 256;
-const COMMANDS: readonly string[] = ["pause", "resume", "stop", "repeat", "retry"];
+const COMMANDS: readonly string[] = ["pause", "resume", "stop", "repeat", "retry", "continue"];
 
 const changesEntry = (action: string, { suspend }: CrawlConfig): boolean =>
   !COMMANDS.includes(action) || (action === "resume" && suspend === true);

@@ -4,7 +4,7 @@ import type { FastifyReply, FastifyRequest } from "fastify";
 import Type, { type Static } from "typebox";
 import { SiteQuerySchema } from "../../contract/campaign-requests.ts";
 import { SITE_STATES } from "../../contract/campaign-view.ts";
-import { CAMPAIGN_LIMITS } from "../../contract/settings/campaign.ts";
+import { CAMPAIGN_LIMITS, SITE } from "../../contract/settings/campaign.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
@@ -21,10 +21,13 @@ import { campaignFormRoutes } from "./form-routes.ts";
 import { invitationRoutes } from "./invitation-routes.ts";
 import { campaignsPage } from "./list-page.ts";
 import { listedFor } from "./listed.ts";
+import { elsewhereOf, ownOmissions } from "./omissions.ts";
+import { omissionsPage } from "./omissions-page.ts";
 import { mayChange, visibleCampaign } from "./permissions.ts";
 import { firstSeeds, reasonOf, sendSeeds, sendSitesCsv } from "./shown.ts";
 
 const SITES_PER_PAGE = 50;
+const URLS_PER_PAGE = 100;
 const DOWNLOADING = { ...CRAWLING, needsSession: false };
 
 const Named = Type.Object({ name: Type.String({ maxLength: 63 }) });
@@ -37,8 +40,13 @@ const OfSites = Type.Object({
   problems: Type.Optional(Type.String({ maxLength: 8 })),
 });
 const OfSeeds = Type.Object({ ...Named.properties, pending: Type.Optional(Type.String()) });
+const OfOmissions = Type.Object({
+  ...Named.properties,
+  site: Type.Optional(Type.String(SITE)),
+  after: Type.Optional(Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER })),
+});
 const Command = Type.Union([
-  Type.Object({ action: Type.Enum(["pause", "resume", "stop", "start", "retry", "browser-for-scripts"]) }),
+  Type.Object({ action: Type.Enum(["pause", "resume", "stop", "start", "retry", "continue", "browser-for-scripts"]) }),
   Type.Object({ action: Type.Literal("approve"), digest: Type.String({ maxLength: 64 }) }),
 ]);
 
@@ -95,6 +103,16 @@ export const campaignPageRoutes: Routes = async (app, options) => {
       return show(reply.code(400), { name }, reasonOf(error, request));
     }
     return reply.redirect(campaignPath(name), 303);
+  });
+
+  app.get("/campaigns/omissions", pageRoute(CRAWLING, { querystring: OfOmissions }), async (request, reply) => {
+    const { name, site, after } = request.query;
+    const status = visibleCampaign(options, name, callerOf(request));
+    const query = { site, after, limit: URLS_PER_PAGE + 1 };
+    const found = (await ownOmissions(options, status, query, requestSignal(request)))?.urls;
+    const page = { status, site, urls: found?.slice(0, URLS_PER_PAGE), elsewhere: elsewhereOf(status) };
+    const hasMore = (found?.length ?? 0) > URLS_PER_PAGE;
+    return sendPage(reply, (language) => omissionsPage({ ...page, hasMore }, language));
   });
 
   app.get("/campaigns/sites.csv", pageRoute(DOWNLOADING, { querystring: OfSites }), (request, reply) => {

@@ -12,7 +12,7 @@ import { note, stackedTable } from "../copies/map-items.ts";
 import { checkboxField, inputField, selectField } from "../crawls/forms.ts";
 import { CRAWL_TEXTS } from "../crawls/pages.ts";
 import { problemsOf } from "../crawls/results-page.ts";
-import { CAMPAIGN_TEXTS, partPath, timeOf } from "./campaign-items.ts";
+import { CAMPAIGN_TEXTS, omissionsLink, partPath, timeOf } from "./campaign-items.ts";
 
 export interface SitesPart {
   readonly status: CampaignStatus;
@@ -84,11 +84,19 @@ function siteRow(site: CampaignSite, part: SitesPart, language: Language): reado
     ],
     crawlerCell(site, part, language),
     hasResult ? [number(site.pages), note(size(site.bytes))] : undefined,
-    problems.length === 0 ? undefined : joined(problems),
+    problems.length === 0 ? undefined : [joined(problems), note(omissionsNote(site, part, language))],
     hasResult
       ? [number(holders.length), note(holders.map((nodeId) => nameIn(part.status, nodeId)).join(", ") || undefined)]
       : undefined,
   ];
+}
+
+/** Only the crawler of a site has the list, and only for the current run. */
+function omissionsNote({ site, crawler, problems }: CampaignSite, { status, filter }: SitesPart, language: Language) {
+  if (!problems["incomplete"] || crawler === undefined || filter.run !== undefined) return undefined;
+  return crawler === status.self
+    ? omissionsLink(status.name, { site }, language)
+    : CAMPAIGN_TEXTS[language].omissions.listedBy(nameIn(status, crawler));
 }
 
 function crawlerCell(site: CampaignSite, { status, mayAssign }: SitesPart, language: Language): Part {

@@ -94,6 +94,15 @@ export const de: typeof en = {
     review: "Ansehen",
   },
 
+  omissions: {
+    title: "Unvollständige Seiten",
+    link: "Was fehlt",
+    listedBy: (name) => `Was fehlt, steht in der Liste von ${name}`,
+    allSites: "Alle Websites",
+    ofThisArchive: "Die Liste enthält die Seiten, die dieses Archiv im aktuellen Lauf gecrawlt hat.",
+    elsewhere: (names) => `Andere Teilnehmer haben eigene Listen: ${names}.`,
+  },
+
   page: {
     all: "Alle Kampagnen",
     csv: "Herunterladen (CSV)",

@@ -102,6 +102,15 @@ export const en = {
     review: "Review it",
   },
 
+  omissions: {
+    title: "Incomplete pages",
+    link: "What is missing",
+    listedBy: (name: string) => `${name} has the list of what is missing`,
+    allSites: "All sites",
+    ofThisArchive: "The list has the pages that this archive has crawled in the current run.",
+    elsewhere: (names: string) => `Other participants have their own lists: ${names}.`,
+  },
+
   page: {
     all: "All campaigns",
     csv: "Download (CSV)",

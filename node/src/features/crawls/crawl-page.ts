@@ -171,7 +171,7 @@ ${hasMore ? more : undefined}</section>`;
   });
 }
 
-function urlItem({ url, status, bytes, problem, detail, omissions }: CrawledUrl, language: Language): Html {
+export function urlItem({ url, status, bytes, problem, detail, omissions }: CrawledUrl, language: Language): Html {
   const facts = [
     ...(problem === undefined ? [] : [CRAWL_TEXTS[language].problems[problem]]),
     ...(status === undefined ? [] : [`HTTP ${status}`]),

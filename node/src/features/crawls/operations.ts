@@ -13,14 +13,13 @@ import type {
 } from "../../collect/crawl/crawl-service.ts";
 import { CrawlRequestSchema, Patterns, Schedule } from "../../collect/crawl/crawl-service.ts";
 import { checkDeletable } from "../../collect/crawl/errors.ts";
-import { CUT_SHORT, IncompletePageSchema } from "../../collect/crawl/report/crawl-report.ts";
 import { crawlName } from "../../contract/crawl-requests.ts";
 import { ScheduleZoneInput, scheduleText } from "../../contract/time-zone.ts";
 import { OperationError } from "../../operations/errors.ts";
 import { type Call, operationsWith, unchanged } from "../../operations/operation.ts";
 import { entryRemoved } from "../../operations/preview.ts";
-import { NEXT, PAGING } from "../../web/responses/paging.ts";
 import type { FeatureOptions } from "../options.ts";
+import { INCOMPLETE_PAGES, incompletePages } from "./incomplete-pages.ts";
 import { authorizedRequest, changeableCrawl, OF_CONTRIBUTORS, visibleCrawl, visibleCrawls } from "./permissions.ts";
 import { CrawlId, CrawlStatusSchema, SHOWN_SETTINGS } from "./schemas.ts";
 
@@ -138,25 +137,11 @@ export const CRAWL_OPERATIONS = {
   "crawl-omissions": operation.readOnly({
     ...OF_CONTRIBUTORS,
     summary: "For each page of a crawl, what was cut short, held back or cannot be recorded",
-    input: Type.Object({
-      id: CrawlId,
-      limit: PAGING.limit,
-      after: Type.Optional(Type.String({ ...PAGING.after, pattern: "^\\d{1,15}$" })),
-    }),
-    output: Type.Object({
-      pages: Type.Array(IncompletePageSchema),
-      isListed: Type.Boolean({ description: "False if this volume has no list for the run, as after a restore" }),
-      next: NEXT,
-    }),
-    run: async ({ crawls }, { id, limit = 1_000, after }, { caller, signal }) => {
+    input: Type.Object({ id: CrawlId, ...INCOMPLETE_PAGES.input }),
+    output: Type.Object(INCOMPLETE_PAGES.output),
+    run: async ({ crawls }, { id, ...page }, { caller, signal }) => {
       await visibleCrawl(crawls, id, caller);
-      const found = await crawls.urls(id, { list: "incomplete", after: Number(after ?? 0), limit: limit + 1 }, signal);
-      const urls = found?.urls.slice(0, limit) ?? [];
-      const pages = urls.map(({ url, omissions }) => {
-        return { url, isCutShort: omissions.some(({ kind }) => CUT_SHORT.includes(kind)), omissions };
-      });
-      const hasMore = (found?.urls.length ?? 0) > limit;
-      return { pages, isListed: found !== undefined, next: hasMore ? String(urls.at(-1)?.id) : undefined };
+      return incompletePages((query) => crawls.urls(id, { ...query, list: "incomplete" }, signal), page);
     },
     http: `GET ${PATH}/:id/omissions`,
   }),

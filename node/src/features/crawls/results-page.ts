@@ -26,7 +26,11 @@ const timeOf = (ms: number, language: Language): Html => FORMATS[language].dateT
 
 export function problemsOf(problems: Readonly<Partial<Record<string, number>>>, language: Language): readonly string[] {
   const t = CRAWL_TEXTS[language];
-  const names: Readonly<Record<string, string>> = { ...t.problems, incomplete: t.crawl.lists.incomplete };
+  const names: Readonly<Record<string, string>> = {
+    ...t.problems,
+    incomplete: t.crawl.lists.incomplete,
+    "cut-short": t.results.cutShort,
+  };
   return Object.entries(problems).map(
     ([kind, count = 0]) => `${Object.hasOwn(names, kind) ? names[kind] : kind}: ${FORMATS[language].number(count)}`,
   );

@@ -258,6 +258,7 @@ export const de: typeof en = {
       limited: "Limit des Hosts erreicht",
       interrupted: "Unvollständig",
     },
+    cutShort: "Vorzeitig beendet",
     continue: "Mit größerem Budget weiterführen",
     continuesPages: (pages) => `Das Weiterführen erfasst ${count(pages, "Seite", "Seiten")} erneut, mit mehr Zeit.`,
     continuesQueue: "Die Limits des Crawls beginnen wieder bei null, und er ruft die URLs der Warteschlange ab.",

@@ -264,6 +264,7 @@ export const en = {
       limited: "Host limit reached",
       interrupted: "Incomplete",
     } satisfies Record<SiteResult, string>,
+    cutShort: "Cut short",
     continue: "Continue with a larger budget",
     continuesPages: (pages: number) => `Continuing captures ${count(pages, "page", "pages")} again, with more time.`,
     continuesQueue: "The limits of the crawl start again at zero, and it fetches the URLs that are still queued.",

@@ -57,7 +57,7 @@ export function trimWhenIdle(trim: () => void): void {
 
 /** Applies to the calling thread for its lifetime. */
 export function releaseMemoryWhenIdle(): void {
-  const memory = new IdleMemory(collect, trims);
+  const memory = new IdleMemory(collectGarbage, trims);
   let before = performance.eventLoopUtilization();
   const check = () => {
     const now = performance.eventLoopUtilization();
@@ -71,8 +71,10 @@ export function releaseMemoryWhenIdle(): void {
 /**
  * No other V8 call also releases the young generation's memory. `gc` is exposed only in contexts created after the flag
  * is set.
+ *
+ * @returns the bytes of the heap that are left
  */
-function collect(): number {
+export function collectGarbage(): number {
   setFlagsFromString("--expose-gc");
   runInNewContext('gc({ type: "major", flavor: "last-resort" })');
   return getHeapStatistics().total_heap_size;

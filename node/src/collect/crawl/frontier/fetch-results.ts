@@ -10,7 +10,7 @@ import type { OpenFile } from "../warc/warc-writer.ts";
 import type { Findings, Problem } from "./findings.ts";
 import { LearntSessions } from "./learnt-sessions.ts";
 import { NestedCopies } from "./nested-copies.ts";
-import { CUT_SHORT_IDS } from "./page-omissions.ts";
+import { IS_URL_CUT_SHORT } from "./page-omissions.ts";
 import { cookiesDigest, type QueuedLinks } from "./queued-links.ts";
 import type { KnownPayload, Loaded, QueuedTarget, Settled, Target } from "./targets.ts";
 import { IS_PAGE } from "./url-totals.ts";
@@ -24,7 +24,7 @@ const FAILED = `${isOneOf(FAILURES)} OR (problem IS NULL AND (state = 'failed' O
 const RETRIED = {
   failures: `(${FAILED})`,
   browser: `level = 0 AND ${isOneOf(BROWSER_PROBLEMS)}`,
-  "cut-short": `id IN (${CUT_SHORT_IDS})`,
+  "cut-short": IS_URL_CUT_SHORT,
   plain: `${IS_PAGE} AND browser IS NULL AND (state = 'fetched' OR ${isOneOf(BROWSER_PROBLEMS)})`,
   site: `(${FAILED} OR ${isOneOf(["login", "robots", "host-limit"])})`,
 };
@@ -90,8 +90,12 @@ export class FetchResults {
     if (!isRetried) this.recordProblem(id, { kind: "not-stored" });
   }
 
-  /** Returns URLs to the queue, with all their attempts. `plain`: the pages that were fetched without a browser. */
+  /**
+   * Returns URLs to the queue, with all their attempts. `plain`: the pages that were fetched without a browser.
+   * Those that were cut short get a larger budget.
+   */
   retry(which: keyof typeof RETRIED, site?: string): void {
+    if (which === "cut-short") this.#findings.omissions.raiseBudgets(site);
     const where = `${site === undefined ? "" : "site = ? AND "}${RETRIED[which]}`;
     const values = site === undefined ? [] : [site];
     const groups = `SELECT host, problem, count(*) AS urls, total(${IS_PAGE} AND status IS NOT NULL) AS pages

@@ -13,6 +13,8 @@ export type UrlList = "queued" | "fetched" | "problems" | "incomplete" | "exclud
 
 export interface UrlQuery {
   readonly list: UrlList;
+  /** In a campaign: only the URLs of this site. */
+  readonly site?: string | undefined;
   /** `id` of the last URL of the previous page. */
   readonly after?: number | undefined;
   readonly limit: number;
@@ -58,7 +60,7 @@ const LISTS: Readonly<Record<UrlList, { readonly where: string; readonly isNewes
 };
 
 /** @returns `undefined` when there is no such database. @throws {StorageError} */
-export function listUrls(file: string, { list, after, limit }: UrlQuery): UrlListing | undefined {
+export function listUrls(file: string, { list, site, after, limit }: UrlQuery): UrlListing | undefined {
   if (!existsSync(file)) return undefined;
   using database = openForReading(file);
   // The crawl thread may still be creating or migrating it.
@@ -68,8 +70,8 @@ export function listUrls(file: string, { list, after, limit }: UrlQuery): UrlLis
   const { where, isNewestFirst } = LISTS[list];
   const order = isNewestFirst ? "id < ? ORDER BY id DESC" : "id > ? ORDER BY id";
   const rows = database
-    .prepare(`SELECT * FROM urls WHERE ${where} AND ${order} LIMIT ?`)
-    .all(after ?? (isNewestFirst ? Number.MAX_SAFE_INTEGER : 0), limit);
+    .prepare(`SELECT * FROM urls WHERE ${site === undefined ? "" : "site = ? AND "}${where} AND ${order} LIMIT ?`)
+    .all(...(site === undefined ? [] : [site]), after ?? (isNewestFirst ? Number.MAX_SAFE_INTEGER : 0), limit);
   const count = "SELECT count(*) AS n FROM urls WHERE state = 'waiting'";
   return {
     urls: rows.map(urlOf).map((url) => ({ ...url, omissions: hasOmissions ? omissionsOfPage(database, url.id) : [] })),

@@ -161,7 +161,6 @@ export class Frontier {
    */
   retry(number: number, kind: RetryKind, nowMs: number): void {
     inTransaction(this.#database, () => {
-      if (kind === "cut-short") this.#findings.omissions.raiseBudgets();
       const takesQueue = kind === "cut-short" && isLimit(this.run?.state ?? "");
       const [from, to] = takesQueue ? ["held", "waiting"] : ["waiting", "held"];
       this.#database.prepare("UPDATE urls SET state = :to WHERE state = :from").run({ from, to });
@@ -175,6 +174,14 @@ export class Frontier {
            earlier_bytes = bytes`,
         )
         .run({ number, nowMs, takesQueue: Number(takesQueue) });
+    });
+  }
+
+  /** In a campaign, the orders say which sites are continued. @param number - higher than before */
+  beginContinuation(number: number): void {
+    inTransaction(this.#database, () => {
+      this.controls.clear();
+      this.#database.prepare("UPDATE run SET retries = ?").run(number);
     });
   }
 
@@ -214,16 +221,13 @@ export class Frontier {
   }
 
   get seeds(): readonly string[] {
-    return this.#database
-      .prepare("SELECT url FROM seeds")
-      .all()
-      .map((row) => String(row["url"]));
+    return Array.from(this.#database.prepare("SELECT url FROM seeds").iterate(), (row) => String(row["url"]));
   }
 
   /** Hosts with queued URLs. */
   get hosts(): readonly string[] {
-    const rows = this.#database.prepare("SELECT DISTINCT host FROM urls WHERE state = 'waiting'").all();
-    return rows.map((row) => String(row["host"]));
+    const rows = this.#database.prepare("SELECT DISTINCT host FROM urls WHERE state = 'waiting'").iterate();
+    return Array.from(rows, (row) => String(row["host"]));
   }
 
   /** Hosts with queued or in-progress URLs. */

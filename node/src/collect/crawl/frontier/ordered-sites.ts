@@ -5,7 +5,7 @@ import { inTransaction, prepared } from "../../../archive/storage/database.ts";
 import { type CrawlScope, Scope, siteOf } from "../scope/scope.ts";
 import type { SiteProgress, SiteTask } from "../sites/site-orders.ts";
 import type { FetchResults } from "./fetch-results.ts";
-import { countIncomplete } from "./page-omissions.ts";
+import { countIncomplete, IS_URL_CUT_SHORT } from "./page-omissions.ts";
 import type { QueuedLinks } from "./queued-links.ts";
 import { seedListOf } from "./seed-list.ts";
 import { type FetchResult, seedTarget } from "./targets.ts";
@@ -45,14 +45,11 @@ export class OrderedSites {
   }
 
   /** Replaces the last order for the site. */
-  apply({ site, key, attempt, browser, payloads = [] }: SiteTask, seeds: readonly string[], scope: CrawlScope): void {
+  apply(task: SiteTask, seeds: readonly string[], scope: CrawlScope): void {
+    const { site, key, attempt = "", continued, browser, payloads = [] } = task;
     inTransaction(this.#database, () => {
-      const order = { site, key, attempt: String(attempt ?? "") };
-      const before = this.#sql("SELECT attempt FROM orders WHERE site = ?").get(site);
-      if (before !== undefined && before["attempt"] !== order.attempt) {
-        this.#results.retry("site", site);
-        if (browser === true) this.#results.retry("plain", site);
-      }
+      const order = { site, key, attempt: continued === undefined ? String(attempt) : `${attempt}\n${continued}` };
+      this.#requeue(task);
       this.#sql("INSERT OR REPLACE INTO orders VALUES (:site, :key, :attempt)").run(order);
       this.#replaceSeeds(site, seeds);
       this.#adoptOrphans(site, scope);
@@ -100,7 +97,12 @@ export class OrderedSites {
     const failed = this.#sql("SELECT count(*) AS urls FROM urls WHERE site = ? AND state = 'failed'").get(site);
     const totals = urlTotals(this.#database, "site", site);
     const incomplete = countIncomplete(this.#database, "site", site);
-    const problems = { ...totals.problems, ...(incomplete > 0 && { incomplete }) };
+    const cutShort = incomplete > 0 ? countIncomplete(this.#database, "site", site, IS_URL_CUT_SHORT) : 0;
+    const problems = {
+      ...totals.problems,
+      ...(incomplete > 0 && { incomplete }),
+      ...(cutShort > 0 && { "cut-short": cutShort }),
+    };
     return { ...totals, problems, failed: Number(failed?.["urls"]) };
   }
 
@@ -136,6 +138,17 @@ export class OrderedSites {
   removeFile(name: string): void {
     this.#sql("DELETE FROM files WHERE name = ?").run(name);
     this.#sql("DELETE FROM site_files WHERE file = ?").run(name);
+  }
+
+  /** Returns to the queue what an order asks for, compared with the last one. */
+  #requeue({ site, attempt = "", continued = 0, browser }: SiteTask): void {
+    const last = this.#sql("SELECT attempt FROM orders WHERE site = ?").get(site);
+    if (last === undefined) return;
+    const [lastAttempt, lastContinued = 0] = String(last["attempt"]).split("\n");
+    if (continued > Number(lastContinued)) this.#results.retry("cut-short", site);
+    if (lastAttempt === String(attempt)) return;
+    this.#results.retry("site", site);
+    if (browser === true) this.#results.retry("plain", site);
   }
 
   #replaceSeeds(site: string, seeds: readonly string[]): void {

@@ -21,7 +21,10 @@ const IS_LACK = "kind <> 'depth' AND run = (SELECT begun_ms FROM run)";
 const IS_CUT_SHORT = `kind IN ('${CUT_SHORT.join("', '")}')`;
 /** SQL for the ids of URLs. */
 export const INCOMPLETE_IDS = `SELECT page FROM page_omissions WHERE ${IS_LACK}`;
-export const CUT_SHORT_IDS = `SELECT page FROM page_omissions WHERE ${IS_CUT_SHORT}`;
+const CUT_SHORT_IDS = `SELECT page FROM page_omissions WHERE ${IS_CUT_SHORT}`;
+/** SQL conditions for the URLs of one site, which are few among all. */
+export const IS_URL_INCOMPLETE = `EXISTS (${INCOMPLETE_IDS} AND page = urls.id)`;
+export const IS_URL_CUT_SHORT = `EXISTS (${CUT_SHORT_IDS} AND page = urls.id)`;
 
 /** Each time that a page is continued, its budgets grow by this factor. */
 const BUDGET = { growth: 4, most: 64 };
@@ -60,9 +63,11 @@ export class PageOmissions {
     }
   }
 
-  /** For all URLs that were cut short. */
-  raiseBudgets(): void {
-    this.#database.exec(`UPDATE page_omissions SET continued = continued + 1 WHERE page IN (${CUT_SHORT_IDS})`);
+  /** For the URLs that were cut short: those of a site, or all. */
+  raiseBudgets(site?: string): void {
+    const pages = site === undefined ? CUT_SHORT_IDS : `SELECT id FROM urls WHERE site = ? AND ${IS_URL_CUT_SHORT}`;
+    const raise = this.#sql(`UPDATE page_omissions SET continued = continued + 1 WHERE page IN (${pages})`);
+    raise.run(...(site === undefined ? [] : [site]));
   }
 
   /** The factor for the times and numbers that the browser may spend on a page. */
@@ -99,8 +104,13 @@ export const hasPageOmissions = (database: DatabaseSync): boolean =>
   prepared(database, "SELECT 1 FROM sqlite_schema WHERE name = 'page_omissions'").get() !== undefined;
 
 /** The number of URLs of one seed or one site of which something was left out. */
-export function countIncomplete(database: DatabaseSync, column: "seed" | "site", value: number | string): number {
-  const count = `SELECT count(*) AS n FROM urls WHERE ${column} = ? AND EXISTS (${INCOMPLETE_IDS} AND page = urls.id)`;
+export function countIncomplete(
+  database: DatabaseSync,
+  column: "seed" | "site",
+  value: number | string,
+  which = IS_URL_INCOMPLETE,
+): number {
+  const count = `SELECT count(*) AS n FROM urls WHERE ${column} = ? AND ${which}`;
   return Number(prepared(database, count).get(value)?.["n"]);
 }
 

@@ -7,6 +7,7 @@ import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
 import {
   AS_SEEDS,
   candidatesOf,
+  type ListedUrl,
   readUrlFields,
   readUrlFile,
   SKIP_REASONS,
@@ -41,15 +42,11 @@ export function seedListOf({ seeds, seedsFile }: Seeds): SeedList {
   } catch (error) {
     unreadable.push({ text: seedsFile ?? "", reason: messageOf(error) });
   }
-  const listed = lists.flatMap((list) => list.urls);
-  const { usable = [], endless = [] } = Object.groupBy(listed, ({ url }) =>
-    crawlableUrl(url) === undefined ? "endless" : "usable",
-  );
-  const withoutScheme = new Set(usable.flatMap(({ url, hasScheme }) => (hasScheme ? [] : url)));
-  for (const { url, hasScheme } of usable) if (hasScheme) withoutScheme.delete(url);
+  const [listed = [], filed = []] = lists.map((list) => list.urls);
+  const { urls, withoutScheme, endless } = joined(listed, filed);
   const skipped = lists.flatMap((list) => list.skipped).filter(({ reason }) => reason !== "header");
   return {
-    urls: [...new Set(usable.map(({ url }) => url))],
+    urls,
     withoutScheme,
     credentials: lists[1]?.credentials,
     unusable: [
@@ -58,10 +55,27 @@ export function seedListOf({ seeds, seedsFile }: Seeds): SeedList {
         text: text || (seedsFile ?? ""),
         reason: `${line === undefined ? "" : `line ${line}: `}${SKIP_REASONS[reason]}`,
       })),
-      ...endless.map(({ url }) => ({ text: url, reason: "its path is too deep, or repeats itself" })),
+      ...endless.map((url) => ({ text: url, reason: "its path is too deep, or repeats itself" })),
     ],
     moreUnusable: lists.reduce((sum, { problems }) => sum + problems, 0) - skipped.length,
   };
+}
+
+/** Each list has a URL only once. The second may be long, so it is not copied. */
+function joined(first: readonly ListedUrl[], second: readonly ListedUrl[]) {
+  const inFirst = new Set(first.map(({ url }) => url));
+  const all = { urls: [] as string[], withoutScheme: new Set<string>(), endless: [] as string[] };
+  const take = ({ url, hasScheme }: ListedUrl) => {
+    const isUsable = crawlableUrl(url) !== undefined;
+    (isUsable ? all.urls : all.endless).push(url);
+    if (isUsable && !hasScheme) all.withoutScheme.add(url);
+  };
+  first.forEach(take);
+  for (const one of second) {
+    if (!inFirst.has(one.url)) take(one);
+    else if (one.hasScheme) all.withoutScheme.delete(one.url);
+  }
+  return all;
 }
 
 /** The URLs at which the first seed of the configuration may be captured, in the order in which they are tried. */

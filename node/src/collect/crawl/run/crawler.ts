@@ -195,8 +195,10 @@ export class Crawler {
    * @returns false if that has to wait for the next poll, which brings the cookies that the run has renewed
    */
   async #haltIfChanged(config: CrawlTask): Promise<boolean> {
-    const running = this.#crawls.get(config.name)?.running;
-    if (running === undefined || hasSameSettings(running.task, config)) return true;
+    const crawl = this.#crawls.get(config.name);
+    if (crawl?.running === undefined) return true;
+    const { running, frontier } = crawl;
+    if (hasSameSettings(running.task, config) && newContinuation(config, frontier) === undefined) return true;
     await running.halt("paused");
     return config.login === undefined;
   }
@@ -365,7 +367,15 @@ async function offeredFiles(crawl: string, frontier: Frontier, paths: readonly s
   return paths.map((path) => ({ crawl, ...destinationOf(crawl, run.definition), path }));
 }
 
+/** A run remembers the controls that it has tried, so it starts anew when the first site is continued. */
+function newContinuation({ orders = [] }: CrawlTask, frontier: Frontier): number | undefined {
+  const latest = orders.reduce((most, { continued = 0 }) => Math.max(most, continued), 0);
+  return latest > 0 && latest > (frontier.run?.retries ?? 0) ? latest : undefined;
+}
+
 function applyOrders(config: CrawlTask, { frontier, running }: OpenCrawl): void {
+  const continuation = newContinuation(config, frontier);
+  if (continuation !== undefined) frontier.beginContinuation(continuation);
   for (const order of config.orders ?? []) {
     if (order.seeds === undefined || frontier.sites.has(order)) continue;
     frontier.sites.apply(order, order.seeds, config.scope);

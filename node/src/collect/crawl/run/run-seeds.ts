@@ -1,4 +1,5 @@
 /** What the seeds of a run allow it: which links it follows, which hosts may be private, and which get its headers. */
+import { PackedSet } from "../../../platform/limits/packed-set.ts";
 import { configuredSites } from "../../../platform/outgoing/web-client.ts";
 import { crawlHeaders, crawlHeadersWithCredentials, type HeadersFor } from "../fetch/request-headers.ts";
 import type { Frontier } from "../frontier/frontier.ts";
@@ -11,7 +12,7 @@ import type { CrawlTask } from "./crawl-calls.ts";
 interface SeedRules {
   readonly scope: Scope;
   /** `host:port`. */
-  readonly named: ReadonlySet<string>;
+  readonly named: Pick<PackedSet, "has">;
   /** Seeds, with `https`, that are also tried with `http`. */
   readonly withoutScheme: ReadonlySet<string>;
   readonly headersFor: HeadersFor;
@@ -64,9 +65,11 @@ export class RunSeeds {
   };
 
   #rules(seeds: readonly string[], withoutScheme: ReadonlySet<string>, inScope: readonly string[]): SeedRules {
+    const named = new PackedSet();
+    for (const seed of seeds) for (const site of configuredSites(new URL(seed))) named.add(site);
     return {
       scope: new Scope(this.#config.scope, inScope),
-      named: new Set(seeds.flatMap((seed) => configuredSites(new URL(seed)))),
+      named,
       withoutScheme,
       headersFor: crawlHeaders(this.#config, seeds),
     };

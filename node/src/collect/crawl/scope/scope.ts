@@ -1,6 +1,7 @@
 /** Decides which links a crawl follows. Pure except for the list of public suffixes. */
 
 import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
+import { PackedSet } from "../../../platform/limits/packed-set.ts";
 import { publicSuffixes } from "../../../protocol/public-suffixes.ts";
 
 export type CrawlScope = CrawlConfig["scope"];
@@ -37,7 +38,8 @@ export function isTooLong(link: string, base: string): boolean {
   return url.href.length > MAX_URL_CHARS || url.pathname.split("/").filter(Boolean).length > MAX_SEGMENTS;
 }
 
-function isEndless(path: string): boolean {
+/** Whether a path is too deep, or repeats itself. */
+export function isEndless(path: string): boolean {
   const segments = path.split("/").filter((segment) => segment !== "");
   if (segments.length > MAX_SEGMENTS) return true;
   if (segments.length <= MAX_REPETITIONS) return false;
@@ -50,7 +52,7 @@ function isEndless(path: string): boolean {
 export class Scope {
   readonly #scope: CrawlScope;
   /** Domains, sites or folders of the seeds. */
-  readonly #places = new Set<string>();
+  readonly #places = new PackedSet();
   /** For `Prefix`: by folder, the seeds such as `/choir` that stand for it unless they turn out to be folders. */
   readonly #pages = new Map<string, Set<string>>();
 

@@ -139,14 +139,14 @@ export class SiteCrawls {
 }
 
 /** The id comes from a peer. No entry can have a name with a dot. */
-const taskNameOf = ({ name, campaign }: SiteCrawl): string =>
+export const taskNameOf = ({ name, campaign }: Pick<SiteCrawl, "name" | "campaign">): string =>
   `campaign.${hash("sha256", `${name}\n${campaign}`).slice(0, 24)}`;
 
 function keyOf(order: SiteOrder, before: Listed | undefined): string {
-  const { site, seeds, browser = false, attempt = "" } = order;
+  const { site, seeds, browser = false, attempt = "", continued } = order;
   const known = before?.keys.get(site);
   if (known !== undefined && isDeepStrictEqual(known.order, order)) return known.key;
-  return hash("sha256", JSON.stringify([browser, attempt, seeds]), "base64url");
+  return hash("sha256", JSON.stringify([browser, attempt, seeds, ...(continued ? [continued] : [])]), "base64url");
 }
 
 /** Patterns are compiled only when the settings have changed. */

@@ -10,6 +10,8 @@ export interface SiteOrder {
   readonly browser?: boolean | undefined;
   /** When it differs from the last order for the site in this run, the URLs that failed are fetched again. */
   readonly attempt?: number | string | undefined;
+  /** When it is higher than in that order, the pages that were cut short are captured again with a larger budget. */
+  readonly continued?: number | undefined;
 }
 
 export interface SiteProgress {
@@ -25,8 +27,8 @@ export interface SiteProgress {
   readonly bytes: number;
   /** URLs that could not be fetched. */
   readonly failed: number;
-  /** `incomplete`: URLs of which something was left out. */
-  readonly problems: Readonly<Partial<Record<ProblemKind | "incomplete", number>>>;
+  /** `incomplete`: URLs of which something was left out. `cut-short`: those that a larger budget may complete. */
+  readonly problems: Readonly<Partial<Record<ProblemKind | "incomplete" | "cut-short", number>>>;
   /** Why the first failed seed failed, such as `status 403`. */
   readonly detail?: string;
   /** The files with its records and with the payloads of this run that they refer to. Empty until it has ended. */

@@ -25,6 +25,7 @@ export function changeOf({ action, peers = [], sites = [] }: CampaignCommand): C
     case "resume":
     case "stop":
     case "retry":
+    case "continue":
       return { action };
   }
 }

@@ -4,6 +4,7 @@
  */
 import { hash } from "node:crypto";
 import { canonicalJson } from "../../../contract/canonical-json.ts";
+import { PackedSet } from "../../../platform/limits/packed-set.ts";
 import type { CampaignDefinition } from "../../../protocol/campaign.ts";
 import { lineTexts, parseLine } from "../../../protocol/campaign-seeds.ts";
 import { widenedTerms } from "../../../protocol/campaign-terms.ts";
@@ -45,10 +46,10 @@ async function hasBackdatedSeed(
   blockOf: (hash: string) => Promise<string>,
 ): Promise<boolean> {
   const [old, present] = [new Set(before.seeds.blocks), new Set(next.seeds.blocks)];
-  const known = new Set<string>();
+  using known = new PackedSet();
   for (const block of [...old].filter((one) => !present.has(one)))
     for (const line of lineTexts(await blockOf(block))) known.add(line);
-  const isBackdated = (line: string) => !known.has(line) && parseLine(line).since <= before.version;
+  const isBackdated = (line: string) => parseLine(line).since <= before.version && !known.has(line);
   for (const block of [...present].filter((one) => !old.has(one)))
     if (lineTexts(await blockOf(block)).some(isBackdated)) return true;
   return false;
@@ -64,8 +65,7 @@ export function pendingChanges(stored: StoredCampaign): PendingChanges | undefin
 
 function findPending({ definition, local, sites }: StoredCampaign): PendingChanges | undefined {
   const { approved = 0, approvedTerms } = local;
-  let count = 0;
-  for (const { since } of sites.values()) if (since > approved) count += 1;
+  const count = sites.size - sites.countUpTo(approved);
   if (definition.deleted === true || (count === 0 && definition.terms_since <= approved)) return undefined;
   const run = definition.started > approved ? (["new-run"] as const) : [];
   const terms =

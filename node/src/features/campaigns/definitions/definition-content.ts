@@ -17,7 +17,7 @@ export interface ContentParts extends Pick<Content, "owner" | "id" | "invited" |
   readonly before: CampaignDefinition | undefined;
   readonly version: number;
   readonly isPaused: boolean;
-  readonly command?: "stop" | "repeat" | "retry" | undefined;
+  readonly command?: "stop" | "repeat" | "retry" | "continue" | undefined;
   /** Sites that are tried again even if their assignment is the same. */
   readonly reassigned?: readonly string[] | undefined;
 }
@@ -81,15 +81,17 @@ function runOf({
   before,
   version,
   command,
-}: ContentParts): Pick<Content, "created" | "started" | "stopped" | "retried"> {
+}: ContentParts): Pick<Content, "created" | "started" | "stopped" | "retried" | "continued"> {
   const created = before?.created ?? version;
   if (before === undefined || command === "repeat") return { created, started: version };
   const stopped = command === "stop" ? version : before.stopped;
   const retried = command === "retry" ? version : before.retried;
+  const continued = command === "continue" ? version : before.continued;
   return {
     ...{ created, started: before.started },
     ...(stopped !== undefined && { stopped }),
     ...(retried !== undefined && { retried }),
+    ...(continued !== undefined && { continued }),
   };
 }
 

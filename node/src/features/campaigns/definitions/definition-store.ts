@@ -21,7 +21,7 @@ import {
 } from "../../../protocol/campaign.ts";
 import { seedLines } from "../../../protocol/campaign-seeds.ts";
 import { CampaignError } from "../errors.ts";
-import type { CampaignSite } from "./interfaces.ts";
+import { SiteIndex } from "./site-index.ts";
 
 /** Keys: `OWNER/CAMPAIGN`. */
 const INDEX = "campaign";
@@ -46,23 +46,18 @@ export type LocalState = Static<typeof LocalStateSchema>;
 const isContent = lazyValidator(Type.Object({ signed: SignedDefinitionSchema, local: LocalStateSchema }));
 const FORMAT = { ...wholeFormat<Pick<StoredCampaign, "signed" | "local">>(INDEX, isContent), chunkChars: 30_000 };
 
-interface IndexedSite extends CampaignSite {
-  readonly site: string;
-  readonly blocks: readonly string[];
-}
-
 export interface StoredCampaign {
   /** The owner is the id in the participation, even if it has moved. */
   readonly ref: CampaignRef;
   readonly signed: SignedDefinition;
   readonly definition: CampaignDefinition;
   readonly local: LocalState;
-  readonly sites: ReadonlyMap<string, IndexedSite>;
+  readonly sites: SiteIndex;
 }
 
 interface Indexed extends StoredCampaign {
   readonly chunks: readonly string[];
-  readonly byBlock: ReadonlyMap<string, readonly IndexedSite[]>;
+  readonly blocks: ReadonlySet<string>;
 }
 
 export const ownRef = (campaign: string): CampaignRef => ({ owner: SELF, campaign });
@@ -122,14 +117,17 @@ export class DefinitionStore {
 
   /** Deletes the blocks that an interrupted attempt stored for another definition. @returns those that are not stored */
   async missingBlocks(ref: CampaignRef, hashes: readonly string[]): Promise<readonly string[]> {
+    await this.dropStaged(ref, new Set(hashes));
     const staged = this.#stagedOf(ref);
-    const wanted = new Set(hashes);
-    const unwanted = [...staged].filter((hash) => !wanted.has(hash));
+    return hashes.filter((hash) => !staged.has(hash) && this.#campaigns.all.get(keyOf(ref))?.blocks.has(hash) !== true);
+  }
+
+  /** Deletes the blocks that no definition names. */
+  async dropStaged(ref: CampaignRef, except: ReadonlySet<string> = new Set()): Promise<void> {
+    const staged = this.#staged.get(keyOf(ref)) ?? new Set<string>();
+    const unwanted = [...staged].filter((hash) => !except.has(hash));
     for (const hash of unwanted) staged.delete(hash);
     await this.#parts.delete(keyOf(ref), unwanted);
-    return hashes.filter(
-      (hash) => !staged.has(hash) && this.#campaigns.all.get(keyOf(ref))?.byBlock.has(hash) !== true,
-    );
   }
 
   /** They have no effect until a definition names them. */
@@ -154,12 +152,12 @@ export class DefinitionStore {
     const next = await this.#indexed(ref, content, [...chunks.keys()], signal);
     const written = this.#parts.editsOf(keyOf(ref), [...chunks]);
     await this.#edits.write(...written, documentEdit(INDEX, keyOf(ref), index), ...others);
-    const old = new Set([...(before?.chunks ?? []), ...(before?.byBlock.keys() ?? []), ...this.#stagedOf(ref)]);
+    const old = new Set([...(before?.chunks ?? []), ...(before?.blocks ?? []), ...this.#stagedOf(ref)]);
     this.#staged.delete(keyOf(ref));
     this.#campaigns.update([[keyOf(ref), next]]);
     await this.#parts.delete(
       keyOf(ref),
-      [...old].filter((hash) => !chunks.has(hash) && !next.byBlock.has(hash)),
+      [...old].filter((hash) => !chunks.has(hash) && !next.blocks.has(hash)),
     );
   }
 
@@ -194,18 +192,17 @@ export class DefinitionStore {
     const { definition } = signed;
     const base = { ref, signed, definition, local, chunks };
     if (before?.definition.seeds.blocks.join() === definition.seeds.blocks.join()) return { ...before, ...base };
-    const byBlock = new Map<string, readonly IndexedSite[]>();
-    const sites = new Map<string, IndexedSite>();
+    const parts: SiteIndex[] = [];
     let count = 0;
     for (const hash of definition.seeds.blocks) {
-      const found = before?.byBlock.get(hash) ?? sitesIn(hash, await this.block(ref, hash, signal));
-      byBlock.set(hash, found);
-      for (const one of found) sites.set(one.site, joined(sites.get(one.site), one));
-      count += found.reduce((sum, { seeds }) => sum + seeds, 0);
+      const lines = seedLines(await this.block(ref, hash, signal));
+      parts.push(SiteIndex.of(lines));
+      count += lines.length;
       if (count > definition.seeds.count) break;
-      if (byBlock.size % 16 === 0) await new Promise((resolve) => setImmediate(resolve));
+      if (parts.length % 16 === 0) await new Promise((resolve) => setImmediate(resolve));
     }
-    if (count === definition.seeds.count && sites.size === definition.seeds.sites) return { ...base, byBlock, sites };
+    const sites = count === definition.seeds.count ? await SiteIndex.ofBlocks(parts) : undefined;
+    if (sites?.size === definition.seeds.sites) return { ...base, blocks: new Set(definition.seeds.blocks), sites };
     throw new CampaignError("CAMPAIGN_UNAVAILABLE", { reason: "its blocks have other numbers of seeds than it says" });
   }
 
@@ -214,23 +211,4 @@ export class DefinitionStore {
     this.#staged.set(keyOf(ref), staged);
     return staged;
   }
-}
-
-function sitesIn(hash: string, block: string): readonly IndexedSite[] {
-  const bySite = Map.groupBy(seedLines(block), ({ site }) => site);
-  // Copies of the names, because substrings would keep the whole block in memory.
-  const names = [...bySite.keys(), ""].join(" ").split(" ");
-  const blocks = [hash];
-  return Array.from(bySite.values(), (lines, at) => ({
-    site: names[at] ?? "",
-    seeds: lines.length,
-    since: Math.max(...lines.map(({ since }) => since)),
-    blocks,
-  }));
-}
-
-function joined(first: IndexedSite | undefined, next: IndexedSite): IndexedSite {
-  if (first === undefined) return next;
-  const since = Math.max(first.since, next.since);
-  return { site: first.site, seeds: first.seeds + next.seeds, since, blocks: [...first.blocks, ...next.blocks] };
 }

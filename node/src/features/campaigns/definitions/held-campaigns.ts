@@ -11,6 +11,7 @@ import type { ListedSeed } from "../campaign-service.ts";
 import { CampaignError } from "../errors.ts";
 import type { CampaignPeers } from "./campaign-peers.ts";
 import { type DefinitionStore, ownRef, type StoredCampaign } from "./definition-store.ts";
+import { FirstSeeds } from "./first-seeds.ts";
 import { refOf } from "./follower.ts";
 import type { CampaignSeed, HeldCampaign } from "./interfaces.ts";
 
@@ -23,11 +24,13 @@ interface HeldParts {
 }
 
 const EVERYTHING = Number.MAX_SAFE_INTEGER;
+const READ_BLOCK_MS = 60_000;
 
 /** In the journal, so they survive a restore and a failover. Only on the primary. */
 export class HeldCampaigns {
   readonly #parts: HeldParts;
   readonly #listeners = new Set<() => void>();
+  readonly #firstSeeds = new WeakMap<HeldCampaign["sites"], FirstSeeds>();
   #all: readonly HeldCampaign[] = [];
 
   constructor(parts: HeldParts) {
@@ -57,13 +60,28 @@ export class HeldCampaigns {
     if (held.definition.terms_since > held.approved) return [];
     try {
       const seeds: CampaignSeed[] = [];
-      for (const hash of stored.sites.get(site)?.blocks ?? []) {
-        const lines = seedLines(await this.#parts.store.block(stored.ref, hash, signal));
+      for (const position of stored.sites.blocksOf(site)) {
+        const lines = seedLines(await this.#blockAt(stored, position, signal));
         for (const { url, since } of lines.filter((line) => line.site === site)) seeds.push({ url, since });
       }
       return seeds.filter(({ since }) => since <= held.approved);
     } catch (error) {
       if (error instanceof CampaignError && this.storedOf(name) !== stored) return this.seedsOf(name, site, signal);
+      throw error;
+    }
+  };
+
+  /** @param sites - sorted @returns the first seed of each; `undefined` for a site that the campaign does not have */
+  readonly firstSeeds = async (name: string, sites: readonly string[]): Promise<readonly (string | undefined)[]> => {
+    const stored = this.storedOf(name);
+    if (stored === undefined) return [];
+    const blockAt = (position: number) => this.#blockAt(stored, position, AbortSignal.timeout(READ_BLOCK_MS));
+    const seeds = this.#firstSeeds.get(stored.sites) ?? new FirstSeeds(stored.sites, blockAt);
+    this.#firstSeeds.set(stored.sites, seeds);
+    try {
+      return await seeds.of(sites);
+    } catch (error) {
+      if (error instanceof CampaignError && this.storedOf(name) !== stored) return this.firstSeeds(name, sites);
       throw error;
     }
   };
@@ -112,6 +130,10 @@ export class HeldCampaigns {
       }
     }
   };
+
+  #blockAt({ ref, definition }: StoredCampaign, position: number, signal: AbortSignal): Promise<string> {
+    return this.#parts.store.block(ref, definition.seeds.blocks[position] ?? "", signal);
+  }
 
   #own(): readonly HeldCampaign[] {
     const { settings, store } = this.#parts;

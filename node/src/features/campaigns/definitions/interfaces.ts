@@ -5,13 +5,7 @@ import type { CampaignSetting } from "../../../contract/settings/campaign.ts";
 import type { SettingOwner } from "../../../contract/settings/kinds.ts";
 import type { Participation } from "../../../contract/settings/participations.ts";
 import type { CampaignDefinition, CampaignRef } from "../../../protocol/campaign.ts";
-
-export interface CampaignSite {
-  /** Number of its seeds. */
-  readonly seeds: number;
-  /** The version in which it last got a seed. A result of an earlier version lacks that seed. */
-  readonly since: number;
-}
+import type { SiteIndex } from "./site-index.ts";
 
 export interface CampaignSeed {
   /** As in `seeds` of a crawl: it has no scheme if it was given without one. */
@@ -38,8 +32,8 @@ export type HeldCampaign = CampaignRole & {
   readonly definition: CampaignDefinition;
   /** Present node ids of the owner and of the invited archives, without those that are blocked here. */
   readonly members: readonly string[];
-  /** All sites, in the same order everywhere. The same object until the seeds change. */
-  readonly sites: ReadonlyMap<string, CampaignSite>;
+  /** The same object until the seeds change. */
+  readonly sites: SiteIndex;
   /**
    * The last version that this archive has approved, for `isApproved`; 0: none. `Number.MAX_SAFE_INTEGER` at the owner,
    * and where changes are accepted in advance.

@@ -41,8 +41,7 @@ import {
   restoredEntry,
 } from "./definition-content.ts";
 import { type DefinitionStore, isOwn, type LocalState, ownRef, type StoredCampaign } from "./definition-store.ts";
-import { buildSeeds } from "./seed-builder.ts";
-import type { SeedEdit } from "./seed-changes.ts";
+import { buildSeeds, type SeedEdit } from "./seed-builder.ts";
 
 export interface PublisherParts {
   readonly settings: SettingsView;
@@ -204,16 +203,21 @@ export class Publisher {
     if (edit === undefined) return unchanged;
     const { store } = this.#parts;
     const { signal } = this.#lifetime;
-    const blocks: string[] = [];
-    for (const block of unchanged.seeds.blocks) blocks.push(await store.block(ownRef(name), block, signal));
+    const ref = ownRef(name);
+    const blocks = {
+      hashes: unchanged.seeds.blocks,
+      read: (block: string) => store.block(ref, block, signal),
+      save: (built: ReadonlyMap<string, string>) => store.saveBlocks(ref, built),
+    };
     try {
-      const { seeds, newBlocks, change } = await buildSeeds({ ...edit, blocks, version }, signal);
+      const { seeds, change } = await buildSeeds({ ...edit, version }, blocks, signal);
       if (before === undefined && seeds.count === 0)
         throw new CampaignError("CAMPAIGN_INVALID", { reason: "the list has no http or https URL" });
-      await store.saveBlocks(ownRef(name), newBlocks);
       return { seeds, change };
     } catch (error) {
-      if (source === undefined || !(error instanceof CampaignError)) throw error;
+      if (!(error instanceof CampaignError)) throw error;
+      await store.dropStaged(ref);
+      if (source === undefined) throw error;
       this.#refused.set(name, { source, reason: error.message });
       if (before === undefined) throw error;
       return { ...unchanged, problem: error.message };

@@ -45,13 +45,10 @@ export class EarlierRun {
 /** An earlier run has the sites that it crawled, and those that it should have. Nobody takes them any more. */
 function pastFacts(facts: BoardFacts, ledger: RunLedger): BoardFacts {
   const { demands, members } = facts;
-  const always = { since: 0 };
-  const sites = new Map<string, typeof always>();
-  for (const [site, { since }] of facts.sites) if (since <= ledger.run) sites.set(site, always);
-  for (const site of ledger.sites()) sites.set(site, always);
+  const sites = facts.sites.asOf(ledger.run, ledger.sites());
   return {
-    ...{ owner: facts.owner, sites, newestVersion: Number.POSITIVE_INFINITY },
-    demands: { ...demands, retried: 0, browser_sites: [], assigned: [] },
+    ...{ owner: facts.owner, sites, isPast: true, newestVersion: Number.POSITIVE_INFINITY },
+    demands: { ...demands, retried: 0, continued: 0, browser_sites: [], assigned: [] },
     members: members.map((one) => ({ ...one, claims: [], state: one.state === "left" ? "left" : "suspended" })),
   };
 }

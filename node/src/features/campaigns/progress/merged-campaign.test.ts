@@ -7,6 +7,7 @@ import type { CampaignStatus } from "../../../protocol/campaign-status.ts";
 import { threadCpuMs } from "../../../search/index/thread-time.ts";
 import { stateText } from "../campaign-items.ts";
 import type { HeldCampaign } from "../definitions/interfaces.ts";
+import { SiteIndex } from "../definitions/site-index.ts";
 import { MergedCampaign } from "./merged-campaign.ts";
 import type { HeardStatus } from "./reports.ts";
 import { dueRun, mayEnterRun } from "./runs.ts";
@@ -31,7 +32,7 @@ function campaignOf(sites: readonly string[], initial: Partial<CampaignDefinitio
     paused: false,
     ...initial,
   };
-  const since = new Map(sites.map((site) => [site, { seeds: 1, since: START }]));
+  const since = SiteIndex.of(sites.map((site) => ({ site, since: START })));
   let held = {
     name: "x",
     ref: { owner: OWNER },
@@ -170,6 +171,20 @@ test("the basis of a size estimate leaves out sites that are being crawled", () 
   expect(campaign.view().board.tally.finished).toEqual({ sites: 1, pages: 3, bytes: 100 });
 });
 
+test("continuing reopens only the sites that were cut short, for the member that has their pages", () => {
+  const campaign = campaignOf(["cut", "failed", "held-back"]);
+  for (const id of [OWNER, A, B]) campaign.status(id);
+  campaign.finish(B, "cut", { problems: { incomplete: 2, "cut-short": 1 } });
+  campaign.finish(B, "failed", { failed: 1 });
+  campaign.finish(B, "held-back", { problems: { incomplete: 1 } });
+  campaign.define({ version: START + 1, continued: START + 1 });
+  expect(campaign.rows()).toMatchObject([{ state: "waiting", crawler: B }, { state: "stored" }, { state: "stored" }]);
+  campaign.finish(B, "cut", { version: START + 1, problems: { incomplete: 1, "cut-short": 1 } });
+  expect(campaign.rows()[0]?.state).toBe("stored");
+  const incomplete = campaign.view().progress.participants.map((one) => one.incomplete);
+  expect(incomplete).toEqual([undefined, undefined, 2, undefined]);
+});
+
 test("new seeds, retries and assignments reopen only the sites that they concern", () => {
   const sites = ["clean", "extended", "flawed", "refused"];
   const campaign = campaignOf(sites);
@@ -179,7 +194,7 @@ test("new seeds, retries and assignments reopen only the sites that they concern
   campaign.finish(OWNER, "flawed", { problems: { error: 1 } });
   campaign.finish(OWNER, "refused", { result: "forbidden", pages: 0 });
   expect(campaign.view().progress).toMatchObject({ state: "complete", totals: { done: 3, refused: 1, pages: 9 } });
-  const later = new Map(sites.map((site) => [site, { seeds: 1, since: START + Number(site === "extended") }]));
+  const later = SiteIndex.of(sites.map((site) => ({ site, since: START + Number(site === "extended") })));
   campaign.define({}, { sites: later });
   expect(states()).toEqual(["done 0", "waiting 0", "done 0", "refused 0"]);
   campaign.define({ assigned: ["clean", "refused"].map((site) => ({ site, node_id: A, since: START + 2 })) });
@@ -260,7 +275,7 @@ test("the totals of an earlier run follow its copies and the seeds, as at a memb
   expect(totals()).toMatchObject(both({ sites: 2, stored: 1 }));
   campaign.append(OWNER, { kind: "held", hashes: ["a one"] });
   expect(totals()).toMatchObject(both({ sites: 2, done: 1 }));
-  campaign.define({}, { sites: new Map([["one", { seeds: 1, since: START }]]) });
+  campaign.define({}, { sites: SiteIndex.of([{ site: "one", since: START }]) });
   expect(totals()).toMatchObject(both({ sites: 1, done: 1 }));
 });
 

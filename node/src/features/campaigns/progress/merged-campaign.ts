@@ -29,7 +29,6 @@ export class MergedCampaign {
   readonly #parts: MergedParts;
   #held: HeldCampaign;
   #facts: BoardFacts;
-  #newestSince: number;
   #run: number | undefined;
   /** The oldest first. */
   #readers: ReadonlyMap<number, RunReader> = new Map();
@@ -42,7 +41,6 @@ export class MergedCampaign {
     this.#parts = parts;
     this.#held = held;
     this.#facts = this.#factsOf(held);
-    this.#newestSince = newestSince(held);
     this.update(held);
   }
 
@@ -130,7 +128,6 @@ export class MergedCampaign {
     const { reports, nowMs } = this.#parts;
     const { name, definition, members } = held;
     const facts = held === this.#held ? this.#facts : this.#factsOf(held);
-    if (held.sites !== this.#held.sites) this.#newestSince = newestSince(held);
     this.#held = held;
     const statuses = reports.statuses(name);
     const begun = this.#begunRuns(statuses).filter((one) => isCalledFor(definition, one, nowMs()));
@@ -225,7 +222,7 @@ export class MergedCampaign {
   }
 
   #participantOf(member: Member): CampaignProgress["participants"][number] {
-    const { definition, ref } = this.#held;
+    const { definition, ref, sites } = this.#held;
     const { nodeId, capacity, browser, approved, heardMs, state } = member;
     const totals = this.board.tally.of(nodeId);
     const hasJoined = state !== "invited" && state !== "left";
@@ -233,14 +230,10 @@ export class MergedCampaign {
       ...{ nodeId, capacity, browser, ...totals },
       isOwner: nodeId === ref.owner,
       state: participantState(member, totals.crawling),
-      awaitsApproval: hasJoined && !isApproved(definition, approved, this.#newestSince),
+      awaitsApproval: hasJoined && !isApproved(definition, approved, sites.newestSince),
       ...(heardMs !== undefined && { heardMs: Math.round(heardMs) }),
     };
   }
-}
-
-function newestSince({ sites }: HeldCampaign): number {
-  return [...sites.values()].reduce((newest, { since }) => Math.max(newest, since), 0);
 }
 
 function memberOf(nodeId: string, heard: HeardStatus | undefined, run: number | undefined): Member {

@@ -2,28 +2,22 @@
 
 import type { CampaignViews } from "../../../contract/campaign-view.ts";
 import type { Measured } from "../../../protocol/campaign-messages.ts";
-import type { Campaigns } from "../campaign-service.ts";
 import type { HeldCampaigns } from "../definitions/held-campaigns.ts";
-import type { HeldCampaign } from "../definitions/interfaces.ts";
 import type { HeldReports } from "../reports/held-reports.ts";
 import type { CampaignFiles } from "./campaign-files.ts";
 import { isLive } from "./facts.ts";
 import { MergedCampaign, type MergedParts } from "./merged-campaign.ts";
 
 export interface MergedCampaignsParts extends MergedParts {
-  readonly definitions: Pick<HeldCampaigns, "all" | "get" | "onChange">;
+  readonly definitions: Pick<HeldCampaigns, "all" | "get" | "onChange" | "firstSeeds">;
   readonly reports: MergedParts["reports"] & Pick<HeldReports, "onChange">;
-  readonly seeds: Campaigns["seeds"];
 }
-
-const READ_SEEDS_MS = 120_000;
 
 export class MergedCampaigns implements CampaignViews, CampaignFiles {
   readonly #parts: MergedCampaignsParts;
   readonly #all = new Map<string, MergedCampaign>();
   readonly #outdated = new Set<string>();
   readonly #listeners = new Set<() => void>();
-  readonly #firstSeeds = new WeakMap<HeldCampaign["sites"], Promise<ReadonlyMap<string, string>>>();
 
   constructor(parts: MergedCampaignsParts) {
     this.#parts = parts;
@@ -55,15 +49,12 @@ export class MergedCampaigns implements CampaignViews, CampaignFiles {
   readonly progress: CampaignViews["progress"] = (name) => this.get(name)?.progress;
 
   readonly sites: CampaignViews["sites"] = async (name, query) => {
-    const campaign = this.get(name);
-    const listed = campaign?.boardOf(query.run)?.list(query);
-    if (campaign === undefined || listed === undefined) return undefined;
-    const seeds = listed.rows.length === 0 ? undefined : await this.#firstSeedsOf(campaign.held);
+    const listed = this.get(name)?.boardOf(query.run)?.list(query);
+    if (listed === undefined) return undefined;
+    const names = listed.rows.map(({ site }) => site);
+    const seeds = await this.#parts.definitions.firstSeeds(name, names);
     // The seeds of a site that was removed after its run are gone.
-    return {
-      total: listed.total,
-      sites: listed.rows.map((row) => ({ ...row, seed: seeds?.get(row.site) ?? row.site })),
-    };
+    return { total: listed.total, sites: listed.rows.map((row, at) => ({ ...row, seed: seeds[at] ?? row.site })) };
   };
 
   readonly files: CampaignFiles["files"] = (name) => this.get(name)?.files ?? [];
@@ -95,23 +86,5 @@ export class MergedCampaigns implements CampaignViews, CampaignFiles {
 
   #notify(): void {
     for (const listener of this.#listeners) listener();
-  }
-
-  /** Sites that follow each other by name are in different blocks, so all blocks are read once. */
-  #firstSeedsOf({ name, sites }: HeldCampaign): Promise<ReadonlyMap<string, string>> {
-    const read = async () => {
-      const first = new Map<string, string>();
-      for await (const page of this.#parts.seeds(name, AbortSignal.timeout(READ_SEEDS_MS))) {
-        for (const { site, url } of page) if (!first.has(site) || url < (first.get(site) ?? "")) first.set(site, url);
-      }
-      return first;
-    };
-    const forget = (error: unknown) => {
-      this.#firstSeeds.delete(sites);
-      throw error;
-    };
-    const seeds = this.#firstSeeds.get(sites) ?? read().catch(forget);
-    this.#firstSeeds.set(sites, seeds);
-    return seeds;
   }
 }

@@ -44,6 +44,8 @@ export class RunReader {
 
 /** Otherwise a member could add any number of kinds to the totals. */
 function knownProblems(problems: SiteEntry["problems"]): SiteEntry["problems"] {
-  const known = Object.entries(problems).filter(([kind]) => PROBLEM_KINDS.has(kind) || kind === "incomplete");
+  const known = Object.entries(problems).filter(
+    ([kind]) => PROBLEM_KINDS.has(kind) || ["incomplete", "cut-short"].includes(kind),
+  );
   return known.length === Object.keys(problems).length ? problems : Object.fromEntries(known);
 }

@@ -1,5 +1,6 @@
 /** The states of all sites of a run. A report updates only the sites that it names; a change of members updates all. */
 import type { CampaignSite, CampaignSiteQuery } from "../../../contract/campaign-view.ts";
+import type { SiteIndex } from "../definitions/site-index.ts";
 import { SiteQueues } from "../work/site-queues.ts";
 import { type Claim, isLive, type Member, takesWork } from "./facts.ts";
 import type { RunLedger } from "./run-ledger.ts";
@@ -8,27 +9,29 @@ import { figuresOf, Tally } from "./tally.ts";
 
 export interface BoardFacts extends RuleFacts {
   /** This and `demands` are the same objects while they do not change. */
-  readonly sites: ReadonlyMap<string, { readonly since: number }>;
+  readonly sites: SiteIndex;
+  /** Later seeds do not reopen a site. */
+  readonly isPast?: boolean;
 }
 
 export type SiteRow = Omit<CampaignSite, "seed">;
-
-const sortedNames = new WeakMap<BoardFacts["sites"], readonly string[]>();
 
 export class SiteBoard {
   readonly ledger: RunLedger;
   #facts: BoardFacts;
   #rules: SiteRules;
   #claims: ReadonlyMap<string, readonly Claim[]>;
-  #verdicts = new Map<string, Verdict>();
+  /** By the number of the site. */
+  #verdicts: (Verdict | undefined)[] = [];
   #tally = new Tally();
-  #queues = new SiteQueues();
+  #queues: SiteQueues;
 
   constructor(ledger: RunLedger, facts: BoardFacts) {
     this.ledger = ledger;
     this.#facts = facts;
     this.#claims = claimsOf(facts.members);
     this.#rules = new SiteRules(facts);
+    this.#queues = new SiteQueues(facts.sites);
     this.#judgeAll();
   }
 
@@ -45,7 +48,7 @@ export class SiteBoard {
   }
 
   verdictOf(site: string): Verdict | undefined {
-    return this.#verdicts.get(site);
+    return this.#verdicts[this.#facts.sites.numberOf(site) ?? -1];
   }
 
   /** Call it after the ledger or the facts have changed. */
@@ -55,9 +58,11 @@ export class SiteBoard {
     this.#claims = claimsOf(facts.members);
     if (before.sites === facts.sites && before.demands === facts.demands && rosterOf(before) === rosterOf(facts)) {
       const changed = new Set([...this.ledger.takeChanged(), ...claimedBefore.keys(), ...this.#claims.keys()]);
-      for (const site of changed) this.#judge(site);
+      for (const site of changed) this.#judge(site, facts.sites.numberOf(site));
       return;
     }
+    if (before.sites === facts.sites) this.#queues.clear();
+    else this.#queues = new SiteQueues(facts.sites);
     this.#rules = new SiteRules(facts);
     this.#judgeAll();
   }
@@ -65,18 +70,24 @@ export class SiteBoard {
   list(query: CampaignSiteQuery): { readonly total: number; readonly rows: readonly SiteRow[] } {
     const { sites } = this.#facts;
     const { after = "", offset = 0, limit, text } = query;
-    const names = sortedNames.get(sites) ?? [...sites.keys()].sort();
-    sortedNames.set(sites, names);
     const part = text?.toLowerCase() ?? "";
     const isFiltered = part !== "" || [query.state, query.crawler, query.hasProblems].some(Boolean);
-    const isWanted = (site: string) => site.includes(part) && matches(this.#verdicts.get(site), query);
-    const matching = isFiltered ? names.filter(isWanted) : names;
-    const first = countUpTo(matching, after) + offset;
-    return { total: matching.length, rows: matching.slice(first, first + limit).flatMap((site) => this.#rowOf(site)) };
+    const isWanted = (number: number) =>
+      !isFiltered || (matches(this.#verdicts[number], query) && (part === "" || sites.nameAt(number).includes(part)));
+    const rows: SiteRow[] = [];
+    const first = sites.firstAfter(after);
+    let [total, skipped] = [0, 0];
+    for (let number = 0; number < sites.size; number += 1) {
+      if (!isWanted(number)) continue;
+      total += 1;
+      if (number < first || rows.length === limit) continue;
+      if (skipped < offset) skipped += 1;
+      else rows.push(...this.#rowOf(sites.nameAt(number), this.#verdicts[number]));
+    }
+    return { total, rows };
   }
 
-  #rowOf(site: string): readonly SiteRow[] {
-    const verdict = this.#verdicts.get(site);
+  #rowOf(site: string, verdict: Verdict | undefined): readonly SiteRow[] {
     if (verdict === undefined) return [];
     const { state, outcome, blocked } = verdict;
     const { browser, assignee: assignedTo } = this.#rules.demandOf(site);
@@ -88,22 +99,28 @@ export class SiteBoard {
 
   #judgeAll(): void {
     this.ledger.takeChanged();
-    this.#verdicts = new Map();
+    const { sites } = this.#facts;
+    if (this.#verdicts.length !== sites.size) this.#verdicts = new Array<Verdict | undefined>(sites.size);
+    this.#verdicts.fill(undefined);
     this.#tally = new Tally();
-    this.#queues = new SiteQueues();
-    for (const site of this.#facts.sites.keys()) this.#judge(site);
+    for (let number = 0; number < sites.size; number += 1) this.#judge(sites.nameAt(number), number);
   }
 
-  #judge(site: string): void {
-    const since = this.#facts.sites.get(site)?.since;
-    if (since === undefined) return;
-    const before = this.#verdicts.get(site);
+  #judge(site: string, number: number | undefined): void {
+    if (number === undefined) return;
+    const { sites, isPast = false } = this.#facts;
+    const before = this.#verdicts[number];
     if (before !== undefined) this.#tally.count(before, -1);
-    if (before?.assignment !== undefined) this.#queues.remove(site, before.assignment);
-    const verdict = this.#rules.verdictOf(site, since, this.ledger, this.#claims.get(site));
-    this.#verdicts.set(site, verdict);
+    if (before?.assignment !== undefined) this.#queues.remove(number, before.assignment);
+    const verdict = this.#rules.verdictOf(
+      site,
+      isPast ? 0 : sites.sinceAt(number),
+      this.ledger,
+      this.#claims.get(site),
+    );
+    this.#verdicts[number] = verdict;
     this.#tally.count(verdict, 1);
-    if (verdict.assignment !== undefined) this.#queues.add(site, verdict.assignment);
+    if (verdict.assignment !== undefined) this.#queues.add(number, verdict.assignment);
   }
 }
 
@@ -141,15 +158,4 @@ function matches(verdict: Verdict | undefined, { state, crawler, hasProblems }: 
 function isTroubled({ state, outcome }: Verdict): boolean {
   if (state === "refused" || state === "blocked") return true;
   return outcome !== undefined && (outcome.failed > 0 || Object.values(outcome.problems).some((urls) => urls > 0));
-}
-
-/** The number of sorted names that are not after `last`. */
-function countUpTo(names: readonly string[], last: string): number {
-  let [low, high] = [0, names.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((names[middle] ?? "") <= last) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

@@ -9,7 +9,7 @@ import type { RunLedger } from "./run-ledger.ts";
 /** What the definition asks for sites. `assigned` has present node ids. */
 type Demands = Pick<
   CampaignDefinition,
-  "terms_since" | "retried" | "browser" | "browser_sites" | "assigned" | "lease_seconds"
+  "terms_since" | "retried" | "continued" | "browser" | "browser_sites" | "assigned" | "lease_seconds"
 >;
 
 export interface RuleFacts {
@@ -64,6 +64,7 @@ export class SiteRules {
   readonly #present: ReadonlySet<string>;
   readonly #live: ReadonlySet<string>;
   readonly #assign: ReturnType<typeof assignmentAmong>;
+  readonly #open = new Map<Assignment | BlockReason, Verdict>();
 
   constructor({ demands, owner, members, newestVersion }: RuleFacts) {
     this.#newestVersion = newestVersion;
@@ -93,11 +94,7 @@ export class SiteRules {
   /** @param since - the version in which the site last got a seed @param claims - those of live members */
   verdictOf(site: string, since: number, ledger: RunLedger, claims: readonly Claim[] | undefined): Verdict {
     const demand = this.demandOf(site);
-    const rated = ledger
-      .outcomesOf(site)
-      .map((one) => (ledger.isRejectedBy(this.#owner, one) ? asRefusal(one) : one))
-      .flatMap((one) => this.#rate(one, since, demand, ledger) ?? []);
-    const [best] = rated.sort(byRank);
+    const best = this.#bestOf(ledger.outcomesOf(site), since, demand, ledger);
     const outcome = best?.outcome;
     if (best?.isEnough === true && best.standing !== "partial") return { state: best.standing, outcome };
     const claim = claims && this.#claimOf(claims, demand);
@@ -105,8 +102,33 @@ export class SiteRules {
     const { browser, assignee } = demand;
     const approval = Math.max(since, this.#demands.terms_since);
     const assignment = this.#assign({ site, approval, browser, assignee, previous: outcome?.crawler });
-    if (typeof assignment === "string") return { state: "blocked", outcome, blocked: assignment };
-    return { state: "waiting", outcome, assignment };
+    const open = this.#openVerdict(assignment);
+    return outcome === undefined ? open : { ...open, outcome };
+  }
+
+  /** Sites that have no outcome share these. */
+  #openVerdict(assignment: Assignment | BlockReason): Verdict {
+    const known = this.#open.get(assignment);
+    if (known !== undefined) return known;
+    const verdict: Verdict =
+      typeof assignment === "string" ? { state: "blocked", blocked: assignment } : { state: "waiting", assignment };
+    this.#open.set(assignment, verdict);
+    return verdict;
+  }
+
+  #bestOf(outcomes: readonly SiteOutcome[], since: number, demand: SiteDemand, ledger: RunLedger): Rated | undefined {
+    let best: Rated | undefined;
+    for (const one of outcomes) {
+      const rated = this.#rate(ledger.isRejectedBy(this.#owner, one) ? asRefusal(one) : one, since, demand, ledger);
+      if (rated !== undefined && (best === undefined || byRank(rated, best) < 0)) best = rated;
+    }
+    return best;
+  }
+
+  /** The version in which a person last asked for something that this outcome lacks. */
+  #askedSince(outcome: SiteOutcome, { browserSince, retrySince }: SiteDemand): number {
+    const continued = (outcome.problems["cut-short"] ?? 0) > 0 ? this.#demands.continued : undefined;
+    return Math.max(browserSince, hasFailures(outcome) ? retrySince : 0, continued ?? 0);
   }
 
   #claimOf(claims: readonly Claim[], { assignee }: SiteDemand): Claim | undefined {
@@ -120,7 +142,7 @@ export class SiteRules {
     // An invented version would outlast every retry.
     if (version > this.#newestVersion || lacksFiles(outcome)) return undefined;
     if (result === "interrupted") return { outcome, standing: "partial", isEnough: false };
-    const isEnough = version >= Math.max(since, demand.browserSince, hasFailures(outcome) ? demand.retrySince : 0);
+    const isEnough = version >= Math.max(since, this.#askedSince(outcome, demand));
     if (refusalOf(outcome) !== undefined) return { outcome, standing: "refused", isEnough };
     // The owner reports as held also the files that it has withdrawn or left to its mirrors. What it drops is lost.
     const isKeeper = (holder: string) => holder === this.#owner || (holder !== crawler && this.#present.has(holder));

@@ -10,6 +10,7 @@ const FINISHED: ReadonlySet<Verdict["state"]> = new Set(["stored", "done"]);
 /** Beyond any real site. A member that reports more cannot spoil the sums with a few sites. */
 const MAX_PER_SITE = { count: 2 ** 32, bytes: 2 ** 43 };
 const count = (reported = 0): number => Math.min(reported, MAX_PER_SITE.count);
+const add = (sums: Map<string, number>, key: string, amount: number) => sums.set(key, (sums.get(key) ?? 0) + amount);
 
 /** While a site is crawled again, its figures do not fall below those that it had. */
 export function figuresOf({ claim, outcome }: Verdict): Pick<CampaignTotals, "pages" | "bytes" | "failed"> {
@@ -26,6 +27,8 @@ export class Tally {
   readonly #finished = { pages: 0, bytes: 0 };
   readonly #problems = new Map<string, number>();
   readonly #crawlers = new Map<string, CrawlerTotals>();
+  /** By crawler. */
+  readonly #incomplete = new Map<string, number>();
   #withoutPage = 0;
 
   get totals(): CampaignTotals {
@@ -42,8 +45,9 @@ export class Tally {
     return this.#withoutPage;
   }
 
-  of(crawler: string): CrawlerTotals {
-    return { ...(this.#crawlers.get(crawler) ?? NO_WORK) };
+  of(crawler: string): CrawlerTotals & Pick<CampaignParticipant, "incomplete"> {
+    const incomplete = this.#incomplete.get(crawler) ?? 0;
+    return { ...(this.#crawlers.get(crawler) ?? NO_WORK), ...(incomplete > 0 && { incomplete }) };
   }
 
   count(verdict: Verdict, sign: 1 | -1): void {
@@ -63,8 +67,7 @@ export class Tally {
     this.#sums.failed += sign * failed;
     const problems = outcome?.problems ?? {};
     this.#withoutPage += sign * Number(lacksPage({ state, pages, problems }));
-    for (const [kind, urls] of Object.entries(problems)) {
-      this.#problems.set(kind, (this.#problems.get(kind) ?? 0) + sign * count(urls));
-    }
+    for (const [kind, urls] of Object.entries(problems)) add(this.#problems, kind, sign * count(urls));
+    add(this.#incomplete, outcome?.crawler ?? crawler, sign * count(problems["incomplete"]));
   }
 }

@@ -29,9 +29,7 @@ const ACKNOWLEDGEMENT_MS = 5_000;
 
 /** Sites that wait for approval bring no room, or an owner could take any amount by adding some. */
 function budgetOf({ sites, approved, members }: HeldCampaign): LogBudget {
-  let count = 0;
-  for (const { since } of sites.values()) if (since <= approved) count += 1;
-  return { sites: count, members };
+  return { sites: sites.countUpTo(approved), members };
 }
 
 export class CampaignExchange {

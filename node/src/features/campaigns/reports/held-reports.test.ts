@@ -15,6 +15,7 @@ import { keyed, signBatch, signStatus } from "../../../protocol/campaign-report-
 import { type LogEntry, type MemberStatus, REPORT_LIMITS } from "../../../protocol/campaign-reports.ts";
 import type { StoredCampaign } from "../definitions/definition-store.ts";
 import type { HeldCampaign } from "../definitions/interfaces.ts";
+import { SiteIndex } from "../definitions/site-index.ts";
 import { BatchLog } from "./batch-log.ts";
 import { HeldReports } from "./held-reports.ts";
 import type { ReportCalls } from "./report-calls.ts";
@@ -50,7 +51,7 @@ class Campaign {
   readonly listeners = new Set<() => void>();
   invited: readonly Member[];
   leaseSeconds = 600;
-  sites: HeldCampaign["sites"] = new Map();
+  sites: HeldCampaign["sites"] = SiteIndex.of([]);
   approved = 1;
   version = 1;
 
@@ -557,7 +558,7 @@ describe("dishonest members", () => {
 
   test("sites bring room only when they are approved", async () => {
     const { campaign, owner, bob } = threeMembers();
-    campaign.sites = new Map(Array.from({ length: 1_000 }, (_, at) => [`site-${at}.example`, { seeds: 1, since: 2 }]));
+    campaign.sites = SiteIndex.of(Array.from({ length: 1_000 }, (_, at) => ({ site: `site-${at}.example`, since: 2 })));
     const log = new BatchLog();
     log.add(
       Array.from({ length: 25 }, (_, at) => keyed(bob.batch(`site-${at}.example`, { more: "x".repeat(204_800) }))),

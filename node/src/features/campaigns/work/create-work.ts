@@ -1,7 +1,6 @@
 /** Connects the progress of campaigns, their files and this archive's share of the work. */
 
 import type { Core } from "../../feature.ts";
-import type { Campaigns } from "../campaign-service.ts";
 import type { HeldCampaigns } from "../definitions/held-campaigns.ts";
 import { createContributions } from "../files/create-contributions.ts";
 import { MergedCampaigns } from "../progress/merged-campaigns.ts";
@@ -26,12 +25,12 @@ export type WorkNeeds = Pick<
 
 export function createWork(
   { config, services, nodeId, peers, sync, mirrors, records, browsers, registry, state, logger }: WorkNeeds,
-  { definitions, service }: { readonly definitions: HeldCampaigns; readonly service: Pick<Campaigns, "seeds"> },
+  { definitions }: { readonly definitions: HeldCampaigns },
   reports: HeldReports,
 ) {
   const common = { definitions, reports, nodeId, nowMs: () => Date.now() };
   const presentId = (id: string) => peers.successions.current(id);
-  const merged = new MergedCampaigns({ ...common, presentId, seeds: service.seeds });
+  const merged = new MergedCampaigns({ ...common, presentId });
   const contributions = createContributions({
     ...{ services, definitions, records, nodeId, presentId, logger },
     reports: merged,

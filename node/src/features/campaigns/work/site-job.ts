@@ -56,11 +56,11 @@ export class SiteJob {
     if (this.#orderedFor === held) return;
     const { site } = this.#claim;
     const seeds = (await definitions.seedsOf(held.name, site, signal)).map(({ url }) => url);
-    const since = held.sites.get(site)?.since ?? 0;
+    const since = held.sites.sinceOf(site);
     const version = since > held.approved ? held.approved : held.definition.version;
     const asked = Math.max(demand.retrySince, demand.browserSince);
     const attempt = this.#postponements === 0 ? asked : `${asked} ${this.#postponements}`;
-    const order = { site, seeds, browser: demand.browser, attempt };
+    const order = { site, seeds, browser: demand.browser, attempt, continued: held.definition.continued };
     this.#order = seeds.length === 0 ? undefined : { order, version };
     this.#orderedFor = held;
   }

@@ -1,4 +1,5 @@
 /** The waiting sites of a run by their assignment, from which a member chooses those that it claims. */
+import type { SiteIndex } from "../definitions/site-index.ts";
 import type { Member } from "../progress/facts.ts";
 import type { Assignment } from "./assignment.ts";
 
@@ -13,24 +14,34 @@ export interface Choice {
 }
 
 export class SiteQueues {
-  readonly #queues = new Map<Assignment, string[]>();
+  readonly #sites: SiteIndex;
+  /** The numbers of the sites. */
+  readonly #queues = new Map<Assignment, number[]>();
   /** The position of each site in its queue. */
-  readonly #positions = new Map<string, number>();
+  readonly #positions: Uint32Array;
 
-  add(site: string, assignment: Assignment): void {
-    const queue = this.#queues.get(assignment) ?? [];
-    this.#queues.set(assignment, queue);
-    this.#positions.set(site, queue.push(site) - 1);
+  constructor(sites: SiteIndex) {
+    this.#sites = sites;
+    this.#positions = new Uint32Array(sites.size);
   }
 
-  remove(site: string, assignment: Assignment): void {
+  clear(): void {
+    this.#queues.clear();
+  }
+
+  add(site: number, assignment: Assignment): void {
     const queue = this.#queues.get(assignment) ?? [];
-    const position = this.#positions.get(site) ?? 0;
+    if (queue.length === 0) this.#queues.set(assignment, queue);
+    this.#positions[site] = queue.push(site) - 1;
+  }
+
+  remove(site: number, assignment: Assignment): void {
+    const queue = this.#queues.get(assignment) ?? [];
+    const position = this.#positions[site] ?? 0;
     const last = queue.pop();
-    this.#positions.delete(site);
     if (last === undefined || last === site) return;
     queue[position] = last;
-    this.#positions.set(last, position);
+    this.#positions[last] = position;
   }
 
   /**
@@ -51,20 +62,20 @@ export class SiteQueues {
     const chosen: string[] = [];
     for (const [{ crawler }, queue] of [...own, ...others]) {
       const left = spare.get(crawler) ?? 0;
-      const some = sample(queue, Math.min(count - chosen.length, left), except, random);
+      const some = this.#sample(queue, Math.min(count - chosen.length, left), except, random);
       spare.set(crawler, left - some.length);
       chosen.push(...some);
     }
     return chosen;
   }
-}
 
-function sample(queue: readonly string[], count: number, except: Choice["except"], random: () => number): string[] {
-  const first = Math.floor(random() * queue.length);
-  const some: string[] = [];
-  for (let step = 0; step < queue.length && some.length < count; step += 1) {
-    const site = queue[(first + step) % queue.length] ?? "";
-    if (!except.has(site)) some.push(site);
+  #sample(queue: readonly number[], count: number, except: Choice["except"], random: () => number): string[] {
+    const first = Math.floor(random() * queue.length);
+    const some: string[] = [];
+    for (let step = 0; step < queue.length && some.length < count; step += 1) {
+      const site = this.#sites.nameAt(queue[(first + step) % queue.length] ?? 0);
+      if (!except.has(site)) some.push(site);
+    }
+    return some;
   }
-  return some;
 }

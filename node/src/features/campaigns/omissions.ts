@@ -1,0 +1,29 @@
+/** Reads the incomplete pages of a campaign. Each archive has only those that it has crawled, and the numbers of the others. */
+
+import type { UrlListing, UrlQuery } from "../../collect/crawl/frontier/frontier-urls.ts";
+import { taskNameOf } from "../../collect/crawl/sites/site-crawls.ts";
+import type { CampaignStatus } from "../../protocol/campaign-status.ts";
+import type { FeatureOptions } from "../options.ts";
+
+export type Elsewhere = readonly { readonly nodeId: string; readonly incomplete: number }[];
+
+/** @returns `undefined` if the volume has no list */
+export async function ownOmissions(
+  { campaigns, crawls }: Pick<FeatureOptions, "campaigns" | "crawls">,
+  { name, self, progress }: CampaignStatus,
+  query: Omit<UrlQuery, "list">,
+  signal: AbortSignal,
+): Promise<UrlListing | undefined> {
+  const campaign = campaigns.service.get(name)?.held?.definition.id;
+  const own = progress?.participants.find(({ nodeId }) => nodeId === self);
+  // The volume then has at most the list of an earlier run.
+  if (campaign === undefined || own === undefined || own.crawling + own.sites + own.refused + own.bytes === 0)
+    return { urls: [], queued: undefined };
+  return crawls.urls(taskNameOf({ name, campaign }), { ...query, list: "incomplete" }, signal);
+}
+
+export function elsewhereOf({ self, progress }: CampaignStatus): Elsewhere {
+  return (progress?.participants ?? []).flatMap(({ nodeId, incomplete }) =>
+    nodeId === self || incomplete === undefined ? [] : { nodeId, incomplete },
+  );
+}
