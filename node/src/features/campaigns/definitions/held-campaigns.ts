@@ -62,7 +62,9 @@ export class HeldCampaigns {
       const seeds: CampaignSeed[] = [];
       for (const position of stored.sites.blocksOf(site)) {
         const lines = seedLines(await this.#blockAt(stored, position, signal));
-        for (const { url, since } of lines.filter((line) => line.site === site)) seeds.push({ url, since });
+        const ofSite = lines.filter((line) => line.site === site);
+        // Copies, because substrings would keep the whole block in memory.
+        for (const { url, since } of ofSite) seeds.push({ url: Buffer.from(url).toString(), since });
       }
       return seeds.filter(({ since }) => since <= held.approved);
     } catch (error) {
