@@ -84,7 +84,10 @@ function* divided(
   bit: number,
   fits: (some: Float64Array) => boolean,
 ): Generator<Float64Array, void> {
-  if (keyOf(order[0] ?? 0) === keyOf(order.at(-1) ?? 0) || fits(order)) return yield order;
+  if (keyOf(order[0] ?? 0) === keyOf(order.at(-1) ?? 0) || fits(order)) {
+    yield order;
+    return;
+  }
   const middle = order.findLastIndex((entry) => ((keyOf(entry) >>> bit) & 1) === 0) + 1;
   yield* divided(order.subarray(0, middle), bit - 1, fits);
   yield* divided(order.subarray(middle), bit - 1, fits);

@@ -1,3 +1,4 @@
+/** A set of texts outside the heap, compared with their list. */
 import { expect, test } from "vitest";
 import { PackedSet } from "./packed-set.ts";
 

@@ -23,7 +23,7 @@ const IS_CUT_SHORT = `kind IN ('${CUT_SHORT.join("', '")}')`;
 export const INCOMPLETE_IDS = `SELECT page FROM page_omissions WHERE ${IS_LACK}`;
 const CUT_SHORT_IDS = `SELECT page FROM page_omissions WHERE ${IS_CUT_SHORT}`;
 /** SQL conditions for the URLs of one site, which are few among all. */
-export const IS_URL_INCOMPLETE = `EXISTS (${INCOMPLETE_IDS} AND page = urls.id)`;
+const IS_URL_INCOMPLETE = `EXISTS (${INCOMPLETE_IDS} AND page = urls.id)`;
 export const IS_URL_CUT_SHORT = `EXISTS (${CUT_SHORT_IDS} AND page = urls.id)`;
 
 /** Each time that a page is continued, its budgets grow by this factor. */

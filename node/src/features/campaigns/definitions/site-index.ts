@@ -4,7 +4,7 @@
  */
 import { setImmediate } from "node:timers/promises";
 
-export interface IndexedSite {
+interface IndexedSite {
   /** ASCII. */
   readonly site: string;
   /** The version in which it last got a seed. A result of an earlier version lacks that seed. */
