@@ -53,6 +53,9 @@ interface Written {
   readonly atMs: number;
 }
 
+/** A request that failed may have been stored all the same, so the next status is written in any case. */
+const UNCERTAIN: Written = { digest: "", answered: "", ready: undefined, atMs: -Infinity };
+
 export function createStatusWriter<T extends KubeObject & { readonly status?: S | undefined }, S extends object>(
   deps: StatusWriterDeps,
 ): WriteStatus<T, S> {
@@ -72,11 +75,15 @@ export function createStatusWriter<T extends KubeObject & { readonly status?: S 
     const ready = readyStatus(status);
     const delayMs = (last?.atMs ?? -Infinity) + (deps.minIntervalMs ?? MIN_INTERVAL_MS) - deps.clock.monotonicMs();
     if (delayMs > 0 && ready === last?.ready) return { outcome: "deferred", delayMs };
-    const response = await sendStatus(deps, object, status, signal);
+    const cached = object.metadata.resourceVersion;
+    const response = await sendStatus(deps, object, status, signal).catch((error: unknown) => {
+      responses.put(uid, { version: undefined, cached, note: UNCERTAIN });
+      throw error;
+    });
     const answered = digest(response.status);
     responses.put(uid, {
       version: response.metadata.resourceVersion,
-      cached: object.metadata.resourceVersion,
+      cached,
       note: { digest: next, answered, ready, atMs: deps.clock.monotonicMs() },
     });
     deps.metrics.statusWritten(deps.resource.kind);
@@ -86,9 +93,15 @@ export function createStatusWriter<T extends KubeObject & { readonly status?: S 
   };
 }
 
-/** @param live - digest of the object's current status, as far as it is known */
+/**
+ * The cache alone is no evidence after a write: it may show the write before the last one. The last one would then
+ * stay, because a change of the status triggers no reconcile.
+ *
+ * @param live - digest of the object's current status, as far as it is known
+ */
 function isSame(next: string, live: string | undefined, last: Written | undefined): boolean {
-  return next === live || (next === last?.digest && live === last.answered);
+  if (last === undefined) return next === live;
+  return (next === last.digest || next === last.answered) && (live === next || live === last.answered);
 }
 
 async function sendStatus(

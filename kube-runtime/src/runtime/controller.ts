@@ -119,10 +119,10 @@ export class Controller {
     for (;;) {
       const taken = await this.#queue.take();
       if (taken === undefined) return;
+      this.#metrics.active(this.#queue.processing);
       // Reconciles that make no request never yield to the event loop. Thousands in a row would delay the renewal of the
       // lease.
       await nextTurn();
-      this.#metrics.active(this.#queue.processing);
       const about = this.#stateOf(taken.key);
       const brake = this.#hotLoops.ran(taken.key, this.#causes.take(taken.key), about);
       await this.#handle(taken, abort);
