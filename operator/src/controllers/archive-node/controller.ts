@@ -98,6 +98,7 @@ export function archiveNodeController(context: ControllerContext, parts: Archive
     rollouts,
     children: new Children(context),
     watchBlocker: (node, blocked) => foreignObjects.follow(node, blocked),
+    awaitsFirstPoll: (key) => !admin.poller.has(keyText(key)) && podsOf(key).some(({ ready }) => ready),
     writeStatus: statusWriter(context, "ArchiveNode", transitionNotes),
     deletion: {
       deleteData: (key, signal) => dataRetention.deleteData(key, signal),

@@ -64,13 +64,15 @@ interface Circumstances {
   readonly refusal?: Error;
   readonly finalizerFailure?: Error;
   readonly cached?: readonly KubeObject[];
+  readonly awaitsFirstPoll?: boolean;
 }
 
-function setUp({ refusal, finalizerFailure, cached = [] }: Circumstances = {}) {
+function setUp({ refusal, finalizerFailure, cached = [], awaitsFirstPoll = false }: Circumstances = {}) {
   const replaced: string[] = [];
   const blockers: (string | undefined)[] = [];
   const statuses: ArchiveNodeStatus[] = [];
   const applied: string[] = [];
+  const listed: string[] = [];
   let pods: KubeObject | undefined;
   let whileApplying = () => {};
   let stored: ArchiveNode | undefined;
@@ -79,6 +81,10 @@ function setUp({ refusal, finalizerFailure, cached = [] }: Circumstances = {}) {
     // The claims that a spec names exist.
     get: async ({ kind }: ResourceType, { name }: ObjectKey) =>
       kind === "PersistentVolumeClaim" ? cachedObject(kind, name, {}) : undefined,
+    list: async ({ kind }: ResourceType) => {
+      listed.push(kind);
+      return { items: [] };
+    },
     patch: async (_target: unknown, body: KubeObject & { status: ArchiveNodeStatus }, options: PatchOptions) => {
       if (options.subresource === "status") statuses.push(body.status);
       else {
@@ -135,6 +141,7 @@ function setUp({ refusal, finalizerFailure, cached = [] }: Circumstances = {}) {
     children: new Children(context),
     rollouts,
     watchBlocker: (_node, blocked) => void blockers.push(blocked?.reason),
+    awaitsFirstPoll: () => awaitsFirstPoll,
     writeStatus: statusWriter(context, "ArchiveNode", transitionNotes),
     deletion: {
       deleteData: async () => {},
@@ -156,6 +163,8 @@ function setUp({ refusal, finalizerFailure, cached = [] }: Circumstances = {}) {
     trust: () => issuer.issued(archiveNode().metadata.uid)?.trust,
     entries: () => (JSON.parse(settingsIssuer.issued(archiveNode().metadata)?.text ?? "") as SettingsDocument).entries,
     applied,
+    listed,
+    statuses,
     /** A user restarts the pods while the other children are applied. */
     restartMeanwhile: (at: string) => {
       whileApplying = () => putInCache(statefulSet("alpha", { annotations: { [RESTARTED_AT]: at } }));
@@ -410,4 +419,32 @@ test("sources and crawls without a collection keep theirs when the collections a
     crawls: [{ collection: "staff" }],
     sources: [{ collection: "staff" }, { collection: "news" }],
   });
+});
+
+test.each([
+  ["has not seen", {}, [], 60_000],
+  ["has seen", { updateRevision: "1" }, ["Event"], 2_000],
+])(
+  "the search for Events about missing pods, when the controller %s the StatefulSet",
+  async (_what, seen, kinds, ms) => {
+    const set = statefulSet("alpha", { status: { replicas: 0, readyReplicas: 0, ...seen } });
+    const { see, listed } = setUp({ cached: [set] });
+    expect(await see({})).toEqual({ kind: "requeueAfter", delayMs: ms });
+    expect(listed).toEqual(kinds);
+  },
+);
+
+test("only a new archive that has a current status waits with the next one for its pod's first response", async () => {
+  const writesFor = async (status: ArchiveNodeStatus, circumstances: Circumstances = {}) => {
+    const { see, statuses } = setUp({ cached: RUNNING, awaitsFirstPoll: true, ...circumstances });
+    await see({ status });
+    return statuses.length;
+  };
+  const { generation: observedGeneration = 0 } = archiveNode().metadata;
+  expect(await writesFor({ observedGeneration })).toBe(0);
+  expect(await writesFor({ observedGeneration }, { awaitsFirstPoll: false })).toBe(1);
+  const refusal = refused("FORBIDDEN", "cannot patch resource");
+  expect(await writesFor({ observedGeneration }, { refusal, cached: [] })).toBe(1);
+  expect(await writesFor({ observedGeneration: observedGeneration - 1 })).toBe(1);
+  expect(await writesFor({ observedGeneration, version: { current: "1.2.3" } })).toBe(1);
 });

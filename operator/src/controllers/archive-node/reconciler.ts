@@ -95,6 +95,8 @@ interface Deps
     status: ArchiveNodeStatus,
     signal: AbortSignal,
   ) => Promise<number | undefined>;
+  /** Whether a pod is ready, and will be polled for the first time after this reconcile. */
+  readonly awaitsFirstPoll: (node: ObjectKey) => boolean;
   /** Watches the foreign object that blocks a node, if there is one. */
   readonly watchBlocker: ForeignObjects["follow"];
 }
@@ -113,6 +115,8 @@ interface Deletion {
  * recorded.
  */
 const RECORDED_RECHECK_MS = 500;
+/** A pod's response triggers a reconcile. This is the fallback for when there is none. */
+const FIRST_POLL_RECHECK_MS = 15_000;
 
 /** The reconciler writes the status and throws a TerminalError if only a change to the spec or a child can help. */
 export function createArchiveNodeReconciler(deps: Deps): Reconciler {
@@ -218,8 +222,17 @@ async function converge(deps: Deps, archive: PeeredArchive, signal: AbortSignal)
   });
   const report = deps.rollouts.finish(stored, { ...done, node, observed }, found);
   const status = withRollout(stored, found, report, now);
+  // The pod's response would replace this status at once. The stored one says that the archive is not ready yet.
+  if (done.blocked === undefined && isReportedAsStarting(stored) && deps.awaitsFirstPoll(node))
+    return requeueAfter(FIRST_POLL_RECHECK_MS);
   const deferredMs = await deps.writeStatus(stored, status, signal);
   return requeueAfter(deferredMs ?? requeueMs({ ...outcome, observed, rolloutMs: report.recheckMs }, status));
+}
+
+/** Whether the status covers this generation, and no pod has ever responded. */
+function isReportedAsStarting({ metadata, status }: ArchiveNode): boolean {
+  const isCurrent = status !== undefined && status.observedGeneration === metadata.generation;
+  return isCurrent && status.version?.current === undefined;
 }
 
 /**

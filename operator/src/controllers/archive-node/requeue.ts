@@ -3,7 +3,7 @@ import type { ArchiveNodeStatus } from "@archivestream/crds";
 import { isOverQuota } from "@archivestream/kube-runtime/client/api-errors.ts";
 import { TerminalError } from "@archivestream/kube-runtime/runtime/reconciler.ts";
 import type { ContestedField } from "./children/contested-fields.ts";
-import { CREATION_RETRY_MS, isQuotaRefusal } from "./children/missing-pods.ts";
+import { CREATION_RETRY_MS, isQuotaRefusal, isUnprocessed } from "./children/missing-pods.ts";
 import type { ObservedState } from "./observed.ts";
 import type { PromotionStep } from "./promotion/promotion.ts";
 import { CLAIM_RECHECK_MS } from "./references/source-claims.ts";
@@ -72,6 +72,8 @@ const MISSING_RECHECK_MS = 2_000;
 function recheckMs({ conditions = [] }: ArchiveNodeStatus, observed: ObservedState, now: Date): number {
   const isInProgress = conditions.some(({ reason }) => reason === "Progressing");
   const since = conditions.find(({ type, status }) => type === "Available" && status === "False")?.lastTransitionTime;
-  if (since === undefined || observed.pods.length > 0) return isInProgress ? TAKES_LONG_MS : SAFETY_RECHECK_MS;
+  const { pods, statefulSet } = observed;
+  const mayBeRefused = pods.length === 0 && (statefulSet === undefined || !isUnprocessed(statefulSet));
+  if (since === undefined || !mayBeRefused) return isInProgress ? TAKES_LONG_MS : SAFETY_RECHECK_MS;
   return Math.min(TAKES_LONG_MS, Math.max(MISSING_RECHECK_MS, now.getTime() - Date.parse(since)));
 }

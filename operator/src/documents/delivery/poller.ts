@@ -103,6 +103,11 @@ export class AdminPoller {
     }
   }
 
+  /** Whether it has been given any pod of the node. */
+  has(node: string): boolean {
+    return this.#podsOfNodes.has(node);
+  }
+
   /** Polls until the signal aborts. */
   async run(signal: AbortSignal): Promise<void> {
     using _listening = addAbortListener(signal, () => this.#queue.close());

@@ -12,7 +12,7 @@ import { MERGE_PATCH } from "../../../cluster/ownership.ts";
 import { RESOURCES } from "../../../cluster/resource-types.ts";
 import { wholeSeconds } from "../../../model/kstatus.ts";
 import type { EffectiveNode } from "../effective.ts";
-import type { ObservedState } from "../observed.ts";
+import type { ObservedState, ObservedStatefulSet } from "../observed.ts";
 import { readersName, readersOf } from "../readers/reader-names.ts";
 
 interface EventObject extends KubeObject {
@@ -67,10 +67,18 @@ function lackingPods(node: EffectiveNode, observed: ObservedState) {
   ];
   for (const { name, wanted, found } of sets) {
     const set = found?.statefulSet;
-    if (set !== undefined && found !== undefined && found.pods.length + found.leavingPods.length < wanted)
-      return { name, set };
+    if (found === undefined || set === undefined || isUnprocessed(set)) continue;
+    if (found.pods.length + found.leavingPods.length < wanted) return { name, set };
   }
   return undefined;
+}
+
+/**
+ * Whether the StatefulSet controller has yet to see it. That controller writes the status also when it cannot create a
+ * pod. Until then there is no Event to find, and each search makes the API server read all Events of the namespace.
+ */
+export function isUnprocessed({ updateRevision }: ObservedStatefulSet): boolean {
+  return updateRevision === "";
 }
 
 export function isQuotaRefusal(refusal: string | undefined): boolean {
