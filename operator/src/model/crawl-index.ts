@@ -1,6 +1,6 @@
 /** Finds the Crawls of a namespace or an ArchiveNode, and the ArchiveNodes of a Crawl. */
 import type { ArchiveNode, Crawl } from "@archivestream/crds";
-import type { ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
+import { type KubeObject, keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import { type Caches, hasReadAll } from "../cluster/caches.ts";
 import { type Around, involves, type Placement, placeCrawl } from "./crawl-placement.ts";
 import type { Neighbourhoods } from "./neighbourhoods.ts";
@@ -11,11 +11,17 @@ interface Parts {
   readonly archiveNodes: { get(key: ObjectKey): ArchiveNode | undefined };
 }
 
+type Names = Map<string, Set<string>>;
+
+const ANY_NODE = "*";
+
 export class CrawlIndex {
   readonly around: Around;
   readonly #caches: Parts["caches"];
   /** Names by namespace. */
-  readonly #names = new Map<string, Set<string>>();
+  readonly #names: Names = new Map();
+  /** Names by `namespace/name` of the ArchiveNodes that they name. Those with a selector have {@link ANY_NODE}. */
+  readonly #byNode: Names = new Map();
 
   constructor({ caches, neighbourhoods, archiveNodes }: Parts) {
     this.#caches = caches;
@@ -28,12 +34,9 @@ export class CrawlIndex {
       },
     };
     for (const { cache } of caches.reflectorsOf("Crawl")) {
-      cache.onChange(({ type, object: { metadata } }) => {
-        const { namespace = "", name } = metadata;
-        const names = this.#names.get(namespace) ?? new Set();
-        names[type === "deleted" ? "delete" : "add"](name);
-        if (names.size === 0) this.#names.delete(namespace);
-        else this.#names.set(namespace, names);
+      cache.onChange((change) => {
+        this.#index(change.type === "updated" ? change.previous : change.object, "delete");
+        if (change.type !== "deleted") this.#index(change.object, "add");
       });
     }
   }
@@ -45,15 +48,15 @@ export class CrawlIndex {
 
   /** Without those that are being deleted. */
   in(namespace: string): readonly Crawl[] {
-    return [...(this.#names.get(namespace) ?? [])]
-      .flatMap((name) => this.#caches.crawls.get({ namespace, name }) ?? [])
-      .filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+    return this.#find(namespace, this.#names.get(namespace) ?? []);
   }
 
   /** The oldest first. */
   of(node: ArchiveNode["metadata"]): readonly Crawl[] {
     const order = ({ metadata }: Crawl) => `${metadata.creationTimestamp} ${metadata.name}`;
-    const crawls = this.in(node.namespace).filter((crawl) => involves(crawl, node));
+    const { namespace } = node;
+    const names = [node.name, ANY_NODE].flatMap((name) => [...(this.#byNode.get(keyText({ namespace, name })) ?? [])]);
+    const crawls = this.#find(namespace, new Set(names)).filter((crawl) => involves(crawl, node));
     return crawls.sort((a, b) => (order(a) < order(b) ? -1 : 1));
   }
 
@@ -64,5 +67,26 @@ export class CrawlIndex {
 
   place(crawl: Crawl): Placement {
     return placeCrawl(crawl, this.around);
+  }
+
+  #find(namespace: string, names: Iterable<string>): Crawl[] {
+    return [...names]
+      .flatMap((name) => this.#caches.crawls.get({ namespace, name }) ?? [])
+      .filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+  }
+
+  #index(object: KubeObject, action: "add" | "delete"): void {
+    const { metadata, spec, status } = object as KubeObject & Crawl;
+    const { namespace } = metadata;
+    const update = (index: Names, key: string) => {
+      const names = index.get(key) ?? new Set();
+      names[action](metadata.name);
+      if (names.size === 0) index.delete(key);
+      else index.set(key, names);
+    };
+    update(this.#names, namespace);
+    const named = spec.nodeSelector === undefined ? (spec.nodes ?? []) : [{ name: ANY_NODE }];
+    for (const { name } of [...named, ...(status?.owner ? [status.owner] : [])])
+      update(this.#byNode, keyText({ namespace, name }));
   }
 }

@@ -40,6 +40,6 @@ function validItems({ items, maxItems }: List, values: readonly unknown[]): read
 }
 
 export function schemaProblem(document: string, schema: TSchema, value: unknown): DocumentProblem | undefined {
-  const [error] = Value.Errors(schema, value);
+  const [error] = Value.Check(schema, value) ? [] : Value.Errors(schema, value);
   return error && { document, path: error.instancePath, problem: error.message };
 }

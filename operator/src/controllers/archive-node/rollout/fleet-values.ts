@@ -131,6 +131,8 @@ export function usedParts(spec: Spec, values: FleetValues, hasBrowser: boolean):
     `pods ${template} ${nodePullPolicy} ${nodePullSecrets.join()} ${podUser}`,
     `image ${effectiveImage(spec, values).image}`,
     ...(hasBrowser ? [`browser ${browserImage}`] : []),
-    ...inheritedNames(spec).map((name) => `${name} ${documentDigest(defaults[name] ?? null)}`),
+    ...inheritedNames(spec).map(
+      (name) => `${name} ${defaults[name] === undefined ? "none" : documentDigest(defaults[name])}`,
+    ),
   ];
 }
