@@ -17,6 +17,9 @@ export interface Defaulted {
   readonly fromDefaults: readonly DefaultName[];
 }
 
+/** An ArchiveNode whose spec may have the chart's defaults. */
+export type DefaultedNode = ArchiveNode & Partial<Pick<Defaulted, "fromDefaults">>;
+
 /**
  * The defaults that the spec neither declines nor replaces, whether or not they are set. Nothing is mixed: a default
  * gives no roles at the archive's own provider, and deletes no backups in its own bucket.
@@ -107,9 +110,8 @@ export function effectiveValues({ spec, resources, storage }: EffectiveNode): Ar
   };
 }
 
-/** Makes a message name the value of the chart, where the spec does not have the field that it names. */
-export function namingDefaults(message: string, fromDefaults: readonly DefaultName[]): string {
-  return message.replace(/which spec\.(\w+)(?=\.)/g, (text, name: DefaultName) =>
-    name !== "storage" && fromDefaults.includes(name) ? `which the chart's archiveDefaults.${name}` : text,
-  );
+/** For messages: where the user finds a field, such as `spec.login.secretRef`. That is the chart if it is inherited. */
+export function fieldOrigin(field: string, { fromDefaults = [] }: DefaultedNode): string {
+  const isInherited = fromDefaults.some((name) => name !== "storage" && field.startsWith(`spec.${name}.`));
+  return isInherited ? `the chart's archiveDefaults${field.slice("spec".length)}` : field;
 }

@@ -1,5 +1,5 @@
 /** When a node is reconciled again, and what is left unchanged. The API server and the caches are fakes. */
-import type { ArchiveNode, ArchiveNodeStatus } from "@archivestream/crds";
+import type { ArchiveDefaults, ArchiveNode, ArchiveNodeStatus } from "@archivestream/crds";
 import { KubeError, type KubeErrorCode } from "@archivestream/kube-runtime/client/api-errors.ts";
 import type { KubeClient, PatchOptions } from "@archivestream/kube-runtime/client/client.ts";
 import { NO_KUBE_METRICS } from "@archivestream/kube-runtime/client/metrics.ts";
@@ -65,9 +65,10 @@ interface Circumstances {
   readonly finalizerFailure?: Error;
   readonly cached?: readonly KubeObject[];
   readonly awaitsFirstPoll?: boolean;
+  readonly defaults?: ArchiveDefaults;
 }
 
-function setUp({ refusal, finalizerFailure, cached = [], awaitsFirstPoll = false }: Circumstances = {}) {
+function setUp({ refusal, finalizerFailure, cached = [], awaitsFirstPoll = false, defaults }: Circumstances = {}) {
   const replaced: string[] = [];
   const blockers: (string | undefined)[] = [];
   const statuses: ArchiveNodeStatus[] = [];
@@ -131,7 +132,7 @@ function setUp({ refusal, finalizerFailure, cached = [], awaitsFirstPoll = false
     now: () => new Date("2026-11-24T00:00:00Z"),
   };
   const references = watchReferences(context, { readSecret: async () => undefined, isOverBudget: () => undefined });
-  const rollouts = new Rollouts(context, { ...SETTINGS, archivesAtOnce: 1 }, references);
+  const rollouts = new Rollouts(context, { ...SETTINGS, archivesAtOnce: 1, defaults }, references);
   const reconcile = createArchiveNodeReconciler({
     ...context,
     issuer,
@@ -447,4 +448,20 @@ test("only a new archive that has a current status waits with the next one for i
   expect(await writesFor({ observedGeneration }, { refusal, cached: [] })).toBe(1);
   expect(await writesFor({ observedGeneration: observedGeneration - 1 })).toBe(1);
   expect(await writesFor({ observedGeneration, version: { current: "1.2.3" } })).toBe(1);
+});
+
+test("a missing Secret is reported with the chart's value if the spec does not name it", async () => {
+  const fields = {
+    backup: { destinationRef: { name: "bucket" } },
+    notifications: { webhook: { secretRef: { name: "hook" } } },
+  };
+  const { see, statuses } = setUp({ defaults: fields });
+  const named = () => [...new Set(JSON.stringify(statuses.at(-1)?.conditions).match(/(?<=, which ).*?(?= names,)/g))];
+  await see({});
+  expect(named()).toEqual([
+    "the chart's archiveDefaults.notifications.webhook.secretRef",
+    "the chart's archiveDefaults.backup.destinationRef",
+  ]);
+  await see({ spec: fields });
+  expect(named()).toEqual(["spec.notifications.webhook.secretRef", "spec.backup.destinationRef"]);
 });

@@ -5,13 +5,7 @@
  * `volumes/volume-growth.ts`, `status/conditions.ts` and `requeue.ts` (pure); this file only moves data between the cluster
  * and the plan. If the plan cannot be applied, `restrictions` still are.
  */
-import {
-  ANNOTATIONS,
-  type ArchiveNode,
-  type ArchiveNodeStatus,
-  type DefaultName,
-  notImplementedFields,
-} from "@archivestream/crds";
+import { ANNOTATIONS, type ArchiveNode, type ArchiveNodeStatus, notImplementedFields } from "@archivestream/crds";
 import { KubeError } from "@archivestream/kube-runtime/client/api-errors.ts";
 import { documentDigest } from "@archivestream/kube-runtime/client/digest.ts";
 import { keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
@@ -39,7 +33,7 @@ import type { ForeignObjects } from "./children/foreign-objects.ts";
 import { retryAfterQuota, withRefusal } from "./children/missing-pods.ts";
 import { observeObjects, publishDeliveries } from "./collection-objects/observe.ts";
 import type { CrawlObjects } from "./crawl-objects/crawl-objects.ts";
-import { withDefaults } from "./defaults.ts";
+import { type Defaulted, withDefaults } from "./defaults.ts";
 import type { DataRetention } from "./deletion/data-retention.ts";
 import { type DocumentIssuer, type IssueContext, wantedDigests } from "./documents.ts";
 import { type EffectiveNode, effectiveNode } from "./effective.ts";
@@ -137,8 +131,7 @@ export function createArchiveNodeReconciler(deps: Deps): Reconciler {
 async function reconcile(deps: Deps, stored: ArchiveNode, signal: AbortSignal): Promise<ReconcileResult> {
   const turn = await deps.rollouts.begin(stored, signal);
   const observed = observe(stored, deps.caches, deps.facts);
-  const { spec, fromDefaults } = withDefaults(stored, turn.settings.defaults ?? {}, observed);
-  const object = { ...stored, spec };
+  const object = { ...stored, ...withDefaults(stored, turn.settings.defaults ?? {}, observed) };
   const peerIds = peerIdsOf(object, deps.neighbourhoods);
   const wanted = effectiveNode(object, turn.settings, peerIds);
   const { failure, ...entries } = await readEntries(
@@ -152,7 +145,6 @@ async function reconcile(deps: Deps, stored: ArchiveNode, signal: AbortSignal): 
     object,
     stored,
     turn,
-    fromDefaults,
     observed,
     now: deps.now(),
     ...entries,
@@ -178,9 +170,8 @@ function peerIdsOf(node: ArchiveNode, neighbourhoods: Deps["neighbourhoods"]): P
 
 interface Archive extends Entries {
   /** With the chart's defaults in its spec. */
-  readonly object: ArchiveNode;
+  readonly object: ArchiveNode & Defaulted;
   readonly stored: ArchiveNode;
-  readonly fromDefaults: readonly DefaultName[];
   readonly turn: Turn;
   readonly observed: ObservedState;
   readonly now: Date;
@@ -210,7 +201,7 @@ async function converge(deps: Deps, archive: PeeredArchive, signal: AbortSignal)
   const outcome = { ...done, now, contested, missingClaims: missing };
   const found = archiveNodeStatus(object, {
     ...outcome,
-    fromDefaults: archive.fromDefaults,
+    fromDefaults: object.fromDefaults,
     ...combinedArchive(work),
     notImplemented: notImplementedFields("ArchiveNode", object.spec),
     peering: peeringOf(work.peering),
@@ -428,8 +419,9 @@ async function issueSettings(deps: Deps, { object, node, observed, files, now }:
   if (((last ?? parseIssued(annotation))?.digest ?? issued.digest) === issued.digest) return issued;
   // An Event is no reason to hold back a restriction.
   const previous = await lastDocument(deps.client, node, last, signal).catch(() => undefined);
-  if (previous !== undefined)
-    void announceChanges(deps, { object, previous, collections: node.collections, hidden: issued.hidden });
+  if (previous === undefined) return issued;
+  void announceChanges(deps, { object, previous, collections: node.collections, hidden: issued.hidden });
+  settingsIssuer.rememberHidden(node, previous);
   return issued;
 }
 

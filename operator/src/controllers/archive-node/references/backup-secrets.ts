@@ -3,12 +3,12 @@
  * operator needs the servers for the NetworkPolicy, and reports problems with the Secret of `spec.backup`.
  */
 
-import type { ArchiveNode } from "@archivestream/crds";
 import type { ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import type { SecretObject } from "@archivestream/kube-runtime/client/secret-object.ts";
 import { type CalledServer, calledServer } from "../../../cluster/called-server.ts";
 import type { NamedWatch } from "../../../cluster/named-watch.ts";
 import type { SourceProblem } from "../../../model/authorities.ts";
+import { type DefaultedNode, fieldOrigin } from "../defaults.ts";
 import { LOGIN_KEYS, mayHaveRole, type Provider } from "./bucket-logins.ts";
 import { SecretFindings } from "./secret-findings.ts";
 
@@ -41,7 +41,8 @@ export class BackupSecrets {
   }
 
   /** @returns undefined when the node neither makes backups nor restores from one */
-  async of({ metadata, spec }: ArchiveNode, signal: AbortSignal): Promise<BackupFinding | undefined> {
+  async of(node: DefaultedNode, signal: AbortSignal): Promise<BackupFinding | undefined> {
+    const { metadata, spec } = node;
     const to = spec.backup?.destinationRef?.name;
     const from = spec.restoreFrom?.backupRef?.name;
     const names = [to, from].filter((name) => name !== undefined);
@@ -52,15 +53,16 @@ export class BackupSecrets {
     const { namespace } = metadata;
     const readData = async (name: string) => (await this.#deps.read({ namespace, name }, signal))?.data;
     const withRole = PROVIDERS.filter((provider) => mayHaveRole(spec, provider));
-    return this.#findings.of(metadata, { spec: [names, withRole], names }, async () => {
+    const destination = fieldOrigin("spec.backup.destinationRef", node);
+    return this.#findings.of(metadata, { spec: [names, withRole, destination], names }, async () => {
       const found = await Promise.all([...new Set(names)].map(async (name) => [name, await readData(name)] as const));
       const servers = found.flatMap(([, data]) => serverOf(textOf(data, "endpoint")) ?? []);
       const problemAt = (field: string, name: string | undefined, roles: readonly Provider[] = withRole) => {
         const [, data] = found.find((one) => one[0] === name) ?? [];
         return name === undefined ? undefined : problemOf({ field, name }, data, roles);
       };
-      const problem = problemAt("spec.backup.destinationRef", to);
-      const lacksOnlyKeys = problem !== undefined && problemAt("spec.backup.destinationRef", to, ["S3"]) === undefined;
+      const problem = problemAt(destination, to);
+      const lacksOnlyKeys = problem !== undefined && problemAt(destination, to, ["S3"]) === undefined;
       return {
         servers,
         problem,

@@ -9,6 +9,7 @@ import { type ArchiveNode, INVITATION_KEY } from "@archivestream/crds";
 import type { ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import type { NamedWatch } from "../../../cluster/named-watch.ts";
 import type { SourceProblem } from "../../../model/authorities.ts";
+import { type DefaultedNode, fieldOrigin } from "../defaults.ts";
 import { CA_FILE, MAX_CA_BYTES, OUTGOING_FOLDERS, PROXY_KEYS } from "../outgoing.ts";
 import {
   AZURE_KEYS,
@@ -81,12 +82,10 @@ export class PodReferences {
   }
 
   /** @param invitations - the Secrets with the invitations that the node accepts */
-  async of(
-    { metadata, spec }: ArchiveNode,
-    signal: AbortSignal,
-    invitations: readonly string[] = [],
-  ): Promise<PodFindings> {
-    const all = [...referencesOf(spec), ...invitations.toSorted().map(invitationReference)];
+  async of(node: DefaultedNode, signal: AbortSignal, invitations: readonly string[] = []): Promise<PodFindings> {
+    const { metadata, spec } = node;
+    const ofSpec = referencesOf(spec).map((one) => ({ ...one, field: fieldOrigin(one.field, node) }));
+    const all = [...ofSpec, ...invitations.toSorted().map(invitationReference)];
     const findings: Finding[] = [];
     for (const kind of KINDS) {
       const references = all.filter((reference) => (reference.kind ?? "Secret") === kind);

@@ -16,6 +16,7 @@ import { peerAuthorityRefs } from "../../../documents/trust/trust-content.ts";
 import { federationReports } from "../../../model/facts.ts";
 import { watchNamed } from "../../../wiring/named-objects.ts";
 import type { ControllerContext } from "../../../wiring/wiring.ts";
+import type { DefaultedNode } from "../defaults.ts";
 import type { EffectiveNode } from "../effective.ts";
 import { type OutgoingDefaults, outgoingOf } from "../outgoing.ts";
 import { MOUNTS } from "../resources/mounts.ts";
@@ -38,10 +39,10 @@ type EntriesIn = EffectiveNode["entriesIn"];
 export interface References {
   /** The node's peers, and what its pods report about them. It reads nothing that trust does not depend on. */
   peering(node: ArchiveNode, entriesIn: EntriesIn, signal: AbortSignal): Promise<PeeringInput>;
-  secrets(node: ArchiveNode, signal: AbortSignal): Promise<ReferencedSecrets>;
+  secrets(node: DefaultedNode, signal: AbortSignal): Promise<ReferencedSecrets>;
   /** The other Secrets and ConfigMaps that the pods use. @param ofGroups - the Secrets with invitations to groups */
   readonly ofPods: (
-    node: ArchiveNode,
+    node: DefaultedNode,
     entriesIn: EntriesIn,
     signal: AbortSignal,
     ofGroups: readonly string[],

@@ -14,13 +14,11 @@ interface Change {
   readonly object: ArchiveNode;
   readonly previous: SettingsDocument;
   readonly collections: readonly CollectionConfig[];
-  /** The last entries of removed collections, to compare with if they are declared again. This call updates the map. */
-  readonly hidden: Map<string, CollectionConfig>;
+  /** The last entries of removed collections, to compare with if they are declared again. */
+  readonly hidden: readonly CollectionConfig[];
 }
 
 const DEADLINE_MS = 60_000;
-/** Of one archive. */
-const MAX_HIDDEN = 256;
 
 /** Never rejects, so callers need not wait for it. */
 export async function announceChanges(
@@ -31,10 +29,6 @@ export async function announceChanges(
   const now = new Map(collections.map((one) => [one.name, one]));
   const before = previous.entries.collections as readonly CollectionConfig[];
   const removed = before.filter(({ name }) => !now.has(name));
-  const compared = [...hidden.values(), ...before];
-  for (const name of now.keys()) hidden.delete(name);
-  for (const one of removed) hidden.set(one.name, one);
-  for (const name of [...hidden.keys()].slice(0, -MAX_HIDDEN)) hidden.delete(name);
   // Equal notes would be folded into one Event.
   const since = `(since sequence ${previous.sequence} of the settings)`;
   const warn = (about: object, reason: string, note: string) => {
@@ -42,7 +36,7 @@ export async function announceChanges(
     return recordEvent(about as KubeObject, event, signal);
   };
   const lifted = new Map(
-    compared.flatMap((was) => {
+    [...hidden, ...before].flatMap((was) => {
       const is = now.get(was.name);
       const changes = is === undefined ? [] : liftedRestrictions(was, is);
       return changes.length === 0 ? [] : [[was.name, `${was.name}: ${changes.join(", ")}`] as const];

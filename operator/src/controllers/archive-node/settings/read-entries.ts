@@ -1,6 +1,5 @@
 /** Reads what the entries of a spec depend on: their last valid values, and their Secrets and ConfigMaps. */
 
-import type { ArchiveNode } from "@archivestream/crds";
 import type { KubeClient } from "@archivestream/kube-runtime/client/client.ts";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import type { SecretObject } from "@archivestream/kube-runtime/client/secret-object.ts";
@@ -21,6 +20,7 @@ import type { Neighbourhoods } from "../../../model/neighbourhoods.ts";
 import { otherArchivesOf } from "../../../model/other-archives.ts";
 import { type ObjectsInput, withObjects, withUnknownObjects } from "../collection-objects/with-objects.ts";
 import { type CrawlObjects, lastCrawls } from "../crawl-objects/crawl-objects.ts";
+import type { DefaultedNode } from "../defaults.ts";
 import type { EffectiveNode } from "../effective.ts";
 import type { References } from "../references/references.ts";
 import { pinsOf, withLastCollections } from "./default-collections.ts";
@@ -54,7 +54,7 @@ export interface Entries {
  */
 export async function readEntries(
   deps: Deps,
-  object: ArchiveNode,
+  object: DefaultedNode,
   wanted: EffectiveNode,
   objects: ObjectsInput,
   signal: AbortSignal,

@@ -23,9 +23,12 @@ interface SettingsHistory extends Omit<History, "before"> {
 
 interface LastSettings extends IssuedSettings {
   readonly uid: string;
-  /** The last entries of the collections that were removed most recently, by name. `announceChanges` maintains it. */
-  readonly hidden: Map<string, CollectionConfig>;
+  /** The last entries of the collections that were removed most recently. */
+  readonly hidden: readonly CollectionConfig[];
 }
+
+/** Of one archive. */
+const MAX_HIDDEN = 256;
 
 export class SettingsIssuer {
   /** By `namespace/name`. */
@@ -39,7 +42,7 @@ export class SettingsIssuer {
     const issued = {
       ...(last?.sequence === next.issued.sequence ? last : toDocument(next)),
       uid: node.uid,
-      hidden: last?.hidden ?? new Map<string, CollectionConfig>(),
+      hidden: last?.hidden ?? [],
       hasCredentials: Object.keys(files.credentials).length > 0,
       seedLists: seedContentsOf(files, last),
     };
@@ -51,6 +54,16 @@ export class SettingsIssuer {
   issued(node: NodeKey): LastSettings | undefined {
     const issued = this.#issued.get(keyText(node));
     return issued?.uid === node.uid ? issued : undefined;
+  }
+
+  /** Keeps the entries that `previous` has and the node no longer has, until they are declared again. */
+  rememberHidden(node: EffectiveNode, previous: SettingsDocument): void {
+    const last = this.issued(node);
+    if (last === undefined) return;
+    const before = [...last.hidden, ...(previous.entries.collections as readonly CollectionConfig[])];
+    const hidden = new Map(before.map((one) => [one.name, one]));
+    for (const { name } of node.collections) hidden.delete(name);
+    this.#issued.set(keyText(node), { ...last, hidden: [...hidden.values()].slice(-MAX_HIDDEN) });
   }
 
   forget(node: ObjectKey): void {

@@ -7,7 +7,6 @@ import { childNames } from "../../../cluster/names.ts";
 import type { Verdict } from "../../../model/kstatus.ts";
 import { backupRestoredCondition } from "../backup-requests.ts";
 import type { ContestedField } from "../children/contested-fields.ts";
-import { namingDefaults } from "../defaults.ts";
 import { type EffectiveNode, storageProblem } from "../effective.ts";
 import type { ObservedState } from "../observed.ts";
 import type { PromotionStep } from "../promotion/promotion.ts";
@@ -88,10 +87,7 @@ export function decideConditions(input: ConditionInput, before: readonly Conditi
     stalledCondition(input),
     input.node.spec.suspend ? suspendedCondition() : undefined,
   ];
-  const { fromDefaults = [] } = input;
-  return decisions
-    .filter((decision) => decision !== undefined)
-    .map((one) => ("keep" in one ? one : { ...one, message: namingDefaults(one.message, fromDefaults) }));
+  return decisions.filter((decision) => decision !== undefined);
 }
 
 function suspendedCondition(): Verdict<ArchiveNodeConditionType> {
