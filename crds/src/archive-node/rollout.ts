@@ -4,8 +4,11 @@ import { enumOf, object, string } from "../schema/structure.ts";
 
 export const ROLLOUT_STATES = ["Current", "Waiting", "Deferred", "Updating", "Observing", "Failed"] as const;
 
-const trial = object(
-  { description: "How the archive fared when it got `values` in its turn.", absent: "It got them without a turn." },
+const verification = object(
+  {
+    description: "Whether the archive serves with the `values` that it got in its turn.",
+    absent: "It got them without a turn.",
+  },
   {
     required: {
       state: enumOf({ description: "`Passed`: it served for the waiting time." }, [
@@ -52,7 +55,7 @@ export const rollout = object(
         { description: "The operator's images and defaults that apply to the archive now, as JSON." },
         { maxLength: 262_144 },
       ),
-      trial,
+      verification,
       previous,
     },
   },

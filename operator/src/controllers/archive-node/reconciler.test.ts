@@ -342,12 +342,12 @@ const OTHER: Member = {
   activity: "running",
   changes: ["image"],
   uses: [],
-  trial: undefined,
+  verification: undefined,
   isReturning: false,
   hasNeverServed: false,
   missingSecrets: [],
 };
-const UPDATING: Member = { ...OTHER, changes: [], trial: "Updating" };
+const UPDATING: Member = { ...OTHER, changes: [], verification: "Updating" };
 
 test("an archive that was refused before the rollout does not block others", async () => {
   const { see, stalled, rollout } = setUp({ cached: RUNNING, refusal: refused("FORBIDDEN", "exceeded quota") });

@@ -10,7 +10,7 @@ function whileBlocked(reason: Blocked["reason"], rolloutMs: number | undefined):
   return requeueMs({ observed: RUNNING, now: NOW, growth, blocked, contested: [], missingClaims: [], rolloutMs }, {});
 }
 
-test("the trial of a blocked archive is judged in time", () => {
+test("the verification of a blocked archive is judged in time", () => {
   expect([whileBlocked("InvalidSpec", 5_000), whileBlocked("Forbidden", 5_000)]).toEqual([5_000, 5_000]);
   expect(whileBlocked("Forbidden", 600_000)).toBe(30_000);
   expect(() => whileBlocked("InvalidSpec", undefined)).toThrow(TerminalError);

@@ -36,7 +36,7 @@ const BLOCKED_RECHECK_MS = { first: 30_000, longest: 300_000 } as const;
 /** @throws {TerminalError} if only a change to the spec or a child can help */
 export function requeueMs(input: RequeueInput, status: ArchiveNodeStatus): number {
   const { observed, now, growth, blocked, contested, missingClaims, rolloutMs, promotion } = input;
-  // Other archives wait for the end of its trial.
+  // Other archives wait for the end of its verification.
   if (blocked?.reason === "InvalidSpec" && rolloutMs !== undefined) return rolloutMs;
   if (blocked !== undefined) return Math.min(blockedRecheckMs(blocked, status, now), rolloutMs ?? Infinity);
   const delays = [recheckMs(status, observed, now), ...contested.map(({ retryMs }) => retryMs)];

@@ -5,12 +5,18 @@ const NEW = "image 2";
 
 /** A running archive that lacks the new image. */
 function behind(name: string, parts: Partial<Member> = {}): Member {
-  const usual = { namespace: "archives", wave: 0, activity: "running", trial: undefined, missingSecrets: [] } as const;
+  const usual = {
+    namespace: "archives",
+    wave: 0,
+    activity: "running",
+    verification: undefined,
+    missingSecrets: [],
+  } as const;
   return { ...usual, name, changes: [NEW], uses: ["image 1"], isReturning: false, hasNeverServed: false, ...parts };
 }
 
-const tried = (name: string, trial: Member["trial"], parts: Partial<Member> = {}) =>
-  behind(name, { changes: [], uses: [NEW], trial, ...parts });
+const tried = (name: string, verification: Member["verification"], parts: Partial<Member> = {}) =>
+  behind(name, { changes: [], uses: [NEW], verification, ...parts });
 
 /** @param members - as a new leader finds them */
 function fleetOf(members: readonly Member[], deps: Partial<FleetRolloutDeps> = {}) {
@@ -22,7 +28,7 @@ function fleetOf(members: readonly Member[], deps: Partial<FleetRolloutDeps> = {
   const begin = (...some: readonly Member[]) =>
     some.flatMap((member) => {
       if (fleet.note(member) !== undefined) return [];
-      fleet.note({ ...member, changes: [], uses: member.changes, trial: "Updating" });
+      fleet.note({ ...member, changes: [], uses: member.changes, verification: "Updating" });
       return member.name;
     });
   return { fleet, told, begin, reasonOf: (member: Member) => fleet.note(member)?.reason };
@@ -84,11 +90,14 @@ test("a failure stops its own wave and the later ones, also while the failed arc
   expect(reasonOf(c)).toBeUndefined();
 });
 
-test.each(["hibernated", "untestable", "suspended"] as const)("an archive that is %s holds up no wave", (activity) => {
-  const idle = behind("idle", { activity });
-  const { begin } = fleetOf([idle, late, behind("later", { wave: 2 })]);
-  expect(begin(idle, late, behind("later", { wave: 2 }))).toEqual(["late"]);
-});
+test.each(["hibernated", "brokenOrManual", "suspended"] as const)(
+  "an archive that is %s holds up no wave",
+  (activity) => {
+    const idle = behind("idle", { activity });
+    const { begin } = fleetOf([idle, late, behind("later", { wave: 2 })]);
+    expect(begin(idle, late, behind("later", { wave: 2 }))).toEqual(["late"]);
+  },
+);
 
 test("a hibernated archive gets only what has passed, when its wave is complete", () => {
   const asleep = behind("asleep", { activity: "hibernated", wave: 1 });
@@ -100,7 +109,7 @@ test("a hibernated archive gets only what has passed, when its wave is complete"
 });
 
 test("a broken archive waits for its wave and for a working archive to go first, unless there is none", () => {
-  const broken = behind("broken", { activity: "untestable", wave: 1 });
+  const broken = behind("broken", { activity: "brokenOrManual", wave: 1 });
   const reasonAmong = (...others: readonly Member[]) => fleetOf([broken, ...others]).reasonOf(broken);
   expect(reasonAmong(a)).toBe("WaitsForWave");
   expect(reasonAmong(late)).toBe("WaitsForTurn");
@@ -116,9 +125,9 @@ test("an archive that lacks a Secret keeps its values, and later waves name it",
 });
 
 test("a pause holds back everything but repairs and returns", () => {
-  const failed = behind("failed", { trial: "Failed", activity: "untestable" });
+  const failed = behind("failed", { verification: "Failed", activity: "brokenOrManual" });
   const returning = behind("returning", { isReturning: true });
-  const stillborn = behind("new", { activity: "untestable", hasNeverServed: true });
+  const stillborn = behind("new", { activity: "brokenOrManual", hasNeverServed: true });
   const reasonOf = (member: Member) => fleetOf([member, tried("x", undefined)], { isPaused: true }).reasonOf(member);
   expect([a, failed, returning, stillborn].map(reasonOf)).toEqual(["RolloutPaused", undefined, undefined, undefined]);
 });

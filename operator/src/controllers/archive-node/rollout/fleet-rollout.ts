@@ -14,15 +14,15 @@ export interface Member extends ObjectKey {
   /** Position of its wave. */
   readonly wave: number;
   /**
-   * `running`: it serves, or is being woken. `untestable`: it is broken, or its pods are replaced by hand, so it cannot
+   * `running`: it serves, or is being woken. `brokenOrManual`: it is broken, or its pods are replaced by hand, so it cannot
    * show whether new values work.
    */
-  readonly activity: "running" | "starting" | "untestable" | "hibernated" | "suspended";
+  readonly activity: "running" | "starting" | "brokenOrManual" | "hibernated" | "suspended";
   /** The parts of the operator's values that it lacks. */
   readonly changes: readonly string[];
   /** The parts that it has. */
   readonly uses: readonly string[];
-  readonly trial: NonNullable<RolloutRecord["trial"]>["state"] | undefined;
+  readonly verification: NonNullable<RolloutRecord["verification"]>["state"] | undefined;
   /** RFC 3339: the end of its waiting time. */
   readonly observedUntil?: string | undefined;
   /** The operator's values are those that it had before. */
@@ -47,8 +47,8 @@ export interface FleetRolloutDeps {
   readonly members: () => Iterable<Member>;
 }
 
-/** The states of trials, and `Pending` for an archive that has yet to begin one. */
-type Role = NonNullable<Member["trial"]> | "Pending" | undefined;
+/** The states of verifications, and `Pending` for an archive that has yet to begin one. */
+type Role = NonNullable<Member["verification"]> | "Pending" | undefined;
 
 interface Summary {
   /** The first by name, so that messages are stable. */
@@ -64,7 +64,7 @@ interface Summary {
   /** Parts with which an archive serves, and those with which one has served for the waiting time. */
   readonly served: ReadonlySet<string>;
   readonly passed: ReadonlySet<string>;
-  /** Parts with which an archive runs that is not on trial. */
+  /** Parts with which an archive runs that has no unfinished verification. */
   readonly inUse: ReadonlySet<string>;
 }
 
@@ -145,9 +145,9 @@ export class FleetRollout {
     this.#summary ??= summarize([...this.#all().values()]);
     const fleet = this.#summary;
     if (activity === "suspended") return deferred("spec.suspend is false again");
-    if (needsRepair(member) || hasNothingToLose(member, fleet)) return undefined;
+    if (needsRepair(member) || canRepairAtOnce(member, fleet)) return undefined;
     if (member.missingSecrets.length > 0) return lackingSecrets(member);
-    if (isReturning && (activity === "hibernated" || activity === "untestable")) return undefined;
+    if (isReturning && (activity === "hibernated" || activity === "brokenOrManual")) return undefined;
     if (activity === "hibernated") return this.#whileHibernated(member, fleet);
     return this.#untilDue(member, fleet) ?? (this.#hasTurn(member, fleet, called) ? undefined : WAITS_FOR_TURN);
   }
@@ -168,7 +168,7 @@ export class FleetRollout {
   #hasTurn({ activity, changes }: Member, { served, updating, hasPending }: Summary, called: number): boolean {
     const isProven = changes.every((part) => served.has(part));
     // With nobody to go first, the new values may well be the repair.
-    if (activity === "untestable") return isProven || (!hasPending && updating === 0);
+    if (activity === "brokenOrManual") return isProven || (!hasPending && updating === 0);
     return activity === "running" && updating + called < (isProven ? this.#deps.atOnce : 1);
   }
 
@@ -195,25 +195,27 @@ function lackingSecrets({ namespace, missingSecrets }: Member): Wait {
 
 /** It does not serve with the values of its last turn, so any others are worth a try. */
 function needsRepair(member: Member): boolean {
-  const { trial, activity, isReturning } = member;
+  const { verification, activity, isReturning } = member;
   return (
-    trial === "Failed" || (trial === "Updating" && isReturning) || (isOnTrial(member) && activity === "untestable")
+    verification === "Failed" ||
+    (verification === "Updating" && isReturning) ||
+    (isUnverified(member) && activity === "brokenOrManual")
   );
 }
 
 /** It was created with values that do not work, and others run with the new ones. */
-function hasNothingToLose({ activity, hasNeverServed, changes }: Member, { inUse }: Summary): boolean {
-  return activity === "untestable" && hasNeverServed && changes.every((part) => inUse.has(part));
+function canRepairAtOnce({ activity, hasNeverServed, changes }: Member, { inUse }: Summary): boolean {
+  return activity === "brokenOrManual" && hasNeverServed && changes.every((part) => inUse.has(part));
 }
 
-export function isOnTrial({ trial }: Pick<Member, "trial">): boolean {
-  return trial !== undefined && trial !== "Passed";
+export function isUnverified({ verification }: Pick<Member, "verification">): boolean {
+  return verification !== undefined && verification !== "Passed";
 }
 
 function roleOf(member: Member): Role {
-  const { activity, changes, trial } = member;
+  const { activity, changes, verification } = member;
   if (activity === "suspended") return undefined;
-  if (changes.length === 0) return trial;
+  if (changes.length === 0) return verification;
   if (needsRepair(member)) return "Updating";
   return activity === "running" || activity === "starting" ? "Pending" : undefined;
 }
@@ -234,7 +236,7 @@ function summarize(members: readonly Member[]): Summary {
     returningWave: firstWave([...having("Updating"), ...having("Pending").filter(({ isReturning }) => isReturning)]),
     served: partsOf(having("Observing", "Passed")),
     passed: partsOf(having("Passed")),
-    inUse: partsOf(members.filter((member) => member.activity === "running" && !isOnTrial(member))),
+    inUse: partsOf(members.filter((member) => member.activity === "running" && !isUnverified(member))),
   };
 }
 

@@ -25,7 +25,7 @@ test.each(["registry:5000/node:0.9", `registry:5000/node@sha256:${"ab".repeat(32
 test("the status has the values while the StatefulSet is gone, and the StatefulSet corrects the status", () => {
   expect(storedRecord(HAS_ONE, { archive: undefined, browser: undefined }, TWO, NOW).values).toEqual(ONE);
   const sets = setsWith({ valuesHash: documentDigest(TWO) });
-  expect(storedRecord(HAS_ONE, sets, TWO, NOW)).toMatchObject({ values: TWO, trial: { state: "Updating" } });
+  expect(storedRecord(HAS_ONE, sets, TWO, NOW)).toMatchObject({ values: TWO, verification: { state: "Updating" } });
   expect(storedRecord(archiveNode(), sets, TWO, NOW)).toEqual({ values: TWO });
 });
 
@@ -48,14 +48,18 @@ test("an archive that has lost its status keeps its image, and does not lose its
   expect([values.nodeVersion, values.defaults]).toEqual(["1", target.defaults]);
 });
 
-test("the first turn after an earlier release is a trial, although its status was not written", () => {
+test("the first turn after an earlier release is a verification, although its status was not written", () => {
   const record = storedRecord(
     archiveNode({ status: statusOf() }),
     setsWith({ valuesHash: documentDigest(TWO) }),
     TWO,
     NOW,
   );
-  expect(record).toMatchObject({ values: TWO, trial: { state: "Updating" }, previous: expect.anything() as unknown });
+  expect(record).toMatchObject({
+    values: TWO,
+    verification: { state: "Updating" },
+    previous: expect.anything() as unknown,
+  });
 });
 
 test.each(["", "first"])(

@@ -23,7 +23,7 @@ export interface FleetValues
 
 export interface RolloutRecord {
   readonly values: FleetValues;
-  readonly trial?: RolloutStatus["trial"] | undefined;
+  readonly verification?: RolloutStatus["verification"] | undefined;
   readonly previous?: RolloutStatus["previous"] | undefined;
 }
 
@@ -51,8 +51,8 @@ export function storedRecord(
   target: FleetValues,
   since: string,
 ): RolloutRecord {
-  const { values: text, trial, previous } = status?.rollout ?? {};
-  const record = text === undefined ? undefined : { values: parsedValues(text, target), trial, previous };
+  const { values: text, verification, previous } = status?.rollout ?? {};
+  const record = text === undefined ? undefined : { values: parsedValues(text, target), verification, previous };
   if (set === undefined) return record ?? { values: target };
   if (set.valuesHash === documentDigest(target) && text !== canonicalJson(target)) {
     const before = record ?? ofEarlierRelease(status, target);
@@ -88,8 +88,8 @@ function imageOf(reference: string): Partial<Image> {
   return nodeRepository === undefined ? {} : { nodeRepository, nodeDigest, ...(tag && { nodeVersion: tag }) };
 }
 
-function isUnfinished({ trial }: Pick<RolloutRecord, "trial">): boolean {
-  return trial !== undefined && trial.state !== "Passed";
+function isUnfinished({ verification }: Pick<RolloutRecord, "verification">): boolean {
+  return verification !== undefined && verification.state !== "Passed";
 }
 
 /** An archive that was pinned to the new image keeps it when the pin is removed. */
@@ -100,13 +100,13 @@ export function withRunningImage(record: RolloutRecord, spec: Spec, sets: Statef
   return { ...record, values: { ...record.values, nodeRepository, nodeVersion, nodeDigest } };
 }
 
-/** @param since - RFC 3339: the start of its trial; undefined if it has none */
+/** @param since - RFC 3339: the start of its verification; undefined if it has none */
 export function adopted(record: RolloutRecord, target: FleetValues, since: string | undefined): RolloutRecord {
-  const trial = since === undefined ? undefined : ({ state: "Updating", since } as const);
-  if (record.previous?.digest === identify(target, record.values).digest) return { values: target, trial };
+  const verification = since === undefined ? undefined : ({ state: "Updating", since } as const);
+  if (record.previous?.digest === identify(target, record.values).digest) return { values: target, verification };
   // Values that never passed are nothing to return to.
   const kept = isUnfinished(record) || isReturn(record, target) ? record.previous : undefined;
-  return { values: target, trial, previous: kept ?? identify(record.values, target) };
+  return { values: target, verification, previous: kept ?? identify(record.values, target) };
 }
 
 /** Whether the chart has gone back to the values that the archive had before, or to that image without new defaults. */

@@ -8,11 +8,11 @@ import { Rollouts } from "./rollouts.ts";
 
 type Context = ConstructorParameters<typeof Rollouts>[0];
 
-/** An archive that has passed its trial of these values. */
+/** An archive that has passed its verification of these values. */
 function passed(name: string, nodeVersion: string, spec: ArchiveNodeSpec): ArchiveNode {
   const values = JSON.stringify(fleetValuesOf({ ...SETTINGS, nodeVersion }));
-  const trial = { state: "Passed", since: "2026-11-24T00:00:00Z" } as const;
-  const object = archiveNode({ spec, status: { rollout: { state: "Current", values, trial } } });
+  const verification = { state: "Passed", since: "2026-11-24T00:00:00Z" } as const;
+  const object = archiveNode({ spec, status: { rollout: { state: "Current", values, verification } } });
   return { ...object, metadata: { ...object.metadata, name, uid: name } };
 }
 
@@ -26,7 +26,7 @@ async function releaseAfter(...specs: readonly ArchiveNodeSpec[]): Promise<strin
   return (await rollouts.begin(passed("asleep", "1", { replicas: 0 }), signal)).settings.nodeVersion;
 }
 
-test("an archive proves the image of its trial, and none that an edit brings later", async () => {
+test("an archive proves the image of its verification, and none that an edit brings later", async () => {
   expect(await releaseAfter({}, { replicas: 2 })).toBe("2");
   expect(await releaseAfter({ version: "1" }, { version: "2" })).toBe("1");
   expect(await releaseAfter({ version: "1" }, {})).toBe("1");

@@ -10,7 +10,7 @@ import { type EffectiveNode, effectiveImage, type OperatorSettings, replicasOf }
 import { observedStatefulSet } from "../observe.ts";
 import type { ObservedState } from "../observed.ts";
 import type { References } from "../references/references.ts";
-import { FleetRollout, isOnTrial, type Member, type Wait } from "./fleet-rollout.ts";
+import { FleetRollout, isUnverified, type Member, type Wait } from "./fleet-rollout.ts";
 import {
   adopted,
   type FleetValues,
@@ -22,7 +22,7 @@ import {
   usedParts,
   withRunningImage,
 } from "./fleet-values.ts";
-import { failingPod, type Health, healthOf, nextTrial, trialRecheckMs } from "./trial.ts";
+import { failingPod, type Health, healthOf, nextVerification, verificationRecheckMs } from "./verification.ts";
 
 type Context = Pick<ControllerContext, "caches" | "isOurs" | "now" | "ownNodesChanged">;
 type RolloutStatus = NonNullable<ArchiveNodeStatus["rollout"]>;
@@ -110,7 +110,7 @@ export class Rollouts {
     // What an archive does not use needs no turn.
     if (member.changes.length === 0) return { ...known, values: this.#target };
     if (this.fleet.note(member) !== undefined) return known;
-    const isRepair = isOnTrial(member) && member.activity !== "hibernated";
+    const isRepair = isUnverified(member) && member.activity !== "hibernated";
     const since = member.activity === "running" || isRepair ? wholeSeconds(this.#context.now()) : undefined;
     const { uid, health } = known;
     return { ...adopted(known, this.#target, since), uid, health, missingSecrets: [] };
@@ -124,9 +124,14 @@ export class Rollouts {
     const values = isRendered ? { ...before.values, template: this.#target.template } : before.values;
     const waitingMs = this.#waitingMs(before);
     const input = { ...archive, status, podsHash, browserImage: values.browserImage, waitingMs, now };
-    const next = { ...before, values, trial: nextTrial(before.trial, input), health: healthOf(status) };
+    const next = {
+      ...before,
+      values,
+      verification: nextVerification(before.verification, input),
+      health: healthOf(status),
+    };
     const known = this.#store(object, withParts(next, object.spec));
-    const { trial } = known;
+    const { verification } = known;
     const member = this.#memberOf(object, known);
     const wait = this.fleet.note(member);
     const isBehind = member.changes.length > 0;
@@ -135,14 +140,14 @@ export class Rollouts {
     const wave = this.#waves[member.wave];
     return {
       rollout: {
-        ...(isBehind ? waitingStatus(member, wait) : trialStatus(member, failingPod(input))),
+        ...(isBehind ? waitingStatus(member, wait) : verificationStatus(member, failingPod(input))),
         ...(wave !== undefined && { wave }),
         values: canonicalJson(values),
-        ...(trial && { trial }),
+        ...(verification && { verification }),
         ...(known.previous && { previous: known.previous }),
       },
       targetVersion: effectiveImage(object.spec, this.#target).version,
-      recheckMs: trialRecheckMs(trial, waitingMs, now) ?? (isBehind ? TURN_RECHECK_MS : undefined),
+      recheckMs: verificationRecheckMs(verification, waitingMs, now) ?? (isBehind ? TURN_RECHECK_MS : undefined),
     };
   }
 
@@ -182,28 +187,29 @@ export class Rollouts {
     return { archive, browser };
   }
 
-  /** Only a return leaves a trial without previous values. */
+  /** Only a return leaves a verification without previous values. */
   #waitingMs({ previous }: RolloutRecord): number {
     return previous === undefined || this.#waves.length === 0 ? 0 : (this.#settings.upgrade?.waitingMs ?? 0);
   }
 
   #memberOf(object: ArchiveNode, known: Known): Member {
     const { metadata, spec, status } = object;
-    const { values, trial, health, missingSecrets } = known;
+    const { values, verification, health, missingSecrets } = known;
     const sets = this.#setsOf(object);
     const hasBrowser = (sets.browser?.readyReplicas ?? 0) > 0;
     const uses = usedParts(spec, values, hasBrowser);
     const wanted = values === this.#target ? uses : usedParts(spec, this.#target, hasBrowser);
     const changes = wanted.filter((part) => !uses.includes(part));
     const wave = this.#waves.indexOf(metadata.labels?.[LABELS.wave] ?? LAST_WAVE);
-    const endsAt = trial?.state === "Observing" && new Date(Date.parse(trial.since) + this.#waitingMs(known));
+    const endsAt =
+      verification?.state === "Observing" && new Date(Date.parse(verification.since) + this.#waitingMs(known));
     return {
       ...keyOf(object),
       wave: wave === -1 ? Math.max(0, this.#waves.length - 1) : wave,
       activity: activityOf(spec, sets, health),
       changes,
       uses,
-      trial: trial?.state,
+      verification: verification?.state,
       observedUntil: endsAt === false ? undefined : wholeSeconds(endsAt),
       isReturning: changes.length > 0 && isReturn(known, this.#target),
       hasNeverServed: status?.version?.current === undefined,
@@ -212,17 +218,18 @@ export class Rollouts {
   }
 }
 
-/** An edit, such as a pin, can bring what a trial has not tested. Other archives must not take that as proven. */
+/** An edit, such as a pin, can bring what a verification has not tested. Other archives must not take that as proven. */
 function withParts(known: Known, spec: ArchiveNode["spec"]): Known {
   const parts = usedParts(spec, known.values, false);
-  const isOutdated = known.trial?.state === "Passed" && parts.some((part) => known.parts?.includes(part) === false);
-  return { ...known, parts, trial: isOutdated ? undefined : known.trial };
+  const isOutdated =
+    known.verification?.state === "Passed" && parts.some((part) => known.parts?.includes(part) === false);
+  return { ...known, parts, verification: isOutdated ? undefined : known.verification };
 }
 
 function activityOf(spec: ArchiveNode["spec"], { archive: set }: StatefulSets, health: Health): Member["activity"] {
   if (spec.suspend === true) return "suspended";
   if (replicasOf(spec) === 0) return "hibernated";
-  if (spec.updateStrategy?.type === "OnDelete" || health === "broken" || health === "stalled") return "untestable";
+  if (spec.updateStrategy?.type === "OnDelete" || health === "broken" || health === "stalled") return "brokenOrManual";
   return health === "serving" && set !== undefined && set.readyReplicas >= set.specReplicas ? "running" : "starting";
 }
 
@@ -233,10 +240,11 @@ function waitingStatus({ activity }: Member, wait: Wait | undefined): RolloutSta
 }
 
 /** @param problem - of a pod */
-function trialStatus({ trial, observedUntil }: Member, problem: string | undefined): RolloutStatus {
-  if (trial === undefined || trial === "Passed") return { state: "Current" };
-  if (trial === "Updating") return { state: trial };
-  if (trial === "Observing") return { state: trial, message: `the waiting time ends at ${observedUntil}` };
+function verificationStatus({ verification, observedUntil }: Member, problem: string | undefined): RolloutStatus {
+  if (verification === undefined || verification === "Passed") return { state: "Current" };
+  if (verification === "Updating") return { state: verification };
+  if (verification === "Observing")
+    return { state: verification, message: `the waiting time ends at ${observedUntil}` };
   const message = `does not serve with the new image or defaults, which stops the rollout; ${problem ?? "see its conditions"}`;
-  return { state: trial, message: message.slice(0, 1_024) };
+  return { state: verification, message: message.slice(0, 1_024) };
 }

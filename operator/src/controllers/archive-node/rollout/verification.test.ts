@@ -10,13 +10,13 @@ import {
 } from "../../../../../test/testkit/archive-node-status.ts";
 import { wholeSeconds } from "../../../model/kstatus.ts";
 import { effectiveNode } from "../effective.ts";
-import { nextTrial } from "./trial.ts";
+import { nextVerification } from "./verification.ts";
 
 const SET = { ...RUNNING.statefulSet!, podsHash: "new" };
 const UNREADY = { ...SET, readyReplicas: 0 };
 const HOUR_MS = 3_600_000;
 
-/** The state of a trial that has been in `state` for `ms`. */
+/** The state of a verification that has been in `state` for `ms`. */
 function after(state: "Updating" | "Observing" | "Failed", ms: number, { observed: seen, ...parts }: StatusParts = {}) {
   const observed = { ...RUNNING, statefulSet: SET, ...seen };
   const now = new Date(NOW.getTime() + ms);
@@ -28,7 +28,7 @@ function after(state: "Updating" | "Observing" | "Failed", ms: number, { observe
   });
   const node = effectiveNode(archiveNode(parts), SETTINGS);
   const input = { node, observed, status, podsHash: "new", browserImage: "browser:2", waitingMs: HOUR_MS, now };
-  return nextTrial({ state, since: wholeSeconds(NOW) }, input)?.state;
+  return nextVerification({ state, since: wholeSeconds(NOW) }, input)?.state;
 }
 
 test("an archive passes when its new pods have served for the waiting time", () => {
@@ -74,7 +74,7 @@ test("its browser pod must work too", () => {
   expect(after("Updating", 0, browser("browser:2", 1))).toBe("Observing");
 });
 
-test("hibernation ends a trial without a result, and does not hide a failure", () => {
+test("hibernation ends a verification without a result, and does not hide a failure", () => {
   const asleep = { spec: { replicas: 0 } };
   expect([after("Observing", HOUR_MS, asleep), after("Failed", 0, asleep)]).toEqual([undefined, "Failed"]);
   expect(after("Failed", 0, { spec: { suspend: true } })).toBeUndefined();

@@ -8,7 +8,7 @@ import { backupGate } from "../status/backup-condition.ts";
 import { isRolledOut, TAKES_LONG_MS } from "../status/status.ts";
 import type { RolloutRecord } from "./fleet-values.ts";
 
-type Trial = NonNullable<RolloutRecord["trial"]>;
+type Verification = NonNullable<RolloutRecord["verification"]>;
 
 /** `stalled`: its pods serve, but its spec cannot be applied completely. */
 export type Health = "serving" | "stalled" | "starting" | "broken";
@@ -35,7 +35,7 @@ function inheritedBackup(status: ArchiveNodeStatus): string | undefined {
   return backupGate(conditionOf(status, "BackupHealthy"))?.reason;
 }
 
-export interface TrialInput {
+export interface VerificationInput {
   readonly node: EffectiveNode;
   readonly observed: ObservedState;
   /** As just computed. */
@@ -48,18 +48,21 @@ export interface TrialInput {
 }
 
 /** @returns undefined if the archive can no longer show whether the values work */
-export function nextTrial(trial: Trial | undefined, input: TrialInput): Trial | undefined {
+export function nextVerification(
+  verification: Verification | undefined,
+  input: VerificationInput,
+): Verification | undefined {
   const { node, now } = input;
-  if (trial === undefined || trial.state === "Passed") return trial;
+  if (verification === undefined || verification.state === "Passed") return verification;
   if (node.spec.suspend === true || node.updateStrategy === "OnDelete") return undefined;
   // An autoscaler may hibernate an archive, which must not let the rollout go on.
-  if (node.replicas === 0) return trial.state === "Failed" ? trial : undefined;
-  const elapsedMs = now.getTime() - Date.parse(trial.since);
-  const state = trial.state === "Observing" ? whileObserved(input, elapsedMs) : untilServing(input, elapsedMs);
-  return state === undefined || state === trial.state ? trial : { state, since: wholeSeconds(now) };
+  if (node.replicas === 0) return verification.state === "Failed" ? verification : undefined;
+  const elapsedMs = now.getTime() - Date.parse(verification.since);
+  const state = verification.state === "Observing" ? whileObserved(input, elapsedMs) : untilServing(input, elapsedMs);
+  return state === undefined || state === verification.state ? verification : { state, since: wholeSeconds(now) };
 }
 
-function untilServing(input: TrialInput, elapsedMs: number): Trial["state"] | undefined {
+function untilServing(input: VerificationInput, elapsedMs: number): Verification["state"] | undefined {
   const health = healthOf(input.status);
   if (health === "serving" && hasValues(input) && hasConfirmed(input))
     return input.waitingMs > 0 ? "Observing" : "Passed";
@@ -69,18 +72,18 @@ function untilServing(input: TrialInput, elapsedMs: number): Trial["state"] | un
 }
 
 /** A mistake in a later edit of the spec is no failure of the values, as long as the archive serves. */
-function whileObserved(input: TrialInput, elapsedMs: number): Trial["state"] | undefined {
+function whileObserved(input: VerificationInput, elapsedMs: number): Verification["state"] | undefined {
   const health = healthOf(input.status);
   if (health === "broken" || failingPod(input) !== undefined) return "Failed";
   return health !== "starting" && haveReported(input) && elapsedMs >= input.waitingMs ? "Passed" : undefined;
 }
 
-function haveReported(input: TrialInput): boolean {
+function haveReported(input: VerificationInput): boolean {
   const { observed } = combinedArchive(input);
   return observed.pods.every((pod) => reportOf(observed, pod) !== undefined);
 }
 
-function hasValues(input: TrialInput): boolean {
+function hasValues(input: VerificationInput): boolean {
   const { node, observed } = combinedArchive(input);
   const browser = observed.browser?.statefulSet;
   const isBrowserDone =
@@ -91,17 +94,17 @@ function hasValues(input: TrialInput): boolean {
   return isApplied(input) && isRolledOut(node, observed) && haveReported(input) && isBrowserDone;
 }
 
-function isApplied({ podsHash, observed }: TrialInput): boolean {
+function isApplied({ podsHash, observed }: VerificationInput): boolean {
   return podsHash !== undefined && observed.statefulSet?.podsHash === podsHash;
 }
 
 /** Some defaults restart no pod. */
-function hasConfirmed({ status }: TrialInput): boolean {
+function hasConfirmed({ status }: VerificationInput): boolean {
   return conditionOf(status, "ConfigSynced")?.reason !== "Propagating" && inheritedBackup(status) !== "Pending";
 }
 
 /** @returns what is wrong with a pod that has the new values */
-export function failingPod(input: TrialInput): string | undefined {
+export function failingPod(input: VerificationInput): string | undefined {
   const { observed, browserImage, node } = input;
   const problems = (found: ObservedPods | undefined, hasThem: boolean) => {
     const set = found?.statefulSet;
@@ -116,9 +119,14 @@ export function failingPod(input: TrialInput): string | undefined {
   ][0];
 }
 
-/** @returns when the trial must be judged again although nothing happens, in milliseconds from now */
-export function trialRecheckMs(trial: Trial | undefined, waitingMs: number, now: Date): number | undefined {
-  if (trial?.state !== "Updating" && trial?.state !== "Observing") return undefined;
-  const leftMs = Date.parse(trial.since) + (trial.state === "Observing" ? waitingMs : TAKES_LONG_MS) - now.getTime();
+/** @returns when the verification must be judged again although nothing happens, in milliseconds from now */
+export function verificationRecheckMs(
+  verification: Verification | undefined,
+  waitingMs: number,
+  now: Date,
+): number | undefined {
+  if (verification?.state !== "Updating" && verification?.state !== "Observing") return undefined;
+  const leftMs =
+    Date.parse(verification.since) + (verification.state === "Observing" ? waitingMs : TAKES_LONG_MS) - now.getTime();
   return leftMs > 0 ? leftMs : TAKES_LONG_MS;
 }
