@@ -13,15 +13,15 @@ import { reportHealthy } from "../testkit/healthy-federation.ts";
 import type { OperatorProcess } from "../testkit/operator-process.ts";
 import { PodSimulator } from "../testkit/pod-simulator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
-import { grouped, isWrite, type RequestCount, total } from "./operator/audit.ts";
+import { grouped, isRead, isWrite, type RequestCount, total } from "./operator/audit.ts";
 import { type Bench, NAMESPACE, playPods, secondsSince, startBench } from "./operator/cluster.ts";
 import {
   bundleOperator,
   DEADLINE_MS,
   isReady,
-  ours,
   QUIET_MS,
   quiet,
+  requestsSince,
   residentMegabytes,
   type StartOperator,
   show,
@@ -90,13 +90,6 @@ function simulatedPods({ admin, signal }: Bench, objects: readonly KubeObject[])
   reportHealthy(pods);
   return pods;
 }
-
-/** The operator's requests since `before`. */
-async function requestsSince({ audit }: Bench, before: readonly RequestCount[]): Promise<readonly RequestCount[]> {
-  return [...(await audit.counts()), ...before.map((one) => ({ ...one, count: -one.count }))].filter(ours);
-}
-
-const isRead = ({ verb }: RequestCount): boolean => verb === "get";
 
 interface Start {
   readonly operator: OperatorProcess;

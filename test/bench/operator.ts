@@ -1,15 +1,16 @@
 /**
  * Creates many ArchiveNodes at once, with the operator as a process against a real API server and its controllers; the
  * kubelet and the node program are simulated. The reference, in the same run, is a client that makes the same writes
- * without computing anything. Then as many FederationPeers and SyncPolicies are created.
+ * without computing anything. Then each archive gets one object of each other kind.
  */
 import { loadavg } from "node:os";
 import type { ArchiveNode } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
-import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
+import { MERGE_PATCH } from "../../operator/src/cluster/ownership.ts";
+import { type KnownKind, RESOURCES, resourceOf } from "../../operator/src/cluster/resource-types.ts";
 import type { OperatorProcess } from "../testkit/operator-process.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
-import { grouped, isWrite, type RequestCount, total } from "./operator/audit.ts";
+import { grouped, isRead, isWrite, type RequestCount, total } from "./operator/audit.ts";
 import {
   type Bench,
   inParallel,
@@ -26,17 +27,19 @@ import {
   DEADLINE_MS,
   isReady,
   ours,
-  QUIET_MS,
   quiet,
+  requestsSince,
   show,
   showUse,
   watchUntil,
 } from "./operator/measure.ts";
-import { archiveNode, federationPeer, nodeName, syncPolicy } from "./operator/objects.ts";
+import { ALLOWANCES, archiveNode, nodeName, relatedObjects } from "./operator/objects.ts";
 import { processorSeconds } from "./operator/processes.ts";
 import { percentile, table } from "./table.ts";
 
 const NODES = Number(process.env["BENCH_OPERATOR_NODES"] ?? 1_000);
+/** How many of them get objects of the other kinds. */
+const RELATED = Math.min(NODES, Number(process.env["BENCH_OPERATOR_RELATED"] ?? NODES));
 
 export async function run(): Promise<void> {
   await using cleanUp = new AsyncDisposableStack();
@@ -44,7 +47,7 @@ export async function run(): Promise<void> {
   const bench = await startBench(AbortSignal.any([stop.signal, AbortSignal.timeout(DEADLINE_MS)]), cleanUp);
   cleanUp.defer(() => stop.abort());
   const startOperator = await bundleOperator(bench);
-  console.log(`${NODES} of each kind; load before: ${loadavg()[0]?.toFixed(1)}\n`);
+  console.log(`${NODES} ArchiveNodes, ${RELATED} of each other kind; load before: ${loadavg()[0]?.toFixed(1)}\n`);
   const raw = await rawWritesPerSecond(bench, NODES);
   let seconds: number;
   {
@@ -58,10 +61,12 @@ export async function run(): Promise<void> {
     ["all Ready in s", "floor: children s", "s beyond it", "floor: ArchiveNodes, statuses, Events s", "s beyond both"],
     [seconds, children, seconds - children, nodes, seconds - children - nodes],
   );
-  await using pods = await playPods(bench, NAMESPACE);
-  await using operator = await startOperator(pods.adminPort);
-  await showFederation(bench);
-  await showUse(operator);
+  if (RELATED > 0) {
+    await using pods = await playPods(bench, NAMESPACE);
+    await using operator = await startOperator(pods.adminPort);
+    await showRelated(bench, operator);
+    await showUse(operator);
+  }
   console.log(`load after: ${loadavg()[0]?.toFixed(1)}`);
 }
 
@@ -96,7 +101,7 @@ async function showRollout(bench: Bench, operator: OperatorProcess, raw: number)
       ...[0.05, 0.5, 0.95, 0.99].map((p) => percentile(waits, p)),
       reconciles,
       total(counts, (one) => ours(one) && isWrite(one)) / NODES,
-      total(counts, (one) => ours(one) && one.verb === "get") / NODES,
+      total(counts, (one) => ours(one) && isRead(one)) / NODES,
     ],
   );
   const names = [...busy.keys()].filter((name) => (busy.get(name) ?? 0) >= 0.1);
@@ -104,41 +109,50 @@ async function showRollout(bench: Bench, operator: OperatorProcess, raw: number)
     names.map((name) => `${name} CPU s`),
     names.map((name) => (busy.get(name) ?? 0) - (busyBefore.get(name) ?? 0)),
   );
-  showRequests(counts);
+  showOwnRequests(counts, NODES);
+  showWriters(counts);
   await showUse(operator);
   return seconds;
 }
 
-/** As many peers and policies, each of one node; until each has a status. */
-async function showFederation(bench: Bench): Promise<void> {
-  await quiet(bench);
+/** Creates one object of each other kind for some archives. Measures until all are ready. */
+async function showRelated(bench: Bench, operator: OperatorProcess): Promise<void> {
   const { admin, audit, signal } = bench;
-  const before = await audit.counts();
-  const start = performance.now();
-  await inParallel(NODES, async (index) => {
-    await admin.create(RESOURCES.FederationPeer, federationPeer(index), signal);
-    await admin.create(RESOURCES.SyncPolicy, syncPolicy(index), signal);
-  });
-  await quiet(bench);
-  const seconds = secondsSince(start) - QUIET_MS / 1_000;
-  const writes = (counts: readonly RequestCount[]) => total(counts, (one) => ours(one) && isWrite(one));
-  show(
-    ["peers and policies", "until quiet in s", "operator's writes"],
-    [2 * NODES, seconds, writes(await audit.counts()) - writes(before)],
+  const kinds = relatedObjects(0).map(({ kind }) => kind as KnownKind);
+  const ready = kinds.map((kind) =>
+    watchUntil<KubeObject & Pick<ArchiveNode, "status">>(bench, { kind, namespace: NAMESPACE }, isReady),
   );
+  await quiet(bench);
+  const before = await audit.counts();
+  const cpuBefore = await operator.metric("process_cpu_seconds_total");
+  const start = performance.now();
+  await inParallel(RELATED, async (index) => {
+    const target = { resource: RESOURCES.ArchiveNode, key: { namespace: NAMESPACE, name: nodeName(index) } };
+    await admin.patch(target, { spec: ALLOWANCES }, { ...MERGE_PATCH, fieldManager: "bench" }, signal);
+    for (const object of relatedObjects(index)) await admin.create(resourceOf(object.kind), object, signal);
+  });
+  const areReady = () => ready.every(({ size }) => size >= RELATED);
+  await waitUntil("all objects to be ready", areReady, { deadlineMs: DEADLINE_MS, signal });
+  const seconds = secondsSince(start);
+  await quiet(bench);
+  const cpu = (await operator.metric("process_cpu_seconds_total")) - cpuBefore;
+  const requests = await requestsSince(bench, before);
+  show(
+    ["objects of other kinds", "all Ready in s", "operator CPU s", "operator's writes per node", "reads per node"],
+    [kinds.length * RELATED, seconds, cpu, total(requests, isWrite) / RELATED, total(requests, isRead) / RELATED],
+  );
+  showOwnRequests(requests, RELATED);
 }
 
-function showRequests(counts: readonly RequestCount[]): void {
+function showOwnRequests(counts: readonly RequestCount[], nodes: number): void {
   const own = grouped(counts, (one) =>
-    ours(one) && (isWrite(one) || one.verb === "get") ? `${one.verb} ${one.resource}` : undefined,
+    ours(one) && (isWrite(one) || isRead(one)) ? `${one.verb} ${one.resource}` : undefined,
   );
-  console.log(
-    table(
-      ["the operator's requests", "per node"],
-      own.map(([name, count]) => [name, count / NODES]),
-    ),
-    "\n",
-  );
+  const rows = own.filter(([, count]) => count > 0).map(([name, count]) => [name, count / nodes]);
+  console.log(table(["the operator's requests", "per node"], rows), "\n");
+}
+
+function showWriters(counts: readonly RequestCount[]): void {
   const users = grouped(counts, (one) => (isWrite(one) && one.namespace !== RAW_NAMESPACE ? one.user : undefined));
   console.log(
     table(

@@ -61,6 +61,11 @@ export function isWrite({ verb, resource }: RequestCount): boolean {
   return !READING.has(verb) && resource !== "leases";
 }
 
+/** A read that bypasses the caches. Events have none. */
+export function isRead({ verb, resource }: RequestCount): boolean {
+  return verb === "get" || (verb === "list" && resource === "events");
+}
+
 export function total(counts: readonly RequestCount[], wanted: (count: RequestCount) => boolean): number {
   return counts.filter(wanted).reduce((sum, { count }) => sum + count, 0);
 }

@@ -19,6 +19,7 @@ import { CONFIG_MAPS } from "../../testkit/kube-connection.ts";
 import { grantPermissions, OPERATOR_USER, put, putKinds, shippedRules } from "../../testkit/operator-installation.ts";
 import { startPodCaches } from "../../testkit/pod-caches.ts";
 import { PodSimulator } from "../../testkit/pod-simulator.ts";
+import { groupEntriesOf, healthyGroup } from "../../testkit/simulated-groups.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { AuditTail } from "./audit.ts";
 
@@ -89,6 +90,7 @@ export async function playPods({ admin, signal: ofBench }: Bench, namespace: str
   const { reader } = caches;
   const pods = new PodSimulator({ client: admin, signal, concurrency: WRITERS, remount: false, reader });
   reportHealthy(pods);
+  reportEntries(pods);
   const adminPort = await pods.listen();
   const playing = (async () => {
     while (!signal.aborted) {
@@ -105,6 +107,20 @@ export async function playPods({ admin, signal: ofBench }: Bench, namespace: str
       await pods.close();
     },
   };
+}
+
+/** Every collection is active, every crawl has finished, and every group is healthy. */
+function reportEntries(pods: PodSimulator): void {
+  const active = { state: "Active", owner: "operator", files: 2, bytes: 3_000, hasInheritedRules: false } as const;
+  const finished = { phase: "Complete", result: "Finished", pages: 7, bytes: 3_000, failures: 0 } as const;
+  pods.collections = ({ objectCollections = [] }) => ({
+    ...{ copies: [], copiesOmitted: 0, mirrors: [], transfers: [] },
+    collections: objectCollections.map((name) => ({ name, ...active, problems: [] })),
+  });
+  pods.crawls = ({ crawlVersions = {} }) => ({
+    crawls: Object.entries(crawlVersions).map(([name, version]) => ({ name, version, ...finished })),
+  });
+  pods.groups = (document) => ({ groups: groupEntriesOf(document).map(healthyGroup) });
 }
 
 export async function inParallel(count: number, work: (index: number) => Promise<void>): Promise<void> {

@@ -13,7 +13,7 @@ import { OPERATOR_USER } from "../../testkit/operator-installation.ts";
 import { type OperatorProcess, startOperatorProcess } from "../../testkit/operator-process.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { table } from "../table.ts";
-import { isWrite, type RequestCount, total } from "./audit.ts";
+import { isRead, isWrite, type RequestCount, total } from "./audit.ts";
 import type { Bench } from "./cluster.ts";
 
 /** Flags of Node for the operator, such as `--cpu-prof`. */
@@ -65,7 +65,7 @@ export async function quiet({ audit, signal }: Bench): Promise<void> {
   let last = -1;
   let since = performance.now();
   const isQuiet = async () => {
-    const now = total(await audit.counts(), (one) => ours(one) && (isWrite(one) || one.verb === "get"));
+    const now = total(await audit.counts(), (one) => ours(one) && (isWrite(one) || isRead(one)));
     if (now !== last) since = performance.now();
     last = now;
     return performance.now() - since > QUIET_MS;
@@ -97,6 +97,14 @@ export function watchUntil<T extends KubeObject>(
 
 export function isReady({ status }: Pick<ArchiveNode, "status">): boolean {
   return status?.conditions?.some(({ type, status }) => type === "Ready" && status === "True") ?? false;
+}
+
+/** The operator's requests since `before`. */
+export async function requestsSince(
+  { audit }: Bench,
+  before: readonly RequestCount[],
+): Promise<readonly RequestCount[]> {
+  return [...(await audit.counts()), ...before.map((one) => ({ ...one, count: -one.count }))].filter(ours);
 }
 
 export function ours({ user }: RequestCount): boolean {

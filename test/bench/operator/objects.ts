@@ -1,4 +1,4 @@
-/** The objects of the operator's bench: per index one ArchiveNode, one peer of it, and one policy between the two. */
+/** The objects of the operator's bench: per index one ArchiveNode, and one object of each other kind that concerns it. */
 import { randomBytes } from "node:crypto";
 import { API_VERSION, type ArchiveNode } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
@@ -41,4 +41,27 @@ export function syncPolicy(index: number): KubeObject & { readonly spec: object 
     metadata: { namespace: NAMESPACE, name: `policy-${index}` },
     spec: { nodeSelector: selector, peerSelector: selector, direction: "Pull", interval: "1h" },
   };
+}
+
+const COLLECTION = "news";
+
+/** What an ArchiveNode needs in its spec to accept {@link relatedObjects}. */
+export const ALLOWANCES = { allowInCollections: { names: [COLLECTION] }, allowInCrawls: { collections: [COLLECTION] } };
+
+/** One object of each kind other than ArchiveNode. */
+export function relatedObjects(index: number): readonly KubeObject[] {
+  const nodeRef = { name: nodeName(index) };
+  const object = (kind: string, name: string, spec: object) => ({
+    apiVersion: API_VERSION,
+    kind,
+    metadata: { namespace: NAMESPACE, name: `${name}-${index}` },
+    spec,
+  });
+  return [
+    federationPeer(index),
+    syncPolicy(index),
+    object("ArchiveCollection", "collection", { nodeRef, collectionName: COLLECTION, access: "Public" }),
+    object("Crawl", "crawl", { nodes: [nodeRef], collection: COLLECTION, seeds: ["https://example.org/"] }),
+    object("FederationGroup", "group", { nodeRef, space: "1Gi" }),
+  ];
 }
