@@ -5880,12 +5880,12 @@ spec:
                       type: string
                       maxLength: 262144
                       description: The operator's images and defaults that apply to the archive now, as JSON.
-                    trial:
+                    verification:
                       type: object
                       required:
                         - state
                         - since
-                      description: "How the archive fared when it got `values` in its turn. Absent: It got them without a turn."
+                      description: "Whether the archive serves with the `values` that it got in its turn. Absent: It got them without a turn."
                       properties:
                         state:
                           type: string
