@@ -1,11 +1,9 @@
 /**
  * The memory of a node that holds a million files, while fifty peers compare their collections with it and read its list of changes.
  * `BENCH_HOLDINGS_FILES` and `BENCH_HOLDINGS_PEERS` set other numbers, `BENCH_HOLDINGS_DIR` keeps the data folder for another run.
- * The files are only rows of the catalog, and the indexer finds them missing. `BENCH_HOLDINGS_TEXT=off` keeps it from looking.
  */
 import { randomFillSync } from "node:crypto";
-import { mkdir, readFile, writeFile } from "node:fs/promises";
-import { join } from "node:path";
+import { mkdir, readFile } from "node:fs/promises";
 import { setTimeout as pause } from "node:timers/promises";
 import { catalogFiles } from "../../../node/src/archive/catalog/calls.ts";
 import { MIGRATIONS } from "../../../node/src/archive/catalog/schema.ts";
@@ -32,10 +30,7 @@ export async function run(): Promise<void> {
   const dataDir = process.env["BENCH_HOLDINGS_DIR"] ?? dir.path;
   await mkdir(dataDir, { recursive: true });
   fill(dataDir);
-  const config = join(dir.path, "bench-config.json");
-  const collections = [{ name: DEFAULT_COLLECTION, fullText: false }];
-  await writeFile(config, JSON.stringify(process.env["BENCH_HOLDINGS_TEXT"] === "off" ? { collections } : {}));
-  await using node = await startArchiveNode({ dataDir, args: ["--trust", "Public", "--config", config] });
+  await using node = await startArchiveNode({ dataDir, args: ["--trust", "Public"] });
   const rows = [["started", ...(await used(node))]];
   // Files that the node lacks, so that the whole set is compared.
   const times = Float64Array.from({ length: 1_000 }, (_, at) => FIRST_S + at);

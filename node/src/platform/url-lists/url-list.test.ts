@@ -212,7 +212,7 @@ test("plain addresses are read like those that need the parser", () => {
       ]);
       expect(plain).toEqual(parsed);
     }),
-    { numRuns: 2_000 },
+    { numRuns: 2_000, seed: 1 },
   );
 });
 
