@@ -129,7 +129,7 @@ const APPLICATION = `<ul><li title="Ferns" ondblclick="fetch('/got/file')">Ferns
     };
   </script>`;
 
-/** Each control asks for the whole state. The button without a known label turns pages too. */
+/** Each control asks for the whole state. The button without a known label turns pages too. Only the first view has pages. */
 const CALENDAR = `<button onclick="this.disabled = ++state.month === 3; show()">Next</button>
   <button onclick="this.disabled = --state.month === -3; show()">Previous</button>
   <button onclick="this.disabled = ++state.year === 5; show()">Seuraava vuosi</button>
@@ -143,9 +143,33 @@ const CALENDAR = `<button onclick="this.disabled = ++state.month === 3; show()">
   <script>
     const state = { year: 0, month: 0, view: "grid", room: "a" };
     const show = () => fetch("/got/events?at=" + Object.values(state).join());
+    onclick = onchange = () => {
+      for (const button of document.querySelectorAll("button:not([role])")) button.hidden = state.view + state.room !== "grida";
+    };
     fetch("/got/visit", { method: "POST", body: Math.random() });
     show();
   </script>`;
+
+/** A sorted table has other pages. So has the view of weeks, which loads nothing and only changes a label. */
+const TABLE = `<p role="button" aria-label="Rate: Activate to sort" onclick="order = 'rate'; show(1); this.style.display = 'none'"></p>
+  <button onclick="weeks()">Weeks</button>
+  <button id="next" onclick="show(page + 1)">Next</button>
+  <input readonly onfocus="coasts.hidden = false" onblur="coasts.hidden = true">
+  <p id="coasts" hidden tabindex="0" onmousedown="return false" onclick="this.hidden || fetch('/got/south')">South</p>
+  <form><select name="coast"><option>all<option>east</select><input type="submit" value="Apply filters"></form>
+  <form action="/changed"><select name="answer"><option>1<option>2</select><button>Glosuj</button></form>
+  <script>
+    let order = "name", page = 1;
+    const weeks = () => (order = next.title = "weeks");
+    function show(number) {
+      next.disabled = (page = number) === 2;
+      fetch("/got/rows?order=" + order + "&page=" + page);
+    }
+  </script>`;
+
+/** The button is gone as soon as it has been seen. */
+const FLEETING = `<p aria-haspopup="true" onclick="tour.hidden = false">Help</p><button id="tour" hidden>Tour</button>
+  <script>tour.checkVisibility = function () { return !this.hidden && !queueMicrotask(() => this.remove()) }</script>`;
 
 /** Its search has one file for each word. */
 const searching = (title: string) => `<h1>${title}</h1><h2>Alder birch cedar</h2>
@@ -178,6 +202,8 @@ const PAGES: Readonly<Record<string, string | SiteHandler>> = {
   "/controls": CONTROLS,
   "/second": SECOND,
   "/calendar": CALENDAR,
+  "/table": TABLE,
+  "/fleeting": FLEETING,
   "/parts": `${'<p role="tab">Part</p>'.repeat(8)}<p role="tab" onclick="fetch('/got/ninth')">Last</p>`,
   "/search-1": searching("Oak"),
   "/search-2": searching("Alder birch"),
@@ -191,6 +217,8 @@ const PAGES: Readonly<Record<string, string | SiteHandler>> = {
   "/application": APPLICATION,
   "/slow-worker": SLOW_WORKER,
   "/member": `${HEADER}<button onclick="fetch('/got/unknown')">Go on</button><script></script>`,
+  "/terms": `<div style="position: fixed">Our terms of service and our rules for cookies have changed.
+    <button onclick="fetch('/got/accepted')">Accept</button></div>`,
   "/blocking": `<h1>Shown</h1><button onclick="for (;;);">Calculate</button>`,
 };
 
@@ -263,6 +291,24 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
     expect(got()).toEqual(expect.arrayContaining([...months, ...years, ...views].map((state) => `events?at=${state}`)));
     expect(site.asked).toEqual([...new Set(site.asked)]);
     expect(gaps.omissions()).toEqual([]);
+  });
+
+  test("pages are also turned in other views, and lists and filters are used", { timeout: TEST_MS }, async () => {
+    const { links, gaps } = await openOnce("/table", browserWith({}));
+    const rows = ["name", "rate", "weeks"].map((order) => `rows?order=${order}&page=2`);
+    expect(got()).toEqual(expect.arrayContaining([...rows, "south"]));
+    expect(paths(links).toSorted()).toEqual(["/table?coast=all", "/table?coast=east"]);
+    expect(gaps.omissions()).toEqual([{ kind: "held-control", links: 0, detail: '"Glosuj"' }]);
+  });
+
+  test("a control that appears and disappears is reported", { timeout: TEST_MS }, async () => {
+    const { gaps } = await openOnce("/fleeting", browserWith({}));
+    expect(gaps.omissions()).toEqual([{ kind: "controls", links: 0, detail: '"Tour", which had disappeared' }]);
+  });
+
+  test("a banner that is left open because of a login is reported", { timeout: TEST_MS, tags: ["full"] }, async () => {
+    const { gaps } = await openOnce("/terms", browserWith({ login: { cookies: [], origins: [] }, interact: false }));
+    expect([gaps.omissions(), got()]).toEqual([[{ kind: "consent-banner", links: 0, detail: '"Accept"' }], []]);
   });
 
   test("a control that is skipped after similar ones is reported", { timeout: TEST_MS, tags: ["full"] }, async () => {

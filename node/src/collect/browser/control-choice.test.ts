@@ -50,3 +50,38 @@ test.each([
     expected,
   );
 });
+
+const CONTROL = { key: "", kind: "", label: "", names: "", addresses: [], isInSearch: false, isOfSite: false };
+const VISITOR = { isLoggedIn: false, isForeign: false, mayFollow: () => true };
+
+test.each([
+  ["Height: Activate to sort", "show"],
+  ["Order: activate to remove sorting", "show"],
+  ["Sort by rate", "show"],
+  ["Clear all filters", "show"],
+  ["Click to expand", "show"],
+  ["Activate", undefined],
+  ["Click to activate", undefined],
+  ["Click to sort and delete", undefined],
+  ["Order: click to continue", undefined],
+  ["Clear all", undefined],
+])("a button %j is tried as %s", (label, expected) => {
+  expect(purposeOf({ ...CONTROL, role: "button", label }, VISITOR)).toBe(expected);
+});
+
+test.each([
+  ["/news", "Filtrer", "", "rubrique", true],
+  ["/news", "Apply", "views-exposed-form", "field_area", true],
+  ["/news", "Näytä", "", "year", true],
+  ["/poll", "Äänestä", "", "answer", false],
+  ["/poll", "Submit", "", "answer", false],
+  ["/news", "Save", "filters", "year", false],
+  ["/news", "Show", "", "subscribe", false],
+  ["/news?csrf=5f3a", "Filter", "", "year", false],
+  ["/news?action=save", "Filter", "", "year", false],
+])("a form for %s with the button %j, the class %j and the list %j is submitted: %s", (...row) => {
+  const [address, label, names, choice, expected] = row;
+  const control = { ...CONTROL, role: "submit", label, form: { address, label, names, choices: [choice] } } as const;
+  const purposes = [VISITOR, { ...VISITOR, isLoggedIn: true }].map((rules) => purposeOf(control, rules));
+  expect(purposes).toEqual([expected ? "filter" : undefined, undefined]);
+});

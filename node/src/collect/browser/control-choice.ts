@@ -1,7 +1,8 @@
 /** Decides which controls of a page are tried. Pure. */
 
+import { type Form, onlyReads } from "../safety/reading-forms.ts";
 import type { Cause } from "../safety/request-rule.ts";
-import { isActionLabel, isActionUrl, namesAction } from "../safety/site-actions.ts";
+import { commandIn, isActionLabel, isActionUrl, namesAction } from "../safety/site-actions.ts";
 import { wordsOf } from "../safety/words.ts";
 
 /** As `in-page-controls.js` describes it. */
@@ -24,6 +25,12 @@ export interface Control {
   readonly url?: string | undefined;
   /** Its markup says that it changes something. */
   readonly isWriter?: boolean;
+  /** Its markup says that it selects one of several views. */
+  readonly isSwitch?: boolean;
+  /** A field that shows a list or a calendar when it is pressed. */
+  readonly isPicker?: boolean;
+  /** The form that it submits, or of which it is an option. */
+  readonly form?: Form | undefined;
   readonly isInSearch: boolean;
   /** It is in the site's header, footer or navigation. */
   readonly isOfSite: boolean;
@@ -39,6 +46,7 @@ export const PURPOSES = [
   "next",
   "open",
   "show",
+  "filter",
   "other",
   "item",
 ] as const;
@@ -72,7 +80,7 @@ const PATTERNS: readonly (readonly [Purpose, RegExp])[] = [
 ];
 /** Labels and names of controls that reveal something, but do not declare that in their markup. */
 const SHOWS =
-  /(?:^| )(?:show|view|open|load|more|expand|preview|details?|tabs?|menu|dropdown|accordion|collapse|modal|dialog|gallery|lightbox|pagination|filter|sort|layers?|\S*anzeigen|mehr|öffnen|afficher|voir|mostrar|ver)(?= |$)/;
+  /(?:^| )(?:show|view|open|load|more|expand|preview|details?|tabs?|menu|dropdown|accordion|collapse|modal|dialog|gallery|lightbox|pagination|filters?|sort(?:ing)?|layers?|\S*anzeigen|mehr|öffnen|afficher|voir|mostrar|ver)(?= |$)/;
 const IMAGE_URL = /\.(?:jpe?g|png|gif|webp|avif)(?:\?|$)/i;
 const EMBEDDED: ReadonlySet<Purpose> = new Set(["zoom-in", "zoom-out", "play"]);
 /** They would hide what has just been opened, or only take time. */
@@ -85,14 +93,14 @@ const MAX_NAME_CHARS = 60;
 export function purposeOf(control: Control, { isLoggedIn, isForeign, mayFollow }: ChoiceRules): Purpose | undefined {
   if (
     control.isWriter === true ||
-    namesAction(`${control.label} ${control.names} ${control.choice ?? ""}`) ||
+    namesAction(`${commandIn(control.label)} ${control.names} ${control.choice ?? ""}`) ||
     control.addresses.some(isActionUrl)
   )
     return undefined;
   const purpose =
     control.url === undefined ? purposeOfControl(control) : purposeOfLink(control, control.url, mayFollow);
   if (purpose === undefined || (isForeign && !EMBEDDED.has(purpose))) return undefined;
-  return isLoggedIn && (purpose === "show" || isUnknown(purpose)) ? undefined : purpose;
+  return isLoggedIn && (purpose === "show" || purpose === "filter" || isUnknown(purpose)) ? undefined : purpose;
 }
 
 /** For a control that is left alone: whether that may leave something out. The crawl reports links by itself. */
@@ -124,10 +132,12 @@ function purposeOfLink(
   return mayFollow(url) ? "link" : undefined;
 }
 
-function purposeOfControl({ role, isInSearch, ...control }: Control): Purpose | undefined {
-  const label = wordsOf(control.label);
+function purposeOfControl({ role, isInSearch, isPicker, form, ...control }: Control): Purpose | undefined {
+  const label = wordsOf(commandIn(control.label));
   const words = `${label} ${wordsOf(control.names)}`;
-  if (role === "field") return isInSearch || namesSearchField(words) ? "search" : undefined;
+  if (role === "field" && (isInSearch || namesSearchField(words))) return "search";
+  if (role === "field") return isPicker === true ? "open" : undefined;
+  if (form !== undefined && onlyReads(form)) return "filter";
   if (role === "submit" || USELESS.test(label)) return undefined;
   return purposeOfButton(role, label, words);
 }

@@ -22,7 +22,7 @@ test("two endless directions get the same time, and leave the tabs theirs", () =
   const kinds = run(queue, (item, maxMs) => {
     if (item.purpose !== "next") return 500;
     times.push(maxMs);
-    queue.addAgain({ ...item, spentMs: maxMs });
+    queue.addLast({ ...item, spentMs: maxMs });
     return maxMs;
   });
   expect(kinds).toEqual(["next", "previous", "tab", "tab", "tab"]);
@@ -35,7 +35,7 @@ test("a series gets the time that others did not need", () => {
   queue.add(["months", "pictures", "quotes"].map((kind) => queued(kind, "next")));
   const kinds = run(queue, (item, maxMs) => {
     if (item.control.kind !== "months") return 1_000;
-    queue.addAgain({ ...item, spentMs: maxMs });
+    queue.addLast({ ...item, spentMs: maxMs });
     return maxMs;
   });
   expect(kinds).toEqual(["months", "pictures", "quotes", "months"]);

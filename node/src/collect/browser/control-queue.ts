@@ -2,7 +2,14 @@
 import { PURPOSES, type Purpose } from "./control-choice.ts";
 
 /** Each page has one budget for each of these groups. `series`: controls that are pressed again and again. */
-export const BUDGETS_MS = { search: 35_000, link: 20_000, series: 40_000, control: 35_000, item: 15_000 };
+export const BUDGETS_MS = {
+  search: 35_000,
+  link: 20_000,
+  series: 40_000,
+  control: 35_000,
+  item: 15_000,
+  combination: 45_000,
+};
 type Group = keyof typeof BUDGETS_MS;
 
 export interface Queued {
@@ -12,6 +19,8 @@ export interface Queued {
   readonly depth: number;
   /** Its purpose does not say so, but each press has loaded something new. */
   readonly isSeries?: boolean;
+  /** A series that is tried again, after another control. */
+  readonly isCombination?: boolean;
   /** A series has run out of time after this long. It starts again only if it can get further. */
   readonly spentMs?: number;
 }
@@ -21,7 +30,8 @@ const TURN_MS = 2_000;
 const MIN_GAIN = 1.5;
 const MAX_QUEUED = 10_000;
 
-export function groupOf({ purpose, isSeries }: Queued): Group {
+export function groupOf({ purpose, isSeries, isCombination }: Queued): Group {
+  if (isCombination === true) return "combination";
   if (isSeries === true || purpose === "next" || purpose === "zoom-in" || purpose === "zoom-out") return "series";
   return purpose === "search" || purpose === "link" || purpose === "item" ? purpose : "control";
 }
@@ -66,7 +76,7 @@ export class ControlQueue<T extends Queued> {
   }
 
   /** It comes after the others. */
-  addAgain(item: T): void {
+  addLast(item: T): void {
     this.#entries.push({ item, lane: this.#lane(item, 0) });
   }
 
@@ -93,6 +103,7 @@ export class ControlQueue<T extends Queued> {
     const first = this.#entries.find(({ item }) => this.#leftMs[groupOf(item)] > 0);
     if (first === undefined) return undefined;
     const group = groupOf(first.item);
+    if (group === "combination") return first;
     const turnOf = ({ item, lane }: Entry<T>) =>
       item.spentMs === undefined ? Math.floor(lane.chargedMs / TURN_MS) : Number.MAX_SAFE_INTEGER;
     return this.#entries.reduce(
@@ -104,7 +115,7 @@ export class ControlQueue<T extends Queued> {
   /** Each series that is still waiting gets the same time. */
   #shareOf(taken: T, isDue: (item: T) => boolean): number {
     const group = groupOf(taken);
-    if (group !== "series") return this.#leftMs[group];
+    if (group !== "series" && group !== "combination") return this.#leftMs[group];
     const isRival = (item: T) =>
       groupOf(item) === group && (item.spentMs === undefined) === (taken.spentMs === undefined) && isDue(item);
     return this.#leftMs[group] / (1 + this.#entries.filter(({ item }) => isRival(item)).length);

@@ -13,6 +13,8 @@ export interface TrialPlace {
   readonly isMainFrame: boolean;
   /** Calls `in-page-controls.js`. */
   readonly call: <T>(method: string, ...args: readonly unknown[]) => Promise<T | undefined>;
+  /** A press on an option also submits its form. */
+  readonly submits: boolean;
   /** Waits for the page's reaction. @returns the names of the requests that were sent meanwhile, and never before */
   readonly loadedAfter: (reactionMs: number) => Promise<readonly string[]>;
   /** Called after each press and its reaction, to note what the page shows now. */
@@ -30,6 +32,8 @@ export interface TrialPlace {
   /** For a control that zooms, the one that zooms back. */
   readonly opposite: Control | undefined;
 }
+
+export type Hands = Pick<TrialPlace, "call" | "page" | "submits">;
 
 /** @returns `undefined` if the control has disappeared */
 type TryControl = (control: Control, place: TrialPlace) => Promise<Trial | undefined>;
@@ -56,8 +60,8 @@ export const SLIDES: Control = {
 };
 
 /** @returns false if the control has disappeared or is disabled */
-export async function press(control: Control, { call, page }: Pick<TrialPlace, "call" | "page">): Promise<boolean> {
-  if (control !== SLIDES) return ((await call<string>("press", control.key)) ?? "gone") !== "gone";
+export async function press(control: Control, { call, page, submits }: Hands): Promise<boolean> {
+  if (control !== SLIDES) return ((await call<string>("press", control.key, submits)) ?? "gone") !== "gone";
   await page.keyboard.press("PageDown");
   return true;
 }
@@ -176,6 +180,8 @@ const search: TryControl = async (control, place) => {
   if (result === "gone") return undefined;
   if (result === "used") return { isUseful: true, isRepeated: false };
   const hasLoaded = (await loadedAfter(SLOW_REACTION_MS)).length > 0;
+  // A field may offer its values as a list.
+  if (control.role === "field") await place.pressed(control);
   const signs = { hasLoaded, isOnServer: false, hasUnlistedParts: false };
   const words = ((await call<string[]>("words")) ?? []).filter((word) => !isActionLabel(word));
   if (place.trials < MAX_SEARCHED_PAGES * place.budget && (await typeWords(words, place, signs)))
@@ -276,6 +282,7 @@ const TRIALS: Readonly<Record<Purpose, TryControl>> = {
   next: series,
   open: once(REACTION_MS),
   show: probe,
+  filter: once(REACTION_MS),
   other: probe,
   item: once(REACTION_MS),
 };

@@ -218,6 +218,11 @@ function readerActions({ all, awaited, findRoots, keepText, state }, banners) {
       playMedia();
       return chooseClosers(isLoggedIn, true);
     },
+    /** @param {boolean} isFrame @returns the label of the button that would accept a banner which was left alone */
+    openBanner: (isFrame) => {
+      const button = /** @type {Button[]} */ (banners.buttons(isFrame, false)).find((one) => !pressedClosers.has(one));
+      return button && labelOf(button).slice(0, MOST_LABEL_CHARS);
+    },
     /** Presses the buttons that the last call has found. */
     press: async () => {
       for (const button of chosen.splice(0)) {

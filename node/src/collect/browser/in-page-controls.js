@@ -17,11 +17,15 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
   const DISCLOSURES =
     "summary, [aria-expanded], [aria-haspopup]:not([aria-haspopup=false]), [aria-controls], [role=tab], [popovertarget], [commandfor], [data-toggle], [data-bs-toggle]";
   const BUTTONS =
-    "a, button, label[for], input[type=button], [role=button], [role=link], [role=menuitem], [role=treeitem], [onclick], [onmouseover], [onmouseenter], [tabindex='0']";
+    "a, button, label[for], input[type=button], input[type=submit], [role=button], [role=link], [role=menuitem], [role=treeitem], [onclick], [onmouseover], [onmouseenter], [tabindex='0']";
   const OPTIONS = "select, input:is([type=radio], [type=checkbox])";
   /** Such as the files of a folder, which open on a double click. */
   const ITEMS = "li[title], [ondblclick], [role=row][tabindex], [role=option], [draggable=true]:not(a, img)";
   const CONTROLS = `${FIELDS}, ${OPTIONS}, ${DISCLOSURES}, ${BUTTONS}, ${ITEMS}, div[title]`;
+  const SUBMITTERS = "button:not([type=button]), input[type=submit]";
+  const SWITCHES = `${OPTIONS}, :is([role=tab], [role=radio], [aria-pressed]):not([aria-selected=true], [aria-checked=true], [aria-pressed=true])`;
+  const PICKERS = "[readonly], [aria-haspopup]:not([aria-haspopup=false]), [aria-expanded]";
+  const PERSONAL_FIELDS = "textarea, input:is([type=password], [type=email], [type=tel], [type=file])";
   const ICONS = "[aria-label], [title], [alt], i, svg, use";
   const HOVER_MS = 20;
   const MIN_MAP_PX = 200;
@@ -33,7 +37,7 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
   const WRITERS =
     ":is([data-method], [data-turbo-method]):not([data-method=get i], [data-turbo-method=get i]), [data-confirm], [data-turbo-confirm], [hx-confirm], [hx-post], [hx-put], [hx-patch], [hx-delete], [formmethod=post i], [onclick*='confirm(']";
   const HOVER = ["pointerover", "pointerenter", "mouseover", "mouseenter", "pointermove", "mousemove"];
-  const PRESS = ["pointerdown", "mousedown", "pointerup", "mouseup", "click"];
+  const RELEASE = ["pointerup", "mouseup", "click"];
   /** @type {Patched} */
   const { navigation, NavigateEvent } = window;
 
@@ -65,7 +69,7 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
   const roleOf = (element) => {
     if (element.matches(FIELDS)) return "field";
     if (element.matches(OPTIONS)) return "option";
-    if (element.matches("form button:not([type=button])")) return "submit";
+    if (element.matches(`form :is(${SUBMITTERS})`)) return "submit";
     if (element.matches(DISCLOSURES)) return "disclosure";
     if (urlOf(element) !== undefined) return "link";
     return element.matches(ITEMS) ? "item" : "button";
@@ -85,8 +89,51 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
     const labels = [element, ...(inner ? [inner] : [])].flatMap((one) =>
       attributes(one, ["aria-label", "title", "alt", "placeholder"]),
     );
-    const value = element.matches("input[type=button]") ? attributes(element, ["value"]) : [];
+    const value = element.matches("input:is([type=button], [type=submit])") ? attributes(element, ["value"]) : [];
     return [...labels, ...value, text].join(" ").replace(/\s+/g, " ").trim().slice(0, MAX_CHARS);
+  };
+
+  /** The button with which a reader submits the form of an option. @param {HTMLElement} element */
+  const submitterOf = (element) =>
+    /** @type {HTMLElement | undefined} */ (
+      element.matches(OPTIONS)
+        ? element.closest("form")?.querySelector(`:is(${SUBMITTERS}):not([type=reset])`)
+        : element
+    ) ?? undefined;
+
+  /**
+   * Attributes are read, because fields hide the properties of their form that have the same name.
+   * @param {HTMLElement} button
+   * @returns nothing unless the form is sent like a link. A search has its own trial
+   */
+  const describeForm = (button) => {
+    const form = button.closest("form");
+    if (!form || [form, button].some((one) => one.matches(`${WRITERS}, [target], [formtarget]`))) return undefined;
+    if (!form.matches(":not([method]), [method=get i], [method='']") || form.querySelector(PERSONAL_FIELDS))
+      return undefined;
+    if (form.closest(SEARCH_AREAS) && form.querySelector(FIELDS)) return undefined;
+    const target = button.getAttribute("formaction") || form.getAttribute("action") || location.href;
+    const url = URL.parse(target, document.baseURI);
+    if (url === null) return undefined;
+    const fields = /** @type {HTMLInputElement[]} */ ([...form.querySelectorAll("[type=hidden][name]"), button]);
+    url.search = String(new URLSearchParams(fields.flatMap(({ name, value }) => (name ? [[name, value]] : []))));
+    const names = [...form.querySelectorAll(OPTIONS)].flatMap((one) => attributes(one, ["name"]));
+    return {
+      address: url.href,
+      label: labelOf(button),
+      names: [form, button].flatMap((one) => attributes(one, ["id", "class", "name", "onsubmit", "onclick"])).join(" "),
+      choices: [...new Set(names)].slice(0, MAX_WORDS),
+    };
+  };
+
+  /** @type {WeakMap<Element, ReturnType<typeof describeForm>>} By its button. A form may have thousands of options. */
+  const forms = new WeakMap();
+
+  /** @param {HTMLElement} element - an option or a button */
+  const formOf = (element) => {
+    const button = submitterOf(element);
+    if (button && !forms.has(button)) forms.set(button, describeForm(button));
+    return button && forms.get(button);
   };
 
   /** @param {HTMLElement} element */
@@ -100,15 +147,21 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
     const id = role === "link" || element.matches("a[href]") ? "" : element.id.replace(/\d+|[:«_]r\w*[:»_]/g, "");
     const kind = `${shapeOf(element.parentElement)}>${shapeOf(element)}#${id.slice(0, MAX_CHARS)}`;
     const url = urlOf(element);
+    const form = role === "option" || role === "submit" ? formOf(element) : undefined;
+    // The same form leads to other results on another page.
+    const target = form?.address.split(/[?#]/, 1)[0] ?? "";
     return {
-      key: role === "link" ? String(url) : `${kind} ${label} ${addresses.slice(0, 3)}`,
+      key: role === "link" ? String(url) : `${kind} ${label} ${addresses.slice(0, 3)}${target}`,
       kind,
       role,
       label,
       names: [...attributes(element, NAMES), ...(inner ? attributes(inner, ["class", "href"]) : [])].join(" "),
       addresses: addresses.slice(0, 3),
       url,
+      form,
       isWriter: element.matches(WRITERS),
+      isSwitch: element.matches(SWITCHES),
+      isPicker: element.matches(PICKERS),
       isInSearch: element.closest(SEARCH_AREAS) !== null,
       isOfSite: element.closest(SITE_AREAS) !== null,
     };
@@ -193,7 +246,7 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
     return element?.isConnected && !element.matches(":disabled, [aria-disabled=true]") ? element : undefined;
   };
 
-  /** @param {HTMLElement} element @param {string[]} types */
+  /** @param {HTMLElement} element @param {string[]} types @returns false if the page has cancelled the last event */
   const send = (element, types) => {
     const { x, y, width, height } = element.getBoundingClientRect();
     const pointer = {
@@ -203,12 +256,15 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
       pointerType: "mouse",
       isPrimary: true,
     };
+    let isAllowed = true;
     for (const type of types) {
       const bubbles = !type.endsWith("enter");
       const init = { ...pointer, bubbles, composed: true, cancelable: true, view: window, detail: 1 };
       const buttons = type.endsWith("down") ? 1 : 0;
-      element.dispatchEvent(new (/^(?:mouse|dbl)/.test(type) ? MouseEvent : PointerEvent)(type, { ...init, buttons }));
+      const event = new (/^(?:mouse|dbl)/.test(type) ? MouseEvent : PointerEvent)(type, { ...init, buttons });
+      isAllowed = element.dispatchEvent(event);
     }
+    return isAllowed;
   };
 
   /** Restores the option that was chosen before. */
@@ -233,8 +289,9 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
 
   /** @param {HTMLElement} element @param {number} choice - of a list */
   const operate = (element, choice = 0) => {
-    element.focus?.({ preventScroll: true });
+    const focus = () => element.focus?.({ preventScroll: true });
     if (element instanceof HTMLSelectElement) {
+      focus();
       const before = element.selectedIndex;
       select(element, choice);
       undo = () => select(element, before);
@@ -242,8 +299,10 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
     }
     const checked = element.matches("[type=radio]") ? checkedLike(element) : element;
     undo = () => checked?.click();
-    if (!element.matches("details[open] > summary"))
-      send(element, element.matches(ITEMS) ? [...PRESS, "dblclick"] : PRESS);
+    if (element.matches("details[open] > summary")) return;
+    // The list of a field keeps the focus in that field, and would close without it.
+    if (send(element, ["pointerdown", "mousedown"]) || element.matches(FIELDS)) focus();
+    send(element, element.matches(ITEMS) ? [...RELEASE, "dblclick"] : RELEASE);
   };
 
   /** The page stays, whatever a control does. The observer has noted the address. */
@@ -300,6 +359,14 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
     },
     /** @param {string} key */
     has: (key) => (elementOf(key) ?? elements.get(key))?.isConnected === true,
+    /** As they are now; `null` for a control that is missing or disabled. @param {string[]} keys */
+    labels: (keys) =>
+      Object.fromEntries(
+        keys.map((key) => {
+          const element = elementOf(key);
+          return [key, element?.checkVisibility() ? labelOf(element) : null];
+        }),
+      ),
     destination: () => destination,
     /** @param {string} key */
     hover: (key) => {
@@ -307,16 +374,21 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
       if (element !== undefined) send(element, HOVER);
       return element !== undefined;
     },
-    /** @param {string} key @returns {Promise<"gone" | "used" | "left" | "pressed">} */
-    press: async (key) => {
+    /**
+     * @param {string} key
+     * @param {boolean} [submits] - the form of an option
+     * @returns {Promise<"gone" | "used" | "left" | "pressed">}
+     */
+    press: async (key, submits) => {
       const element = elementOf(key);
+      if (typedInto.has(elements.get(key) ?? {})) return "used";
       if (element === undefined) return "gone";
-      if (typedInto.has(element)) return "used";
       send(element, HOVER);
       // Menus that open under the pointer ignore a click at the same moment, which they take for a touch.
       await new Promise((resolve) => setTimeout(resolve, HOVER_MS));
       destination = undefined;
       operate(element, choices.get(key));
+      if (submits && element.matches(OPTIONS)) submitterOf(element)?.click();
       return destination === undefined ? "pressed" : "left";
     },
     undo: () => {

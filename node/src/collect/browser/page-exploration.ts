@@ -4,7 +4,8 @@
  *
  * A reader begins with the page as it loads, so each control is tried from that state, after only the presses that
  * reveal it. Loading the page again is slow, and most controls load nothing. So it is done only when it can matter:
- * when an earlier press has loaded data, or when the control loads data or has disappeared.
+ * when an earlier press has loaded data, or when the control loads data or has disappeared. At the end, the controls
+ * that turn pages are tried again in the other views of the page.
  */
 import { setTimeout as delay } from "node:timers/promises";
 import type { Frame } from "playwright-core";
@@ -18,8 +19,17 @@ import {
   type Purpose,
   purposeOf,
 } from "./control-choice.ts";
+import { ControlCombinations } from "./control-combinations.ts";
 import { BUDGETS_MS, ControlQueue, groupOf, type Queued } from "./control-queue.ts";
-import { press, REACTION_MS, SLIDES, SLOW_REACTION_MS, type TrialPlace, trialFor } from "./control-trials.ts";
+import {
+  type Hands,
+  press,
+  REACTION_MS,
+  SLIDES,
+  SLOW_REACTION_MS,
+  type TrialPlace,
+  trialFor,
+} from "./control-trials.ts";
 import { callInPage } from "./in-page-calls.ts";
 import type { PageGaps } from "./page-gaps.ts";
 import { isOwnFrame, joined, type References, type Reported, referencesIn } from "./page-reading.ts";
@@ -31,7 +41,7 @@ import {
   RELOADS_MS,
   type Reloading,
 } from "./page-states.ts";
-import { isData, withoutCacheBusters } from "./request-names.ts";
+import { isData, isPicture, withoutCacheBusters } from "./request-names.ts";
 import type { Trial, TriedControls } from "./tried-controls.ts";
 
 export interface ExplorationParts extends Omit<ChoiceRules, "isForeign"> {
@@ -81,11 +91,14 @@ export class PageExploration {
   readonly #budget: number;
   readonly #queue: ControlQueue<Candidate>;
   readonly #states: PageStates;
+  readonly #combinations = new ControlCombinations<Candidate>();
   readonly #opposites = new Map<Control, Control>();
   readonly #knownControls = new Set<string>();
   readonly #knownRequests = new Set<string>();
   /** Counts the requests for data that the page had not sent before. */
   #dataRequests = 0;
+  /** The same without pictures: a carousel has the same ones in each view of its page. */
+  #listRequests = 0;
   #hasBegun = false;
 
   constructor(page: Frame, parts: ExplorationParts) {
@@ -110,13 +123,21 @@ export class PageExploration {
   /** @throws the signal's reason; if the page crashes */
   async run(): Promise<void> {
     const { gaps, signal } = this.#parts;
-    const isDue = ({ origin, control }: Candidate) => this.#isDue(origin, control);
+    const isDue = ({ origin, control, isCombination }: Candidate) =>
+      isCombination === true || this.#isDue(origin, control);
+    const tryQueued = async () => {
+      for (let next = this.#queue.take(isDue); next !== undefined; next = this.#queue.take(isDue)) {
+        signal.throwIfAborted();
+        const { item, maxMs } = next;
+        await (item.isCombination === true ? this.#combine(item, maxMs) : this.#explore(item, maxMs));
+      }
+    };
     await this.#scanAll();
-    for (let next = this.#queue.take(isDue); next !== undefined; next = this.#queue.take(isDue)) {
-      signal.throwIfAborted();
-      await this.#explore(next.item, next.maxMs);
-    }
-    for (const { control } of this.#queue.left.filter(isDue)) gaps?.add("controls", nameOf(control));
+    await tryQueued();
+    for (const pager of this.#combinations.all())
+      this.#queue.addLast({ ...pager, isCombination: true, presses: 0, spentMs: 0 });
+    await tryQueued();
+    for (const candidate of this.#queue.left.filter(isDue)) gaps?.add("controls", nameOfTrial(candidate));
     if (!this.#hasBegun) return;
     await delay(SLOW_REACTION_MS);
     await this.#finishLoading(SLOW_REACTION_MS);
@@ -194,12 +215,15 @@ export class PageExploration {
     const { origin, control, purpose } = candidate;
     const observed: Observed = { revealed: [], hasNewLinks: false, hasLoadedData: false, tookMs: 0 };
     if (!this.#hasBegun) await this.#parts.beforeTrial(purpose).then(() => this.#begin());
+    const listRequests = this.#listRequests;
     const trial = await this.#tryInItsState(candidate, maxMs, observed);
     this.#queue.charge(candidate, observed.tookMs);
     this.#queue.add(observed.revealed, candidate);
+    const isPager = purpose === "next" || candidate.isSeries === true;
+    if (isPager && this.#listRequests > listRequests && control !== SLIDES) this.#combinations.addPager(candidate);
     if (trial?.goesOn !== undefined) {
       const spent = trial.goesOn === "out-of-time" ? { spentMs: observed.tookMs } : {};
-      this.#queue.addAgain({ ...candidate, isSeries: true, presses: trial.presses, ...spent });
+      this.#queue.addLast({ ...candidate, isSeries: true, presses: trial.presses, ...spent });
       return;
     }
     // Routers replace their links all the time. Other controls that keep disappearing are given up.
@@ -209,12 +233,25 @@ export class PageExploration {
     this.#parts.tried.record(origin, control, { isUseful, isRepeated: trial?.isRepeated ?? true });
   }
 
-  #report({ control, depth, purpose }: Candidate, trial: Trial | undefined): void {
+  /** Its budget also pays for the return to its state. */
+  async #combine(candidate: Candidate, maxMs: number): Promise<void> {
+    const observed: Observed = { revealed: [], hasNewLinks: false, hasLoadedData: false, tookMs: 0 };
+    const startMs = performance.now();
+    this.#states.allow(TIMES_MS.lastWait);
+    const isThere = await this.#states.returnTo(candidate.state, candidate);
+    const trial = isThere ? await this.#try(candidate, maxMs, observed) : undefined;
+    this.#queue.charge(candidate, performance.now() - startMs);
+    this.#queue.add(observed.revealed, candidate);
+    if (!isThere || (trial?.goesOn ?? trial?.gap) !== undefined)
+      this.#parts.gaps?.add("controls", nameOfTrial(candidate));
+  }
+
+  #report({ control, purpose }: Candidate, trial: Trial | undefined): void {
     const { gaps } = this.#parts;
     if (trial?.gap !== undefined) gaps?.add(trial.gap, nameOf(control));
     if (control.isLastListed === true) gaps?.add("controls", `those after ${nameOf(control)}`);
     // A map disables the control that would zoom beyond its last level.
-    const isLost = trial === undefined && depth === 0 && this.#states.wasReloaded && !purpose.startsWith("zoom");
+    const isLost = trial === undefined && !purpose.startsWith("zoom");
     if (isLost) gaps?.add("controls", `${nameOf(control)}, which had disappeared`);
   }
 
@@ -264,7 +301,7 @@ export class PageExploration {
     const { tried } = this.#parts;
     let [state, dataRequests] = [candidate.state, this.#dataRequests];
     return {
-      ...this.#handsIn(frameId),
+      ...this.#handsFor(candidate),
       isMainFrame: frameId === MAIN_FRAME,
       loadedAfter: (reactionMs) => this.#loadedAfter(reactionMs),
       pressed: async (one) => {
@@ -274,6 +311,8 @@ export class PageExploration {
         state = this.#states.pressed(state, { ...candidate, control: one }, hasLoadedData);
         if (await this.#collect(frameId, "references")) observed.hasNewLinks = true;
         observed.revealed.push(...(await this.#scan(frameId, state, depth + 1)));
+        if (["control", "item"].includes(groupOf(candidate)))
+          await this.#noteView(frameId, state, hasLoadedData || one.isSwitch === true);
       },
       hasTime: () => performance.now() < endMs,
       budget: this.#budget,
@@ -285,13 +324,20 @@ export class PageExploration {
     };
   }
 
-  #handsIn(frameId: string): Pick<TrialPlace, "page" | "call"> {
-    return { page: this.#page.page(), call: (method, ...args) => this.#call(frameId, method, ...args) };
+  async #noteView(frameId: string, state: PageState, isOther: boolean): Promise<void> {
+    const keys = this.#combinations.pagerKeys(frameId);
+    const labels = keys.length === 0 ? {} : await this.#call<object>(frameId, "labels", keys);
+    if (isOther || keys.length > 0) this.#combinations.addView({ state, isOther, labels: { ...labels } });
   }
 
-  async #pressAgain({ frameId, control, purpose }: PlacedControl): Promise<boolean> {
-    await this.#parts.beforeTrial(purpose);
-    if (!(await press(control, this.#handsIn(frameId)))) return false;
+  #handsFor({ frameId, purpose }: PlacedControl): Hands {
+    const call: Hands["call"] = (method, ...args) => this.#call(frameId, method, ...args);
+    return { page: this.#page.page(), call, submits: purpose === "filter" };
+  }
+
+  async #pressAgain(placed: PlacedControl): Promise<boolean> {
+    await this.#parts.beforeTrial(placed.purpose);
+    if (!(await press(placed.control, this.#handsFor(placed)))) return false;
     await this.#loadedAfter(REACTION_MS);
     return true;
   }
@@ -309,7 +355,9 @@ export class PageExploration {
 
   #takeNewRequests(taken: readonly string[] = []): readonly string[] {
     const names = [...taken, ...this.#parts.takeUrls()].map((name) => withoutCacheBusters(name, Date.now()));
-    this.#dataRequests += names.filter((name) => addNew(this.#knownRequests, name) && isData(name)).length;
+    const data = names.filter((name) => addNew(this.#knownRequests, name) && isData(name));
+    this.#dataRequests += data.length;
+    this.#listRequests += data.filter((name) => !isPicture(name)).length;
     return this.#parts.tried.takeNew(names);
   }
 
@@ -325,6 +373,11 @@ export class PageExploration {
     const frame = this.#states.frames.get(frameId);
     return frame && (await callInPage<T>(frame, "controls", method, ...args));
   }
+}
+
+function nameOfTrial({ control, state, isCombination }: Candidate): string {
+  const last = isCombination === true ? state.path.at(-1) : undefined;
+  return last === undefined ? nameOf(control) : `${nameOf(control)} after ${nameOf(last.control)}`;
 }
 
 const moreUseful = (first: Trial | undefined, second: Trial | undefined): Trial | undefined =>

@@ -35,6 +35,12 @@ export class PageState {
     return this.hasOwnData || this.#before === undefined ? this : this.#before.state.dataState;
   }
 
+  /** Whether a reader passes through `other` on the way here. */
+  follows(other: PageState): boolean {
+    const before = this.#before?.state;
+    return before !== undefined && (before === other || before.follows(other));
+  }
+
   get path(): readonly PlacedControl[] {
     return this.#before === undefined ? [] : [...this.#before.state.path, this.#before.pressed];
   }
@@ -65,7 +71,6 @@ const DRAWING = { polls: 8, everyMs: 250 };
 
 export class PageStates {
   readonly first = new PageState();
-  wasReloaded = false;
   readonly #page: Frame;
   readonly #parts: StatesParts;
   #leftMs: number;
@@ -89,6 +94,11 @@ export class PageStates {
 
   get hasTime(): boolean {
     return this.#leftMs > 0;
+  }
+
+  /** For a return whose time the caller accounts for. */
+  allow(ms: number): void {
+    this.#leftMs = Math.max(this.#leftMs, ms);
   }
 
   isIn(state: PageState): boolean {
@@ -160,7 +170,6 @@ export class PageStates {
     this.#exact = this.first;
     this.#dataState = this.first;
     this.#isRead = false;
-    this.wasReloaded = true;
     this.#nameFrames();
     await this.#parts.loaded();
   }

@@ -2,6 +2,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { Cookie, Page, WebSocket } from "playwright-core";
 import type { CrawlConfig, PageStep } from "../../contract/settings/crawls.ts";
+import { withoutTokens } from "../crawl/report/reported-urls.ts";
 import { isActionUrl } from "../safety/site-actions.ts";
 import { type ChoiceRules, causeOfTrial, type Purpose } from "./control-choice.ts";
 import { restoreCookies } from "./control-cookies.ts";
@@ -102,6 +103,7 @@ export class PageVisit {
       gaps.add("scrolling", `stopped after ${scrolling / 1_000} s`);
     }
     await this.#waitForRest(longestWait);
+    if (this.#parts.isLoggedIn) await this.#noteBanners();
     const { opened, ...reading } = await readPage(page.mainFrame());
     if (isReadInPart(page.mainFrame(), reading)) gaps.add("page-unread", "too much text, or too many frames");
     // A script that has loaded another document is gone, with what it observed.
@@ -120,7 +122,17 @@ export class PageVisit {
     if (state === "loading") gaps.add("loading", "the document was not read to its end");
   }
 
-  readonly #noteSocket = (socket: WebSocket): void => this.#parts.gaps.add("connection", withoutQuery(socket.url()));
+  /** Those that a crawl without a login would have accepted. */
+  async #noteBanners(): Promise<void> {
+    const main = this.#page.mainFrame();
+    for (const frame of framesOf(main)) {
+      const label = await callInPage<unknown>(frame, "reader", "openBanner", frame !== main);
+      if (typeof label === "string") this.#parts.gaps.add("consent-banner", `"${label}"`);
+    }
+  }
+
+  readonly #noteSocket = (socket: WebSocket): void =>
+    this.#parts.gaps.add("connection", withoutTokens(withoutQuery(socket.url())));
 
   /** If the press fails, the gate stays closed. */
   readonly #guard = async (press: () => Promise<void>): Promise<void> => {

@@ -7,7 +7,7 @@ import { type Cause, isNavigation, isPassive, RequestRule } from "../safety/requ
 import type { PageGaps } from "./page-gaps.ts";
 import type { PageRecorder } from "./page-recorder.ts";
 import type { ProxiedRequest, ProxyHandler } from "./recording-proxy.ts";
-import { requestName } from "./request-names.ts";
+import { unnumberedName } from "./request-names.ts";
 
 /** A browser that gets this status for a navigation stays on its page. */
 const NO_CONTENT = 204;
@@ -82,7 +82,7 @@ export class ReadOnlyGate {
 
   #note({ url, body }: ProxiedRequest): void {
     this.passed += 1;
-    if (this.#urls.length < MAX_NOTED_URLS) this.#urls.push(requestName(url, body));
+    if (this.#urls.length < MAX_NOTED_URLS) this.#urls.push(unnumberedName(url, body));
   }
 
   /** The names of the requests that have passed since the last call. */

@@ -41,7 +41,18 @@ test.each([
   ["/counter.php", "anonymous"],
   ["/posts/7/tykkaa", "none"],
   ["/x.php?id=7", "none"],
+  ["/news?page=2&sort=-date", "anonymous"],
+  ["/news?page=2&id=7", "none"],
+  ["/wiki?page=Moss", "none"],
+  ["/shop?order=7", "none"],
+  ["/posts/7/tykkaa?page=2", "none"],
   ["/pixel.gif?item=7", "none"],
 ])("a control of unknown purpose may request %s: %s", (path, expected) => {
   expect(trustIn(get(path), false)).toBe(expected);
+});
+
+test("such a control may ask for another part of its own page", () => {
+  const headers = { referer: "https://a.example/forum/7/posts?topic=3" };
+  const paths = ["posts?topic=3&page=2", "posts?topic=4&page=2", "tykkaa?topic=3"];
+  expect(paths.map((path) => trustIn(get(`/forum/7/${path}`, headers), false))).toEqual(["anonymous", "none", "none"]);
 });

@@ -19,6 +19,12 @@ const POSITION =
 /** The extension of a file, as opposed to that of a program on the server. */
 const FILE = /\.(?!(?:php\d?|as[hmp]x?|jspx?|cgi|cfm|pl|do|action)$)[a-z][a-z\d]{0,11}$/i;
 const CACHE_BUSTER = /^(?:_|v|ver|version|t|h|hash|md5|sha\d*|checksum|rev|[\da-f.]+)$/i;
+/** Parameters that select a part of a list, or its order. `page=Moss` and `order=7` name objects. */
+const LIST_PARAMETERS = [
+  /^(?:paged?|pg|page_?(?:number|num|no|index|size)|per_?page|offset|skip|start|limit|year|month)=\d+$/i,
+  /^(?:sort|order)(?:_?(?:by|dir|order))?=[-+]?[a-z_.,:]*$|^(?:dir|direction)=(?:asc|desc)$/i,
+  /^(?:cursor|page_?token|continuation)=/i,
+];
 const PAGE_PARTS = /^(?:script|style|font|worker|video|audio|track|iframe|frame)$/;
 /** A field of `multipart/form-data`, with the beginning of its value. */
 const FORM_PART = /; name="([^"]{1,200})"\r\n\r\n(.{0,200})/g;
@@ -100,7 +106,17 @@ export function trustIn({ method, url, headers }: SiteRequest, isKnown: boolean)
   const isCode = PAGE_PARTS.test(headers["sec-fetch-dest"] ?? "") || /\.(?:m?js|css|wasm)$/.test(pathname);
   const isPart = isCode && !/callback|jsonp/i.test(url);
   if (isKnown || isPart || method !== "GET" || (isPlain && FILE.test(pathname))) return "full";
-  return isPlain && !AFTER_IDENTIFIER.test(pathname) ? "anonymous" : "none";
+  return namesObject(new URL(url), URL.parse(headers["referer"] ?? "")) ? "none" : "anonymous";
+}
+
+/** @param page - that sends the request. The crawl has requested its address already */
+function namesObject({ origin, pathname, searchParams }: URL, page: URL | null): boolean {
+  const own = page?.origin === origin && page.pathname === pathname ? page.searchParams : undefined;
+  const others = [...searchParams].filter(
+    ([name, value]) => own?.has(name, value) !== true && !LIST_PARAMETERS.some((one) => one.test(`${name}=${value}`)),
+  );
+  if (own !== undefined && others.length === 0) return false;
+  return AFTER_IDENTIFIER.test(pathname) || others.some(([name]) => !CACHE_BUSTER.test(name));
 }
 
 const textOf = (body: Buffer | undefined): string =>

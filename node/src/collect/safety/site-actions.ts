@@ -3,10 +3,7 @@
  * unlike a link, a control is not expected to be safe. Pure.
  */
 import { COMMAND_NAME, isCommandUrl, MAX_COMMAND_WORDS, SEARCH_NAME, STATIC_FILE } from "./command-urls.ts";
-import { decodedPath, oneOf, wordsOf } from "./words.ts";
-
-/** Whole words, or with `\S*` their beginnings. */
-const anyOf = (words: string): RegExp => new RegExp(`(?:^| )${oneOf(words)}(?= |$)`, "u");
+import { anyOf, decodedPath, wordsOf } from "./words.ts";
 
 /** Unambiguous, so they also count in URLs and class names. */
 const ACTIONS = anyOf(`
@@ -31,6 +28,23 @@ const UNSPACED = /退出|登出|注销|删除|刪除|削除|ログアウト|로�
 const SHORT_DELETE = /^del(?:$|\.)|(?:btn|button|icon)[-_]del\b/i;
 /** Sites protect the `GET` requests that change something with such parameters. */
 const TOKEN_NAME = /csrf|xsrf|nonce|sesskey|authenticity_token|^_method$/i;
+
+/** Labels for screen readers say how a control is operated, as in "Name: activate to sort". */
+const INSTRUCTION = /(?:^| )(?:activate|click|press|tap)(?: here| enter)? to /;
+const SORTING = /^(?:sort|(?:invert|reverse|remove|cancel|change) (?:the )?sort(?:ing)?)(?= |$)/;
+/** These verbs then change only what the page shows. */
+const CHANGE_OF_VIEW = /^(?:apply|clear|reset|update) (?:all |the )?(?=(?:filters?|sort|sorting)$)/;
+
+/** The part of a label that says what its control does. The name of a column that it sorts, such as "Rate", is none. */
+export function commandIn(label: string): string {
+  const words = wordsOf(label);
+  const parts = words.split(INSTRUCTION);
+  const last = parts.at(-1) ?? "";
+  const isSorting = parts.length > 1 ? SORTING.test(last) : last.startsWith("sort by ");
+  if (isSorting && !namesAction(last.replace(SORTING, ""))) return "sort";
+  const command = parts.join(" ").trim().replace(CHANGE_OF_VIEW, "");
+  return command === words ? label : command;
+}
 
 /** @param names - identifiers, class names or paths */
 export const namesAction = (names: string): boolean =>

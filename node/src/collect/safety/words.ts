@@ -11,6 +11,9 @@ export const wordsOf = (text: string): string =>
 /** A group of a regular expression that matches any item of a list with commas. */
 export const oneOf = (list: string): string => `(?:${list.trim().replace(/\s*,\s*/g, "|")})`;
 
+/** Matches whole words of such a list, or with `\S*` their beginnings. */
+export const anyOf = (words: string): RegExp => new RegExp(`(?:^| )${oneOf(words)}(?= |$)`, "u");
+
 /** Unlike `decodeURIComponent`, it accepts malformed escapes. */
 export const decodedPath = (path: string): string =>
   new URLSearchParams(`path=${path.replaceAll("&", " ")}`).get("path") ?? "";

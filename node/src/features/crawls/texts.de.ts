@@ -73,6 +73,7 @@ export const de: typeof en = {
     "failed-request": "Anfragen ohne Antwort oder mit einem Serverfehler",
     "held-request": "Zurückgehaltene Anfragen, die die Website ändern könnten",
     "held-control": "Nicht ausprobierte Bedienelemente, die die Website ändern könnten",
+    "consent-banner": "Offen gelassene Einwilligungsbanner, deren Annahme für das Konto gelten könnte",
     connection: "WebSockets und andere Live-Verbindungen, die sich nicht aufzeichnen lassen",
     "endless-response": "Antworten ohne Ende, etwa Event-Streams",
     search: "Suche nur für die ausprobierten Wörter archiviert",

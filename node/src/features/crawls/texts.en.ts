@@ -79,6 +79,7 @@ export const en = {
     "failed-request": "Requests without a response, or with a server error",
     "held-request": "Requests held back because they could change the site",
     "held-control": "Controls not tried because they could change the site",
+    "consent-banner": "Consent banners left open because accepting them could act for the account",
     connection: "WebSockets and other live connections, which cannot be recorded",
     "endless-response": "Responses without an end, such as event streams",
     search: "Search archived only for the words that were tried",

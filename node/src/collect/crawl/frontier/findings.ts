@@ -3,6 +3,7 @@ import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../../../archive/storage/database.ts";
 import { type CrawlReport, MAX_EXAMPLES, MAX_TRAPS, type ProblemKind, type TrapKind } from "../report/crawl-report.ts";
 import { LONGEST_SERIES, longestSeries, shapeOf } from "../report/page-fingerprint.ts";
+import { withoutSessions } from "../report/reported-urls.ts";
 import { PageOmissions } from "./page-omissions.ts";
 
 export const FINDINGS_SCHEMA = `
@@ -115,7 +116,7 @@ export class Findings {
       traps: traps.map((row) => ({
         kind: row["kind"] as TrapKind,
         place: String(row["place"]),
-        example: String(row["example"]),
+        example: withoutSessions(String(row["example"])),
         skipped: Number(row["skipped"]),
       })),
     };
@@ -127,8 +128,8 @@ export class Findings {
       "SELECT coalesce(url, key) AS url, detail FROM urls WHERE problem = :kind ORDER BY id LIMIT :limit",
     ).all({ kind, limit: MAX_EXAMPLES });
     return rows.map(({ url, detail }) => ({
-      url: String(url),
-      ...(detail === null ? {} : { detail: String(detail) }),
+      url: withoutSessions(String(url)),
+      ...(detail === null ? {} : { detail: withoutSessions(String(detail)) }),
     }));
   }
 }

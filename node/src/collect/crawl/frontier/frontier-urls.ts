@@ -2,6 +2,7 @@
 import { existsSync } from "node:fs";
 import { openForReading } from "../../../archive/storage/database.ts";
 import type { ProblemKind, ReportedOmission } from "../report/crawl-report.ts";
+import { withoutSessions } from "../report/reported-urls.ts";
 import { LISTABLE_VERSION } from "./frontier-schema.ts";
 import { hasPageOmissions, INCOMPLETE_IDS, omissionsOfPage } from "./page-omissions.ts";
 
@@ -81,10 +82,10 @@ export function listUrls(file: string, { list, site, after, limit }: UrlQuery): 
 
 function urlOf(row: Readonly<Record<string, unknown>>): Omit<CrawledUrl, "omissions"> {
   const optional = <T>(column: string) => (row[column] ?? undefined) as T | undefined;
-  const { state, origin, level } = row;
+  const { state, origin, level, detail } = row;
   return {
     id: Number(row["id"]),
-    url: String(row["url"] ?? row["key"]),
+    url: withoutSessions(String(row["url"] ?? row["key"])),
     type: origin === "sitemap" ? "sitemap" : level === 0 ? "page" : "resource",
     result: state === "waiting" || state === "running" || state === "held" ? "queued" : (state as CrawledUrl["result"]),
     depth: Number(row["depth"]),
@@ -92,6 +93,6 @@ function urlOf(row: Readonly<Record<string, unknown>>): Omit<CrawledUrl, "omissi
     bytes: optional<number>("bytes"),
     date: optional<string>("date"),
     problem: optional<ProblemKind>("problem"),
-    detail: optional<string>("detail"),
+    detail: typeof detail === "string" ? withoutSessions(detail) : undefined,
   };
 }

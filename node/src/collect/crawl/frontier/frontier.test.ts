@@ -5,6 +5,7 @@ import { expect, test } from "vitest";
 import { tempDir } from "../../../../../test/testkit/temp-dir.ts";
 import type { SiteTask } from "../sites/site-orders.ts";
 import { Frontier } from "./frontier.ts";
+import { listUrls } from "./frontier-urls.ts";
 import type { QueuedTarget, Settled, Target } from "./targets.ts";
 
 const page = (url: string, more: Partial<Target> = {}): Target => ({ url, depth: 0, level: 0, hops: 0, ...more });
@@ -110,7 +111,13 @@ test("links with other session ids lead to the same page, which is requested wit
   expect(first.url).toBe("https://example.org/news?page=2");
   expect(frontier.take("example.org")).toBeUndefined();
   frontier.settle(settled(first, { redirect: { target: withId("C3"), sentCookies: "", nextCookies: "" } }));
-  expect(frontier.take("example.org")?.url).toBe(withId("C3").url);
+  const second = frontier.take("example.org")!;
+  expect(second.url).toBe(withId("C3").url);
+  const problem = { kind: "error", detail: `after ${second.url}` } as const;
+  frontier.settle(settled(second, { problem, omissions: [{ kind: "truncated", links: 0 }] }));
+  const listed = listUrls(join(folder.path, "frontier.db"), { list: "all", limit: 9 });
+  expect(frontier.report().problems).toHaveLength(1);
+  expect(JSON.stringify([frontier.report(), listed])).not.toContain("jsessionid");
   expect(frontier.report().traps).toMatchObject([{ kind: "session-ids", place: "example.org", skipped: 2 }]);
   frontier.close();
 });

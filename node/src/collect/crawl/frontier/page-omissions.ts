@@ -3,6 +3,7 @@ import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../../../archive/storage/database.ts";
 import { type CrawlReport, CUT_SHORT, type OmissionKind, type ReportedOmission } from "../report/crawl-report.ts";
 import type { Omission } from "../report/omissions.ts";
+import { withoutSessions } from "../report/reported-urls.ts";
 
 /**
  * Not a migration, so that an earlier version can still open the database. `run` is the start of the run, because that
@@ -123,7 +124,7 @@ function omissionOf({ kind, documents, links, example, detail }: Row): ReportedO
     kind: kind as OmissionKind,
     documents: Number(documents),
     links: Number(links),
-    example: String(example),
-    ...(typeof detail === "string" && { detail }),
+    example: withoutSessions(String(example)),
+    ...(typeof detail === "string" && { detail: withoutSessions(detail) }),
   };
 }

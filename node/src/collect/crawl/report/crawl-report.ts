@@ -58,6 +58,7 @@ const OMISSION_TEXTS = {
   "failed-request": "page with requests that got no response or a server error",
   "held-request": "page with requests that were held back because they could change the site",
   "held-control": "page with controls that were not tried because they could change the site",
+  "consent-banner": "page with a consent banner that was left open, because accepting it could act for the account",
   connection: "page with a WebSocket or another live connection, which cannot be recorded",
   "endless-response": "page with a response that has no end, such as an event stream",
   search: "page with a search that is archived only for the words that were tried",

@@ -1,0 +1,62 @@
+/**
+ * Decides which controls are also tried after another one. A reader sorts a table, filters a list or changes the view of
+ * a calendar, and then turns its pages. Other combinations are too many. Pure.
+ */
+import { isActionLabel } from "../safety/site-actions.ts";
+import type { PageState, PlacedControl } from "./page-states.ts";
+
+/** What a press has made of the page. */
+export interface View {
+  readonly state: PageState;
+  /** It has loaded data, or its markup says that it selects one of several views. */
+  readonly isOther: boolean;
+  /** Those that the pagers have there, by their keys. `null`: it is missing or disabled. */
+  readonly labels: Readonly<Record<string, unknown>>;
+}
+
+/** A control that has loaded data at each press, with the state in which it was found. */
+type Pager = PlacedControl & { readonly state: PageState };
+
+const MAX = { views: 1_000, pagers: 8 };
+
+export class ControlCombinations<T extends Pager> {
+  readonly #views = new Map<PageState, View>();
+  readonly #pagers = new Map<PlacedControl["control"], T>();
+
+  pagerKeys(frameId: string): readonly string[] {
+    return [...this.#pagers.values()].flatMap((pager) => (pager.frameId === frameId ? pager.control.key : []));
+  }
+
+  addPager(pager: T): void {
+    if (this.#pagers.size < MAX.pagers) this.#pagers.set(pager.control, pager);
+  }
+
+  addView(view: View): void {
+    const isOther = view.isOther || this.#views.get(view.state)?.isOther === true;
+    if (this.#views.size < MAX.views) this.#views.set(view.state, { ...view, isOther });
+  }
+
+  /** Each pager in each view, first those that a reader reaches with the fewest different presses. */
+  all(): readonly T[] {
+    const pagers = [...this.#pagers.values()];
+    return [...this.#views.values()]
+      .filter(({ state }) => !state.path.some((pressed) => pagers.some((pager) => turnsPagesToo(pressed, pager))))
+      .sort((a, b) => repeatsIn(a.state) - repeatsIn(b.state) || a.state.path.length - b.state.path.length)
+      .flatMap((view) => pagers.flatMap((pager) => (differsIn(view, pager) ? { ...pager, state: view.state } : [])));
+  }
+}
+
+/** Such as a second press on the heading of a column, which reverses the order. */
+const repeatsIn = ({ path }: PageState): number => path.length - new Set(path.map(({ control }) => control.key)).size;
+
+/** The pager itself, or a page number beside it. */
+const turnsPagesToo = ({ control }: PlacedControl, pager: Pager): boolean =>
+  control.key === pager.control.key || (control.kind === pager.control.kind && /\d/.test(control.label));
+
+function differsIn({ state, isOther, labels }: View, pager: Pager): boolean {
+  // One that was found later is assumed to be there.
+  const { [pager.control.key]: label = pager.control.label } = labels;
+  const isUsable = typeof label === "string" && (label === pager.control.label || !isActionLabel(label));
+  const isInFrame = state.path.at(-1)?.frameId === pager.frameId;
+  return isUsable && isInFrame && state.follows(pager.state) && (isOther || label !== pager.control.label);
+}
