@@ -1,5 +1,6 @@
 /** Builds seed blocks: long lists in a thread, which exists only for that time. */
 import { collectGarbage } from "../../../platform/lifecycle/idle-memory.ts";
+import { ThreadError } from "../../../platform/threads/errors.ts";
 import { WorkerCalls } from "../../../platform/threads/worker-calls.ts";
 import type { SeedInput } from "../campaign-service.ts";
 import { type BuiltSeeds, type SeedCalls, SeedChanges, type SeedJob } from "./seed-changes.ts";
@@ -27,6 +28,7 @@ const INLINE = { bytes: 64 * 1024, items: 1_000, blocks: 1 } as const;
 const AT_ONCE = { items: 10_000, blocks: 16 } as const;
 const HUGE_ITEMS = 200_000;
 const GZIP = 0x1f;
+const THREAD = "campaign seeds";
 
 /** @throws {CampaignError} `CAMPAIGN_INVALID` */
 export async function buildSeeds(
@@ -44,9 +46,16 @@ export async function buildSeeds(
   // Parsing such a request leaves twice its size as garbage, and this thread allocates too little meanwhile to collect it.
   if (lists.some((list) => !(list instanceof Uint8Array) && list.length > HUGE_ITEMS)) collectGarbage();
   const url = new URL("seed-builder.worker.ts", import.meta.url);
-  const thread = new WorkerCalls<SeedCalls>({ url, name: "campaign seeds", workerData: job });
+  const thread = new WorkerCalls<SeedCalls>({ url, name: THREAD, workerData: job });
+  let hasStarted = false;
+  const call: Call = (name, input) => {
+    // A new thread would know none of the seeds so far, and return a shorter list.
+    if (hasStarted && !thread.isRunning) throw new ThreadError("WORKER_LOST", { worker: THREAD, reason: "while idle" });
+    hasStarted = true;
+    return thread.call(name, input, signal);
+  };
   try {
-    return await build((name, input) => thread.call(name, input, signal), lists, blocks);
+    return await build(call, lists, blocks);
   } finally {
     await thread.abandon();
   }

@@ -1,8 +1,10 @@
 /** Changes of long lists of seeds, and the index of their sites, compared with plain maps. */
 import { hash } from "node:crypto";
+import type { Worker } from "node:worker_threads";
 import { expect, test } from "vitest";
 import { isValidBlock, SEED_BLOCK_BYTES, seedLines } from "../../../protocol/campaign-seeds.ts";
 import { FirstSeeds } from "./first-seeds.ts";
+import { buildSeeds } from "./seed-builder.ts";
 import { SeedChanges, type SeedJob } from "./seed-changes.ts";
 import { SiteIndex } from "./site-index.ts";
 
@@ -35,6 +37,13 @@ test("blocks are valid, ordered by the hash of their sites, and the same however
   const removed = changed("remove", ["large.org", ...URLS.slice(0, 2_900)], blocks);
   expect(removed.blocks).toEqual(changed("replace", URLS.slice(2_900, 3_000)).blocks);
 });
+
+test("a thread that ends between two calls fails the change, and does not shorten the list", async () => {
+  const thread = new Promise<Worker>((resolve) => process.once("worker", resolve));
+  const blocks = { hashes: [], read: async () => "", save: async () => void (await (await thread).terminate()) };
+  const built = buildSeeds({ action: "replace", version: 1, lists: [URLS] }, blocks, new AbortController().signal);
+  await expect(built).rejects.toMatchObject({ code: "WORKER_LOST" });
+}, 120_000);
 
 test("seeds that stay keep their version, and a scheme counts", () => {
   const before = changed("replace", ["a.org", "https://a.org/", "b.org", "http://c.org/x", "d.org/#/view"]).blocks;

@@ -1,4 +1,5 @@
 /** A collection's set outlives the request that loaded it. */
+import type { Worker } from "node:worker_threads";
 import { expect, test } from "vitest";
 import { Inventories } from "./inventories.ts";
 
@@ -19,4 +20,20 @@ test("an aborted caller does not force the next one to rebuild the set", async (
   await inventories.ask("size", "default", "default", signal);
   await inventories.close();
   expect(asked).toEqual([0, 7, 7]);
+}, 120_000);
+
+test("a set that was lost with its thread is loaded again, and is never taken for empty", async () => {
+  const inventories = new Inventories({
+    inventory: async (_collection, after) => {
+      const files = { times: new Float64Array(1 - after), ids: new Uint8Array(32 * (1 - after)), withdrawn: [] };
+      return { ...files, epoch: "e", through: 1, more: false };
+    },
+  });
+  const size = async () => (await inventories.ask("size", "default", "default", new AbortController().signal)).value;
+  const thread = new Promise<Worker>((resolve) => process.once("worker", resolve));
+  expect(await size()).toBe(1);
+  await (await thread).terminate();
+  await expect(size()).rejects.toThrow("was lost");
+  expect(await size()).toBe(1);
+  await inventories.close();
 }, 120_000);

@@ -10,8 +10,11 @@ import { answer, firstMessage, processReply } from "./reconcile.ts";
 const { messageBytes } = RECONCILE_LIMITS;
 const sets = new Map<string, ItemSet>();
 
+/** @throws in a thread that has replaced a lost one, which must not report the collection as empty */
 function setOf(collection: string): ItemSet {
-  return sets.get(collection) ?? new ItemSet();
+  const set = sets.get(collection);
+  if (set === undefined) throw new Error(`the list of files of ${collection} was lost: try again`);
+  return set;
 }
 
 function unlessInvalid<T>(work: () => T): T | undefined {
@@ -25,11 +28,11 @@ function unlessInvalid<T>(work: () => T): T | undefined {
 
 const calls: InventoryCalls = {
   update: ({ collection, isFresh, added, removed }) => {
+    if (isFresh && !sets.has(collection)) sets.set(collection, new ItemSet());
     const set = setOf(collection);
     if (isFresh) set.clear();
     set.remove(new Set(removed));
     set.add(added);
-    sets.set(collection, set);
   },
   size: (collection) => setOf(collection).size,
   first: (collection) => firstMessage(setOf(collection)),
