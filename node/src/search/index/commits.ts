@@ -2,12 +2,11 @@
 import { setImmediate } from "node:timers/promises";
 import type { IndexWriter } from "./index-writer.ts";
 import type { IndexerEvent } from "./indexer.ts";
+import { MAX_SET_ASIDE } from "./set-aside-list.ts";
 import type { IndexSource, WithdrawnBlob } from "./source.ts";
 
 /** Blobs fetched per listing. Their pages are committed at the end of the list at the latest. */
 export const BLOBS_PER_LISTING = 1_000;
-/** At most this many blobs are reported one by one as set aside. */
-const MAX_REPORTED = 10_000;
 
 export interface CommitDeps {
   readonly source: IndexSource;
@@ -60,7 +59,14 @@ export function reportSkipped({ writer, post }: Omit<CommitDeps, "source">): voi
 
 /** Reports all blobs that are set aside. */
 export function reportSetAside({ writer, post }: Omit<CommitDeps, "source">): void {
-  post({ kind: "set-aside", blobs: writer.setAside(MAX_REPORTED) });
+  post({ kind: "set-aside", blobs: writer.setAside(MAX_SET_ASIDE) });
+}
+
+/** Reports a blob that was set aside, or has failed again, without the others. */
+export function reportFailure({ writer, post }: Omit<CommitDeps, "source">, sequence: number): void {
+  // It may have been withdrawn meanwhile.
+  const [blob] = writer.setAside(1, sequence);
+  if (blob?.sequence === sequence) post({ kind: "one-set-aside", blob });
 }
 
 const MIN_BATCH_MS = 3_000;

@@ -106,7 +106,7 @@ test("a blob that cannot be read three times is set aside with the reason, keepi
   await followBlobs(deps, new AbortController().signal);
   expect(tries).toBe(3);
   expect(events).toEqual([
-    { kind: "set-aside", blobs: [{ sequence: 1, hash: BLOB.hash, reason: "bad sector" }] },
+    { kind: "one-set-aside", blob: { sequence: 1, hash: BLOB.hash, reason: "bad sector" } },
     { kind: "failed", sequence: 1, hash: BLOB.hash, reason: "bad sector" },
   ]);
   expect(database.prepare("SELECT count(*) AS n FROM docs").get()).toEqual({ n: 1_100 });

@@ -14,6 +14,7 @@ import {
   CommitSchedule,
   commit,
   removeWithdrawn,
+  reportFailure,
   reportSetAside,
   reportSkipped,
 } from "./commits.ts";
@@ -143,7 +144,7 @@ async function indexSkippedBlob(deps: FollowDeps, blob: SourceBlob, signal: Abor
     commit(deps);
     if (signal.aborted) return void skipped.countAttempt(blob.sequence, -1);
     writer.failSkipped(blob, messageOf(error), retryMarker(deps, error));
-    reportSetAside(deps);
+    reportFailure(deps, blob.sequence);
     await pauseAfter(error, deps);
   }
 }
@@ -162,8 +163,9 @@ export function refuseAfterCrashes(deps: FollowDeps, crashes: number): void {
  * when no new blobs are waiting.
  */
 export async function retryFailed(deps: FollowDeps, signal: AbortSignal): Promise<void> {
-  const claim = () => (signal.aborted ? undefined : deps.writer.claimFailed(deps.program, bucketTurn(deps), dayTurn()));
-  for (let claimed = claim(); claimed !== undefined; claimed = claim()) {
+  const claim = (after: number) =>
+    signal.aborted ? undefined : deps.writer.claimFailed(deps.program, bucketTurn(deps), dayTurn(), after);
+  for (let claimed = claim(0); claimed !== undefined; claimed = claim(claimed)) {
     const [blob] = await deps.source.blobsAfter(claimed - 1, 1);
     if (blob?.sequence === claimed) await retry(deps, blob, signal);
     // A bucket request may be slow to fail. Changes made meanwhile must not wait for the next retry.
@@ -204,8 +206,7 @@ async function retry(deps: FollowDeps, blob: SourceBlob, signal: AbortSignal): P
     if (signal.aborted) return deps.writer.releaseFailed(blob.sequence);
     // A document that stalls again may be made to do so, and each attempt takes minutes.
     deps.writer.recordFailure(blob.sequence, messageOf(error), isStall(error) ? dayTurn() : retryMarker(deps, error));
-    // The same long list would be sent for each file of the source.
-    if (unavailableSource(error) === undefined) reportSetAside(deps);
+    reportFailure(deps, blob.sequence);
   }
 }
 
@@ -255,6 +256,6 @@ export async function pauseAfter(error: unknown, { pause }: FollowDeps, away?: P
 
 function setAside(deps: FollowDeps, blob: SourceBlob, reason: string, marker = deps.program): void {
   deps.writer.fail(blob, reason, marker);
-  reportSetAside(deps);
+  reportFailure(deps, blob.sequence);
   deps.post({ kind: "failed", sequence: blob.sequence, hash: blob.hash, reason });
 }

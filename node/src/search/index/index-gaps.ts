@@ -1,5 +1,6 @@
 /** Follows the events of an indexer, and tells what its index lacks. */
 import { hash } from "node:crypto";
+import type { SetAside } from "./index-writer.ts";
 import type { IndexerEvent } from "./indexer.ts";
 
 export class IndexGaps {
@@ -7,13 +8,15 @@ export class IndexGaps {
   #sequence: number | undefined;
   #isRenewing = false;
   #skipped: readonly string[] = [];
-  #setAside = "";
+  #setAside: readonly SetAside[] = [];
+  /** Of `#setAside`, once it was asked for. */
+  #digest: string | undefined;
 
   observe(event: IndexerEvent): void {
     if (event.kind === "ready") this.#sequence = event.sequence;
     else if (event.kind === "renewing") this.#isRenewing = event.files > 0;
     else if (event.kind === "skipped") this.#skipped = [...event.firsts.keys()];
-    else if (event.kind === "set-aside") this.#setAside = digestOf(event.blobs.map((blob) => blob.hash));
+    else if (event.kind === "set-aside") [this.#setAside, this.#digest] = [event.blobs, undefined];
     else if (event.kind === "indexed" || event.kind === "failed") {
       this.#sequence = Math.max(this.#sequence ?? 0, event.sequence);
     }
@@ -35,7 +38,9 @@ export class IndexGaps {
    */
   upTo(sequence: number, switchedOff: readonly string[]): string | undefined {
     if (this.#sequence === undefined || this.#sequence < sequence || this.#isRenewing) return undefined;
-    return this.#skipped.every((name) => switchedOff.includes(name)) ? this.#setAside : undefined;
+    if (!this.#skipped.every((name) => switchedOff.includes(name))) return undefined;
+    this.#digest ??= digestOf(this.#setAside.map((blob) => blob.hash));
+    return this.#digest;
   }
 }
 

@@ -113,10 +113,13 @@ const statements = (database: DatabaseSync) => ({
   fail: database.prepare(
     "INSERT OR REPLACE INTO failures(sequence, hash, reason, program) VALUES (:sequence, :hash, :reason, :program)",
   ),
-  failures: database.prepare("SELECT sequence, hash, reason FROM failures ORDER BY sequence DESC LIMIT ?"),
+  failures: database.prepare(
+    "SELECT sequence, hash, reason FROM failures WHERE sequence <= :upTo ORDER BY sequence DESC LIMIT :limit",
+  ),
   claim: database.prepare(
     `UPDATE failures SET program = iif(program GLOB 'bucket *', :bucketTurn, :program)
-     WHERE sequence = (SELECT min(sequence) FROM failures WHERE program NOT IN (:program, :bucketTurn, :dayTurn))
+     WHERE sequence = (SELECT min(sequence) FROM failures
+                       WHERE sequence > :after AND program NOT IN (:program, :bucketTurn, :dayTurn))
      RETURNING sequence`,
   ),
   recordFailure: database.prepare(
@@ -357,8 +360,8 @@ export class IndexWriter {
   }
 
   /** The blobs that are set aside, newest first. */
-  setAside(limit: number): readonly SetAside[] {
-    return this.#sql.failures.all(limit).map((row) => ({
+  setAside(limit: number, upTo = Number.MAX_SAFE_INTEGER): readonly SetAside[] {
+    return this.#sql.failures.all({ limit, upTo }).map((row) => ({
       sequence: Number(row["sequence"]),
       hash: String(row["hash"]),
       reason: String(row["reason"]),
@@ -366,8 +369,8 @@ export class IndexWriter {
   }
 
   /** Claims a blob that was set aside by another version or in another retry period. Each claims a blob only once. */
-  claimFailed(program: string, bucketTurn: string, dayTurn: string): number | undefined {
-    const sequence = this.#sql.claim.get({ program, bucketTurn, dayTurn })?.["sequence"];
+  claimFailed(program: string, bucketTurn: string, dayTurn: string, after: number): number | undefined {
+    const sequence = this.#sql.claim.get({ program, bucketTurn, dayTurn, after })?.["sequence"];
     return sequence === undefined ? undefined : Number(sequence);
   }
 

@@ -12,6 +12,7 @@ import { watchWork } from "../../platform/threads/work-limits.ts";
 import { FullTextError } from "./errors.ts";
 import type { SetAside } from "./index-writer.ts";
 import { isDatabaseError } from "./schema.ts";
+import { withSetAside } from "./set-aside-list.ts";
 
 export interface IndexerOptions {
   /** The database file. */
@@ -85,6 +86,8 @@ export type IndexerEvent =
   | { readonly kind: "withdrawn"; readonly sequence: number; readonly blob: number }
   /** All blobs that are set aside, newest first. */
   | { readonly kind: "set-aside"; readonly blobs: readonly SetAside[] }
+  /** A change of that list. Only the thread sends it: observers get the whole list. */
+  | { readonly kind: "one-set-aside"; readonly blob: SetAside }
   /** By collection, the first blob that was passed while its full text was switched off and is not indexed yet. */
   | { readonly kind: "skipped"; readonly firsts: ReadonlyMap<string, number> }
   | { readonly kind: "export"; readonly state: ExportState };
@@ -131,6 +134,7 @@ export class Indexer {
   #deferred: IndexerCommand[] | undefined;
   /** Keeps the database open from a suspension until the next thread has opened it. */
   #held: Disposable | undefined;
+  #setAside: readonly SetAside[] = [];
 
   constructor(options: IndexerOptions, observer: IndexerObserver) {
     this.#options = options;
@@ -236,7 +240,7 @@ export class Indexer {
         this.#ready.resolve();
       }
       if (event.kind === "indexed" || event.kind === "failed") this.#failures = 0;
-      this.#observer.onEvent(event);
+      this.#observer.onEvent(this.#completed(event));
     });
     worker.on("error", (error: Error) => {
       failure ??= error;
@@ -247,6 +251,13 @@ export class Indexer {
       if (this.#deferred !== undefined) this.#endSuspension();
       else this.#onExit(failure ?? new FullTextError("WORKER_LOST", { reason: `exit ${code}` }));
     });
+  }
+
+  #completed(event: IndexerEvent): IndexerEvent {
+    if (event.kind === "set-aside") this.#setAside = event.blobs;
+    if (event.kind !== "one-set-aside") return event;
+    this.#setAside = withSetAside(this.#setAside, event.blob);
+    return { kind: "set-aside", blobs: this.#setAside };
   }
 
   #threadData(beat: SharedArrayBuffer): IndexerThreadData {

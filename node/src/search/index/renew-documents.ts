@@ -4,7 +4,7 @@
  */
 import { setImmediate } from "node:timers/promises";
 import { messageOf } from "../../contract/coded-error.ts";
-import { CommitSchedule, commit, reportSetAside, reportSkipped } from "./commits.ts";
+import { CommitSchedule, commit, reportFailure, reportSkipped } from "./commits.ts";
 import {
   afterBlob,
   type FollowDeps,
@@ -101,7 +101,7 @@ async function renewBlob(deps: FollowDeps, sequence: number, crashes: number, si
     if (signal.aborted) return undefined;
     // Its documents stay unchanged until a retry succeeds.
     writer.failSkipped(blob, messageOf(error), retryMarker(deps, error));
-    reportSetAside(deps);
+    reportFailure(deps, blob.sequence);
     return error;
   }
   commit(deps);

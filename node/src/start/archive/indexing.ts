@@ -14,6 +14,7 @@ import type { SetAside } from "../../search/index/index-writer.ts";
 import { Indexer, type IndexerEvent, type IndexerOptions } from "../../search/index/indexer.ts";
 import type { FullTextMetrics } from "../../search/index/metrics.ts";
 import { OmissionReader } from "../../search/index/omission-reader.ts";
+import { reasonSetAside } from "../../search/index/set-aside-list.ts";
 
 export interface IndexingParts {
   /** Called for a file that could not be indexed, which may be missing or damaged. */
@@ -55,7 +56,7 @@ export function createIndexing(
   const withdrawn = new Progress();
   const gaps = new IndexGaps();
   const omitted = new OmissionReader(target.file);
-  let setAside: ReadonlyMap<number, string> = new Map();
+  let setAside: readonly SetAside[] = [];
   let firstSkipped: ReadonlyMap<string, number> = new Map();
   let unsubscribe = (): void => {};
   const note = state.reporter("text-not-indexed");
@@ -63,7 +64,7 @@ export function createIndexing(
   const follow = (event: IndexerEvent): void => {
     omitted.changed();
     if (event.kind === "set-aside") {
-      setAside = new Map(event.blobs.map(({ sequence, reason }) => [sequence, reason]));
+      setAside = event.blobs;
       note(isReported() ? setAsideText(event.blobs) : undefined);
     } else if (event.kind === "withdrawn") withdrawn.reached(event.sequence);
     else if ("sequence" in event) progress.reached(event.sequence);
@@ -108,8 +109,8 @@ export function createIndexing(
   );
   return {
     searchableUpTo: () => progress.sequence,
-    setAside: (sequence) => setAside.get(sequence),
-    allSetAside: () => [...setAside.keys()],
+    setAside: (sequence) => reasonSetAside(setAside, sequence),
+    allSetAside: () => setAside.map(({ sequence }) => sequence),
     omitted: () => omitted,
     isRenewing: () => gaps.isRenewing,
     isSkipped: ({ collection, sequence }) => sequence >= (firstSkipped.get(collection) ?? Number.POSITIVE_INFINITY),
