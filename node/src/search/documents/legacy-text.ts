@@ -4,8 +4,8 @@
  */
 import { readFile, stat } from "node:fs/promises";
 import { type Block, type Document, type Format, type Inline, initSync, toDocument } from "@firecrawl/anydoc-wasm";
-import CFB from "cfb";
 import { messageOf } from "../../contract/coded-error.ts";
+import { openCompoundFile } from "./compound-file.ts";
 import type { DocumentDraft } from "./document-draft.ts";
 import type { DocumentProperties } from "./document-text.ts";
 import { isRtf } from "./document-types.ts";
@@ -29,11 +29,7 @@ export async function legacyText(
 ): Promise<DocumentProperties | undefined> {
   const bytes = await bytesOf(document);
   if (isRtf(bytes)) return addParsed(rtfWithNotes(bytes), "rtf", draft);
-  const container = CFB.parse(bytes);
-  const stream = (name: string): Buffer | undefined => {
-    const content = CFB.find(container, `/${name}`)?.content;
-    return content === undefined || Buffer.isBuffer(content) ? content : Buffer.from(content);
-  };
+  const stream = openCompoundFile(bytes);
   if (stream("EncryptedPackage") !== undefined) throw encrypted();
   const word = stream("WordDocument");
   if (word !== undefined) return addWord(bytes, word, draft);
