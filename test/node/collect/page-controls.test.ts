@@ -290,7 +290,7 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
     const views = ["grid,b", "grid,c", "list,a", "list-past,a", "list-all,a"].map((view) => `0,0,${view}`);
     expect(got()).toEqual(expect.arrayContaining([...months, ...years, ...views].map((state) => `events?at=${state}`)));
     expect(site.asked).toEqual([...new Set(site.asked)]);
-    expect(gaps.omissions()).toEqual([]);
+    expect(gaps.omissions()).toMatchObject([{ kind: "combinations" }]);
   });
 
   test("pages are also turned in other views, and lists and filters are used", { timeout: TEST_MS }, async () => {
@@ -298,7 +298,7 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
     const rows = ["name", "rate", "weeks"].map((order) => `rows?order=${order}&page=2`);
     expect(got()).toEqual(expect.arrayContaining([...rows, "south"]));
     expect(paths(links).toSorted()).toEqual(["/table?coast=all", "/table?coast=east"]);
-    expect(gaps.omissions()).toEqual([{ kind: "held-control", links: 0, detail: '"Glosuj"' }]);
+    expect(gaps.omissions()).toMatchObject([{ kind: "held-control", detail: '"Glosuj"' }, { kind: "combinations" }]);
   });
 
   test("a control that appears and disappears is reported", { timeout: TEST_MS }, async () => {

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { isActionUrl } from "../safety/site-actions.ts";
 import { purposeOf } from "./control-choice.ts";
+import { ControlCombinations } from "./control-combinations.ts";
 import { TriedControls } from "./tried-controls.ts";
 
 test.each([
@@ -65,6 +66,9 @@ test.each([
   ["Click to sort and delete", undefined],
   ["Order: click to continue", undefined],
   ["Clear all", undefined],
+  ["Sort by date and save", undefined],
+  ["Delete post. Click to sort", undefined],
+  ["Activate to get alerts", undefined],
 ])("a button %j is tried as %s", (label, expected) => {
   expect(purposeOf({ ...CONTROL, role: "button", label }, VISITOR)).toBe(expected);
 });
@@ -75,13 +79,40 @@ test.each([
   ["/news", "Näytä", "", "year", true],
   ["/poll", "Äänestä", "", "answer", false],
   ["/poll", "Submit", "", "answer", false],
+  ["/news", "Filter by coast", "", "coast", true],
+  ["/cause", "Show your support", "", "side", false],
+  ["/x", "Abstimmen und Ergebnis anzeigen", "", "wahl", false],
+  ["/x", "Show results", "", "answer", false],
+  ["/x", "Show results", "", "coast", true],
+  ["/x?kysely=7", "Äänestä", "", "topic", false],
+  ["/contact", "Submit", "", "subject", false],
+  ["/news", "Apply", "filters", "action", false],
   ["/news", "Save", "filters", "year", false],
   ["/news", "Show", "", "subscribe", false],
   ["/news?csrf=5f3a", "Filter", "", "year", false],
   ["/news?action=save", "Filter", "", "year", false],
 ])("a form for %s with the button %j, the class %j and the list %j is submitted: %s", (...row) => {
   const [address, label, names, choice, expected] = row;
-  const control = { ...CONTROL, role: "submit", label, form: { address, label, names, choices: [choice] } } as const;
+  const form = { address, label, names, choices: [choice], fields: [] };
+  const control = { ...CONTROL, role: "submit", label, form } as const;
   const purposes = [VISITOR, { ...VISITOR, isLoggedIn: true }].map((rules) => purposeOf(control, rules));
   expect(purposes).toEqual([expected ? "filter" : undefined, undefined]);
+});
+
+test.each([
+  ["Ferns", [], "filter"],
+  ["Save as my default", [], undefined],
+  ["Ferns", ["nimi"], "other"],
+])("a check box %j in a form with the fields %j is tried as %s", (label, fields, expected) => {
+  const form = { address: "/news", label: "Submit", names: "", choices: ["topic"], fields };
+  expect(purposeOf({ ...CONTROL, role: "option", label, form }, VISITOR)).toBe(expected);
+});
+
+test("a filter is reported with another choice, but not with the other options of its list", () => {
+  const combinations = new ControlCombinations();
+  const untried = ["coast east", "coast west", "year 2019"].map((key) => {
+    combinations.addChoice({ ...CONTROL, role: "option", key, choice: key.slice(-4) });
+    return combinations.untried();
+  });
+  expect(untried).toEqual([undefined, undefined, '"east" with "2019"']);
 });

@@ -29,6 +29,8 @@ export interface Control {
   readonly isSwitch?: boolean;
   /** A field that shows a list or a calendar when it is pressed. */
   readonly isPicker?: boolean;
+  /** A link to its own page, or the number of a day that does not look like a control. */
+  readonly isPlain?: boolean;
   /** The form that it submits, or of which it is an option. */
   readonly form?: Form | undefined;
   readonly isInSearch: boolean;
@@ -137,7 +139,9 @@ function purposeOfControl({ role, isInSearch, isPicker, form, ...control }: Cont
   const words = `${label} ${wordsOf(control.names)}`;
   if (role === "field" && (isInSearch || namesSearchField(words))) return "search";
   if (role === "field") return isPicker === true ? "open" : undefined;
-  if (form !== undefined && onlyReads(form)) return "filter";
+  // Such as "Save as my default". The label of a list only names it, as "Order" does.
+  const isCommand = role === "option" && control.choice === undefined && isActionLabel(label);
+  if (form !== undefined && !isCommand && onlyReads(form)) return "filter";
   if (role === "submit" || USELESS.test(label)) return undefined;
   return purposeOfButton(role, label, words);
 }

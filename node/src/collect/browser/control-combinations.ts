@@ -1,8 +1,9 @@
 /**
  * Decides which controls are also tried after another one. A reader sorts a table, filters a list or changes the view of
- * a calendar, and then turns its pages. Other combinations are too many. Pure.
+ * a calendar, and then turns its pages. Other combinations are too many, and are only reported. Pure.
  */
 import { isActionLabel } from "../safety/site-actions.ts";
+import { type Control, nameOf } from "./control-choice.ts";
 import type { PageState, PlacedControl } from "./page-states.ts";
 
 /** What a press has made of the page. */
@@ -17,11 +18,13 @@ export interface View {
 /** A control that has loaded data at each press, with the state in which it was found. */
 type Pager = PlacedControl & { readonly state: PageState };
 
-const MAX = { views: 1_000, pagers: 8 };
+const MAX = { views: 1_000, pagers: 8, choices: 100 };
 
 export class ControlCombinations<T extends Pager> {
   readonly #views = new Map<PageState, View>();
   readonly #pagers = new Map<PlacedControl["control"], T>();
+  /** The first of each set of controls that exclude each other. */
+  readonly #choices = new Map<string, Control>();
 
   pagerKeys(frameId: string): readonly string[] {
     return [...this.#pagers.values()].flatMap((pager) => (pager.frameId === frameId ? pager.control.key : []));
@@ -29,6 +32,20 @@ export class ControlCombinations<T extends Pager> {
 
   addPager(pager: T): void {
     if (this.#pagers.size < MAX.pagers) this.#pagers.set(pager.control, pager);
+  }
+
+  /** @param control - it has loaded data or submitted a filter, and turns no pages */
+  addChoice(control: Control): void {
+    const set = setOf(control);
+    if (this.#choices.size < MAX.choices && !this.#choices.has(set)) this.#choices.set(set, control);
+  }
+
+  /** Names a filter or an order, and another choice that a reader may make with it. */
+  untried(): string | undefined {
+    const choices = [...this.#choices.values()];
+    const filter = choices.find(({ role, label, names }) => role === "option" || FILTER.test(`${label} ${names}`));
+    const other = choices.find((one) => one !== filter);
+    return filter && other && `${nameOf(filter)} with ${nameOf(other)}`;
   }
 
   addView(view: View): void {
@@ -44,6 +61,14 @@ export class ControlCombinations<T extends Pager> {
       .sort((a, b) => repeatsIn(a.state) - repeatsIn(b.state) || a.state.path.length - b.state.path.length)
       .flatMap((view) => pagers.flatMap((pager) => (differsIn(view, pager) ? { ...pager, state: view.state } : [])));
   }
+}
+
+const FILTER = /sort|filt(?:er|r)|facet/i;
+
+/** Options of one list exclude each other, and so do similar tabs and radio buttons. Check boxes do not. */
+function setOf({ key, kind, names, choice }: Control): string {
+  if (choice !== undefined) return key.slice(0, key.length - choice.length);
+  return /\bcheckbox\b/.test(names) ? key : kind;
 }
 
 /** Such as a second press on the heading of a column, which reverses the order. */

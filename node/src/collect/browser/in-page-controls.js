@@ -108,7 +108,8 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
    */
   const describeForm = (button) => {
     const form = button.closest("form");
-    if (!form || [form, button].some((one) => one.matches(`${WRITERS}, [target], [formtarget]`))) return undefined;
+    if (!form || [form, button].some((one) => one.matches(`${WRITERS}, [target], [formtarget], [form]`)))
+      return undefined;
     if (!form.matches(":not([method]), [method=get i], [method='']") || form.querySelector(PERSONAL_FIELDS))
       return undefined;
     if (form.closest(SEARCH_AREAS) && form.querySelector(FIELDS)) return undefined;
@@ -117,12 +118,18 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
     if (url === null) return undefined;
     const fields = /** @type {HTMLInputElement[]} */ ([...form.querySelectorAll("[type=hidden][name]"), button]);
     url.search = String(new URLSearchParams(fields.flatMap(({ name, value }) => (name ? [[name, value]] : []))));
-    const names = [...form.querySelectorAll(OPTIONS)].flatMap((one) => attributes(one, ["name"]));
+    /** @param {string} selector */
+    const namesOf = (selector) =>
+      [...new Set([...form.querySelectorAll(selector)].flatMap((one) => attributes(one, ["name"])))].slice(
+        0,
+        MAX_WORDS,
+      );
     return {
       address: url.href,
       label: labelOf(button),
       names: [form, button].flatMap((one) => attributes(one, ["id", "class", "name", "onsubmit", "onclick"])).join(" "),
-      choices: [...new Set(names)].slice(0, MAX_WORDS),
+      choices: namesOf(OPTIONS),
+      fields: namesOf(`input:not(${OPTIONS}, [type=hidden], [type=submit], [type=reset], [type=button])`),
     };
   };
 
@@ -134,6 +141,15 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
     const button = submitterOf(element);
     if (button && !forms.has(button)) forms.set(button, describeForm(button));
     return button && forms.get(button);
+  };
+
+  /** @param {HTMLElement} element */
+  const isPlain = (element) => {
+    if (element.matches(`${DISCLOSURES}, [onclick]`)) return false;
+    if (element.matches("a[href]:not([href*='#'], [href=''], [href^='javascript:'])"))
+      return urlOf(element) === undefined;
+    const isInCell = element.matches(":is(td, [role=gridcell]) a:not([href])");
+    return isInCell && /^\s*\d{0,2}\s*$/.test(element.textContent) && getComputedStyle(element).cursor !== "pointer";
   };
 
   /** @param {HTMLElement} element */
@@ -162,6 +178,7 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
       isWriter: element.matches(WRITERS),
       isSwitch: element.matches(SWITCHES),
       isPicker: element.matches(PICKERS),
+      isPlain: isPlain(element),
       isInSearch: element.closest(SEARCH_AREAS) !== null,
       isOfSite: element.closest(SITE_AREAS) !== null,
     };

@@ -138,6 +138,9 @@ export class PageExploration {
       this.#queue.addLast({ ...pager, isCombination: true, presses: 0, spentMs: 0 });
     await tryQueued();
     for (const candidate of this.#queue.left.filter(isDue)) gaps?.add("controls", nameOfTrial(candidate));
+    const [untried, site] = [this.#combinations.untried(), URL.parse(this.#page.url())?.origin ?? ""];
+    if (untried !== undefined && this.#parts.tried.takeNew([`combined ${site} ${untried}`]).length > 0)
+      gaps?.add("combinations", untried);
     if (!this.#hasBegun) return;
     await delay(SLOW_REACTION_MS);
     await this.#finishLoading(SLOW_REACTION_MS);
@@ -192,7 +195,7 @@ export class PageExploration {
   /** Reports one that is skipped. */
   #isDue(origin: string, control: Control): boolean {
     const verdict = this.#parts.tried.verdictOf(origin, control, this.#budget);
-    if (verdict === "skipped") this.#noteUntried("similar-controls", origin, control);
+    if (verdict === "skipped" && control.isPlain !== true) this.#noteUntried("similar-controls", origin, control);
     return verdict === "due";
   }
 
@@ -200,7 +203,7 @@ export class PageExploration {
   #noteUntried(kind: "held-control" | "similar-controls", origin: string, control: Control): void {
     const { tried, gaps } = this.#parts;
     const isNews = !control.isOfSite || tried.takeNew([`held ${origin} ${identityOf(control)}`]).length > 0;
-    if (isNews) gaps?.add(kind, nameOf(control));
+    if (isNews) gaps?.add(kind, nameOf(control), kind === "similar-controls" ? control.kind : undefined);
   }
 
   #pairZooms(candidates: readonly Candidate[]): void {
@@ -219,8 +222,7 @@ export class PageExploration {
     const trial = await this.#tryInItsState(candidate, maxMs, observed);
     this.#queue.charge(candidate, observed.tookMs);
     this.#queue.add(observed.revealed, candidate);
-    const isPager = purpose === "next" || candidate.isSeries === true;
-    if (isPager && this.#listRequests > listRequests && control !== SLIDES) this.#combinations.addPager(candidate);
+    if (trial !== undefined) this.#noteForCombinations(candidate, trial, this.#listRequests > listRequests, observed);
     if (trial?.goesOn !== undefined) {
       const spent = trial.goesOn === "out-of-time" ? { spentMs: observed.tookMs } : {};
       this.#queue.addLast({ ...candidate, isSeries: true, presses: trial.presses, ...spent });
@@ -231,6 +233,17 @@ export class PageExploration {
     this.#report(candidate, trial);
     const isUseful = trial?.isUseful === true || observed.hasNewLinks;
     this.#parts.tried.record(origin, control, { isUseful, isRepeated: trial?.isRepeated ?? true });
+  }
+
+  #noteForCombinations(candidate: Candidate, trial: Trial, hasLoadedList: boolean, observed: Observed): void {
+    const { control, purpose, isSeries } = candidate;
+    if (purpose === "next" || isSeries === true) {
+      if (hasLoadedList && control !== SLIDES) this.#combinations.addPager(candidate);
+      return;
+    }
+    const isFilter = purpose === "filter" && control.role === "option";
+    const isChoice = groupOf(candidate) === "control" && trial.goesOn === undefined && observed.hasLoadedData;
+    if (isFilter || (isChoice && hasLoadedList)) this.#combinations.addChoice(control);
   }
 
   /** Its budget also pays for the return to its state. */

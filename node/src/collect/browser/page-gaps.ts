@@ -29,7 +29,8 @@ export class PageGaps {
     const address = withoutQuery(shown);
     // That of a `POST` is left out, so that its address can be copied into the settings.
     const query = method === "GET" ? shown.slice(address.length) : "";
-    const start = query.length > MAX.queryChars ? `${query.slice(0, MAX.queryChars)}…` : query;
+    // The beginning of a secret would not be recognised as one.
+    const start = query.length > MAX.queryChars ? query.slice(0, MAX.queryChars).replace(/[^?&]*$/, "…") : query;
     const request = (rest: string) => `${method} ${address}${rest}${reason === undefined ? "" : ` (${reason})`}`;
     this.add(kind, request(start), request(query.replace(/[=\d][^&]*/g, "")));
   }

@@ -45,6 +45,8 @@ test.each([
   ["/news?page=2&id=7", "none"],
   ["/wiki?page=Moss", "none"],
   ["/shop?order=7", "none"],
+  ["/like.php?page=7", "none"],
+  ["/rooms/reserve/?year=2027&month=5", "none"],
   ["/posts/7/tykkaa?page=2", "none"],
   ["/pixel.gif?item=7", "none"],
 ])("a control of unknown purpose may request %s: %s", (path, expected) => {

@@ -1,6 +1,6 @@
 /** Decides whether a request that the crawl's own action has caused only reads. In doubt, it does not. Pure. */
 import { COMMAND_NAME, isCommandUrl } from "./command-urls.ts";
-import { isActionUrl, namesAction } from "./site-actions.ts";
+import { isActionLabel, isActionUrl, namesAction } from "./site-actions.ts";
 
 export interface SiteRequest {
   readonly method: string;
@@ -116,7 +116,10 @@ function namesObject({ origin, pathname, searchParams }: URL, page: URL | null):
     ([name, value]) => own?.has(name, value) !== true && !LIST_PARAMETERS.some((one) => one.test(`${name}=${value}`)),
   );
   if (own !== undefined && others.length === 0) return false;
-  return AFTER_IDENTIFIER.test(pathname) || others.some(([name]) => !CACHE_BUSTER.test(name));
+  // In `/like.php?page=7`, the page is the object.
+  const isCommand = isActionLabel(pathname.split("/").findLast((segment) => segment !== "") ?? "");
+  const names = isCommand ? [...searchParams.keys()] : others.map(([name]) => name);
+  return AFTER_IDENTIFIER.test(pathname) || names.some((name) => !CACHE_BUSTER.test(name));
 }
 
 const textOf = (body: Buffer | undefined): string =>

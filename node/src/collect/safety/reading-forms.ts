@@ -1,4 +1,5 @@
 /** Recognises forms that only select what a page shows. Polls and shops use `GET` too, so the method is not enough. Pure. */
+import { COMMAND_NAME } from "./command-urls.ts";
 import { commandIn, isActionLabel, isActionUrl, namesAction } from "./site-actions.ts";
 import { anyOf, oneOf, wordsOf } from "./words.ts";
 
@@ -12,11 +13,20 @@ export interface Form {
   readonly names: string;
   /** The names of its lists, radio buttons and check boxes. */
   readonly choices: readonly string[];
+  /** The names of the fields into which a reader types. */
+  readonly fields: readonly string[];
 }
 
-const READING_LABEL = anyOf(`
-  filt(?:er|r)\\S*, sort\\S*, show, view, display, browse, refine, search, find, anzeigen, suchen, afficher, trier, rechercher,
-  mostrar, ordenar, buscar, mostra, ordina, cerca, toon, zoeken, pokaż, szukaj, показать`);
+const READING_VERB = oneOf(`
+  filt(?:er|r)\\S*, sort(?:ing|ieren|eer|era|uj)?, show, view, display, browse, refine, search, find, anzeigen, suchen, afficher,
+  trier, rechercher, mostrar, ordenar, buscar, mostra, ordina, cerca, toon, zoeken, pokaż, szukaj, показать`);
+const FILLER = oneOf("all, the, by, now, list, items, events, r[eé]sult\\S*, alle, ergebnisse, les");
+/** Any other word may be the command, as in "Show your support" and "Answer and view results". */
+const READING_LABEL = new RegExp(`^(?:${FILLER} )*${READING_VERB}(?: (?:${READING_VERB}|${FILLER}))*$`, "u");
+const FILTER_LABEL = /^filt(?:er|r)\S* (?:by )?\S+$/;
+/** In the names or the address of a form that collects something from its readers. */
+const COLLECTING = anyOf(`
+  polls?, survey, quiz, answers?, rating, petition, newsletter, feedback, contact, rsvp, booking, cart, e ?mail, phone`);
 const READING_NAME = anyOf("filters?, facets?, sort, sorting, ordering, exposed");
 const LIST_FIELD = new RegExp(
   `^(?:filter .*|${oneOf(`
@@ -26,10 +36,15 @@ const LIST_FIELD = new RegExp(
 /** They say nothing about what the form does. */
 const NEUTRAL_LABEL = /^(?:apply|submit|ok|update)$/;
 
-export function onlyReads({ address, label, names, choices }: Form): boolean {
+export function onlyReads({ address, label, names, choices, fields }: Form): boolean {
   const command = wordsOf(commandIn(label));
-  if (isActionUrl(address) || namesAction(`${names} ${choices.join(" ")}`)) return false;
+  const allNames = [names, ...choices, ...fields].join(" ");
+  if (isActionUrl(address) || namesAction(allNames) || choices.some((name) => COMMAND_NAME.test(name))) return false;
+  const url = new URL(address, "http://site.invalid/");
+  const hidden = [...url.searchParams.keys()];
+  if (COLLECTING.test(wordsOf(`${allNames} ${url.pathname} ${hidden.join(" ")}`))) return false;
   if (isActionLabel(command) && !NEUTRAL_LABEL.test(command)) return false;
-  const isList = choices.length > 0 && choices.every((name) => LIST_FIELD.test(wordsOf(name)));
-  return isList || READING_LABEL.test(command) || READING_NAME.test(wordsOf(names));
+  const isList =
+    choices.length > 0 && [...choices, ...fields, ...hidden].every((name) => LIST_FIELD.test(wordsOf(name)));
+  return isList || READING_LABEL.test(command) || FILTER_LABEL.test(command) || READING_NAME.test(wordsOf(names));
 }

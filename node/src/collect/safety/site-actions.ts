@@ -32,6 +32,10 @@ const TOKEN_NAME = /csrf|xsrf|nonce|sesskey|authenticity_token|^_method$/i;
 /** Labels for screen readers say how a control is operated, as in "Name: activate to sort". */
 const INSTRUCTION = /(?:^| )(?:activate|click|press|tap)(?: here| enter)? to /;
 const SORTING = /^(?:sort|(?:invert|reverse|remove|cancel|change) (?:the )?sort(?:ing)?)(?= |$)/;
+/** What a label asks for besides sorting. */
+const FURTHER_COMMAND = / (?:and|then) .*| save(?= |$)/;
+/** Otherwise "activate" is the command, as in "Activate to get alerts". */
+const ACTIVATION = /(?:^| )activate (?!to (?:show|view|open|expand)(?= |$))/;
 /** These verbs then change only what the page shows. */
 const CHANGE_OF_VIEW = /^(?:apply|clear|reset|update) (?:all |the )?(?=(?:filters?|sort|sorting)$)/;
 
@@ -41,7 +45,9 @@ export function commandIn(label: string): string {
   const parts = words.split(INSTRUCTION);
   const last = parts.at(-1) ?? "";
   const isSorting = parts.length > 1 ? SORTING.test(last) : last.startsWith("sort by ");
-  if (isSorting && !namesAction(last.replace(SORTING, ""))) return "sort";
+  const rest = [...parts.slice(0, -1), last.replace(SORTING, "")].join(" ");
+  if (isSorting && !namesAction(rest) && !isActionLabel(FURTHER_COMMAND.exec(` ${rest}`)?.[0] ?? "")) return "sort";
+  if (ACTIVATION.test(words)) return label;
   const command = parts.join(" ").trim().replace(CHANGE_OF_VIEW, "");
   return command === words ? label : command;
 }

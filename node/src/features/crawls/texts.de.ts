@@ -70,6 +70,7 @@ export const de: typeof en = {
     scrolling: "Beim Scrollen oder Nachladen abgebrochen",
     controls: "Beim Ausprobieren der Bedienelemente abgebrochen",
     "similar-controls": "Bedienelemente übersprungen, weil ähnliche nichts geladen haben",
+    combinations: "Filter und Sortierungen nur einzeln ausprobiert",
     "failed-request": "Anfragen ohne Antwort oder mit einem Serverfehler",
     "held-request": "Zurückgehaltene Anfragen, die die Website ändern könnten",
     "held-control": "Nicht ausprobierte Bedienelemente, die die Website ändern könnten",

@@ -76,6 +76,7 @@ export const en = {
     scrolling: "Cut short while scrolling or loading more",
     controls: "Cut short while trying controls",
     "similar-controls": "Controls skipped because similar ones loaded nothing",
+    combinations: "Filters and orders tried only one at a time",
     "failed-request": "Requests without a response, or with a server error",
     "held-request": "Requests held back because they could change the site",
     "held-control": "Controls not tried because they could change the site",

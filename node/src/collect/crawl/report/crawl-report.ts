@@ -55,6 +55,7 @@ const OMISSION_TEXTS = {
   scrolling: "page that was not scrolled or extended to its end",
   controls: "page whose controls were not all tried to their end",
   "similar-controls": "page with controls that were skipped because similar ones loaded nothing",
+  combinations: "page with filters or orders that were tried only one at a time",
   "failed-request": "page with requests that got no response or a server error",
   "held-request": "page with requests that were held back because they could change the site",
   "held-control": "page with controls that were not tried because they could change the site",
