@@ -2,6 +2,7 @@
  * Bench `soak`: whether memory, disk overhead and open files level off. Two archives, each limited to the memory that a pod
  * requests by default, take uploads, copy each other's files and answer federated searches for two hours.
  * Bench `soak-report`: the table of a run that is under way or has ended, from its file of samples.
+ * Both exit with 1 if memory keeps growing.
  */
 import { appendFile, readFile, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -14,12 +15,13 @@ import { preload, repeat, runLoad } from "./soak/load.ts";
 import { memoryLimit } from "./soak/memory-limit.ts";
 import { type Sample, soakReport } from "./soak/report.ts";
 import { usageOf } from "./soak/samples.ts";
+import { memoryVerdicts } from "./soak/verdict.ts";
 
 const DURATION_MS = Math.round(Number(process.env["BENCH_SOAK_MINUTES"] ?? 120) * 60_000);
 const RATE = Number(process.env["BENCH_SOAK_RATE"] ?? 1);
 const FILES_AT_START = Number(process.env["BENCH_SOAK_FILES"] ?? 0);
 const SAMPLES_FILE = process.env["BENCH_SOAK_SAMPLES"] ?? join(tmpdir(), "archive-soak.jsonl");
-const SAMPLE_EVERY_MS = Math.min(30_000, DURATION_MS / 30);
+const SAMPLE_EVERY_MS = Math.min(30_000, DURATION_MS / 60);
 const LIMIT_MIB = 512;
 
 export async function run(): Promise<void> {
@@ -53,7 +55,12 @@ export async function run(): Promise<void> {
 
 export async function printReport(): Promise<void> {
   const lines = (await readFile(SAMPLES_FILE, "utf8")).split("\n").slice(0, -1);
-  console.log(soakReport(lines.map((line) => JSON.parse(line) as Sample)));
+  const samples = lines.map((line) => JSON.parse(line) as Sample);
+  console.log(`${soakReport(samples)}\n`);
+  for (const { result, message } of memoryVerdicts(samples)) {
+    if (result === "growing") process.exitCode = 1;
+    console.log(result === "growing" ? `FAILED: ${message}` : message);
+  }
 }
 
 /** With processes of their own, so that the measured ones have done no bulk work. */

@@ -47,12 +47,16 @@ const COLUMNS: Readonly<Record<string, Column>> = {
   "% of a core": slope((one) => one.processorMs / 600),
 };
 
+/** Divides the samples of one archive into equal parts. */
+export function periodsOf<S>(samples: readonly S[]): readonly (readonly S[])[] {
+  return [...Map.groupBy(samples, (_sample, at) => Math.floor((at * PERIODS) / samples.length)).values()];
+}
+
 export function soakReport(samples: readonly Sample[]): string {
   const archives = [...Map.groupBy(samples, ({ archive }) => archive)];
-  const rows = archives.flatMap(([archive, own]) => {
-    const periods = Map.groupBy(own, (_sample, at) => Math.floor((at * PERIODS) / own.length));
-    return [...periods.values()].map((period) => [archive, ...Object.values(COLUMNS).map((column) => column(period))]);
-  });
+  const rows = archives.flatMap(([archive, own]) =>
+    periodsOf(own).map((period) => [archive, ...Object.values(COLUMNS).map((column) => column(period))]),
+  );
   const totals = archives
     .flatMap(([, own]) => own.slice(-1))
     .map((last) => [last.archive, last.uploads, last.copiedFiles, last.searches, last.failures]);
