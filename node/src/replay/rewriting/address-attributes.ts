@@ -15,18 +15,19 @@ const BY_ATTRIBUTE: Readonly<Record<string, Purpose>> = {
   "xlink:href": "mp",
 };
 export const WITH_ADDRESS: ReadonlySet<string> = new Set(["data", ...Object.keys(BY_ATTRIBUTE)]);
-const BY_ELEMENT: Readonly<Record<string, Purpose>> = {
-  "feimage href": "im",
-  "frame src": "if",
-  "iframe src": "if",
-  "image href": "im",
-  "img src": "im",
-  "input src": "im",
-  "object data": "oe",
-  "script href": "js",
-  "script src": "js",
-  "use href": "im",
-};
+const BY_ELEMENT: ReadonlyMap<string, Readonly<Record<string, Purpose>>> = new Map(
+  Object.entries<Readonly<Record<string, Purpose>>>({
+    feimage: { href: "im" },
+    frame: { src: "if" },
+    iframe: { src: "if" },
+    image: { href: "im" },
+    img: { src: "im" },
+    input: { src: "im" },
+    object: { data: "oe" },
+    script: { href: "js", src: "js" },
+    use: { href: "im" },
+  }),
+);
 const BY_RELATION: readonly (readonly [RegExp, Purpose])[] = [
   [/\bstylesheet\b/i, "cs"],
   [/\bicon\b/i, "im"],
@@ -56,7 +57,7 @@ export function purposeOf(
 ): Purpose | undefined {
   if (element === "link" && attribute === "href") return linkPurpose(other("rel") ?? "", other("as") ?? "");
   const plain = attribute === "xlink:href" ? "href" : attribute;
-  return BY_ELEMENT[`${element} ${plain}`] ?? BY_ATTRIBUTE[attribute];
+  return BY_ELEMENT.get(element)?.[plain] ?? BY_ATTRIBUTE[attribute];
 }
 
 function linkPurpose(relation: string, as: string): Purpose {

@@ -19,6 +19,9 @@ const FETCHED: ReadonlySet<string> = new Set(["http:", "https:"]);
 /** Checked before parsing, because inline images are long. */
 const FETCHES_NOTHING = /^(?:#|data:|javascript:|$)/i;
 const NON_ASCII = /[^\0-\x7f]+/g;
+/** A path and perhaps a fragment, in which nothing is escaped. Dot segments after the first are checked separately. */
+const PLAIN_PATH = /^(?!\.|\/\/)[\w./-]+(?:#[\w.-]+)?$/;
+const ABSOLUTE = /^https?:\/\//;
 
 /** Rewrites the URLs of a page. `undefined` means that the URL stays unchanged. */
 export interface PageAddresses {
@@ -56,12 +59,26 @@ export function boundedAddresses(
   };
 }
 
+/** What precedes a path with a leading slash, and one without. */
+interface Prefixes {
+  readonly root: string;
+  readonly folder: string;
+}
+
+/** @returns `null` if the base is not a web URL */
+function prefixesOf(base: string): Prefixes | null {
+  const folder = URL.parse("./", base);
+  if (folder === null || !FETCHED.has(folder.protocol)) return null;
+  return { root: folder.href.slice(0, -folder.pathname.length), folder: folder.href };
+}
+
 export class ArchivedAddresses implements PageAddresses {
   readonly #place: PageLocation;
   readonly #encode: ((text: string) => Uint8Array) | undefined;
   #base: string;
   #hasOwnBase = false;
   #pageHref: string | undefined;
+  #prefixes: Prefixes | null | undefined;
 
   /** @param encode - encodes into the page's character set, which browsers use for query strings; absent: UTF-8 */
   constructor(place: PageLocation, encode?: (text: string) => Uint8Array) {
@@ -74,11 +91,11 @@ export class ArchivedAddresses implements PageAddresses {
   of(address: string, purpose: Purpose): string | undefined {
     const trimmed = address.trim();
     if (FETCHES_NOTHING.test(trimmed)) return undefined;
-    const target = URL.parse(this.#encoded(trimmed), this.#base);
-    if (target === null || !FETCHED.has(target.protocol)) return undefined;
-    if (purpose === "mp" && this.#isWithinPage(target)) return target.hash;
+    const href = this.#resolved(trimmed);
+    if (href === undefined) return undefined;
+    const fragment = purpose === "mp" ? this.#fragmentWithinPage(href) : undefined;
     const { pathPrefix = "", collection, timestamp } = this.#place;
-    return pathPrefix + archivedPath(collection, `${timestamp}${purpose}_`, target.href);
+    return fragment ?? pathPrefix + archivedPath(collection, `${timestamp}${purpose}_`, href);
   }
 
   rebase(address: string): string | undefined {
@@ -86,15 +103,29 @@ export class ArchivedAddresses implements PageAddresses {
     if (!this.#hasOwnBase && target !== null && FETCHED.has(target.protocol)) {
       this.#base = target.href;
       this.#hasOwnBase = true;
+      this.#prefixes = undefined;
     }
     return this.of(address, "mp");
   }
 
+  /** `URL.parse` parses the base again for each URL, which most do not need. */
+  #resolved(address: string): string | undefined {
+    if (this.#prefixes === undefined) this.#prefixes = prefixesOf(this.#base);
+    const prefixes = this.#prefixes;
+    if (prefixes !== null && PLAIN_PATH.test(address) && !address.includes("/.")) {
+      return (address.startsWith("/") ? prefixes.root : prefixes.folder) + address;
+    }
+    const base = prefixes !== null && ABSOLUTE.test(address) ? undefined : this.#base;
+    const target = URL.parse(this.#encoded(address), base);
+    return target !== null && FETCHED.has(target.protocol) ? target.href : undefined;
+  }
+
   /** The requested timestamp can differ from the capture's, so a full URL with a fragment would reload the page. */
-  #isWithinPage({ href, hash }: URL): boolean {
-    if (hash === "" || this.#hasOwnBase) return false;
+  #fragmentWithinPage(href: string): string | undefined {
+    const mark = href.indexOf("#");
+    if (mark === -1 || mark === href.length - 1 || this.#hasOwnBase) return undefined;
     this.#pageHref ??= URL.parse(this.#place.url)?.href;
-    return href.slice(0, -hash.length) === this.#pageHref;
+    return href.slice(0, mark) === this.#pageHref ? href.slice(mark) : undefined;
   }
 
   #encoded(address: string): string {

@@ -16,6 +16,7 @@ import {
 } from "./address-attributes.ts";
 import type { PageAddresses } from "./archived-addresses.ts";
 import { EditedText } from "./edited-text.ts";
+import { inertRuns } from "./inert-markup.ts";
 import { rewriteStyle } from "./style.ts";
 
 export interface MarkupRules {
@@ -51,6 +52,8 @@ const CANDIDATE = /([\s,]*)(?:(\S*[^\s,])(,+(?=\s|$))|(\S+)(\s[^,]*)?)/g;
 const REFRESH = /^([\d.\s]*[;,]?\s*(?:url\s*=\s*)?["']?)([^"']*)/i;
 /** Attributes that are inspected in addition to those that hold only a URL. */
 const INSPECTED: ReadonlySet<string> = new Set(["content", "crossorigin", "http-equiv", "srcdoc", "style", "type"]);
+const RELEVANT = [...DROPPED, ...CANDIDATE_LISTS, ...WITH_ADDRESS, ...INSPECTED];
+const endOfInert = inertRuns(RELEVANT);
 const EXECUTABLE = /^(?:$|module$|(?:text|application)\/(?:x-)?(?:java|ecma)script)/i;
 const SCRIPT_URL = /^\s*javascript:/i;
 const NEEDS_ESCAPE = /[&"<\x80-\uffff]/;
@@ -90,6 +93,7 @@ class MarkupWriter {
   rewritten(): RewrittenMarkup {
     visitMarkup(this.#html, {
       isDone: () => this.#edited.isFull,
+      skip: (from) => (this.#hasFirst && this.#changeText === undefined ? endOfInert(this.#html, from) : from),
       attribute: (place) => {
         // Most tags have one attribute, and the first `push` would reserve room for 17.
         if (this.#attributes.length === 0) this.#attributes = [place];
@@ -229,11 +233,7 @@ class MarkupWriter {
 
 /** Attributes are told apart by length and first letter, before their names are copied. */
 const shapeOf = (length: number, first: number): number => length * 0x10000 + (first | 0x20);
-const SHAPES: ReadonlySet<number> = new Set(
-  [...DROPPED, ...CANDIDATE_LISTS, ...WITH_ADDRESS, ...INSPECTED].map((name) =>
-    shapeOf(name.length, name.charCodeAt(0)),
-  ),
-);
+const SHAPES: ReadonlySet<number> = new Set(RELEVANT.map((name) => shapeOf(name.length, name.charCodeAt(0))));
 const FIRST_OF_HANDLER = "o".charCodeAt(0);
 
 /** False for most attributes that stay unchanged, such as `class` and `id`. */

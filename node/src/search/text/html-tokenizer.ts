@@ -24,6 +24,7 @@ const RAW: ReadonlyMap<string, RegExp | undefined> = new Map([
     .map((name) => [name, new RegExp(`</${name}(?=[\\s/>])`, "gi")] as const),
   ["plaintext", undefined],
 ]);
+export const RAW_ELEMENTS: readonly string[] = [...RAW.keys()];
 
 /** Entities are still decoded in these. */
 const DECODED = new Set(["textarea", "title"]);
@@ -85,6 +86,8 @@ export interface MarkupVisitor {
   readonly wantsAllAttributes?: boolean;
   /** Optional callback with the position of each attribute, called before its tag is opened. */
   readonly attribute?: (place: AttributeOffsets) => void;
+  /** Returns where to go on. What lies before that is not visited, and must consist of texts and whole tags. */
+  readonly skip?: (from: number) => number;
 }
 
 /** Offsets in the page. The value includes its quotes; without one, it is empty. */
@@ -118,6 +121,7 @@ class Tokenizer {
     let steps = 0;
     for (let at = 0; at < this.#html.length; steps += 1) {
       if (steps % STEPS_PER_CHECK === 0 && this.#visitor.isDone()) return;
+      at = this.#visitor.skip?.(at) ?? at;
       const markup = this.#nextMarkup(at);
       if (markup > at) this.#readText(at, markup);
       at = markup < this.#html.length ? this.#readMarkup(markup) : markup;
