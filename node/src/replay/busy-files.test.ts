@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from "vitest";
-import { type FileSource, openFileSource } from "../archive/warc/byte-source.ts";
+import { type FileSource, memorySource, openFileSource } from "../archive/warc/byte-source.ts";
 import { BusyFiles } from "./busy-files.ts";
 
 function watchedFiles() {
@@ -40,4 +40,11 @@ test("a file that two requests open at once is busy, even if the first is done b
   await using _next = await files.open("a");
   expect(opened).toHaveLength(2);
   vi.runAllTimers();
+});
+
+test("a reader does not wait until its file is closed", async () => {
+  const close = vi.fn(() => new Promise<void>(() => {}));
+  const source = { ...memorySource(new Uint8Array(1)), path: "a", isReusable: true, [Symbol.asyncDispose]: close };
+  await (await new BusyFiles(async () => source).open("a"))[Symbol.asyncDispose]();
+  expect(close).toHaveBeenCalledOnce();
 });

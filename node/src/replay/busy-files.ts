@@ -36,8 +36,7 @@ export class BusyFiles {
     this.#opening.set(hash, opening);
     const source = await this.#open(hash).finally(() => this.#opening.delete(hash));
     if (source.isReusable !== true || this.#reusable.has(hash) || this.#reusable.size >= MAX_FILES) return source;
-    // Nobody waits for this, and a file that was only read loses nothing if it cannot be closed.
-    const timer = setTimeout(() => void this.#retire(hash, file).catch(() => undefined), REUSE_MS).unref();
+    const timer = setTimeout(() => this.#retire(hash, file), REUSE_MS).unref();
     const file: OpenFile = { source, timer, readers: 0, isBusy: opening.isBusy };
     this.#reusable.set(hash, file);
     return this.#reader(hash, file);
@@ -52,16 +51,17 @@ export class BusyFiles {
         if (isDisposed) return;
         isDisposed = true;
         file.readers -= 1;
-        if (!file.isBusy) await this.#retire(hash, file);
+        if (!file.isBusy) this.#retire(hash, file);
       },
     };
   }
 
   /** The file gets no new readers, and the last one closes it. */
-  async #retire(hash: string, file: OpenFile): Promise<void> {
+  #retire(hash: string, file: OpenFile): void {
     clearTimeout(file.timer);
     file.isBusy = false;
     if (this.#reusable.get(hash) === file) this.#reusable.delete(hash);
-    if (file.readers === 0) await file.source[Symbol.asyncDispose]();
+    // No response waits for this: a file that was only read loses nothing if it cannot be closed.
+    if (file.readers === 0) file.source[Symbol.asyncDispose]().then(undefined, () => undefined);
   }
 }

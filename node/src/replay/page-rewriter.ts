@@ -120,17 +120,19 @@ export class PageRewriter {
   }
 
   async #readAndRewrite(capture: RawCapture, { task, kind, key }: Job, signal: AbortSignal): Promise<RawCapture> {
-    const chunks = decoded(capture)[Symbol.asyncIterator]();
+    const isCoded = fieldOf(capture.headers, "content-encoding") !== undefined;
+    const chunks = (isCoded ? decoded(capture) : capture.body)[Symbol.asyncIterator]();
     const end = async (): Promise<void> => {
       await chunks.return?.();
       await capture[Symbol.asyncDispose]();
     };
     try {
       const parts: Uint8Array[] = [];
-      let isWhole = await read(chunks, { into: parts, maxBytes: LONG_BYTES }, signal);
+      const readUpTo = (maxBytes: number) => unlessAborted(read(chunks, { into: parts, maxBytes }, signal), signal);
+      let isWhole = await readUpTo(LONG_BYTES);
       const slots = this.#longBodies[placeOf(capture)];
       using _slot = isWhole ? undefined : await slots.acquire("", signal);
-      if (!isWhole) isWhole = await read(chunks, { into: parts, maxBytes: MAX_REWRITTEN_BYTES }, signal);
+      if (!isWhole) isWhole = await readUpTo(MAX_REWRITTEN_BYTES);
       const bytes = Buffer.concat(parts);
       const foundKind = kind ?? (beginsAsHtml(bytes) ? "page" : undefined);
       const rewritten = foundKind && (await this.#rewrite({ ...task, kind: foundKind, bytes }, signal));
@@ -283,7 +285,7 @@ async function read(
   let length = into.reduce((sum, part) => sum + part.length, 0);
   while (length < maxBytes) {
     signal.throwIfAborted();
-    const next = await unlessAborted(chunks.next(), signal);
+    const next = await chunks.next();
     if (next.done === true) return true;
     into.push(next.value);
     length += next.value.length;

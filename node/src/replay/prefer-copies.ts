@@ -9,27 +9,32 @@ const isIndexed = ({ original }: StoredCapture): boolean => original !== undefin
 const idOf = ({ urlkey, url, timestamp, type, status }: StoredCapture): string =>
   `${timestamp} ${type} ${status} ${urlkey} ${url}`;
 
-export function preferringCopies(captures: CaptureReader, damaged: Pick<DamageList, "has">): CaptureReader {
-  const withoutCopied = (batch: readonly StoredCapture[]): readonly StoredCapture[] => {
-    const copied = new Set(batch.filter((one) => !isIndexed(one) && !damaged.has(one.hash)).map(idOf));
-    return batch.filter((one) => !isIndexed(one) || !copied.has(idOf(one)));
-  };
-  return {
-    async *scan(...range) {
-      let waiting: readonly StoredCapture[] = [];
-      for await (const next of captures.scan(...range)) {
-        if (waiting.length === 0 && !next.some(isIndexed)) {
-          yield next;
-          continue;
-        }
-        const batch = [...waiting, ...next];
-        const end = settledEnd(batch);
-        waiting = batch.slice(end);
-        if (end > 0) yield withoutCopied(batch.slice(0, end));
-      }
-      if (waiting.length > 0) yield withoutCopied(waiting);
-    },
-  };
+type Batch = readonly StoredCapture[];
+type Damaged = Pick<DamageList, "has">;
+
+export function preferringCopies(captures: CaptureReader, damaged: Damaged): CaptureReader {
+  return { scan: (...range) => preferred(captures.scan(...range), damaged) };
+}
+
+/** Not a closure: creating a generator function for each request is slow. */
+async function* preferred(batches: AsyncIterable<Batch>, damaged: Damaged): AsyncGenerator<Batch, void> {
+  let waiting: Batch = [];
+  for await (const next of batches) {
+    if (waiting.length === 0 && !next.some(isIndexed)) {
+      yield next;
+      continue;
+    }
+    const batch = [...waiting, ...next];
+    const end = settledEnd(batch);
+    waiting = batch.slice(end);
+    if (end > 0) yield withoutCopied(batch.slice(0, end), damaged);
+  }
+  if (waiting.length > 0) yield withoutCopied(waiting, damaged);
+}
+
+function withoutCopied(batch: Batch, damaged: Damaged): Batch {
+  const copied = new Set(batch.filter((one) => !isIndexed(one) && !damaged.has(one.hash)).map(idOf));
+  return batch.filter((one) => !isIndexed(one) || !copied.has(idOf(one)));
 }
 
 /** The copy of a capture at the end of a batch may be in the next one. */

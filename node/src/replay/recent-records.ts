@@ -60,26 +60,38 @@ export class RecentRecords {
   }
 
   #unreadBody(key: string, { length }: Head, source: FileSource, read: () => Promise<RawCapture>): Body {
-    const bodies = this.#bodies;
     let held: AsyncDisposable = source;
-    async function* body(): AsyncGenerator<Uint8Array, void> {
-      const known = bodies.get(key);
-      if (known !== undefined) {
-        await source[Symbol.asyncDispose]();
-        yield known;
-        return;
-      }
+    const open = async (): Promise<RawCapture> => {
       const opened = await read();
       held = opened;
-      if (length === undefined || length === 0 || length > MAX_BODY_BYTES) {
-        yield* opened.body;
-        return;
-      }
-      const bytes = await copyOf(opened.body, length);
-      bodies.set(key, bytes, length + BUFFER_BYTES);
-      yield bytes;
+      return opened;
+    };
+    return {
+      body: this.#body(key, length, source, open),
+      [Symbol.asyncDispose]: async () => held[Symbol.asyncDispose](),
+    };
+  }
+
+  async *#body(
+    key: string,
+    length: Head["length"],
+    source: FileSource,
+    read: () => Promise<RawCapture>,
+  ): AsyncGenerator<Uint8Array, void> {
+    const known = this.#bodies.get(key);
+    if (known !== undefined) {
+      await source[Symbol.asyncDispose]();
+      yield known;
+      return;
     }
-    return { body: body(), [Symbol.asyncDispose]: async () => held[Symbol.asyncDispose]() };
+    const { body } = await read();
+    if (length === undefined || length === 0 || length > MAX_BODY_BYTES) {
+      yield* body;
+      return;
+    }
+    const bytes = await copyOf(body, length);
+    this.#bodies.set(key, bytes, length + BUFFER_BYTES);
+    yield bytes;
   }
 }
 

@@ -7,6 +7,7 @@
 import type { IncomingMessage } from "node:http";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { READER_PROTOCOL_HEADER } from "../contract/member-api.ts";
+import { requestState } from "./requests/request-state.ts";
 
 declare module "fastify" {
   interface FastifyRequest {
@@ -31,7 +32,7 @@ const OWN_PATH = /^\/(?!\/)/;
 const START_TAG = /<[a-z][^<>]*>/g;
 const LINK_ATTRIBUTE = /\s(?:href|src|action|formaction|data-next|data-root)="(?=\/(?!\/))/g;
 
-const prefixedReplies = new WeakSet<FastifyReply>();
+const prefixedReplies = requestState<FastifyReply, true>();
 
 /** Sets `publicUrl` and `pathPrefix` of requests, and adds the prefix to the `Location` of responses. */
 export function addLinks(app: FastifyInstance, publicUrl: string | undefined, prefix: string): void {
@@ -40,14 +41,14 @@ export function addLinks(app: FastifyInstance, publicUrl: string | undefined, pr
   if (prefix === "") return;
   app.addHook("onSend", async (_request, reply) => {
     const location = reply.getHeader("location");
-    if (typeof location !== "string" || prefixedReplies.has(reply)) return;
+    if (typeof location !== "string" || prefixedReplies.get(reply) === true) return;
     if (OWN_PATH.test(location)) reply.header("location", prefix + location);
   });
 }
 
 /** For a response whose `Location` is final, such as one from the primary. */
 export function keepLocation(reply: FastifyReply): void {
-  prefixedReplies.add(reply);
+  prefixedReplies.set(reply, true);
 }
 
 /** The path and query that a request is routed by. */

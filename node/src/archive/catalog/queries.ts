@@ -107,9 +107,10 @@ function positionOf(row: Record<string, SQLOutputValue>): ScanPosition {
 }
 
 function scan(database: DatabaseSync, input: ScanInput, passedPerCall: number): ScanBatch {
-  const known = prepared(database, "SELECT id FROM collections WHERE name = ?").get(input.collection);
-  if (known === undefined) return { captures: [], next: undefined };
-  const collection: Condition = ["t.collection = :collection", { collection: Number(known["id"]) }];
+  const collection: Condition = [
+    "t.collection = (SELECT id FROM collections WHERE name = :collection)",
+    { collection: input.collection },
+  ];
   const { keyTo, timeFrom, timeTo } = input.range;
   if (keyTo !== undefined && (timeFrom !== undefined || timeTo !== undefined)) {
     return scanForTimes(database, input, [collection, ...keyConditions(input)], passedPerCall);

@@ -48,12 +48,15 @@ export class MemberChain {
     return { offset: start.offset, skip: position - start.position };
   }
 
-  /** @throws MemberDamage when a member cannot be decoded to its end */
-  async *chunks(): AsyncGenerator<Uint8Array, void> {
+  /**
+   * @param opened - the first member, if the caller has opened it
+   * @throws MemberDamage when a member cannot be decoded to its end
+   */
+  async *chunks(opened?: MemberOutcome): AsyncGenerator<Uint8Array, void> {
     let position = 0;
-    for (let offset = this.offset, isFirst = true; isFirst || (await this.#continuesAt(offset)); isFirst = false) {
-      const outcome = await this.#codec.open(this.#window, offset, this.#limits);
-      if (outcome.kind === "skipped") return;
+    let { offset } = this;
+    let outcome = opened ?? (await this.#open(offset));
+    while (outcome.kind !== "skipped") {
       if (outcome.kind === "damaged") throw this.#failed(outcome.reason);
       const parts = outcome.kind === "whole" ? [outcome.bytes] : this.#watched(outcome);
       for await (const part of parts) {
@@ -62,7 +65,13 @@ export class MemberChain {
       }
       offset += outcome.kind === "whole" ? outcome.length : outcome.member.length;
       this.#starts.push({ offset, position });
+      if (!(await this.#continuesAt(offset))) return;
+      outcome = await this.#open(offset);
     }
+  }
+
+  #open(offset: number): Promise<MemberOutcome> {
+    return this.#codec.open(this.#window, offset, this.#limits);
   }
 
   #failed(reason: string): MemberDamage {

@@ -65,7 +65,7 @@ function memoryRecord(stream: DecodedStream, head: RecordHead, place: PendingPla
 }
 
 /** Not a closure: creating a generator function for each record is slow. */
-async function* asOneChunk(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
+export async function* asOneChunk(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
   if (bytes.length > 0) yield bytes;
 }
 

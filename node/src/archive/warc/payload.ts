@@ -17,8 +17,9 @@ import { WarcError } from "./errors.ts";
 import { MAX_HEADER_BYTES } from "./headers.ts";
 import { holdsHttp, httpHeadOf, isChunked } from "./http-block.ts";
 import { httpHeadLength } from "./http-head.ts";
+import { asOneChunk } from "./open-record.ts";
 import { peek, prepend } from "./peek.ts";
-import type { ArchiveRecord, HttpHead } from "./record.ts";
+import type { ArchiveRecord, HttpHead, RecordBlock } from "./record.ts";
 
 /** At most this many content codings are removed from one body; bodies normally have one. */
 const MAX_CODINGS = 3;
@@ -52,7 +53,18 @@ export interface OpenedPayload {
 /** Reads the block up to the end of its HTTP head. */
 export async function openPayload(record: ArchiveRecord): Promise<OpenedPayload> {
   if (!holdsHttp(record)) return { http: undefined, body: record.block.chunks(), length: record.block.length };
-  const chunks = record.block.chunks()[Symbol.asyncIterator]();
+  const { bytes } = record.block;
+  const { start, chunks } = bytes === undefined ? await headOf(record.block) : { start: bytes, chunks: undefined };
+  const http = httpHeadOf(record, start);
+  const first = start.subarray(http?.length ?? 0);
+  const rest = chunks === undefined ? asOneChunk(first) : prepend(first, chunks);
+  if (http !== undefined && isChunked(http)) return withTrueCodings({ http, body: dechunk(rest), length: undefined });
+  return withTrueCodings({ http, body: rest, length: record.block.length - (http?.length ?? 0) });
+}
+
+/** @returns the chunks up to the one in which the HTTP head ends, joined, and those after it */
+async function headOf(block: RecordBlock): Promise<{ start: Uint8Array; chunks: AsyncIterator<Uint8Array> }> {
+  const chunks = block.chunks()[Symbol.asyncIterator]();
   let start: Uint8Array = new Uint8Array(0);
   for (let scanned = 0; start.length < MAX_HEADER_BYTES && httpHeadLength(start, scanned) === undefined; ) {
     const next = await chunks.next();
@@ -60,10 +72,7 @@ export async function openPayload(record: ArchiveRecord): Promise<OpenedPayload>
     scanned = start.length;
     start = start.length === 0 ? next.value : Buffer.concat([start, next.value]);
   }
-  const http = httpHeadOf(record, start);
-  const rest = prepend(start.subarray(http?.length ?? 0), chunks);
-  if (http !== undefined && isChunked(http)) return withTrueCodings({ http, body: dechunk(rest), length: undefined });
-  return withTrueCodings({ http, body: rest, length: record.block.length - (http?.length ?? 0) });
+  return { start, chunks };
 }
 
 /**

@@ -190,8 +190,12 @@ async function streamAt(source: ByteSource, offset: number): Promise<StreamAt> {
   const isZstd = looksLikeZstd(first);
   if (!isZstd && !isGzip) throw new WarcError("NO_RECORD", { offset, reason: "no record here" });
   const codec = isZstd ? await zstdWithDictionary(window) : gzipCodec;
+  const member = await codec.open(window, offset, ONE_RECORD);
+  // Most records are one short member, with which the source ends (`endingWith`).
+  if (member.kind === "whole" && offset + member.length === source.size)
+    return { stream: DecodedStream.ofBytes(member.bytes), isPlain: false };
   const chain = new MemberChain(window, codec, offset, ONE_RECORD);
-  return { stream: DecodedStream.ofChunks(chain.chunks(), 0), isPlain: false };
+  return { stream: DecodedStream.ofChunks(chain.chunks(member), 0), isPlain: false };
 }
 
 /** The dictionary, if any, is in the file's first frame. */

@@ -54,7 +54,8 @@ export function deletionCookies(connection: Connection, purpose: Purpose): strin
  * all of them, and a proxy may report the protocol for some requests only.
  */
 export function sealedCookiesOf(connection: Connection, purpose: Purpose): readonly string[] {
-  const pairs = connection.headers.cookie?.split(/; */) ?? [];
+  const pairs = connection.headers.cookie?.split(/; */);
+  if (pairs === undefined) return [];
   return (mayBePlanted(connection) ? [true] : [true, false]).flatMap((isSecure) => {
     const start = `${nameOf(connection, { purpose, isSecure })}=`;
     return pairs.filter((pair) => pair.startsWith(start)).map((pair) => pair.slice(start.length));
