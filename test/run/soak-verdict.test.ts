@@ -10,10 +10,11 @@ interface Run {
   /** Added to the figures of a healthy archive. */
   readonly anonymous?: Megabytes;
   readonly heap?: Megabytes;
+  readonly buffers?: Megabytes;
 }
 
 /** A healthy archive as in `test/bench/results/archive.md`: warm-up, slow growth with its files, garbage and noise. */
-function samplesOf(seed: number, { minutes = 120, anonymous, heap }: Run): MemorySample[] {
+function samplesOf(seed: number, { minutes = 120, anonymous, heap, buffers }: Run): MemorySample[] {
   const random = randomFrom(seed);
   const [cycleMinutes, phase] = [1 + 9 * random(), random()];
   return Array.from({ length: minutes * 2 }, (_none, at) => {
@@ -25,6 +26,7 @@ function samplesOf(seed: number, { minutes = 120, anonymous, heap }: Run): Memor
       minute,
       anonymousBytes: 1e6 * (settled + 50 * garbage + 8 * random() + (anonymous?.(minute) ?? 0)),
       heapBytes: 1e6 * (50 + 25 * garbage + 8 * random() + (heap?.(minute) ?? 0)),
+      bufferBytes: 1e6 * (10 + 20 * garbage + (buffers?.(minute) ?? 0)),
       disk: { archived: 0.58e6 * minute },
     };
   });
@@ -40,7 +42,7 @@ test.each<[string, Run]>([
   ["a peak at the end", { anonymous: (minute) => (minute > 112 ? 120 : 0) }],
   ["a rise that is released again", { anonymous: (minute) => (minute > 50 && minute < 100 ? 3 * (minute - 50) : 0) }],
 ])("memory levels off with %s", (_name, run) => {
-  for (const seed of SEEDS) expect(resultsOf(seed, run), `seed ${seed}`).toEqual(["level", "level"]);
+  for (const seed of SEEDS) expect(resultsOf(seed, run), `seed ${seed}`).toEqual(["level", "level", "level"]);
 });
 
 test.each<[string, Run]>([
@@ -49,7 +51,11 @@ test.each<[string, Run]>([
   ["20 MB every quarter of an hour", { anonymous: (minute) => 20 * Math.floor(minute / 15) }],
   ["2 MB a minute in the second half", { anonymous: (minute) => 2 * Math.max(0, minute - 60) }],
 ])("memory keeps growing with a leak of %s", (_name, run) => {
-  for (const seed of SEEDS) expect(resultsOf(seed, run), `seed ${seed}`).toEqual(["growing", "level"]);
+  for (const seed of SEEDS) expect(resultsOf(seed, run), `seed ${seed}`).toEqual(["growing", "level", "level"]);
+});
+
+test("a leak of buffers is found while the total stays level", () => {
+  expect(resultsOf(1, { buffers: (minute) => minute })).toEqual(["level", "level", "growing"]);
 });
 
 test("the message names the archive, the figure and its values", () => {

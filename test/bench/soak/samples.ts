@@ -9,6 +9,8 @@ export interface Usage {
   readonly anonymousBytes: number;
   /** Of the main thread. */
   readonly heapBytes: number;
+  /** Of the main thread, outside its heap. */
+  readonly bufferBytes: number;
   readonly processorMs: number;
   readonly openFiles: number;
   readonly threads: number;
@@ -26,6 +28,7 @@ export async function usageOf({ pid, dataDir, metricsUrl }: ArchiveNodeProcess):
     residentBytes: await residentBytes(pid),
     anonymousBytes: await anonymousBytes(pid),
     heapBytes: metric("nodejs_heap_size_used_bytes"),
+    bufferBytes: metric("nodejs_external_memory_bytes"),
     processorMs: await processorMs(pid),
     openFiles: (await readdir(`/proc/${pid}/fd`)).length,
     threads: (await readdir(`/proc/${pid}/task`)).length,

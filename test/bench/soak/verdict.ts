@@ -2,7 +2,7 @@
 import { percentile } from "../table.ts";
 import { periodsOf, type Sample } from "./report.ts";
 
-export interface MemorySample extends Pick<Sample, "archive" | "minute" | "anonymousBytes" | "heapBytes"> {
+export interface MemorySample extends Pick<Sample, "archive" | "minute" | keyof typeof FIGURES> {
   readonly disk: Pick<Sample["disk"], "archived">;
 }
 
@@ -11,8 +11,15 @@ export interface Verdict {
   readonly message: string;
 }
 
-/** Resident memory is not judged, because it includes the mapped indexes. */
-const FIGURES = { anonymousBytes: "anonymous memory", heapBytes: "the main heap" } as const;
+/**
+ * What other threads release can hide a leak in the total, so the main thread is also judged by itself. Resident memory
+ * is not judged, because it includes the mapped indexes.
+ */
+const FIGURES = {
+  anonymousBytes: "anonymous memory",
+  heapBytes: "the main heap",
+  bufferBytes: "the memory of the main thread's buffers",
+} as const;
 /** The periods before these are the warm-up. */
 const JUDGED_PERIODS = 4;
 const MIN_SAMPLES_PER_PERIOD = 4;
@@ -48,7 +55,7 @@ function verdictOf(subject: string, periods: readonly (readonly MemorySample[])[
   const allowedMb = ALLOWED.mb + ALLOWED.perArchivedMb * sum(risesOf(floorsOf(({ disk }) => disk.archived)));
   const isGrowing = growthMb > allowedMb && (rises.at(-1) ?? 0) >= LEVEL_MB;
   const message =
-    `${subject} ${isGrowing ? "keeps growing" : "levels off"}: ${floors.map(Math.round).join(", ")} MB ` +
+    `${subject} ${isGrowing ? "keeps growing" : "shows no steady growth"}: ${floors.map(Math.round).join(", ")} MB ` +
     `in the last ${periods.length} periods; growth without the largest step: ${Math.round(growthMb)} MB, ` +
     `allowed: ${Math.round(allowedMb)} MB`;
   return { result: isGrowing ? "growing" : "level", message };
