@@ -17,6 +17,16 @@ test("the cache is bounded, and refuses a value that would evict many others", (
   expect(keptOf(1, 5 * MIB)).toBe(0);
 });
 
+test("a full cache keeps its values until another one is offered twice", () => {
+  const cache = new BusyCache<string>(32 * MIB);
+  onTestFinished(() => cache.clear());
+  for (let key = 0; key < 100; key += 1) cache.set(String(key), "first", MIB);
+  cache.set("0", "replaced", MIB);
+  expect([cache.get("0"), cache.get("99")]).toEqual(["replaced", undefined]);
+  cache.set("99", "second", MIB);
+  expect(["0", "1", "2", "99"].map((key) => cache.get(key))).toEqual(["replaced", undefined, "first", "second"]);
+});
+
 test("the cache is emptied when nobody uses it", () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());

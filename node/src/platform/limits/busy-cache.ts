@@ -1,4 +1,9 @@
-/** A cache with a size limit that is emptied when it is not used, so that it costs an idle archive no memory. */
+/**
+ * A cache with a size limit that is emptied when it is not used, so that it costs an idle archive no memory. When it is
+ * full, it takes a value only at the second offer. Values that are needed once would evict the others, and only full
+ * garbage collections would free them.
+ */
+import { crc32 } from "node:zlib";
 import { RecentValues } from "./recent-values.ts";
 
 const IDLE_MS = 20_000;
@@ -6,10 +11,14 @@ const IDLE_MS = 20_000;
 const MAX_AGE_MS = 5 * 60_000;
 /** One value must not evict most others. */
 const MAX_SHARE = 1 / 8;
+/** About as many as a cache has entries. */
+const REMEMBERED_OFFERS = 4_096;
 
 export class BusyCache<V> {
   readonly #limitBytes: number;
   #values: RecentValues<V> | undefined;
+  /** Checksums of the keys that were refused. */
+  #offered: Uint32Array | undefined;
   #idleTimer: NodeJS.Timeout | undefined;
   #ageTimer: NodeJS.Timeout | undefined;
 
@@ -27,6 +36,7 @@ export class BusyCache<V> {
     const sizeBytes = valueBytes + 2 * key.length;
     if (sizeBytes > this.#limitBytes * MAX_SHARE) return;
     this.#values ??= new RecentValues(this.#limitBytes);
+    if (this.#values.wouldEvict(key, sizeBytes) && this.#isFirstOffer(key)) return;
     this.#values.set(key, value, sizeBytes);
     this.#idleTimer ??= setTimeout(() => this.clear(), IDLE_MS).unref();
     this.#ageTimer ??= setTimeout(() => this.clear(), MAX_AGE_MS).unref();
@@ -38,5 +48,15 @@ export class BusyCache<V> {
     this.#idleTimer = undefined;
     this.#ageTimer = undefined;
     this.#values = undefined;
+    this.#offered = undefined;
+  }
+
+  #isFirstOffer(key: string): boolean {
+    const checksum = crc32(key);
+    const slot = checksum % REMEMBERED_OFFERS;
+    this.#offered ??= new Uint32Array(REMEMBERED_OFFERS);
+    const isFirst = this.#offered[slot] !== checksum;
+    this.#offered[slot] = checksum;
+    return isFirst;
   }
 }

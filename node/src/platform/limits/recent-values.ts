@@ -21,6 +21,11 @@ export class RecentValues<V> {
     return entry.value;
   }
 
+  /** Whether `set` would add an entry at the cost of another. */
+  wouldEvict(key: string, contentBytes: number): boolean {
+    return this.#bytes + contentBytes + ENTRY_BYTES > this.#limitBytes && !this.#entries.has(key);
+  }
+
   set(key: string, value: V, contentBytes = 0): void {
     const sizeBytes = contentBytes + ENTRY_BYTES;
     this.#delete(key);
