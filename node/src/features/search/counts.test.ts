@@ -222,6 +222,18 @@ test("a peer that supports conditions and rejects a query has refused it", async
   expect([found.peers[0]?.status, found.notice]).toEqual(["refused", undefined]);
 });
 
+test("a download has all responses to a form, although they share an address", async () => {
+  const search: FullTextArchive["search"] = {
+    search: async (request, signal) => {
+      const found = await own.search.search(request, signal);
+      return { ...found, hits: found.hits.map((hit) => ({ ...hit, url: "https://a.example/form" })) };
+    },
+  };
+  const federated = federationOf({ ...own, search }, { settings: { timeoutMs: 60_000 } });
+  const { body, headers } = await get("/search.csv?q=ivy", {}, { federated });
+  expect([body.trim().split("\r\n").length - 1, headers["results-incomplete"]]).toEqual([250, undefined]);
+});
+
 test("a download says that its batches may have shifted", async () => {
   const search: FullTextArchive["search"] = {
     search: async (request, signal) => ({

@@ -104,17 +104,18 @@ async function allHits(search: Search, signal: AbortSignal): Promise<AllHits> {
   // All hits are of this archive. Its own order may differ from one in which the words of peers count.
   const isLocal = first.snapshot !== undefined;
   const start = isLocal ? first : await search.run(signal, { scope: "local" });
-  // While texts are read again, a hit can move into the next batch.
-  const entryOf = (hit: FederatedHit) => [`${hit.collection} ${hit.url}`, hit] as const;
-  const hits = new Map(start.hits.map(entryOf));
+  const keyOf = ({ collection, timestamp, url }: FederatedHit): string => `${collection} ${timestamp} ${url}`;
+  const hits = [...start.hits];
   let { coverage, totalIsLowerBound } = start;
   for (let offset = BATCH_SIZE; offset < Math.min(start.total, MAX_PAGED_HITS); offset += BATCH_SIZE) {
     const next = await search.run(signal, { scope: "local", offset, snapshot: start.snapshot });
-    for (const [key, hit] of next.hits.map(entryOf)) hits.set(key, hit);
+    // Hits that have moved can be repeated. In an exact list, equal keys are those of different responses to a form.
+    const earlier = new Set(next.totalIsLowerBound ? hits.map(keyOf) : []);
+    hits.push(...next.hits.filter((hit) => !earlier.has(keyOf(hit))));
     totalIsLowerBound ||= next.totalIsLowerBound;
     if (next.coverage.local.status !== "ok") ({ coverage } = next);
   }
-  return { hits: [...hits.values()], response: { ...start, coverage, totalIsLowerBound, peers: first.peers } };
+  return { hits, response: { ...start, coverage, totalIsLowerBound, peers: first.peers } };
 }
 
 /**
