@@ -7,23 +7,28 @@ import { aborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { type Lookup, resolveCitation } from "./resolve.ts";
 
 const CITED = { url: "https://example.org/", timestamp: "20100101000000", digest: `sha256:${hash("sha256", "cited")}` };
-const LOOKUP = { pages: { describe: async () => ({}) }, signal: new AbortController().signal } as unknown as Lookup;
+const LOOKUP = {
+  pages: { describe: async () => ({}) },
+  logger: { warn: () => {} },
+  signal: new AbortController().signal,
+} as unknown as Lookup;
 
 /** Each member is named after what it sends. All list the same digest, so the list names only the first. */
-function viewOf(members: readonly string[], peers?: View["peers"]): ViewReader {
+function viewOf(members: readonly string[], peers?: View["peers"], isBrowser = false): ViewReader {
   const asked = peers?.kind === "unapproved-members" ? members : [];
   const nearest = async (timestamp: string, url: string, signal: AbortSignal) => {
     const heldBy = peers?.nodeId;
     if (heldBy === "stalls") await aborted(signal);
     signal.throwIfAborted();
     if (heldBy === undefined || heldBy === "nothing") return undefined;
+    if (heldBy === "only to browsers" && !isBrowser) throw new Error("not sent");
     const body = ReadableStream.from([Buffer.from(heldBy)]);
     return { url, timestamp, status: 200, headers: [], heldBy, body, [Symbol.asyncDispose]: async () => {} };
   };
   return {
     ...{ collections: [], spansArchives: true, nearest },
     narrowed: (narrowing: Pick<View, "peers">) => viewOf(members, narrowing.peers),
-    accepting: () => viewOf(members, peers),
+    accepting: () => viewOf(members, peers, true),
     listLocal: async () => [],
     listAll: async () => ({
       captures: asked.slice(0, 1).map((heldBy) => ({ ...CITED, heldBy })),
@@ -44,6 +49,7 @@ test("a member that stalls does not hide the copy of another", async () => {
 test("a listed copy that does not arrive is not reported as absent", async () => {
   expect(await resolveAt("other content", "nothing")).toMatchObject({ kind: "absent", others: [] });
   expect(await resolveAt("nothing")).toMatchObject({ kind: "unreadable" });
+  expect(await resolveAt("only to browsers")).toMatchObject({ kind: "unreadable" });
   const timeout = AbortSignal.timeout.bind(AbortSignal);
   vi.spyOn(AbortSignal, "timeout").mockImplementation((delayMs) => timeout(delayMs / 100));
   expect(await resolveAt("stalls", "nothing")).toMatchObject({ kind: "unreadable", peerCount: 2 });

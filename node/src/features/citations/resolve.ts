@@ -146,6 +146,7 @@ async function readAtPeer(lookup: Lookup, view: ViewReader, cited: Citation): Pr
   const shown = await read(lookup, view, cited);
   if (typeof shown !== "object" || shown.timestamp !== cited.timestamp || isCited(shown, cited)) return shown;
   const other = await readUnshown(lookup, view, cited);
+  if (typeof other !== "object") return "unreadable";
   return isCited(other, cited) ? other : shown;
 }
 
