@@ -67,11 +67,14 @@ function similarTerms(forms: readonly string[], { lists, seen, isLate }: Spellin
   const countOf = ({ term, documents }: Similar): number =>
     seen?.countIn(lists.find(term)?.docs ?? new Uint32Array()) ?? documents;
   const terms: string[] = [];
-  // Counting visible documents reads their lists, so it ends when there are enough terms.
+  // Counting visible documents reads their lists, so it ends when there are enough terms or time is up.
+  const isOver = (): boolean => seen !== undefined && isLate();
   for (const equal of Map.groupBy(sorted, ({ edits, term }) => `${edits} ${term.length}`).values()) {
-    const counted = equal.map((one) => ({ term: one.term, count: countOf(one) })).filter(({ count }) => count > 0);
+    const counted = equal
+      .map((one, at) => ({ term: one.term, count: at >= MAX_SUGGESTED_TERMS && isOver() ? 0 : countOf(one) }))
+      .filter(({ count }) => count > 0);
     terms.push(...counted.sort((a, b) => b.count - a.count).map(({ term }) => term));
-    if (terms.length >= MAX_SUGGESTED_TERMS || (seen !== undefined && isLate())) break;
+    if (terms.length >= MAX_SUGGESTED_TERMS || isOver()) break;
   }
   return terms.slice(0, MAX_SUGGESTED_TERMS);
 }
