@@ -88,6 +88,31 @@ export function skipPositions(positions: Uint8Array, start: number, documents = 
   return at;
 }
 
+/** The lowest bit of each of four bytes. */
+const LOW_BITS = 0x0101_0101;
+
+/**
+ * {@link skipPositions} for long distances: it counts the documents that end in four bytes at once.
+ *
+ * @param view - of `positions`
+ */
+export function skipFar(positions: Uint8Array, view: DataView, start: number, documents: number): number {
+  let at = start;
+  let left = documents;
+  // 1 if the byte at `at` continues a number.
+  let isInside = 0;
+  for (const last = positions.length - 4; at <= last; at += 4) {
+    const bytes = view.getInt32(at, true);
+    const continuing = (bytes >>> 7) & LOW_BITS;
+    const ends = Math.imul(bytes & ~((continuing << 8) | isInside) & LOW_BITS, LOW_BITS) >>> 24;
+    if (ends >= left) break;
+    left -= ends;
+    isInside = continuing >>> 24;
+  }
+  for (; isInside === 1; at += 1) isInside = (positions[at] ?? 0) >>> 7;
+  return skipPositions(positions, at, left);
+}
+
 /**
  * Positions of a term in one document, ascending. The object is reused, because a phrase reads thousands of documents.
  */
@@ -138,13 +163,6 @@ export function readPositions(packed: Uint8Array, start: number, into: PositionB
   }
   into.count = count;
   return at;
-}
-
-/** Offsets at which the positions of every `stride`-th document begin. */
-export function positionOffsets(positions: Uint8Array, documents: number, stride: number): Uint32Array {
-  const starts = new Uint32Array(Math.ceil(documents / stride));
-  for (let at = 1; at < starts.length; at += 1) starts[at] = skipPositions(positions, starts[at - 1] ?? 0, stride);
-  return starts;
 }
 
 /**

@@ -1,13 +1,15 @@
 /**
- * Selects the matches that can be among the top hits. Each match is scored by its impacts, and a heap keeps the best.
+ * Selects the matches that can be among the top hits. Matches are scored by their impacts, and a heap keeps the best.
+ * A match is skipped if its impact for the weightiest word is too low for the heap, whatever its other impacts are.
  * When a page has several texts, a text is left out if another text of the page is better in every word.
  */
 
 import { IMPACT_MAX } from "../index/impact.ts";
 import type { DocColumns } from "./doc-columns.ts";
-import { impactShare, presenceFactor } from "./ranking.ts";
+import { impactShare, presenceFactor, roughScore } from "./ranking.ts";
 import type { Unit } from "./resolve.ts";
-import { withScratchBytes } from "./scratch-bytes.ts";
+import { asNumbers, withScratchBytes } from "./scratch-bytes.ts";
+import { lowerBound, type TermList } from "./term-lists.ts";
 
 /** A document with the best impact of each unit of the query. */
 export interface ScoredDocument {
@@ -25,28 +27,35 @@ interface UnitImpacts {
   readonly best: Uint8Array;
 }
 
-/** Reads the impacts in all documents between two ids, both included. */
-function readImpacts({ unit, best }: UnitImpacts, first: number, last: number): void {
-  for (const { docs, impacts } of unit.terms) {
-    for (let at = lowerBound(docs, first); at < docs.length; at += 1) {
-      const doc = docs[at] ?? 0;
-      if (doc > last) break;
-      const impact = impacts[at] ?? 0;
-      if (impact > (best[doc] ?? 0)) best[doc] = impact;
-    }
+/** Searching a list for one document takes as long as reading this many entries. */
+const ENTRIES_PER_SEARCH = 12;
+
+/** Reads the impacts in some documents, and possibly in others. @param wanted - highest id first */
+function readImpacts({ unit, best }: UnitImpacts, wanted: Uint32Array): void {
+  if (wanted.length === 0) return;
+  for (const list of unit.terms) {
+    const from = lowerBound(list.docs, wanted.at(-1) ?? 0);
+    const to = lowerBound(list.docs, (wanted[0] ?? 0) + 1, from);
+    if (to - from > ENTRIES_PER_SEARCH * wanted.length) searchImpacts(list, wanted, from, best);
+    else copyImpacts(list, from, to, best);
   }
 }
 
-/** Index of the first of some ascending ids that is not below a given one. */
-function lowerBound(docs: Uint32Array, wanted: number): number {
-  let low = 0;
-  let high = docs.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((docs[middle] ?? 0) < wanted) low = middle + 1;
-    else high = middle;
+function copyImpacts({ docs, impacts }: TermList, from: number, to: number, best: Uint8Array): void {
+  for (let at = from; at < to; at += 1) {
+    const doc = docs[at] ?? 0;
+    const impact = impacts[at] ?? 0;
+    if (impact > (best[doc] ?? 0)) best[doc] = impact;
   }
-  return low;
+}
+
+function searchImpacts({ docs, impacts }: TermList, wanted: Uint32Array, from: number, best: Uint8Array): void {
+  let at = from;
+  for (let index = wanted.length - 1; index >= 0; index -= 1) {
+    const doc = wanted[index] ?? 0;
+    at = lowerBound(docs, doc, at);
+    if (at < docs.length && docs[at] === doc) best[doc] = Math.max(best[doc] ?? 0, impacts[at] ?? 0);
+  }
 }
 
 /** Whether a text's impact is at least as high as another's for every word. */
@@ -63,18 +72,18 @@ class TextsOfPages {
   readonly #unitsImpacts: readonly UnitImpacts[];
   readonly #columns: DocColumns;
   /** The text of each page with which the others are compared; 0 = none so far. */
-  readonly #best: Uint32Array;
+  readonly #best: Int32Array;
 
-  constructor(unitsImpacts: readonly UnitImpacts[], columns: DocColumns) {
+  constructor(unitsImpacts: readonly UnitImpacts[], columns: DocColumns, lend: (bytes: number) => Uint8Array) {
     this.#unitsImpacts = unitsImpacts;
     this.#columns = columns;
-    this.#best = new Uint32Array(columns.isOneEach ? 0 : columns.maxPage + 1);
+    this.#best = asNumbers(lend(columns.isOneEach ? 0 : (columns.maxPage + 1) * Int32Array.BYTES_PER_ELEMENT));
   }
 
   /** Whether a better text of the page is known. If not, and the text dominates the known one, it replaces it. */
   isDominated(doc: number): boolean {
-    if (this.#columns.isOneEach) return false;
     const page = this.#columns.page[doc] ?? 0;
+    if (this.#columns.textsOf(page) === 1) return false;
     const known = this.#best[page] ?? 0;
     if (known === doc) return false;
     if (known !== 0 && dominates(this.#unitsImpacts, known, doc) && !this.#winsTie(doc, known)) return true;
@@ -100,27 +109,85 @@ interface TopOptions {
   readonly isLate: () => boolean;
 }
 
+/** Skips the matches whose impact for the weightiest unit is too low for a score. */
+class ImpactFloor {
+  readonly #weights: Float64Array;
+  readonly #unit: number;
+  /** The highest impacts that a match below the floor can have, except that the unit has the floor itself. */
+  readonly #impacts: number[];
+  readonly #kept = new Uint32Array(MAX_DOCS_PER_BATCH);
+  /** Set if a weak text can decide which other texts of its page are compared. With one unit, it cannot. */
+  readonly #pages: DocColumns | undefined;
+  readonly deciding: UnitImpacts | undefined;
+
+  constructor(unitsImpacts: readonly UnitImpacts[], { weights, columns }: TopOptions) {
+    const isFound = unitsImpacts.map(({ unit }) => unit.terms.length > 0);
+    const usable = Array.from(weights, (weight, unit) => (isFound[unit] ? weight : -1));
+    this.#weights = weights;
+    this.#unit = usable.indexOf(Math.max(...usable));
+    this.#impacts = isFound.map((found, unit) => (found && unit !== this.#unit ? IMPACT_MAX : 0));
+    this.#pages = columns.isOneEach || unitsImpacts.length === 1 ? undefined : columns;
+    this.deciding = unitsImpacts[this.#unit];
+  }
+
+  /**
+   * The documents that may reach a score, valid until the next call. Reads their impacts for the deciding unit.
+   *
+   * @param score - at least that of the previous call
+   */
+  reaching(score: number, docs: Uint32Array): Uint32Array {
+    if (this.deciding === undefined) return docs;
+    readImpacts(this.deciding, docs);
+    const impacts = this.#impacts;
+    let floor = impacts[this.#unit] ?? 0;
+    while (floor < IMPACT_MAX && roughScore(impacts, this.#weights) < score) {
+      floor += 1;
+      impacts[this.#unit] = floor;
+    }
+    return floor === 0 ? docs : this.#kept.subarray(0, this.#keep(docs, this.deciding.best, floor));
+  }
+
+  #keep(docs: Uint32Array, best: Uint8Array, floor: number): number {
+    const kept = this.#kept;
+    const pages = this.#pages;
+    let count = 0;
+    for (let at = 0; at < docs.length; at += 1) {
+      const doc = docs[at] ?? 0;
+      if ((best[doc] ?? 0) < floor && (pages === undefined || pages.textsOf(pages.page[doc] ?? 0) === 1)) continue;
+      kept[count] = doc;
+      count += 1;
+    }
+    return count;
+  }
+}
+
 /** Scores matches and keeps the best. */
 class MatchScorer {
   readonly #unitsImpacts: readonly UnitImpacts[];
   readonly #texts: TextsOfPages;
   readonly #best: TopDocuments;
   readonly #scores: RoughScores;
+  readonly #floor: ImpactFloor;
   readonly #isOneEach: boolean;
 
-  constructor(units: readonly Unit[], { columns, weights, limit }: TopOptions, lend: () => Uint8Array) {
+  constructor(units: readonly Unit[], options: TopOptions, lend: (bytes?: number) => Uint8Array) {
+    const { columns, weights, limit } = options;
     const nothing = new Uint8Array();
     this.#unitsImpacts = units.map((unit) => ({ unit, best: unit.terms.length === 0 ? nothing : lend() }));
-    this.#texts = new TextsOfPages(this.#unitsImpacts, columns);
+    this.#texts = new TextsOfPages(this.#unitsImpacts, columns, lend);
+    this.#floor = new ImpactFloor(this.#unitsImpacts, options);
     this.#isOneEach = columns.isOneEach;
     this.#best = new TopDocuments(limit, columns.tie);
     const impacts = this.#unitsImpacts.map(({ best }) => best);
     this.#scores = new RoughScores(impacts, weights, MAX_DOCS_PER_BATCH);
   }
 
-  /** @param docs - highest id first */
-  score(docs: Uint32Array): void {
-    for (const unitImpacts of this.#unitsImpacts) readImpacts(unitImpacts, docs.at(-1) ?? 0, docs[0] ?? 0);
+  /** @param matches - highest id first */
+  score(matches: Uint32Array): void {
+    const docs = this.#floor.reaching(this.#best.minScore, matches);
+    this.#best.skip(matches.length - docs.length);
+    for (const unitImpacts of this.#unitsImpacts)
+      if (unitImpacts !== this.#floor.deciding) readImpacts(unitImpacts, docs);
     const scores = this.#scores.of(docs);
     if (this.#isOneEach) this.#best.offerAll(docs, scores);
     else this.#offerTexts(docs, scores);
@@ -135,7 +202,8 @@ class MatchScorer {
 
   /** @param always - documents that are chosen in addition to the best */
   chosen(always: readonly number[]): { readonly best: readonly ScoredDocument[]; readonly rest: number } {
-    for (const unitImpacts of this.#unitsImpacts) for (const doc of always) readImpacts(unitImpacts, doc, doc);
+    const added = Uint32Array.from(always).sort().reverse();
+    for (const unitImpacts of this.#unitsImpacts) readImpacts(unitImpacts, added);
     // Some were kept before the best text of their page was seen.
     const docs = new Set([...[...this.#best.docs].filter((doc) => !this.#texts.isDominated(doc)), ...always]);
     const impactsOf = (doc: number): readonly number[] => this.#unitsImpacts.map(({ best }) => best[doc] ?? 0);
@@ -158,7 +226,7 @@ export function bestMatches(docs: Uint32Array, units: readonly Unit[], options: 
   });
 }
 
-/** Computes `roughScore` for many documents at once: word by word, in plain loops, because every match is scored. */
+/** Computes `roughScore` for many documents at once: word by word, in plain loops, because a query may have a million matches. */
 export class RoughScores {
   readonly #impacts: readonly Uint8Array[];
   /** What each impact adds to a score, for each unit. */
@@ -236,12 +304,12 @@ class TopDocuments {
 
   /** Offers many documents. Most are worse than all that are kept, and a plain loop skips them. */
   offerAll(docs: Uint32Array, scores: Float64Array): void {
-    let minScore = this.#minScore;
+    let minScore = this.minScore;
     for (let at = 0; at < docs.length; at += 1) {
       const score = scores[at] ?? 0;
       if (score < minScore) continue;
       this.#take(docs[at] ?? 0, score);
-      minScore = this.#minScore;
+      minScore = this.minScore;
     }
     this.#offered += docs.length;
   }
@@ -251,8 +319,13 @@ class TopDocuments {
     this.#take(doc, score);
   }
 
+  /** Notes documents whose scores are known to be too low. */
+  skip(count: number): void {
+    this.#offered += count;
+  }
+
   /** A document with a lower score is not kept. */
-  get #minScore(): number {
+  get minScore(): number {
     return this.#count < this.#docs.length ? Number.NEGATIVE_INFINITY : (this.#scores[0] ?? 0);
   }
 

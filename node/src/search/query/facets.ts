@@ -3,6 +3,7 @@ import type { Facet, FacetName, SearchResult } from "../../archive/services/sear
 import { YEAR_UNIT } from "./capture-years.ts";
 import type { Dictionary, DocColumns } from "./doc-columns.ts";
 import type { MatchResult } from "./index-query.ts";
+import { asNumbers, withScratchBytes } from "./scratch-bytes.ts";
 import type { Visibility } from "./visibility.ts";
 
 /** Facet values shown to the user. */
@@ -21,8 +22,10 @@ interface FoundDocs {
   readonly newest: Float64Array | undefined;
 }
 
+const byCount = (a: Facet, b: Facet): number => b.count - a.count || (a.value < b.value ? -1 : 1);
+
 export function commonest<F extends Facet>(counts: readonly F[], max: number): F[] {
-  return counts.toSorted((a, b) => b.count - a.count || (a.value < b.value ? -1 : 1)).slice(0, max);
+  return counts.toSorted(byCount).slice(0, max);
 }
 
 /**
@@ -52,111 +55,162 @@ export function shownFacets(counted: MatchResult["facets"]): Pick<SearchResult, 
  * @param max - maximum number of values; the commonest are kept
  */
 function top(counts: Uint32Array, name: (key: number) => string, max: number): Facet[] {
-  const found: Facet[] = [];
+  let found: Facet[] = [];
+  // An archive may have a million hosts. Most are rejected by one comparison with the last value that was kept.
+  let last: Facet = { value: "", count: 0 };
   for (let key = 0; key < counts.length; key += 1) {
     const count = counts[key] ?? 0;
-    if (count > 0 && name(key) !== "") found.push({ value: name(key), count });
+    if (count === 0 || count < last.count) continue;
+    const facet = { value: name(key), count };
+    if (facet.value === "" || byCount(facet, last) > 0 || found.push(facet) < 2 * max) continue;
+    found = commonest(found, max);
+    last = found.at(-1) ?? last;
   }
   return commonest(found, max);
 }
 
-/** How many documents have each number. One plain loop for each attribute, because this runs for every match. */
-function countBy(docs: Uint32Array, ids: Uint32Array, size: number): Uint32Array {
-  const counts = new Uint32Array(size);
+/** How many documents have each value of an attribute, by its number. */
+type Counts = Readonly<Record<"host" | "mime" | "language" | "collection" | "yearSet", Uint32Array>>;
+
+/** One plain loop for all attributes: it runs for every match, and the processor then fetches them side by side. */
+function countAttributes(docs: Uint32Array, columns: DocColumns, counts: Counts): void {
+  const { host, mime, language, collection, yearSet } = columns;
+  const { host: byHost, mime: byMime, language: byLanguage, collection: byCollection, yearSet: bySet } = counts;
   for (let at = 0; at < docs.length; at += 1) {
-    const id = ids[docs[at] ?? 0] ?? 0;
-    counts[id] = (counts[id] ?? 0) + 1;
+    const doc = docs[at] ?? 0;
+    const hostId = host[doc] ?? 0;
+    const mimeId = mime[doc] ?? 0;
+    const languageId = language[doc] ?? 0;
+    const collectionId = collection[doc] ?? 0;
+    const setId = yearSet[doc] ?? 0;
+    byHost[hostId] = (byHost[hostId] ?? 0) + 1;
+    byMime[mimeId] = (byMime[mimeId] ?? 0) + 1;
+    byLanguage[languageId] = (byLanguage[languageId] ?? 0) + 1;
+    byCollection[collectionId] = (byCollection[collectionId] ?? 0) + 1;
+    bySet[setId] = (bySet[setId] ?? 0) + 1;
   }
-  return counts;
 }
 
 type YearSource = Pick<Visibility, "visitYears" | "seesAllEarlier">;
 
 /** Counts each page once in every year in which one of its matching texts has a visible capture. */
-function countYears(found: FoundDocs, columns: DocColumns, visibility: YearSource): Uint32Array {
-  const { docs, newest } = found;
-  const { yearSet, yearSets, isOneEach } = columns;
-  const counts = new Uint32Array(yearSets.lastYear + 1);
-  const isPlain = isOneEach && newest === undefined;
-  const bySet = isPlain
-    ? countBy(docs, yearSet, yearSets.years.length)
-    : countSingly(found, columns, visibility, counts);
-  for (const [set, years] of yearSets.years.entries()) {
-    for (const year of years) counts[year] = (counts[year] ?? 0) + (bySet[set] ?? 0);
+class YearCounts {
+  readonly #columns: DocColumns;
+  readonly #visibility: YearSource;
+  readonly #found: FoundDocs;
+  readonly #byYear: Uint32Array;
+  /** The page that was last counted in each year. */
+  readonly #lastCounted: Uint32Array;
+  #page = 0;
+
+  constructor(found: FoundDocs, columns: DocColumns, visibility: YearSource) {
+    this.#found = found;
+    this.#columns = columns;
+    this.#visibility = visibility;
+    this.#byYear = new Uint32Array(columns.yearSets.lastYear + 1);
+    this.#lastCounted = new Uint32Array(this.#byYear.length);
   }
-  return counts;
+
+  readonly #count = (year: number): void => {
+    if (this.#lastCounted[year] === this.#page) return;
+    this.#lastCounted[year] = this.#page;
+    this.#byYear[year] = (this.#byYear[year] ?? 0) + 1;
+  };
+
+  /** Whether the years of a match are those of its set, because all its captures are visible. */
+  isWhole(at: number): boolean {
+    const { docs, newest } = this.#found;
+    const doc = docs[at] ?? 0;
+    return newest === undefined || (newest[at] === this.#columns.last[doc] && this.#visibility.seesAllEarlier(doc));
+  }
+
+  /** Counts the match at an index. Those of one page must follow each other. */
+  addText(at: number): void {
+    const { page, yearSet, yearSets } = this.#columns;
+    const { docs, newest } = this.#found;
+    const doc = docs[at] ?? 0;
+    const time = newest === undefined ? Number.POSITIVE_INFINITY : (newest[at] ?? 0);
+    this.#page = page[doc] ?? 0;
+    if (newest !== undefined && !this.#visibility.seesAllEarlier(doc)) {
+      this.#visibility.visitYears(doc, time, this.#count);
+      return;
+    }
+    for (const year of yearSets.years[yearSet[doc] ?? 0] ?? []) if (year * YEAR_UNIT <= time) this.#count(year);
+  }
+
+  /** @param bySet - the number of further pages for each set of years */
+  total(bySet: Uint32Array): Uint32Array {
+    const counts = this.#byYear;
+    for (const [set, years] of this.#columns.yearSets.years.entries()) {
+      for (const year of years) counts[year] = (counts[year] ?? 0) + (bySet[set] ?? 0);
+    }
+    return counts;
+  }
+}
+
+/** The matches by page. */
+interface FoundPages {
+  /** The newest matching document of each page. */
+  readonly docs: Uint32Array;
+  /** Its index among the matches; `undefined` if each page has one. */
+  readonly starts: Uint32Array | undefined;
+  /** By the index of a match: that of another one of its page, so that all are linked; 0 = no more. */
+  readonly next: Uint32Array | undefined;
+}
+
+function byPage(docs: Uint32Array, columns: DocColumns): FoundPages {
+  if (columns.isOneEach) return { docs, starts: undefined, next: undefined };
+  return withScratchBytes((columns.maxPage + 1) * Int32Array.BYTES_PER_ELEMENT, (lend) => {
+    const { length } = docs;
+    const pages = { docs: new Uint32Array(length), starts: new Uint32Array(length), next: new Uint32Array(length) };
+    const count = linkTexts(docs, columns, asNumbers(lend()), pages);
+    return { ...pages, docs: pages.docs.subarray(0, count) };
+  });
 }
 
 /**
- * Adds the pages with several texts or hidden captures to `counts`.
- *
- * @returns the number of the other pages for each set of years
+ * @param latest - by page: the index of its match that was met last, counted from 1
+ * @returns the number of pages
  */
-function countSingly(
-  { docs, newest }: FoundDocs,
-  columns: DocColumns,
-  visibility: YearSource,
-  counts: Uint32Array,
-): Uint32Array {
-  const { page, last, yearSet, yearSets } = columns;
-  const bySet = new Uint32Array(yearSets.years.length);
-  const lastCounted = new Uint32Array(counts.length);
-  let current = 0;
-  const count = (year: number): void => {
-    if (lastCounted[year] === current) return;
-    lastCounted[year] = current;
-    counts[year] = (counts[year] ?? 0) + 1;
-  };
-  const order = columns.isOneEach ? undefined : groupedByPage(docs, columns);
-  const countText = (doc: number, time: number): void => {
-    for (const year of yearSets.years[yearSet[doc] ?? 0] ?? []) if (year * YEAR_UNIT <= time) count(year);
-  };
-  const countPage = (doc: number, time: number): void => {
-    const set = yearSet[doc] ?? 0;
-    if (time === last[doc]) bySet[set] = (bySet[set] ?? 0) + 1;
-    else addYears(counts, yearSets.years[set] ?? [], time);
-  };
-  const countUntil = order === undefined ? countPage : countText;
-  for (let step = 0; step < docs.length; step += 1) {
-    const at = order?.[step] ?? step;
-    const doc = docs[at] ?? 0;
-    const time = newest?.[at] ?? last[doc] ?? 0;
-    current = page[doc] ?? 0;
-    if (newest === undefined || visibility.seesAllEarlier(doc)) countUntil(doc, time);
-    else visibility.visitYears(doc, time, count);
-  }
-  return bySet;
-}
-
-/** Counts the years that have begun by a time. @param years - ascending */
-function addYears(counts: Uint32Array, years: readonly number[], time: number): void {
-  for (let at = 0; at < years.length; at += 1) {
-    const year = years[at] ?? 0;
-    if (year * YEAR_UNIT > time) return;
-    counts[year] = (counts[year] ?? 0) + 1;
-  }
-}
-
-/** The indexes of the documents, so that those of one page follow each other. */
-function groupedByPage(docs: Uint32Array, { page, maxPage }: DocColumns): Uint32Array {
-  // A linked list for each page. Indexes count from 1, so that 0 ends a list.
-  const heads = new Uint32Array(maxPage + 1);
-  const next = new Uint32Array(docs.length + 1);
-  for (let at = 0; at < docs.length; at += 1) {
-    const of = page[docs[at] ?? 0] ?? 0;
-    next[at + 1] = heads[of] ?? 0;
-    heads[of] = at + 1;
-  }
-  const order = new Uint32Array(docs.length);
+function linkTexts(
+  matches: Uint32Array,
+  { page }: DocColumns,
+  latest: Int32Array,
+  { docs, starts, next }: Readonly<Record<keyof FoundPages, Uint32Array>>,
+): number {
   let count = 0;
-  for (let at = 0; at < docs.length; at += 1) {
-    if (heads[page[docs[at] ?? 0] ?? 0] !== at + 1) continue;
-    for (let link = at + 1; link !== 0; link = next[link] ?? 0) {
-      order[count] = link - 1;
-      count += 1;
+  for (let at = 0; at < matches.length; at += 1) {
+    const doc = matches[at] ?? 0;
+    const of = page[doc] ?? 0;
+    const before = latest[of] ?? 0;
+    latest[of] = at + 1;
+    if (before > 0) {
+      next[before - 1] = at;
+      continue;
     }
+    docs[count] = doc;
+    starts[count] = at;
+    count += 1;
   }
-  return order;
+  return count;
+}
+
+/** Moves the pages with several matches or with hidden captures from the counts of sets to those of single years. */
+function countSingly(
+  { docs, starts, next }: FoundPages,
+  { yearSet }: DocColumns,
+  bySet: Uint32Array,
+  years: YearCounts,
+): void {
+  for (let index = 0; index < docs.length; index += 1) {
+    const start = starts?.[index] ?? index;
+    const second = next?.[start] ?? 0;
+    if (second === 0 && years.isWhole(start)) continue;
+    const set = yearSet[docs[index] ?? 0] ?? 0;
+    bySet[set] = (bySet[set] ?? 0) - 1;
+    years.addText(start);
+    for (let at = second; at !== 0; at = next?.[at] ?? 0) years.addText(at);
+  }
 }
 
 /** The years in which each page is counted, by its id. */
@@ -170,22 +224,6 @@ export function yearsOfPages({ docs, newest }: FoundDocs, { page, last }: DocCol
   return pages;
 }
 
-/** The newest document of each page. */
-function newestOfPages(docs: Uint32Array, { page, maxPage }: DocColumns): Uint32Array {
-  const seen = new Uint8Array(maxPage + 1);
-  const kept = new Uint32Array(docs.length);
-  let count = 0;
-  for (let at = 0; at < docs.length; at += 1) {
-    const doc = docs[at] ?? 0;
-    const of = page[doc] ?? 0;
-    if (seen[of] === 1) continue;
-    seen[of] = 1;
-    kept[count] = doc;
-    count += 1;
-  }
-  return kept.subarray(0, count);
-}
-
 /**
  * Counts each page once, by its newest matching document, and in all its years.
  *
@@ -197,17 +235,28 @@ export function countFacets(
   visibility: YearSource,
   values = COUNTED_VALUES,
 ): { total: number; facets: MatchResult["facets"] } {
-  const docs = columns.isOneEach ? found.docs : newestOfPages(found.docs, columns);
-  const topOf = (ids: Uint32Array, names: Dictionary): Facet[] =>
-    top(countBy(docs, ids, names.size), (id) => names.value(id), values);
+  const { hosts, mimes, languages, collections, yearSets } = columns;
+  const pages = byPage(found.docs, columns);
+  const counts = {
+    host: new Uint32Array(hosts.size),
+    mime: new Uint32Array(mimes.size),
+    language: new Uint32Array(languages.size),
+    collection: new Uint32Array(collections.size),
+    yearSet: new Uint32Array(yearSets.years.length),
+  };
+  countAttributes(pages.docs, columns, counts);
+  const years = new YearCounts(found, columns, visibility);
+  const isPlain = pages.docs.length === found.docs.length && found.newest === undefined;
+  if (!isPlain) countSingly(pages, columns, counts.yearSet, years);
+  const topOf = (byId: Uint32Array, names: Dictionary): Facet[] => top(byId, (id) => names.value(id), values);
   return {
-    total: docs.length,
+    total: pages.docs.length,
     facets: {
-      host: topOf(columns.host, columns.hosts),
-      type: topOf(columns.mime, columns.mimes),
-      language: topOf(columns.language, columns.languages),
-      year: top(countYears(found, columns, visibility), String, SHOWN_YEARS),
-      collection: topOf(columns.collection, columns.collections),
+      host: topOf(counts.host, hosts),
+      type: topOf(counts.mime, mimes),
+      language: topOf(counts.language, languages),
+      year: top(years.total(counts.yearSet), String, SHOWN_YEARS),
+      collection: topOf(counts.collection, collections),
     },
   };
 }

@@ -6,7 +6,7 @@
 import { POSITIONS } from "../index/postings.ts";
 import type { PositionFeatures, TitleFeature } from "./ranking.ts";
 import type { Unit } from "./resolve.ts";
-import { indexIn, type TermList, type TermLists } from "./term-lists.ts";
+import { lowerBound, type TermList, type TermLists } from "./term-lists.ts";
 
 /** An occurrence of a query word in a document. */
 export interface Occurrence {
@@ -102,8 +102,8 @@ export class PositionFeatureReader {
     if (known !== undefined) return known;
     const occurrences: Occurrence[] = [];
     for (const { list, unit } of this.#terms) {
-      const index = indexIn(list.docs, doc);
-      if (index < 0) continue;
+      const index = lowerBound(list.docs, doc);
+      if (list.docs[index] !== doc) continue;
       const { all, count } = this.#lists.positions(list).at(index, MAX_POSITIONS);
       for (let at = 0; at < count; at += 1) occurrences.push({ position: all[at] ?? 0, unit });
     }

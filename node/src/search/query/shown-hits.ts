@@ -4,6 +4,7 @@
  */
 import { type DateOrder, SEARCH_LIMITS } from "../../protocol/search-messages.ts";
 import { tieBreakerOf } from "../index/tie-breaker.ts";
+import { ones } from "./doc-sets.ts";
 import type { Candidate, CandidateRange, CandidateResult } from "./index-query.ts";
 import { WINDOW } from "./ranking.ts";
 
@@ -15,13 +16,6 @@ const COPY_FACTOR = 0.5;
 const COPY_BITS = 3;
 /** Simhash of a page without words, and of one whose words are not known. */
 const isEmpty = ([a, b]: Diverse["simhash"]): boolean => a === 0 && b === 0;
-
-/** Counts set bits, in all groups of two, four and eight bits at once. */
-function ones(value: number): number {
-  const pairs = value - ((value >>> 1) & 0x5555_5555);
-  const fours = (pairs & 0x3333_3333) + ((pairs >>> 2) & 0x3333_3333);
-  return Math.imul((fours + (fours >>> 4)) & 0x0f0f_0f0f, 0x0101_0101) >>> 24;
-}
 
 /** Bits in which two simhashes differ, 0 to 64. */
 function simhashDistance(a: readonly [number, number], b: readonly [number, number]): number {

@@ -4,7 +4,7 @@
  */
 import type { DatabaseSync } from "node:sqlite";
 import { MAX_INLINE_POSITION_BYTES, readChunks } from "../index/position-chunks.ts";
-import { PositionBuffer, positionOffsets, readDocs, readPositions, skipPositions } from "../index/postings.ts";
+import { PositionBuffer, readDocs, readPositions, skipFar } from "../index/postings.ts";
 import { compareTerms, findInBlock, readBlock, readCounts, type TermPostings } from "../index/term-blocks.ts";
 import type { SeenDocuments } from "./seen-documents.ts";
 
@@ -228,18 +228,25 @@ function join(term: string, parts: readonly Postings[]): TermList {
   };
 }
 
-/** Index of a number among ascending ones; -1 when it is not there. */
-export function indexIn(sorted: ArrayLike<number>, wanted: number): number {
-  let low = 0;
-  let high = sorted.length - 1;
-  while (low <= high) {
-    const middle = (low + high) >>> 1;
-    const found = sorted[middle] ?? 0;
-    if (found === wanted) return middle;
-    if (found < wanted) low = middle + 1;
-    else high = middle - 1;
+/**
+ * Index of the first of some ascending ids that is not below a given one. The steps double, so a near one is found soon.
+ *
+ * @param from - no earlier index is considered
+ */
+export function lowerBound(docs: Uint32Array, wanted: number, from = 0): number {
+  let low = from;
+  let high = from;
+  for (let jump = 1; high < docs.length && (docs[high] ?? 0) < wanted; jump *= 2) {
+    low = high + 1;
+    high += jump;
   }
-  return -1;
+  high = Math.min(high, docs.length);
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((docs[middle] ?? 0) < wanted) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
 
 // Positions
@@ -265,19 +272,15 @@ interface Run {
 interface OpenRun {
   readonly run: Run;
   readonly positions: Uint8Array;
-  /** Offsets of every `STRIDE`-th document. Empty for a chunk, which is short enough to scan. */
-  readonly starts: Uint32Array;
+  readonly view: DataView;
   /** A document after one that was read. */
   next: number;
   /** Offset of its positions. */
   offset: number;
 }
 
-/** Offsets are stored for documents at this interval; the others are reached by skipping from there. */
-const STRIDE = 16;
-const NO_STARTS = new Uint32Array(1);
 /** More than any document has. */
-const ALL_POSITIONS = 2 ** 30;
+const ALL_POSITIONS = 2 ** 30 - 1;
 
 /**
  * Reads the positions of a term in a document. Only the list parts that contain the document are scanned, and of
@@ -286,7 +289,6 @@ const ALL_POSITIONS = 2 ** 30;
 export class PositionReader {
   readonly #runs: readonly Run[];
   readonly #readChunk: (id: number) => Uint8Array;
-  readonly #open = new Map<Run, OpenRun>();
   readonly #found = new PositionBuffer();
   /**
    * The document whose positions are all in `#found`; -1 = none. It is requested again when a phrase repeats a word.
@@ -323,8 +325,8 @@ export class PositionReader {
     if (open === undefined) return found;
     const { positions, run } = open;
     const inRun = index - run.from;
-    toNearestStart(open, inRun);
-    open.offset = skipPositions(positions, open.offset, inRun - open.next);
+    if (inRun < open.next) open.offset = skipFar(positions, open.view, 0, inRun);
+    else if (inRun > open.next) open.offset = skipFar(positions, open.view, open.offset, inRun - open.next);
     open.next = inRun;
     const end = readPositions(positions, open.offset, found, most);
     const isAll = found.count < most;
@@ -351,26 +353,13 @@ export class PositionReader {
     const last = this.#last;
     if (last !== undefined && index >= last.run.from && index < last.run.to) return last;
     const run = this.#runOf(index);
-    this.#last = run && (this.#open.get(run) ?? this.#read(run));
+    this.#last = run && this.#read(run);
     return this.#last;
   }
 
   #read(run: Run): OpenRun {
-    if (typeof run.positions === "number") {
-      return { run, positions: this.#readChunk(run.positions), starts: NO_STARTS, next: 0, offset: 0 };
-    }
-    const starts = positionOffsets(run.positions, run.to - run.from, STRIDE);
-    const opened = { run, positions: run.positions, starts, next: 0, offset: 0 };
-    this.#open.set(run, opened);
-    return opened;
+    const positions = typeof run.positions === "number" ? this.#readChunk(run.positions) : run.positions;
+    const view = new DataView(positions.buffer, positions.byteOffset, positions.length);
+    return { run, positions, view, next: 0, offset: 0 };
   }
-}
-
-/** Seeks to the nearest document with a stored offset, at or before the given one. */
-function toNearestStart(open: OpenRun, inRun: number): void {
-  const { starts, next } = open;
-  const stride = Math.min(starts.length - 1, Math.floor(inRun / STRIDE));
-  if (next <= inRun && next >= stride * STRIDE) return;
-  open.next = stride * STRIDE;
-  open.offset = starts[stride] ?? 0;
 }

@@ -4,6 +4,7 @@
  */
 import { DOCUMENT_SAMPLE, HASH_SPACE, joinSamples, likelyBound, sampleOf } from "../../protocol/document-samples.ts";
 import { SEARCH_LIMITS } from "../../protocol/search-messages.ts";
+import { grown } from "./capture-years.ts";
 import type { DocColumns } from "./doc-columns.ts";
 import type { CollectionScope, UnitFrequencies } from "./index-query.ts";
 import type { Unit } from "./resolve.ts";
@@ -167,12 +168,13 @@ export class VisibleStatistics {
   /** Hashes of the visible documents below a bound. A plain loop, because a common word is in most documents. */
   #hashes(docs: Uint32Array, isSeen: ArrayLike<number>, bound: number): Uint32Array {
     const { tie } = this.#columns;
-    const hashes = new Uint32Array(docs.length);
+    let hashes = new Uint32Array(Math.min(docs.length, 2 * DOCUMENT_SAMPLE));
     let count = 0;
     for (let at = 0; at < docs.length; at += 1) {
       const doc = docs[at] ?? 0;
       const hash = tie[doc] ?? 0;
       if (hash >= bound || (isSeen[doc] ?? 0) === 0) continue;
+      if (count === hashes.length) hashes = grown(hashes, new Uint32Array(2 * count));
       hashes[count] = hash;
       count += 1;
     }
